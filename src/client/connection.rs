@@ -34,6 +34,9 @@ use tokio_util::sync::CancellationToken;
 const BATCH_REQUESTS: usize = 1024;
 /// A batch with this many bytes takes no further request.
 const BATCH_BYTES: usize = 1 << 20;
+/// A send queue attracts further requests until it has so many, or so many bytes.
+const ATTRACTS_REQUESTS: usize = 32;
+const ATTRACTS_BYTES: usize = 16 << 10;
 /// The most bytes of keys and values in the send queue.
 const QUEUE_BYTES: usize = 64 << 20;
 const FIRST_BACKOFF: Duration = Duration::from_millis(20);
@@ -57,6 +60,8 @@ pub(super) struct Connection {
     /// Set when the node sends no replies for `QUIET_US` or a request times out. The next reply
     /// clears it.
     silent: AtomicBool,
+    /// Whether a small batch waits to be sent.
+    has_open_batch: AtomicBool,
 }
 
 struct State {
@@ -107,8 +112,8 @@ impl Connection {
             unheard: 0,
             pinged: false,
         };
-        let (up, silent) = (AtomicBool::new(false), AtomicBool::new(false));
-        Connection { node, address, state: Mutex::new(state), up, silent }
+        let (up, silent, has_open_batch) = Default::default();
+        Connection { node, address, state: Mutex::new(state), up, silent, has_open_batch }
     }
 
     pub fn address(&self) -> &str {
@@ -122,6 +127,11 @@ impl Connection {
     /// Whether the node is connected and replies in time.
     pub fn is_responsive(&self) -> bool {
         self.is_up() && !self.silent.load(Ordering::Relaxed)
+    }
+
+    /// Whether a further request would share its system calls with others.
+    pub fn has_open_batch(&self) -> bool {
+        self.has_open_batch.load(Ordering::Relaxed) && self.is_responsive()
     }
 
     /// Queues a request. If that is impossible, returns the entry and the reason. The request was
@@ -142,6 +152,9 @@ impl Connection {
             };
             state.queue.push_back((tag, request));
             state.queued_bytes += bytes;
+            let is_open =
+                state.queue.len() < ATTRACTS_REQUESTS && state.queued_bytes < ATTRACTS_BYTES;
+            self.has_open_batch.store(is_open, Ordering::Relaxed);
             state.task.take()
         };
         if let Some(task) = task {
@@ -353,6 +366,7 @@ impl<'a> Exchange<'a> {
             self.batch.seal(&());
             return true;
         }
+        self.connection.has_open_batch.store(false, Ordering::Relaxed);
         if state.queue.is_empty() {
             return false;
         }

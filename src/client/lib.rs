@@ -72,7 +72,8 @@ pub trait Sink: Send + Sync {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Route {
     /// A replica of the key. The client takes turns among the replicas that are connected. It
-    /// prefers those that have replied in time to earlier requests.
+    /// prefers those that have replied in time to earlier requests. Requests that are submitted
+    /// together share a turn.
     Replica,
     /// A node without a copy of the key, in turn. If every node has one, a replica.
     NonReplica,

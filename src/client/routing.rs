@@ -84,7 +84,7 @@ pub(super) struct Routing {
     pub nodes: Vec<Node>,
     partitioner: Box<dyn Partitioner>,
     placement: Placement,
-    /// Counts requests, to spread them evenly over replicas and connections (round robin).
+    /// Counts batches, to spread them evenly over replicas and connections (round robin).
     turn: AtomicUsize,
 }
 
@@ -121,36 +121,45 @@ impl Routing {
         route: Route,
         avoid: Option<NodeId>,
     ) -> Result<&Arc<Connection>, NoRoute> {
-        let turn = self.turn.fetch_add(1, Ordering::Relaxed);
         match route {
-            Route::Node(id) => self.to_node(id, turn),
+            Route::Node(id) => self.to_node(id),
             Route::Owner(place) => {
                 let owner = self.owners(key).get(usize::from(place)).copied();
-                self.to_node(owner.unwrap_or(NodeId(0)), turn)
+                self.to_node(owner.unwrap_or(NodeId(0)))
             }
-            Route::Replica => self.replica(self.owners(key), turn, avoid),
+            Route::Replica => self.replica(self.owners(key), avoid),
             Route::NonReplica => {
                 let owners = self.owners(key);
                 let ids = self.nodes.iter().map(|node| node.id);
                 let others: Vec<NodeId> = ids.filter(|id| !owners.contains(id)).collect();
-                self.replica(if others.is_empty() { owners } else { &others }, turn, avoid)
+                self.replica(if others.is_empty() { owners } else { &others }, avoid)
             }
         }
     }
 
-    fn to_node(&self, id: NodeId, turn: usize) -> Result<&Arc<Connection>, NoRoute> {
-        let node = self.node(id).ok_or(NoRoute::NotAMember(id))?;
-        node.connection(turn).ok_or(NoRoute::Down(id))
+    fn next_turn(&self) -> usize {
+        self.turn.fetch_add(1, Ordering::Relaxed)
     }
 
-    /// Takes turns among the owners that reply in time. If there are none, takes turns among all
-    /// that are connected.
+    fn to_node(&self, id: NodeId) -> Result<&Arc<Connection>, NoRoute> {
+        let node = self.node(id).ok_or(NoRoute::NotAMember(id))?;
+        node.connection(self.next_turn()).ok_or(NoRoute::Down(id))
+    }
+
+    /// Adds to a batch that waits for one of the owners, like Kafka's sticky partitioner. New
+    /// batches take turns among the owners that reply in time, or else among all that are
+    /// connected.
     fn replica(
         &self,
         owners: &[NodeId],
-        turn: usize,
         avoid: Option<NodeId>,
     ) -> Result<&Arc<Connection>, NoRoute> {
+        let nodes = owners.iter().filter(|id| Some(**id) != avoid).filter_map(|id| self.node(*id));
+        if let Some(open) = nodes.flat_map(|node| &node.connections).find(|it| it.has_open_batch())
+        {
+            return Ok(open);
+        }
+        let turn = self.next_turn();
         let is_preferred =
             |id| Some(id) != avoid && self.has_connection(id, Connection::is_responsive);
         self.in_turn(owners, turn, is_preferred)

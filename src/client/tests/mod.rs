@@ -298,3 +298,19 @@ async fn a_cluster_that_cannot_be_read_or_reached_is_one_clear_error() {
     let error = Client::connect(&[address], quick()).await.err().unwrap().to_string();
     assert!(error.contains(&address.to_string()) && error.contains("refused"), "{error}");
 }
+
+#[tokio::test]
+async fn requests_that_are_submitted_together_share_a_node_and_batches_take_turns() {
+    let nodes = fake::start(3).await;
+    let client = client(&nodes, Options::default()).await;
+    let (sink, mut completions) = channel();
+    for (count, expected) in [(10, [0, 0, 10]), (64, [10, 32, 32])] {
+        (0..count).for_each(|tag| client.submit(tag, get("k"), Route::Replica, &sink));
+        for _ in 0..count {
+            completions.recv().await.unwrap();
+        }
+        let mut seen: Vec<_> = nodes.iter().map(|node| node.seen()).collect();
+        seen.sort_unstable();
+        assert_eq!(seen, expected);
+    }
+}
