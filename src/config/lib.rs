@@ -160,6 +160,7 @@ pub struct Replication {
 
 impl Replication {
     /// Whether the owners of a key agree on each write.
+    #[inline]
     pub fn is_linearizable(&self, key: &[u8]) -> bool {
         self.linearizable.iter().any(|prefix| key.starts_with(prefix.as_bytes()))
     }
@@ -268,6 +269,7 @@ impl Timing {
     }
 
     /// The grace of tombstones that holds: not shorter than the default timeouts together.
+    #[inline]
     pub fn grace_ms(&self) -> u32 {
         let timeouts_ms = self.read_timeout_ms.saturating_add(self.write_timeout_ms);
         self.tombstone_grace_ms.max(timeouts_ms)

@@ -132,7 +132,7 @@ mod tests {
         let quorum = |owners: &Owners| Quorum::new(Level::Quorum, owners).unwrap();
         let ids =
             |owners: &Owners, set: Set| set.positions().map(|at| owners.at(at)).collect::<Vec<_>>();
-        for other in [owners(&before, &before), owners(&after, &after), all] {
+        for other in [owners(&before, &before), owners(&after, &after), all.clone()] {
             for written in sets(&all).filter(|set| quorum(&all).is_met(*set)) {
                 for read in sets(&other).filter(|set| quorum(&other).is_met(*set)) {
                     let (written, read) = (ids(&all, written), ids(&other, read));

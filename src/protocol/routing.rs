@@ -7,6 +7,7 @@ use bytes::Bytes;
 use quorate_config::REPLICAS_MAX;
 use quorate_strategies::partitioning::{Partitioner, Placement, Share, TokenRange};
 use quorate_strategies::{NodeId, Topology};
+use smallvec::SmallVec;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -15,10 +16,9 @@ pub(super) const OWNERS_MAX: usize = 2 * REPLICAS_MAX;
 
 /// The owners of one key, in the order of its preference list. A request keeps a copy, which stays
 /// valid when the topology changes.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) struct Owners {
-    ids: [NodeId; OWNERS_MAX],
-    count: u8,
+    ids: SmallVec<[NodeId; 5]>,
     /// The old owners and the new owners. Both are equal unless the key moves.
     groups: [Set; 2],
     /// Sloppy quorums: nodes that take the place of owners that are down.
@@ -27,27 +27,21 @@ pub(super) struct Owners {
 
 impl Owners {
     pub fn new(list: &[NodeId]) -> Self {
-        Owners::changing(list, list)
+        assert!(list.len() <= REPLICAS_MAX, "settings allow at most 16 owners");
+        let groups = [Set((1 << list.len()) - 1); 2];
+        Owners { ids: SmallVec::from_slice(list), groups, stand_ins: Set::default() }
     }
 
     /// The owners of a key that moves from some nodes to others.
     pub fn changing(before: &[NodeId], after: &[NodeId]) -> Self {
-        assert!(before.len().max(after.len()) <= REPLICAS_MAX, "settings allow at most 16 owners");
-        let mut owners = Owners {
-            ids: [NodeId(0); OWNERS_MAX],
-            count: 0,
-            groups: Default::default(),
-            stand_ins: Set::default(),
-        };
-        for (group, list) in [before, after].into_iter().enumerate() {
-            for id in list {
-                let position = owners.position(*id).unwrap_or_else(|| {
-                    owners.ids[owners.len()] = *id;
-                    owners.count += 1;
-                    owners.len() - 1
-                });
-                owners.groups[group].insert(position);
-            }
+        let mut owners = Owners::new(before);
+        owners.groups[1] = Set::default();
+        for id in after {
+            let position = owners.position(*id).unwrap_or_else(|| {
+                owners.ids.push(*id);
+                owners.len() - 1
+            });
+            owners.groups[1].insert(position);
         }
         owners
     }
@@ -68,8 +62,8 @@ impl Owners {
         for id in nodes {
             if self.position(id).is_none() && self.len() < OWNERS_MAX {
                 let position = self.len();
-                self.count += 1;
-                self.replace(position, id);
+                self.ids.push(id);
+                self.stand_ins.insert(position);
                 for group in &mut self.groups {
                     group.insert(position);
                 }
@@ -94,11 +88,11 @@ impl Owners {
     }
 
     pub fn as_slice(&self) -> &[NodeId] {
-        &self.ids[..self.count as usize]
+        &self.ids
     }
 
     pub fn len(&self) -> usize {
-        self.count as usize
+        self.ids.len()
     }
 
     pub fn at(&self, position: usize) -> NodeId {
@@ -163,7 +157,8 @@ impl Set {
     }
 
     pub fn positions(self) -> impl Iterator<Item = usize> {
-        (0..OWNERS_MAX).filter(move |position| self.contains(*position))
+        let end = (u32::BITS - self.0.leading_zeros()) as usize;
+        (0..end).filter(move |position| self.contains(*position))
     }
 }
 

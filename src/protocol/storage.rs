@@ -11,7 +11,7 @@
 //! A hint has no data of its own. Records are sorted by token, so an owner can send a range of
 //! tokens to another node with one scan.
 
-use bytes::{BufMut, Bytes, BytesMut};
+use bytes::Bytes;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::{NodeId, Token};
 
@@ -28,11 +28,7 @@ pub const BOOTSTRAPPED: Bytes = Bytes::from_static(b"nbootstrapped");
 
 /// The storage key for the record of a client's key.
 pub(super) fn record_key(token: Token, key: &[u8]) -> Bytes {
-    let mut storage_key = BytesMut::with_capacity(PREFIX_BYTES + key.len());
-    storage_key.put_u8(RECORDS);
-    storage_key.put_u64(token.0);
-    storage_key.put_slice(key);
-    storage_key.freeze()
+    [&[RECORDS][..], &token.0.to_be_bytes(), key].concat().into()
 }
 
 /// Where a node keeps its copy of a record that it does not own.
@@ -80,11 +76,7 @@ pub(super) fn token(storage_key: &[u8]) -> Token {
 
 /// Where a coordinator notes that a node may have missed a write of a record.
 pub(super) fn hint_key(node: NodeId, storage_key: &[u8]) -> Bytes {
-    let mut key = BytesMut::with_capacity(PREFIX_BYTES + storage_key.len());
-    key.put_u8(HINTS);
-    key.put_u64(node.0);
-    key.put_slice(storage_key);
-    key.freeze()
+    [&[HINTS][..], &node.0.to_be_bytes(), storage_key].concat().into()
 }
 
 /// Before the first hint for a node, and after the last one.

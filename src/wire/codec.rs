@@ -85,10 +85,12 @@ impl Input {
         Ok((u64::take(self)?, self.rest()))
     }
 
+    #[cold]
     fn malformed(&self, what: impl std::fmt::Display) -> Malformed {
         Malformed::new("frame", format!("{what}, at byte {} of {}", self.offset, self.bytes.len()))
     }
 
+    #[inline]
     fn array<const N: usize>(&mut self) -> Result<[u8; N], Malformed> {
         let found = self.bytes[self.offset..self.end].first_chunk::<N>().copied();
         let array = found.ok_or_else(|| self.malformed("cut short"))?;
@@ -105,9 +107,11 @@ impl Input {
 macro_rules! numbers {
     ($($number:ident)+) => {$(
         impl Codec for $number {
+            #[inline]
             fn put(&self, out: &mut Vec<u8>) {
                 out.extend_from_slice(&self.to_le_bytes());
             }
+            #[inline]
             fn take(input: &mut Input) -> Result<Self, Malformed> {
                 input.array().map($number::from_le_bytes)
             }
@@ -125,9 +129,11 @@ impl Codec for () {
 }
 
 impl Codec for bool {
+    #[inline]
     fn put(&self, out: &mut Vec<u8>) {
         out.push(u8::from(*self));
     }
+    #[inline]
     fn take(input: &mut Input) -> Result<Self, Malformed> {
         match u8::take(input)? {
             0 => Ok(false),

@@ -13,7 +13,7 @@
 //! A decoded record refers to the bytes that it was read from. So a value is not copied between the
 //! disk and the socket.
 
-use bytes::{BufMut, Bytes, BytesMut};
+use bytes::Bytes;
 
 /// The version of the format. It is the first byte of every record.
 const FORMAT: u8 = 2;
@@ -78,18 +78,18 @@ pub struct Record {
 impl Record {
     /// Encodes the record.
     pub fn encode(&self) -> Bytes {
-        let mut out = BytesMut::with_capacity(self.encoded_len());
+        let mut out = Vec::with_capacity(self.encoded_len());
         self.encode_into(&mut out);
-        out.freeze()
+        out.into()
     }
 
     /// Encodes the record, and appends it to `out`.
-    pub fn encode_into(&self, out: &mut impl BufMut) {
+    pub fn encode_into(&self, out: &mut Vec<u8>) {
         debug_assert!(
             self.siblings.windows(2).all(|pair| pair[0].version < pair[1].version),
             "a resolver hands out siblings in strictly ascending order"
         );
-        out.put_u8(FORMAT);
+        out.push(FORMAT);
         put_bytes(out, &self.context);
         put_number(out, self.siblings.len() as u64);
         for sibling in &self.siblings {
@@ -145,15 +145,15 @@ impl Record {
 }
 
 impl Sibling {
-    fn encode_into(&self, out: &mut impl BufMut) {
+    fn encode_into(&self, out: &mut Vec<u8>) {
         put_bytes(out, &self.version.0);
         let Content::Live(payload) = &self.content else {
-            return out.put_u8(TOMBSTONE);
+            return out.push(TOMBSTONE);
         };
         match payload.expires_at_ms {
-            None => out.put_u8(LIVE),
+            None => out.push(LIVE),
             Some(instant) => {
-                out.put_u8(LIVE | EXPIRES);
+                out.push(LIVE | EXPIRES);
                 put_number(out, instant);
             }
         }
@@ -196,21 +196,23 @@ impl Sibling {
     }
 }
 
-fn put_number(out: &mut impl BufMut, mut number: u64) {
+#[inline]
+fn put_number(out: &mut Vec<u8>, mut number: u64) {
     while number >= 0x80 {
-        out.put_u8(number as u8 | 0x80);
+        out.push(number as u8 | 0x80);
         number >>= 7;
     }
-    out.put_u8(number as u8);
+    out.push(number as u8);
 }
 
 fn number_len(number: u64) -> usize {
     (64 - number.leading_zeros()).div_ceil(7).max(1) as usize
 }
 
-fn put_bytes(out: &mut impl BufMut, bytes: &[u8]) {
+#[inline]
+fn put_bytes(out: &mut Vec<u8>, bytes: &[u8]) {
     put_number(out, bytes.len() as u64);
-    out.put_slice(bytes);
+    out.extend_from_slice(bytes);
 }
 
 fn bytes_len(bytes: &[u8]) -> usize {
@@ -234,7 +236,15 @@ impl Input {
         Ok(byte)
     }
 
+    #[inline]
     fn number(&mut self) -> Result<u64, Malformed> {
+        match self.bytes.get(self.offset) {
+            Some(..0x80) => self.byte().map(u64::from),
+            _ => self.long_number(),
+        }
+    }
+
+    fn long_number(&mut self) -> Result<u64, Malformed> {
         let mut number = 0;
         for shift in (0..64).step_by(7) {
             let byte = self.byte()?;
@@ -250,6 +260,7 @@ impl Input {
         Err(self.malformed("number too large or not in its shortest form"))
     }
 
+    #[inline]
     fn slice(&mut self) -> Result<Bytes, Malformed> {
         let length = self.number()?;
         if length > (self.bytes.len() - self.offset) as u64 {
@@ -340,10 +351,10 @@ mod tests {
     #[test]
     fn numbers_have_one_form() {
         for (number, length) in [(0, 1), (127, 1), (128, 2), (u64::MAX, 10)] {
-            let mut out = BytesMut::new();
+            let mut out = Vec::new();
             put_number(&mut out, number);
             assert_eq!((out.len(), number_len(number)), (length, length));
-            assert_eq!(Input { bytes: out.freeze(), offset: 0 }.number().unwrap(), number);
+            assert_eq!(Input { bytes: out.into(), offset: 0 }.number().unwrap(), number);
         }
         for wrong in [&[0x80, 0x00][..], &[0xff; 10][..], &[0x80][..]] {
             assert!(Input { bytes: Bytes::copy_from_slice(wrong), offset: 0 }.number().is_err());

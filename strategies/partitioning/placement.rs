@@ -86,6 +86,7 @@ impl Placement {
         self.owners_of(range)
     }
 
+    #[inline]
     fn owners_of(&self, range: usize) -> &[NodeId] {
         &self.owners[range * self.width..(range + 1) * self.width]
     }

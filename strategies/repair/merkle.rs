@@ -42,6 +42,9 @@ const FANOUT: usize = 16;
 /// The most nodes whose children are sent in one message.
 const NODES_MAX: usize = 1_024;
 
+/// So many changes are added together. Then their cache misses overlap.
+const PENDING_MAX: usize = 256;
+
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct Merkle {
@@ -69,7 +72,7 @@ impl Repairer for Merkle {
             Divided { bounds: *bounds, first: first - parts, parts }
         });
         let ranges = divided.collect();
-        Some(Box::new(Tree { ranges, hashes: vec![0; first] }))
+        Some(Box::new(Tree { ranges, hashes: vec![0; first], pending: Vec::new() }))
     }
 
     fn interval_ms(&self) -> u64 {
@@ -86,6 +89,8 @@ struct Tree {
     ranges: Vec<Divided>,
     /// One for each part of each range.
     hashes: Vec<u64>,
+    /// What must still be added to the hashes of some tokens' parts.
+    pending: Vec<(Token, u64)>,
 }
 
 /// A range that is divided into equal parts.
@@ -114,12 +119,11 @@ impl Divided {
 
 impl Summary for Tree {
     fn change(&mut self, token: Token, before: u64, after: u64) {
-        let at = self.ranges.partition_point(|range| range.bounds.end < token);
-        let Some(range) = self.ranges.get(at).filter(|range| range.bounds.start <= token) else {
-            return;
-        };
-        let hash = &mut self.hashes[range.first + range.part_of(token)];
-        *hash = hash.wrapping_sub(before).wrapping_add(after);
+        self.pending.push((token, after.wrapping_sub(before)));
+        if self.pending.len() == PENDING_MAX {
+            add(&self.pending, &self.ranges, &mut self.hashes);
+            self.pending.clear();
+        }
     }
 
     fn compare(&self, shared: &[usize], message: Option<&[u8]>) -> Comparison {
@@ -150,6 +154,17 @@ impl Summary for Tree {
     }
 }
 
+/// Adds changes to the hashes of their parts.
+fn add(changes: &[(Token, u64)], ranges: &[Divided], hashes: &mut [u64]) {
+    for &(token, difference) in changes {
+        let at = ranges.partition_point(|range| range.bounds.end < token);
+        if let Some(range) = ranges.get(at).filter(|range| range.bounds.start <= token) {
+            let hash = &mut hashes[range.first + range.part_of(token)];
+            *hash = hash.wrapping_add(difference);
+        }
+    }
+}
+
 impl Tree {
     /// The parts with these positions among those of the shared ranges, ascending.
     fn parts_at(&self, shared: &[usize], positions: &[usize]) -> Vec<TokenRange> {
@@ -174,7 +189,9 @@ struct Levels {
 impl Levels {
     fn new(tree: &Tree, shared: &[usize]) -> Levels {
         let ranges = shared.iter().filter_map(|at| tree.ranges.get(*at));
-        let hashes = ranges.flat_map(|range| &tree.hashes[range.first..range.first + range.parts]);
+        let mut all = tree.hashes.clone();
+        add(&tree.pending, &tree.ranges, &mut all);
+        let hashes = ranges.flat_map(|range| &all[range.first..range.first + range.parts]);
         let mut sums = vec![0];
         sums.extend(hashes.scan(0u64, |sum, hash| {
             *sum = sum.wrapping_add(*hash);

@@ -8,34 +8,30 @@
 
 use bytes::Bytes;
 use quorate_strategies::KeyHash;
-use std::collections::HashMap;
+use std::collections::VecDeque;
 use std::hash::BuildHasher;
 
-/// At least so many keys are remembered, and at most twice as many. A version that was forgotten
-/// counts as an old one.
-const KEYS: usize = 1 << 15;
+/// So many arrivals are remembered. A version that was forgotten counts as an old one.
+const MOST: usize = 1 << 16;
 
-/// Times on the monotonic clock, by the hash of the key.
+/// The time on the monotonic clock and the hash of the key, oldest first. Every write adds one, but
+/// few look for one, so this is a log and no map.
 #[derive(Default)]
-pub struct Arrivals {
-    latest: HashMap<u64, u64, KeyHash>,
-    /// Those of before, until `latest` is full again.
-    earlier: HashMap<u64, u64, KeyHash>,
-}
+pub struct Arrivals(VecDeque<(u64, u64)>);
 
 impl Arrivals {
     pub fn note(&mut self, key: &Bytes, now_us: u64) {
-        if self.latest.len() == KEYS {
-            self.earlier = std::mem::take(&mut self.latest);
+        if self.0.len() == MOST {
+            self.0.pop_front();
         }
-        self.latest.insert(hash(key), now_us);
+        self.0.push_back((now_us, hash(key)));
     }
 
     /// Whether the version that is held of a key came after this time.
     pub fn is_after(&self, key: &Bytes, at_us: u64) -> bool {
         let hash = hash(key);
-        let arrived_us = self.latest.get(&hash).or_else(|| self.earlier.get(&hash));
-        arrived_us.is_some_and(|arrived_us| *arrived_us > at_us)
+        let mut later = self.0.iter().rev().take_while(|(arrived_us, _)| *arrived_us > at_us);
+        later.any(|(_, other)| *other == hash)
     }
 }
 

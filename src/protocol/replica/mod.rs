@@ -374,6 +374,7 @@ fn make_change(
         return refuse(ctx, from, id, Refused::Expired);
     }
     let held = latch.record.as_ref();
+    let is_linearizable = ctx.is_linearizable(&storage::client_key(key));
     let is_noted = held.is_some_and(|record| record.ends_at_ms().is_some());
     let (mut token, mut newer_version, mut promises) = (None, None, false);
     let made = match job {
@@ -393,9 +394,7 @@ fn make_change(
         Job::Accept { ballot, record } => acceptor::accept(held, ballot, record),
         Job::Merge { record, .. } => Ok(match held {
             None => record,
-            Some(held) if ctx.is_linearizable(&storage::client_key(key)) => {
-                acceptor::merge(held, &record)
-            }
+            Some(held) if is_linearizable => acceptor::merge(held, &record),
             Some(held) => {
                 newer_version = ctx.resolver.newer_version(&record, held);
                 newer_version.take_if(|_| arrivals.is_after(key, sent_us));
@@ -428,7 +427,7 @@ fn make_change(
     latch.saves += 1;
     latch.last_save = ticket;
     let encoded = record.encode();
-    if !ctx.is_linearizable(&storage::client_key(key)) {
+    if !is_linearizable {
         let before = std::mem::replace(&mut latch.hash, summary::hash(key, &encoded));
         if !storage::is_copy(key) {
             ctx.summary.change(key, before, latch.hash);
