@@ -12,6 +12,7 @@
 //! waits for nothing within a round, except once per epoch for the new members to be on disk.
 
 mod event_loop;
+mod timers;
 
 use super::clocks::Clocks;
 use super::handle::STOPPING;
@@ -33,6 +34,7 @@ use quorate_protocol::topology::ClusterState;
 use quorate_protocol::{ClientTag, Effect, Event, Health, Input, Node, Now, Timer};
 use quorate_wire::Malformed;
 use std::sync::Arc;
+use timers::{Pace, Timers};
 use tokio::sync::oneshot;
 
 /// The most inputs in one round from the inbox, and the most sockets.
@@ -252,6 +254,13 @@ impl Driver {
         while !self.state.effects.is_empty() {
             let mut effects = std::mem::take(&mut self.state.spare);
             std::mem::swap(&mut effects, &mut self.state.effects);
+            let mut keys = effects.iter().filter_map(|effect| match effect {
+                Effect::Load { key, .. } => Some(&key[..]),
+                _ => None,
+            });
+            if keys.clone().nth(1).is_some() {
+                self.storage.engine().prefetch(&mut keys);
+            }
             for effect in effects.drain(..) {
                 self.apply(now, effect);
             }
@@ -417,74 +426,5 @@ impl Driver {
         stats.hot_keys = self.state.hot_keys.top();
         stats.saves_bytes = self.storage.waiting_bytes() as u64;
         stats
-    }
-}
-
-/// How far rounds are apart on average.
-#[derive(Default)]
-struct Pace {
-    last_us: u64,
-    apart_us: u64,
-}
-
-impl Pace {
-    const CALM_US: u64 = 600;
-
-    fn round(&mut self, now_us: u64) {
-        let apart_us = now_us.saturating_sub(self.last_us).min(4 * Self::CALM_US);
-        (self.last_us, self.apart_us) = (now_us, (15 * self.apart_us + apart_us) / 16);
-    }
-
-    fn is_calm(&self) -> bool {
-        self.apart_us > Self::CALM_US
-    }
-}
-
-/// One pending time per kind of timer.
-#[derive(Default)]
-struct Timers {
-    at_us: [Option<u64>; Self::KINDS.len()],
-}
-
-/// When the driver wakes up if no timer is set: in a century.
-const IDLE_US: u64 = 3_000_000_000_000_000;
-
-impl Timers {
-    /// In the order of the enum, because `timer as usize` is the index.
-    const KINDS: [Timer; 4] = [Timer::Sweep, Timer::Heartbeat, Timer::Gossip, Timer::Judge];
-
-    fn set(&mut self, timer: Timer, at_us: u64) {
-        self.at_us[timer as usize] = Some(at_us);
-    }
-
-    /// When the earliest is due, on the monotonic clock.
-    fn next(&self) -> u64 {
-        self.at_us.iter().flatten().copied().min().unwrap_or(IDLE_US)
-    }
-
-    /// Takes one that is due.
-    fn due(&mut self, now_us: u64) -> Option<Timer> {
-        let index = self.at_us.iter().position(|at_us| at_us.is_some_and(|at| at <= now_us))?;
-        self.at_us[index] = None;
-        Some(Self::KINDS[index])
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn timers_are_due_once_and_the_later_setting_holds() {
-        let mut timers = Timers::default();
-        timers.set(Timer::Gossip, 50);
-        timers.set(Timer::Sweep, 70);
-        timers.set(Timer::Gossip, 90);
-        assert_eq!(timers.next(), 70);
-        assert_eq!(timers.due(69), None);
-        assert_eq!(timers.due(100), Some(Timer::Sweep));
-        assert_eq!(timers.due(100), Some(Timer::Gossip));
-        assert_eq!(timers.due(100), None);
-        assert_eq!(timers.next(), IDLE_US);
     }
 }

@@ -71,6 +71,12 @@ impl Outbox {
         if frame.len() > KEPT_BYTES {
             *frame = Batch::default();
         }
+        // What is urgent rides with a frame that leaves anyway.
+        if let Some(next) =
+            self.batches.front_mut().filter(|it| !it.is_sealed() && it.len() < KEPT_BYTES)
+        {
+            self.bytes += next.prepend(&mut self.urgent);
+        }
         let next = if self.urgent.is_empty() {
             let Some(next) = self.batches.pop_front() else { return false };
             self.bytes -= next.len();
@@ -109,7 +115,13 @@ mod tests {
         let mut outbox = Outbox::new(Kind::Replies);
         (0..5u64).for_each(|item| outbox.push(&item));
         outbox.push_urgent(&7u64);
-        assert_eq!(frames(&mut outbox), [1, 5]);
+        let (mut frame, mut expected) = (Batch::default(), Batch::new(Kind::Replies));
+        [7u64, 0, 1, 2, 3, 4].iter().for_each(|item| expected.push(item));
+        assert!(outbox.next(&mut frame));
+        assert_eq!((frame.bytes(), frame.items()), (expected.bytes(), 6));
+        outbox.push(&"x".repeat(KEPT_BYTES));
+        (0..2u64).for_each(|item| outbox.push_urgent(&item));
+        assert_eq!(frames(&mut outbox), [2, 1], "it does not wait for a large frame");
         assert_eq!((outbox.bytes(), outbox.is_empty()), (0, true));
     }
 

@@ -39,6 +39,7 @@ const SLOW_US: u64 = 5_000;
 /// So many quick commits in a row, and the driver may wait for a small one.
 const QUICK_COMMITS: u32 = 64;
 const SMALL_BYTES: usize = 64 << 10;
+const SMALL_SAVES: usize = 4;
 
 /// What the engine adds to a key and its value in a batch, at most.
 const ENTRY_BYTES: usize = 15;
@@ -274,6 +275,8 @@ impl Storage {
         self.quick_commits.load(Relaxed) >= QUICK_COMMITS
             && self.waiting_bytes() == 0
             && saves.bytes < SMALL_BYTES
+            && saves.tickets.len() <= SMALL_SAVES
+            && self.engine.has_room()
     }
 
     /// Bytes that wait for the disk.

@@ -94,6 +94,15 @@ pub trait Engine: Send + Sync {
     /// Reads a key if this is possible without the disk. Never blocks.
     fn peek(&self, key: &[u8]) -> Result<Peek, EngineError>;
 
+    /// These keys will be read next. An engine may bring them into the processor's cache together,
+    /// which is quicker than one after the other. Never blocks.
+    fn prefetch(&self, _keys: &mut dyn Iterator<Item = &[u8]>) {}
+
+    /// Whether a small commit would wait for nothing but its own sync: no flush, no throttle.
+    fn has_room(&self) -> bool {
+        true
+    }
+
     /// Reads a key. May wait for the disk.
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>, EngineError>;
 

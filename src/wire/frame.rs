@@ -145,6 +145,19 @@ impl Batch {
         self.items += 1;
     }
 
+    /// Moves the items of another batch of the same kind in front of those of this one. Returns
+    /// their bytes.
+    pub fn prepend(&mut self, other: &mut Batch) -> usize {
+        if other.is_empty() {
+            return 0;
+        }
+        let start = HEADER_BYTES + self.kind.front_bytes();
+        let bytes = other.len() - start;
+        self.bytes.splice(start..start, other.bytes.drain(start..));
+        self.items += std::mem::take(&mut other.items);
+        bytes
+    }
+
     /// A frame without items.
     pub fn single(kind: Kind, front: &impl Codec) -> Batch {
         let mut batch = Batch { kind, bytes: vec![0; HEADER_BYTES], ..Batch::default() };

@@ -220,6 +220,14 @@ impl Engine for Lsm {
         self.tree.reader.peek(&self.tree.shared.versions, key)
     }
 
+    fn prefetch(&self, keys: &mut dyn Iterator<Item = &[u8]>) {
+        self.tree.shared.versions.current().active.prefetch(keys);
+    }
+
+    fn has_room(&self) -> bool {
+        !self.tree.throttle.is_limited() && !self.tree.is_memtable_full()
+    }
+
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>, EngineError> {
         self.tree.reader.get(&self.tree.shared.versions, key)
     }

@@ -111,7 +111,7 @@ impl WriteThrottle {
     }
 
     /// Whether commits may have to wait.
-    fn is_limited(&self) -> bool {
+    pub fn is_limited(&self) -> bool {
         self.last_memtable.load(Relaxed) || self.level0_limit.load(Relaxed) != UNLIMITED
     }
 

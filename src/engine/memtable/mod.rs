@@ -58,6 +58,9 @@ use undo::Scans;
 
 const SHARDS: usize = 16;
 
+/// The most keys that are prefetched together.
+const PREFETCHED: usize = 64;
+
 /// A memtable. All methods can be called from any thread.
 #[derive(Default)]
 pub struct Memtable {
@@ -106,10 +109,14 @@ impl std::hash::Hash for Raw<'_> {
     }
 }
 
+/// The hash tables use the lowest bits and the highest seven, so this uses other bits.
+fn shard_of(hash: u64) -> usize {
+    (hash >> 40) as usize % SHARDS
+}
+
 impl Memtable {
     fn shard(&self, hash: u64) -> &RwLock<Shard> {
-        // The hash tables use the lowest bits and the highest seven, so this uses other bits.
-        &self.shards[(hash >> 40) as usize % SHARDS]
+        &self.shards[shard_of(hash)]
     }
 
     /// Must be called before a batch is applied. The caller must hold the lock of the log, so that
@@ -136,6 +143,28 @@ impl Memtable {
     pub fn get(&self, key: &[u8]) -> Option<Found> {
         let hash = self.hash.hash_one(Raw(key));
         self.shard(hash).read().get(hash, key)
+    }
+
+    /// Reads a little of each key's entry. The reads do not depend on each other, so the processor
+    /// waits for all of them at once. A lock between two of them would prevent that.
+    pub fn prefetch<'k>(&self, keys: impl Iterator<Item = &'k [u8]>) {
+        let mut shards = [const { None }; SHARDS];
+        let (mut wanted, mut count) = ([(0, None); PREFETCHED], 0);
+        for ((hash, _), key) in wanted.iter_mut().zip(keys) {
+            *hash = self.hash.hash_one(Raw(key));
+            if let locked @ None = &mut shards[shard_of(*hash)] {
+                *locked = self.shard(*hash).try_read();
+            }
+            count += 1;
+        }
+        for (hash, at) in &mut wanted[..count] {
+            *at = shards[shard_of(*hash)].as_ref().and_then(|shard| shard.likely_place(*hash));
+        }
+        for (hash, at) in &wanted[..count] {
+            if let (Some(shard), Some(at)) = (&shards[shard_of(*hash)], at) {
+                shard.touch(*at);
+            }
+        }
     }
 
     /// The memory for all entries, including memory that is wasted.

@@ -111,6 +111,17 @@ impl Shard {
         self.table.find(hash, same).map(|slot| slot.first)
     }
 
+    /// The first address of some key with this hash.
+    pub fn likely_place(&self, hash: u64) -> Option<At> {
+        self.table.find(hash, |slot| slot.hash == hash).map(|slot| slot.first)
+    }
+
+    /// Reads a byte from each of the first cache lines of an entry.
+    pub fn touch(&self, at: At) {
+        let lines = self.arena.bytes(at).iter().step_by(64).take(4);
+        std::hint::black_box(lines.fold(0, |all, byte| all ^ byte));
+    }
+
     /// The key at a first address, and its current entry.
     pub fn entry(&self, first: At) -> (&[u8], Item<'_>) {
         let bytes = self.arena.bytes(self.newest(first));

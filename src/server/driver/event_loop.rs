@@ -64,13 +64,14 @@ impl Driver {
         self.finish_round(now);
         self.publish_ready();
         while !self.state.ended {
+            let idle_since_us = self.clocks.now().mono_us;
             let is_quiet = !self.sleep(&mut events) && !self.state.saves.is_empty();
             let saved =
                 is_quiet.then(|| self.storage.commit(std::mem::take(&mut self.state.saves)));
             let now = self.clocks.now();
             match saved {
                 Some(saved) => self.handle(now, saved),
-                None => self.state.pace.round(now.mono_us),
+                None => self.state.pace.slept(now.mono_us.saturating_sub(idle_since_us)),
             }
             // Inputs come before timers: after a stall, the failure detectors must see the queued
             // heartbeats before they judge anybody for missing ones.
@@ -216,7 +217,7 @@ impl Driver {
     pub(super) fn take_messages(&mut self, now: Now, place: usize, frame: Frame) -> io::Result<()> {
         let ((header, fingerprint), mut items) = frame.open::<(Header, u64)>()?;
         self.peers.check(place, header, fingerprint)?;
-        let mut messages = Vec::new();
+        let mut messages = Vec::with_capacity(32);
         while items.next_item()? {
             match items.rest::<Message>() {
                 Ok(message) => messages.push(message),
