@@ -3,8 +3,10 @@
 use anyhow::Context;
 use quorate_config::NodeConfig;
 use rustix::process::{Pid, Signal, getppid, set_parent_process_death_signal};
-use std::path::PathBuf;
-use std::process::ExitCode;
+use std::env;
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitCode};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
@@ -43,8 +45,27 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
     }
     start_log(args.log_json)?;
     let config = NodeConfig::load(&file)?;
+    if config.cluster.huge_pages
+        && let Err(error) = use_huge_pages(&file)
+    {
+        tracing::warn!("goes on without huge pages: {error}");
+    }
     quorate_server::run(config, args.allow_faults, stop_signal())?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// The allocator reads its settings before `main`. So this process starts itself again with them.
+fn use_huge_pages(config: &Path) -> anyhow::Result<()> {
+    const SETTINGS: &str = "_RJEM_MALLOC_CONF";
+    anyhow::ensure!(cfg!(feature = "jemalloc"), "this build has no jemalloc");
+    anyhow::ensure!(config.is_file(), "{} cannot be read twice", config.display());
+    let settings = match env::var(SETTINGS).unwrap_or_default() {
+        given if given.contains("thp:") => return Ok(()),
+        given if given.is_empty() => "thp:always".to_string(),
+        given => format!("{given},thp:always"),
+    };
+    let mut again = Command::new(env::current_exe()?);
+    Err(again.args(env::args_os().skip(1)).env(SETTINGS, settings).exec().into())
 }
 
 /// Asks the kernel to kill this process together with its parent. If the parent has ended already,
@@ -61,7 +82,7 @@ pub(super) fn die_with_parent(expected: Option<i32>) -> Result<(), anyhow::Error
 
 /// Logs to standard error, as text or JSON.
 fn start_log(json: bool) -> anyhow::Result<()> {
-    let wanted = std::env::var("QUORATE_LOG").unwrap_or_else(|_| "info".to_string());
+    let wanted = env::var("QUORATE_LOG").unwrap_or_else(|_| "info".to_string());
     let filter: Targets = wanted.parse().with_context(|| {
         format!(
             "QUORATE_LOG: found `{wanted}`; allowed is such as `warn` or `quorate_server=debug`"

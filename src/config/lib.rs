@@ -131,6 +131,9 @@ pub struct ClusterConfig {
     pub engine: EngineConfig,
     pub timing: Timing,
     pub limits: Limits,
+    /// Whether nodes ask for transparent huge pages. That saves some processor time, and costs
+    /// each node about 20 MiB and a short pause whenever its memory grows.
+    pub huge_pages: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -283,11 +283,16 @@ pub struct ClusterSpec {
     pub timing: Timing,
     /// Sizes of keys and values, and requests in flight.
     pub limits: Limits,
+    /// Whether nodes ask for transparent huge pages. That saves some processor time, and costs
+    /// each node about 20 MiB and a short pause whenever its memory grows.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub huge_pages: bool,
 }
 
 impl Default for ClusterSpec {
     fn default() -> Self {
-        let ClusterConfig { replication, strategies, engine, timing, limits } = Default::default();
+        let ClusterConfig { replication, strategies, engine, timing, limits, huge_pages } =
+            Default::default();
         let fresh = Fresh::WhenNeeded;
         let (nodes, data_centers, threads) = (3, 1, 1);
         ClusterSpec {
@@ -300,6 +305,7 @@ impl Default for ClusterSpec {
             engine,
             timing,
             limits,
+            huge_pages,
         }
     }
 }
@@ -318,6 +324,7 @@ impl ClusterSpec {
             engine: self.engine.clone(),
             timing: self.timing.clone(),
             limits: self.limits.clone(),
+            huge_pages: self.huge_pages,
         }
     }
 }

@@ -202,6 +202,14 @@ pub(super) fn load_cpu_s(trial: &Trial) -> f64 {
     load.map(|process| process.cpu_user_s + process.cpu_system_s).sum()
 }
 
+/// The same in microseconds per operation served; not a number without any.
+pub(super) fn load_cpu_per_operation_us(trial: &Trial) -> f64 {
+    match served(trial) {
+        0 => f64::NAN,
+        operations => load_cpu_s(trial) * 1e6 / operations as f64,
+    }
+}
+
 /// Peak resident memory of all nodes together, were the peaks at the same time.
 pub(super) fn server_memory_mib(trial: &Trial) -> f64 {
     let nodes = trial.processes.iter().filter(|process| process.name != LOAD);

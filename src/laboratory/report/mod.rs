@@ -34,6 +34,7 @@
 pub mod amplification;
 pub mod answer;
 pub mod compare;
+mod cost_table;
 mod csv_files;
 mod error;
 mod fault_table;

@@ -1,6 +1,7 @@
 //! The summary that a run ends with, in tables of text.
 
 use super::answer::{self, Answer};
+use super::cost_table::cost_table;
 use super::fault_table;
 use super::group::{self, Group, Names};
 use super::reader::Run;
@@ -332,12 +333,12 @@ fn latency_table(groups: &[Group<'_>], names: &Names, targets: &[Target]) -> Tex
 }
 
 /// A rule separates workloads and offered loads, whichever varies more slowly.
-fn new_block(before: &super::trial::Cell, cell: &super::trial::Cell) -> bool {
+pub(super) fn new_block(before: &super::trial::Cell, cell: &super::trial::Cell) -> bool {
     before.workload != cell.workload
         || (before.mode != cell.mode && !group::same_line(before, cell))
 }
 
-fn coordinates(group: &Group<'_>, names: &Names, first: bool) -> Vec<String> {
+pub(super) fn coordinates(group: &Group<'_>, names: &Names, first: bool) -> Vec<String> {
     if !first {
         return vec![String::new(); 5];
     }
@@ -448,53 +449,4 @@ fn saturation(group: &Group<'_>, first: bool) -> String {
         left_out => format!("{left_out} disturbed left out"),
     });
     std::iter::once(saturated).chain(cut).chain(disturbed).collect::<Vec<_>>().join(", ")
-}
-
-fn cost_table(groups: &[Group<'_>], names: &Names) -> TextTable {
-    let mut table = TextTable::new(vec![
-        Column::new("", "R,W", Align::Left, 0),
-        Column::new("", "with", Align::Left, 0),
-        Column::new("", "workload", Align::Left, 0),
-        Column::new("offered", "1/s", Align::Right, 0),
-        Column::new("server CPU", "µs per op", Align::Right, 0),
-        Column::new("server CPU", "cores", Align::Right, 3),
-        Column::new("load CPU", "cores", Align::Right, 0),
-        Column::new("server memory", "peak MiB", Align::Right, 2),
-        Column::new("lag p50", "ms", Align::Right, 4),
-        Column::new("lag p99", "ms", Align::Right, 0),
-        Column::new("", "unsent", Align::Right, 1),
-    ]);
-    // Simulated nodes cost nothing that could be told.
-    let groups: Vec<&Group<'_>> = groups.iter().filter(|group| has_processes(group)).collect();
-    for (index, group) in groups.iter().enumerate() {
-        let before = index.checked_sub(1).map(|before| groups[before].cell);
-        if before.is_some_and(|cell| new_block(cell, group.cell)) {
-            table.rule();
-        }
-        let mut cells = coordinates(group, names, true);
-        cells.truncate(4);
-        cells.extend(costs(group));
-        table.row(cells);
-    }
-    table
-}
-
-fn has_processes(group: &Group<'_>) -> bool {
-    group.trials.iter().any(|trial| !trial.processes.is_empty())
-}
-
-fn costs(group: &Group<'_>) -> Vec<String> {
-    let middle = |measure: fn(&Trial) -> f64, show: fn(f64) -> String| {
-        number::median(&group.each(measure)).map_or(NONE.into(), show)
-    };
-    let cores = |value: f64| format!("{value:.2}");
-    vec![
-        middle(group::server_cpu_per_operation_us, |us| format!("{us:.1}")),
-        middle(|trial| group::server_cpu_s(trial) / trial.measured_s, cores),
-        middle(|trial| group::load_cpu_s(trial) / trial.measured_s, cores),
-        middle(group::server_memory_mib, number::grouped),
-        middle(|trial| verdict::at(&trial.schedule.lag, 50.0), number::ms),
-        middle(|trial| verdict::at(&trial.schedule.lag, 99.0), number::ms),
-        middle(|trial| trial.schedule.unsent as f64, number::grouped),
-    ]
 }
