@@ -60,9 +60,11 @@ mod branch;
 mod clock;
 mod coordinator;
 mod delays;
+mod io;
 mod membership;
 mod peer_clocks;
 mod quorum;
+mod receive;
 mod replica;
 mod routing;
 mod settings;
@@ -79,6 +81,7 @@ mod wheel;
 pub use branch::Branch;
 pub use clock::next_actor;
 pub use delays::{DelayHistogram, Delays};
+pub use io::{ClientTag, Effect, Event, Input, Now, Ticket, Timer};
 pub use routing::Routing;
 pub use settings::{Address, BadSettings, Boot, Settings};
 pub use status::{
@@ -86,10 +89,9 @@ pub use status::{
 };
 
 use bootstrap::Bootstrap;
-use bytes::Bytes;
-use clock::{Clock, Drift};
+use clock::Clock;
 use coordinator::Coordinator;
-use membership::{Beat, Membership, MembershipContext};
+use membership::{Membership, MembershipContext};
 use peer_clocks::{PeerClocks, Sender};
 use quorate_api::{Failure, Header, Message, Operation, Reply, Request};
 use quorate_strategies::NodeId;
@@ -100,178 +102,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use step_context::StepContext;
 use summary::RecordSummary;
-use topology::{ClusterState, Proposed, SYSTEM_PREFIX, TopologyChange};
+use topology::{Proposed, SYSTEM_PREFIX};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
-
-/// The current time. The shell passes it with every input.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Now {
-    /// The monotonic clock, in microseconds. It is used for deadlines and failure detectors.
-    pub mono_us: u64,
-    /// The wall clock, in microseconds since 1970. It is used for versions and expiry.
-    pub wall_us: u64,
-}
-
-/// Identifies a client's request. The shell chooses the number, and gets it back with the reply.
-pub type ClientTag = u64;
-
-/// Identifies a read or a write of the storage. The shell returns the ticket with the result.
-pub type Ticket = u64;
-
-/// An input for a node.
-#[derive(Clone, Debug)]
-pub enum Input {
-    Client {
-        tag: ClientTag,
-        request: Request,
-    },
-    /// A batch of messages from a peer.
-    Peer {
-        header: Header,
-        messages: Vec<Message>,
-    },
-    /// A timer has fired. It may be late, but not early.
-    Timer(Timer),
-    /// The connection to a peer was lost. Messages that were sent to the peer may be lost, too.
-    Disconnected {
-        peer: NodeId,
-    },
-    /// The result of [`Effect::Load`].
-    Loaded {
-        ticket: Ticket,
-        result: Result<Option<Bytes>, String>,
-    },
-    /// An operator asks for members to join or to leave. The reply is that of a write.
-    Change {
-        tag: ClientTag,
-        change: TopologyChange,
-    },
-    /// An operator asks the node to compare its records with those of all other owners now.
-    CompareRecords,
-    /// Pause or resume hinted handoff: nodes that missed writes are repaired only by reads
-    /// meanwhile. Hints are still saved.
-    PauseHints(bool),
-    /// The result of [`Effect::Scan`].
-    Scanned {
-        ticket: Ticket,
-        result: Result<Vec<(Bytes, Bytes)>, String>,
-    },
-    /// The result of [`Effect::Save`]: the record is durable, or the engine is read-only after an
-    /// error.
-    Saved {
-        ticket: Ticket,
-        result: Result<(), String>,
-    },
-}
-
-/// An action that the shell must carry out for the node.
-#[derive(Clone, Debug)]
-pub enum Effect {
-    /// Send a message to a peer. It may be lost.
-    Send {
-        to: NodeId,
-        message: Message,
-    },
-    /// Read the record of a key.
-    Load {
-        ticket: Ticket,
-        key: Bytes,
-    },
-    /// Read the first entries between two keys, without the entries of these keys. Stop after
-    /// `limit` entries, or when they have `bytes` bytes.
-    Scan {
-        ticket: Ticket,
-        after: Bytes,
-        until: Bytes,
-        limit: usize,
-        bytes: usize,
-    },
-    /// Write the record of a key, and return the result when it is durable. Saves must be applied
-    /// in their order.
-    Save {
-        ticket: Ticket,
-        key: Bytes,
-        record: Bytes,
-    },
-    /// Remove a key of the node's own state, in the order of the saves.
-    Remove {
-        key: Bytes,
-    },
-    Reply {
-        tag: ClientTag,
-        reply: Reply,
-    },
-    /// Call `step` with this timer at this time of the monotonic clock. It replaces an earlier
-    /// timer of the same kind.
-    Timer {
-        at_us: u64,
-        timer: Timer,
-    },
-    /// This node has switched to another epoch of the topology. Save this state for its next start,
-    /// and connect to these members.
-    Topology(ClusterState),
-    /// Report an event, for logs and metrics.
-    Event(Event),
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Timer {
-    /// Check which requests have reached their deadline, or need further replicas.
-    Sweep,
-    /// Send heartbeats.
-    Heartbeat,
-    /// Exchange the states of members with one peer.
-    Gossip,
-    /// Ask the failure detectors which peers are up.
-    Judge,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Event {
-    PeerUp {
-        peer: NodeId,
-    },
-    PeerSuspect {
-        peer: NodeId,
-        score: f64,
-    },
-    PeerDown {
-        peer: NodeId,
-    },
-    /// The peer has been down for `failed_after_ms`, and the other members agree.
-    PeerFailed {
-        peer: NodeId,
-    },
-    /// Heartbeats of the peer arrive, but the peer says that it receives none from this node.
-    PeerDeaf {
-        peer: NodeId,
-    },
-    /// The peer's clock is more than `max_clock_drift_ms` ahead of this node's clock. Its batches
-    /// are dropped until the clocks agree again.
-    ClockDrift {
-        peer: NodeId,
-        ahead_ms: u64,
-    },
-    /// The process of this node was paused. It waits for new heartbeats before it decides which
-    /// peers are down.
-    Paused {
-        late_ms: u64,
-    },
-    /// The nodes have agreed on another topology.
-    TopologyChanged {
-        epoch: u64,
-    },
-    /// A rare branch of the code was taken. This needs no reaction.
-    Reached(Branch),
-    /// This node has received all data that it owns from the other owners: its disk was empty, or
-    /// it has gained ranges.
-    Bootstrapped,
-    /// A peer knows a later incarnation of this node. Either the disk was restored from a backup,
-    /// or two nodes have the same id.
-    NewerSelfSeen {
-        incarnation: u64,
-    },
-}
 
 /// The whole protocol state of one node.
 pub struct Node {
@@ -601,111 +433,6 @@ impl Node {
         out: &'a mut Vec<Effect>,
     ) -> (&'a mut Membership, MembershipContext<'a>) {
         (&mut self.membership, MembershipContext { now, counters: &mut self.counters, out })
-    }
-
-    /// Handles a batch of a peer. If the peer's clock is too far ahead, the whole batch is dropped.
-    /// Since this includes heartbeats, the peer counts as down until its clock is right, and its
-    /// versions do not spread.
-    fn peer(&mut self, now: Now, header: Header, messages: Vec<Message>, out: &mut Vec<Effect>) {
-        if header.to != self.settings.id || header.from == self.settings.id {
-            self.counters.misdirected += 1;
-            return;
-        }
-        if !membership::is_plausible(header.incarnation, now) {
-            self.counters.incarnations_ignored += 1;
-            return;
-        }
-        let followed = self.clock.observe(header.clock, header.wall_us, now);
-        if let Err(Drift { ahead_ms }) = followed {
-            self.counters.clock_drift_dropped += 1;
-            self.membership.mute(header.from);
-            out.push(Effect::Event(Event::ClockDrift { peer: header.from, ahead_ms }));
-            return;
-        }
-        self.newest_epoch = self.newest_epoch.max(header.epoch);
-        let Some(sender) = self.peer_clocks.observe(header, self.boot.incarnation, now.mono_us)
-        else {
-            self.counters.copies_dropped += 1;
-            return;
-        };
-        let is_behind = header.epoch < self.routing.epoch()
-            && messages.iter().any(|message| matches!(message, Message::Heartbeat { .. }));
-        if is_behind {
-            self.tell_topology(header.from, out);
-        }
-        let delay_us = now.wall_us.saturating_sub(header.wall_us);
-        for message in messages {
-            self.counters.delays.record(&message, delay_us);
-            self.message(now, header.from, sender, message, out);
-        }
-    }
-
-    /// Handles one message, from a peer or from this node itself.
-    fn message(
-        &mut self,
-        now: Now,
-        from: NodeId,
-        sender: Sender,
-        message: Message,
-        out: &mut Vec<Effect>,
-    ) {
-        match message {
-            Message::Apply { .. }
-            | Message::Merge { .. }
-            | Message::Prepare { .. }
-            | Message::Accept { .. }
-            | Message::Collect { .. }
-            | Message::Read { .. } => {
-                let (_, replica, mut ctx) = self.split(now, out);
-                replica.request(&mut ctx, from, sender, message);
-            }
-            Message::Stored { id: replica::RESTORED, .. }
-            | Message::Refused { id: replica::RESTORED, .. } => {
-                self.restoring = self.restoring.saturating_sub(1);
-            }
-            Message::Applied { id, .. }
-            | Message::Stored { id, .. }
-            | Message::Found { id, .. }
-            | Message::Refused { id, .. } => {
-                let (coordinator, _, mut ctx) = self.split(now, out);
-                coordinator.answer(&mut ctx, id, from, message);
-            }
-            Message::Fetch { id, epoch, after }
-                if epoch == self.routing.epoch() && now.mono_us >= self.settled_us =>
-            {
-                let (_, replica, mut ctx) = self.split(now, out);
-                replica.fetch(&mut ctx, from, id, after);
-            }
-            Message::Fetched { id, records, next, is_new } => {
-                let bootstrap = self.bootstrap.as_mut();
-                if bootstrap.is_some_and(|it| it.answered(now, (from, id), next, is_new)) {
-                    self.restoring += records.len();
-                    let (_, replica, mut ctx) = self.split(now, out);
-                    for (key, record) in records {
-                        replica.restore(&mut ctx, &key, record);
-                    }
-                }
-            }
-            Message::Fetch { .. } => {}
-            Message::Compare { .. } | Message::Records { .. } => {
-                let (coordinator, _, mut ctx) = self.split(now, out);
-                coordinator.compared(&mut ctx, from, message);
-            }
-            Message::Topology { state } => self.told_topology(now, &state, out),
-            Message::Heartbeat { incarnation, hears, unscheduled } => {
-                let (membership, mut ctx) = self.membership_context(now, out);
-                let beat = Beat { incarnation, hears, unscheduled, newest: sender.newest };
-                membership.heard(&mut ctx, from, beat);
-            }
-            Message::Gossip { digests } => {
-                let (membership, mut ctx) = self.membership_context(now, out);
-                membership.on_gossip(&mut ctx, from, &digests);
-            }
-            Message::GossipReply { members, wanted } => {
-                let (membership, mut ctx) = self.membership_context(now, out);
-                membership.on_gossip_reply(&mut ctx, from, members, &wanted);
-            }
-        }
     }
 
     fn timer(&mut self, now: Now, timer: Timer, out: &mut Vec<Effect>) {

@@ -20,6 +20,7 @@
 //! * At most `limits.in_flight` requests wait, and at most as many linger.
 
 mod anti_entropy;
+mod background;
 mod collection;
 mod handoff;
 mod pending;
@@ -33,24 +34,23 @@ mod write;
 use super::step_context::StepContext;
 use super::table::Table;
 use super::wheel::Wheel;
-use super::{ClientTag, Counters, InFlight, Ticket};
+use super::{ClientTag, InFlight};
 use bytes::Bytes;
 use quorate_api::{Failure, Message, Refused, Reply, Request, RequestId};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{Change, Record};
+use quorate_strategies::conflict::Change;
 use quorate_strategies::handoff::Kept;
 use std::collections::{BTreeMap, VecDeque};
 
 use anti_entropy::AntiEntropy;
+use collection::Collection;
 pub use collection::Note;
-use collection::{Collection, TOMBSTONES};
-pub use handoff::HINTS;
 use handoff::Handoff;
 use pending::{ClientRequest, FollowUp, Kind, Pending, conclude};
 use proposal::Proposal;
 use purpose::Purpose;
 use read::Read;
-use stand_ins::{COPIES, StandIns};
+use stand_ins::StandIns;
 use write::Write;
 
 /// The request id of repairs whose answers are ignored. No other request gets this id.
@@ -362,120 +362,6 @@ impl Coordinator {
                 self.handoff.note(ctx, *owner, write.key());
             }
         }
-    }
-
-    /// Repairs owners that missed writes, if some are up again.
-    pub fn hand_off(&mut self, ctx: &mut StepContext) {
-        self.handoff.go_on(ctx);
-        self.stand_ins.go_on(ctx);
-    }
-
-    /// Whether this node holds nothing for other ones.
-    pub fn has_handed_back(&self, counters: &Counters, epoch: u64) -> bool {
-        self.stand_ins.is_settled(counters, epoch)
-    }
-
-    /// Hints were read: repairs their keys.
-    fn hints(&mut self, ctx: &mut StepContext, result: Result<Vec<(Bytes, Bytes)>, String>) {
-        let hints = result.ok().map(|found| found.into_iter().map(|(hint, _)| hint).collect());
-        let Some((node, keys)) = self.handoff.found(hints) else { return };
-        let has_left = !handoff::is_member(ctx, node);
-        for key in keys {
-            if has_left {
-                self.handoff.ended(ctx, node, &key, true);
-            } else if !self.read_for(ctx, &key, Purpose::Handoff { to: node }, None) {
-                self.handoff.skipped(ctx, node, &key);
-            }
-        }
-        self.handoff.go_on(ctx);
-    }
-
-    /// Begins a read for which no client waits. If there is a copy, the owners get it. Returns
-    /// false if that is not possible now.
-    fn read_for(
-        &mut self,
-        ctx: &mut StepContext,
-        key: &Bytes,
-        purpose: Purpose,
-        copy: Option<Record>,
-    ) -> bool {
-        let (tag, kind, key) = (0, Kind::Get, key.clone());
-        let (level, timeout_ms, sloppy) = (None, None, false);
-        let client = ClientRequest { tag, kind, key, level, timeout_ms, sloppy };
-        let is_free = self.reads + self.writes < ctx.settings.limits.in_flight;
-        let read = Read::new(ctx, client, purpose).ok().filter(|_| is_free);
-        read.map(|read| self.begin(ctx, Pending::Read(read.with_copy(copy)))).is_some()
-    }
-
-    /// Removes tombstones that all owners have, if it is time.
-    pub fn collect(&mut self, ctx: &mut StepContext) {
-        self.collection.go_on(ctx);
-    }
-
-    /// Compares the records of this node with those of another owner, if it is time.
-    pub fn compare_records(&mut self, ctx: &mut StepContext) {
-        self.anti_entropy.go_on(ctx);
-    }
-
-    /// Compares the records with those of all other owners, without waiting for the time of each.
-    pub fn compare_all(&mut self, peers: usize) {
-        self.anti_entropy.hurry(peers);
-    }
-
-    pub fn is_comparing(&self) -> bool {
-        self.anti_entropy.is_hurrying()
-    }
-
-    /// A peer compares its records with those of this node.
-    pub fn compared(&mut self, ctx: &mut StepContext, from: NodeId, message: Message) {
-        match message {
-            Message::Compare { epoch, summary } if epoch == ctx.routing.epoch() => {
-                self.anti_entropy.compare(ctx, from, &summary);
-            }
-            Message::Records { epoch, range, hashes, lacks } if epoch == ctx.routing.epoch() => {
-                self.anti_entropy.listed(ctx, from, range, (hashes, lacks));
-            }
-            _ => {}
-        }
-    }
-
-    /// Records were read: hints, or a range in which this node and another owner differ.
-    pub fn scanned(
-        &mut self,
-        ctx: &mut StepContext,
-        ticket: Ticket,
-        result: Result<Vec<(Bytes, Bytes)>, String>,
-    ) {
-        if ticket == HINTS {
-            return self.hints(ctx, result);
-        }
-        if ticket == COPIES {
-            for (key, copy) in self.stand_ins.found(ctx, result) {
-                if !self.read_for(ctx, &key, Purpose::HandBack, Some(copy)) {
-                    self.stand_ins.ended(ctx, &key, false);
-                }
-            }
-            return self.stand_ins.go_on(ctx);
-        }
-        if ticket == TOMBSTONES {
-            for key in self.collection.found(ctx, result.unwrap_or_default()) {
-                if !self.read_for(ctx, &key, Purpose::Collect, None) {
-                    self.collection.ended(ctx, &key, None);
-                }
-            }
-            return;
-        }
-        let found = self.anti_entropy.found(ctx, ticket, result);
-        for (peer, key) in
-            found.into_iter().flat_map(|(peer, keys)| keys.into_iter().map(move |key| (peer, key)))
-        {
-            self.handoff.note(ctx, peer, &key);
-        }
-    }
-
-    /// Whether the result of a scan is for the coordinator.
-    pub fn has_asked(&self, ticket: Ticket) -> bool {
-        [HINTS, TOMBSTONES, COPIES].contains(&ticket) || self.anti_entropy.reads(ticket)
     }
 
     pub fn in_flight(&self) -> InFlight {

@@ -12,6 +12,7 @@ mod watchers;
 mod writes;
 
 use super::*;
+use bytes::Bytes;
 use quorate_api::{Failure, LastHeard, Level, Operation};
 use quorate_config::{Limits, Replication, Timing};
 use quorate_strategies::conflict::{Answer, Record};
@@ -27,7 +28,7 @@ const WALL_US: u64 = 1_770_000_000_000_000;
 
 /// What happens at some instant.
 #[derive(Clone, Debug)]
-enum Happening {
+enum SimEvent {
     Deliver {
         header: Header,
         message: Message,
@@ -72,7 +73,7 @@ struct Cluster {
     wall_offset_us: BTreeMap<NodeId, i64>,
     processes: BTreeMap<NodeId, Process>,
     disks: BTreeMap<NodeId, BTreeMap<Bytes, Bytes>>,
-    agenda: BTreeMap<(u64, u64), Happening>,
+    agenda: BTreeMap<(u64, u64), SimEvent>,
     sequence: u64,
     /// Messages that are lost, and messages that arrive twice.
     loses: Vec<Rule>,
@@ -197,9 +198,9 @@ impl Cluster {
         self.perform(id, out);
     }
 
-    fn schedule(&mut self, at_us: u64, happening: Happening) {
+    fn schedule(&mut self, at_us: u64, event: SimEvent) {
         self.sequence += 1;
-        self.agenda.insert((at_us, self.sequence), happening);
+        self.agenda.insert((at_us, self.sequence), event);
     }
 
     fn perform(&mut self, id: NodeId, effects: Vec<Effect>) {
@@ -217,13 +218,13 @@ impl Cluster {
                         if meets(&self.loses) { 0 } else { 1 + u64::from(meets(&self.repeats)) };
                     for copy in 1..=copies {
                         let message = message.clone();
-                        let happening = Happening::Deliver { header, message };
-                        self.schedule(self.now_us + copy * NETWORK_US, happening);
+                        let event = SimEvent::Deliver { header, message };
+                        self.schedule(self.now_us + copy * NETWORK_US, event);
                     }
                 }
                 Effect::Load { ticket, key } => {
                     let at_us = self.now_us + process.load_us;
-                    self.schedule(at_us, Happening::Load { node, incarnation, ticket, key });
+                    self.schedule(at_us, SimEvent::Load { node, incarnation, ticket, key });
                 }
                 Effect::Scan { ticket, after, until, limit, .. } => {
                     let range = (Bound::Excluded(after), Bound::Excluded(until));
@@ -240,7 +241,7 @@ impl Cluster {
                 }
                 Effect::Timer { at_us, timer } => {
                     process.timers.insert(timer, at_us);
-                    self.schedule(at_us, Happening::Fire { node, incarnation, timer });
+                    self.schedule(at_us, SimEvent::Fire { node, incarnation, timer });
                 }
                 Effect::Topology(_) => {}
                 Effect::Event(event) => self.events.push((id, event)),
@@ -253,7 +254,7 @@ impl Cluster {
         let at_us = (self.now_us + process.save_us).max(process.last_save_at_us);
         process.last_save_at_us = at_us;
         let incarnation = process.incarnation;
-        self.schedule(at_us, Happening::Save { node, incarnation, ticket, key, record });
+        self.schedule(at_us, SimEvent::Save { node, incarnation, ticket, key, record });
     }
 
     /// Lets the next thing happen, if it happens by `until_us`.
@@ -262,19 +263,19 @@ impl Cluster {
             Some(((at_us, _), _)) if *at_us <= until_us => {}
             _ => return false,
         }
-        let ((at_us, _), happening) = self.agenda.pop_first().unwrap();
+        let ((at_us, _), event) = self.agenda.pop_first().unwrap();
         self.now_us = self.now_us.max(at_us);
-        match happening {
-            Happening::Deliver { header, message } => {
+        match event {
+            SimEvent::Deliver { header, message } => {
                 self.step(header.to, Input::Peer { header, messages: vec![message] });
             }
-            Happening::Load { node, incarnation, ticket, key }
+            SimEvent::Load { node, incarnation, ticket, key }
                 if self.incarnations(node, incarnation) =>
             {
                 let result = Ok(self.disks[&node].get(&key).cloned());
                 self.step(node, Input::Loaded { ticket, result });
             }
-            Happening::Save { node, incarnation, ticket, key, record }
+            SimEvent::Save { node, incarnation, ticket, key, record }
                 if self.incarnations(node, incarnation) =>
             {
                 let result = if self.processes[&node].fails_saves {
@@ -289,9 +290,7 @@ impl Cluster {
                 };
                 self.step(node, Input::Saved { ticket, result });
             }
-            Happening::Fire { node, incarnation, timer }
-                if self.incarnations(node, incarnation) =>
-            {
+            SimEvent::Fire { node, incarnation, timer } if self.incarnations(node, incarnation) => {
                 let timers = &mut self.processes.get_mut(&node).unwrap().timers;
                 if timers.get(&timer) == Some(&at_us) {
                     timers.remove(&timer);

@@ -1,0 +1,177 @@
+//! What goes into a step of a node, and what comes out.
+
+use crate::Branch;
+use crate::topology::{ClusterState, TopologyChange};
+use bytes::Bytes;
+use quorate_api::{Header, Message, Reply, Request};
+use quorate_strategies::NodeId;
+
+/// The current time. The shell passes it with every input.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Now {
+    /// The monotonic clock, in microseconds. It is used for deadlines and failure detectors.
+    pub mono_us: u64,
+    /// The wall clock, in microseconds since 1970. It is used for versions and expiry.
+    pub wall_us: u64,
+}
+
+/// Identifies a client's request. The shell chooses the number, and gets it back with the reply.
+pub type ClientTag = u64;
+
+/// Identifies a read or a write of the storage. The shell returns the ticket with the result.
+pub type Ticket = u64;
+
+/// An input for a node.
+#[derive(Clone, Debug)]
+pub enum Input {
+    Client {
+        tag: ClientTag,
+        request: Request,
+    },
+    /// A batch of messages from a peer.
+    Peer {
+        header: Header,
+        messages: Vec<Message>,
+    },
+    /// A timer has fired. It may be late, but not early.
+    Timer(Timer),
+    /// The connection to a peer was lost. Messages that were sent to the peer may be lost, too.
+    Disconnected {
+        peer: NodeId,
+    },
+    /// The result of [`Effect::Load`].
+    Loaded {
+        ticket: Ticket,
+        result: Result<Option<Bytes>, String>,
+    },
+    /// An operator asks for members to join or to leave. The reply is that of a write.
+    Change {
+        tag: ClientTag,
+        change: TopologyChange,
+    },
+    /// An operator asks the node to compare its records with those of all other owners now.
+    CompareRecords,
+    /// Pause or resume hinted handoff: nodes that missed writes are repaired only by reads
+    /// meanwhile. Hints are still saved.
+    PauseHints(bool),
+    /// The result of [`Effect::Scan`].
+    Scanned {
+        ticket: Ticket,
+        result: Result<Vec<(Bytes, Bytes)>, String>,
+    },
+    /// The result of [`Effect::Save`]: the record is durable, or the engine is read-only after an
+    /// error.
+    Saved {
+        ticket: Ticket,
+        result: Result<(), String>,
+    },
+}
+
+/// An action that the shell must carry out for the node.
+#[derive(Clone, Debug)]
+pub enum Effect {
+    /// Send a message to a peer. It may be lost.
+    Send {
+        to: NodeId,
+        message: Message,
+    },
+    /// Read the record of a key.
+    Load {
+        ticket: Ticket,
+        key: Bytes,
+    },
+    /// Read the first entries between two keys, without the entries of these keys. Stop after
+    /// `limit` entries, or when they have `bytes` bytes.
+    Scan {
+        ticket: Ticket,
+        after: Bytes,
+        until: Bytes,
+        limit: usize,
+        bytes: usize,
+    },
+    /// Write the record of a key, and return the result when it is durable. Saves must be applied
+    /// in their order.
+    Save {
+        ticket: Ticket,
+        key: Bytes,
+        record: Bytes,
+    },
+    /// Remove a key of the node's own state, in the order of the saves.
+    Remove {
+        key: Bytes,
+    },
+    Reply {
+        tag: ClientTag,
+        reply: Reply,
+    },
+    /// Call `step` with this timer at this time of the monotonic clock. It replaces an earlier
+    /// timer of the same kind.
+    Timer {
+        at_us: u64,
+        timer: Timer,
+    },
+    /// This node has switched to another epoch of the topology. Save this state for its next start,
+    /// and connect to these members.
+    Topology(ClusterState),
+    /// Report an event, for logs and metrics.
+    Event(Event),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Timer {
+    /// Check which requests have reached their deadline, or need further replicas.
+    Sweep,
+    /// Send heartbeats.
+    Heartbeat,
+    /// Exchange the states of members with one peer.
+    Gossip,
+    /// Ask the failure detectors which peers are up.
+    Judge,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Event {
+    PeerUp {
+        peer: NodeId,
+    },
+    PeerSuspect {
+        peer: NodeId,
+        score: f64,
+    },
+    PeerDown {
+        peer: NodeId,
+    },
+    /// The peer has been down for `failed_after_ms`, and the other members agree.
+    PeerFailed {
+        peer: NodeId,
+    },
+    /// Heartbeats of the peer arrive, but the peer says that it receives none from this node.
+    PeerDeaf {
+        peer: NodeId,
+    },
+    /// The peer's clock is more than `max_clock_drift_ms` ahead of this node's clock. Its batches
+    /// are dropped until the clocks agree again.
+    ClockDrift {
+        peer: NodeId,
+        ahead_ms: u64,
+    },
+    /// The process of this node was paused. It waits for new heartbeats before it decides which
+    /// peers are down.
+    Paused {
+        late_ms: u64,
+    },
+    /// The nodes have agreed on another topology.
+    TopologyChanged {
+        epoch: u64,
+    },
+    /// A rare branch of the code was taken. This needs no reaction.
+    Reached(Branch),
+    /// This node has received all data that it owns from the other owners: its disk was empty, or
+    /// it has gained ranges.
+    Bootstrapped,
+    /// A peer knows a later incarnation of this node. Either the disk was restored from a backup,
+    /// or two nodes have the same id.
+    NewerSelfSeen {
+        incarnation: u64,
+    },
+}

@@ -1,0 +1,121 @@
+//! Hands each message to the part of the node that it is for.
+
+use crate::clock::Drift;
+use crate::membership::{self, Beat};
+use crate::peer_clocks::Sender;
+use crate::{Effect, Event, Node, Now, replica};
+use quorate_api::{Header, Message};
+use quorate_strategies::NodeId;
+
+impl Node {
+    /// Handles a batch of a peer. If the peer's clock is too far ahead, the whole batch is dropped.
+    /// Since this includes heartbeats, the peer counts as down until its clock is right, and its
+    /// versions do not spread.
+    pub(super) fn peer(
+        &mut self,
+        now: Now,
+        header: Header,
+        messages: Vec<Message>,
+        out: &mut Vec<Effect>,
+    ) {
+        if header.to != self.settings.id || header.from == self.settings.id {
+            self.counters.misdirected += 1;
+            return;
+        }
+        if !membership::is_plausible(header.incarnation, now) {
+            self.counters.incarnations_ignored += 1;
+            return;
+        }
+        let followed = self.clock.observe(header.clock, header.wall_us, now);
+        if let Err(Drift { ahead_ms }) = followed {
+            self.counters.clock_drift_dropped += 1;
+            self.membership.mute(header.from);
+            out.push(Effect::Event(Event::ClockDrift { peer: header.from, ahead_ms }));
+            return;
+        }
+        self.newest_epoch = self.newest_epoch.max(header.epoch);
+        let Some(sender) = self.peer_clocks.observe(header, self.boot.incarnation, now.mono_us)
+        else {
+            self.counters.copies_dropped += 1;
+            return;
+        };
+        let is_behind = header.epoch < self.routing.epoch()
+            && messages.iter().any(|message| matches!(message, Message::Heartbeat { .. }));
+        if is_behind {
+            self.tell_topology(header.from, out);
+        }
+        let delay_us = now.wall_us.saturating_sub(header.wall_us);
+        for message in messages {
+            self.counters.delays.record(&message, delay_us);
+            self.message(now, header.from, sender, message, out);
+        }
+    }
+
+    /// Handles one message, from a peer or from this node itself.
+    pub(super) fn message(
+        &mut self,
+        now: Now,
+        from: NodeId,
+        sender: Sender,
+        message: Message,
+        out: &mut Vec<Effect>,
+    ) {
+        match message {
+            Message::Apply { .. }
+            | Message::Merge { .. }
+            | Message::Prepare { .. }
+            | Message::Accept { .. }
+            | Message::Collect { .. }
+            | Message::Read { .. } => {
+                let (_, replica, mut ctx) = self.split(now, out);
+                replica.request(&mut ctx, from, sender, message);
+            }
+            Message::Stored { id: replica::RESTORED, .. }
+            | Message::Refused { id: replica::RESTORED, .. } => {
+                self.restoring = self.restoring.saturating_sub(1);
+            }
+            Message::Applied { id, .. }
+            | Message::Stored { id, .. }
+            | Message::Found { id, .. }
+            | Message::Refused { id, .. } => {
+                let (coordinator, _, mut ctx) = self.split(now, out);
+                coordinator.answer(&mut ctx, id, from, message);
+            }
+            Message::Fetch { id, epoch, after }
+                if epoch == self.routing.epoch() && now.mono_us >= self.settled_us =>
+            {
+                let (_, replica, mut ctx) = self.split(now, out);
+                replica.fetch(&mut ctx, from, id, after);
+            }
+            Message::Fetched { id, records, next, is_new } => {
+                let bootstrap = self.bootstrap.as_mut();
+                if bootstrap.is_some_and(|it| it.answered(now, (from, id), next, is_new)) {
+                    self.restoring += records.len();
+                    let (_, replica, mut ctx) = self.split(now, out);
+                    for (key, record) in records {
+                        replica.restore(&mut ctx, &key, record);
+                    }
+                }
+            }
+            Message::Fetch { .. } => {}
+            Message::Compare { .. } | Message::Records { .. } => {
+                let (coordinator, _, mut ctx) = self.split(now, out);
+                coordinator.compared(&mut ctx, from, message);
+            }
+            Message::Topology { state } => self.told_topology(now, &state, out),
+            Message::Heartbeat { incarnation, hears, unscheduled } => {
+                let (membership, mut ctx) = self.membership_context(now, out);
+                let beat = Beat { incarnation, hears, unscheduled, newest: sender.newest };
+                membership.heard(&mut ctx, from, beat);
+            }
+            Message::Gossip { digests } => {
+                let (membership, mut ctx) = self.membership_context(now, out);
+                membership.on_gossip(&mut ctx, from, &digests);
+            }
+            Message::GossipReply { members, wanted } => {
+                let (membership, mut ctx) = self.membership_context(now, out);
+                membership.on_gossip_reply(&mut ctx, from, members, &wanted);
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+//! One change to the record of a key: a new version, a merge, or a step of Paxos.
+
+use super::arrivals::Arrivals;
+use super::latch::{Job, Latch, Work};
+use super::{Change, Confirmation, Save, acceptor, is_expired, refuse, tombstones};
+use crate::step_context::StepContext;
+use crate::table::Table;
+use crate::{Effect, storage, summary};
+use bytes::Bytes;
+use quorate_api::{Message, Refused};
+use quorate_strategies::conflict::{Record, Stamp};
+
+/// The largest record, with all its siblings. An engine must be able to write it in one batch. A
+/// single write may fill only an N-th of it. So the records of N replicas can still be merged after
+/// a network partition.
+const RECORD_BYTES: usize = (32 << 20) - (128 << 10);
+
+/// Makes one change to the newest record of a key. Saves the result if it differs.
+pub(super) fn make_change(
+    ctx: &mut StepContext,
+    latch: &mut Latch,
+    (saves, arrivals): (&mut Table<Save>, &mut Arrivals),
+    key: &Bytes,
+    work: Work,
+) {
+    let Work { from, id, sent_us, expires_us, job } = work;
+    if is_expired(ctx, expires_us) {
+        return refuse(ctx, from, id, Refused::Expired);
+    }
+    let held = latch.record.as_ref();
+    let is_linearizable = ctx.is_linearizable(&storage::client_key(key));
+    let (mut token, mut newer_version, mut promises) = (None, None, false);
+    let made = match job {
+        Job::Apply { change, context, attempt } => {
+            let stamp = Stamp { attempt, ..ctx.stamp() };
+            let issued = ctx.resolver.apply(held, &change, context.as_deref(), stamp);
+            let issued = issued.map_err(|refusal| Refused::Resolver(refusal.to_string()));
+            issued.and_then(|issued| {
+                token = Some(issued.token);
+                bounded(issued.record, RECORD_BYTES / ctx.settings.replication.n)
+            })
+        }
+        Job::Prepare { ballot } => {
+            promises = true;
+            acceptor::prepare(held, ballot)
+        }
+        Job::Accept { ballot, record } => acceptor::accept(held, ballot, record),
+        Job::Merge { record, .. } => Ok(match held {
+            None => record,
+            Some(held) if is_linearizable => acceptor::merge(held, &record),
+            Some(held) => {
+                newer_version = ctx.resolver.newer_version(&record, held);
+                newer_version.take_if(|_| arrivals.is_after(key, sent_us));
+                ctx.resolver.merge(held, &record)
+            }
+        }),
+        Job::Collect { hash } => return tombstones::collect(ctx, latch, key, hash),
+    };
+    let record = match made.and_then(|record| bounded(record, RECORD_BYTES)) {
+        Ok(record) => record,
+        Err(reason) => return refuse(ctx, from, id, reason),
+    };
+    let answer = match promises {
+        true => Confirmation::Promised(record.clone()),
+        false => Confirmation::Stored { newer_version },
+    };
+    let change = Change { from, id, answer };
+    if let Some(token) = token {
+        ctx.send(from, Message::Applied { id, record: record.clone(), token });
+    }
+    if latch.record.as_ref() == Some(&record) {
+        ctx.counters.unchanged += 1;
+        return confirm_unchanged(ctx, latch, saves, change);
+    }
+    if !ctx.resolver.needs_record() {
+        arrivals.note(key, ctx.now.mono_us);
+    }
+    let save = Save { key: key.clone(), request: change, also: Vec::new() };
+    let ticket = saves.insert(save);
+    latch.saves += 1;
+    latch.last_save = ticket;
+    let encoded = record.encode();
+    if !is_linearizable {
+        let before = std::mem::replace(&mut latch.hash, summary::hash(key, &encoded));
+        if !storage::is_copy(key) {
+            ctx.summary.change(key, before, latch.hash);
+            tombstones::note(
+                ctx,
+                key,
+                record.ends_at_ms(),
+                held.is_some_and(|it| it.ends_at_ms().is_some()),
+            );
+        }
+    }
+    ctx.out.push(Effect::Save { ticket, key: key.clone(), record: encoded });
+    latch.record = Some(record);
+}
+
+/// Refuses a record that is too large.
+fn bounded(record: Record, most: usize) -> Result<Record, Refused> {
+    let bytes = record.encoded_len();
+    // A record with a single value is always allowed, since the value has its own limit.
+    let most = if record.siblings.len() == 1 { RECORD_BYTES } else { most };
+    if bytes <= most {
+        return Ok(record);
+    }
+    let why = format!("all values of the key together have {bytes} bytes; allowed: {most}");
+    Err(Refused::Resolver(why))
+}
+
+/// Acknowledges a change that did not change the record: at once, or after the last save if the
+/// record is still being saved.
+fn confirm_unchanged(
+    ctx: &mut StepContext,
+    latch: &Latch,
+    saves: &mut Table<Save>,
+    change: Change,
+) {
+    match saves.get_mut(latch.last_save) {
+        Some(save) => save.also.push(change),
+        None => change.confirm(ctx),
+    }
+}
