@@ -184,6 +184,8 @@ pub enum Refused {
     /// This replica cannot store anything any more. It has created no version.
     #[error("this replica takes no writes since an earlier error of its disk")]
     ReadOnly,
+    #[error("its disk is nearly full (`limits.disk_reserve_mib`), so it takes only deletes")]
+    DiskFull,
     /// This replica has started with an empty disk, and is still reading its data from the other
     /// owners.
     #[error("this replica has an empty disk and reads its data from the others")]
@@ -300,6 +302,9 @@ pub enum Failure {
     Refused { acks: u32, needed: u32, reason: String, maybe_done: bool },
     #[error("overloaded: {what}; retry later")]
     Overloaded { what: String },
+    /// Unlike an overload, this does not pass by itself: the client must ask less often.
+    #[error("rate limited: more than {per_s} requests a second for this key; do not retry")]
+    RateLimited { per_s: u32 },
     #[error("invalid request: {0}")]
     Invalid(String),
     /// A linearizable key has another version than the one that the client named. `context`: the
@@ -349,7 +354,10 @@ impl Failure {
     pub fn may_be_retried(&self) -> bool {
         let is_final = matches!(
             self,
-            Failure::Invalid(_) | Failure::RejectedByResolver(_) | Failure::OtherVersion { .. }
+            Failure::Invalid(_)
+                | Failure::RejectedByResolver(_)
+                | Failure::OtherVersion { .. }
+                | Failure::RateLimited { .. }
         );
         self.outcome() == Outcome::NotDone && !is_final
     }

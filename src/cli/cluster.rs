@@ -128,10 +128,7 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
             let running = settled(client).await;
             if let Some(damaged) = running.iter().find(|status| !status.problem.is_empty()) {
                 let id = NodeId(damaged.id);
-                return Ok(Err(format!(
-                    "{id} {}; start it with an empty folder, and it reads its data from the others",
-                    damaged.problem
-                )));
+                return Ok(Err(format!("{id} {}", damaged.problem)));
             }
             let differing = running.iter().map(|status| status.differing_keys);
             let sum = differing.sum::<u64>();

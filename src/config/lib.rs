@@ -291,11 +291,30 @@ pub struct Limits {
     /// Requests that one coordinator works on at once. It refuses more as "overloaded".
     #[schemars(range(min = 1, max = IN_FLIGHT_MAX / 2))]
     pub in_flight: usize,
+    /// Requests for one key that one coordinator takes in a second. It refuses more as "rate
+    /// limited", which clients must not retry. 0: no limit.
+    #[schemars(range(min = 0, max = 1_000_000_000))]
+    pub key_requests_per_s: u32,
+    /// With less free space on its disk, a node takes deletes but no other writes. Flushes and
+    /// compactions need the rest.
+    #[schemars(range(min = 0, max = 1_000_000_000))]
+    pub disk_reserve_mib: u64,
+    /// The most hints that a node keeps for another one, and the most records that it keeps for
+    /// all others. Anti-entropy repairs the rest.
+    #[schemars(range(min = 1, max = 1_000_000_000))]
+    pub hints_mib: u64,
 }
 
 impl Default for Limits {
     fn default() -> Self {
-        Limits { key_bytes: 256, value_bytes: 1 << 20, in_flight: 65_536 }
+        Limits {
+            key_bytes: 256,
+            value_bytes: 1 << 20,
+            in_flight: 65_536,
+            key_requests_per_s: 0,
+            disk_reserve_mib: 256,
+            hints_mib: 1_024,
+        }
     }
 }
 

@@ -68,6 +68,10 @@ pub struct DiskFault {
     /// Each read and each synchronisation takes so much longer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub slow: Option<Delay>,
+    /// Each file is written at most so fast.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 10_000))]
+    pub bytes_per_s: Option<u64>,
     /// Every write fails, as without space.
     pub full: bool,
     /// Probability that a read or a write fails.
@@ -75,6 +79,13 @@ pub struct DiskFault {
     pub errors: f64,
     /// Synchronisations do nothing: what is written meanwhile is lost if the process is killed.
     pub ignores_syncs: bool,
+}
+
+impl DiskFault {
+    /// How long it takes to write so many bytes.
+    pub fn write_us(&self, bytes: usize) -> u64 {
+        self.bytes_per_s.map_or(0, |per_s| bytes as u64 * 1_000_000 / per_s.max(1))
+    }
 }
 
 /// How far the clocks of a node are off.

@@ -54,6 +54,8 @@ pub enum Input {
     /// Pause or resume hinted handoff: nodes that missed writes are repaired only by reads
     /// meanwhile. Hints are still saved.
     PauseHints(bool),
+    /// Whether the disk has less free space than `limits.disk_reserve_mib`.
+    LacksSpace(bool),
     /// The result of [`Effect::Scan`].
     Scanned {
         ticket: Ticket,

@@ -135,6 +135,8 @@ pub struct Node {
     local: VecDeque<Message>,
     peer_clocks: PeerClocks,
     newest_epoch: u64,
+    /// The time of the latest step.
+    stepped_us: u64,
     /// When the `Sweep` timer fires, if it is set.
     sweep_at_us: Option<u64>,
     /// Set after the process was suspended. The first number is the time until which old requests
@@ -196,6 +198,7 @@ impl Node {
             local: VecDeque::new(),
             peer_clocks: PeerClocks::new(now.mono_us + heartbeat_us),
             newest_epoch: settings.topology.epoch,
+            stepped_us: now.mono_us,
             sweep_at_us: None,
             suspended: None,
             settings,
@@ -247,6 +250,7 @@ impl Node {
 
     /// Handles one input. Adds the resulting effects to `out`, in order.
     pub fn step(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
+        self.stepped_us = now.mono_us;
         self.notice_suspension(now);
         match input {
             Input::Client { tag, request } if request.key.starts_with(SYSTEM_PREFIX) => {
@@ -260,6 +264,7 @@ impl Node {
                 self.coordinator.compare_all(members.saturating_sub(1));
             }
             Input::PauseHints(pause) => self.coordinator.handoff.is_paused = pause,
+            Input::LacksSpace(lacks) => self.replica.lacks_space = lacks,
             Input::Client { tag, request } => {
                 let (coordinator, _, mut ctx) = self.split(now, out);
                 coordinator.client(&mut ctx, tag, request);
@@ -369,6 +374,8 @@ impl Node {
             members: self.membership.status(&self.settings, &self.routing.shares()),
             in_flight: self.in_flight(),
             behind: self.coordinator.handoff.behind(),
+            unacknowledged: self.coordinator.unacknowledged(self.stepped_us),
+            lacks_space: self.replica.lacks_space,
             hints_paused: self.coordinator.handoff.is_paused,
             is_comparing: self.coordinator.is_comparing(),
             counters: self.counters.clone(),
@@ -377,6 +384,11 @@ impl Node {
 
     pub fn counters(&self) -> &Counters {
         &self.counters
+    }
+
+    /// The most requests that may wait.
+    pub fn in_flight_limit(&self) -> usize {
+        self.settings.limits.in_flight
     }
 
     /// The requests and storage operations in progress.

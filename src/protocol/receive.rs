@@ -67,8 +67,9 @@ impl Node {
             | Message::Accept { .. }
             | Message::Collect { .. }
             | Message::Read { .. } => {
-                let (_, replica, mut ctx) = self.split(now, out);
-                replica.request(&mut ctx, from, sender, message);
+                let (coordinator, replica, mut ctx) = self.split(now, out);
+                let copies_bytes = coordinator.stand_ins.bytes(ctx.counters);
+                replica.request(&mut ctx, (from, sender), message, copies_bytes);
             }
             Message::Stored { id: replica::RESTORED, .. }
             | Message::Refused { id: replica::RESTORED, .. } => {

@@ -3,6 +3,7 @@
 use crate::delays::Delays;
 use quorate_strategies::partitioning::Share;
 use quorate_strategies::{Member, NodeId};
+use std::collections::BTreeMap;
 
 /// Whether a member is alive, as one node sees it. Other nodes may see it differently.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -73,7 +74,11 @@ pub struct Status {
     /// Members that may have missed writes, as far as this node knows, and for how many
     /// microseconds it has known. It repairs them once they are up.
     pub behind: Vec<(NodeId, u64)>,
+    /// For how many microseconds each member has owed the acknowledgement of its oldest write.
+    pub unacknowledged: BTreeMap<NodeId, u64>,
     pub hints_paused: bool,
+    /// Whether the disk is nearly full.
+    pub lacks_space: bool,
     /// Whether it compares its records with those of others at the moment.
     pub is_comparing: bool,
     pub counters: Counters,
@@ -128,6 +133,7 @@ pub struct Outcomes {
     pub invalid: u64,
     pub too_few_replicas: u64,
     pub overloaded: u64,
+    pub rate_limited: u64,
     pub timed_out: u64,
     pub refused: u64,
 }
@@ -155,8 +161,12 @@ pub struct Counters {
     pub hints: u64,
     /// Hints that were removed, because the owner has the write now.
     pub hints_done: u64,
+    /// Hints that were not saved, because there are `limits.hints_mib` of them.
+    pub hints_dropped: u64,
     /// Sloppy quorums: writes of copies that this node has saved for owners that were down.
     pub copies_held: u64,
+    /// The bytes of these writes.
+    pub copied_bytes: u64,
     /// Copies whose owners have them now.
     pub copies_returned: u64,
     /// Comparisons of its records with those of another owner that this node has begun.
@@ -165,6 +175,8 @@ pub struct Counters {
     pub comparison_bytes: u64,
     /// Keys whose owners differed in a comparison.
     pub differing_keys: u64,
+    /// Parts of the token space that differed, by peer: the leaves of a Merkle tree.
+    pub differing_parts: BTreeMap<NodeId, u64>,
     /// Tombstones and expired values that this replica has removed.
     pub collected: u64,
     /// Records that this node has removed, because it does not own them any more.

@@ -57,6 +57,10 @@ impl<T> Table<T> {
         slot.is_some_and(|slot| slot.id == id && slot.value.is_some())
     }
 
+    pub fn values(&self) -> impl Iterator<Item = &T> {
+        self.slots.iter().filter_map(|slot| slot.value.as_ref())
+    }
+
     /// The ids of all values.
     pub fn ids(&self) -> Vec<u64> {
         self.slots.iter().filter(|slot| slot.value.is_some()).map(|slot| slot.id).collect()

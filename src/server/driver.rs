@@ -149,8 +149,7 @@ impl Driver {
                 let tag = self.state.waiting.insert(pending);
                 self.step(now, Input::Change { tag, change });
             }
-            Inbound::CompareRecords => self.step(now, Input::CompareRecords),
-            Inbound::PauseHints(pause) => self.step(now, Input::PauseHints(pause)),
+            Inbound::Input(input) => self.step(now, input),
             Inbound::Status(reply) => {
                 let (node, members) = (self.node.status(), self.node.cluster_state());
                 let report = Report { node, members, driver: self.stats() };
@@ -216,6 +215,12 @@ impl Driver {
                 let failure = Failure::Overloaded { what: what.to_string() };
                 self.reply(now, tag, Reply::Failed(failure));
             }
+            _ if kind == Kind::Get
+                && self.state.waiting.len() < self.node.in_flight_limit()
+                && self.state.waiting.join(tag, &request) =>
+            {
+                self.state.stats.coalesced += 1
+            }
             _ => self.step(now, Input::Client { tag, request }),
         }
     }
@@ -251,6 +256,7 @@ impl Driver {
 
     /// Carries out all effects, and those that follow from them at once.
     fn carry_out(&mut self, now: Now) {
+        self.state.waiting.end_joining();
         while !self.state.effects.is_empty() {
             let mut effects = std::mem::take(&mut self.state.spare);
             std::mem::swap(&mut effects, &mut self.state.effects);
@@ -336,14 +342,17 @@ impl Driver {
         self.state.failed = self.identity.keep(self.shared.fingerprint, members).err();
     }
 
-    fn reply(&mut self, now: Now, tag: ClientTag, reply: Reply) {
-        let Some(Pending { waiter, kind, since_us, .. }) = self.state.waiting.remove(tag) else {
-            return;
-        };
-        if !matches!(reply, Reply::Failed(_)) {
-            self.state.stats.latencies[kind as usize].record(now.mono_us - since_us);
+    fn reply(&mut self, now: Now, mut tag: ClientTag, reply: Reply) {
+        while let Some(Pending { waiter, kind, since_us, .. }) = self.state.waiting.remove(tag) {
+            if !matches!(reply, Reply::Failed(_)) {
+                self.state.stats.latencies[kind as usize].record(now.mono_us - since_us);
+            }
+            let Some(next) = self.state.waiting.follower(tag) else {
+                return self.answer(waiter, reply);
+            };
+            self.answer(waiter, reply.clone());
+            tag = next;
         }
-        self.answer(waiter, reply);
     }
 
     fn answer(&mut self, waiter: Waiter, reply: Reply) {

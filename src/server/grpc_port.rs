@@ -14,6 +14,7 @@ use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::join;
 use super::socket::Stream;
+use quorate_protocol::Input;
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
 use quorate_wire::{Ask, Told};
 use socket2::{SockRef, TcpKeepalive};
@@ -147,8 +148,8 @@ impl GrpcPort {
     async fn answer(&self, frame: Frame) -> io::Result<Told> {
         let ask = frame.open::<Ask>()?.0;
         match ask {
-            Ask::Repair => self.tell(Inbound::CompareRecords).await?,
-            Ask::Hints { pause } => self.tell(Inbound::PauseHints(pause)).await?,
+            Ask::Repair => self.tell(Inbound::Input(Input::CompareRecords)).await?,
+            Ask::Hints { pause } => self.tell(Inbound::Input(Input::PauseHints(pause))).await?,
             _ => {}
         }
         Ok(match ask {

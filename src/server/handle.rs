@@ -2,6 +2,7 @@
 
 use super::inbox::{Gone, Inbound, Report, Sender};
 use super::shared::Shared;
+use super::space::LACKS_SPACE;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_config::NodeConfig;
 use quorate_protocol::{Health, MemberChange};
@@ -76,7 +77,11 @@ impl NodeHandle {
             differing_keys: status.counters.differing_keys,
             behind_for_ms: status.behind.iter().map(|(_, for_us)| for_us / 1_000).collect(),
             hints_paused: status.hints_paused,
-            problem: self.storage.problem().unwrap_or_default(),
+            problem: self
+                .storage
+                .problem()
+                .or_else(|| status.lacks_space.then(|| LACKS_SPACE.to_string()))
+                .unwrap_or_default(),
             hot_keys: hot_keys.map(|(key, share)| HotKey { key, share }).collect(),
         }
     }

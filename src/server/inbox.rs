@@ -6,7 +6,7 @@ use bytes::Bytes;
 use mio::{Poll, Token, Waker};
 use quorate_api::{Reply, Request};
 use quorate_protocol::topology::{ClusterState, TopologyChange};
-use quorate_protocol::{Status, Ticket};
+use quorate_protocol::{Input, Status, Ticket};
 use quorate_wire::frame::{Frame, Frames};
 use std::io;
 use std::sync::Arc;
@@ -58,10 +58,8 @@ pub enum Inbound {
         change: TopologyChange,
         reply: oneshot::Sender<Reply>,
     },
-    /// Compare the records with those of the others now.
-    CompareRecords,
-    /// Repair no owners that missed writes, until it is taken back.
-    PauseHints(bool),
+    /// Goes to the node as it is.
+    Input(Input),
     Status(oneshot::Sender<Box<Report>>),
     /// Take no more requests of clients, and answer when every one has its reply.
     Drain(oneshot::Sender<()>),

@@ -58,6 +58,7 @@ mod process;
 mod sessions;
 mod shared;
 mod socket;
+mod space;
 mod start;
 mod storage;
 #[cfg(test)]

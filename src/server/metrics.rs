@@ -36,6 +36,8 @@ pub struct DriverStats {
     pub writes_refused: [u64; 4],
     /// Changes of peers that were refused because too much waited for the disk.
     pub changes_refused: u64,
+    /// Reads that got the reply of an equal one.
+    pub coalesced: u64,
     /// Bytes that wait for the disk.
     pub saves_bytes: u64,
     /// Messages of peers that could not be decoded.
@@ -145,6 +147,10 @@ fn requests(registry: &mut Registry, report: &Report) {
     });
     let rows = rows.map(|(labels, count)| (labels, ConstCounter::new(count))).collect();
     registry.register("requests", "Requests of clients by kind and outcome", Family(rows));
+    counters(
+        registry,
+        [("reads_coalesced", "Reads that got the reply of an equal one", driver.coalesced)],
+    );
     let rows = Kind::ALL.map(|kind| (kind.name(), &driver.latencies[kind as usize]));
     registry.register(
         "request_duration_seconds",
@@ -176,12 +182,13 @@ fn requests(registry: &mut Registry, report: &Report) {
     );
 }
 
-fn by_outcome(outcomes: &Outcomes) -> [(&'static str, u64); 6] {
+fn by_outcome(outcomes: &Outcomes) -> [(&'static str, u64); 7] {
     [
         ("done", outcomes.done),
         ("invalid", outcomes.invalid),
         ("too_few_replicas", outcomes.too_few_replicas),
         ("overloaded", outcomes.overloaded),
+        ("rate_limited", outcomes.rate_limited),
         ("timed_out", outcomes.timed_out),
         ("refused", outcomes.refused),
     ]
@@ -200,6 +207,7 @@ fn replication(registry: &mut Registry, report: &Report) {
             ("never_acknowledged", silent, of.never_acknowledged),
             ("hints", "Hints kept for replicas that missed a write", of.hints),
             ("hints_done", "Hints whose replica has the write now", of.hints_done),
+            ("hints_dropped", "Hints and copies that found no room", of.hints_dropped),
             ("copies_held", "Writes saved for owners that were down", of.copies_held),
             ("copies_returned", "Copies that their owners have now", of.copies_returned),
             ("comparisons", "Comparisons of records begun with other owners", of.comparisons),
@@ -260,6 +268,15 @@ fn peers(registry: &mut Registry, report: &Report) {
         "Messages dropped: the peer's queue was full, or they waited too long for a connection",
         by("peer", ConstCounter::new, dropped),
     );
+    let owed = node
+        .members
+        .iter()
+        .map(|it| (it.id, node.unacknowledged.get(&it.id).map_or(0.0, |us| *us as f64 / 1e6)));
+    let about = "Age of the oldest write that a replica has not acknowledged";
+    registry.register("unacknowledged_seconds", about, by("peer", ConstGauge::new, owed));
+    let parts = node.counters.differing_parts.iter().map(|(peer, count)| (peer, *count));
+    let about = "Leaves of the hash tree in which a peer lacked records";
+    registry.register("differing_leaves", about, by("peer", ConstCounter::new, parts));
     let sent = &driver.sent;
     counters(
         registry,

@@ -12,6 +12,7 @@ use super::join::join;
 use super::layout::{Layout, fingerprint};
 use super::peers::{LinkContext, Peers};
 use super::shared::Shared;
+use super::space::watch_space;
 use super::storage::{Commits, Storage};
 use super::{DRAIN, HTTP2_FRAME_BYTES, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, faults, http};
 use axum::serve::ListenerExt;
@@ -197,6 +198,7 @@ impl Running {
             config,
             storage: Arc::clone(&storage),
         });
+        tokio::spawn(watch_space(Arc::clone(&node)));
         let grpc = serve_grpc(listeners.grpc, &node, &closing, &ended);
         let http = serve_http(listeners.http, node, &closing);
         let _identity = identity;

@@ -365,10 +365,11 @@ impl Storage {
 
     /// What keeps this node from reading all its records.
     pub fn problem(&self) -> Option<String> {
+        const HELP: &str = "start it with an empty folder, and it reads its data from the others";
         let reported = self.reported.lock();
         let is_new = self.clocks.true_us().saturating_sub(reported.seen_us) < 2 * REPORTED_US;
         let is_there = is_new && !reported.error.is_empty();
-        is_there.then(|| format!("cannot read all its records: {}", reported.error))
+        is_there.then(|| format!("cannot read all its records: {}; {HELP}", reported.error))
     }
 
     /// Lets the threads finish what is queued, and waits for them. Blocks.

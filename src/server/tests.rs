@@ -293,3 +293,22 @@ fn a_client_that_reads_nothing_delays_no_other_and_gets_every_reply_later() {
     running.join().unwrap().unwrap();
     storage.stop();
 }
+
+#[test]
+fn equal_reads_of_one_batch_cost_one_read_and_later_ones_cost_another() {
+    let (driver, inbox, storage) = driver(Arc::new(Memory::default()));
+    let running = thread::spawn(move || driver.run());
+    let (mut client, mut frames) = (connect(&inbox), Frames::default());
+    for round in 1..=2 {
+        client.write_all(&frame(Operation::Get).repeat(10)).unwrap();
+        let answers = replies(&mut client, &mut frames);
+        assert_eq!(answers, vec![(7, Reply::Read(Default::default())); 10]);
+        let (reply, status) = oneshot::channel();
+        inbox.blocking_send(Inbound::Status(reply)).unwrap();
+        let report = status.blocking_recv().unwrap();
+        assert_eq!((report.node.counters.gets.done, report.driver.coalesced), (round, 9 * round));
+    }
+    inbox.blocking_send(Inbound::End).unwrap();
+    running.join().unwrap().unwrap();
+    storage.stop();
+}

@@ -2,11 +2,18 @@
 //!
 //! A tag consists of a slot and a count of the slot's uses, so that a late reply to an earlier use
 //! is recognised.
+//!
+//! Equal reads share one reply if all of them have arrived before any replica was read. A later
+//! read must not join: a write may have been acknowledged in between.
 
 use super::inbox::SessionId;
-use quorate_api::Reply;
+use quorate_api::{Reply, Request};
 use quorate_protocol::ClientTag;
 use tokio::sync::oneshot;
+use xxhash_rust::xxh3::xxh3_64;
+
+/// So many different reads can be joined at a time.
+const JOINABLE: usize = 32;
 
 /// Where a reply goes.
 pub enum Waiter {
@@ -47,10 +54,14 @@ pub struct Waiting {
     slots: Vec<Slot>,
     free: Vec<u32>,
     bytes: usize,
+    /// Reads for which no replica was read yet: the hash of the key, the request, the last tag.
+    joinable: Vec<(u64, Request, ClientTag)>,
 }
 
 #[derive(Default)]
 struct Slot {
+    /// The read that gets the same reply.
+    follower: Option<ClientTag>,
     uses: u32,
     pending: Option<Pending>,
 }
@@ -65,8 +76,33 @@ impl Waiting {
         let slot = &mut self.slots[index as usize];
         slot.uses = slot.uses.wrapping_add(1);
         self.bytes += pending.bytes;
-        slot.pending = Some(pending);
+        (slot.pending, slot.follower) = (Some(pending), None);
         (u64::from(slot.uses) << 32) | u64::from(index)
+    }
+
+    /// Lets a read wait for the reply of an equal one. False: there is none.
+    pub fn join(&mut self, tag: ClientTag, read: &Request) -> bool {
+        let hash = xxh3_64(&read.key);
+        let equal =
+            self.joinable.iter_mut().find(|(known, other, _)| *known == hash && other == read);
+        if let Some((.., last)) = equal {
+            self.slots[std::mem::replace(last, tag) as u32 as usize].follower = Some(tag);
+            return true;
+        }
+        if self.joinable.len() < JOINABLE {
+            self.joinable.push((hash, read.clone(), tag));
+        }
+        false
+    }
+
+    /// Must be called before any effect of the node is carried out.
+    pub fn end_joining(&mut self) {
+        self.joinable.clear();
+    }
+
+    /// Who gets the same reply as the tag that was just removed.
+    pub fn follower(&self, tag: ClientTag) -> Option<ClientTag> {
+        self.slots[tag as u32 as usize].follower
     }
 
     /// Who waits under this tag; nobody the second time.

@@ -167,6 +167,7 @@ fn encode_failure(failure: quorate_api::Failure) -> Failure {
             shape(Kind::Disconnected, 0, 0, String::new(), maybe_done)
         }
         F::Overloaded { what } => shape(Kind::Overloaded, 0, 0, what, false),
+        F::RateLimited { per_s } => shape(Kind::RateLimited, 0, per_s, String::new(), false),
         F::Invalid(reason) => shape(Kind::Invalid, 0, 0, reason, false),
         F::OtherVersion { context } => {
             Failure { context, ..shape(Kind::OtherVersion, 0, 0, String::new(), false) }
@@ -189,6 +190,7 @@ fn decode_failure(failure: Failure) -> Result<quorate_api::Failure, Malformed> {
         Kind::Refused => F::Refused { acks, needed, reason, maybe_done },
         Kind::Disconnected => F::Disconnected { maybe_done },
         Kind::Overloaded => F::Overloaded { what: reason },
+        Kind::RateLimited => F::RateLimited { per_s: needed },
         Kind::Invalid => F::Invalid(reason),
         Kind::OtherVersion => F::OtherVersion { context },
         Kind::RejectedByResolver => F::RejectedByResolver(reason),

@@ -156,6 +156,8 @@ pub mod failure {
         /// Only a client reports this, of its own connection; nodes do not send it.
         Disconnected = 7,
         OtherVersion = 8,
+        /// Do not retry. `needed` is the limit, in requests a second.
+        RateLimited = 9,
     }
     impl Kind {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -173,6 +175,7 @@ pub mod failure {
                 Self::RejectedByResolver => "REJECTED_BY_RESOLVER",
                 Self::Disconnected => "DISCONNECTED",
                 Self::OtherVersion => "OTHER_VERSION",
+                Self::RateLimited => "RATE_LIMITED",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -187,6 +190,7 @@ pub mod failure {
                 "REJECTED_BY_RESOLVER" => Some(Self::RejectedByResolver),
                 "DISCONNECTED" => Some(Self::Disconnected),
                 "OTHER_VERSION" => Some(Self::OtherVersion),
+                "RATE_LIMITED" => Some(Self::RateLimited),
                 _ => None,
             }
         }

@@ -145,6 +145,7 @@ enums! {
         9 Unreadable(reason),
         10 Bootstrapping,
         11 OtherBallot { promised },
+        12 DiskFull,
     }
     Operation {
         1 Get,
@@ -173,6 +174,7 @@ enums! {
         6 Invalid(reason),
         7 OtherVersion { context },
         8 RejectedByResolver(reason),
+        9 RateLimited { per_s },
     }
     Ask {
         1 Status,

@@ -9,7 +9,7 @@
 //! the end of the process, so it stays in the process: then `kill -9` is the power cut. Names of
 //! files change at once, as a journal may order it.
 //!
-//! A healthy disk costs two relaxed loads for each access.
+//! A healthy disk costs a few relaxed loads for each access.
 
 mod kept;
 
@@ -188,6 +188,10 @@ impl File for FaultyFile {
     }
 
     fn write_at(&self, bytes: &[u8], offset: u64) -> io::Result<()> {
+        if self.trouble.active.load(Relaxed) {
+            let write_us = self.trouble.fault.lock().0.write_us(bytes.len());
+            std::thread::sleep(Duration::from_micros(write_us));
+        }
         match self.keeps(Access::Write)? {
             true => self.kept.write(&self.file, bytes, offset),
             false => self.file.write_at(bytes, offset),

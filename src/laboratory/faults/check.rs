@@ -182,7 +182,7 @@ fn effect(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError
             "`delay`, `loss`, `duplicate`, `reorder` or `bytes_per_s`"
         }
         Fault::Disk(disk) if disk.disk() == DiskFault::default() => {
-            "`slow`, `full`, `errors` or `ignores_syncs`"
+            "`slow`, `bytes_per_s`, `full`, `errors` or `ignores_syncs`"
         }
         Fault::Clock(clock) if clock.clock() == ClockFault::default() => {
             "`ahead_ms` or `drift_ppm`"

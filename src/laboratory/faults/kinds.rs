@@ -232,6 +232,10 @@ pub struct DiskTrouble {
     /// Each read from the disk and each synchronisation takes so much longer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slow: Option<Delay>,
+    /// Each file is written at most so fast.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 10_000))]
+    pub bytes_per_s: Option<u64>,
     /// Every write fails, as without space. The node takes no more writes until it is restarted.
     #[serde(default)]
     pub full: bool,
@@ -253,8 +257,8 @@ pub struct DiskTrouble {
 
 impl DiskTrouble {
     pub fn disk(&self) -> DiskFault {
-        let DiskTrouble { slow, full, errors, ignores_syncs, .. } = *self;
-        DiskFault { slow, full, errors, ignores_syncs }
+        let DiskTrouble { slow, bytes_per_s, full, errors, ignores_syncs, .. } = *self;
+        DiskFault { slow, bytes_per_s, full, errors, ignores_syncs }
     }
 }
 

@@ -167,7 +167,16 @@ fn one(kind: Kind, at_s: f64, for_s: f64, spec: &Spec, random: &mut Xoshiro256Pl
         Kind::Disk => {
             let (full, errors, ignores_syncs) = (false, 0.0, false);
             let slow = Some(slow);
-            Fault::Disk(DiskTrouble { node, slow, full, errors, ignores_syncs, at_s, for_s })
+            Fault::Disk(DiskTrouble {
+                node,
+                slow,
+                bytes_per_s: None,
+                full,
+                errors,
+                ignores_syncs,
+                at_s,
+                for_s,
+            })
         }
         Kind::Clock => {
             let ahead_ms = random.random_range(10..=1_000);

@@ -187,6 +187,7 @@ impl AntiEntropy {
             }
             Reason::Compare(theirs) => own.retain(|(hash, _)| !theirs.contains(hash)),
         }
+        *ctx.counters.differing_parts.entry(peer).or_default() += u64::from(!own.is_empty());
         ctx.counters.differing_keys += own.len() as u64;
         Some((peer, own.into_iter().map(|(_, key)| key).collect()))
     }

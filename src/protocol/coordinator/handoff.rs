@@ -18,6 +18,7 @@
 //!   repairs its owners.
 //! * The hints of a node that never comes back are lost, also if it has left the cluster. Then
 //!   anti-entropy finds what they named.
+//! * `limits.hints_mib` counts every missed write since this node has started, also of one key.
 //! * Linearizable keys need no hints: each operation brings a majority up to date.
 
 use crate::step_context::StepContext;
@@ -26,6 +27,7 @@ use bytes::Bytes;
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
 use std::ops::Bound::{Excluded, Unbounded};
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 /// The ticket of the scan for hints. Those of replicas are greater.
 pub const HINTS: Ticket = 1;
@@ -41,6 +43,10 @@ pub(crate) struct Handoff {
     /// Nodes for which this one has hints, and since when. None: an earlier incarnation may have
     /// left some.
     nodes: BTreeMap<NodeId, Option<u64>>,
+    /// At least the bytes of the hints that this incarnation keeps for each node.
+    bytes: BTreeMap<NodeId, u64>,
+    /// Makes the pauses of coordinators differ.
+    seed: u64,
     /// The latest time that this knows.
     now_us: u64,
     /// Whether no node is repaired, because somebody has asked for that.
@@ -70,9 +76,11 @@ struct Pass {
 
 impl Handoff {
     /// `members`: earlier incarnations may have left hints for each of them.
-    pub fn new(now_us: u64, members: impl IntoIterator<Item = NodeId>) -> Self {
+    pub fn new(now_us: u64, seed: u64, members: impl IntoIterator<Item = NodeId>) -> Self {
         Handoff {
             nodes: members.into_iter().map(|id| (id, None)).collect(),
+            bytes: BTreeMap::new(),
+            seed,
             now_us,
             is_paused: false,
             latest: NodeId(0),
@@ -88,6 +96,15 @@ impl Handoff {
         since.map(|(id, since_us)| (id, self.now_us - since_us)).collect()
     }
 
+    /// A node has missed a write. That is noted unless there are too many hints for it.
+    pub fn note_if_room(&mut self, ctx: &mut StepContext, node: NodeId, key: &[u8]) {
+        if self.bytes.get(&node).is_some_and(|bytes| bytes >> 20 >= ctx.settings.limits.hints_mib) {
+            ctx.counters.hints_dropped += 1;
+        } else {
+            self.note(ctx, node, key);
+        }
+    }
+
     /// A node may lack the record of a key.
     pub fn note(&mut self, ctx: &mut StepContext, node: NodeId, key: &[u8]) {
         let hint = storage::hint_key(node, &ctx.routing.storage_key(key));
@@ -99,6 +116,7 @@ impl Handoff {
         if let Some(pass) = self.present.as_mut().filter(|pass| pass.node == node) {
             pass.needs_another = true;
         }
+        *self.bytes.entry(node).or_default() += hint.len() as u64;
         ctx.counters.hints += 1;
         ctx.out.push(Effect::Save { ticket: 0, key: hint, record: Bytes::from_static(b"1") });
     }
@@ -146,7 +164,10 @@ impl Handoff {
         let hints = hints.unwrap_or_default();
         let Some(last) = hints.last() else {
             match self.present.take() {
-                Some(pass) if !pass.needs_another => drop(self.nodes.remove(&pass.node)),
+                Some(pass) if !pass.needs_another => {
+                    self.nodes.remove(&pass.node);
+                    self.bytes.remove(&pass.node);
+                }
                 Some(pass) if pass.has_skipped => self.pause(pass.node),
                 _ => {}
             }
@@ -171,7 +192,8 @@ impl Handoff {
     fn pause(&mut self, node: NodeId) {
         let pause_us = self.pauses.get(&node).map_or(FIRST_PAUSE_US, |(_, pause_us)| *pause_us);
         let next_us = (2 * pause_us).min(LONGEST_PAUSE_US);
-        self.pauses.insert(node, (self.now_us + pause_us, next_us));
+        let jitter_us = xxh3_64_with_seed(&self.now_us.to_le_bytes(), self.seed) % (pause_us / 2);
+        self.pauses.insert(node, (self.now_us + pause_us - jitter_us, next_us));
     }
 
     /// The repair of a key has ended. `is_done`: the node holds what all live owners hold.
@@ -204,7 +226,7 @@ mod tests {
     use super::*;
 
     fn scanning(node: u64) -> Handoff {
-        let mut handoff = Handoff::new(0, [1, 2, 3].map(NodeId));
+        let mut handoff = Handoff::new(0, 0, [1, 2, 3].map(NodeId));
         let (after, until) = storage::hints_of(NodeId(node));
         let (is_scanning, needs_another, has_skipped) = (true, false, false);
         handoff.latest = NodeId(node);

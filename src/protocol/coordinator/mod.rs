@@ -19,6 +19,7 @@
 //! * An answer is dropped if its request is no longer pending.
 //! * At most `limits.in_flight` requests wait, and at most as many linger.
 
+mod admission;
 mod anti_entropy;
 mod background;
 mod collection;
@@ -42,6 +43,7 @@ use quorate_strategies::conflict::Change;
 use quorate_strategies::handoff::Kept;
 use std::collections::{BTreeMap, VecDeque};
 
+use admission::Admission;
 use anti_entropy::AntiEntropy;
 use collection::Collection;
 pub use collection::Note;
@@ -59,6 +61,7 @@ const UNTRACKED: RequestId = 0;
 pub(super) struct Coordinator {
     pending: Table<Pending>,
     wheel: Wheel,
+    admission: Admission,
     /// Requests whose client still waits, by kind.
     reads: usize,
     writes: usize,
@@ -71,7 +74,7 @@ pub(super) struct Coordinator {
     pub handoff: Handoff,
     anti_entropy: AntiEntropy,
     collection: Collection,
-    stand_ins: StandIns,
+    pub stand_ins: StandIns,
     /// Used by `sweep` alone. It is stored here to reuse its memory.
     due: Vec<RequestId>,
 }
@@ -83,12 +86,13 @@ impl Coordinator {
         Coordinator {
             pending: Table::new(sequence),
             wheel: Wheel::new(now_us),
+            admission: Admission::new(sequence),
             reads: 0,
             writes: 0,
             lingering: VecDeque::new(),
             write_queues: BTreeMap::new(),
             rebuild: UNTRACKED,
-            handoff: Handoff::new(now_us, members),
+            handoff: Handoff::new(now_us, sequence, members),
             anti_entropy: AntiEntropy::new(sequence),
             collection: Collection::default(),
             stand_ins: StandIns::default(),
@@ -111,6 +115,7 @@ impl Coordinator {
         request: Request,
     ) -> Result<(), Failure> {
         request::check(ctx, &request)?;
+        self.admission.count(ctx, &request.key)?;
         let limit = ctx.settings.limits.in_flight;
         if self.reads + self.writes >= limit {
             let what = format!("this node coordinates {limit} requests, its limit");
@@ -138,7 +143,9 @@ impl Coordinator {
             Some(Change::Delete) if context.is_none() && ctx.resolver.needs_record() => {
                 Pending::Read(Read::new(ctx, asked, Purpose::Delete)?)
             }
-            Some(change) => Pending::Write(Write::new(ctx, asked, change, context)?),
+            Some(change) => {
+                Pending::Write(Write::new(ctx, &mut self.admission, asked, change, context)?)
+            }
         };
         self.begin(ctx, pending);
         Ok(())
@@ -256,6 +263,9 @@ impl Coordinator {
         if settled {
             let count = if pending.is_write() { &mut self.writes } else { &mut self.reads };
             *count -= 1;
+            if let Pending::Write(write) = pending {
+                self.admission.ended(ctx, write.admitted, write.is_done());
+            }
             ended = match pending {
                 Pending::Proposal(it) if it.blocks_queue() => Some(it.key().clone()),
                 _ => None,
@@ -312,7 +322,13 @@ impl Coordinator {
             }
             (FollowUp::Delete { context }, Pending::Read(read)) => {
                 let (request, kind) = (read.client(ctx), Kind::Delete);
-                match Write::new(ctx, request.clone(), Change::Delete, Some(context)) {
+                match Write::new(
+                    ctx,
+                    &mut self.admission,
+                    request.clone(),
+                    Change::Delete,
+                    Some(context),
+                ) {
                     Ok(write) => return Some(Pending::Write(write)),
                     Err(failure) => conclude(ctx, request.tag, kind, Reply::Failed(failure)),
                 }
@@ -359,9 +375,22 @@ impl Coordinator {
             let has_it = participants.position(*owner).is_some_and(|at| stored.contains(at));
             let down_for_ms = ctx.membership.down_for_us(*owner, ctx.now.mono_us) / 1_000;
             if !has_it && ctx.hint_keeper.kept(down_for_ms) != Kept::Nothing {
-                self.handoff.note(ctx, *owner, write.key());
+                self.handoff.note_if_room(ctx, *owner, write.key());
             }
         }
+    }
+
+    /// For how long each member has owed the acknowledgement of its oldest write.
+    pub fn unacknowledged(&self, now_us: u64) -> BTreeMap<NodeId, u64> {
+        let mut oldest = BTreeMap::new();
+        for pending in self.pending.values() {
+            let Pending::Write(write) = pending else { continue };
+            for owner in write.awaited() {
+                let for_us = oldest.entry(owner).or_default();
+                *for_us = now_us.saturating_sub(write.admitted.at_us).max(*for_us);
+            }
+        }
+        oldest
     }
 
     pub fn in_flight(&self) -> InFlight {

@@ -79,6 +79,7 @@ pub(super) fn conclude(ctx: &mut StepContext, tag: ClientTag, kind: Kind, reply:
         Reply::Failed(Failure::TooFewReplicas { .. }) => outcomes.too_few_replicas += 1,
         Reply::Failed(Failure::TimedOut { .. }) => outcomes.timed_out += 1,
         Reply::Failed(Failure::Overloaded { .. }) => outcomes.overloaded += 1,
+        Reply::Failed(Failure::RateLimited { .. }) => outcomes.rate_limited += 1,
         Reply::Failed(Failure::Invalid(_) | Failure::RejectedByResolver(_)) => {
             outcomes.invalid += 1;
         }

@@ -42,12 +42,16 @@ const FIRST_PAUSE_US: u64 = 1_000_000;
 const LONGEST_PAUSE_US: u64 = 16_000_000;
 
 #[derive(Default)]
-pub(super) struct StandIns {
+pub(crate) struct StandIns {
     /// How many copies were saved when a pass began that has handed back all. None: there may be
     /// some.
     settled_at: Option<u64>,
     /// How many were saved when the present pass began.
     begun_at: u64,
+    /// `copied_bytes` when the present pass began, and the bytes that it has found.
+    pass_bytes: (u64, u64),
+    /// The same of the last whole pass.
+    counted_bytes: (u64, u64),
     next_us: u64,
     pause_us: u64,
     /// Whether some copy could not be handed back in the present pass.
@@ -76,6 +80,12 @@ impl StandIns {
         self.epoch == epoch && self.settled_at == Some(counters.copies_held)
     }
 
+    /// At least the bytes of all copies on this node.
+    pub fn bytes(&self, counters: &Counters) -> u64 {
+        let (copied, found) = self.counted_bytes;
+        found + counters.copied_bytes - copied
+    }
+
     /// Reads the next copies.
     pub fn go_on(&mut self, ctx: &mut StepContext) {
         if self.epoch != ctx.routing.epoch() {
@@ -94,6 +104,7 @@ impl StandIns {
         let (first, until) = storage::all_copies();
         if self.after.is_none() {
             self.begun_at = ctx.counters.copies_held;
+            self.pass_bytes = (ctx.counters.copied_bytes, 0);
         }
         self.is_scanning = true;
         let (ticket, after) = (COPIES, self.after.clone().unwrap_or(first));
@@ -112,6 +123,7 @@ impl StandIns {
         let Some((last, _)) = copies.last() else {
             let has_failed = std::mem::take(&mut self.has_failed);
             self.settled_at = (!has_failed).then_some(self.begun_at);
+            self.counted_bytes = if has_failed { self.pass_bytes } else { (self.pass_bytes.0, 0) };
             let pause_us = if has_failed { 2 * self.pause_us } else { 0 };
             self.pause_us = pause_us.clamp(FIRST_PAUSE_US, LONGEST_PAUSE_US);
             (self.after, self.next_us) = (None, ctx.now.mono_us + self.pause_us);
@@ -121,6 +133,7 @@ impl StandIns {
         let mut found = Vec::new();
         for (place, copy) in copies {
             let (key, hash) = (storage::client_key(&place), summary::hash(&place, &copy));
+            self.pass_bytes.1 += (place.len() + copy.len()) as u64;
             match Record::decode(copy) {
                 Ok(record) => {
                     self.returning.insert(key.clone(), hash);

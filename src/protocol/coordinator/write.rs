@@ -35,6 +35,7 @@
 
 mod attempt;
 
+use super::admission::{Admission, Admitted};
 use super::{ClientRequest, FollowUp, conclude, describe};
 use crate::Branch;
 use crate::quorum::Quorum;
@@ -49,6 +50,7 @@ use quorate_strategies::conflict::{Attempt, Change, Issued, Record, Stamp};
 
 pub(super) struct Write {
     client: ClientRequest,
+    pub admitted: Admitted,
     change: Change,
     /// Names the versions that this write replaces: those that the client has seen, and those that
     /// earlier attempts may have created.
@@ -108,6 +110,7 @@ fn quorum(ctx: &StepContext, client: &ClientRequest, owners: &Owners) -> Result<
 impl Write {
     pub fn new(
         ctx: &StepContext,
+        admission: &mut Admission,
         client: ClientRequest,
         change: Change,
         context: Option<Bytes>,
@@ -122,6 +125,7 @@ impl Write {
         let timing = &ctx.settings.timing;
         let timeout_ms = client.timeout_ms.unwrap_or(timing.write_timeout_ms);
         Ok(Write {
+            admitted: admission.admit(ctx, &change)?,
             client,
             change,
             context,
@@ -463,24 +467,5 @@ impl Write {
         }
         let next_us = if now_us < self.ends_us { self.ends_us } else { self.deadline_us };
         Some(self.hedge_at_us.min(next_us))
-    }
-
-    /// Counts the owners that have never acknowledged the write.
-    pub fn count_unacknowledged(&self, ctx: &mut StepContext) {
-        if self.state != State::Failed {
-            ctx.counters.never_acknowledged += self.current.awaited().len() as u64;
-        }
-    }
-
-    pub fn key(&self) -> &Bytes {
-        &self.client.key
-    }
-
-    /// The participants, and who of them has the version. None: no owner lacks it.
-    pub fn stored_by(&self) -> Option<(&Owners, Set)> {
-        let stored = self.current.stored.minus(self.owners.stand_ins());
-        let is_issued = self.current.issued.is_some() || self.issued_before.is_some();
-        let may_lack = is_issued && stored != self.owners.all();
-        may_lack.then_some((&self.owners, stored))
     }
 }

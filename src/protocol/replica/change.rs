@@ -82,7 +82,9 @@ pub(super) fn make_change(
     let encoded = record.encode();
     if !is_linearizable {
         let before = std::mem::replace(&mut latch.hash, summary::hash(key, &encoded));
-        if !storage::is_copy(key) {
+        if storage::is_copy(key) {
+            ctx.counters.copied_bytes += (key.len() + encoded.len()) as u64;
+        } else {
             ctx.summary.change(key, before, latch.hash);
             tombstones::note(
                 ctx,

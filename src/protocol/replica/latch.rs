@@ -32,6 +32,17 @@ pub(super) enum Job {
     Collect { hash: u64 },
 }
 
+impl Job {
+    /// Whether it may store a value.
+    pub fn adds_data(&self) -> bool {
+        match self {
+            Job::Apply { change, .. } => *change != Change::Delete,
+            Job::Merge { record, .. } | Job::Accept { record, .. } => !record.is_deleted(),
+            Job::Prepare { .. } | Job::Collect { .. } => false,
+        }
+    }
+}
+
 /// The state of a key that is being loaded or saved. It is dropped after the last save.
 #[derive(Default)]
 pub(super) struct Latch {

@@ -36,6 +36,7 @@ mod tombstones;
 use super::peer_clocks::Sender;
 use super::step_context::StepContext;
 use super::table::Table;
+use super::topology::SYSTEM_PREFIX;
 use super::{Branch, Effect, InFlight, Ticket, storage, summary};
 use arrivals::Arrivals;
 use bytes::Bytes;
@@ -60,6 +61,8 @@ pub(super) struct Replica {
     /// Set after a save has failed. Other replicas may have the version that could not be saved
     /// here. A new version would not build on it, so this replica must not create any.
     read_only: bool,
+    /// Whether the disk is nearly full.
+    pub lacks_space: bool,
 }
 
 /// The request id of records that this node has fetched from other owners. Requests of coordinators
@@ -125,6 +128,7 @@ impl Replica {
             queued: 0,
             limit: in_flight_each.saturating_mul(coordinators).min(quorate_config::IN_FLIGHT_MAX),
             read_only: false,
+            lacks_space: false,
         }
     }
 
@@ -147,13 +151,13 @@ impl Replica {
         }
     }
 
-    /// Handles a request of a coordinator.
+    /// Handles a request of a coordinator. `copies_bytes`: what this node keeps for other owners.
     pub fn request(
         &mut self,
         ctx: &mut StepContext,
-        from: NodeId,
-        sender: Sender,
+        (from, sender): (NodeId, Sender),
         message: Message,
+        copies_bytes: u64,
     ) {
         let (request, job) = match message {
             Message::Apply { request, change, context, attempt } => {
@@ -187,6 +191,20 @@ impl Replica {
         }
         if self.read_only && job.is_some() {
             return refuse(ctx, from, id, Refused::ReadOnly);
+        }
+        if self.lacks_space
+            && job.as_ref().is_some_and(Job::adds_data)
+            && !key.starts_with(SYSTEM_PREFIX)
+        {
+            return refuse(ctx, from, id, Refused::DiskFull);
+        }
+        if stand_in
+            && job.is_some()
+            && !removes_copy
+            && copies_bytes >> 20 >= ctx.settings.limits.hints_mib
+        {
+            ctx.counters.hints_dropped += 1;
+            return refuse(ctx, from, id, Refused::Overloaded);
         }
         let (sent_us, expires_us) = (sender.sent_us, sender.own_us(deadline_us));
         match job {
@@ -377,6 +395,7 @@ fn refuse(ctx: &mut StepContext, to: NodeId, id: RequestId, reason: Refused) {
         Refused::OtherBallot { .. } => ctx.counters.refused_ballot += 1,
         Refused::Bootstrapping
         | Refused::ReadOnly
+        | Refused::DiskFull
         | Refused::Storage(_)
         | Refused::Unreadable(_) => ctx.counters.refused_storage += 1,
     }

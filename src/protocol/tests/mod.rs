@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod members;
+mod protection;
 mod reads;
 mod replicas;
 mod schedules;
@@ -63,6 +64,8 @@ struct Process {
     timers: BTreeMap<Timer, u64>,
     load_us: u64,
     save_us: u64,
+    /// The least time between two saves.
+    save_gap_us: u64,
     last_save_at_us: u64,
     fails_saves: bool,
 }
@@ -84,6 +87,7 @@ struct Cluster {
     events: Vec<(NodeId, Event)>,
     /// Every effect of every node, as text.
     log: Vec<String>,
+    logs: bool,
 }
 
 /// Settings of `n` copies on `members` nodes, with beats of 100 ms.
@@ -146,6 +150,7 @@ impl Cluster {
             next_tag: 1,
             events: Vec::new(),
             log: Vec::new(),
+            logs: true,
         }
     }
 
@@ -164,6 +169,7 @@ impl Cluster {
             timers: BTreeMap::new(),
             load_us: 0,
             save_us: DISK_US,
+            save_gap_us: 0,
             last_save_at_us: 0,
             fails_saves: false,
         };
@@ -205,7 +211,9 @@ impl Cluster {
 
     fn perform(&mut self, id: NodeId, effects: Vec<Effect>) {
         for effect in effects {
-            self.log.push(format!("{} {id} {effect:?}", self.now_us));
+            if self.logs {
+                self.log.push(format!("{} {id} {effect:?}", self.now_us));
+            }
             let now = self.now(id);
             let process = self.processes.get_mut(&id).unwrap();
             let (node, incarnation) = (id, process.incarnation);
@@ -251,7 +259,8 @@ impl Cluster {
 
     fn save(&mut self, node: NodeId, ticket: Ticket, key: Bytes, record: Option<Bytes>) {
         let process = self.processes.get_mut(&node).unwrap();
-        let at_us = (self.now_us + process.save_us).max(process.last_save_at_us);
+        let at_us =
+            (self.now_us + process.save_us).max(process.last_save_at_us + process.save_gap_us);
         process.last_save_at_us = at_us;
         let incarnation = process.incarnation;
         self.schedule(at_us, SimEvent::Save { node, incarnation, ticket, key, record });

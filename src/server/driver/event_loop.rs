@@ -10,11 +10,11 @@
 
 use super::{Driver, ROUND};
 use crate::identity::IdentityError;
-use crate::inbox::SessionId;
+use crate::inbox::{Inbound, SessionId};
 use crate::socket::{READ_BYTES, Stream};
 use crate::waiting::Waiter;
 use mio::{Events, Interest, Token};
-use quorate_api::{Header, Message};
+use quorate_api::{Header, Message, Operation};
 use quorate_protocol::{Input, Now};
 use quorate_wire::Malformed;
 use quorate_wire::frame::{Batch, Frame, Kind};
@@ -82,13 +82,19 @@ impl Driver {
                     // No event will tell of the end that follows the last bytes.
                     self.receive(now, owner, &mut buffer);
                 }
-                // After each input, so that `full_queue` counts its saves before the next one.
-                self.carry_out(now);
+                // Loads of several sockets are prefetched together, but they must not pile up.
+                if self.state.effects.len() > ROUND / 4 {
+                    self.carry_out(now);
+                }
             }
             for _ in 0..ROUND {
                 let Ok(inbound) = self.inbox.try_recv() else { break };
+                let is_read = matches!(&inbound, Inbound::Call { request, .. } if request.operation == Operation::Get);
                 self.handle(now, inbound);
-                self.carry_out(now);
+                // `full_queue` must count its saves before the next one. Equal reads wait together.
+                if !is_read {
+                    self.carry_out(now);
+                }
             }
             self.fire_timers(now);
             self.finish_round(now);

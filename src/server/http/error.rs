@@ -95,7 +95,9 @@ impl From<Failure> for Problem {
                 StatusCode::SERVICE_UNAVAILABLE
             }
             Failure::TimedOut { .. } | Failure::Disconnected { .. } => StatusCode::GATEWAY_TIMEOUT,
-            Failure::Overloaded { .. } => StatusCode::TOO_MANY_REQUESTS,
+            Failure::Overloaded { .. } | Failure::RateLimited { .. } => {
+                StatusCode::TOO_MANY_REQUESTS
+            }
             Failure::Invalid(_) => StatusCode::BAD_REQUEST,
             Failure::RejectedByResolver(_) => StatusCode::CONFLICT,
             Failure::OtherVersion { .. } => StatusCode::PRECONDITION_FAILED,
@@ -122,11 +124,13 @@ impl From<Failure> for Problem {
 
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
-        let status = self.status;
+        let (status, retry) = (self.status, self.retry);
         let version = self.version.as_ref().map(|version| format!("\"{version}\""));
         let version = version.and_then(|tag| HeaderValue::from_str(&tag).ok());
         let mut response = (status, Json(self)).into_response();
-        if matches!(status, StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE) {
+        if retry
+            && matches!(status, StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE)
+        {
             response.headers_mut().insert(header::RETRY_AFTER, HeaderValue::from_static("1"));
         }
         if let Some(version) = version {
@@ -147,6 +151,7 @@ mod tests {
             (Failure::TimedOut { acks: 1, needed: 2, maybe_done: true }, 504, "unknown", false),
             (Failure::TimedOut { acks: 1, needed: 2, maybe_done: false }, 504, "not_done", true),
             (Failure::Overloaded { what: String::new() }, 429, "not_done", true),
+            (Failure::RateLimited { per_s: 1 }, 429, "not_done", false),
             (Failure::Invalid(String::new()), 400, "not_done", false),
             (Failure::RejectedByResolver(String::new()), 409, "not_done", false),
             (Failure::OtherVersion { context: bytes::Bytes::new() }, 412, "not_done", false),

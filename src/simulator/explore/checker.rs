@@ -495,7 +495,7 @@ fn mark(output: &SimOutput) -> Option<&'static str> {
             Failure::Refused { maybe_done: true, .. } => "a refused write had an unknown outcome",
             Failure::Refused { maybe_done: false, .. } => "a request was refused",
             Failure::OtherVersion { .. } => "a condition was not met",
-            Failure::Overloaded { .. } => "a node was overloaded",
+            Failure::Overloaded { .. } | Failure::RateLimited { .. } => "a node was overloaded",
             _ => return None,
         },
         SimOutput::Reply { reply: Reply::Read(answer), .. } if answer.values.len() > 1 => {

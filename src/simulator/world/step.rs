@@ -228,6 +228,8 @@ impl World {
         if process.committing.is_some() || process.saves.tickets.is_empty() {
             return;
         }
+        let bytes = process.saves.writes.iter().map(Write::bytes).sum();
+        let slow_us = slow_us + machine.disk_fault.write_us(bytes);
         process.committing = Some(std::mem::take(&mut process.saves));
         let commit = self.config.disk.commit;
         let takes_us = slow_us + commit.sample(MessageKind::Other, &mut self.random);

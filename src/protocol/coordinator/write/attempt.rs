@@ -1,7 +1,10 @@
 //! One attempt of a write. Answers to earlier attempts do not count.
 
-use crate::routing::Set;
+use super::{State, Write};
+use crate::routing::{Owners, Set};
+use crate::step_context::StepContext;
 use bytes::Bytes;
+use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Attempt, Issued};
 
 /// What the owners have answered to the current attempt.
@@ -29,5 +32,36 @@ impl CurrentAttempt {
     /// Owners that have not answered yet.
     pub fn awaited(&self) -> Set {
         self.asked.minus(self.stored.union(self.refused))
+    }
+}
+
+impl Write {
+    /// Whether the client was told that the write is done.
+    pub fn is_done(&self) -> bool {
+        matches!(self.state, State::Written { .. })
+    }
+
+    /// The owners that were asked, and have not answered.
+    pub fn awaited(&self) -> impl Iterator<Item = NodeId> {
+        self.current.awaited().positions().map(|position| self.owners.at(position))
+    }
+
+    /// Counts the owners that have never acknowledged the write.
+    pub fn count_unacknowledged(&self, ctx: &mut StepContext) {
+        if self.state != State::Failed {
+            ctx.counters.never_acknowledged += self.current.awaited().len() as u64;
+        }
+    }
+
+    pub fn key(&self) -> &Bytes {
+        &self.client.key
+    }
+
+    /// The participants, and who of them has the version. None: no owner lacks it.
+    pub fn stored_by(&self) -> Option<(&Owners, Set)> {
+        let stored = self.current.stored.minus(self.owners.stand_ins());
+        let is_issued = self.current.issued.is_some() || self.issued_before.is_some();
+        let may_lack = is_issued && stored != self.owners.all();
+        may_lack.then_some((&self.owners, stored))
     }
 }

@@ -1,0 +1,91 @@
+//! What a node refuses in order to go on: overload, hot keys, a full disk, too many hints.
+
+use super::*;
+
+/// A cluster for much data, without a log.
+pub fn limited(settings: Settings, limits: Limits) -> Cluster {
+    Cluster { logs: false, ..Cluster::start(Settings { limits, ..settings }) }
+}
+
+/// A put of 10,000 bytes under a key of `key_bytes`.
+pub fn large(number: u64, key_bytes: usize) -> Request {
+    let (value, content_type) = (Bytes::from_static(&[7; 10_000]), Bytes::new());
+    let operation = Operation::Put { value, content_type, flags: 0, ttl_ms: None };
+    Request { key: format!("{number:0key_bytes$}").into(), ..request("", operation) }
+}
+
+/// Sends 300 writes a second for `seconds`, and counts those that were done and shed at once.
+fn offer(cluster: &mut Cluster, seconds: u64) -> (usize, usize) {
+    let (first, mut shed) = (cluster.next_tag, 0);
+    for _ in 0..300 * seconds {
+        let tag = cluster.send(1, large(cluster.next_tag, 8));
+        let reply = cluster.replies.get(&tag);
+        shed += usize::from(matches!(reply, Some(Reply::Failed(Failure::Overloaded { .. }))));
+        cluster.run(3_333);
+    }
+    let replies = cluster.replies.range(first..);
+    (replies.filter(|(_, reply)| matches!(reply, Reply::Written { .. })).count(), shed)
+}
+
+#[test]
+fn at_three_times_what_disks_bear_they_stay_busy_and_the_rest_is_shed_at_once() {
+    let mut cluster = limited(settings(3, 3), Limits::default());
+    (1..=3).for_each(|node| cluster.process(node).save_gap_us = 10 * MS);
+    let (done, shed) = offer(&mut cluster, 6);
+    assert!(done > 580 && shed > 1_100, "{done} done, {shed} shed");
+    assert_eq!(cluster.counters(1).puts.timed_out, 0);
+    // One slow owner of three is no overload.
+    (2..=3).for_each(|node| cluster.process(node).save_gap_us = 0);
+    cluster.run(1_000 * MS);
+    assert_eq!(offer(&mut cluster, 2), (600, 0));
+    let owed = cluster.node(1).status().unacknowledged;
+    assert!(owed.len() == 1 && owed[&NodeId(1)] > 1_000 * MS, "{owed:?}");
+}
+
+#[test]
+fn a_hot_key_is_rate_limited_and_others_are_not() {
+    let mut cluster =
+        limited(settings(3, 3), Limits { key_requests_per_s: 2, ..Limits::default() });
+    token(cluster.call(1, put("hot", "1")));
+    answer(cluster.call(1, get("hot")));
+    let refused = failure(cluster.call(1, put("hot", "2")));
+    assert!(refused == Failure::RateLimited { per_s: 2 } && !refused.may_be_retried());
+    token(cluster.call(1, put("cold", "1")));
+    cluster.run(1_000 * MS);
+    assert_eq!(values(cluster.call(1, get("hot"))), ["1"]);
+}
+
+#[test]
+fn nearly_full_disks_take_reads_and_deletes_and_catch_up_once_there_is_space() {
+    let mut cluster = Cluster::three();
+    token(cluster.call(1, put("old", "1")));
+    cluster.step(NodeId(3), Input::LacksSpace(true));
+    token(cluster.call(3, put("missed", "1")));
+    (1..=2).for_each(|node| cluster.step(NodeId(node), Input::LacksSpace(true)));
+    let refused = failure(cluster.call(1, put("new", "1"))).to_string();
+    assert!(refused.contains("disk is nearly full"), "{refused}");
+    assert_eq!(values(cluster.call(3, get("missed"))), ["1"]);
+    token(cluster.call(1, delete("old")));
+    assert_eq!(cluster.stored(3, "missed"), None);
+    (1..=3).for_each(|node| cluster.step(NodeId(node), Input::LacksSpace(false)));
+    cluster.settle();
+    assert!(cluster.stored(3, "missed").is_some());
+}
+
+#[test]
+fn hints_and_copies_for_a_dead_owner_are_bounded_in_bytes() {
+    let handoff = Choice::named("neighbour").unwrap();
+    let limits = Limits { hints_mib: 1, key_bytes: 20_000, ..Limits::default() };
+    let mut cluster = limited(Settings { handoff, ..settings(4, 3) }, limits);
+    cluster.crash(NodeId(4));
+    cluster.run(1_000 * MS);
+    for number in 0..300 {
+        token(cluster.call(1, large(number, 20_000)));
+    }
+    cluster.run(10 * MS);
+    for kind in [b'h', b's'] {
+        let kept = cluster.disks[&NodeId(1)].iter().filter(|(key, _)| key[0] == kind);
+        let bytes: usize = kept.map(|(key, record)| key.len() + record.len()).sum();
+        assert!((1_000_000..1_100_000).contains(&bytes), "{}: {bytes}", kind as char);
+    }
+}
