@@ -129,6 +129,11 @@ impl Connection {
         self.is_up() && !self.silent.load(Ordering::Relaxed)
     }
 
+    /// Whether no request waits for its reply.
+    pub fn is_idle(&self) -> bool {
+        self.state.lock().pending.len() == 0
+    }
+
     /// Whether a further request would share its system calls with others.
     pub fn has_open_batch(&self) -> bool {
         self.has_open_batch.load(Ordering::Relaxed) && self.is_responsive()

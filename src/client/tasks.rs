@@ -117,8 +117,17 @@ fn install(shared: &Shared, old: &Routing, layout: ClusterLayout, context: &Sess
         |node: &Node| nodes.iter().any(|new| new.id == node.id && new.address() == node.address());
     let gone: Vec<_> = old.nodes.iter().filter(|node| !kept(node)).cloned().collect();
     shared.routing.store(Arc::new(Routing::new(layout, nodes)));
+    let clock = shared.clock;
     for node in gone {
-        node.stop.cancel();
+        // It still answers the requests that it has, and each of them has a deadline.
+        tokio::spawn(async move {
+            tokio::time::sleep(REFRESH_SPACING).await;
+            while !node.connections.iter().all(|it| it.is_idle()) {
+                node.connections.iter().for_each(|it| it.sweep(clock.now_us(), &mut Vec::new()));
+                tokio::time::sleep(TICK).await;
+            }
+            node.stop.cancel();
+        });
     }
 }
 

@@ -303,6 +303,9 @@ pub struct Limits {
     /// all others. Anti-entropy repairs the rest.
     #[schemars(range(min = 1, max = 1_000_000_000))]
     pub hints_mib: u64,
+    /// How fast a node reads data from the others when it gains ranges or has lost its disk.
+    #[schemars(range(min = 1, max = 100_000_000))]
+    pub stream_kib_per_s: u64,
 }
 
 impl Default for Limits {
@@ -314,6 +317,7 @@ impl Default for Limits {
             key_requests_per_s: 0,
             disk_reserve_mib: 256,
             hints_mib: 1_024,
+            stream_kib_per_s: 50 << 10,
         }
     }
 }

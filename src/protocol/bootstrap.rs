@@ -10,6 +10,9 @@
 //! Otherwise a disk that was lost would vote "nothing": together with a replica that had missed a
 //! write it would form a quorum that does not know an acknowledged write.
 //!
+//! It reads at most `limits.stream_kib_per_s`. After each page it saves how far it has come, and
+//! after a crash it goes on from there.
+//!
 //! # Invariants
 //!
 //! * A range is complete when N − W + 1 other owners have been read whose own disks were not empty:
@@ -27,7 +30,7 @@
 //!   work where a cluster has many more nodes than copies.
 
 use super::routing::Routing;
-use super::{Effect, Now, Settings, storage};
+use super::{Effect, Now, Settings, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_strategies::NodeId;
@@ -39,6 +42,12 @@ const PATIENCE_MAX_US: u64 = 1_000_000;
 
 /// A node that leaves, and was down for as long, is not waited for.
 const LOST_US: u64 = 30_000_000;
+
+/// The ticket with which the progress of an earlier incarnation is loaded.
+pub(super) const PROGRESS: Ticket = 4;
+
+/// An epoch, and the last storage key that each source has sent in it.
+type Progress = (u64, Vec<(NodeId, Vec<u8>)>);
 
 type Group = BTreeSet<NodeId>;
 
@@ -55,6 +64,10 @@ pub(super) struct Bootstrap {
     /// Numbers the questions, so that a late answer is not taken for the present one.
     asked: u64,
     has_failed: bool,
+    /// When the throttle allows the next question.
+    next_us: u64,
+    /// Whether records have come since the progress was saved.
+    has_news: bool,
 }
 
 struct Source {
@@ -103,7 +116,17 @@ impl Bootstrap {
         let ranges = groups.into_iter().map(needed).collect();
         let reads_all = settings.replication.sloppy;
         let (is_new, begins_us, asked, has_failed) = (false, 0, 0, false);
-        Bootstrap { is_new, ranges, reads_all, sources, begins_us, asked, has_failed }
+        Bootstrap {
+            is_new,
+            ranges,
+            reads_all,
+            sources,
+            begins_us,
+            asked,
+            has_failed,
+            next_us: 0,
+            has_news: false,
+        }
     }
 
     /// The disk takes nothing. True for the first time.
@@ -141,8 +164,17 @@ impl Bootstrap {
     }
 
     /// Asks every source that owes no answer. Before reading begins each is asked once, whether it
-    /// is new as well.
+    /// is new as well. All records that have come must be durable.
     pub fn ask(&mut self, now: Now, epoch: u64, out: &mut Vec<Effect>) {
+        if std::mem::take(&mut self.has_news) {
+            let whole = self.sources.iter().filter(|source| source.is_new == Some(false));
+            let progress: Progress = (epoch, whole.map(|it| (it.id, it.after.to_vec())).collect());
+            let record = serde_json::to_vec(&progress).unwrap_or_default();
+            out.push(Effect::note(storage::STREAMED, record.into()));
+        }
+        if now.mono_us < self.next_us {
+            return;
+        }
         let begins = now.mono_us >= self.begins_us;
         for source in self.sources.iter_mut().filter(|source| !source.is_read) {
             let waits = source.open.is_some_and(|(_, again_us)| now.mono_us < again_us);
@@ -156,6 +188,26 @@ impl Bootstrap {
             let after = source.after.clone();
             out.push(Effect::Send { to: source.id, message: Message::Fetch { id, epoch, after } });
         }
+    }
+
+    /// Skips what an earlier incarnation has read in this epoch.
+    pub fn resume(&mut self, epoch: u64, saved: &[u8]) {
+        let saved = serde_json::from_slice::<Progress>(saved).ok().filter(|it| it.0 == epoch);
+        for (id, after) in saved.into_iter().flat_map(|(_, sources)| sources) {
+            if let Some(source) = self.sources.iter_mut().find(|it| it.id == id && it.after < after)
+            {
+                (source.after, source.open) = (after.into(), None);
+            }
+        }
+    }
+
+    /// Records have come. The next ones must wait for as long as these take at the allowed rate.
+    pub fn received(&mut self, now: Now, bytes: usize, settings: &Settings) {
+        // An idle node wakes up only for its judgements, and must make up for that.
+        let slept_us = u64::from(settings.timing.judged_every_ms()) * 1_000;
+        let take_us = bytes as u64 * 1_000_000 / (settings.limits.stream_kib_per_s << 10);
+        self.next_us = self.next_us.max(now.mono_us.saturating_sub(slept_us)) + take_us;
+        self.has_news |= bytes > 0;
     }
 
     /// Notes an answer. False: its records are not to be taken.

@@ -119,6 +119,13 @@ pub enum Effect {
     Event(Event),
 }
 
+impl Effect {
+    /// Saves something of the node's own state. Nobody waits for it.
+    pub(crate) fn note(key: Bytes, record: Bytes) -> Effect {
+        Effect::Save { ticket: 0, key, record }
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// Check which requests have reached their deadline, or need further replicas.

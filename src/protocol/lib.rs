@@ -207,6 +207,7 @@ impl Node {
         let (membership, mut ctx) = node.membership_context(now, out);
         membership.start(&mut ctx);
         node.fetch_new_ranges(now, out);
+        node.load_progress(out);
         Ok(node)
     }
 
@@ -220,6 +221,14 @@ impl Node {
         }
         self.bootstrap = Some(Bootstrap::new(&self.routing, &self.settings, now));
         self.go_on_bootstrapping(now, out);
+        self.load_progress(out);
+    }
+
+    /// An earlier incarnation may have read a part of the data.
+    fn load_progress(&self, out: &mut Vec<Effect>) {
+        if self.bootstrap.is_some() {
+            out.push(Effect::Load { ticket: bootstrap::PROGRESS, key: storage::STREAMED });
+        }
     }
 
     /// Asks the other owners for more records, after the last ones were written to the disk. If the
@@ -234,6 +243,9 @@ impl Node {
             }
             return;
         }
+        if self.replica.lacks_space && self.counters.streamed_bytes > 0 {
+            return;
+        }
         let next = self.settings.next.as_ref();
         let leaves = |id| next.is_some_and(|next| !next.members.iter().any(|it| it.id == id));
         let is_lost = |id| leaves(id) && self.membership.health(id).is_down();
@@ -245,6 +257,7 @@ impl Node {
         self.tell_complete();
         let (_, replica, mut ctx) = self.split(now, out);
         replica.note(&mut ctx, storage::BOOTSTRAPPED);
+        out.push(Effect::Remove { key: storage::STREAMED });
         out.push(Effect::Event(Event::Bootstrapped));
     }
 
@@ -275,6 +288,11 @@ impl Node {
                 self.membership.found_slow(peer, now.mono_us);
                 let (coordinator, _, mut ctx) = self.split(now, out);
                 coordinator.disconnected(&mut ctx, peer);
+            }
+            Input::Loaded { ticket: bootstrap::PROGRESS, result } => {
+                if let (Some(bootstrap), Ok(Some(saved))) = (&mut self.bootstrap, result) {
+                    bootstrap.resume(self.routing.epoch(), &saved);
+                }
             }
             Input::Loaded { ticket, result } => {
                 let (_, replica, mut ctx) = self.split(now, out);

@@ -89,8 +89,12 @@ impl Node {
                 replica.fetch(&mut ctx, from, id, after);
             }
             Message::Fetched { id, records, next, is_new } => {
-                let bootstrap = self.bootstrap.as_mut();
-                if bootstrap.is_some_and(|it| it.answered(now, (from, id), next, is_new)) {
+                if let Some(bootstrap) = &mut self.bootstrap
+                    && bootstrap.answered(now, (from, id), next, is_new)
+                {
+                    let bytes = records.iter().map(|(key, it)| key.len() + it.encoded_len()).sum();
+                    bootstrap.received(now, bytes, &self.settings);
+                    self.counters.streamed_bytes += bytes as u64;
                     self.restoring += records.len();
                     let (_, replica, mut ctx) = self.split(now, out);
                     for (key, record) in records {

@@ -181,6 +181,8 @@ pub struct Counters {
     pub collected: u64,
     /// Records that this node has removed, because it does not own them any more.
     pub cleaned_up: u64,
+    /// Bytes of records that this node has read from others, for new ranges or an empty disk.
+    pub streamed_bytes: u64,
     /// Answers that came after their request was removed.
     pub late_dropped: u64,
     /// Requests of coordinators that this replica has refused. There is one counter for each

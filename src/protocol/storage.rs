@@ -26,6 +26,9 @@ const PREFIX_BYTES: usize = 9;
 /// data from others.
 pub const BOOTSTRAPPED: Bytes = Bytes::from_static(b"nbootstrapped");
 
+/// How far the node has read the data of the others.
+pub const STREAMED: Bytes = Bytes::from_static(b"nstreamed");
+
 /// The storage key for the record of a client's key.
 pub(super) fn record_key(token: Token, key: &[u8]) -> Bytes {
     [&[RECORDS][..], &token.0.to_be_bytes(), key].concat().into()

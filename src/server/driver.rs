@@ -155,8 +155,13 @@ impl Driver {
                 let report = Report { node, members, driver: self.stats() };
                 let _ = reply.send(Box::new(report));
             }
+            Inbound::Stopping => {
+                for id in self.state.sessions.ids() {
+                    self.state.sessions.announce_end(id, STOPPING);
+                }
+            }
             Inbound::Drain(reply) => {
-                self.state.sessions.stop_all(STOPPING);
+                self.state.sessions.ids().into_iter().for_each(|id| self.state.sessions.close(id));
                 self.state.draining = Some(reply);
             }
             Inbound::End => self.state.ended = true,

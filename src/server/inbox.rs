@@ -61,6 +61,8 @@ pub enum Inbound {
     /// Goes to the node as it is.
     Input(Input),
     Status(oneshot::Sender<Box<Report>>),
+    /// Tell clients to go to other nodes.
+    Stopping,
     /// Take no more requests of clients, and answer when every one has its reply.
     Drain(oneshot::Sender<()>),
     /// Close all connections.

@@ -66,7 +66,7 @@ mod tests;
 mod waiting;
 
 pub use identity::IdentityError;
-pub use quorate_protocol::storage::BOOTSTRAPPED;
+pub use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
 pub use start::{ServeError, run};
 
 use std::time::Duration;

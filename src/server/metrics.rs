@@ -215,6 +215,7 @@ fn replication(registry: &mut Registry, report: &Report) {
             ("differing_keys", "Keys that differed in comparisons", of.differing_keys),
             ("tombstones_collected", "Tombstones and expired values removed", of.collected),
             ("cleaned_up", "Records removed because their range has moved away", of.cleaned_up),
+            ("streamed_bytes", "Bytes read for new ranges or an empty disk", of.streamed_bytes),
             ("late_answers", "Answers to requests no longer known", of.late_dropped),
             ("unchanged", "Writes that changed nothing and were not saved", of.unchanged),
             ("copies_dropped", "Batches that had been received before", of.copies_dropped),

@@ -94,13 +94,17 @@ impl Sessions {
 
     /// Closes a session, and tells its client why.
     pub fn stop(&mut self, id: SessionId, why: &str) {
-        self.send_frame(id, Batch::single(Kind::End, &why.to_string()));
+        self.announce_end(id, why);
         self.close(id);
     }
 
-    pub fn stop_all(&mut self, why: &str) {
-        let open: Vec<_> = self.open.iter().map(|(id, _)| id).collect();
-        open.into_iter().for_each(|id| self.stop(id, why));
+    /// Tells a client to send its next requests elsewhere.
+    pub fn announce_end(&mut self, id: SessionId, why: &str) {
+        self.send_frame(id, Batch::single(Kind::End, &why.to_string()));
+    }
+
+    pub fn ids(&self) -> Vec<SessionId> {
+        self.open.iter().map(|(id, _)| id).collect()
     }
 
     pub fn send_frame(&mut self, id: SessionId, frame: Batch) {

@@ -32,6 +32,9 @@ use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::CancellationToken;
 use tonic::transport::server::Server;
 
+/// After it has told its clients, a stopping node takes for so long what they had sent already.
+const NOTICE: Duration = Duration::from_millis(100);
+
 /// How long the tasks of connections may take to end.
 const TEAR_DOWN: Duration = Duration::from_millis(500);
 
@@ -136,9 +139,8 @@ impl Running {
             Settings::from_config(&config, 0).check()?;
         }
         let listeners = Listeners::bind(&config).await?;
-        let wall_s = wall_us() / 1_000_000;
         let engine_config = &config.cluster.engine;
-        let layout = Layout::of(&config);
+        let (layout, wall_s) = (Layout::of(&config), wall_us() / 1_000_000);
         let identity = Arc::new(Identity::claim(&config.data, config.id, layout, wall_s)?);
         if identity.members().is_none() && !config.join.is_empty() {
             let (fingerprint, members) = join(&config).await.map_err(ServeError::Join)?;
@@ -253,6 +255,9 @@ async fn finish<T>(task: &mut JoinHandle<T>, what: &str) {
 
 /// Done when no client waits for a reply any more.
 async fn drained(inbox: &Sender) {
+    if inbox.send(Inbound::Stopping).await.is_ok() {
+        tokio::time::sleep(NOTICE).await;
+    }
     let (reply, answered) = oneshot::channel();
     if inbox.send(Inbound::Drain(reply)).await.is_ok() {
         let _ = answered.await;

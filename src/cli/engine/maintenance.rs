@@ -6,7 +6,7 @@ use crate::cli::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
 use quorate_engine::{Engine, Lsm, Write};
-use quorate_server::BOOTSTRAPPED;
+use quorate_server::{BOOTSTRAPPED, STREAMED};
 use quorate_strategies::compaction::{Job, Picker, View};
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -108,7 +108,7 @@ pub(super) fn salvage(args: &Salvage) -> anyhow::Result<ExitCode> {
     let (engine, replayed) = Lsm::salvage(&LsmConfig::default(), &dir, Box::new(NoCompaction))?;
     // Acknowledged writes are missing. So the node must read its data from the others again, before
     // its answers count.
-    engine.commit(vec![Write::Remove { key: BOOTSTRAPPED }])?;
+    engine.commit([BOOTSTRAPPED, STREAMED].map(|key| Write::Remove { key }).into())?;
     engine.close()?;
     let mut segments = Vec::new();
     let mut hole = None;

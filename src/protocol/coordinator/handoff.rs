@@ -118,7 +118,7 @@ impl Handoff {
         }
         *self.bytes.entry(node).or_default() += hint.len() as u64;
         ctx.counters.hints += 1;
-        ctx.out.push(Effect::Save { ticket: 0, key: hint, record: Bytes::from_static(b"1") });
+        ctx.out.push(Effect::note(hint, Bytes::from_static(b"1")));
     }
 
     /// Reads the next hints, if there may be some for a node that is up.

@@ -14,6 +14,7 @@ use quorate_strategies::conflict::Record;
 const FETCH_RECORDS: usize = 512;
 /// The size after which no further records are read for one answer to a Fetch.
 const FETCH_BYTES: usize = 4 << 20;
+const PAGES_PER_S: u64 = 100;
 
 /// The most records that are read at once for the summary of all records.
 const SUMMARY_RECORDS: usize = 4_096;
@@ -56,7 +57,9 @@ impl Replica {
         }
         let ticket = self.loads.insert(Load::Fetch { from, id });
         let (_, until) = storage::all_records();
-        let (limit, bytes) = (FETCH_RECORDS, FETCH_BYTES);
+        // Clients wait while a page is handled. So it is no larger than the throttle needs.
+        let page_bytes = (ctx.settings.limits.stream_kib_per_s << 10) / PAGES_PER_S;
+        let (limit, bytes) = (FETCH_RECORDS, FETCH_BYTES.min(page_bytes as usize));
         ctx.out.push(Effect::Scan { ticket, after, until, limit, bytes });
     }
 

@@ -9,6 +9,7 @@ mod reads;
 mod replicas;
 mod schedules;
 mod stand_ins;
+mod streaming;
 mod watchers;
 mod writes;
 
@@ -234,9 +235,14 @@ impl Cluster {
                     let at_us = self.now_us + process.load_us;
                     self.schedule(at_us, SimEvent::Load { node, incarnation, ticket, key });
                 }
-                Effect::Scan { ticket, after, until, limit, .. } => {
+                Effect::Scan { ticket, after, until, limit, mut bytes } => {
                     let range = (Bound::Excluded(after), Bound::Excluded(until));
-                    let found = self.disks[&id].range(range).take(limit);
+                    let found =
+                        self.disks[&id].range(range).take(limit).take_while(|(_, record)| {
+                            let had_room = bytes > 0;
+                            bytes = bytes.saturating_sub(record.len());
+                            had_room
+                        });
                     let found = found.map(|(key, record)| (key.clone(), record.clone())).collect();
                     self.step(id, Input::Scanned { ticket, result: Ok(found) });
                 }

@@ -71,6 +71,9 @@ impl World {
         self.machine_mut(id)?.process = Some(Process::new(node));
         self.log.note(now_us, format_args!("{id} starts {boot:?}"));
         self.apply(id, &mut effects);
+        if let Some(loaded) = self.inputs.pop_front() {
+            self.step(id, loaded);
+        }
         Ok(())
     }
 

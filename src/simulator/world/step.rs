@@ -77,7 +77,7 @@ impl World {
     }
 
     /// Steps a node, and then again with whatever memory answers at once.
-    fn step(&mut self, node: NodeId, input: Input) {
+    pub(super) fn step(&mut self, node: NodeId, input: Input) {
         let mut next = Some(input);
         while let Some(input) = next {
             self.log.note(self.now_us, format_args!("{node} takes {input:?}"));
