@@ -95,7 +95,7 @@ impl Cluster {
                     self.inputs.push_back((index, Input::Loaded { ticket, result }));
                 }
                 Effect::Scan { .. } => unreachable!("no node of the bench has an empty disk"),
-                Effect::Save { ticket, key, record } => {
+                Effect::Save { ticket, key, record, .. } => {
                     self.disks[index].insert(key, record);
                     self.inputs.push_back((index, Input::Saved { ticket, result: Ok(()) }));
                 }
@@ -105,7 +105,7 @@ impl Cluster {
                 Effect::Timer { at_us, timer } => {
                     self.timers.insert((at_us, index), Input::Timer(timer));
                 }
-                Effect::Topology(_) | Effect::Event(_) => {}
+                Effect::Expire { .. } | Effect::Topology(_) | Effect::Event(_) => {}
             }
         }
     }

@@ -18,6 +18,7 @@ pub enum Branch {
     ForgottenVersion,
     OtherEpoch,
     CollectedTombstone,
+    PrunedContext,
     CleanedUp,
 }
 
@@ -37,6 +38,7 @@ impl Branch {
         Branch::ForgottenVersion,
         Branch::OtherEpoch,
         Branch::CollectedTombstone,
+        Branch::PrunedContext,
         Branch::CleanedUp,
     ];
 
@@ -58,6 +60,7 @@ impl Branch {
             Branch::ForgottenVersion => "too many later writes: a proposal's outcome stays unknown",
             Branch::OtherEpoch => "a write waited until its owners had heard of a new topology",
             Branch::CollectedTombstone => "all owners removed a tombstone",
+            Branch::PrunedContext => "the context of a key was pruned",
             Branch::CleanedUp => "a node removed a record that it does not own any more",
         }
     }

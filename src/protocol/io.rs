@@ -97,6 +97,13 @@ pub enum Effect {
         ticket: Ticket,
         key: Bytes,
         record: Bytes,
+        /// For [`Effect::Expire`], in seconds since 1970. 0: never.
+        expires_s: u64,
+    },
+    /// All that was saved with an expiry up to this time is replaced or removed, so the engine may
+    /// drop it.
+    Expire {
+        up_to_s: u64,
     },
     /// Remove a key of the node's own state, in the order of the saves.
     Remove {
@@ -122,7 +129,7 @@ pub enum Effect {
 impl Effect {
     /// Saves something of the node's own state. Nobody waits for it.
     pub(crate) fn note(key: Bytes, record: Bytes) -> Effect {
-        Effect::Save { ticket: 0, key, record }
+        Effect::Save { ticket: 0, key, record, expires_s: 0 }
     }
 }
 

@@ -131,6 +131,7 @@ pub struct Node {
     /// The result of the proposal.
     decided: Option<Reply>,
     counters: Counters,
+    expiry_floor_s: u64,
     /// Messages of this node to itself. This is empty between two steps.
     local: VecDeque<Message>,
     peer_clocks: PeerClocks,
@@ -194,6 +195,7 @@ impl Node {
             settled_us: 0,
             proposed: None,
             decided: None,
+            expiry_floor_s: 0,
             counters: Counters::default(),
             local: VecDeque::new(),
             peer_clocks: PeerClocks::new(now.mono_us + heartbeat_us),
@@ -448,6 +450,7 @@ impl Node {
             membership: &mut self.membership,
             clock: &mut self.clock,
             counters: &mut self.counters,
+            expiry_floor_s: &mut self.expiry_floor_s,
             decided: &mut self.decided,
             bootstrap: self.bootstrap.as_ref(),
             suspended_ms: self.suspended.map(|(_, paused_ms)| paused_ms),

@@ -26,6 +26,8 @@ pub(super) struct StepContext<'a> {
     pub membership: &'a mut Membership,
     pub clock: &'a mut Clock,
     pub counters: &'a mut Counters,
+    /// What is saved from now on must expire later than this, in seconds since 1970.
+    pub expiry_floor_s: &'a mut u64,
     /// The reply to a request that this node has sent to itself.
     pub decided: &'a mut Option<Reply>,
     /// None, unless this node still has to read data from the other owners.

@@ -299,10 +299,8 @@ impl Node {
             }
             () if gained.is_empty() => None,
             () => {
-                if self.keeps_copies {
-                    // The others may lack versions that this node had created when it owned them.
-                    self.clock.renew_actor();
-                }
+                // The others may lack versions that this node had created when it owned them.
+                self.clock.renew_actor();
                 Some(Bootstrap::of(gained, &self.settings))
             }
         };

@@ -325,9 +325,13 @@ impl Driver {
             Effect::Scan { ticket, after, until, limit, bytes } => {
                 self.storage.scan(ticket, Range { after, until, limit, bytes });
             }
-            Effect::Save { ticket, key, record } => {
+            Effect::Save { ticket, key, record, expires_s: 0 } => {
                 self.state.saves.push(ticket, Write::Put { key, value: record });
             }
+            Effect::Save { ticket, key, record, expires_s } => {
+                self.state.saves.push(ticket, Write::PutUntil { key, value: record, expires_s });
+            }
+            Effect::Expire { up_to_s } => self.storage.engine().expire(up_to_s),
             Effect::Remove { key } => self.state.saves.push(0, Write::Remove { key }),
             Effect::Reply { tag, reply } => self.reply(now, tag, reply),
             Effect::Timer { at_us, timer } => self.state.timers.set(timer, at_us),

@@ -140,6 +140,10 @@ pub trait Engine: Send + Sync {
         Ok(last.map_or(found.len(), |last| last + 1))
     }
 
+    /// Allows compactions to drop values that expire up to this time, in seconds since 1970. An
+    /// engine drops none by its own clock: an expired value may still have to reach other replicas.
+    fn expire(&self, _up_to_s: u64) {}
+
     /// Returns the statistics. They may be slightly inconsistent, because operations continue while
     /// the counters are read.
     fn stats(&self) -> Stats;

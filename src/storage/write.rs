@@ -9,8 +9,8 @@ pub enum Write {
         key: Bytes,
         value: Bytes,
     },
-    /// Writes a value that expires. `expires_s` is the time in seconds since 1970. After that, a
-    /// compaction may remove the value. Until then, reads still return it.
+    /// Writes a value that expires at `expires_s`, in seconds since 1970. Reads return it until a
+    /// compaction removes it, which [`Engine::expire`](crate::Engine::expire) must allow.
     PutUntil {
         key: Bytes,
         value: Bytes,

@@ -33,7 +33,7 @@
 //!
 //! * A table is dropped only when all of its entries have expired. If the entries of a window
 //!   expire at very different times, the early ones keep their space.
-//! * A single entry without expiry holds up the tables above it that overlap it.
+//! * Entries without expiry hold up the tables above them, unless they are fewer than a tenth.
 //! * An overwritten value in an older window keeps its space until it expires.
 //! * Levels below 1, left by another strategy, stay as they are. Tables that overlap them are not
 //!   dropped.
@@ -89,7 +89,9 @@ impl Default for TimeWindow {
 impl Picker for TimeWindow {
     fn pick(&self, view: &View<'_>) -> Option<Job> {
         let mut newest_first = by_age(view.tables);
-        if let Some(job) = self.expired(&newest_first, view) {
+        if let Some(job) =
+            self.expired(&newest_first, view).or_else(|| self.nearly_expired(&newest_first, view))
+        {
             return Some(job);
         }
         let mut windows = self.windows(&newest_first);
@@ -133,6 +135,33 @@ impl TimeWindow {
         }
         windows.reverse();
         windows
+    }
+
+    /// The oldest runs, if nine tenths of their entries are dead. The few others, such as the state
+    /// of the node itself, must not hold up all that is newer.
+    fn nearly_expired(&self, newest_first: &[Run<'_>], view: &View<'_>) -> Option<Job> {
+        let (mut entries, mut dead) = (0, 0);
+        for (at, run) in newest_first.iter().enumerate().rev() {
+            if run.busy || newest_first.get(at + 1).is_some_and(|it| !are_neighbours(run, it)) {
+                return None;
+            }
+            let expired: u64 = run.tables.iter().map(|it| it.expired_entries(view.now_s)).sum();
+            dead += expired + run.tables.iter().map(|it| it.tombstones).sum::<u64>();
+            entries += run.tables.iter().map(|it| it.entries).sum::<u64>();
+            // A run in which all expires is dropped a little later, without being read.
+            let expiring = newest_first[at..].iter().flat_map(|it| &it.tables);
+            let some_stay =
+                || expiring.map(|it| it.expired_entries(u64::MAX)).sum::<u64>() < entries;
+            if expired > 0
+                && 10 * dead >= 9 * entries
+                && some_stay()
+                && view.tables.iter().all(|it| it.level <= 1)
+            {
+                let reason = "nearly all entries have expired";
+                return Some(merge_neighbours(&newest_first[at..], self.table_mib, reason));
+            }
+        }
+        None
     }
 
     /// Tables that are no more than their expired entries and hide nothing that stays.

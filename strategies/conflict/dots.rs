@@ -13,6 +13,9 @@
 //!
 //! A replica does not use all counters. So the range of a write starts directly after the counter
 //! of the same replica's write before. Then the ranges of consecutive writes can be joined.
+//!
+//! A context may begin with a **horizon**: a range of the actor 0. It stands for the writes of all
+//! actors up to its counter, so their own ranges below it are left out.
 
 use super::{Attempt, Version};
 use bytes::{BufMut, BytesMut};
@@ -23,6 +26,23 @@ type Dot = [u8; 16];
 
 /// An actor, and a range of its counters: above the first number, up to the second. All big-endian.
 type Range = [u8; 24];
+
+/// The actor of a horizon.
+pub(super) const ALL_ACTORS: u64 = 0;
+
+/// The counter up to which a context covers the writes of all actors.
+fn horizon(context: &[u8]) -> u64 {
+    match ranges(context).first().map(parts) {
+        Some((ALL_ACTORS, 0, last)) => last,
+        _ => 0,
+    }
+}
+
+/// How many ranges a horizon at this counter would replace.
+pub(super) fn ranges_up_to(context: &[u8], counter: u64) -> usize {
+    let ranges = ranges(context).iter().map(parts);
+    ranges.filter(|(actor, _, last)| *actor != ALL_ACTORS && *last <= counter).count()
+}
 
 /// The version of a write: its dot, and a second dot for the attempt that it belongs to.
 pub(super) fn version(actor: u64, counter: u64, attempt: Attempt) -> Version {
@@ -90,7 +110,10 @@ pub(super) fn is_context(bytes: &[u8]) -> bool {
     };
     rest.is_empty()
         && ranges.windows(2).all(apart)
-        && ranges.iter().map(parts).all(|(_, after, last)| after < last)
+        && ranges
+            .iter()
+            .map(parts)
+            .all(|(actor, after, last)| after < last && (actor != ALL_ACTORS || after == 0))
 }
 
 /// The highest counter of any actor in the context, 0 if it is empty.
@@ -110,7 +133,10 @@ pub(super) fn last_of(context: &[u8], actor: u64) -> u64 {
 /// versions of other strategies.
 pub(super) fn covers(context: &[u8], version: &Version) -> bool {
     let (dots, rest) = version.0.as_chunks();
-    dots.is_empty() || !rest.is_empty() || dots.iter().any(|dot| covers_dot(context, halves(dot)))
+    dots.is_empty()
+        || !rest.is_empty()
+        || halves(&dots[0]).1 <= horizon(context)
+        || dots.iter().any(|dot| covers_dot(context, halves(dot)))
 }
 
 fn covers_dot(context: &[u8], (actor, counter): (u64, u64)) -> bool {
@@ -128,6 +154,7 @@ fn covers_dot(context: &[u8], (actor, counter): (u64, u64)) -> bool {
 pub(super) fn join(left: &[u8], right: &[u8]) -> Vec<u8> {
     let (mut lefts, mut rights) = (ranges(left), ranges(right));
     let mut joined: Vec<u8> = Vec::with_capacity(left.len() + right.len());
+    let horizon = horizon(left).max(horizon(right));
     let mut open: Option<(u64, u64, u64)> = None;
     loop {
         let order = match (lefts.first(), rights.first()) {
@@ -137,8 +164,13 @@ pub(super) fn join(left: &[u8], right: &[u8]) -> Vec<u8> {
             (Some(left), Some(right)) => left.cmp(right),
         };
         let from = if order.is_le() { &mut lefts } else { &mut rights };
-        let next = parts(&from[0]);
+        let (actor, after, last) = parts(&from[0]);
         *from = &from[1..];
+        if actor != ALL_ACTORS && last <= horizon {
+            continue;
+        }
+        // Equal sets must have equal bytes.
+        let next = (actor, if after <= horizon { 0 } else { after }, last);
         match &mut open {
             Some(open) if open.0 == next.0 && next.1 <= open.2 => open.2 = open.2.max(next.2),
             _ => close(&mut joined, open.replace(next)),

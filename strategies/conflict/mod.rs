@@ -183,6 +183,17 @@ pub trait Resolver: Send + Sync {
         None
     }
 
+    /// Whether [`Self::pruned`] would shorten the record enough to be worth it.
+    fn wants_pruning(&self, _record: &Record) -> bool {
+        false
+    }
+
+    /// The record with a shorter context, which wins in a merge with the longer one. The record
+    /// must have seen every write that will ever have a timestamp of at most `up_to`.
+    fn pruned(&self, record: &Record, _up_to: u64) -> Record {
+        record.clone()
+    }
+
     /// Whether both of two concurrent writes stay, as siblings or merged into one value. `false`
     /// means that one of them is lost.
     fn keeps_concurrent(&self) -> bool;

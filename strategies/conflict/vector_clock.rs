@@ -24,7 +24,7 @@
 //!
 //! # The counter of a dot
 //!
-//! It is the greater of "one more than this actor's last" and the hybrid time of the write.
+//! It is the greater of "one more than any in the record" and the hybrid time of the write.
 //! Counting alone would start again at 1 if a replica forgot a key while it runs, for example once
 //! tombstones are collected. Peers that remember the old count would take the new write for an old
 //! one and drop it. Hybrid time only grows, so a new dot is above all that the actor ever issued.
@@ -43,19 +43,24 @@
 //! reader is shown the value: the delete had not seen it. A delete also replaces the tombstones
 //! that the replica holds, seen or not, so that they do not pile up.
 //!
+//! # Pruning
+//!
+//! Each restart of a replica and each second attempt can add a range to a context. Dynamo cut its
+//! vectors at about ten entries, but then an ancestor looks concurrent again. Here one horizon
+//! replaces the old ranges, and still covers all that they did. The protocol sets it only when no
+//! write below it can turn up any more. It stays below all siblings, so tokens can leave them out.
+//!
 //! # Caveats
 //!
-//! Vectors are never pruned: Dynamo cut them at about ten entries, and a pruned ancestor looks
-//! concurrent again. A vector has an entry for each replica that created a version, not for each
-//! client. But each restart of a replica and each second attempt can add one, so the vector of a
-//! long-lived key grows slowly and without limit. If a client repeats a put that had succeeded,
-//! there are two siblings with the same value, which readers see once. The limit on siblings
-//! refuses writes at one replica only: merging never drops a value, so replicas that were apart can
-//! exceed it together.
+//! * Nothing is pruned that is newer than the oldest sibling.
+//! * If a client repeats a put that had succeeded, there are two siblings with the same value,
+//!   which readers see once.
+//! * The limit on siblings refuses writes at one replica only: merging never drops a value, so
+//!   replicas that were apart can exceed it together.
 
 use super::dots::{
-    attempt_range, covers, covers_attempt, first_dot, highest, is_context, join, last_of, range,
-    version, without,
+    ALL_ACTORS, attempt_range, covers, covers_attempt, first_dot, highest, is_context, join,
+    last_of, range, ranges_up_to, version, without,
 };
 use super::{
     Answer, Attempt, Change, Content, Issued, Record, Refusal, Resolver, Shown, Sibling, Stamp,
@@ -83,11 +88,15 @@ struct VectorClock {
     /// Siblings of one key, tombstones included. A write that would leave more is refused.
     #[schemars(range(min = 1, max = 10_000))]
     max_siblings: usize,
+    /// A context with more entries that are older than all siblings is pruned, once all owners
+    /// have confirmed them.
+    #[schemars(range(min = 0, max = 1_000))]
+    prune_above: usize,
 }
 
 impl Default for VectorClock {
     fn default() -> Self {
-        VectorClock { max_siblings: 100 }
+        VectorClock { max_siblings: 100, prune_above: 8 }
     }
 }
 
@@ -126,7 +135,7 @@ impl Resolver for VectorClock {
         }
         let seen = join(held, given);
         let before = last_of(&seen, stamp.actor);
-        let counter = before.saturating_add(1).max(stamp.time);
+        let counter = highest(&seen).saturating_add(1).max(stamp.time);
         let context = join(&seen, &range(stamp.actor, before, counter));
         let token = without(&context, siblings.iter().map(|sibling| &sibling.version)).into();
         let version = version(stamp.actor, counter, stamp.attempt);
@@ -192,9 +201,27 @@ impl Resolver for VectorClock {
         join(left, right).into()
     }
 
+    fn wants_pruning(&self, record: &Record) -> bool {
+        ranges_up_to(&record.context, below_siblings(record)) > self.prune_above
+    }
+
+    fn pruned(&self, record: &Record, up_to: u64) -> Record {
+        let context = match up_to.min(below_siblings(record)) {
+            0 => record.context.clone(),
+            horizon => join(&record.context, &range(ALL_ACTORS, 0, horizon)).into(),
+        };
+        Record { context, siblings: record.siblings.clone() }
+    }
+
     fn keeps_concurrent(&self) -> bool {
         true
     }
+}
+
+/// The highest counter below those of all siblings.
+fn below_siblings(record: &Record) -> u64 {
+    let dots = record.siblings.iter().filter_map(|sibling| first_dot(&sibling.version));
+    dots.map(|(_, counter)| counter.saturating_sub(1)).min().unwrap_or(0)
 }
 
 fn no_counter() -> Refusal {
@@ -214,7 +241,7 @@ mod tests {
     use super::super::Payload;
     use super::*;
 
-    const CLOCK: VectorClock = VectorClock { max_siblings: 100 };
+    const CLOCK: VectorClock = VectorClock { max_siblings: 100, prune_above: 8 };
 
     fn put(value: &str) -> Change {
         let value = Bytes::copy_from_slice(value.as_bytes());
@@ -308,19 +335,19 @@ mod tests {
     }
 
     /// Dynamo, Figure 3: D1 and D2 through Sx, D3 through Sy and D4 through Sz concurrently, D5
-    /// through Sx reconciles both.
+    /// through Sx reconciles both. The counters are times here, not counts as in the paper.
     #[test]
     fn dynamo_figure_3() {
         let (x, y, z) = (1, 2, 3);
         let d1 = write(None, "D1", b"", (x, 1));
         let d2 = write(Some(&d1), "D2", &d1.context, (x, 2));
-        let d3 = write(Some(&d2), "D3", &d2.context, (y, 1));
-        let d4 = write(Some(&d2), "D4", &d2.context, (z, 1));
+        let d3 = write(Some(&d2), "D3", &d2.context, (y, 3));
+        let d4 = write(Some(&d2), "D4", &d2.context, (z, 3));
         let both = CLOCK.merge(&d3, &d4);
         assert_eq!(shown(&both), ["D3", "D4"]);
-        let d5 = write(Some(&both), "D5", &both.context, (x, 3));
+        let d5 = write(Some(&both), "D5", &both.context, (x, 4));
         assert_eq!(shown(&d5), ["D5"]);
-        assert_eq!(d5.context, [range(x, 0, 3), range(y, 0, 1), range(z, 0, 1)].concat());
+        assert_eq!(d5.context, [range(x, 0, 4), range(y, 0, 3), range(z, 0, 3)].concat());
         for old in [&d1, &d2, &d3, &d4, &both] {
             assert_eq!(CLOCK.merge(&d5, old), d5);
         }
@@ -362,7 +389,7 @@ mod tests {
 
     #[test]
     fn siblings_have_a_limit_and_equal_values_are_shown_once() {
-        let clock = VectorClock { max_siblings: 3 };
+        let clock = VectorClock { max_siblings: 3, ..VectorClock::default() };
         let mut record = None;
         for time in 1..=3 {
             let stamp = Stamp::new(1, time);
@@ -386,5 +413,30 @@ mod tests {
             let refused = CLOCK.apply(None, &put("x"), Some(token), stamp).unwrap_err();
             assert_eq!(refused, Refusal::BadContext { strategy: NAME });
         }
+    }
+
+    #[test]
+    fn a_pruned_context_is_short_and_still_replaces_what_it_has_replaced() {
+        let clock = VectorClock::default();
+        let write = |held: &Record, seen: &[u8], actor, time| {
+            let change = Change::Put(Default::default());
+            clock.apply(Some(held), &change, Some(seen), Stamp::new(actor, time)).unwrap().record
+        };
+        let mut all = vec![Record::default()];
+        for actor in 1..=12 {
+            let held = &all[all.len() - 1];
+            all.push(write(held, &held.context, actor, 100 * actor));
+        }
+        let pruned = clock.pruned(&all[12], 1_200);
+        assert!(clock.wants_pruning(&all[12]) && !clock.wants_pruning(&pruned));
+        assert_eq!((all[12].context.len(), pruned.context.len()), (12 * 24, 2 * 24));
+        for old in &all {
+            assert!(clock.merge(old, &pruned) == pruned && clock.merge(&pruned, old) == pruned);
+        }
+        // An owner that has not pruned yet, and whose clock is far behind.
+        let concurrent = write(&all[12], &[], 13, 5);
+        assert_eq!(clock.merge(&pruned, &concurrent).siblings.len(), 2);
+        let with_old_token = write(&pruned, &all[12].context, 12, 2_000);
+        assert_eq!((with_old_token.siblings.len(), with_old_token.context.len()), (1, 2 * 24));
     }
 }

@@ -17,6 +17,7 @@ use bytes::Bytes;
 use quorate_config::SyncPolicy;
 use std::collections::HashSet;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::thread::JoinHandle;
 
 /// If there are more small files than this, one is merged even if all of its entries are live.
@@ -135,7 +136,7 @@ impl Store {
     }
 
     fn copy_live(&self, file: &DataFile, end: u32, is_oldest: bool) -> Result<(), EngineError> {
-        let now_s = (self.options.now_s)();
+        let expired_s = self.options.expired_s.load(Relaxed);
         let (mut kept, mut kept_bytes, mut removed) = (Vec::new(), 0, HashSet::new());
         let mut reader = Reader::new(file, end);
         while let Some(Entry { location, change, .. }) = reader.next()? {
@@ -143,7 +144,7 @@ impl Store {
             let key = || Bytes::copy_from_slice(change.key);
             let is_tombstone = change.item.kind == Kind::Tombstone;
             let write = if newest == Some(location) {
-                live(&change, now_s)
+                live(&change, expired_s)
             } else if is_tombstone && newest.is_none() && !is_oldest && removed.insert(key()) {
                 Write::Remove { key: key() }
             } else {
@@ -177,12 +178,12 @@ impl Store {
 }
 
 /// Returns the value of an entry, or a tombstone if it has expired.
-fn live(change: &Change<'_>, now_s: u64) -> Write {
+fn live(change: &Change<'_>, expired_s: u64) -> Write {
     let (key, expires_s) = (Bytes::copy_from_slice(change.key), change.item.expires_s);
     let value = Bytes::copy_from_slice(change.item.value);
     match expires_s {
         0 => Write::Put { key, value },
-        _ if expires_s <= now_s => Write::Remove { key },
+        _ if expires_s <= expired_s => Write::Remove { key },
         _ => Write::PutUntil { key, value, expires_s },
     }
 }

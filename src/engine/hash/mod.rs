@@ -81,6 +81,7 @@ use quorate_storage::bounds::is_empty;
 use std::any::Any;
 use std::ops::Bound;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::thread::JoinHandle;
 use store::{Options, Store};
 
@@ -180,6 +181,10 @@ impl Engine for HashLog {
             Ok((key, value))
         };
         found.into_iter().map(read).collect()
+    }
+
+    fn expire(&self, up_to_s: u64) {
+        self.store.options.expired_s.fetch_max(up_to_s, Relaxed);
     }
 
     fn stats(&self) -> Stats {

@@ -13,7 +13,8 @@ use parking_lot::{Condvar, Mutex, RwLock};
 use quorate_config::{HashConfig, SyncPolicy};
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::sync::atomic::AtomicU64;
+use std::time::{Duration, Instant};
 
 /// The most batches that are written together. With this limit, offsets in a file always fit into
 /// 32 bits, because a batch has at most 32 MiB.
@@ -31,8 +32,8 @@ pub struct Options {
     /// If set, there are no background threads. Commits then merge files themselves, so that tests
     /// are repeatable.
     pub inline: bool,
-    /// The time in seconds since 1970.
-    pub now_s: Arc<dyn Fn() -> u64 + Send + Sync>,
+    /// Values that expire up to this time may be dropped, in seconds since 1970.
+    pub expired_s: Arc<AtomicU64>,
 }
 
 impl Options {
@@ -44,9 +45,7 @@ impl Options {
             merge_dead_percent: config.merge_dead_percent,
             store: RandomState::new().hash_one("a new store"),
             inline: false,
-            now_s: Arc::new(|| {
-                SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs())
-            }),
+            expired_s: Arc::default(),
         }
     }
 }

@@ -82,6 +82,7 @@ use std::any::Any;
 use std::ops::Bound;
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::thread::JoinHandle;
 use tree::Tree;
 
@@ -249,6 +250,10 @@ impl Engine for Lsm {
         each: &mut Show<'_>,
     ) -> Result<usize, EngineError> {
         self.tree.reader.scan_with(&self.tree.shared.versions, from, to, limit, each)
+    }
+
+    fn expire(&self, up_to_s: u64) {
+        self.tree.shared.options.expired_s.fetch_max(up_to_s, Relaxed);
     }
 
     fn stats(&self) -> Stats {

@@ -3,6 +3,7 @@
 use quorate_config::{CompressionByLevel, LsmConfig, SyncPolicy};
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 /// Commits are delayed if level 0 has this many sorted runs.
@@ -49,6 +50,8 @@ pub struct Options {
     /// If set, there are no background threads. Commits then flush and compact themselves, so that
     /// tests are repeatable.
     pub inline: bool,
+    /// Values that expire up to this time may be dropped, in seconds since 1970.
+    pub expired_s: Arc<AtomicU64>,
     /// The time in seconds since 1970. 0 if there is no clock.
     pub now_s: Arc<dyn Fn() -> u64 + Send + Sync>,
 }
@@ -83,6 +86,7 @@ impl Options {
             level0_slowdown: LEVEL0_SLOWDOWN,
             level0_stop: LEVEL0_STOP,
             inline: false,
+            expired_s: Arc::default(),
             now_s: Arc::new(seconds_since_1970),
         }
     }

@@ -107,7 +107,7 @@ impl Coordinator {
             return self.stand_ins.go_on(ctx);
         }
         if ticket == TOMBSTONES {
-            for key in self.collection.found(ctx, result.unwrap_or_default()) {
+            for key in self.collection.found(ctx, result) {
                 if !self.read_for(ctx, &key, Purpose::Collect, None) {
                     self.collection.ended(ctx, &key, None);
                 }

@@ -11,6 +11,14 @@
 //! misses the Collect, it keeps its tombstone. Then a read or anti-entropy gives it to the others
 //! again, and it is collected later.
 //!
+//! **Pruning.** A long context is noted, too. After the first read all owners have its latest
+//! timestamp, and create only later ones. The second read finds every earlier version that was
+//! still on its way. Then all owners get a record whose context is pruned up to that timestamp.
+//!
+//! **Expiry in the engine.** A noted record is saved with a time of expiry, which its note repeats.
+//! After a pass through all notes, nothing is left that expires before the earliest of them. Up to
+//! then compactions may drop entries and whole tables. So the engine never goes by age alone.
+//!
 //! # Caveats
 //!
 //! * Nothing is removed while an owner is down, or while ranges move. With sloppy quorums every
@@ -23,7 +31,7 @@ use super::UNTRACKED;
 use crate::routing::OWNERS_MAX;
 use crate::step_context::StepContext;
 use crate::{Branch, Effect, Ticket, storage, summary};
-use bytes::{Buf, BufMut, Bytes, BytesMut};
+use bytes::Bytes;
 use quorate_api::{KeyRequest, Message};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{LOGICAL_BITS, Record};
@@ -37,31 +45,63 @@ const AT_ONCE: usize = 512;
 /// Notes that are looked at in one scan.
 const NOTES: usize = 4_096;
 
-/// What a replica notes of a record without a value.
+/// What a replica notes of a record without a value, or with a long context.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Note {
     /// When to look at the record, in milliseconds since 1970.
     pub due_ms: u64,
-    /// The epoch in which all owners had an equal record, and its hash.
-    pub equal: Option<(u64, u64)>,
+    /// The record does not expire earlier in the engine, in seconds since 1970.
+    pub expires_s: u64,
+    found: Found,
+}
+
+/// What the last read from all owners has found.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Found {
+    Nothing,
+    /// They had the tombstone with this hash.
+    Equal {
+        epoch: u64,
+        hash: u64,
+    },
+    /// They had a context that reaches this timestamp.
+    Reached {
+        epoch: u64,
+        time: u64,
+    },
 }
 
 impl Note {
-    pub fn encode(self) -> Bytes {
-        let mut bytes = BytesMut::with_capacity(24);
-        bytes.put_u64(self.due_ms);
-        if let Some((epoch, hash)) = self.equal {
-            bytes.put_u64(epoch);
-            bytes.put_u64(hash);
-        }
-        bytes.freeze()
+    /// For a record that is to be looked at one grace after this time, or after now.
+    pub(crate) fn after(ctx: &StepContext, at_ms: u64) -> Note {
+        let grace_ms = u64::from(ctx.settings.timing.grace_ms());
+        let due_ms = at_ms.max(ctx.wall_ms()).saturating_add(grace_ms);
+        let expires_s = (due_ms / 1_000).max(*ctx.expiry_floor_s + 1);
+        Note { due_ms, expires_s, found: Found::Nothing }
+    }
+
+    pub(crate) fn save(self, ctx: &mut StepContext, place: &[u8]) {
+        let Note { due_ms, expires_s, found } = self;
+        let numbers: &[u64] = match found {
+            Found::Nothing => &[due_ms, expires_s],
+            Found::Equal { epoch, hash } => &[due_ms, expires_s, 1, epoch, hash],
+            Found::Reached { epoch, time } => &[due_ms, expires_s, 2, epoch, time],
+        };
+        let record = numbers.iter().flat_map(|number| number.to_be_bytes()).collect();
+        let key = storage::tombstone_key(place);
+        ctx.out.push(Effect::Save { ticket: 0, key, record, expires_s });
     }
 
     /// A damaged note is due at once, and says nothing.
-    fn decode(mut bytes: &[u8]) -> Note {
-        let due_ms = bytes.try_get_u64().unwrap_or(0);
-        let equal = bytes.try_get_u64().ok().zip(bytes.try_get_u64().ok());
-        Note { due_ms, equal }
+    fn decode(bytes: &[u8]) -> Note {
+        let numbers = bytes.as_chunks().0.iter().map(|number| u64::from_be_bytes(*number));
+        let (due_ms, expires_s, found) = match numbers.collect::<Vec<_>>()[..] {
+            [due, expires] => (due, expires, Found::Nothing),
+            [due, expires, 1, epoch, hash] => (due, expires, Found::Equal { epoch, hash }),
+            [due, expires, 2, epoch, time] => (due, expires, Found::Reached { epoch, time }),
+            _ => (0, 0, Found::Nothing),
+        };
+        Note { due_ms, expires_s, found }
     }
 }
 
@@ -72,6 +112,8 @@ pub(super) struct Collection {
     /// The last note that this pass has looked at.
     after: Option<Bytes>,
     is_scanning: bool,
+    /// No note of this pass expires by then, in seconds since 1970.
+    expired_s: u64,
     /// The keys that are being read, with their notes.
     reading: BTreeMap<Bytes, Note>,
 }
@@ -88,14 +130,27 @@ impl Collection {
             return;
         }
         self.is_scanning = true;
+        if self.after.is_none() {
+            // Saves since the pass before expire later. So this pass may miss their notes.
+            self.expired_s = *ctx.expiry_floor_s;
+            *ctx.expiry_floor_s = self.expired_s.max(ctx.wall_ms() / 1_000);
+        }
         let (first, until) = storage::all_tombstones();
         let (ticket, after) = (TOMBSTONES, self.after.clone().unwrap_or(first));
         ctx.out.push(Effect::Scan { ticket, after, until, limit: NOTES, bytes: 1 << 20 });
     }
 
     /// Some notes were read. Returns the keys that are to be read from all owners.
-    pub fn found(&mut self, ctx: &mut StepContext, notes: Vec<(Bytes, Bytes)>) -> Vec<Bytes> {
+    pub fn found(
+        &mut self,
+        ctx: &mut StepContext,
+        notes: Result<Vec<(Bytes, Bytes)>, String>,
+    ) -> Vec<Bytes> {
         self.is_scanning = false;
+        if notes.as_ref().is_ok_and(Vec::is_empty) {
+            ctx.out.push(Effect::Expire { up_to_s: self.expired_s });
+        }
+        let notes = notes.unwrap_or_default();
         if notes.is_empty() {
             self.after = None;
             self.next_us = ctx.now.mono_us + u64::from(ctx.settings.timing.grace_ms()) * 250;
@@ -104,6 +159,7 @@ impl Collection {
             let (key, note) =
                 (storage::client_key(&storage::tombstone_record(&place)), Note::decode(&note));
             self.after = Some(place);
+            self.expired_s = self.expired_s.min(note.expires_s.saturating_sub(1));
             let is_first = ctx.routing.owners(&key).first() == Some(&ctx.settings.id);
             if is_first && note.due_ms <= ctx.wall_ms() {
                 self.reading.insert(key, note);
@@ -119,6 +175,9 @@ impl Collection {
     pub fn ended(&mut self, ctx: &mut StepContext, key: &Bytes, found: Option<Option<&Record>>) {
         let (Some(note), Some(record)) = (self.reading.remove(key), found) else { return };
         let (place, epoch) = (ctx.routing.storage_key(key), ctx.routing.epoch());
+        if let Some(record) = record.filter(|record| ctx.resolver.wants_pruning(record)) {
+            return prune(ctx, key, record, note).save(ctx, &place);
+        }
         let hash = record.map_or(0, |record| summary::hash(&place, &record.encode()));
         let Some(ended_ms) = record.and_then(|record| ended_ms(ctx, record)) else {
             // The key has a value again, or nothing. Only the note must go.
@@ -129,16 +188,15 @@ impl Collection {
         // Any new write must get a higher timestamp than the tombstone.
         let due_ms = ended_ms.saturating_add(grace_ms + drift_ms);
         let next = if due_ms > now_ms {
-            Note { due_ms, equal: None }
-        } else if note.equal != Some((epoch, hash)) {
-            Note { due_ms: now_ms + grace_ms, equal: Some((epoch, hash)) }
+            Note { due_ms, found: Found::Nothing, ..note }
+        } else if note.found != (Found::Equal { epoch, hash }) {
+            Note { due_ms: now_ms + grace_ms, found: Found::Equal { epoch, hash }, ..note }
         } else {
             ctx.reached(Branch::CollectedTombstone);
             ctx.owners(key).as_slice().iter().for_each(|owner| collect(ctx, *owner, key, hash));
             return;
         };
-        let key = storage::tombstone_key(&place);
-        ctx.out.push(Effect::Save { ticket: 0, key, record: next.encode() });
+        next.save(ctx, &place);
     }
 }
 
@@ -150,9 +208,31 @@ fn ended_ms(ctx: &StepContext, record: &Record) -> Option<u64> {
     Some(record.ends_at_ms()?.max(written_ms))
 }
 
+/// All owners have a record with a long context. Prunes it as far as the read before allows, and
+/// returns the next note.
+fn prune(ctx: &mut StepContext, key: &Bytes, record: &Record, note: Note) -> Note {
+    if let Found::Reached { epoch, time } = note.found
+        && epoch == ctx.routing.epoch()
+    {
+        ctx.reached(Branch::PrunedContext);
+        let pruned = ctx.resolver.pruned(record, time);
+        for owner in ctx.owners(key).as_slice() {
+            let (request, record) = (untracked(ctx, key), pruned.clone());
+            ctx.send(*owner, Message::Merge { request, record, complete: false });
+        }
+    }
+    // An owner that loses the record has only its clock to go by.
+    let past_ms = ctx.wall_ms().saturating_sub(ctx.settings.timing.max_clock_drift_ms.into());
+    let time = ctx.resolver.latest(&record.context).min((past_ms * 1_000) << LOGICAL_BITS);
+    let found = Found::Reached { epoch: ctx.routing.epoch(), time };
+    Note { due_ms: Note::after(ctx, 0).due_ms, found, ..note }
+}
+
 fn collect(ctx: &mut StepContext, owner: NodeId, key: &Bytes, hash: u64) {
-    let deadline_us = ctx.attempt_ends_us(u64::MAX);
-    let (key, epoch) = (key.clone(), ctx.routing.epoch());
-    let request = KeyRequest { id: UNTRACKED, key, epoch, deadline_us, stand_in: false };
-    ctx.send(owner, Message::Collect { request, hash });
+    ctx.send(owner, Message::Collect { request: untracked(ctx, key), hash });
+}
+
+fn untracked(ctx: &StepContext, key: &Bytes) -> KeyRequest {
+    let (deadline_us, epoch) = (ctx.attempt_ends_us(u64::MAX), ctx.routing.epoch());
+    KeyRequest { id: UNTRACKED, key: key.clone(), epoch, deadline_us, stand_in: false }
 }

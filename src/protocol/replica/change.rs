@@ -75,26 +75,31 @@ pub(super) fn make_change(
     if !ctx.resolver.needs_record() {
         arrivals.note(key, ctx.now.mono_us);
     }
-    let save = Save { key: key.clone(), request: change, also: Vec::new() };
-    let ticket = saves.insert(save);
+    latch.last_save = saves.insert(Save { key: key.clone(), request: change, also: Vec::new() });
     latch.saves += 1;
-    latch.last_save = ticket;
-    let encoded = record.encode();
+    save(ctx, latch, key, record, is_linearizable);
+}
+
+/// Saves the new record of a key, with what the node keeps about it.
+fn save(
+    ctx: &mut StepContext,
+    latch: &mut Latch,
+    key: &Bytes,
+    record: Record,
+    is_linearizable: bool,
+) {
+    let (encoded, mut expires_s) = (record.encode(), 0);
     if !is_linearizable {
         let before = std::mem::replace(&mut latch.hash, summary::hash(key, &encoded));
         if storage::is_copy(key) {
             ctx.counters.copied_bytes += (key.len() + encoded.len()) as u64;
         } else {
             ctx.summary.change(key, before, latch.hash);
-            tombstones::note(
-                ctx,
-                key,
-                record.ends_at_ms(),
-                held.is_some_and(|it| it.ends_at_ms().is_some()),
-            );
+            expires_s = tombstones::note(ctx, key, latch.record.as_ref(), &record);
         }
     }
-    ctx.out.push(Effect::Save { ticket, key: key.clone(), record: encoded });
+    let (ticket, key) = (latch.last_save, key.clone());
+    ctx.out.push(Effect::Save { ticket, key, record: encoded, expires_s });
     latch.record = Some(record);
 }
 

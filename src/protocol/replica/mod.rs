@@ -231,7 +231,7 @@ impl Replica {
         let answer = Confirmation::Stored { newer_version: None };
         let request = Change { from: ctx.settings.id, id: 0, answer };
         let ticket = self.saves.insert(Save { key: key.clone(), request, also: Vec::new() });
-        ctx.out.push(Effect::Save { ticket, key, record: Bytes::from_static(b"1") });
+        ctx.out.push(Effect::Save { ticket, key, record: Bytes::from_static(b"1"), expires_s: 0 });
     }
 
     fn admit(

@@ -8,22 +8,24 @@ use crate::{Effect, storage};
 use bytes::Bytes;
 use quorate_strategies::conflict::Record;
 
-/// Notes that a record shows no value from `ends_at_ms` on. If it has a value that stays, removes
-/// the note of the record before.
-pub fn note(ctx: &mut StepContext, place: &Bytes, ends_at_ms: Option<u64>, is_noted: bool) {
-    let key = match ends_at_ms {
-        None if !is_noted => return,
-        _ => storage::tombstone_key(place),
-    };
-    ctx.out.push(match ends_at_ms {
-        Some(end_ms) => {
-            let grace_ms = u64::from(ctx.settings.timing.grace_ms());
-            let due_ms = end_ms.max(ctx.wall_ms()).saturating_add(grace_ms);
-            let record = Note { due_ms, equal: None }.encode();
-            Effect::Save { ticket: 0, key, record }
+/// Notes a record that shows no value from some time on, or whose context is long. Otherwise
+/// removes the note of the record before. Returns when it expires in the engine; 0: never.
+pub fn note(ctx: &mut StepContext, place: &Bytes, before: Option<&Record>, record: &Record) -> u64 {
+    let long_before = before.filter(|it| ctx.resolver.wants_pruning(it));
+    if ctx.resolver.wants_pruning(record) {
+        // If each write began the note anew, a busy key would never be pruned.
+        let size = |record: &Record| record.context.len().checked_ilog2();
+        if long_before.is_none_or(|before| size(before) < size(record)) {
+            Note::after(ctx, 0).save(ctx, place);
         }
-        None => Effect::Remove { key },
-    });
+    } else if let Some(end_ms) = record.ends_at_ms() {
+        let note = Note::after(ctx, end_ms);
+        note.save(ctx, place);
+        return note.expires_s;
+    } else if long_before.is_some() || before.and_then(Record::ends_at_ms).is_some() {
+        ctx.out.push(Effect::Remove { key: storage::tombstone_key(place) });
+    }
+    0
 }
 
 /// Removes a tombstone or an expired value that all owners have, and its note; or the copy of a

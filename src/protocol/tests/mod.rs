@@ -3,6 +3,7 @@
 //! repeated.
 #![allow(clippy::unwrap_used)]
 
+mod collection;
 mod members;
 mod protection;
 mod reads;
@@ -69,6 +70,7 @@ struct Process {
     save_gap_us: u64,
     last_save_at_us: u64,
     fails_saves: bool,
+    expired_s: u64,
 }
 
 struct Cluster {
@@ -173,6 +175,7 @@ impl Cluster {
             save_gap_us: 0,
             last_save_at_us: 0,
             fails_saves: false,
+            expired_s: 0,
         };
         self.processes.insert(id, process);
         self.perform(id, out);
@@ -247,7 +250,9 @@ impl Cluster {
                     self.step(id, Input::Scanned { ticket, result: Ok(found) });
                 }
                 Effect::Remove { key } => self.save(id, 0, key, None),
-                Effect::Save { ticket, key, record } => self.save(id, ticket, key, Some(record)),
+                Effect::Save { ticket, key, record, .. } => {
+                    self.save(id, ticket, key, Some(record))
+                }
                 Effect::Reply { tag, reply } => {
                     self.replied_at_us.insert(tag, self.now_us);
                     let second = self.replies.insert(tag, reply);
@@ -257,6 +262,7 @@ impl Cluster {
                     process.timers.insert(timer, at_us);
                     self.schedule(at_us, SimEvent::Fire { node, incarnation, timer });
                 }
+                Effect::Expire { up_to_s } => process.expired_s = up_to_s,
                 Effect::Topology(_) => {}
                 Effect::Event(event) => self.events.push((id, event)),
             }

@@ -103,7 +103,8 @@ impl World {
                 Effect::Scan { ticket, after, until, limit, bytes: _ } => {
                     self.start_scan(node, Scan { ticket, after, until, limit });
                 }
-                Effect::Save { ticket, key, record } => {
+                Effect::Expire { .. } => {}
+                Effect::Save { ticket, key, record, .. } => {
                     self.write(node, ticket, Write::Put { key, value: record });
                 }
                 Effect::Remove { key } => self.write(node, 0, Write::Remove { key }),

@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::disk::{Disk, Mode};
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 fn names(disk: &Simulated, suffix: &str) -> Vec<String> {
     let names = disk.list(Path::new("/db")).unwrap();
@@ -89,18 +88,16 @@ fn a_hint_spares_the_reading_of_values_and_is_not_needed() {
 #[test]
 fn what_has_expired_is_dropped_by_a_merge_and_does_not_uncover_older_values() {
     let disk = Simulated::new(1);
-    let clock = Arc::new(AtomicU64::new(100));
-    let of_engine = Arc::clone(&clock);
-    let now_s: Arc<dyn Fn() -> u64 + Send + Sync> = Arc::new(move || of_engine.load(Relaxed));
-    let open = || open_with(&disk, Options { now_s: Arc::clone(&now_s), ..options() }).unwrap();
+    let open = || open(&disk);
     let engine = open();
+    engine.expire(199);
     engine.commit([put("key", "old")].into_iter().chain(filler("a")).collect()).unwrap();
     let until = Write::PutUntil { key: "key".into(), value: "new".into(), expires_s: 200 };
     engine.commit([until].into_iter().chain(filler("b")).collect()).unwrap();
     engine.commit(filler("b").collect()).unwrap();
     engine.commit(vec![put("last", "1")]).unwrap();
     assert_eq!(engine.get(b"key").unwrap().unwrap(), "new", "not yet");
-    clock.store(200, Relaxed);
+    engine.expire(200);
     for last in ["2", "3"] {
         engine.commit(filler("b").collect()).unwrap();
         engine.commit(vec![put("last", last)]).unwrap();

@@ -19,7 +19,7 @@ fn options() -> Options {
         merge_dead_percent: 50,
         store: 7,
         inline: true,
-        now_s: Arc::new(|| 0),
+        expired_s: Arc::default(),
     }
 }
 

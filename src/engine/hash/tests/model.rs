@@ -13,12 +13,11 @@ proptest! {
         file_bytes in 200_u64..8_000,
         merge_dead_percent in 10_u64..=90,
     ) {
-        let now_s = || -> Arc<dyn Fn() -> u64 + Send + Sync> { Arc::new(|| 1_000) };
         for inline in [true, false] {
             let disk = Simulated::new(1);
             let open = || {
                 let small = Options { inline, file_bytes, merge_dead_percent, ..options() };
-                open_with(&disk, Options { now_s: now_s(), ..small }).unwrap()
+                open_with(&disk, Options { expired_s: Arc::new(1_000.into()), ..small }).unwrap()
             };
             check(open(), Some(&open), &steps);
         }

@@ -7,6 +7,7 @@ use crate::table::Table;
 use quorate_strategies::compaction::{Job, View};
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 /// How often to check whether the store is quiet.
@@ -109,7 +110,9 @@ impl Compactor {
         let mut running = self.running.lock();
         let version = Arc::clone(&shared.versions.current().version);
         let mut tables: Vec<_> = version.tables().map(|table| table.meta()).collect();
+        let expired_s = shared.options.expired_s.load(Relaxed);
         for table in &mut tables {
+            table.expiry.retain(|(by_s, _)| *by_s <= expired_s);
             table.busy = running.inputs.contains(&table.id);
         }
         let view = View { tables: &tables, now_s: (shared.options.now_s)(), quiet };

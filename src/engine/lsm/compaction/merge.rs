@@ -83,7 +83,7 @@ struct SliceMerge<'a> {
     older: Vec<Arc<Table>>,
     origin: Origin,
     values: LargeValues,
-    now_s: u64,
+    expired_s: u64,
 }
 
 impl<'a> SliceMerge<'a> {
@@ -97,9 +97,9 @@ impl<'a> SliceMerge<'a> {
         let origins = inputs.iter().map(|input| input.table.origin());
         let origin = origins.reduce(Origin::union).unwrap_or_default();
         let older = claimed.older_outside(&inputs);
-        let now_s = (shared.options.now_s)();
+        let expired_s = shared.options.expired_s.load(Relaxed);
         let values = claimed.version.large_values();
-        SliceMerge { compactor, shared, claimed, slice, inputs, older, origin, values, now_s }
+        SliceMerge { compactor, shared, claimed, slice, inputs, older, origin, values, expired_s }
     }
 
     /// The keys at which the slice is divided. There are none if it is small, or if no thread is
@@ -198,7 +198,7 @@ impl<'a> SliceMerge<'a> {
     /// Decides what is written for an entry: the entry itself, a tombstone, or nothing. A tombstone
     /// is dropped if there is no older entry of its key.
     fn kept<'i>(&self, key: &[u8], item: Item<'i>) -> Option<Item<'i>> {
-        let expired = item.expires_s != 0 && item.expires_s <= self.now_s;
+        let expired = item.expires_s != 0 && item.expires_s <= self.expired_s;
         if item.kind != Kind::Tombstone && !expired {
             return Some(item);
         }

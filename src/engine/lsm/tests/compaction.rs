@@ -207,3 +207,21 @@ fn a_large_job_gives_back_its_inputs_slice_by_slice() {
     assert!(tables >= 10 && sliced_tables <= tables + tables / 2, "{sliced_tables} of {tables}");
     assert!(whole == 0 && sliced as u64 > tables / 2, "{whole} and {sliced} of {tables}");
 }
+
+#[test]
+fn expired_values_stay_until_they_may_go_and_then_free_their_table() {
+    use quorate_strategies::{Choice, Compaction};
+    let dir = folder();
+    let picker = Choice::<Compaction>::named("time_window").unwrap().build();
+    let lsm = open_with(options(), dir.path(), picker).unwrap();
+    let expiring =
+        |key: u8| Write::PutUntil { key: vec![key].into(), value: "v".into(), expires_s: 2_000 };
+    lsm.commit((0..100).map(expiring).collect()).unwrap();
+    for (up_to_s, left) in [(1_999, 101), (2_000, 1)] {
+        lsm.expire(up_to_s);
+        lsm.commit(vec![put("stays", "1")]).unwrap();
+        lsm.flush().unwrap();
+        lsm.settle().unwrap();
+        assert_eq!(everything(&lsm).len(), left);
+    }
+}

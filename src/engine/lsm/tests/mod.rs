@@ -79,6 +79,7 @@ fn options() -> Options {
         slice_bytes: 4_000,
         level0_slowdown: 4,
         level0_stop: 6,
+        expired_s: Arc::new(1_000.into()),
         ..Options::new(&LsmConfig::default())
     }
 }

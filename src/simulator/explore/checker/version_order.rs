@@ -43,10 +43,13 @@ impl VersionOrder {
         match self {
             VersionOrder::Register => time(state) >= time(token),
             VersionOrder::Siblings => rows::<24>(token).all(|row| {
+                // What lies below a horizon was replaced by what lies above it.
+                let horizon = horizon(state).max(horizon(token));
+                let after = horizon.max(&row[8..16]);
                 let around = |held: &[u8; 24]| {
-                    held[..8] == row[..8] && held[8..16] <= row[8..16] && held[16..] >= row[16..]
+                    held[..8] == row[..8] && &held[8..16] <= after && held[16..] >= row[16..]
                 };
-                rows::<24>(state).any(around)
+                &row[16..] <= horizon || rows::<24>(state).any(around)
             }),
             VersionOrder::Counter => rows::<48>(token).all(|row| {
                 let held = rows::<48>(state).find(|held| held[..16] == row[..16]);
@@ -66,6 +69,7 @@ impl VersionOrder {
                 .any(|seen| &seen[..8] == actor && &seen[8..16] < counter && &seen[16..] >= counter)
         };
         rows::<16>(version).any(has_seen)
+            || version.get(8..16).is_some_and(|counter| counter <= horizon(context))
     }
 
     /// When a version was created, in microseconds since 1970 by the clock of its node. None if
@@ -77,6 +81,11 @@ impl VersionOrder {
             VersionOrder::Counter => None,
         }
     }
+}
+
+/// The counter up to which a pruned context covers the writes of all actors.
+fn horizon(context: &[u8]) -> &[u8] {
+    rows::<24>(context).find(|row| row[..8] == [0; 8]).map_or(&[0; 8], |row| &row[16..])
 }
 
 /// The time in the first eight bytes. None if there are fewer.

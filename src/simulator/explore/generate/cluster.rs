@@ -60,6 +60,9 @@ impl Generator {
         }
         let conflict = self.conflict(shape);
         set("conflict", &conflict);
+        if conflict == "vector_clock" {
+            set("conflict.prune_above", "0");
+        }
         if conflict == "crdt" {
             let kind = self.pick(&["pn_counter", "pn_counter", "g_counter", "lww_register"]);
             self.grows_only = kind == "g_counter";

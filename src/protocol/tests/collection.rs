@@ -1,0 +1,53 @@
+//! What goes only after all owners have confirmed it: old actors, and expired values.
+
+use super::*;
+
+/// With a grace of one second.
+fn cluster() -> Cluster {
+    let mut settings =
+        Settings { conflict: Choice::named("vector_clock").unwrap(), ..settings(3, 3) };
+    let timing = &mut settings.timing;
+    (timing.read_timeout_ms, timing.write_timeout_ms) = (500, 500);
+    (timing.tombstone_grace_ms, timing.max_clock_drift_ms) = (1_000, 100);
+    Cluster { logs: false, ..Cluster::start(settings) }
+}
+
+#[test]
+fn tokens_stop_growing_with_restarts_but_not_while_an_owner_is_down() {
+    let mut cluster = cluster();
+    let mut seen = Bytes::new();
+    let mut longest_token = |cluster: &mut Cluster, incarnations: std::ops::Range<u64>| {
+        let lengths = incarnations.map(|incarnation| {
+            cluster.boot(NodeId(1), incarnation);
+            cluster.run(1_000 * MS);
+            seen = token(cluster.call(1, Request { context: Some(seen.clone()), ..put("k", "v") }));
+            seen.len() / 24
+        });
+        lengths.max().unwrap()
+    };
+    assert!(longest_token(&mut cluster, 101..141) < 16);
+    cluster.crash(NodeId(3));
+    assert!(longest_token(&mut cluster, 141..161) > 20);
+    cluster.boot(NodeId(3), 101);
+    cluster.settle();
+    for node in 1..=3 {
+        let record = cluster.stored(node, "k").unwrap();
+        assert_eq!((record.context.len() / 24, record.siblings.len()), (2, 1));
+    }
+}
+
+#[test]
+fn the_engine_may_drop_an_expired_value_only_after_all_owners_have_confirmed_it() {
+    let mut cluster = cluster();
+    cluster.crash(NodeId(3));
+    let (value, content_type) = (Bytes::new(), Bytes::new());
+    let expiring = Operation::Put { value, content_type, flags: 0, ttl_ms: Some(1_000) };
+    token(cluster.call(1, request("k", expiring)));
+    let expires_s = cluster.now(NodeId(1)).wall_us / 1_000_000 + 2;
+    cluster.run(20_000 * MS);
+    assert!((1..=2).all(|node| cluster.process(node).expired_s == expires_s - 1));
+    cluster.boot(NodeId(3), 101);
+    cluster.settle();
+    assert!((1..=3).all(|node| cluster.stored(node, "k").is_none()));
+    assert!((1..=3).all(|node| cluster.process(node).expired_s > expires_s + 20));
+}
