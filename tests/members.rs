@@ -2,6 +2,8 @@
 #![allow(clippy::unwrap_used)]
 
 mod common;
+#[path = "members/kills.rs"]
+mod kills;
 
 use common::Cluster;
 use std::fs;
@@ -15,7 +17,11 @@ const KEYS: usize = 300;
 
 /// Four nodes on their disks, of which the last is no member: it will ask n1 to let it join.
 fn three_and_one() -> Cluster {
-    let cluster = Cluster::prepare(4, QUICK);
+    three_and_one_with(QUICK)
+}
+
+fn three_and_one_with(settings: &str) -> Cluster {
+    let cluster = Cluster::prepare(4, settings);
     for node in 1..=3 {
         change_file(&cluster, node, |file| {
             let without = file.lines().filter(|line| !line.contains("{id: 4,"));
@@ -169,12 +175,18 @@ fn owners_are_repaired_when_somebody_asks_and_a_plan_says_what_would_move() {
 #[test]
 fn a_new_node_takes_the_place_of_one_that_is_lost() {
     let mut cluster = three_and_one();
-    change_file(&cluster, 4, |file| format!("replaces: 3\n{file}"));
+    fs::remove_file(cluster.config_path(4)).unwrap();
     (1..=3).for_each(|node| cluster.spawn(node));
     (1..=3).for_each(|node| cluster.wait_ready(node));
     write_all(&cluster, 1, "kept");
     cluster.kill(3);
-    cluster.spawn(4);
+    let new = Command::new(env!("CARGO_BIN_EXE_quorate"))
+        .args(["cluster", "replace", "n3", "n4", "--like", "n1.yaml"])
+        .args([format!("--grpc={}", cluster.grpc(4)), format!("--http={}", cluster.http(4))])
+        .current_dir(cluster.config_path(1).parent().unwrap())
+        .stderr(fs::File::create(cluster.log_path(4)).unwrap())
+        .spawn();
+    cluster.adopt(4, new.unwrap());
     for node in [1, 2, 4] {
         wait_for_members(&cluster, node, &[1, 2, 4]);
     }
@@ -231,7 +243,7 @@ fn who_cannot_join_is_told_why() {
     let config = cluster.config_path(1);
     let refused = quorate(&["serve", "--config", config.to_str().unwrap()]);
     let said = String::from_utf8(refused.stderr).unwrap();
-    assert!(said.contains("To add a node, start it with `join`"), "{said}");
+    assert!(said.contains("To add a node, run `quorate cluster join`"), "{said}");
 }
 
 /// The value of a counter in a node's metrics.
@@ -266,4 +278,34 @@ fn a_node_that_was_away_gets_the_writes_that_it_missed() {
         let read = cluster.request(3, "GET", &format!("/v1/kv/key{key}?r=1"), &[], b"");
         assert_eq!((read.status, read.text().as_str()), (200, "missed"), "key{key}");
     }
+}
+
+#[test]
+fn of_two_changes_at_once_one_wins_and_the_other_is_told_why_not() {
+    let cluster = Cluster::start(4, QUICK);
+    let seeds = cluster.grpc(3).to_string();
+    let leave = |id| quorate(&["cluster", "remove", id, "--cluster", &seeds]);
+    // Each asks the node that the other one removes.
+    let (first, second) = std::thread::scope(|scope| {
+        let first = scope.spawn(|| leave("n1"));
+        let second = leave("n2");
+        (first.join().unwrap(), second)
+    });
+    let (lost, stays) = if first.status.success() { (second, 2) } else { (first, 1) };
+    let said = String::from_utf8(lost.stderr).unwrap();
+    let reasons = ["came first", "ranges still move", "2 nodes would remain"];
+    assert!(reasons.iter().any(|reason| said.contains(reason)), "{said}");
+    wait_for_members(&cluster, 3, &[stays, 3, 4]);
+}
+
+#[test]
+fn a_node_whose_disk_is_nearly_full_says_so_and_takes_deletes() {
+    let settings =
+        "{replication: {n: 1}, limits: {disk_reserve_mib: 1000000000}, huge_pages: true}";
+    let cluster = Cluster::start(1, settings);
+    let refused = cluster.request(1, "PUT", "/v1/kv/key", &[], b"value").text();
+    assert!(refused.contains("disk is nearly full") && refused.contains("not_done"), "{refused}");
+    assert_eq!(cluster.request(1, "DELETE", "/v1/kv/key", &[], b"").status, 200);
+    let status = quorate(&["cluster", "status", "--cluster", &cluster.grpc(1).to_string()]);
+    assert!(String::from_utf8(status.stdout).unwrap().contains("n1 has less free space"));
 }

@@ -1,7 +1,7 @@
 //! `quorate cluster`: plans and makes changes of the members, and repairs what their data lacks.
 
 use super::access::{ClusterArgs, node_id};
-use super::{FAILED, plan, print_result, say};
+use super::{FAILED, join, plan, print_result, say, status};
 use quorate_client::{Client, ClientError};
 use quorate_strategies::NodeId;
 use quorate_wire::StatusReply;
@@ -19,9 +19,21 @@ pub struct Args {
 #[derive(Debug, clap::Subcommand)]
 enum Command {
     Plan(plan::Args),
+    /// Add a node: writes its file, and runs it here until it is stopped
+    Join(join::Args),
+    /// Add a node in the place of a lost one: writes its file, and runs it here
+    Replace {
+        /// The node that is lost, such as n3
+        #[arg(value_parser = node_id)]
+        lost: NodeId,
+        #[command(flatten)]
+        new: join::Args,
+    },
+    #[command(visible_alias = "remove")]
     Leave(Leave),
     Cancel(Cancel),
     Repair(Repair),
+    Status(status::Args),
 }
 
 /// Take back the change of the members that is going on
@@ -47,8 +59,7 @@ struct Repair {
 
 /// Take nodes out of the cluster: first their data moves to the others
 ///
-/// Nodes that run must go on until that has ended. Lost ones can leave, too. To add a node, start
-/// it with `join` in its configuration, and with `replaces` to put it in the place of another.
+/// Nodes that run must go on until that has ended. Lost ones can leave, too.
 #[derive(Debug, clap::Args)]
 struct Leave {
     /// The nodes that leave, such as n3
@@ -69,6 +80,9 @@ const POLLS_UNTIL_WORD: u32 = 50;
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     match args.command {
         Command::Plan(args) => plan::run(args),
+        Command::Join(new) => join::run(new, None),
+        Command::Replace { lost, new } => join::run(new, Some(lost)),
+        Command::Status(args) => status::run(args),
         Command::Leave(leave) => run_leave(leave),
         Command::Cancel(Cancel { access }) => cancel(&access),
         Command::Repair(Repair { access }) => repair(&access),

@@ -37,6 +37,7 @@ mod explore;
 mod get;
 mod hints;
 mod increment;
+mod join;
 mod list;
 mod man;
 mod plan;

@@ -43,14 +43,22 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
     if let Some(parent) = args.die_with_parent {
         die_with_parent(parent)?;
     }
-    start_log(args.log_json)?;
-    let config = NodeConfig::load(&file)?;
+    run_node(&file, args.log_json, args.allow_faults)
+}
+
+pub(super) fn run_node(
+    file: &Path,
+    log_json: bool,
+    allow_faults: bool,
+) -> anyhow::Result<ExitCode> {
+    start_log(log_json)?;
+    let config = NodeConfig::load(file)?;
     if config.cluster.huge_pages
-        && let Err(error) = use_huge_pages(&file)
+        && let Err(error) = use_huge_pages(file)
     {
         tracing::warn!("goes on without huge pages: {error}");
     }
-    quorate_server::run(config, args.allow_faults, stop_signal())?;
+    quorate_server::run(config, allow_faults, stop_signal())?;
     Ok(ExitCode::SUCCESS)
 }
 

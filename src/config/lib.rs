@@ -359,7 +359,8 @@ impl NodeConfig {
         Ok(config)
     }
 
-    fn check(&self) -> Result<(), OutOfRange> {
+    /// Refuses what no node can run with.
+    pub fn check(&self) -> Result<(), OutOfRange> {
         check(self)?;
         let members = &self.members;
         if members.is_empty() {

@@ -91,7 +91,7 @@ pub enum IdentityError {
     OtherLayout { path: String, changes: String },
     #[error(
         "{path}: `members` was {was} and is {is}, but it only names the nodes of a new cluster: \
-         change it back. To add a node, start it with `join`; to remove one, run \
+         change it back. To add a node, run `quorate cluster join`; to remove one, run \
          `quorate cluster leave`. If this node was to join, but was started without `join` before, \
          move its folder away"
     )]

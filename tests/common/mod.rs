@@ -104,6 +104,11 @@ impl Cluster {
         self.children[node - 1] = Some(child);
     }
 
+    /// Takes a process that was started in another way for this node.
+    pub fn adopt(&mut self, node: usize, child: Child) {
+        self.children[node - 1] = Some(child);
+    }
+
     pub fn wait_ready(&mut self, node: usize) {
         self.wait_for(node, "/health/ready", 200);
     }

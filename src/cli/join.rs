@@ -1,0 +1,67 @@
+//! `quorate cluster join` and `replace`: write the file of a new node, and run it.
+
+use super::{say, serve};
+use anyhow::Context;
+use quorate_config::{Address, MemberConfig, NodeConfig};
+use quorate_strategies::NodeId;
+use std::fs;
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// The id of the new node, such as n4. Its file and its data folder get this name
+    #[arg(value_name = "ID", value_parser = super::access::node_id)]
+    id: NodeId,
+    /// The file of a member. The new node takes its settings, and asks the nodes that it names
+    #[arg(long, value_name = "FILE")]
+    like: PathBuf,
+    /// Where other nodes and the client library reach the new node
+    #[arg(long, value_name = "HOST:PORT", value_parser = address)]
+    grpc: Address,
+    /// Where HTTP clients reach it
+    #[arg(long, value_name = "HOST:PORT", value_parser = address)]
+    http: Address,
+    /// Its share of the data, relative to other nodes
+    #[arg(long, default_value_t = 1)]
+    weight: u32,
+    /// The rack in which it stands
+    #[arg(long, default_value = "", hide_default_value = true)]
+    rack: String,
+    /// The data centre in which it stands
+    #[arg(long, default_value = "", hide_default_value = true)]
+    data_center: String,
+}
+
+fn address(text: &str) -> Result<Address, String> {
+    text.to_string().try_into()
+}
+
+pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
+    let Args { id, like, grpc, http, weight, rack, data_center } = args;
+    let like = NodeConfig::load(&like)?;
+    let config = NodeConfig {
+        id,
+        data: id.to_string().into(),
+        members: vec![MemberConfig { id, grpc, http, weight, rack, data_center }],
+        join: like.members.into_iter().map(|member| member.grpc).chain(like.join).collect(),
+        replaces,
+        listen: Default::default(),
+        seed: None,
+        ..like
+    };
+    config.check()?;
+    let (file, text) = (format!("{id}.yaml"), serde_yaml::to_string(&config)?);
+    let again = format!("`quorate serve --config {file}`");
+    match fs::read(&file) {
+        Ok(found) => anyhow::ensure!(
+            found == text.as_bytes(),
+            "{file} exists and has other settings; run it with {again}, or remove it"
+        ),
+        Err(_) => {
+            fs::write(&file, text).with_context(|| format!("cannot write {file}"))?;
+            say(format!("wrote {file}; {id} runs now, and {again} starts it again"));
+        }
+    }
+    serve::run_node(file.as_ref(), false, false)
+}
