@@ -1,6 +1,6 @@
 # Question: does a node that was away get what it missed, before somebody reads it?
 #
-# One of five nodes is dead for five seconds, while clients mostly write. Each key has three copies, and
+# One of five nodes is dead for 30 seconds, while clients mostly write. Each key has three copies, and
 # two must acknowledge a write. One second after the load every copy is read. The owners do not compare
 # their records meanwhile, so only hints can tell the node what it lacks.
 #
@@ -23,10 +23,10 @@ cluster:
 workload: {base: a, proportions: {read: 0.1, update: 0.9}, field_count: 1, field_length: 100}
 records: 2000
 load: {mode: open, rate: 500}
-phases: {settle_s: 0, warm_up_s: 1, measure_s: 10}
+phases: {settle_s: 0, warm_up_s: 1, measure_s: 36}
 measure: [promises]
 faults:
-  - kill: {node: 3, at_s: 2, restart_after_s: 5}
+  - kill: {node: 3, at_s: 2, restart_after_s: 30}
 repeats: 2
 matrix:
   strategies.handoff: [coordinator, neighbour, none]

@@ -161,6 +161,24 @@ fn a_joiner_takes_its_part_of_all_keys() {
     }
 }
 
+#[test]
+fn two_hundred_joins_move_their_share_of_the_data_on_average() {
+    for (name, tolerance) in [("vnodes", 0.05), ("hash_slots", 0.03)] {
+        let partitioner = named(name, &[]);
+        // Slots are dealt in the same way whatever the ids are.
+        let joins = if name == "vnodes" { 200 } else { 2 };
+        let moved = (0..joins).map(|join: u64| {
+            let [old, new] = [5, 6].map(|count| {
+                let members = (1..=count).map(|id| Member::new(NodeId(10 * join + id)));
+                partitioner.place(&Topology::new(1, members.collect()), 3)
+            });
+            Placement::moves(&old, &new).iter().map(|it| width(it.range)).sum::<f64>() / 3.0
+        });
+        let mean = moved.sum::<f64>() / joins as f64;
+        assert!((6.0 * mean - 1.0).abs() < tolerance, "{name} moved {mean}, wanted a sixth");
+    }
+}
+
 /// Two joins of which the second one has a lower id than the first: vnodes know no order of
 /// joining.
 #[test]
