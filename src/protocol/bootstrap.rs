@@ -52,6 +52,7 @@ type Progress = (u64, Vec<(NodeId, Vec<u8>)>);
 type Group = BTreeSet<NodeId>;
 
 pub(super) struct Bootstrap {
+    own: NodeId,
     /// The disk was empty. Otherwise this node gains ranges.
     pub is_new: bool,
     /// The owners of each range that is read, and how many of the others must be.
@@ -61,13 +62,14 @@ pub(super) struct Bootstrap {
     sources: Vec<Source>,
     /// When reading begins.
     begins_us: u64,
-    /// Numbers the questions, so that a late answer is not taken for the present one.
+    /// Numbers the questions, so that a late answer is not taken for the present one. It begins
+    /// at the wall clock, and so differs from those of earlier incarnations and epochs.
     asked: u64,
     has_failed: bool,
     /// When the throttle allows the next question.
     next_us: u64,
     /// Whether records have come since the progress was saved.
-    has_news: bool,
+    pub has_news: bool,
 }
 
 struct Source {
@@ -75,6 +77,8 @@ struct Source {
     after: Bytes,
     /// The open question, and when to ask it again.
     open: Option<(u64, u64)>,
+    /// It was asked before reading began, so its answer may lack writes.
+    is_early: bool,
     patience_us: u64,
     /// It has sent all that it holds.
     is_read: bool,
@@ -90,16 +94,18 @@ impl Bootstrap {
     /// For a node whose disk is empty.
     pub fn new(routing: &Routing, settings: &Settings, now: Now) -> Self {
         let begins_us = now.mono_us + u64::from(settings.timing.write_timeout_ms) * 1_000;
-        Bootstrap { is_new: true, begins_us, ..Bootstrap::of(routing.owned(settings.id), settings) }
+        let groups = &routing.owned(settings.id) | &routing.gained(settings.id);
+        Bootstrap { is_new: true, begins_us, ..Bootstrap::of(groups, settings, now) }
     }
 
     /// For a node that gains ranges. `groups`: who has them.
-    pub fn of(groups: BTreeSet<Group>, settings: &Settings) -> Self {
+    pub fn of(groups: BTreeSet<Group>, settings: &Settings, now: Now) -> Self {
         let own = settings.id;
         let source = |id| Source {
             id,
             after: storage::all_records().0,
             open: None,
+            is_early: false,
             patience_us: PATIENCE_US,
             is_read: false,
             lost_since_us: None,
@@ -115,8 +121,9 @@ impl Bootstrap {
         };
         let ranges = groups.into_iter().map(needed).collect();
         let reads_all = settings.replication.sloppy;
-        let (is_new, begins_us, asked, has_failed) = (false, 0, 0, false);
+        let (is_new, begins_us, asked, has_failed) = (false, 0, now.wall_us, false);
         Bootstrap {
+            own,
             is_new,
             ranges,
             reads_all,
@@ -134,10 +141,11 @@ impl Bootstrap {
         !std::mem::replace(&mut self.has_failed, true)
     }
 
-    /// Which nodes are down and leave the cluster. A node whose disk was empty waits for them,
+    /// Which nodes are down and leave the cluster. A member whose disk was empty waits for them,
     /// since the change may be taken back.
     pub fn give_up(&mut self, now: Now, is_lost: impl Fn(NodeId) -> bool) {
-        for source in self.sources.iter_mut().filter(|_| !self.is_new) {
+        let waits = self.is_new && self.ranges.iter().any(|(group, _)| group.contains(&self.own));
+        for source in self.sources.iter_mut().filter(|_| !waits) {
             let since_us = *source.lost_since_us.get_or_insert(now.mono_us);
             source.lost_since_us = is_lost(source.id).then_some(since_us);
             source.is_gone = source.lost_since_us.is_some_and(|us| us + LOST_US <= now.mono_us);
@@ -158,9 +166,13 @@ impl Bootstrap {
 
     /// Whether this node does not know yet what it should answer for a key with these owners.
     pub fn lacks(&self, owners: &[NodeId]) -> bool {
+        // While a range moves here, its old owners answer for what it had before.
+        if !self.is_new || !owners.contains(&self.own) {
+            return false;
+        }
         let owners: Group = owners.iter().copied().collect();
         let range = self.ranges.iter().find(|(group, _)| *group == owners);
-        self.is_new && range.is_some_and(|range| !self.is_complete(range))
+        range.is_some_and(|range| !self.is_complete(range))
     }
 
     /// Asks every source that owes no answer. Before reading begins each is asked once, whether it
@@ -177,6 +189,10 @@ impl Bootstrap {
         }
         let begins = now.mono_us >= self.begins_us;
         for source in self.sources.iter_mut().filter(|source| !source.is_read) {
+            if begins && source.is_early {
+                source.open = None;
+            }
+            source.is_early = !begins;
             let waits = source.open.is_some_and(|(_, again_us)| now.mono_us < again_us);
             if waits || (!begins && source.is_new.is_some()) {
                 continue;
@@ -213,7 +229,6 @@ impl Bootstrap {
     /// Notes an answer. False: its records are not to be taken.
     pub fn answered(
         &mut self,
-        now: Now,
         (from, id): (NodeId, u64),
         next: Option<Bytes>,
         is_new: bool,
@@ -224,7 +239,7 @@ impl Bootstrap {
         };
         (source.open, source.patience_us) = (None, PATIENCE_US);
         source.is_new = Some(is_new || source.is_new == Some(true));
-        if now.mono_us < self.begins_us && !is_new {
+        if source.is_early && !is_new {
             return false;
         }
         match next {

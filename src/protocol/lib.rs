@@ -217,10 +217,6 @@ impl Node {
     /// [`storage::BOOTSTRAPPED`]. The node then reads its data from the other owners before it
     /// answers requests as a replica.
     pub fn bootstrap(&mut self, now: Now, out: &mut Vec<Effect>) {
-        // A node that joins owns no data yet. `fetch_new_ranges` reads the ranges that it gets.
-        if self.routing.owned(self.settings.id).is_empty() {
-            return;
-        }
         self.bootstrap = Some(Bootstrap::new(&self.routing, &self.settings, now));
         self.go_on_bootstrapping(now, out);
         self.load_progress(out);
@@ -245,21 +241,21 @@ impl Node {
             }
             return;
         }
-        if self.replica.lacks_space && self.counters.streamed_bytes > 0 {
-            return;
-        }
         let next = self.settings.next.as_ref();
         let leaves = |id| next.is_some_and(|next| !next.members.iter().any(|it| it.id == id));
         let is_lost = |id| leaves(id) && self.membership.health(id).is_down();
         bootstrap.give_up(now, is_lost);
         if !bootstrap.is_finished() {
-            return bootstrap.ask(now, self.routing.epoch(), out);
+            // A node without space still finds out whether there is anything to read.
+            if !(self.replica.lacks_space && bootstrap.has_news) {
+                bootstrap.ask(now, self.routing.epoch(), out);
+            }
+            return;
         }
         self.bootstrap = None;
         self.tell_complete();
         let (_, replica, mut ctx) = self.split(now, out);
         replica.note(&mut ctx, storage::BOOTSTRAPPED);
-        out.push(Effect::Remove { key: storage::STREAMED });
         out.push(Effect::Event(Event::Bootstrapped));
     }
 

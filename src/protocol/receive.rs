@@ -90,7 +90,7 @@ impl Node {
             }
             Message::Fetched { id, records, next, is_new } => {
                 if let Some(bootstrap) = &mut self.bootstrap
-                    && bootstrap.answered(now, (from, id), next, is_new)
+                    && bootstrap.answered((from, id), next, is_new)
                 {
                     let bytes = records.iter().map(|(key, it)| key.len() + it.encoded_len()).sum();
                     bootstrap.received(now, bytes, &self.settings);

@@ -301,7 +301,7 @@ impl Node {
             () => {
                 // The others may lack versions that this node had created when it owned them.
                 self.clock.renew_actor();
-                Some(Bootstrap::of(gained, &self.settings))
+                Some(Bootstrap::of(gained, &self.settings, now))
             }
         };
         match self.bootstrap {

@@ -35,7 +35,7 @@ color belongs to n4, n2, n3
   4800.800 ms  n1 has read its data from the other owners
   4800.800 ms  n2 has read its data from the other owners
   4800.800 ms  n3 has read its data from the other owners
-  4800.950 ms  n5 has read its data from the other owners
+  4801.100 ms  n5 has read its data from the other owners
   5001.100 ms  n1 lives in epoch 3
   5001.300 ms  n2 lives in epoch 3
   5001.300 ms  n3 lives in epoch 3

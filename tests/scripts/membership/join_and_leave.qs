@@ -27,13 +27,13 @@ taste belongs to n5, n2, n4
     12.950 ms  n5 lives in epoch 2
     13.150 ms  n6 hears n1 n2 n3 n4 n5
     13.350 ms  n1 hears n6, n2 hears n6, n3 hears n6, n4 hears n6, n5 hears n6
-  2413.550 ms  n6 has read its data from the other owners
-  2601.100 ms  n1 lives in epoch 3
-  2601.300 ms  n2 lives in epoch 3
-  2601.300 ms  n3 lives in epoch 3
-  2601.300 ms  n4 lives in epoch 3
-  2601.300 ms  n5 lives in epoch 3
-  2601.300 ms  n6 lives in epoch 3
+  2013.550 ms  n6 has read its data from the other owners
+  2301.100 ms  n1 lives in epoch 3
+  2301.300 ms  n2 lives in epoch 3
+  2301.300 ms  n3 lives in epoch 3
+  2301.300 ms  n4 lives in epoch 3
+  2301.300 ms  n5 lives in epoch 3
+  2301.300 ms  n6 lives in epoch 3
 color belongs to n4, n2, n3
 shape belongs to n5, n2, n4
 taste belongs to n5, n2, n4
@@ -60,9 +60,9 @@ status n1
   4014.300 ms  n6 lives in epoch 4
   6500.800 ms  n1 has read its data from the other owners
   6500.800 ms  n4 has read its data from the other owners
-  6500.950 ms  n5 has read its data from the other owners
   6501.100 ms  n3 has read its data from the other owners
   6501.300 ms  n6 has read its data from the other owners
+  6501.500 ms  n5 has read its data from the other owners
   6701.100 ms  n1 lives in epoch 5
   6701.300 ms  n3 lives in epoch 5
   6701.300 ms  n4 lives in epoch 5

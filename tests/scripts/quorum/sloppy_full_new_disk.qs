@@ -26,11 +26,11 @@ status n2
  10501.850 ms  n4 lives in epoch 2
  10501.850 ms  n5 lives in epoch 2
  10501.850 ms  n6 lives in epoch 2
- 13000.950 ms  n3 has read its data from the other owners
- 13001.200 ms  n1 has read its data from the other owners
- 13001.200 ms  n4 has read its data from the other owners
- 13001.200 ms  n5 has read its data from the other owners
- 13001.200 ms  n6 has read its data from the other owners
+ 13000.800 ms  n1 has read its data from the other owners
+ 13000.800 ms  n4 has read its data from the other owners
+ 13000.800 ms  n5 has read its data from the other owners
+ 13000.800 ms  n6 has read its data from the other owners
+ 13001.100 ms  n3 has read its data from the other owners
  13201.100 ms  n1 lives in epoch 3
  13201.300 ms  n3 lives in epoch 3
  13201.300 ms  n4 lives in epoch 3

@@ -55,14 +55,14 @@ get n5 k4 level=all
  20202.800 ms  n6 lives in epoch 2
  20203.000 ms  n7 hears n1 n2 n3 n4 n5 n6
  20203.200 ms  n1 hears n7, n2 hears n7, n3 hears n7, n4 hears n7, n5 hears n7, n6 hears n7
- 22613.000 ms  n7 has read its data from the other owners
- 22802.600 ms  n1 lives in epoch 3
- 22802.800 ms  n2 lives in epoch 3
- 22802.800 ms  n3 lives in epoch 3
- 22802.800 ms  n4 lives in epoch 3
- 22802.800 ms  n5 lives in epoch 3
- 22802.800 ms  n6 lives in epoch 3
- 22802.800 ms  n7 lives in epoch 3
+ 22213.000 ms  n7 has read its data from the other owners
+ 22402.600 ms  n1 lives in epoch 3
+ 22402.800 ms  n2 lives in epoch 3
+ 22402.800 ms  n3 lives in epoch 3
+ 22402.800 ms  n4 lives in epoch 3
+ 22402.800 ms  n5 lives in epoch 3
+ 22402.800 ms  n6 lives in epoch 3
+ 22402.800 ms  n7 lives in epoch 3
  24207.600 ms  n1 lives in epoch 4
  24207.800 ms  n3 lives in epoch 4
  24207.800 ms  n4 lives in epoch 4
@@ -70,8 +70,8 @@ get n5 k4 level=all
  24207.800 ms  n6 lives in epoch 4
  24207.800 ms  n7 lives in epoch 4
  24207.800 ms  n2 lives in epoch 4
- 26701.200 ms  n2 has read its data from the other owners
- 26701.200 ms  n3 has read its data from the other owners
+ 26700.800 ms  n2 has read its data from the other owners
+ 26700.800 ms  n3 has read its data from the other owners
  26701.400 ms  n1 has read its data from the other owners
  26701.400 ms  n4 has read its data from the other owners
  26701.400 ms  n6 has read its data from the other owners

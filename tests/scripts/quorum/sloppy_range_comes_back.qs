@@ -59,14 +59,14 @@ get n5 k4 level=all
   5501.500 ms  n6 marks n1 down
   5501.500 ms  n6 marks n2 down
   5501.500 ms  n6 marks n3 down
-  7003.700 ms  n7 has read its data from the other owners
-  7201.100 ms  n1 lives in epoch 3
-  7201.300 ms  n2 lives in epoch 3
-  7201.300 ms  n3 lives in epoch 3
-  7201.300 ms  n5 lives in epoch 3
-  7201.300 ms  n7 lives in epoch 3
-  7201.900 ms  n4 lives in epoch 3
-  7201.900 ms  n6 lives in epoch 3
+  7603.400 ms  n7 has read its data from the other owners
+  7801.100 ms  n1 lives in epoch 3
+  7801.300 ms  n2 lives in epoch 3
+  7801.300 ms  n3 lives in epoch 3
+  7801.300 ms  n5 lives in epoch 3
+  7801.300 ms  n7 lives in epoch 3
+  7801.900 ms  n4 lives in epoch 3
+  7801.900 ms  n6 lives in epoch 3
  11600.000 ms  n1 suspects n7, score 2.10
  11600.000 ms  n2 suspects n7, score 2.10
  11600.000 ms  n3 suspects n7, score 2.10

@@ -5,7 +5,7 @@ put n1 k2 old
 put n1 color old
 owners color
 join n6
-tick 2685ms
+tick 2285ms
 partition n1 n2 n3 n6 | n4 n5
 tick 100ms
 owners k2
@@ -28,51 +28,53 @@ color belongs to n4, n2, n3
     12.950 ms  n5 lives in epoch 2
     13.150 ms  n6 hears n1 n2 n3 n4 n5
     13.350 ms  n1 hears n6, n2 hears n6, n3 hears n6, n4 hears n6, n5 hears n6
-  2413.700 ms  n6 has read its data from the other owners
-  2601.100 ms  n1 lives in epoch 3
-  2601.300 ms  n2 lives in epoch 3
-  2601.300 ms  n3 lives in epoch 3
-  2601.300 ms  n4 lives in epoch 3
-  2601.300 ms  n5 lives in epoch 3
-  2601.300 ms  n6 lives in epoch 3
+  2013.700 ms  n6 has read its data from the other owners
+  2301.100 ms  n1 lives in epoch 3
+  2301.300 ms  n2 lives in epoch 3
+  2301.300 ms  n3 lives in epoch 3
+  2301.300 ms  n6 lives in epoch 3
 k2 belongs to n6, n2, n4
-  2797.750 ms  n1 put k2 new: done (quorum, 2 of 3) after 1.100 ms
-  2798.150 ms  n1 get k2: new (quorum, 2 of 3) after 0.400 ms
-  4612.750 ms  n6 suspects n4, score 2.01
-  4612.750 ms  n6 suspects n5, score 2.01
-  4700.000 ms  n1 suspects n4, score 2.10
-  4700.000 ms  n1 suspects n5, score 2.10
-  4700.000 ms  n2 suspects n4, score 2.10
-  4700.000 ms  n2 suspects n5, score 2.10
-  4700.000 ms  n3 suspects n4, score 2.10
-  4700.000 ms  n3 suspects n5, score 2.10
-  4700.000 ms  n4 suspects n1, score 2.10
-  4700.000 ms  n4 suspects n2, score 2.10
-  4700.000 ms  n4 suspects n3, score 2.10
-  4700.000 ms  n4 suspects n6, score 2.09
-  4700.000 ms  n5 suspects n1, score 2.10
-  4700.000 ms  n5 suspects n2, score 2.10
-  4700.000 ms  n5 suspects n3, score 2.10
-  4700.000 ms  n5 suspects n6, score 2.09
-  5612.750 ms  n6 marks n4 down
-  5612.750 ms  n6 marks n5 down
-  5700.000 ms  n1 marks n4 down
-  5700.000 ms  n1 marks n5 down
-  5700.000 ms  n2 marks n4 down
-  5700.000 ms  n2 marks n5 down
-  5700.000 ms  n3 marks n4 down
-  5700.000 ms  n3 marks n5 down
-  5700.000 ms  n4 marks n1 down
-  5700.000 ms  n4 marks n2 down
-  5700.000 ms  n4 marks n3 down
-  5700.000 ms  n4 marks n6 down
-  5700.000 ms  n5 marks n1 down
-  5700.000 ms  n5 marks n2 down
-  5700.000 ms  n5 marks n3 down
-  5700.000 ms  n5 marks n6 down
-  7800.000 ms  n4 get k2: not done after 5001.850 ms: timed out: 1 of 2 replicas answered
-  7800.000 ms  n4 get k2: not done after 0.000 ms: too few live replicas: 2 needed, 1 alive
-  7800.400 ms  n1 hears n4 n5, n2 hears n4 n5, n3 hears n4 n5, n4 hears n1 n2 n3, n5 hears n1 n2 n3
-  7812.950 ms  n4 hears n6, n5 hears n6
-  7813.150 ms  n6 hears n4 n5
- 12800.400 ms  n4 get k2: new (quorum, 2 of 3) after 0.400 ms
+  2397.750 ms  n1 put k2 new: done (quorum, 2 of 3) after 1.100 ms
+  2398.150 ms  n1 get k2: new (quorum, 2 of 3) after 0.400 ms
+  4212.750 ms  n6 suspects n4, score 2.01
+  4212.750 ms  n6 suspects n5, score 2.01
+  4300.000 ms  n1 suspects n4, score 2.10
+  4300.000 ms  n1 suspects n5, score 2.10
+  4300.000 ms  n2 suspects n4, score 2.10
+  4300.000 ms  n2 suspects n5, score 2.10
+  4300.000 ms  n3 suspects n4, score 2.10
+  4300.000 ms  n3 suspects n5, score 2.10
+  4300.000 ms  n4 suspects n1, score 2.10
+  4300.000 ms  n4 suspects n2, score 2.10
+  4300.000 ms  n4 suspects n3, score 2.10
+  4300.000 ms  n4 suspects n6, score 2.09
+  4300.000 ms  n5 suspects n1, score 2.10
+  4300.000 ms  n5 suspects n2, score 2.10
+  4300.000 ms  n5 suspects n3, score 2.10
+  4300.000 ms  n5 suspects n6, score 2.09
+  5212.750 ms  n6 marks n4 down
+  5212.750 ms  n6 marks n5 down
+  5300.000 ms  n1 marks n4 down
+  5300.000 ms  n1 marks n5 down
+  5300.000 ms  n2 marks n4 down
+  5300.000 ms  n2 marks n5 down
+  5300.000 ms  n3 marks n4 down
+  5300.000 ms  n3 marks n5 down
+  5300.000 ms  n4 marks n1 down
+  5300.000 ms  n4 marks n2 down
+  5300.000 ms  n4 marks n3 down
+  5300.000 ms  n4 marks n6 down
+  5300.000 ms  n5 marks n1 down
+  5300.000 ms  n5 marks n2 down
+  5300.000 ms  n5 marks n3 down
+  5300.000 ms  n5 marks n6 down
+  7400.000 ms  n4 get k2: not done after 5001.850 ms: timed out: 1 of 2 replicas answered
+  7400.000 ms  n4 get k2: not done after 0.000 ms: too few live replicas: 2 needed, 1 alive
+  7400.400 ms  n1 hears n4 n5, n2 hears n4 n5, n3 hears n4 n5
+  7400.400 ms  n4 lives in epoch 3
+  7400.400 ms  n4 hears n1 n2 n3
+  7400.400 ms  n5 lives in epoch 3
+  7400.400 ms  n5 hears n1 n2 n3
+  7412.950 ms  n4 hears n6, n5 hears n6
+  7413.150 ms  n6 hears n4 n5
+ 12400.400 ms  n4 get k2: new (quorum, 2 of 3) after 0.400 ms

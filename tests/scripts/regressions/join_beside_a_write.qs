@@ -27,10 +27,10 @@ get n4 k11
   2101.310 ms  n2 learns that n4 does not hear it
   3000.010 ms  n4 hears n2
   3000.210 ms  n2 hears n4
-  4402.060 ms  n4 has read its data from the other owners
-  4601.100 ms  n1 lives in epoch 3
-  4601.300 ms  n2 lives in epoch 3
-  4601.300 ms  n3 lives in epoch 3
-  4601.300 ms  n4 lives in epoch 3
+  4002.060 ms  n4 has read its data from the other owners
+  4201.100 ms  n1 lives in epoch 3
+  4201.300 ms  n2 lives in epoch 3
+  4201.300 ms  n3 lives in epoch 3
+  4201.300 ms  n4 lives in epoch 3
   8055.550 ms  n1 get k11: red (quorum, 2 of 3) after 55.540 ms
   8110.400 ms  n4 get k11: red (quorum, 2 of 3) after 54.850 ms

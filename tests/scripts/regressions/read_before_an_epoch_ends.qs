@@ -3,7 +3,7 @@ cluster nodes=6 members=5 n=3 seed=1 linearizable=k
 tick 10ms
 put n1 k2 old
 join n6
-tick 2450ms
+tick 2150ms
 put n3 k2 new &
 tick 300us
 cut n3 -> n2
@@ -28,24 +28,24 @@ get n1 k2
     12.400 ms  n5 lives in epoch 2
     12.600 ms  n6 hears n1 n2 n3 n4 n5
     12.800 ms  n1 hears n6, n2 hears n6, n3 hears n6, n4 hears n6, n5 hears n6
-  2413.150 ms  n6 has read its data from the other owners
-  2461.900 ms  n3 put k2 new: unknown after 0.800 ms: the connection to the coordinator is down
-  2481.100 ms  n1 get k2: new (quorum, 2 of 3) after 19.200 ms
-  2601.100 ms  n1 lives in epoch 3
-  2601.300 ms  n2 lives in epoch 3
-  2601.300 ms  n4 lives in epoch 3
-  2601.300 ms  n5 lives in epoch 3
-  2601.300 ms  n6 lives in epoch 3
+  2013.150 ms  n6 has read its data from the other owners
+  2161.900 ms  n3 put k2 new: unknown after 0.800 ms: the connection to the coordinator is down
+  2176.100 ms  n1 get k2: new (quorum, 2 of 3) after 14.200 ms
+  2301.100 ms  n1 lives in epoch 3
+  2301.300 ms  n2 lives in epoch 3
+  2301.300 ms  n4 lives in epoch 3
+  2301.300 ms  n5 lives in epoch 3
+  2301.300 ms  n6 lives in epoch 3
 k2 belongs to n6, n2, n4
-  2981.500 ms  n1 get k2: new (quorum, 2 of 3) after 0.400 ms
-  4412.200 ms  n6 suspects n3, score 2.01
-  4500.000 ms  n1 suspects n3, score 2.10
-  4500.000 ms  n2 suspects n3, score 2.10
-  4500.000 ms  n4 suspects n3, score 2.10
-  4500.000 ms  n5 suspects n3, score 2.10
-  5412.200 ms  n6 marks n3 down
-  5500.000 ms  n1 marks n3 down
-  5500.000 ms  n2 marks n3 down
-  5500.000 ms  n4 marks n3 down
-  5500.000 ms  n5 marks n3 down
- 12981.900 ms  n1 get k2: new (quorum, 2 of 3) after 0.400 ms
+  2676.500 ms  n1 get k2: new (quorum, 2 of 3) after 0.400 ms
+  4112.200 ms  n6 suspects n3, score 2.01
+  4200.000 ms  n1 suspects n3, score 2.10
+  4200.000 ms  n2 suspects n3, score 2.10
+  4200.000 ms  n4 suspects n3, score 2.10
+  4200.000 ms  n5 suspects n3, score 2.10
+  5112.200 ms  n6 marks n3 down
+  5200.000 ms  n1 marks n3 down
+  5200.000 ms  n2 marks n3 down
+  5200.000 ms  n4 marks n3 down
+  5200.000 ms  n5 marks n3 down
+ 12676.900 ms  n1 get k2: new (quorum, 2 of 3) after 0.400 ms

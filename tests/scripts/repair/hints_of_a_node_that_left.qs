@@ -25,7 +25,7 @@ status n1
   5800.800 ms  n1 has read its data from the other owners
   5800.800 ms  n2 has read its data from the other owners
   5800.800 ms  n3 has read its data from the other owners
-  5800.950 ms  n5 has read its data from the other owners
+  5801.100 ms  n5 has read its data from the other owners
   6001.100 ms  n1 lives in epoch 3
   6001.300 ms  n2 lives in epoch 3
   6001.300 ms  n3 lives in epoch 3
