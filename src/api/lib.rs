@@ -87,6 +87,8 @@ pub struct KeyRequest {
     pub deadline_us: u64,
     /// The receiver does not own the key, and takes the request for an owner that is down.
     pub stand_in: bool,
+    /// A client waits for a read. What that must repair is stored even on a nearly full disk.
+    pub for_read: bool,
 }
 
 /// Orders the proposals for a linearizable key.

@@ -275,7 +275,10 @@ impl Node {
                 self.coordinator.compare_all(members.saturating_sub(1));
             }
             Input::PauseHints(pause) => self.coordinator.handoff.is_paused = pause,
-            Input::LacksSpace(lacks) => self.replica.lacks_space = lacks,
+            Input::LacksSpace(lacks) => {
+                self.replica.lacks_space = lacks;
+                self.coordinator.handoff.lacks_space = lacks;
+            }
             Input::Client { tag, request } => {
                 let (coordinator, _, mut ctx) = self.split(now, out);
                 coordinator.client(&mut ctx, tag, request);

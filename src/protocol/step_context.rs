@@ -116,7 +116,14 @@ impl StepContext<'_> {
         (participants, position): (&Owners, usize),
     ) -> KeyRequest {
         let stand_in = participants.stand_ins().contains(position);
-        KeyRequest { id, key: key.clone(), epoch: self.routing.epoch(), deadline_us, stand_in }
+        KeyRequest {
+            id,
+            key: key.clone(),
+            epoch: self.routing.epoch(),
+            deadline_us,
+            stand_in,
+            for_read: false,
+        }
     }
 
     /// Milliseconds since 1970, for expiry.

@@ -83,7 +83,7 @@ pub enum Told {
 structs! {
     Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard }
     LastHeard { incarnation, sent_us, held_us }
-    KeyRequest { id, key, epoch, deadline_us, stand_in }
+    KeyRequest { id, key, epoch, deadline_us, stand_in, for_read }
     Ballot { number, actor }
     TokenRange { start, end }
     Attempt { actor, time }

@@ -36,6 +36,8 @@ pub(super) struct Admission {
     /// Of the writes whose clients wait.
     bytes: u64,
     limit_bytes: u64,
+    /// When the latest write was admitted.
+    admitted_us: u64,
     /// When the first slow write has ended since the last quick one.
     slow_since_us: Option<u64>,
     /// The present second, and its requests by the hash of their key.
@@ -55,7 +57,14 @@ pub(super) struct Admitted {
 impl Admission {
     pub fn new(seed: u64) -> Self {
         let requests = HashMap::with_hasher(KeyHash::seeded(seed));
-        Admission { bytes: 0, limit_bytes: u64::MAX, slow_since_us: None, second: 0, requests }
+        Admission {
+            bytes: 0,
+            limit_bytes: u64::MAX,
+            admitted_us: 0,
+            slow_since_us: None,
+            second: 0,
+            requests,
+        }
     }
 
     /// Counts a request for a key, and refuses it above the rate limit.
@@ -74,7 +83,8 @@ impl Admission {
 
     /// Admits a write, unless it would wait for too long. [`Self::ended`] must follow.
     pub fn admit(&mut self, ctx: &StepContext, change: &Change) -> Result<Admitted, Failure> {
-        if self.bytes > self.limit_bytes {
+        // Only a write can show that the queue is gone, so one is let through now and then.
+        if self.bytes > self.limit_bytes && ctx.now.mono_us < self.admitted_us + STANDS_US {
             let what = "the replicas get more writes than they can store".to_string();
             return Err(Failure::Overloaded { what });
         }
@@ -83,6 +93,7 @@ impl Admission {
             _ => OVERHEAD_BYTES,
         };
         self.bytes += bytes;
+        self.admitted_us = ctx.now.mono_us;
         Ok(Admitted { at_us: ctx.now.mono_us, bytes, waiting_bytes: self.bytes })
     }
 

@@ -234,5 +234,12 @@ fn collect(ctx: &mut StepContext, owner: NodeId, key: &Bytes, hash: u64) {
 
 fn untracked(ctx: &StepContext, key: &Bytes) -> KeyRequest {
     let (deadline_us, epoch) = (ctx.attempt_ends_us(u64::MAX), ctx.routing.epoch());
-    KeyRequest { id: UNTRACKED, key: key.clone(), epoch, deadline_us, stand_in: false }
+    KeyRequest {
+        id: UNTRACKED,
+        key: key.clone(),
+        epoch,
+        deadline_us,
+        stand_in: false,
+        for_read: false,
+    }
 }

@@ -51,6 +51,8 @@ pub(crate) struct Handoff {
     now_us: u64,
     /// Whether no node is repaired, because somebody has asked for that.
     pub is_paused: bool,
+    /// The disk is nearly full, and takes no hints.
+    pub lacks_space: bool,
     /// The node of the latest pass. Others come first, so that one that cannot be repaired delays
     /// none of them.
     latest: NodeId,
@@ -83,6 +85,7 @@ impl Handoff {
             seed,
             now_us,
             is_paused: false,
+            lacks_space: false,
             latest: NodeId(0),
             present: None,
             repairing: BTreeMap::new(),
@@ -107,6 +110,10 @@ impl Handoff {
 
     /// A node may lack the record of a key.
     pub fn note(&mut self, ctx: &mut StepContext, node: NodeId, key: &[u8]) {
+        if self.lacks_space {
+            ctx.counters.hints_dropped += 1;
+            return;
+        }
         let hint = storage::hint_key(node, &ctx.routing.storage_key(key));
         if let Some(is_last) = self.repairing.get_mut(&hint) {
             *is_last = false;

@@ -218,8 +218,14 @@ impl Proposal {
         (self.current.answered, self.current.refused) = Default::default();
         for position in self.current.asked.positions() {
             let (key, deadline_us) = (self.client.key.clone(), self.ends_us);
-            let request =
-                KeyRequest { id, key, epoch: ctx.routing.epoch(), deadline_us, stand_in: false };
+            let request = KeyRequest {
+                id,
+                key,
+                epoch: ctx.routing.epoch(),
+                deadline_us,
+                stand_in: false,
+                for_read: !self.is_write(),
+            };
             ctx.send(self.owners.at(position), message(request));
         }
     }

@@ -184,7 +184,8 @@ impl Read {
     }
 
     fn request(&self, ctx: &StepContext, id: RequestId, position: usize) -> KeyRequest {
-        ctx.request(id, &self.client.key, self.deadline_us, (&self.owners, position))
+        let request = ctx.request(id, &self.client.key, self.deadline_us, (&self.owners, position));
+        KeyRequest { for_read: matches!(self.purpose, Purpose::Reply | Purpose::Delete), ..request }
     }
 
     pub fn is_waiting(&self) -> bool {

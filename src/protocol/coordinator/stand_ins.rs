@@ -155,7 +155,8 @@ impl StandIns {
         let (key, epoch) = (key.clone(), ctx.routing.epoch());
         // However late it comes, the hash says whether the copy has changed.
         let deadline_us = u64::MAX;
-        let request = KeyRequest { id: UNTRACKED, key, epoch, deadline_us, stand_in: true };
+        let request =
+            KeyRequest { id: UNTRACKED, key, epoch, deadline_us, stand_in: true, for_read: false };
         ctx.counters.copies_returned += 1;
         ctx.send(ctx.settings.id, Message::Collect { request, hash });
     }

@@ -174,7 +174,7 @@ impl Replica {
             Message::Read { request } => (request, None),
             _ => return,
         };
-        let KeyRequest { id, key, epoch, deadline_us, stand_in } = request;
+        let KeyRequest { id, key, epoch, deadline_us, stand_in, for_read } = request;
         let mut storage_key = ctx.routing.storage_key(&key);
         if stand_in {
             storage_key = storage::copy_key(&storage_key);
@@ -193,6 +193,7 @@ impl Replica {
             return refuse(ctx, from, id, Refused::ReadOnly);
         }
         if self.lacks_space
+            && !for_read
             && job.as_ref().is_some_and(Job::adds_data)
             && !key.starts_with(SYSTEM_PREFIX)
         {

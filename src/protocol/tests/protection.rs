@@ -60,13 +60,16 @@ fn nearly_full_disks_take_reads_and_deletes_and_catch_up_once_there_is_space() {
     let mut cluster = Cluster::three();
     token(cluster.call(1, put("old", "1")));
     cluster.step(NodeId(3), Input::LacksSpace(true));
-    token(cluster.call(3, put("missed", "1")));
+    for key in ["missed", "read"] {
+        token(cluster.call(1, put(key, "1")));
+    }
+    cluster.run(MS);
     (1..=2).for_each(|node| cluster.step(NodeId(node), Input::LacksSpace(true)));
     let refused = failure(cluster.call(1, put("new", "1"))).to_string();
     assert!(refused.contains("disk is nearly full"), "{refused}");
-    assert_eq!(values(cluster.call(3, get("missed"))), ["1"]);
+    assert_eq!(values(cluster.call(3, at(Level::All, get("read")))), ["1"]);
     token(cluster.call(1, delete("old")));
-    assert_eq!(cluster.stored(3, "missed"), None);
+    assert_eq!((cluster.stored(3, "missed"), cluster.counters(1).hints), (None, 2));
     (1..=3).for_each(|node| cluster.step(NodeId(node), Input::LacksSpace(false)));
     cluster.settle();
     assert!(cluster.stored(3, "missed").is_some());
@@ -88,4 +91,19 @@ fn hints_and_copies_for_a_dead_owner_are_bounded_in_bytes() {
         let bytes: usize = kept.map(|(key, record)| key.len() + record.len()).sum();
         assert!((1_000_000..1_100_000).contains(&bytes), "{}: {bytes}", kind as char);
     }
+}
+
+#[test]
+fn writes_that_wait_for_a_dead_owner_do_not_lock_others_out() {
+    let mut cluster = limited(settings(3, 3), Limits::default());
+    cluster.crash(NodeId(3));
+    for key in ["a", "b"] {
+        cluster.send(1, at(Level::All, put(key, "1")));
+        cluster.run(150 * MS);
+    }
+    for number in 0..40 {
+        cluster.send(1, at(Level::All, Request { timeout_ms: Some(60_000), ..large(number, 8) }));
+    }
+    cluster.run(3_000 * MS);
+    assert_eq!(offer(&mut cluster, 1), (300, 0));
 }

@@ -68,7 +68,7 @@ fn record(time: u64, value: &'static str) -> Record {
 }
 
 fn of_key(id: RequestId) -> KeyRequest {
-    KeyRequest { id, key: KEY, epoch: 1, deadline_us: LATER_US, stand_in: false }
+    KeyRequest { id, key: KEY, epoch: 1, deadline_us: LATER_US, stand_in: false, for_read: false }
 }
 
 fn merge(id: RequestId, record: Record) -> Message {

@@ -68,6 +68,7 @@ pub(super) struct Scan {
     after: Bytes,
     until: Bytes,
     limit: usize,
+    bytes: usize,
 }
 
 /// A reply to a client, or an event that a node reports.

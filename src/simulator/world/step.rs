@@ -100,8 +100,8 @@ impl World {
             match effect {
                 Effect::Send { to, message } => self.add_to_packet(node, to, message),
                 Effect::Load { ticket, key } => self.load(node, ticket, key),
-                Effect::Scan { ticket, after, until, limit, bytes: _ } => {
-                    self.start_scan(node, Scan { ticket, after, until, limit });
+                Effect::Scan { ticket, after, until, limit, bytes } => {
+                    self.start_scan(node, Scan { ticket, after, until, limit, bytes });
                 }
                 Effect::Expire { .. } => {}
                 Effect::Save { ticket, key, record, .. } => {
@@ -192,6 +192,13 @@ impl World {
         }
         let (after, until) = (Bound::Excluded(&scan.after[..]), Bound::Excluded(&scan.until[..]));
         let found = self.machines[index(node)].disk.scan(after, until, scan.limit);
+        let mut room = scan.bytes;
+        let fits = |(key, value): &(Bytes, Bytes)| {
+            let had_room = room > 0;
+            room = room.saturating_sub(key.len() + value.len());
+            had_room
+        };
+        let found = found.map(|found| found.into_iter().take_while(fits).collect());
         Input::Scanned { ticket: scan.ticket, result: found.map_err(|error| error.to_string()) }
     }
 

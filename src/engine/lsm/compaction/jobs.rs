@@ -112,7 +112,10 @@ impl Compactor {
         let mut tables: Vec<_> = version.tables().map(|table| table.meta()).collect();
         let expired_s = shared.options.expired_s.load(Relaxed);
         for table in &mut tables {
-            table.expiry.retain(|(by_s, _)| *by_s <= expired_s);
+            // Nobody knows when the others may go.
+            for (by_s, _) in table.expiry.iter_mut().filter(|(by_s, _)| *by_s > expired_s) {
+                *by_s = u64::MAX;
+            }
             table.busy = running.inputs.contains(&table.id);
         }
         let view = View { tables: &tables, now_s: (shared.options.now_s)(), quiet };

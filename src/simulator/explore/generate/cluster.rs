@@ -90,6 +90,10 @@ impl Generator {
             set("members", &(shape.nodes - 1).to_string());
             self.joins = true;
         }
+        if seed.is_multiple_of(4) {
+            // One record in each page, so that faults meet streaming halfway.
+            set("stream_kib_per_s", "4");
+        }
         self.times(&mut set);
         self.links(&mut set);
         if self.chance(40) {
