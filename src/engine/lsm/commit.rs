@@ -144,6 +144,9 @@ impl Tree {
         self.commit_log.sync().inspect_err(|error| self.shared.fail(error))?;
         let mut written = 0;
         for batch in slices {
+            if batch.len() > 1 {
+                active.prefetch(changes(batch, sequence).map(|(_, key, _)| key));
+            }
             pin.apply(changes(batch, sequence));
             sequence += batch.len() as u64;
             written += batch.len() as u64;
