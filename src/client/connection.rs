@@ -35,7 +35,7 @@ const BATCH_REQUESTS: usize = 1024;
 /// A batch with this many bytes takes no further request.
 const BATCH_BYTES: usize = 1 << 20;
 /// A send queue attracts further requests until it has so many, or so many bytes.
-const ATTRACTS_REQUESTS: usize = 32;
+const ATTRACTS_REQUESTS: usize = 64;
 const ATTRACTS_BYTES: usize = 16 << 10;
 /// The most bytes of keys and values in the send queue.
 const QUEUE_BYTES: usize = 64 << 20;

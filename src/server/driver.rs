@@ -7,7 +7,7 @@
 //!                                                               └► replies ► outbox per client
 //! ```
 //!
-//! The driver works in rounds. Each wake-up is one round: the driver reads both clocks once, steps
+//! The driver works in rounds. Each wake-up is one round: the driver reads both clocks, steps
 //! the node through every queued input, and sends what comes out in one batch per receiver. It
 //! waits for nothing within a round, except once per epoch for the new members to be on disk.
 

@@ -18,7 +18,7 @@
 //! # Invariants
 //!
 //! * Every queue is bounded, and one slow peer or client delays no other:
-//!   - a socket brings at most 64 KiB into a round.
+//!   - a socket brings at most three reads of 64 KiB into a round.
 //!   - the inbox holds 1,024 items. If it is full, a single call is `Overloaded`.
 //!   - what waits for the disk by 128 MiB, and the values of unfinished writes by 256 MiB. Above
 //!     that, writes are `Overloaded`.

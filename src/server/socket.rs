@@ -7,7 +7,7 @@ use mio::net::{TcpStream, UnixStream};
 use quorate_wire::frame::{Batch, Frame, Frames};
 use std::io::{self, Read, Write};
 
-/// The most bytes that one socket brings into a round.
+/// The most bytes of one read from a socket.
 pub const READ_BYTES: usize = 64 << 10;
 
 /// TCP, or one end of a pair whose other end speaks gRPC.

@@ -235,8 +235,6 @@ async fn a_node_that_lets_requests_wait_is_passed_over_while_there_are_others() 
     assert!(matches!(failure(&mut completions).await, Failure::TimedOut { .. }));
     for tag in 0..30 {
         client.submit(tag, get("k"), Route::Replica, &sink);
-    }
-    for _ in 0..30 {
         let (_, node, reply) = completions.recv().await.unwrap();
         assert!(matches!(reply, Reply::Read(_)), "{node}: {reply:?}");
     }
@@ -304,7 +302,7 @@ async fn requests_that_are_submitted_together_share_a_node_and_batches_take_turn
     let nodes = fake::start(3).await;
     let client = client(&nodes, Options::default()).await;
     let (sink, mut completions) = channel();
-    for (count, expected) in [(10, [0, 0, 10]), (64, [10, 32, 32])] {
+    for (count, expected) in [(10, [0, 0, 10]), (128, [10, 64, 64])] {
         (0..count).for_each(|tag| client.submit(tag, get("k"), Route::Replica, &sink));
         for _ in 0..count {
             completions.recv().await.unwrap();

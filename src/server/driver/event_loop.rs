@@ -21,6 +21,9 @@ use quorate_wire::frame::{Batch, Frame, Kind};
 use std::io;
 use std::time::Duration;
 
+/// How often a busy driver looks for more input before it sends.
+const FURTHER_POLLS: usize = 2;
+
 /// Whose socket it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Owner {
@@ -68,33 +71,22 @@ impl Driver {
             let is_quiet = !self.sleep(&mut events) && !self.state.saves.is_empty();
             let saved =
                 is_quiet.then(|| self.storage.commit(std::mem::take(&mut self.state.saves)));
-            let now = self.clocks.now();
+            let mut now = self.clocks.now();
             match saved {
                 Some(saved) => self.handle(now, saved),
                 None => self.state.pace.slept(now.mono_us.saturating_sub(idle_since_us)),
             }
             // Inputs come before timers: after a stall, the failure detectors must see the queued
             // heartbeats before they judge anybody for missing ones.
-            for (owner, is_closed) in std::mem::take(&mut self.state.ready) {
-                if self.receive(now, owner, &mut buffer) {
-                    self.state.ready.push((owner, is_closed));
-                } else if is_closed {
-                    // No event will tell of the end that follows the last bytes.
-                    self.receive(now, owner, &mut buffer);
+            self.take_inputs(now, &mut buffer);
+            // What has arrived meanwhile, such as a finished commit, rides with this round.
+            for _ in 0..if self.state.pace.is_calm() { 0 } else { FURTHER_POLLS } {
+                self.state.at_once = true;
+                if !self.sleep(&mut events) {
+                    break;
                 }
-                // Loads of several sockets are prefetched together, but they must not pile up.
-                if self.state.effects.len() > ROUND / 4 {
-                    self.carry_out(now);
-                }
-            }
-            for _ in 0..ROUND {
-                let Ok(inbound) = self.inbox.try_recv() else { break };
-                let is_read = matches!(&inbound, Inbound::Call { request, .. } if request.operation == Operation::Get);
-                self.handle(now, inbound);
-                // `full_queue` must count its saves before the next one. Equal reads wait together.
-                if !is_read {
-                    self.carry_out(now);
-                }
+                now = self.clocks.now();
+                self.take_inputs(now, &mut buffer);
             }
             self.fire_timers(now);
             self.finish_round(now);
@@ -103,6 +95,35 @@ impl Driver {
             }
         }
         Ok(())
+    }
+
+    /// Steps the node through what the ready sockets and the inbox have.
+    fn take_inputs(&mut self, now: Now, buffer: &mut [u8]) {
+        for (owner, is_closed) in std::mem::take(&mut self.state.ready) {
+            if self.receive(now, owner, buffer) {
+                self.state.ready.push((owner, is_closed));
+            } else if is_closed {
+                // No event will tell of the end that follows the last bytes.
+                self.receive(now, owner, buffer);
+            }
+            // Loads of several sockets are prefetched together, but they must not pile up.
+            if self.state.effects.len() > ROUND / 4 {
+                self.carry_out(now);
+            }
+        }
+        for _ in 0..ROUND {
+            let Ok(inbound) = self.inbox.try_recv() else { break };
+            let is_read = match &inbound {
+                Inbound::Call { request, .. } => request.operation == Operation::Get,
+                _ => false,
+            };
+            self.handle(now, inbound);
+            // `full_queue` must count its saves before the next one. Equal reads wait together.
+            if !is_read {
+                self.carry_out(now);
+            }
+        }
+        self.carry_out(now);
     }
 
     /// Waits for sockets, for the inbox or for a timer, and notes whose sockets can be read.
