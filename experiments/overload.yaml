@@ -16,6 +16,8 @@ records: 10000
 load: {mode: open}
 phases: {settle_s: 0, warm_up_s: 0, measure_s: 20}
 faults:
-  - disk: {node: dc1, bytes_per_s: 2000000, at_s: 0}
+  - disk: {node: 1, bytes_per_s: 2000000, at_s: 0}
+  - disk: {node: 2, bytes_per_s: 2000000, at_s: 0}
+  - disk: {node: 3, bytes_per_s: 2000000, at_s: 0}
 matrix:
   rate: [900, 1800, 5400]

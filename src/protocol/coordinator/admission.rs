@@ -1,11 +1,10 @@
 //! Admission control: which requests a coordinator refuses before they cost anything.
 //!
 //! **Overload.** If replicas get more writes than their disks take, queues grow until every write
-//! times out. As in CoDel (Nichols and Jacobson, 2012), a queue stands if even the quickest write
-//! was slow for a while. A burst, or a slow range beside healthy ones, does not count. Each slow
-//! write then tells how many bytes were ahead of it, and how long they took. By Little's law that
-//! gives the bytes that may wait if a write shall take a third of its timeout. Further writes are
-//! refused at once.
+//! times out. As in CoDel (Nichols and Jacobson, 2012), a queue stands if no write has been quick
+//! for a while. A burst, or a slow range beside healthy ones, does not count. While it stands, only
+//! so many bytes may wait as were lately done in a third of the timeout. By Little's law a write
+//! then takes that long. Further writes are refused at once.
 //!
 //! The coordinator decides, and not each replica. Otherwise replicas would refuse different writes,
 //! and spend their disks on writes that reach no quorum.
@@ -29,42 +28,37 @@ use std::hash::BuildHasher;
 const LEAST_BYTES: u64 = 256 << 10;
 /// What a write costs beside its value.
 const OVERHEAD_BYTES: u64 = 128;
-/// A queue stands if all writes were slow for this long.
-const STANDS_US: u64 = 100_000;
+/// Only a write can show that the queue is gone. So one is admitted at least this often.
+const PROBE_US: u64 = 100_000;
 
 pub(super) struct Admission {
     /// Of the writes whose clients wait.
     bytes: u64,
-    limit_bytes: u64,
-    /// When the latest write was admitted.
+    /// The recent throughput: bytes that were done, and for how long writes waited meanwhile.
+    done_bytes: u64,
+    busy_us: u64,
+    /// When the latest write was admitted, and when the latest one has ended.
     admitted_us: u64,
-    /// When the first slow write has ended since the last quick one.
-    slow_since_us: Option<u64>,
+    ended_us: u64,
+    /// When a write was last quick, or none waited.
+    quick_us: u64,
     /// The present second, and its requests by the hash of their key.
     second: u64,
     requests: HashMap<u64, u32, KeyHash>,
 }
 
-/// When a write was admitted, and what waited then.
+/// When a write was admitted, and its size.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Admitted {
     pub at_us: u64,
     bytes: u64,
-    /// Its own included.
-    waiting_bytes: u64,
 }
 
 impl Admission {
     pub fn new(seed: u64) -> Self {
         let requests = HashMap::with_hasher(KeyHash::seeded(seed));
-        Admission {
-            bytes: 0,
-            limit_bytes: u64::MAX,
-            admitted_us: 0,
-            slow_since_us: None,
-            second: 0,
-            requests,
-        }
+        let [bytes, done_bytes, busy_us, admitted_us, ended_us, quick_us, second] = [0; 7];
+        Admission { bytes, done_bytes, busy_us, admitted_us, ended_us, quick_us, second, requests }
     }
 
     /// Counts a request for a key, and refuses it above the rate limit.
@@ -83,8 +77,12 @@ impl Admission {
 
     /// Admits a write, unless it would wait for too long. [`Self::ended`] must follow.
     pub fn admit(&mut self, ctx: &StepContext, change: &Change) -> Result<Admitted, Failure> {
-        // Only a write can show that the queue is gone, so one is let through now and then.
-        if self.bytes > self.limit_bytes && ctx.now.mono_us < self.admitted_us + STANDS_US {
+        let now_us = ctx.now.mono_us;
+        if self.bytes == 0 {
+            self.quick_us = now_us;
+        }
+        let stands = now_us > self.quick_us + quick_us(ctx);
+        if stands && self.bytes > self.limit_bytes(ctx) && now_us < self.admitted_us + PROBE_US {
             let what = "the replicas get more writes than they can store".to_string();
             return Err(Failure::Overloaded { what });
         }
@@ -93,22 +91,39 @@ impl Admission {
             _ => OVERHEAD_BYTES,
         };
         self.bytes += bytes;
-        self.admitted_us = ctx.now.mono_us;
-        Ok(Admitted { at_us: ctx.now.mono_us, bytes, waiting_bytes: self.bytes })
+        self.admitted_us = now_us;
+        Ok(Admitted { at_us: now_us, bytes })
     }
 
     /// The client of a write has its reply.
     pub fn ended(&mut self, ctx: &StepContext, write: Admitted, is_done: bool) {
         self.bytes -= write.bytes;
         let now_us = ctx.now.mono_us;
-        let (took_us, target_us) = (now_us - write.at_us, ctx.attempt_us() / 3);
-        if took_us < target_us / 2 {
-            if is_done {
-                (self.slow_since_us, self.limit_bytes) = (None, u64::MAX);
+        let busy_us = now_us - std::mem::replace(&mut self.ended_us, now_us).max(write.at_us);
+        if busy_us > 0 && self.busy_us > target_us(ctx) {
+            (self.done_bytes, self.busy_us) = (self.done_bytes / 2, self.busy_us / 2);
+        }
+        self.busy_us += busy_us;
+        if is_done {
+            self.done_bytes += write.bytes;
+            if now_us < write.at_us + quick_us(ctx) {
+                self.quick_us = now_us;
             }
-        } else if now_us >= *self.slow_since_us.get_or_insert(now_us) + STANDS_US {
-            let bearable = write.waiting_bytes.saturating_mul(target_us) / took_us;
-            self.limit_bytes = bearable.max(LEAST_BYTES);
         }
     }
+
+    fn limit_bytes(&self, ctx: &StepContext) -> u64 {
+        let bearable = self.done_bytes.saturating_mul(target_us(ctx)).checked_div(self.busy_us);
+        bearable.unwrap_or(u64::MAX).max(LEAST_BYTES)
+    }
+}
+
+/// How long a write shall take under overload.
+fn target_us(ctx: &StepContext) -> u64 {
+    ctx.attempt_us() / 3
+}
+
+/// A write is quick if it takes less.
+fn quick_us(ctx: &StepContext) -> u64 {
+    target_us(ctx) / 6
 }
