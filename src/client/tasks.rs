@@ -105,18 +105,22 @@ async fn update_layout(shared: &Shared, context: &SessionContext) {
         let Ok(status) = status_of(node, context.connect_timeout).await else { continue };
         let Ok(layout) = ClusterLayout::of(&status) else { continue };
         if layout.epoch() >= routing.layout.epoch() && layout != routing.layout {
-            install(shared, &routing, layout, context);
+            install(shared, &routing, layout, context).await;
         }
         return;
     }
 }
 
-fn install(shared: &Shared, old: &Routing, layout: ClusterLayout, context: &SessionContext) {
+async fn install(shared: &Shared, old: &Routing, layout: ClusterLayout, context: &SessionContext) {
     let (nodes, _) = open_nodes(&layout, &old.nodes, &shared.options, context, &shared.stop);
     let kept =
         |node: &Node| nodes.iter().any(|new| new.id == node.id && new.address() == node.address());
     let gone: Vec<_> = old.nodes.iter().filter(|node| !kept(node)).cloned().collect();
-    shared.routing.store(Arc::new(Routing::new(layout, nodes)));
+    // Placing thousands of slots takes long, and requests go on meanwhile.
+    let Ok(routing) = tokio::task::spawn_blocking(|| Routing::new(layout, nodes)).await else {
+        return;
+    };
+    shared.routing.store(Arc::new(routing));
     let clock = shared.clock;
     for node in gone {
         // It still answers the requests that it has, and each of them has a deadline.

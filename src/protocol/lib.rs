@@ -390,7 +390,7 @@ impl Node {
             newest_epoch: self.newest_epoch,
             ready: self.is_ready(),
             replicas: self.settings.replication.n,
-            members: self.membership.status(&self.settings, &self.routing.shares()),
+            members: self.membership.status(&self.settings, self.routing.shares()),
             in_flight: self.in_flight(),
             behind: self.coordinator.handoff.behind(),
             unacknowledged: self.coordinator.unacknowledged(self.stepped_us),

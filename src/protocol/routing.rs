@@ -9,7 +9,7 @@ use quorate_strategies::partitioning::{Partitioner, Placement, Share, TokenRange
 use quorate_strategies::{NodeId, Topology};
 use smallvec::SmallVec;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// The most owners of one key. While a key moves, it has its old owners and its new ones.
 pub(super) const OWNERS_MAX: usize = 2 * REPLICAS_MAX;
@@ -181,6 +181,8 @@ pub struct Routing {
     committee: Vec<NodeId>,
     /// The owners of all ranges, without duplicates.
     groups: BTreeSet<Group>,
+    /// Computed for the first status.
+    shares: OnceLock<BTreeMap<NodeId, Share>>,
 }
 
 /// How many members are in the committee. More would make decisions slower.
@@ -221,7 +223,15 @@ impl Routing {
         let group = |(before, after)| Group { before: set(before), after: set(after) };
         let groups = lists.into_iter().map(group).collect();
         let committee = topology.members.iter().map(|member| member.id).take(COMMITTEE).collect();
-        Routing { partitioner, placement, next, epoch: topology.epoch, committee, groups }
+        Routing {
+            partitioner,
+            placement,
+            next,
+            epoch: topology.epoch,
+            committee,
+            groups,
+            shares: OnceLock::new(),
+        }
     }
 
     pub fn epoch(&self) -> u64 {
@@ -286,8 +296,8 @@ impl Routing {
     }
 
     /// What each node owns of the token space.
-    pub fn shares(&self) -> BTreeMap<NodeId, Share> {
-        self.placement.ownership()
+    pub fn shares(&self) -> &BTreeMap<NodeId, Share> {
+        self.shares.get_or_init(|| self.placement.ownership())
     }
 }
 

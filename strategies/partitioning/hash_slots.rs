@@ -160,7 +160,7 @@ fn owners(
             first = joiner;
         } else if held.len() == width
             && held.last().is_some_and(|(last, _)| score >= *last)
-            && !racks.adds_rack(joiner, held.iter().map(|(_, owner)| *owner))
+            && (racks.is_single() || !racks.adds_rack(joiner, held.iter().map(|(_, owner)| *owner)))
         {
             // This member has a worse score than all owners, and adds no new rack.
             continue;
@@ -168,7 +168,13 @@ fn owners(
         let place = held.partition_point(|(other, _)| *other <= score);
         held.insert(place, (score, joiner));
         let others = held.iter().map(|(_, owner)| *owner).filter(|owner| *owner != first);
-        list = racks.spread(std::iter::once(first).chain(others), width);
+        let candidates = std::iter::once(first).chain(others);
+        if racks.is_single() {
+            list.clear();
+            list.extend(candidates.take(width));
+        } else {
+            list = racks.spread(candidates, width);
+        }
         held.retain(|(_, owner)| list.contains(owner));
     }
     list

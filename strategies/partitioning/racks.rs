@@ -21,6 +21,11 @@ impl Racks {
         Racks { rack_of, count: names.len() }
     }
 
+    /// Whether all members are in one rack, so that there is nothing to spread.
+    pub(super) fn is_single(&self) -> bool {
+        self.count == 1
+    }
+
     /// Whether `member` should replace one of `owners`: two of them are in the same rack, and
     /// `member` is in a new one.
     pub(super) fn adds_rack(&self, member: usize, owners: impl Iterator<Item = usize>) -> bool {
