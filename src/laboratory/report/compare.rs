@@ -17,12 +17,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
 
+/// If this share more of the operations fails, other figures say nothing.
+const MORE_FAILED: f64 = 0.01;
+
 /// A figure of both runs.
 #[derive(Clone, Debug, Serialize)]
 pub struct Line {
     pub figure: String,
     /// The geometric mean over the cells of that of their trials, so that the ratio is one of these
-    /// numbers by the other. The median where some value is 0.
+    /// numbers by the other. The plain mean where some value is 0.
     pub before: f64,
     pub after: f64,
     /// After by before, with its interval. None where chance cannot be told.
@@ -55,7 +58,7 @@ pub struct Guard {
 impl fmt::Display for Guard {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let relation = if self.is_more { "more" } else { "less" };
-        write!(f, "{} is {relation} than {} times what it was", self.figure.words(), self.ratio)
+        write!(f, "{} is {relation} than {} times what it was", self.figure.title(), self.ratio)
     }
 }
 
@@ -78,15 +81,33 @@ impl Guard {
     /// Whether the difference is more than chance and beyond the ratio.
     ///
     /// # Errors
-    /// If the figure is not in both runs.
+    /// If the figure is not in both runs, or if they cannot tell. A guard must not pass then.
     pub fn fails(&self, difference: &Difference) -> Result<bool, String> {
-        let name = self.figure.words();
+        let name = self.figure.title();
         let Some(line) = difference.lines.iter().find(|line| line.figure == name) else {
             let all: Vec<&str> = difference.lines.iter().map(|it| it.figure.as_str()).collect();
             return Err(format!("{name} is not in both runs; there are: {}", all.join(", ")));
         };
         let beyond = |ratio| if self.is_more { ratio > self.ratio } else { ratio < self.ratio };
-        Ok(line.is_real && line.ratio.is_some_and(beyond))
+        let [before, after] = &line.shown;
+        let fails = match line.ratio {
+            Some(ratio) => line.is_real && beyond(ratio),
+            None if !beyond(line.after / line.before) => false,
+            None if line.before == 0.0 || line.after == 0.0 => true,
+            None => {
+                let advice = "chance cannot be told; measure with more `repeats`";
+                return Err(format!("{name} went from {before} to {after}, but {advice}"));
+            }
+        };
+        // What fails has no latency.
+        let failed = difference.lines.iter().find(|line| line.figure == Figure::Failed.title());
+        match failed.filter(|it| !fails && it.after > it.before + MORE_FAILED && it.figure != name)
+        {
+            Some(Line { shown: [before, after], .. }) => Err(format!(
+                "{name} cannot be compared: failed operations went from {before} to {after}"
+            )),
+            None => Ok(fails),
+        }
     }
 }
 
@@ -117,7 +138,7 @@ pub fn difference(before: &Run, after: &Run) -> Result<Difference, String> {
         let [before, after] = [&sides.before, &sides.after].map(|cells| middle(cells));
         let shown = [before, after].map(|value| figure.show(value));
         let ratio = it.as_ref().map(Comparison::ratio);
-        Line { figure: figure.words(), before, after, ratio, low, high, is_real, shown }
+        Line { figure: figure.title(), before, after, ratio, low, high, is_real, shown }
     });
     let mut notes = notes(before, after);
     if pairs.len() > 1 {
@@ -129,13 +150,12 @@ pub fn difference(before: &Run, after: &Run) -> Result<Difference, String> {
 
 /// Each cell counts once, however many of its trials were calm.
 fn middle(cells: &[Vec<f64>]) -> f64 {
+    let mean = |values: &[f64]| values.iter().sum::<f64>() / values.len() as f64;
     if cells.iter().flatten().all(|value| *value > 0.0) {
-        let mean = |logs: &[f64]| logs.iter().sum::<f64>() / logs.len() as f64;
         let of_cell = |cell: &Vec<f64>| mean(&cell.iter().map(|it| it.ln()).collect::<Vec<_>>());
         return mean(&cells.iter().map(of_cell).collect::<Vec<_>>()).exp();
     }
-    let middles: Vec<f64> = cells.iter().filter_map(|it| number::median(it)).collect();
-    number::median(&middles).unwrap_or(f64::NAN)
+    mean(&cells.iter().map(|cell| mean(cell)).collect::<Vec<_>>())
 }
 
 /// Values of the trials, cell by cell.
@@ -190,7 +210,7 @@ fn figures(before: &[Trial], after: &[Trial]) -> Vec<Figure> {
     if all.iter().any(|trial| matches!(trial.cell.mode, Mode::Closed { .. })) {
         figures.push(Figure::Rate);
     }
-    figures.extend([Figure::Cpu, Figure::Memory]);
+    figures.extend([Figure::Cpu, Figure::Memory, Figure::Failed]);
     let measures = all.iter().flat_map(|trial| &trial.measures);
     let measures = distinct(measures.map(|measure| measure.name.as_str()));
     figures.extend(measures.into_iter().filter_map(|name| Figure::parse(name).ok()));
@@ -287,6 +307,7 @@ impl Difference {
 impl Line {
     fn verdict(&self) -> String {
         match self.ratio {
+            None if self.before == self.after => "equal".to_string(),
             None => "cannot tell".to_string(),
             Some(_) if !self.is_real => "no difference seen".to_string(),
             Some(ratio) => number::difference(ratio - 1.0),
@@ -321,6 +342,25 @@ mod tests {
         assert!(fails("delete.p50 > 1.1x").unwrap_err().contains("there are: read p50"));
         let text = found.text(120);
         assert!(text.contains("no difference seen") && text.contains("+2"), "{text}");
+    }
+
+    #[test]
+    fn a_guard_does_not_pass_what_is_new_what_fails_or_what_it_cannot_tell() {
+        use crate::report::measure::{LOST_UPDATES, LOST_WRITES};
+        let fails = |text: &str, runs: &[Run; 2]| {
+            Guard::parse(text).unwrap().fails(&difference(&runs[0], &runs[1]).unwrap())
+        };
+        let mut runs = [run(&[500.0], 1.0), run(&[500.0], 2.0)];
+        for trial in runs.iter_mut().flat_map(|run| &mut run.trials) {
+            trial.measures = vec![LOST_UPDATES.of(0.0, 9), LOST_WRITES.of(0.0, 9)];
+        }
+        runs[1].trials[0].measures[1].value = 1.0;
+        assert_eq!(fails("lost_writes > 1.1x", &runs), Ok(true));
+        assert_eq!(fails("lost_updates > 1.1x", &runs), Ok(false));
+        runs.iter_mut().for_each(|run| run.trials.truncate(1));
+        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("more `repeats`"));
+        runs[1].trials[0].operations[0].outcomes.failed = 500;
+        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed operations went"));
     }
 
     #[test]

@@ -9,6 +9,8 @@ pub(super) struct Group<'a> {
     pub cell: &'a Cell,
     /// The calm ones; only where there is none, the disturbed ones.
     pub trials: Vec<&'a Trial>,
+    /// The disturbed ones, too: a broken promise counts wherever it was seen.
+    pub all: Vec<&'a Trial>,
     /// Disturbed trials, whether they count or not.
     pub disturbed: usize,
 }
@@ -20,12 +22,18 @@ pub(super) fn groups(trials: &[Trial]) -> Vec<Group<'_>> {
         match groups.iter_mut().find(|group| same_cell(group.cell, &trial.cell)) {
             Some(group) => group.trials.push(trial),
             None => {
-                groups.push(Group { cell: &trial.cell, trials: vec![trial], disturbed: 0 });
+                groups.push(Group {
+                    cell: &trial.cell,
+                    trials: vec![trial],
+                    all: Vec::new(),
+                    disturbed: 0,
+                });
             }
         }
     }
     for group in &mut groups {
         group.disturbed = group.trials.iter().filter(|it| !it.disturbed.is_empty()).count();
+        group.all = group.trials.clone();
         group.trials = deciding(&group.trials);
     }
     groups

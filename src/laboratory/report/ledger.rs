@@ -50,7 +50,7 @@ pub(super) struct Entry {
 pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
     let has_several = workloads(groups).len() > 1;
     let bar = |group: &Group<'_>| {
-        let ledgers = group.trials.iter().filter_map(|trial| trial.judged.ledger.as_ref());
+        let ledgers = group.all.iter().filter_map(|trial| trial.judged.ledger.as_ref());
         let ledgers: Vec<&Ledger> = ledgers.collect();
         let count = |fate: Fate| -> u64 {
             ledgers.iter().filter_map(|ledger| ledger.writes.get(&fate.to_string())).sum()

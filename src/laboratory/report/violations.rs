@@ -19,7 +19,7 @@ pub(super) struct Example {
 pub(super) fn examples(groups: &[Group<'_>], names: &Names) -> Vec<Example> {
     let of_group = |group: &Group<'_>| {
         let mut first: Vec<&Violation> = Vec::new();
-        for violation in group.trials.iter().flat_map(|trial| &trial.violations) {
+        for violation in group.all.iter().flat_map(|trial| &trial.violations) {
             if first.iter().all(|known| known.promise != violation.promise) {
                 first.push(violation);
             }

@@ -128,7 +128,7 @@ pub(super) struct Findings<'a> {
 /// higher. So nearer rates count as equal.
 pub const RATE_PRECISION: f64 = 1.1;
 
-/// The share of operations that may fail under faults, where the experiment does not say.
+/// The share of operations that may fail, where the experiment does not say.
 const MOST_FAILED: f64 = 0.01;
 
 /// Answers the question of a run from its trials alone.
@@ -144,7 +144,8 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         Some(goal) if !table.loads.is_empty() => goal,
         found => return words::nothing(info, found.is_some()),
     };
-    if info.answer.is_none() && trials.iter().any(|trial| !trial.faults.is_empty()) {
+    let rewards_failures = matches!(goal.figure, Figure::Latency { .. } | Figure::Cpu);
+    if rewards_failures && goal.figures().all(|(_, figure)| *figure != Figure::Failed) {
         goal.conditions.extend(serves(&table));
     }
     let limits: Vec<Limit> =
@@ -185,7 +186,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     Answer { outcome, sentence, sure, next, unmet, figure, choices, effects }
 }
 
-/// What is quick because it fails is no answer under faults, if some other choice goes on.
+/// What is quick because it fails is no answer, if some other choice goes on.
 fn serves(table: &Table<'_>) -> Option<Condition> {
     let (figure, relation) = (Figure::Failed, Relation::Below);
     let limit = Limit { figure, relation, value: MOST_FAILED };
@@ -292,7 +293,9 @@ pub(super) fn failures_at(
         let missed = trials.iter().filter(|trial| !limit.holds(trial)).count();
         let values: Vec<f64> = trials.iter().filter_map(|trial| limit.figure.of(trial)).collect();
         let fails = match number::median(&values) {
-            Some(middle) if !limit.is_promise() => !limit.allows(middle),
+            Some(middle) if !limit.is_promise() => {
+                !limit.allows(middle) || 2 * missed > trials.len()
+            }
             _ => missed > 0,
         };
         let failure = || Failure {

@@ -117,6 +117,15 @@ impl Figure {
         }
     }
 
+    /// The name where no value follows it: `lost writes`, since the unit is all that tells it from
+    /// `lost updates`.
+    pub fn title(&self) -> String {
+        match self {
+            Figure::Measure(it) if it.name.starts_with("lost_") => it.name.replace('_', " "),
+            _ => self.words(),
+        }
+    }
+
     /// A value with its unit.
     pub fn show(&self, value: f64) -> String {
         match self {

@@ -213,3 +213,43 @@ fn a_run_on_both_backends_compares_them_and_not_its_choices() {
     assert_eq!(found.outcome, Outcome::NoData);
     assert!(found.sentence.contains("simulated and measured figures"), "{}", found.sentence);
 }
+
+#[test]
+fn what_fails_meets_no_target_and_wins_no_comparison() {
+    let mut trials = trials(4, [1.0, 1.5, 2.0]);
+    for trial in trials.iter_mut().filter(|trial| trial.cell.r == 1) {
+        trial.operations.iter_mut().for_each(|it| it.outcomes.failed = it.outcomes.acknowledged);
+    }
+    assert_eq!(asked("{cheapest: cpu_us_per_op, where: []}", &trials).choices[0].name, "R=2 W=2");
+    let out = asked("{cheapest: cpu_us_per_op, where: ['read.p99 < 9s', 'failed < 90%']}", &trials);
+    assert!(out.ruled_out()[0].starts_with("R=1 W=1: 50 % of the operations failed"), "{out:?}");
+}
+
+#[test]
+fn one_lost_write_breaks_a_limit_however_that_is_written() {
+    let mut trials = trials(4, [1.0, 1.5, 2.0]);
+    trials.iter_mut().for_each(|trial| trial.measures = vec![LOST_WRITES.of(0.0, 100)]);
+    trials[0].measures[0].value = 1.0;
+    for limit in ["= 0", "<= 0", "< 1"] {
+        let found = asked(&format!("{{where: 'lost_writes {limit}'}}"), &trials);
+        assert_eq!(found.ruled_out().len(), 1, "{limit}");
+    }
+    let comma: Wanted = serde_yaml::from_str("{where: 'read.p99 < 0,5ms'}").unwrap();
+    assert!(comma.goal().is_err());
+}
+
+#[test]
+fn none_at_all_is_the_lowest() {
+    let mut trials = trials(3, [1.0; 3]);
+    trials.iter_mut().filter(|it| it.cell.r != 2).for_each(|it| it.measures[0].value = 0.2);
+    let found = asked("{lowest: stale_reads}", &trials);
+    assert!(found.sentence.starts_with("R=2 W=2 has the lowest stale reads: none."), "{found:?}");
+}
+
+#[test]
+fn a_winner_on_average_that_clearly_loses_at_one_load_is_no_verdict() {
+    let mut other = trials(4, [1.5, 1.0, 9.0]);
+    other.iter_mut().for_each(|trial| trial.cell.workload = "ycsb_b".into());
+    let found = asked(FRESH, &[trials(4, [1.0, 3.0, 9.0]), other].concat());
+    assert!(found.sentence.ends_with("but R=2 W=2 is better at 1 of 2 loads."), "{found:?}");
+}

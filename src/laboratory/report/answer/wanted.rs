@@ -219,7 +219,10 @@ impl Condition {
         let digits = limit.len()
             - limit.trim_start_matches(|c: char| c.is_ascii_digit() || ".,_".contains(c)).len();
         let (number, unit) = limit.split_at(digits);
-        let number: Option<f64> = number.replace(['_', ','], "").parse().ok();
+        // A comma groups thousands: `0,5` is not 5.
+        let is_group = |digits: &str| digits.split('.').next().is_some_and(|it| it.len() == 3);
+        let is_plain = number.split(',').skip(1).all(is_group) && !number.starts_with("0,");
+        let number: Option<f64> = number.replace(['_', ','], "").parse().ok().filter(|_| is_plain);
         match (number, figure.scale(unit.trim())) {
             (Some(number), Some(scale)) => {
                 Ok(Condition::Limit(Limit { figure, relation, value: number * scale }))
@@ -259,7 +262,20 @@ impl Condition {
 impl Limit {
     /// Whether one counterexample is enough to break it.
     pub(super) fn is_promise(&self) -> bool {
-        self.relation == Relation::Equal || self.figure == Figure::Overlap
+        let counts_violations = PROMISES
+            .iter()
+            .any(|(_, it)| self.figure == Figure::Measure(*it) && it.unit != "share");
+        let is_ceiling = matches!(self.relation, Relation::Below | Relation::AtMost);
+        self.relation == Relation::Equal
+            || self.figure == Figure::Overlap
+            || (is_ceiling && (counts_violations || self.value == 0.0))
+    }
+
+    /// Whether it bounds a latency, and too many operations have none since they failed.
+    pub(super) fn fails_too_often(&self, trial: &Trial) -> bool {
+        let Figure::Latency { kind, percentile } = &self.figure else { return false };
+        let mut kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
+        !self.allows(f64::INFINITY) && kinds.any(|all| verdict::fails_too_often(all, *percentile))
     }
 
     /// A trial that has no such operations has no slow ones. Otherwise one without the figure meets
@@ -271,6 +287,7 @@ impl Limit {
             return true;
         }
         self.figure.of(trial).is_some_and(|value| self.allows(value))
+            && !self.fails_too_often(trial)
     }
 
     pub(super) fn allows(&self, value: f64) -> bool {

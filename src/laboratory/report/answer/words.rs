@@ -9,6 +9,8 @@ use crate::report::trial::{RunInfo, Trial};
 
 /// A difference of this size is worth more trials.
 const WORTH_SEEING: f64 = 1.05;
+/// A difference of this size at one load is not averaged away.
+const CLEARLY: f64 = 1.1;
 /// An interval up to such a ratio says nothing.
 const MANY_TIMES: f64 = 10.0;
 /// So many choices that are no answer are named.
@@ -33,7 +35,51 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     let rivals = &found.rows[1..found.passing];
     let is_tied = |row: &&Row| !row.judged.ratio.is_some_and(|ratio| ratio.is_real);
     let tied: Vec<&Judged> = rivals.iter().filter(is_tied).map(|row| &row.judged).collect();
-    if tied.is_empty() { best(found, first, rivals) } else { undecided(found, first, &tied) }
+    if tied.is_empty() {
+        depends_on_load(found, first, rivals).unwrap_or_else(|| best(found, first, rivals))
+    } else {
+        alone_at_zero(found, first, rivals).unwrap_or_else(|| undecided(found, first, &tied))
+    }
+}
+
+/// The first choice is the best on average, but at some load each trial of another one is better.
+fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
+    let is_better = |other: f64, own: f64| match found.goal.order {
+        Order::Highest => other > own * CLEARLY,
+        Order::Cheapest | Order::Lowest => other * CLEARLY < own,
+    };
+    let wins = |rival: &Row| {
+        let loads = rival.cells.iter().zip(&first.cells);
+        loads
+            .filter(|(other, own)| other.iter().all(|a| own.iter().all(|b| is_better(*a, *b))))
+            .count()
+    };
+    let rival = rivals.iter().find(|rival| wins(rival) > 0)?;
+    let sentence = format!(
+        "It depends on the load: {} {} on average, but {} is better at {} of {} loads.",
+        first.judged.name,
+        is_the_best(found),
+        rival.judged.name,
+        wins(rival),
+        found.loads
+    );
+    let next = "Keep only the load that you expect.".to_string();
+    Some((Outcome::Undecided, sentence, String::new(), Some(next)))
+}
+
+/// There is no ratio to 0. But chance puts three trials below three others only once in 20 runs.
+fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
+    let always = |row: &Row, is_zero: bool| {
+        let mut values = row.cells.iter().flatten();
+        values.clone().count() >= 3 && values.all(|value| (*value == 0.0) == is_zero)
+    };
+    let next = rivals.first()?;
+    (always(first, true) && rivals.iter().all(|row| always(row, false))).then(|| {
+        let (name, other) = (&first.judged.name, &next.judged.name);
+        let (best, had) = (is_the_best(found), value(&found.goal.figure, next));
+        let sure = "None in each of its trials, and some in each of all others.".to_string();
+        (Outcome::Best, format!("{name} {best}: none. {other}: {had}."), sure, None)
+    })
 }
 
 /// A run without a choice to judge.
@@ -141,6 +187,7 @@ fn best(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Said {
                 (false, false) => format!("of the {passing} choices that {did}"),
             };
             let less = difference(found.goal.order, ratio);
+            let less = if found.loads > 1 { format!("on average {less}") } else { less };
             format!("{name} {} {that}: {value}, {less} than {next}.", is_the_best(found))
         }
     };
@@ -182,8 +229,8 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
     };
     let what = match found.goal.order {
         Order::Cheapest => "is cheaper".to_string(),
-        Order::Lowest => format!("has the lower {}", found.goal.figure.words()),
-        Order::Highest => format!("has the higher {}", found.goal.figure.words()),
+        Order::Lowest => format!("has the lower {}", found.goal.figure.title()),
+        Order::Highest => format!("has the higher {}", found.goal.figure.title()),
     };
     let sentence =
         format!("No verdict between {}: {did}this run cannot tell which {what}.", list(&names));
@@ -200,7 +247,7 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             trials(found)
         ),
         None if !missing.is_empty() => {
-            format!("No trial of {} had any {}.", list(&missing), found.goal.figure.words())
+            format!("No trial of {} had any {}.", list(&missing), found.goal.figure.title())
         }
         None if found.repeats > 1 => "Some values are 0 or missing: there is no ratio.".to_string(),
         None => "With a single trial of a choice, chance is unknown.".to_string(),
@@ -223,7 +270,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
     };
     match most {
         None if found.repeats > 1 => {
-            "Make it a condition, such as `where: 'stale_reads = 0'`.".to_string()
+            "Make it a condition in `where`, and compare by another figure.".to_string()
         }
         None if tied.iter().any(|judged| judged.values.iter().all(|value| value.is_nan())) => {
             "Longer trials may show it: see what `measures.csv` has.".to_string()
@@ -272,6 +319,14 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
         let (low, high, trials) = (percent(low), percent(high), trials(found));
         let low = low.trim_end_matches(" %");
         text = format!("Sure: the difference is {low} to {high}{trials}.");
+        let by_load = first.judged.values.iter().zip(&rivals[0].judged.values);
+        let by_load: Vec<f64> = by_load.map(|(own, other)| own / other - 1.0).collect();
+        if let Some((least, most)) = number::spread(&by_load).filter(|_| found.loads > 1) {
+            let (least, most) = (number::difference(least), number::difference(most));
+            text.push_str(&format!(
+                " That is the average; by load it goes from {least} to {most}."
+            ));
+        }
     }
     let Judged { missed, trials, .. } = first.judged;
     if missed > 0 {
@@ -322,6 +377,12 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return format!("reads can be stale{why}{seen}");
     }
     let values: Vec<f64> = trials.iter().filter_map(|trial| limit.figure.of(trial)).collect();
+    let failing = trials.iter().filter(|trial| limit.fails_too_often(trial));
+    let failed: Vec<f64> = failing.filter_map(|trial| Figure::Failed.of(trial)).collect();
+    if let Some(share) = number::median(&failed) {
+        let (share, name) = (percent(share), limit.figure.words());
+        return format!("{share} of the operations failed, too many for a {name} {}", bound(limit));
+    }
     let seen = match limit.is_promise() {
         true => number::spread(&values).map(|(_, most)| most),
         false => number::median(&values),
@@ -368,8 +429,8 @@ fn clauses(found: &Findings<'_>) -> String {
 fn is_the_best(found: &Findings<'_>) -> String {
     match found.goal.order {
         Order::Cheapest => "is the cheapest".to_string(),
-        Order::Lowest => format!("has the lowest {}", found.goal.figure.words()),
-        Order::Highest => format!("has the highest {}", found.goal.figure.words()),
+        Order::Lowest => format!("has the lowest {}", found.goal.figure.title()),
+        Order::Highest => format!("has the highest {}", found.goal.figure.title()),
     }
 }
 

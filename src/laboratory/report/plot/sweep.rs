@@ -171,8 +171,10 @@ mod tests {
     }
 
     fn sweeps(cells: &[Cell]) -> Vec<(String, Vec<String>)> {
-        let groups: Vec<Group<'_>> =
-            cells.iter().map(|cell| Group { cell, trials: Vec::new(), disturbed: 0 }).collect();
+        let groups: Vec<Group<'_>> = cells
+            .iter()
+            .map(|cell| Group { cell, trials: Vec::new(), all: Vec::new(), disturbed: 0 })
+            .collect();
         Sweep::all(groups.iter()).iter().map(|sweep| (sweep.x.clone(), sweep.lines())).collect()
     }
 
