@@ -7,6 +7,8 @@
 # (`failed`, not `unknown`), and the others take about a third of their timeout. Memory stays the same.
 name: overload
 question: What is left of the throughput at three times the load that the disks bear?
+answer: {lowest: rate}
+expect: ["rate > 1400", "memory_mib < 300"]
 seed: 59
 cluster:
   nodes: 3
@@ -20,4 +22,4 @@ faults:
   - disk: {node: 2, bytes_per_s: 2000000, at_s: 0}
   - disk: {node: 3, bytes_per_s: 2000000, at_s: 0}
 matrix:
-  rate: [900, 1800, 5400]
+  rate: [1800, 3600, 5400]

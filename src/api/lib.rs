@@ -320,6 +320,7 @@ pub enum Failure {
 fn answered(acks: u32, needed: u32) -> String {
     match needed {
         0 => "no reply in time".to_string(),
+        _ if acks >= needed => "the replicas answered too late".to_string(),
         _ => format!("{acks} of {needed} replicas answered"),
     }
 }

@@ -13,6 +13,9 @@ const INTERVAL_S: f64 = 0.1;
 /// An interval is long enough for so many operations, since the number of a few is chance.
 const OPERATIONS: f64 = 20.0;
 
+/// While a fault lasts, a recovery is undone by a median of so many times the earlier p99.
+const RELAPSE: u64 = 10;
+
 /// An operation that ended during the measured phase.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Completed {
@@ -58,27 +61,27 @@ pub fn judge(
         let fails = |part: &dyn Fn(&Completed) -> bool| {
             ended.iter().filter(|one| !one.acknowledged && part(one)).count() as u64
         };
-        let stage = |from_s: f64, to_s: f64| Stage {
+        // What began during the fault and ended later has waited because of it.
+        let is_hit = |it: &Completed| it.begin_s() < to_s && it.end_s() >= from_s;
+        let stage = |from_s: f64, to_s: f64, part: &dyn Fn(&Completed) -> bool| Stage {
             stale_reads: count(&broken.stale_reads_s, from_s, to_s),
             lost_writes: count(&broken.lost_writes_s, from_s, to_s),
-            ..stage(between(&ended, from_s, to_s))
+            ..stage(between(&ended, from_s, f64::INFINITY).iter().filter(|it| part(it)))
         };
-        let before = stage(since_s, from_s);
+        let has_baseline = from_s - since_s >= 2.0 * INTERVAL_S;
+        let before = stage(since_s, from_s, &|it| has_baseline && it.end_s() < from_s);
         let baseline = Baseline {
             per_s: before.acknowledged as f64 / (from_s - since_s),
             p99_us: before.response_p99_us,
         };
         fault.impact = Some(Impact {
-            recovered_s: baseline.recovery_time(&ended, from_s, measured_s),
+            recovered_s: baseline.recovery_time(&ended, (from_s, to_s), measured_s),
             // What fails at its deadline was hit by the fault that was there before that.
             before: Stage { lost: fails(&|it| (since_s..from_s).contains(&it.end_s())), ..before },
-            during: Stage {
-                lost: fails(&|it| it.begin_s() < to_s && it.end_s() >= from_s),
-                ..stage(from_s, to_s)
-            },
+            during: Stage { lost: fails(&is_hit), ..stage(from_s, to_s, &is_hit) },
             after: Stage {
                 lost: fails(&|it| (to_s..until_s).contains(&it.begin_s())),
-                ..stage(to_s, until_s)
+                ..stage(to_s, until_s, &|it| !is_hit(it) && it.end_s() < until_s)
             },
             longest_outage_s: longest(&outages, from_s, to_s),
             noticed_s: fault.impact.take().and_then(|impact| impact.noticed_s),
@@ -92,8 +95,8 @@ fn between(ended: &[Completed], from_s: f64, to_s: f64) -> &[Completed] {
     &ended[from..to.max(from)]
 }
 
-fn stage(ended: &[Completed]) -> Stage {
-    let served = ended.iter().filter(|one| one.acknowledged);
+fn stage<'a>(ended: impl Iterator<Item = &'a Completed>) -> Stage {
+    let served = ended.filter(|one| one.acknowledged);
     let mut all: Vec<u32> = served.map(|one| one.response_us).collect();
     all.sort_unstable();
     let at = |share: f64| {
@@ -124,7 +127,12 @@ struct Baseline {
 impl Baseline {
     /// Seconds from the beginning of the fault until clients were served as before. None: they were
     /// not, before the trial ended.
-    fn recovery_time(&self, ended: &[Completed], from_s: f64, measured_s: f64) -> Option<f64> {
+    fn recovery_time(
+        &self,
+        ended: &[Completed],
+        (from_s, to_s): (f64, f64),
+        measured_s: f64,
+    ) -> Option<f64> {
         if self.p99_us == 0 {
             return None;
         }
@@ -135,7 +143,7 @@ impl Baseline {
         let (mut next, mut lost_until_s) = (0, f64::NEG_INFINITY);
         let interval_s = (OPERATIONS / self.per_s).clamp(INTERVAL_S, CALM_S);
         let needed = (CALM_S / interval_s).ceil() as usize;
-        let mut calm = 0;
+        let (mut calm, mut recovered_s) = (0, None);
         for interval in 0..((measured_s - from_s) / interval_s) as usize {
             let begin_s = from_s + interval as f64 * interval_s;
             let end_s = begin_s + interval_s;
@@ -146,10 +154,16 @@ impl Baseline {
                 lost_until_s < begin_s && self.is_kept(between(ended, begin_s, end_s), interval_s);
             calm = if is_calm { calm + 1 } else { 0 };
             if calm == needed {
-                return Some((interval + 1 - calm) as f64 * interval_s);
+                recovered_s.get_or_insert((interval + 1 - calm) as f64 * interval_s);
+            }
+            let median_us = || stage(between(ended, begin_s, end_s).iter()).response_p50_us;
+            if recovered_s.is_some() && begin_s >= to_s {
+                break;
+            } else if lost_until_s >= begin_s || median_us() > RELAPSE * self.p99_us {
+                recovered_s = None;
             }
         }
-        None
+        recovered_s
     }
 
     /// Whether at least half as many operations as usual ended in an interval, and at most a tenth
@@ -252,13 +266,27 @@ mod tests {
         let impact = faults[0].impact.clone().unwrap();
         assert_eq!((impact.before.acknowledged, impact.before.response_p99_us), (5_000, 1_000));
         assert_eq!((impact.during.lost, impact.during.response_p99_us), (500, 50_000));
-        assert_eq!(impact.after.acknowledged, 7_000, "until the next fault");
+        assert_eq!(impact.after.acknowledged, 6_999, "until the next fault");
         assert!((impact.longest_outage_s - 1.0).abs() < 1e-6, "{}", impact.longest_outage_s);
         assert!((impact.recovered_s.unwrap() - 1.5).abs() < 1e-6, "{:?}", impact.recovered_s);
         let stages = [impact.before, impact.during, impact.after];
         assert_eq!(stages.map(|stage| stage.stale_reads), [Some(1), Some(2), Some(1)]);
         assert_eq!(stages.map(|stage| stage.lost_writes), [Some(1), Some(0), Some(0)]);
         assert_eq!(faults[1].impact.as_ref().unwrap().recovered_s, Some(0.0));
+    }
+
+    #[test]
+    fn a_relapse_and_what_ends_after_a_fault_count_for_it() {
+        let all = ended(20, |at_s, _| match at_s {
+            8.0..8.5 => Some((50_000, true)),
+            10.0..10.1 => Some((500_000, true)),
+            _ => WELL,
+        });
+        let mut faults = [window(5.0, 10.0)];
+        judge_all(&mut faults, all, 20.0);
+        let Impact { recovered_s, during, after, .. } = faults[0].impact.clone().unwrap();
+        assert_eq!((during.response_p99_us, after.response_p99_us), (500_000, 1_000));
+        assert_eq!(recovered_s, Some(3.5));
     }
 
     /// One record in five cannot be served, and the others hide it in every total.

@@ -200,7 +200,10 @@ impl<'a> Timeline<'a> {
 
     /// Resumes every paused node, heals all others, and ends all watches.
     pub fn resume_all(&mut self, now_s: f64, cluster: &mut Cluster) {
-        for (_, window) in self.active.drain(..) {
+        for (fault, mut window) in self.active.drain(..) {
+            if matches!(self.faults[fault], Fault::Join(_) | Fault::Leave(_)) {
+                window.node.push_str(" (not ended)");
+            }
             self.ended.push(FaultWindow { to_s: now_s, ..window });
         }
         self.ended.sort_by(|a, b| a.from_s.total_cmp(&b.from_s));
@@ -211,7 +214,10 @@ impl<'a> Timeline<'a> {
         }
         self.orders = None;
         self.throttles.clear();
-        self.moving.clear();
+        if self.moving.drain(..).count() > 0 {
+            // A mean of those that have ended would reward what is too slow to end.
+            self.moved_s.clear();
+        }
         self.watches.iter().for_each(|watched| watched.watch.end());
     }
 
