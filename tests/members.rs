@@ -235,6 +235,10 @@ fn who_cannot_join_is_told_why() {
     let said = join(&cluster, ("id: 4", "id: 3"));
     assert!(said.contains("n3 is a member already, at"), "{said}");
 
+    fs::remove_dir_all(cluster.data_path(4)).unwrap();
+    let said = join(&cluster, ("join:", "replaces: 3\njoin:"));
+    assert!(said.contains("cannot join the cluster") && said.contains("n3 is up"), "{said}");
+
     // Whoever edits the files instead is told how it is done.
     cluster.kill(1);
     let file = fs::read_to_string(cluster.config_path(4)).unwrap();
@@ -305,7 +309,35 @@ fn a_node_whose_disk_is_nearly_full_says_so_and_takes_deletes() {
     let cluster = Cluster::start(1, settings);
     let refused = cluster.request(1, "PUT", "/v1/kv/key", &[], b"value").text();
     assert!(refused.contains("disk is nearly full") && refused.contains("not_done"), "{refused}");
-    assert_eq!(cluster.request(1, "DELETE", "/v1/kv/key", &[], b"").status, 200);
+    assert_eq!(cluster.request(1, "DELETE", "/v1/kv/key", &[], b"").status, 204);
     let status = quorate(&["cluster", "status", "--cluster", &cluster.grpc(1).to_string()]);
     assert!(String::from_utf8(status.stdout).unwrap().contains("n1 has less free space"));
+}
+
+#[test]
+fn a_new_node_that_lists_itself_among_running_members_serves_nothing_and_names_the_command() {
+    let mut cluster = Cluster::prepare(2, &format!("{QUICK}\n  replication: {{n: 1}}"));
+    change_file(&cluster, 1, |file| file.replace("  - {id: 2,", "# {id: 2,"));
+    (1..=2).for_each(|node| cluster.spawn(node));
+    cluster.wait_for(2, "/health/live", 200);
+    let is_told = |key| {
+        let read = cluster.request(2, "GET", &format!("/v1/kv/key{key}"), &[], b"");
+        read.status == 503 && read.text().contains("run `quorate cluster join`")
+    };
+    common::until("n2 takes requests", || is_told(0));
+    assert!((1..20).all(is_told));
+}
+
+#[test]
+fn nobody_joins_while_a_member_is_down() {
+    let mut cluster = three_and_one();
+    (1..=3).for_each(|node| cluster.spawn(node));
+    (1..=3).for_each(|node| cluster.wait_ready(node));
+    cluster.kill(3);
+    let status = || cluster.request(1, "GET", "/v1/status", &[], b"").text();
+    common::until("n3 is down", || status().contains("\"down\""));
+    cluster.spawn(4);
+    common::until("n4 says why it waits", || cluster.log(4).contains("n3 is down, and the change"));
+    cluster.spawn(3);
+    wait_for_members(&cluster, 1, &[1, 2, 3, 4]);
 }

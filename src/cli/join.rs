@@ -3,6 +3,7 @@
 use super::{say, serve};
 use anyhow::Context;
 use quorate_config::{Address, MemberConfig, NodeConfig};
+use quorate_server::ServeError;
 use quorate_strategies::NodeId;
 use std::fs;
 use std::path::PathBuf;
@@ -53,15 +54,23 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
     config.check()?;
     let (file, text) = (format!("{id}.yaml"), serde_yaml::to_string(&config)?);
     let again = format!("`quorate serve --config {file}`");
+    let is_new = !fs::exists(&file)?;
     match fs::read(&file) {
         Ok(found) => anyhow::ensure!(
             found == text.as_bytes(),
-            "{file} exists and has other settings; run it with {again}, or remove it"
+            "{file} exists and has other settings; remove it first"
         ),
         Err(_) => {
             fs::write(&file, text).with_context(|| format!("cannot write {file}"))?;
-            say(format!("wrote {file}; {id} runs now, and {again} starts it again"));
+            say(format!("wrote {file}; starting {id}, as {again} does from now on"));
         }
     }
-    serve::run_node(file.as_ref(), false, false)
+    serve::run_node(file.as_ref(), false, false).inspect_err(|error| {
+        let is_refused =
+            matches!(error.downcast_ref(), Some(ServeError::Bind { .. } | ServeError::Join(_)));
+        if is_new && is_refused {
+            // It would only be in the way of the corrected command.
+            let _ = fs::remove_file(&file);
+        }
+    })
 }

@@ -201,6 +201,14 @@ impl Driver {
     }
 
     fn handle_request(&mut self, now: Now, waiter: Waiter, request: Request) {
+        // Empty nodes that name the members of a running cluster must not become a second one.
+        if self.node.is_bootstrapping()
+            && let Some(why) = self.peers.refusal()
+        {
+            let reason = format!("this node has no data yet, and no link to a member: {why}");
+            let failure = Failure::Refused { acks: 0, needed: 0, reason, maybe_done: false };
+            return self.answer(waiter, Reply::Failed(failure));
+        }
         let kind = match request.operation {
             Operation::Get => Kind::Get,
             Operation::Put { .. } => Kind::Put,

@@ -19,6 +19,7 @@ use quorate_protocol::topology::{ClusterState, TopologyChange};
 use quorate_strategies::{Member, NodeId};
 use quorate_wire::store_client::StoreClient;
 use quorate_wire::{MemberStatus, MembersChange, MembersReply};
+use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::sync::oneshot;
 use tonic::transport::{Channel, Endpoint};
@@ -26,6 +27,10 @@ use tonic::{Code, Status};
 
 /// Between two attempts to join.
 const PAUSE: Duration = Duration::from_millis(500);
+
+/// A node that was just lost is still up for some attempts. After so many its id was a mistake,
+/// and it must not be replaced at its next restart.
+const ATTEMPTS_WHILE_UP: u32 = 20;
 
 /// The settings that all nodes of a cluster share, members aside.
 fn common_settings(config: &NodeConfig) -> Layout {
@@ -55,7 +60,7 @@ pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
         settings: serde_json::to_string(&common_settings(config)).unwrap_or_default(),
         leave: config.replaces.iter().map(|replaced| replaced.0).collect(),
     };
-    let mut last_error = String::new();
+    let (mut logged, mut while_up) = (BTreeSet::new(), 0);
     for address in config.join.iter().cycle() {
         let error = match ask(&address.to_string(), change.clone()).await {
             Ok(reply) => {
@@ -66,11 +71,16 @@ pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
             Err(status) if status.code() == Code::InvalidArgument => {
                 return Err(format!("{address}: {}", status.message()));
             }
-            Err(status) => format!("{address}: {}", status.message()),
+            Err(status) => {
+                while_up += u32::from(status.code() == Code::FailedPrecondition);
+                format!("{address}: {}", status.message())
+            }
         };
-        if error != last_error {
+        if while_up == ATTEMPTS_WHILE_UP {
+            return Err(error);
+        }
+        if logged.insert(error.clone()) {
             tracing::warn!("cannot join yet: {error}");
-            last_error = error;
         }
         tokio::time::sleep(PAUSE).await;
     }
@@ -119,7 +129,7 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
                 asked.leave.contains(&it.id.0) && it.health.is_alive()
             };
             if let Some(healthy) = report.node.members.iter().find(is_up) {
-                return Err(Status::unavailable(format!(
+                return Err(Status::failed_precondition(format!(
                     "{} is up, and `replaces` is for a node that is lost; is that its `id`? To \
                      remove it, run `quorate cluster leave`",
                     healthy.id
@@ -179,7 +189,10 @@ fn joining(
     if let Some((other, _)) = members.addresses.iter().find(|(_, known)| {
         [&known.grpc, &known.http].iter().any(|it| [&address.grpc, &address.http].contains(it))
     }) {
-        return Err(Status::invalid_argument(format!("{other} has the address of the new node")));
+        return Err(Status::invalid_argument(format!(
+            "{other} has the address of the new node; to keep the address, start {other} itself \
+             with an empty data folder"
+        )));
     }
     let member = Member {
         id,

@@ -90,8 +90,15 @@ impl Snapshot {
         peers(&mut registry, &self.report);
         engine(&mut registry, &self.engine);
         process(&mut registry, &self.process);
+        let full = f64::from(u8::from(self.report.node.lacks_space));
         let ready = f64::from(u8::from(self.ready));
-        gauges(&mut registry, [("ready", "1 while this node can serve every key", ready)]);
+        gauges(
+            &mut registry,
+            [
+                ("ready", "1 while this node can serve every key", ready),
+                ("disk_nearly_full", "1 while this node stores no new values", full),
+            ],
+        );
         let mut text = String::with_capacity(16 << 10);
         prometheus_client::encoding::text::encode(&mut text, &registry)?;
         Ok(text)

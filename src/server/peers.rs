@@ -43,6 +43,9 @@ const OUTBOX_BYTES: usize = 32 << 20;
 /// If a peer has had no connection for this long, all messages that wait for it are dropped.
 const STALE_US: u64 = 1_000_000;
 
+/// How a node says that another one does not belong to its cluster.
+const DIFFERENT: &str = "are configured differently";
+
 const CONNECT_LIMIT: Duration = Duration::from_secs(1);
 
 /// Between two attempts to connect: quick at first, so that a cluster that starts is soon complete.
@@ -91,6 +94,8 @@ struct Known {
     /// Frames that were sent.
     sent: u64,
     dropped: u64,
+    /// Why the peer takes this node for one of another cluster.
+    refusal: Option<String>,
     /// The peer has connected to us: it can be reached again.
     reachable: Arc<Notify>,
 }
@@ -224,6 +229,11 @@ impl Peers {
         self.links.iter().map(|link| (link.id, self.known[&link.id].dropped)).collect()
     }
 
+    /// Why some peer takes this node for one of another cluster.
+    pub fn refusal(&self) -> Option<&str> {
+        self.links.iter().find_map(|link| self.known[&link.id].refusal.as_deref())
+    }
+
     pub fn ids(&self) -> impl Iterator<Item = NodeId> {
         self.links.iter().map(|link| link.id)
     }
@@ -258,6 +268,9 @@ impl Peers {
             Err(error) => error.to_string(),
         };
         link.disconnect(&end);
+        if end.contains(DIFFERENT) {
+            self.known.entry(link.id).or_default().refusal = Some(end);
+        }
         Some(link.id)
     }
 
@@ -300,18 +313,20 @@ impl Peers {
         }
         if fingerprint != *own {
             return refused(format!(
-                "nodes {from} and {id} are configured differently ({fingerprint:016x} and \
+                "nodes {from} and {id} {DIFFERENT} ({fingerprint:016x} and \
                  {own:016x}); these settings must be equal: `members`, \
                  `cluster.replication.n`, `cluster.replication.linearizable`, \
-                 `cluster.strategies.partitioning` and `cluster.strategies.conflict`"
+                 `cluster.strategies.partitioning` and `cluster.strategies.conflict`. To add a \
+                 node, leave `members` as it was, and run `quorate cluster join` on an empty folder"
             ));
         }
-        let Some(known) = self.known.get(&from) else {
+        let Some(known) = self.known.get_mut(&from) else {
             return refused(format!("node {from} is not in the member list of node {id}"));
         };
         if let Some(incoming) = self.incoming.get_mut(slot)
             && incoming.from.replace(from).is_none()
         {
+            known.refusal = None;
             known.reachable.notify_one();
         }
         Ok(())
