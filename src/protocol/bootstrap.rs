@@ -26,6 +26,8 @@
 //!
 //! * A node waits for as long as another owner cannot read all that it has, because some of that is
 //!   damaged, and too few others are left.
+//! * A node that leaves counts as lost when most of the others have not heard it for 30 s. Writes
+//!   that only it has, as with W = 1, are lost with it.
 //! * Peers read all their records and send those that match. Reading by token range would be less
 //!   work where a cluster has many more nodes than copies.
 
@@ -141,11 +143,9 @@ impl Bootstrap {
         !std::mem::replace(&mut self.has_failed, true)
     }
 
-    /// Which nodes are down and leave the cluster. A member whose disk was empty waits for them,
-    /// since the change may be taken back.
+    /// Which nodes are down and leave the cluster.
     pub fn give_up(&mut self, now: Now, is_lost: impl Fn(NodeId) -> bool) {
-        let waits = self.is_new && self.ranges.iter().any(|(group, _)| group.contains(&self.own));
-        for source in self.sources.iter_mut().filter(|_| !waits) {
+        for source in &mut self.sources {
             let since_us = *source.lost_since_us.get_or_insert(now.mono_us);
             source.lost_since_us = is_lost(source.id).then_some(since_us);
             source.is_gone = source.lost_since_us.is_some_and(|us| us + LOST_US <= now.mono_us);

@@ -243,7 +243,14 @@ impl Node {
         }
         let next = self.settings.next.as_ref();
         let leaves = |id| next.is_some_and(|next| !next.members.iter().any(|it| it.id == id));
-        let is_lost = |id| leaves(id) && self.membership.health(id).is_down();
+        // The change may be taken back, and the node may return with what the lost disk had. So a
+        // member whose disk was empty waits for much longer.
+        let has_failed = |id| self.membership.health(id) == Health::Failed;
+        let is_patient = bootstrap.is_new
+            && self.settings.topology.members.iter().any(|it| it.id == self.settings.id);
+        let is_lost = |id| {
+            leaves(id) && self.membership.is_agreed_down(id) && (!is_patient || has_failed(id))
+        };
         bootstrap.give_up(now, is_lost);
         if !bootstrap.is_finished() {
             // A node without space still finds out whether there is anything to read.
@@ -373,6 +380,11 @@ impl Node {
     /// Whether this node is still reading its data from the other owners.
     pub fn is_bootstrapping(&self) -> bool {
         self.bootstrap.is_some()
+    }
+
+    /// Whether it does so because its disk was empty.
+    pub fn has_empty_disk(&self) -> bool {
+        self.bootstrap.as_ref().is_some_and(|it| it.is_new)
     }
 
     /// Whether this node holds no copy for an owner that was down.

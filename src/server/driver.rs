@@ -202,7 +202,7 @@ impl Driver {
 
     fn handle_request(&mut self, now: Now, waiter: Waiter, request: Request) {
         // Empty nodes that name the members of a running cluster must not become a second one.
-        if self.node.is_bootstrapping()
+        if self.node.has_empty_disk()
             && let Some(why) = self.peers.refusal()
         {
             let reason = format!("this node has no data yet, and no link to a member: {why}");

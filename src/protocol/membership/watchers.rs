@@ -133,6 +133,13 @@ impl Membership {
         }
     }
 
+    /// Whether a member is down for this node and for most of its watchers. A broken link is not
+    /// enough, nor that this node is cut off.
+    pub fn is_agreed_down(&self, id: NodeId) -> bool {
+        let is_agreed = |index: usize| self.members[index].down_since_us.is_some();
+        self.health(id).is_down() && self.index(id).is_some_and(is_agreed) && !self.is_cut_off()
+    }
+
     /// Whether this node hears less than half of those that it watches.
     fn is_cut_off(&self) -> bool {
         let watched = || self.members.iter().filter(|member| member.is_watched);

@@ -75,8 +75,8 @@ enum Load {
     Read { from: NodeId, id: RequestId, expires_us: u64 },
     /// To make the changes that wait in the latch of the key.
     Change { key: Bytes },
-    /// To answer a Fetch.
-    Fetch { from: NodeId, id: RequestId },
+    /// To answer a Fetch. `is_new`: this node did not have all its data when the scan began.
+    Fetch { from: NodeId, id: RequestId, is_new: bool },
     /// To fill the summary of all records, which is a new one in each epoch.
     Summary { epoch: u64 },
 }

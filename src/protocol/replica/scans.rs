@@ -55,7 +55,8 @@ impl Replica {
         if self.is_full() {
             return;
         }
-        let ticket = self.loads.insert(Load::Fetch { from, id });
+        let is_new = ctx.bootstrap.is_some_and(|bootstrap| bootstrap.is_new);
+        let ticket = self.loads.insert(Load::Fetch { from, id, is_new });
         let (_, until) = storage::all_records();
         // Clients wait while a page is handled. So it is no larger than the throttle needs.
         let page_bytes = (ctx.settings.limits.stream_kib_per_s << 10) / PAGES_PER_S;
@@ -87,7 +88,7 @@ impl Replica {
             });
             return ctx.summary.add(hashes);
         }
-        let (Some(Load::Fetch { from, id }), Ok(entries)) = (load, result) else { return };
+        let (Some(Load::Fetch { from, id, is_new }), Ok(entries)) = (load, result) else { return };
         let next = entries.last().map(|entry| entry.0.clone());
         let mut records = Vec::new();
         for (storage_key, record) in entries {
@@ -100,7 +101,6 @@ impl Replica {
                 records.push((key, record));
             }
         }
-        let is_new = ctx.bootstrap.is_some_and(|bootstrap| bootstrap.is_new);
         ctx.send(from, Message::Fetched { id, records, next, is_new });
     }
 }
