@@ -131,7 +131,8 @@ pub enum Message {
     Refused { id: RequestId, reason: Refused },
     /// Asks an owner for records that the sender owns, too. A node sends this if its disk was
     /// empty, or if it gets new ranges. The answer begins after the storage key `after`.
-    Fetch { id: RequestId, epoch: u64, after: Bytes },
+    /// `only_gained`: without the ranges that the sender owned before the change.
+    Fetch { id: RequestId, epoch: u64, after: Bytes, only_gained: bool },
     /// Answer to Fetch: some records with their keys. `next` is the storage key for the next Fetch,
     /// or None if there are no more records. `is_new`: this replica does not have all its data yet,
     /// because its own disk was empty.

@@ -32,7 +32,7 @@
 //!   work where a cluster has many more nodes than copies.
 
 use super::routing::Routing;
-use super::{Effect, Now, Settings, Ticket, storage};
+use super::{Branch, Effect, Event, Health, Node, Now, Settings, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_strategies::NodeId;
@@ -97,7 +97,15 @@ impl Bootstrap {
     pub fn new(routing: &Routing, settings: &Settings, now: Now) -> Self {
         let begins_us = now.mono_us + u64::from(settings.timing.write_timeout_ms) * 1_000;
         let groups = &routing.owned(settings.id) | &routing.gained(settings.id);
-        Bootstrap { is_new: true, begins_us, ..Bootstrap::of(groups, settings, now) }
+        // The node may just have asked for gained ranges alone. Those answers must not count.
+        let asked = now.wall_us | 1 << 60;
+        Bootstrap { is_new: true, begins_us, asked, ..Bootstrap::of(groups, settings, now) }
+    }
+
+    /// The same node in a later epoch. It reads again, but does not wait again for the writes that
+    /// counted on its lost disk.
+    pub fn renewed(&self, routing: &Routing, settings: &Settings, now: Now) -> Self {
+        Bootstrap { begins_us: self.begins_us, ..Bootstrap::new(routing, settings, now) }
     }
 
     /// For a node that gains ranges. `groups`: who has them.
@@ -159,9 +167,8 @@ impl Bootstrap {
     fn is_complete(&self, (group, needed): &(Group, usize)) -> bool {
         let others = || self.sources.iter().filter(|source| group.contains(&source.id));
         let read = others().filter(|source| source.is_read && source.is_new == Some(false)).count();
-        let left = others().filter(|source| !source.is_gone).count();
-        let is_enough = !self.reads_all || others().all(|source| source.is_read || source.is_gone);
-        (read >= left.min(*needed) && is_enough) || others().all(|source| source.is_read)
+        (read >= *needed && !self.reads_all)
+            || others().all(|source| source.is_read || source.is_gone)
     }
 
     /// Whether this node does not know yet what it should answer for a key with these owners.
@@ -201,8 +208,9 @@ impl Bootstrap {
             self.asked = self.asked.max(id);
             source.open = Some((id, now.mono_us + source.patience_us));
             source.patience_us = (2 * source.patience_us).min(PATIENCE_MAX_US);
-            let after = source.after.clone();
-            out.push(Effect::Send { to: source.id, message: Message::Fetch { id, epoch, after } });
+            let (after, only_gained) = (source.after.clone(), !self.is_new);
+            let message = Message::Fetch { id, epoch, after, only_gained };
+            out.push(Effect::Send { to: source.id, message });
         }
     }
 
@@ -247,5 +255,60 @@ impl Bootstrap {
             None => source.is_read = true,
         }
         true
+    }
+}
+
+impl Node {
+    /// Must be called before the first step if the disk is empty, that is, without
+    /// [`storage::BOOTSTRAPPED`]. The node then reads its data from the other owners before it
+    /// answers requests as a replica.
+    pub fn bootstrap(&mut self, now: Now, out: &mut Vec<Effect>) {
+        self.bootstrap = Some(Bootstrap::new(&self.routing, &self.settings, now));
+        self.go_on_bootstrapping(now, out);
+        self.load_progress(out);
+    }
+
+    /// An earlier incarnation may have read a part of the data.
+    pub(super) fn load_progress(&self, out: &mut Vec<Effect>) {
+        if self.bootstrap.is_some() {
+            out.push(Effect::Load { ticket: PROGRESS, key: storage::STREAMED });
+        }
+    }
+
+    /// Asks the other owners for more records, after the last ones were written to the disk. If the
+    /// disk fails, the node cannot finish this until it is restarted.
+    pub(super) fn go_on_bootstrapping(&mut self, now: Now, out: &mut Vec<Effect>) {
+        let Some(bootstrap) = self.bootstrap.as_mut().filter(|_| self.restoring == 0) else {
+            return;
+        };
+        if self.replica.is_read_only() {
+            if bootstrap.fails() {
+                out.push(Effect::Event(Event::Reached(Branch::FullDiskAtStart)));
+            }
+            return;
+        }
+        let next = self.settings.next.as_ref();
+        let leaves = |id| next.is_some_and(|next| !next.members.iter().any(|it| it.id == id));
+        // The change may be taken back, and the node may return with what the lost disk had. So a
+        // member whose disk was empty waits for much longer.
+        let has_failed = |id| self.membership.health(id) == Health::Failed;
+        let is_patient = bootstrap.is_new
+            && self.settings.topology.members.iter().any(|it| it.id == self.settings.id);
+        let is_lost = |id| {
+            leaves(id) && self.membership.is_agreed_down(id) && (!is_patient || has_failed(id))
+        };
+        bootstrap.give_up(now, is_lost);
+        if !bootstrap.is_finished() {
+            // A node without space still finds out whether there is anything to read.
+            if !(self.replica.lacks_space && bootstrap.has_news) {
+                bootstrap.ask(now, self.routing.epoch(), out);
+            }
+            return;
+        }
+        self.bootstrap = None;
+        self.tell_complete();
+        let (_, replica, mut ctx) = self.split(now, out);
+        replica.note(&mut ctx, storage::BOOTSTRAPPED);
+        out.push(Effect::Event(Event::Bootstrapped));
     }
 }

@@ -213,59 +213,6 @@ impl Node {
         Ok(node)
     }
 
-    /// Must be called before the first step if the disk is empty, that is, without
-    /// [`storage::BOOTSTRAPPED`]. The node then reads its data from the other owners before it
-    /// answers requests as a replica.
-    pub fn bootstrap(&mut self, now: Now, out: &mut Vec<Effect>) {
-        self.bootstrap = Some(Bootstrap::new(&self.routing, &self.settings, now));
-        self.go_on_bootstrapping(now, out);
-        self.load_progress(out);
-    }
-
-    /// An earlier incarnation may have read a part of the data.
-    fn load_progress(&self, out: &mut Vec<Effect>) {
-        if self.bootstrap.is_some() {
-            out.push(Effect::Load { ticket: bootstrap::PROGRESS, key: storage::STREAMED });
-        }
-    }
-
-    /// Asks the other owners for more records, after the last ones were written to the disk. If the
-    /// disk fails, the node cannot finish this until it is restarted.
-    fn go_on_bootstrapping(&mut self, now: Now, out: &mut Vec<Effect>) {
-        let Some(bootstrap) = self.bootstrap.as_mut().filter(|_| self.restoring == 0) else {
-            return;
-        };
-        if self.replica.is_read_only() {
-            if bootstrap.fails() {
-                out.push(Effect::Event(Event::Reached(Branch::FullDiskAtStart)));
-            }
-            return;
-        }
-        let next = self.settings.next.as_ref();
-        let leaves = |id| next.is_some_and(|next| !next.members.iter().any(|it| it.id == id));
-        // The change may be taken back, and the node may return with what the lost disk had. So a
-        // member whose disk was empty waits for much longer.
-        let has_failed = |id| self.membership.health(id) == Health::Failed;
-        let is_patient = bootstrap.is_new
-            && self.settings.topology.members.iter().any(|it| it.id == self.settings.id);
-        let is_lost = |id| {
-            leaves(id) && self.membership.is_agreed_down(id) && (!is_patient || has_failed(id))
-        };
-        bootstrap.give_up(now, is_lost);
-        if !bootstrap.is_finished() {
-            // A node without space still finds out whether there is anything to read.
-            if !(self.replica.lacks_space && bootstrap.has_news) {
-                bootstrap.ask(now, self.routing.epoch(), out);
-            }
-            return;
-        }
-        self.bootstrap = None;
-        self.tell_complete();
-        let (_, replica, mut ctx) = self.split(now, out);
-        replica.note(&mut ctx, storage::BOOTSTRAPPED);
-        out.push(Effect::Event(Event::Bootstrapped));
-    }
-
     /// Handles one input. Adds the resulting effects to `out`, in order.
     pub fn step(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
         self.stepped_us = now.mono_us;
@@ -371,8 +318,10 @@ impl Node {
         let Settings { replication, topology, .. } = &self.settings;
         let is_alive = |id| self.membership.health(id).is_alive();
         let alive = || topology.members.iter().filter(|member| is_alive(member.id)).count();
+        // A member that gains ranges serves meanwhile. When a node leaves, that may be all of them.
+        let is_member = || topology.members.iter().any(|member| member.id == self.settings.id);
         !self.replica.is_read_only()
-            && self.bootstrap.is_none()
+            && self.bootstrap.as_ref().is_none_or(|it| !it.is_new && is_member())
             && (replication.sloppy && alive() > replication.n / 2
                 || self.routing.has_quorum(is_alive))
     }

@@ -82,11 +82,11 @@ impl Node {
                 let (coordinator, _, mut ctx) = self.split(now, out);
                 coordinator.answer(&mut ctx, id, from, message);
             }
-            Message::Fetch { id, epoch, after }
+            Message::Fetch { id, epoch, after, only_gained }
                 if epoch == self.routing.epoch() && now.mono_us >= self.settled_us =>
             {
                 let (_, replica, mut ctx) = self.split(now, out);
-                replica.fetch(&mut ctx, from, id, after);
+                replica.fetch(&mut ctx, (from, id), after, only_gained);
             }
             Message::Fetched { id, records, next, is_new } => {
                 if let Some(bootstrap) = &mut self.bootstrap

@@ -293,12 +293,10 @@ impl Node {
     /// Begins to read the ranges that move to this node, or tells that there are none.
     pub(super) fn fetch_new_ranges(&mut self, now: Now, out: &mut Vec<Effect>) {
         let gained = self.routing.gained(self.settings.id);
-        self.bootstrap = match () {
-            () if self.bootstrap.as_ref().is_some_and(|it| it.is_new) => {
-                Some(Bootstrap::new(&self.routing, &self.settings, now))
-            }
-            () if gained.is_empty() => None,
-            () => {
+        self.bootstrap = match &self.bootstrap {
+            Some(empty) if empty.is_new => Some(empty.renewed(&self.routing, &self.settings, now)),
+            _ if gained.is_empty() => None,
+            _ => {
                 // The others may lack versions that this node had created when it owned them.
                 self.clock.renew_actor();
                 Some(Bootstrap::of(gained, &self.settings, now))

@@ -119,7 +119,7 @@ enums! {
         8 Heartbeat { incarnation, hears, unscheduled },
         9 Gossip { digests },
         10 GossipReply { members, wanted },
-        11 Fetch { id, epoch, after },
+        11 Fetch { id, epoch, after, only_gained },
         12 Fetched { id, records, next, is_new },
         13 Prepare { request, ballot },
         14 Accept { request, ballot, record },

@@ -76,7 +76,7 @@ enum Load {
     /// To make the changes that wait in the latch of the key.
     Change { key: Bytes },
     /// To answer a Fetch. `is_new`: this node did not have all its data when the scan began.
-    Fetch { from: NodeId, id: RequestId, is_new: bool },
+    Fetch { from: NodeId, id: RequestId, is_new: bool, only_gained: bool },
     /// To fill the summary of all records, which is a new one in each epoch.
     Summary { epoch: u64 },
 }

@@ -51,12 +51,18 @@ impl Replica {
 
     /// Reads the next records for a node that fills its disk. If this replica is overloaded it does
     /// not answer, and the node asks again.
-    pub fn fetch(&mut self, ctx: &mut StepContext, from: NodeId, id: RequestId, after: Bytes) {
+    pub fn fetch(
+        &mut self,
+        ctx: &mut StepContext,
+        (from, id): (NodeId, RequestId),
+        after: Bytes,
+        only_gained: bool,
+    ) {
         if self.is_full() {
             return;
         }
         let is_new = ctx.bootstrap.is_some_and(|bootstrap| bootstrap.is_new);
-        let ticket = self.loads.insert(Load::Fetch { from, id, is_new });
+        let ticket = self.loads.insert(Load::Fetch { from, id, is_new, only_gained });
         let (_, until) = storage::all_records();
         // Clients wait while a page is handled. So it is no larger than the throttle needs.
         let page_bytes = (ctx.settings.limits.stream_kib_per_s << 10) / PAGES_PER_S;
@@ -88,12 +94,16 @@ impl Replica {
             });
             return ctx.summary.add(hashes);
         }
-        let (Some(Load::Fetch { from, id, is_new }), Ok(entries)) = (load, result) else { return };
+        let (Some(Load::Fetch { from, id, is_new, only_gained }), Ok(entries)) = (load, result)
+        else {
+            return;
+        };
         let next = entries.last().map(|entry| entry.0.clone());
         let mut records = Vec::new();
         for (storage_key, record) in entries {
             let key = storage::client_key(&storage_key);
-            if ctx.routing.write_owners(&key).position(from).is_none() {
+            let has_it = only_gained && ctx.routing.owners(&key).contains(&from);
+            if has_it || ctx.routing.write_owners(&key).position(from).is_none() {
                 continue;
             }
             // A damaged record is skipped. The next client read will rebuild it.

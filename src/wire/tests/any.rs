@@ -194,10 +194,8 @@ fn about_keys() -> impl Strategy<Value = Message> {
         (any::<u64>(), proptest::option::of(record()))
             .prop_map(|(id, record)| Message::Found { id, record }),
         (any::<u64>(), reason()).prop_map(|(id, reason)| Message::Refused { id, reason }),
-        (any::<u64>(), any::<u64>(), bytes()).prop_map(|(id, epoch, after)| Message::Fetch {
-            id,
-            epoch,
-            after
+        (any::<(u64, u64, bool)>(), bytes()).prop_map(|((id, epoch, only_gained), after)| {
+            Message::Fetch { id, epoch, after, only_gained }
         }),
         (any::<(u64, bool)>(), vec((bytes(), record()), 0..3), context()).prop_map(
             |((id, is_new), records, next)| Message::Fetched { id, records, next, is_new }

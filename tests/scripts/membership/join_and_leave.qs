@@ -60,9 +60,9 @@ status n1
   4014.300 ms  n6 lives in epoch 4
   6500.800 ms  n1 has read its data from the other owners
   6500.800 ms  n4 has read its data from the other owners
+  6500.950 ms  n5 has read its data from the other owners
+  6501.000 ms  n6 has read its data from the other owners
   6501.100 ms  n3 has read its data from the other owners
-  6501.300 ms  n6 has read its data from the other owners
-  6501.500 ms  n5 has read its data from the other owners
   6701.100 ms  n1 lives in epoch 5
   6701.300 ms  n3 lives in epoch 5
   6701.300 ms  n4 lives in epoch 5
@@ -74,4 +74,4 @@ color belongs to n4, n3, n5
   8013.800 ms  n5 get shape: round (all, 3 of 3) after 0.400 ms
   8014.200 ms  n2 get taste: sweet (quorum, 2 of 3) after 0.400 ms
 n1 runs, ready, epoch 5; sees n3 up, n4 up, n5 up, n6 up
-n1 counts late answers 8, unchanged 13
+n1 counts late answers 8

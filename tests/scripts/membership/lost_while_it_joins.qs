@@ -68,5 +68,5 @@ n1 counts late answers 3
  24001.300 ms  n4 lives in epoch 5
  24001.300 ms  n5 lives in epoch 5
 n1 runs, ready, epoch 5; sees n3 up, n4 up, n5 up
-n1 counts late answers 5, unchanged 11
+n1 counts late answers 5
  27510.950 ms  n1 get size: red (quorum, 2 of 3) after 0.400 ms

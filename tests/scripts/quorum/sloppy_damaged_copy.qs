@@ -70,6 +70,6 @@ status n3
  31300.000 ms  n4 marks n5 down
  31300.000 ms  n4 marks n6 down
 n1 runs, ready, epoch 3; sees n2 up, n3 up, n5 up, n6 up
-n1 counts hedges 1, hints 3, hints done 3, writes saved for owners that were down 1, late answers 4, refused for the storage 1, unchanged 5
+n1 counts hedges 1, hints 3, hints done 3, writes saved for owners that were down 1, late answers 4, refused for the storage 1
 n3 runs, ready, epoch 3; sees n1 up, n2 up, n5 up, n6 up
-n3 counts read repairs 1, repair merges 3, writes saved for owners that were down 1, copies handed back 1, unchanged 5
+n3 counts read repairs 1, repair merges 3, writes saved for owners that were down 1, copies handed back 1

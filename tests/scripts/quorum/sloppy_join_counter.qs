@@ -70,8 +70,8 @@ get n5 k4 level=all
  24207.800 ms  n6 lives in epoch 4
  24207.800 ms  n7 lives in epoch 4
  24207.800 ms  n2 lives in epoch 4
- 26700.800 ms  n2 has read its data from the other owners
- 26700.800 ms  n3 has read its data from the other owners
+ 26701.200 ms  n2 has read its data from the other owners
+ 26701.200 ms  n3 has read its data from the other owners
  26701.400 ms  n1 has read its data from the other owners
  26701.400 ms  n4 has read its data from the other owners
  26701.400 ms  n6 has read its data from the other owners

@@ -30,7 +30,7 @@ status n1
  25950.400 ms  n2 lives in epoch 2
  25950.400 ms  n2 hears n1 n3 n4 n5
  25950.600 ms  n1 hears n2, n3 hears n2, n4 hears n2, n5 hears n2
- 25951.350 ms  n2 has read its data from the other owners
+ 25951.200 ms  n2 has read its data from the other owners
  38301.100 ms  n1 lives in epoch 3
  38301.300 ms  n2 lives in epoch 3
  38301.300 ms  n3 lives in epoch 3

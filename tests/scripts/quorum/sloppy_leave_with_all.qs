@@ -36,7 +36,6 @@ apple belongs to n2, n5, n3
  55701.300 ms  n4 lives in epoch 3
  55701.300 ms  n5 lives in epoch 3
 n1 runs, ready, epoch 3; sees n3 up, n4 up, n5 up
-n1 counts hints 1, hints done 1, writes saved for owners that were down 1, copies handed back 1, late answers 2, unchanged 4
+n1 counts hints 1, hints done 1, writes saved for owners that were down 1, copies handed back 1, late answers 2, unchanged 1
 n4 runs, ready, epoch 3; sees n1 up, n3 up, n5 up
-n4 counts unchanged 3
  85501.100 ms  n1 put apple blue: done (all, 3 of 3) after 0.550 ms

@@ -35,7 +35,7 @@ status n4
  36000.950 ms  n2 lives in epoch 2
  36000.950 ms  n2 hears n1 n3 n4 n5
  36001.150 ms  n1 hears n2, n3 hears n2, n4 hears n2, n5 hears n2
- 36001.900 ms  n2 has read its data from the other owners
+ 36001.750 ms  n2 has read its data from the other owners
  41601.100 ms  n1 lives in epoch 3
  41601.300 ms  n2 lives in epoch 3
  41601.300 ms  n3 lives in epoch 3

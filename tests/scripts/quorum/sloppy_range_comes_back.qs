@@ -92,12 +92,12 @@ get n5 k4 level=all
  43700.000 ms  n2 has read its data from the other owners
  43700.000 ms  n3 has read its data from the other owners
  43700.000 ms  n5 has read its data from the other owners
- 43701.900 ms  n4 has read its data from the other owners
- 43701.900 ms  n6 has read its data from the other owners
- 44001.100 ms  n1 lives in epoch 5
- 44001.300 ms  n2 lives in epoch 5
- 44001.300 ms  n3 lives in epoch 5
- 44001.300 ms  n4 lives in epoch 5
- 44001.300 ms  n5 lives in epoch 5
- 44001.300 ms  n6 lives in epoch 5
+ 49700.200 ms  n4 has read its data from the other owners
+ 49700.200 ms  n6 has read its data from the other owners
+ 49901.100 ms  n1 lives in epoch 5
+ 49901.300 ms  n2 lives in epoch 5
+ 49901.300 ms  n3 lives in epoch 5
+ 49901.300 ms  n4 lives in epoch 5
+ 49901.300 ms  n5 lives in epoch 5
+ 49901.300 ms  n6 lives in epoch 5
  80512.850 ms  n5 get k4: siblings a and b and c (all, 3 of 3) after 0.400 ms

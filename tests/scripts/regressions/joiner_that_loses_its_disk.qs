@@ -34,5 +34,5 @@ get n4 a
   3290.950 ms  n4 lives in epoch 3
   3490.750 ms  n4 hears n1 n2
   3490.950 ms  n1 hears n4, n2 hears n4
-  5900.700 ms  n4 has read its data from the other owners
+  6791.250 ms  n4 has read its data from the other owners
  13245.950 ms  n4 get a: red (quorum, 2 of 3) after 55.400 ms

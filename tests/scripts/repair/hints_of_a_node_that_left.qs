@@ -25,10 +25,10 @@ status n1
   5800.800 ms  n1 has read its data from the other owners
   5800.800 ms  n2 has read its data from the other owners
   5800.800 ms  n3 has read its data from the other owners
-  5801.100 ms  n5 has read its data from the other owners
+  5800.950 ms  n5 has read its data from the other owners
   6001.100 ms  n1 lives in epoch 3
   6001.300 ms  n2 lives in epoch 3
   6001.300 ms  n3 lives in epoch 3
   6001.300 ms  n5 lives in epoch 3
 n1 runs, ready, epoch 3; sees n2 up, n3 up, n5 up
-n1 counts replicas that never acknowledged 1, hints 1, hints done 1, late answers 2, unchanged 3
+n1 counts replicas that never acknowledged 1, hints 1, hints done 1, late answers 2

@@ -53,4 +53,3 @@ n3 runs, ready, epoch 1; sees n1 up, n2 down, n4 up, n5 up, n6 up, n7 up
  17801.300 ms  n6 lives in epoch 3
  17801.300 ms  n7 lives in epoch 3
 n3 runs, ready, epoch 3; sees n1 up, n4 up, n5 up, n6 up, n7 up
-n3 counts unchanged 5
