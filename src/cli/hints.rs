@@ -33,6 +33,8 @@ enum Command {
 
 /// How often `wait` asks for the status.
 const POLL: Duration = Duration::from_millis(200);
+/// After so many times it shows what it waits for.
+const POLLS_UNTIL_WORD: u32 = 25;
 
 type Answers = Vec<(NodeId, Result<StatusReply, ClientError>)>;
 
@@ -63,6 +65,7 @@ fn order(access: ClusterArgs, pause: bool) -> anyhow::Result<(ClusterArgs, Answe
 }
 
 async fn wait(client: &Client) -> Answers {
+    let mut polls = 0_u32;
     loop {
         let answers = client.status_all().await;
         let runs = |id: &u64| answers.iter().any(|(node, it)| node.0 == *id && it.is_ok());
@@ -73,6 +76,10 @@ async fn wait(client: &Client) -> Answers {
         }
         if !running.any(|status| status.behind.iter().any(runs)) {
             return answers;
+        }
+        polls += 1;
+        if polls.is_multiple_of(POLLS_UNTIL_WORD) {
+            say(format!("still waiting:\n{}", as_text(&answers)));
         }
         tokio::time::sleep(POLL).await;
     }
@@ -105,6 +112,9 @@ fn as_text(answers: &Answers) -> String {
         match answer {
             Ok(status) if status.hints_paused => text.push_str(&format!("{id} has paused\n")),
             Err(error) => text.push_str(&format!("{id} does not answer: {error}\n")),
+            Ok(status) if !status.problem.is_empty() => {
+                text.push_str(&format!("{id} {}\n", status.problem));
+            }
             Ok(_) => {}
         }
     }
