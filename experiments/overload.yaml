@@ -1,6 +1,6 @@
 # Question: what is left of the throughput at three times the load that the disks bear?
 #
-# Each of three disks writes 2 MB a second, about 1,850 of these records. So the processors stay free.
+# Each of three disks writes 2 MB a second, about 1,500 of these records. So the processors stay free.
 # Without protection the queues would grow until every write times out, and nothing would be done.
 #
 # Expected: above the limit as many writes are done as at the limit. Coordinators refuse the rest at once
@@ -8,7 +8,7 @@
 name: overload
 question: What is left of the throughput at three times the load that the disks bear?
 answer: {lowest: rate}
-expect: ["rate > 1400", "memory_mib < 300"]
+expect: ["rate > 1200", "memory_mib < 300"]
 seed: 59
 cluster:
   nodes: 3
@@ -22,4 +22,4 @@ faults:
   - disk: {node: 2, bytes_per_s: 2000000, at_s: 0}
   - disk: {node: 3, bytes_per_s: 2000000, at_s: 0}
 matrix:
-  rate: [1800, 3600, 5400]
+  rate: [1500, 3000, 4500]

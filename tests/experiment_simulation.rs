@@ -218,6 +218,8 @@ fn quorums_keep_every_promise_and_single_copies_do_not_while_the_cluster_is_cut(
         let measure = quorum.measures.iter().find(|measure| measure.name == name).unwrap();
         assert!(measure.value == 0.0 && measure.samples > 50, "{measure:?}");
     }
+    let has = |name| quorum.measures.iter().any(|measure| measure.name == name);
+    assert!(!has("lost_updates"), "without read-modify-writes nothing is known of them");
     let stale = |trial: &Trial| {
         let impact = trial.faults[0].impact.clone().unwrap();
         [impact.before, impact.during, impact.after].map(|stage| stage.stale_reads.unwrap())

@@ -224,7 +224,13 @@ impl Recorder {
     pub fn measured(mut self, end_ns: u64, paced: PacerStats, open: bool) -> LoadResult {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
-        let behind = (self.answered as f64) < KEPT_UP * paced.due as f64;
+        let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
+        // On a slow network the first answers come late, though nothing queues.
+        let responses = self.kinds.values().map(|kind| &kind.response);
+        let fastest_us = responses.filter(|it| !it.is_empty()).map(Latencies::min).min();
+        let silent_ns = (fastest_us.unwrap_or(0) * 1_000).saturating_sub(self.warm_up_ns);
+        let silent = silent_ns as f64 / measured_ns.max(1) as f64;
+        let behind = (self.answered as f64) < KEPT_UP * (1.0 - silent) * paced.due as f64;
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
             kind: kind.name().to_string(),
             outcomes: record.outcomes,
@@ -232,7 +238,6 @@ impl Recorder {
             service: record.service,
             errors: record.errors,
         };
-        let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
         LoadResult {
             measured_s: measured_ns as f64 / NS_PER_S as f64,
             operations: self.kinds.into_iter().map(operation).collect(),
@@ -538,6 +543,16 @@ mod tests {
     }
 
     #[test]
+    fn a_slow_network_is_no_backlog() {
+        let mut recorder = Recorder::new(0);
+        for due in (0..1_000).map(|ms| ms * MS) {
+            recorder.record(&done(Kind::Read, due, due, due + 80 * MS), ACKNOWLEDGED, NS_PER_S);
+        }
+        let paced = PacerStats { due: 1_000, ..PacerStats::default() };
+        assert!(!recorder.measured(NS_PER_S, paced, true).saturated);
+    }
+
+    #[test]
     fn falling_behind_is_saturation() {
         let saturated = |due, answered: u64, lag_us, unsent| {
             let mut recorder = Recorder::new(0);
@@ -549,7 +564,7 @@ mod tests {
             recorder.measured(NS_PER_S, paced, true).saturated
         };
         assert!(!saturated(1_000, 990, 100, 0));
-        assert!(saturated(1_000, 989, 100, 0), "a growing backlog");
+        assert!(saturated(1_000, 988, 100, 0), "a growing backlog");
         assert!(saturated(1_000, 1_000, LATE_US + 1_000, 0), "a late load");
         assert!(saturated(1_000, 1_000, 100, 1), "something unsent");
     }

@@ -440,7 +440,9 @@ fn saturation(group: &Group<'_>, first: bool) -> String {
     if !first {
         return String::new();
     }
-    let saturated = of_all("SATURATED", group.saturated()).unwrap_or_else(|| "kept".into());
+    let saturated = of_all("SATURATED", group.saturated())
+        .or_else(|| of_all("FAILING", group.failing()))
+        .unwrap_or_else(|| "kept".into());
     let cut = of_all("CUT", group.cut());
     let disturbed = (group.disturbed > 0).then(|| match group.disturbed {
         all_of_them if group.trials.iter().any(|it| !it.disturbed.is_empty()) => {

@@ -80,8 +80,8 @@ impl Judgement {
                 continue;
             }
             let found = check.judge(history, &Settings::default());
-            // None is broken only if all were decided.
-            if found.broken > 0 || found.undecided == 0 {
+            // A promise is kept only if it was put to the test, and all cases were decided.
+            if found.broken > 0 || (found.kept > 0 && found.undecided == 0) {
                 let judged = found.kept + found.broken;
                 self.measures.push(quantity.of(found.broken as f64, judged));
             }

@@ -89,7 +89,8 @@ fn an_expectation_holds_for_every_choice_or_names_those_that_broke_it() {
     trials[0].measures = vec![LOST_WRITES.of(3.0, 100)];
     let name = &asked("{}", &trials[..1]).choices[0].name;
     let lost = format!("{name}: lost 3 writes, wanted none (1 of 2 trials)");
-    let unjudged = format!("{name}: broken linearizability 0 keys, wanted none (1 of 2 trials)");
+    let why = "not judged, or no operation put it to the test";
+    let unjudged = format!("{name}: broken linearizability: {why} (1 of 2 trials)");
     assert_eq!(unmet("{lost_writes: 0}", &trials), [lost]);
     assert_eq!(unmet("linearizable", &trials), [unjudged], "what was not judged was not kept");
 }

@@ -383,6 +383,9 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         let (share, name) = (percent(share), limit.figure.words());
         return format!("{share} of the operations failed, too many for a {name} {}", bound(limit));
     }
+    if limit.is_promise() && values.len() < trials.len() && values.iter().all(|it| *it == 0.0) {
+        return format!("{}: not judged, or no operation put it to the test", limit.figure.words());
+    }
     let seen = match limit.is_promise() {
         true => number::spread(&values).map(|(_, most)| most),
         false => number::median(&values),

@@ -127,7 +127,11 @@ fn rate_panel(trial: &Trial, kinds: &[String]) -> Panel {
     let load = group::load_name(trial.cell.mode);
     let mut panel = panel(trial, format!("{load}{repeat}{saturated}"), series);
     for (span, fault) in panel.spans.iter_mut().zip(&trial.faults) {
-        span.label = format!("{} {}", fault.what, fault.node);
+        // Of names at the same place only the first is drawn.
+        let is_alike =
+            |it: &&FaultWindow| it.what == fault.what && (it.from_s - fault.from_s).abs() < 0.1;
+        let nodes: Vec<&str> = trial.faults.iter().filter(is_alike).map(|it| &*it.node).collect();
+        span.label = format!("{} {}", fault.what, nodes.join(", "));
     }
     panel.moments = trial.faults.iter().flat_map(moments).collect();
     Panel { show_x: false, ..panel }
