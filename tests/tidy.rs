@@ -112,7 +112,7 @@ fn lines_and_files_stay_short() {
                 problems.push(format!("{name}:{}: {columns} columns, limit 100", number + 1));
             }
         }
-        let lines = text.find("#[cfg(test)]\nmod tests").map_or(&text[..], |end| &text[..end]);
+        let lines = text.find("#[cfg(test)]\nmod tests {").map_or(&text[..], |end| &text[..end]);
         let count = lines.lines().count();
         if count > FILE_LINES_MAX && !is_test_file(&name) {
             problems

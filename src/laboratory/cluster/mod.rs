@@ -9,6 +9,7 @@
 
 pub mod changes;
 pub mod http;
+mod ports;
 pub mod resources;
 
 use self::resources::{Usage, Usages, forget_peak, listener};
@@ -16,6 +17,7 @@ use crate::error::Error;
 use crate::prediction::Delays;
 use crate::spec::ClusterSpec;
 use crate::target::Target;
+use ports::{free_members, free_port};
 use quorate_config::{Listen, MemberConfig, NodeConfig};
 use quorate_strategies::NodeId;
 use rustix::fd::OwnedFd;
@@ -23,7 +25,7 @@ use rustix::process::{Pid, PidfdFlags, Signal, kill_process, pidfd_open};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs::{self, File};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -478,26 +480,4 @@ impl Member {
             data_center,
         }
     }
-}
-
-type Held = (TcpListener, TcpListener);
-
-/// Members with free addresses, which are ours until the listeners are dropped.
-fn free_members(count: u16, dir: &Path) -> Result<(Vec<Held>, Vec<Member>), Error> {
-    let (mut held, mut members) = (Vec::new(), Vec::new());
-    for id in 1..=u64::from(count) {
-        let ((grpc, first), (http, second)) = (free_port(dir)?, free_port(dir)?);
-        held.push((first, second));
-        members.push(Member { id: NodeId(id), grpc, http });
-    }
-    Ok((held, members))
-}
-
-/// A port of the kernel's choice, ours until the listener is dropped.
-fn free_port(dir: &Path) -> Result<(SocketAddr, TcpListener), Error> {
-    let bind = || {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
-        std::io::Result::Ok((listener.local_addr()?, listener))
-    };
-    bind().map_err(Error::io("find a free port for the nodes of", dir))
 }

@@ -15,6 +15,7 @@ mod history;
 mod incarnations;
 mod invariant;
 mod linearizability;
+mod observer;
 mod reads;
 #[cfg(test)]
 mod tests;
@@ -25,8 +26,8 @@ pub use invariant::{Invariant, Violation};
 use super::active_faults::ActiveFaults;
 use crate::config::Config;
 use crate::disk::Durability;
-use crate::scenario::{Expect, Observer, SentRequest, Statement, Stored, disagreement};
-use crate::world::{SimOutput, World};
+use crate::scenario::{SentRequest, Statement, Stored, disagreement};
+use crate::world::World;
 use bytes::Bytes;
 use data_loss::DataLoss;
 use deadlines::{Deadlines, Timeouts};
@@ -34,7 +35,7 @@ use history::{History, LowerBound, State};
 use incarnations::Incarnations;
 use linearizability::Histories;
 use quorate_api::{Failure, Level, Operation, Outcome, Reply};
-use quorate_protocol::{ClientTag, Event, InFlight};
+use quorate_protocol::{ClientTag, InFlight};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Answer, Record, Sibling};
 use reads::CheckedRead;
@@ -43,12 +44,10 @@ use version_order::VersionOrder;
 
 /// How long after the last fault reads at ALL must succeed.
 const RECOVERY_US: u64 = 1_500_000;
-/// The same where a node has to read its data from the others first.
+/// The same where a node has to read its data from the others first, without its throttle.
 const BOOTSTRAP_US: u64 = 6_000_000;
 /// When a write ends whose coordinator is paused.
 const NEVER_US: u64 = u64::MAX / 2;
-/// Queues are checked every so many events.
-const QUEUE_CHECK_EVERY: u64 = 64;
 
 /// Requests by what became of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -58,7 +57,7 @@ pub struct Outcomes {
     pub unknown: u64,
 }
 
-/// The [`Observer`] that checks all invariants.
+/// The observer that checks all invariants.
 pub struct Checker {
     order: VersionOrder,
     config: Config,
@@ -265,9 +264,12 @@ impl Checker {
     /// and no other request was open.
     fn must_succeed(&self, world: &World, sent: &SentRequest) -> bool {
         let request = &sent.request;
-        let mut nodes = world.ids().filter_map(|id| world.node(id));
-        let bootstraps = nodes.any(|node| node.is_bootstrapping());
-        let recovery_us = if bootstraps { BOOTSTRAP_US } else { RECOVERY_US };
+        let bytes_per_s = self.config.cluster.limits.stream_kib_per_s << 10;
+        let recovery_us = world
+            .ids()
+            .filter_map(|id| world.node(id).filter(|node| node.is_bootstrapping()))
+            .map(|node| BOOTSTRAP_US + node.counters().streamed_bytes * 1_000_000 / bytes_per_s)
+            .fold(RECOVERY_US, u64::max);
         let quiet = self.fault_free_since_us.is_some_and(|us| us + recovery_us <= sent.at_us);
         let state = world.node(request.node).map(|node| node.cluster_state());
         let is_member = state.is_some_and(|state| {
@@ -477,77 +479,4 @@ fn versions_of<'a>(record: &'a Record, value: &'a Bytes) -> impl Iterator<Item =
         sibling.content.live_at(0).is_some_and(|payload| payload.value == *value)
     };
     record.siblings.iter().filter(has_value).map(|sibling| &sibling.version.0)
-}
-
-fn mark(output: &SimOutput) -> Option<&'static str> {
-    Some(match output {
-        SimOutput::Event { event, .. } => match event {
-            Event::Reached(branch) => branch.name(),
-            Event::PeerDeaf { .. } => "a peer did not hear another one",
-            Event::ClockDrift { .. } => "a clock was too far ahead",
-            Event::Paused { .. } => "a node had paused",
-            Event::Bootstrapped => "a node read its data from the others",
-            Event::NewerSelfSeen { .. } => "a node heard of a later incarnation of itself",
-            _ => return None,
-        },
-        SimOutput::Reply { reply: Reply::Failed(failure), .. } => match failure {
-            Failure::TimedOut { maybe_done: false, .. } => "a request timed out without effect",
-            Failure::Refused { maybe_done: true, .. } => "a refused write had an unknown outcome",
-            Failure::Refused { maybe_done: false, .. } => "a request was refused",
-            Failure::OtherVersion { .. } => "a condition was not met",
-            Failure::Overloaded { .. } | Failure::RateLimited { .. } => "a node was overloaded",
-            _ => return None,
-        },
-        SimOutput::Reply { reply: Reply::Read(answer), .. } if answer.values.len() > 1 => {
-            "a reader was shown siblings"
-        }
-        SimOutput::Reply { .. } => return None,
-    })
-}
-
-impl Observer for Checker {
-    fn on_request(&mut self, _world: &World, sent: &SentRequest) -> Result<(), String> {
-        self.request_sent(sent);
-        Ok(())
-    }
-
-    fn on_output(
-        &mut self,
-        world: &World,
-        output: &SimOutput,
-        sent: Option<&SentRequest>,
-    ) -> Result<(), String> {
-        self.marks.extend(mark(output));
-        let SimOutput::Reply { tag, reply, .. } = output else { return Ok(()) };
-        let checked = self.replied(world, sent, *tag, reply);
-        self.stop(checked)
-    }
-
-    fn on_event(&mut self, world: &World) -> Result<(), String> {
-        self.events += 1;
-        let mut checked = self.check_deadlines(world);
-        if checked.is_ok() && self.events.is_multiple_of(QUEUE_CHECK_EVERY) {
-            checked = self.check_queues(world);
-        }
-        self.stop(checked)
-    }
-
-    fn on_end(&mut self, world: &World) -> Result<(), String> {
-        let state = self.check_state(world);
-        let checked = state.and_then(|()| self.linearizable.judge(world, &self.data_loss));
-        self.stop(checked)
-    }
-
-    fn on_statement(&mut self, world: &World, statement: &Statement) -> Result<(), String> {
-        for (key, history) in &mut self.keys {
-            history.note_owners(world.owners(key));
-        }
-        self.linearizable.note_owners(world);
-        let mut checked = self.check_state(world);
-        if let (Ok(()), Statement::Expect(Expect::Agree { key })) = (&checked, statement) {
-            checked = self.check_agreement(world, key);
-        }
-        self.apply(world, statement);
-        self.stop(checked)
-    }
 }

@@ -3,8 +3,8 @@
 
 use super::*;
 use crate::log::Log;
-use crate::scenario::{ClientRequest, Setup, put};
-use crate::world::{Crash, StartOptions};
+use crate::scenario::{ClientRequest, Observer, Setup, put};
+use crate::world::{Crash, SimOutput, StartOptions};
 use quorate_api::Failure;
 use quorate_strategies::conflict::{Payload, Shown, Version};
 

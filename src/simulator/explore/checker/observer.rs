@@ -1,0 +1,83 @@
+//! When the checker looks at the world, and what it marks as reached.
+
+use super::Checker;
+use crate::scenario::{Expect, Observer, SentRequest, Statement};
+use crate::world::{SimOutput, World};
+use quorate_api::{Failure, Reply};
+use quorate_protocol::Event;
+
+/// Queues are checked every so many events.
+const QUEUE_CHECK_EVERY: u64 = 64;
+
+fn mark(output: &SimOutput) -> Option<&'static str> {
+    Some(match output {
+        SimOutput::Event { event, .. } => match event {
+            Event::Reached(branch) => branch.name(),
+            Event::PeerDeaf { .. } => "a peer did not hear another one",
+            Event::ClockDrift { .. } => "a clock was too far ahead",
+            Event::Paused { .. } => "a node had paused",
+            Event::Bootstrapped => "a node read its data from the others",
+            Event::NewerSelfSeen { .. } => "a node heard of a later incarnation of itself",
+            _ => return None,
+        },
+        SimOutput::Reply { reply: Reply::Failed(failure), .. } => match failure {
+            Failure::TimedOut { maybe_done: false, .. } => "a request timed out without effect",
+            Failure::Refused { maybe_done: true, .. } => "a refused write had an unknown outcome",
+            Failure::Refused { maybe_done: false, .. } => "a request was refused",
+            Failure::OtherVersion { .. } => "a condition was not met",
+            Failure::Overloaded { .. } | Failure::RateLimited { .. } => "a node was overloaded",
+            _ => return None,
+        },
+        SimOutput::Reply { reply: Reply::Read(answer), .. } if answer.values.len() > 1 => {
+            "a reader was shown siblings"
+        }
+        SimOutput::Reply { .. } => return None,
+    })
+}
+
+impl Observer for Checker {
+    fn on_request(&mut self, _world: &World, sent: &SentRequest) -> Result<(), String> {
+        self.request_sent(sent);
+        Ok(())
+    }
+
+    fn on_output(
+        &mut self,
+        world: &World,
+        output: &SimOutput,
+        sent: Option<&SentRequest>,
+    ) -> Result<(), String> {
+        self.marks.extend(mark(output));
+        let SimOutput::Reply { tag, reply, .. } = output else { return Ok(()) };
+        let checked = self.replied(world, sent, *tag, reply);
+        self.stop(checked)
+    }
+
+    fn on_event(&mut self, world: &World) -> Result<(), String> {
+        self.events += 1;
+        let mut checked = self.check_deadlines(world);
+        if checked.is_ok() && self.events.is_multiple_of(QUEUE_CHECK_EVERY) {
+            checked = self.check_queues(world);
+        }
+        self.stop(checked)
+    }
+
+    fn on_end(&mut self, world: &World) -> Result<(), String> {
+        let state = self.check_state(world);
+        let checked = state.and_then(|()| self.linearizable.judge(world, &self.data_loss));
+        self.stop(checked)
+    }
+
+    fn on_statement(&mut self, world: &World, statement: &Statement) -> Result<(), String> {
+        for (key, history) in &mut self.keys {
+            history.note_owners(world.owners(key));
+        }
+        self.linearizable.note_owners(world);
+        let mut checked = self.check_state(world);
+        if let (Ok(()), Statement::Expect(Expect::Agree { key })) = (&checked, statement) {
+            checked = self.check_agreement(world, key);
+        }
+        self.apply(world, statement);
+        self.stop(checked)
+    }
+}
