@@ -207,19 +207,14 @@ fn quorums_keep_every_promise_and_single_copies_do_not_while_the_cluster_is_cut(
     let text = QUORUM.replace("[[1, 1], [2, 2], [3, 3]]", "[[1, 1], [2, 2]]")
         + "measure: [promises]\nfaults: [{partition: {shape: node, at_s: 0.5, for_s: 1}}]\n";
     let [one, quorum] = trials(&text).try_into().unwrap();
-    let promises = [
-        "broken_linearizability",
-        "broken_read_your_writes",
-        "broken_monotonic_reads",
-        "lost_writes",
-        "stale_reads_share",
-    ];
+    let promises = ["broken_linearizability", "lost_writes", "stale_reads_share"];
     for name in promises {
         let measure = quorum.measures.iter().find(|measure| measure.name == name).unwrap();
         assert!(measure.value == 0.0 && measure.samples > 50, "{measure:?}");
     }
     let has = |name| quorum.measures.iter().any(|measure| measure.name == name);
     assert!(!has("lost_updates"), "without read-modify-writes nothing is known of them");
+    assert!(!has("broken_read_your_writes"), "no client of this open loop came twice");
     let stale = |trial: &Trial| {
         let impact = trial.faults[0].impact.clone().unwrap();
         [impact.before, impact.during, impact.after].map(|stage| stage.stale_reads.unwrap())
@@ -450,4 +445,12 @@ faults: [{kill: {node: 1, at_s: 1, every_s: 25, restart_after_s: 12}}]
     for [few, many] in [both("membership_messages_per_node_s"), both("bytes_per_node_s")] {
         assert!(many < 1.2 * few, "{few} and {many}");
     }
+}
+
+#[test]
+fn reads_that_go_on_do_not_hide_an_outage_of_writes() {
+    let text = QUORUM.replace("[[1, 1], [2, 2], [3, 3]]", "[[1, 3]]")
+        + "faults: [{kill: {node: 1, at_s: 0.5, restart_after_s: 1}}]\n";
+    let impact = trials(&text)[0].faults[0].impact.clone().unwrap();
+    assert!(impact.longest_outage_s > 0.9, "{impact:?}");
 }

@@ -350,6 +350,9 @@ fn measures_are_checked_against_what_they_need() {
 #[test]
 fn an_answer_is_about_what_is_measured() {
     check(&[
+        ("expect: targets", "allowed: where the file has `targets`"),
+        ("expect: fresh\nfaults: [{kill: {node: 1, at_s: 1}}]", "with `measure: [staleness]`"),
+        ("backend: simulation\nmatrix: {engine: [lsm, btree]}", "run no storage engine"),
         ("answer: {cheapest: money}", "answer.cheapest: `money` is no figure of a trial; allowed:"),
         ("answer: {cheapest: rate, highest: rate}", "answer.highest: stands beside another goal"),
         (

@@ -77,7 +77,7 @@ pub fn settled_us(operations: &[Operation], settings: &Settings) -> u64 {
 }
 
 /// Judges what the last reads of a counter return. Only increments can be added up.
-fn counter(operations: &[Operation], settled_us: u64) -> Finding {
+pub fn counter(operations: &[Operation], settled_us: u64) -> Finding {
     let mut finding = Finding::default();
     let (mut low, mut high) = (0i64, 0i64);
     for operation in operations.iter().filter(|operation| operation.writes()) {

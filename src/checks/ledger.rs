@@ -307,7 +307,9 @@ impl<'a> Key<'a> {
         let last = self.answers[self.last..].iter().cloned();
         let shown = last.flat_map(|answer| &self.contents.found[answer]);
         let mut writers = shown.filter(|it| **it != NONE).flat_map(|it| self.contents.writers(*it));
-        writers.any(|it| *it != NONE && self.operations[*it as usize].ended_us > began_us)
+        // A write without an answer may take effect at any later time.
+        let is_open = |it: &Operation| it.ended_us > began_us || it.outcome == Outcome::Unknown;
+        writers.any(|it| *it != NONE && is_open(&self.operations[*it as usize]))
     }
 
     /// Whether somebody saw a content gone after one of these writes had deleted it.

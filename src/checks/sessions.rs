@@ -24,7 +24,8 @@ use std::collections::BTreeMap;
 
 /// A read shows the session's own earlier writes, or newer ones.
 pub fn read_your_writes(operations: &[Operation], _: &Settings) -> Finding {
-    judge(operations, "the session had written something newer", |session, _, read| {
+    let has_written = |session: &Session| session.written.is_some();
+    judge(operations, "the session had written something newer", has_written, |session, _, read| {
         let newer = session.written.filter(|mark| Some(mark.at_us) > read.span.ended)?;
         Some(vec![newer.place])
     })
@@ -32,16 +33,21 @@ pub fn read_your_writes(operations: &[Operation], _: &Settings) -> Finding {
 
 /// A read shows nothing older than an earlier read of the session.
 pub fn monotonic_reads(operations: &[Operation], _: &Settings) -> Finding {
-    judge(operations, "the session had read something newer", |session, known, read| {
-        let newer = session.newest.filter(|mark| Some(mark.at_us) > read.span.ended);
-        newer.map(|newer| vec![newer.place]).or_else(|| known.came_back(session, read))
-    })
+    judge(
+        operations,
+        "the session had read something newer",
+        has_read(operations),
+        |session, known, read| {
+            let newer = session.newest.filter(|mark| Some(mark.at_us) > read.span.ended);
+            newer.map(|newer| vec![newer.place]).or_else(|| known.came_back(session, read))
+        },
+    )
 }
 
 /// Nobody sees two writes of a session in the wrong order.
 pub fn monotonic_writes(operations: &[Operation], _: &Settings) -> Finding {
     let reason = "the session had read a later write of the same client";
-    judge(operations, reason, |session, known, read| {
+    judge(operations, reason, has_read(operations), |session, known, read| {
         let write = &known.operations()[known.register.source(read)?];
         let later = session.seen.get(&write.client)?;
         let follows = write.outcome == Outcome::Done && later.at_us > write.ended_us;
@@ -52,7 +58,7 @@ pub fn monotonic_writes(operations: &[Operation], _: &Settings) -> Finding {
 /// Nobody sees a write without what its client had read before.
 pub fn writes_follow_reads(operations: &[Operation], _: &Settings) -> Finding {
     let reason = "the session had read a write whose client had read this value before";
-    judge(operations, reason, |session, known, read| {
+    judge(operations, reason, has_read(operations), |session, known, read| {
         known.register.source(read)?;
         known.readers.get(&read.content)?.iter().find_map(|(client, first)| {
             let later = session.seen.get(client)?;
@@ -92,7 +98,19 @@ struct Known<'a> {
 /// Names the operations that show that a read came too late, if there are any.
 type Rule = fn(&Session, &Known, &Read) -> Option<Vec<usize>>;
 
-fn judge(operations: &[Operation], reason: &'static str, rule: Rule) -> Finding {
+/// Whether a session has read a key before, and the key has changed at all.
+fn has_read(operations: &[Operation]) -> impl Fn(&Session) -> bool {
+    let changes = operations.iter().filter(|operation| operation.writes()).nth(1).is_some();
+    move |session| changes && session.latest.iter().any(Option::is_some)
+}
+
+/// A read counts as kept only if its session `could_break` the rule.
+fn judge(
+    operations: &[Operation],
+    reason: &'static str,
+    could_break: impl Fn(&Session) -> bool,
+    rule: Rule,
+) -> Finding {
     let mut finding = Finding::default();
     let Some(register) = Register::new(operations) else { return finding };
     let mut known =
@@ -111,6 +129,9 @@ fn judge(operations: &[Operation], reason: &'static str, rule: Rule) -> Finding 
         }
         let session = known.sessions.get(&read.operation.client);
         let proof = session.and_then(|session| rule(session, &known, read));
+        if proof.is_none() && !session.is_some_and(&could_break) {
+            continue;
+        }
         finding.judge(proof.is_none(), || {
             let mut places = proof.unwrap_or_default();
             places.push(read.place);

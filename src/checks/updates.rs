@@ -8,9 +8,9 @@
 //!
 //! An update is not lost if a later one began with its value, or if the key still holds it at the
 //! end. Nor if a write that did not ask for the old value may have replaced it, before anybody
-//! found it gone.
+//! found it gone. A counter must show all its increments at the end.
 
-use crate::end_state::settled_us;
+use crate::end_state::{counter, settled_us};
 use crate::finding::{Finding, Settings};
 use crate::history::{Action, Operation, Outcome, Value};
 use crate::violation::Violation;
@@ -19,6 +19,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// No update is replaced by one that had not seen it.
 pub fn check(operations: &[Operation], settings: &Settings) -> Finding {
     let settled_us = settled_us(operations, settings);
+    if operations.iter().any(|operation| matches!(operation.action, Action::Increment(_))) {
+        return counter(operations, settled_us);
+    }
     let is_done = |place: usize| operations[place].outcome == Outcome::Done;
     let mut seen: BTreeSet<Value> = BTreeSet::new();
     // The last read of each client, and what it showed.

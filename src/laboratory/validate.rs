@@ -7,7 +7,7 @@ use super::parse::{Source, unknown};
 use super::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
 use crate::faults;
 use crate::faults::target::Node;
-use crate::report::answer::{Figure, KINDS, figures};
+use crate::report::answer::{Condition, Figure, KINDS, figures};
 use crate::report::measure::MOVING_TIME_S;
 use crate::report::trial::{BACKEND_LABEL, SIMULATION, TARGET_LABEL};
 use crate::target::Targets;
@@ -73,17 +73,36 @@ fn answer(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecE
         let place = |field: &str| format!("answer.{field}");
         let goal = wanted.goal();
         let goal = goal.map_err(|refused| source.error(&place(refused.field), refused.message))?;
+        freshness(source, spec, &place("where"), &goal.conditions)?;
         for (field, figure) in goal.figures() {
             is_measured(source, spec, workload, (&place(field), figure))?;
         }
     }
     if let Some(expected) = &spec.expect {
         let conditions = expected.parse().map_err(|message| source.error("expect", message))?;
+        freshness(source, spec, "expect", &conditions)?;
+        let has_targets = !conditions.contains(&Condition::Targets) || !spec.targets.is_empty();
+        require(source, "expect", &"`targets`", has_targets, "where the file has `targets`")?;
         for figure in figures(&conditions) {
             is_measured(source, spec, workload, ("expect", figure))?;
         }
     }
     Ok(())
+}
+
+/// R + W > N says that reads are fresh only while nothing goes wrong.
+fn freshness(
+    source: &Source,
+    spec: &Spec,
+    field: &str,
+    conditions: &[Condition],
+) -> Result<(), SpecError> {
+    let has_levels = Kind::ALL.iter().any(|kind| spec.load.levels.of(*kind).is_some());
+    let follows = spec.faults.is_empty() && !spec.cluster.replication.sloppy && !has_levels;
+    let is_known = follows || spec.measure.iter().any(|kind| kind.judges_reads());
+    let found = "`fresh` beside faults, `sloppy` or `load.levels`, where R + W > N is no proof";
+    let holds = is_known || !conditions.contains(&Condition::Fresh);
+    require(source, field, &found, holds, "with `measure: [staleness]`")
 }
 
 /// Only what is measured can be asked for.
@@ -269,6 +288,18 @@ fn world(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
     if spec.binary.is_some() && spec.backend == Backend::Simulation {
         let message = "this program simulates the nodes itself; allowed: on real processes";
         return Err(source.error(&axes.place("binary"), message));
+    }
+    // Of an engine the simulation takes only when it syncs.
+    let is_of_engines = |axis: &&String| {
+        let name = axis.strip_prefix("cluster.").unwrap_or(axis);
+        name.starts_with("strategies.compaction")
+            || (name == "engine" && !["lsm", "memory"].contains(&spec.cluster.engine.name()))
+            || (name.starts_with("engine.") && !name.contains(".sync"))
+    };
+    let engines = axes.0.iter().map(|(axis, _)| axis).find(is_of_engines);
+    if let Some(axis) = engines.filter(|_| spec.backend == Backend::Simulation) {
+        let message = "simulated nodes run no storage engine; allowed: with `backend: processes`";
+        return Err(source.error(&format!("matrix.{axis}"), message));
     }
     let simulates = |value: &serde_json::Value| value.as_str() == Some(SIMULATION);
     let mut values = axes.0.iter().filter(|(axis, _)| axis == BACKEND_LABEL);

@@ -65,6 +65,8 @@ fn a_write_may_replace_what_its_client_may_have_seen() {
     // It was read before it was acknowledged, so others may know of it.
     let seen = [read(1, 12, 15), write(2, 20, 30)];
     assert_eq!(with(&seen), [(Fate::Kept, 1), (Fate::Replaced, 1)]);
+    let unanswered = [write(2, 1, 5).with(Outcome::Unknown)];
+    assert_eq!(with(&unanswered), [(Fate::Overwritten, 1)], "it may have come late");
     let refused = [write(3, 51, 60).with(Outcome::NotDone), write(2, 20, 30)];
     assert_eq!(with(&refused), [(Fate::Kept, 1), (Fate::Overwritten, 1)]);
 }

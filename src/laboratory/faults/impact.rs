@@ -24,6 +24,7 @@ pub struct Completed {
     /// Since its intended start.
     pub response_us: u32,
     pub acknowledged: bool,
+    pub writes: bool,
     /// The number of the record.
     pub record: u32,
 }
@@ -53,11 +54,13 @@ pub fn judge(
     ended.sort_unstable_by_key(|one| one.at_us);
     let outages = outages(&ended, &mut range_of, measured_s);
     let edges: Vec<f64> = faults.iter().flat_map(|fault| [fault.from_s, fault.to_s]).collect();
+    let beginnings: Vec<f64> = faults.iter().map(|fault| fault.from_s).collect();
     for fault in faults {
         let (from_s, to_s) = (fault.from_s, fault.to_s);
         let edges = || edges.iter().copied();
         let since_s = edges().filter(|edge| *edge < from_s).fold(0.0, f64::max);
         let until_s = edges().filter(|edge| *edge > to_s).fold(measured_s, f64::min);
+        let next_s = beginnings.iter().copied().filter(|it| *it > to_s).fold(measured_s, f64::min);
         let fails = |part: &dyn Fn(&Completed) -> bool| {
             ended.iter().filter(|one| !one.acknowledged && part(one)).count() as u64
         };
@@ -75,7 +78,7 @@ pub fn judge(
             p99_us: before.response_p99_us,
         };
         fault.impact = Some(Impact {
-            recovered_s: baseline.recovery_time(&ended, (from_s, to_s), measured_s),
+            recovered_s: baseline.recovery_time(&ended, (from_s, to_s), next_s),
             // What fails at its deadline was hit by the fault that was there before that.
             before: Stage { lost: fails(&|it| (since_s..from_s).contains(&it.end_s())), ..before },
             during: Stage { lost: fails(&is_hit), ..stage(from_s, to_s, &is_hit) },
@@ -126,7 +129,7 @@ struct Baseline {
 
 impl Baseline {
     /// Seconds from the beginning of the fault until clients were served as before. None: they were
-    /// not, before the trial ended.
+    /// not, before `measured_s`: the next fault, or the end of the trial.
     fn recovery_time(
         &self,
         ended: &[Completed],
@@ -199,7 +202,8 @@ fn outages(
         }
     };
     for one in ended.iter().rev() {
-        let range = range_of(one.record);
+        // Reads that go on do not end an outage of writes.
+        let range = 2 * range_of(one.record) + usize::from(one.writes);
         while ranges.len() <= range {
             ranges.push(Later { begin_s: f64::INFINITY, acknowledged_s: measured_s });
         }
@@ -236,7 +240,7 @@ mod tests {
         let one = |ms: u64| {
             let record = ms as u32 % 5;
             let (response_us, acknowledged) = change(ms as f64 / 1e3, record)?;
-            Some(Completed { at_us: ms * 1_000, response_us, acknowledged, record })
+            Some(Completed { at_us: ms * 1_000, response_us, acknowledged, writes: false, record })
         };
         (0..measured_s * 1_000).filter_map(one).collect()
     }

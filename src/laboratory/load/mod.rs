@@ -21,7 +21,8 @@
 //! An open loop is **saturated** when the cluster or the load did not keep up. Its latencies then
 //! measure the backlog, not the store. It is saturated if one of these holds:
 //!
-//! * fewer than 99 % of the operations that were due got an answer during the measured phase
+//! * fewer than 99 % of the operations that were due got an answer during the measured phase, and
+//!   the backlog still grew, or operations failed
 //! * an operation that was due was never sent
 //! * 1 % of the operations were sent more than [`LATE_US`] late
 //!

@@ -24,8 +24,8 @@ const NO_ANSWER: &str = "no answer before the trial ended";
 const NS_PER_S: u64 = 1_000_000_000;
 /// A trial that has more is too long to keep each answer.
 const KEPT_ANSWERS: usize = 10_000_000;
-/// An open loop that answers less than this part of what was due has fallen behind.
-const KEPT_UP: f64 = 0.99;
+/// An open loop has kept up if at most one in so many operations has no answer at the end.
+const KEPT_UP: u64 = 100;
 
 /// An operation that was answered, on the clock of its trial.
 #[derive(Clone, Copy, Debug)]
@@ -90,6 +90,8 @@ pub struct Recorder {
     served: u64,
     /// None: they are not kept.
     ended: Option<Vec<Completed>>,
+    /// Operations in flight when the measured phase began, and after three quarters of it.
+    in_flight: [u64; 2],
 }
 
 struct KindRecord {
@@ -120,6 +122,7 @@ impl Recorder {
             answered: 0,
             served: 0,
             ended: None,
+            in_flight: [0; 2],
         }
     }
 
@@ -137,7 +140,8 @@ impl Recorder {
             let response_us = u32::try_from(response_us).unwrap_or(u32::MAX);
             // There are at most a billion records, and an insert for each operation.
             let record = done.record as u32;
-            ended.push(Completed { at_us, response_us, acknowledged, record });
+            let writes = !matches!(done.kind, Kind::Read | Kind::Scan);
+            ended.push(Completed { at_us, response_us, acknowledged, writes, record });
         }
     }
 
@@ -148,6 +152,10 @@ impl Recorder {
     pub fn record(&mut self, done: &Done, outcome: Outcome<'_>, end_ns: u64) {
         let meanwhile = u64::from((self.warm_up_ns..end_ns).contains(&done.answered_ns));
         self.answered += meanwhile;
+        let late_ns = end_ns - end_ns.saturating_sub(self.warm_up_ns) / 4;
+        for (count, at_ns) in self.in_flight.iter_mut().zip([self.warm_up_ns, late_ns]) {
+            *count += u64::from(done.intended_ns < at_ns && at_ns <= done.answered_ns);
+        }
         if let Outcome::Acknowledged { .. } = outcome {
             self.served += meanwhile;
         }
@@ -220,17 +228,23 @@ impl Recorder {
         Some((row.clone(), self.kinds.values().map(lost).sum()))
     }
 
+    /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
+    /// grow, and nothing fails.
+    fn is_behind(&self, due: u64) -> bool {
+        let errors = self.kinds.values().map(|it| it.outcomes.failed + it.outcomes.unknown);
+        let missing = due.saturating_sub(self.answered);
+        let [first, late] = self.in_flight;
+        let by_chance = 3 * late.isqrt() + 3;
+        let grows = first + missing > late + by_chance || missing > due / 10 + 3;
+        missing > due / KEPT_UP && (grows || errors.sum::<u64>() > due / KEPT_UP)
+    }
+
     /// `end_ns` as the trial really ended; `open` when operations had a schedule to keep.
     pub fn measured(mut self, end_ns: u64, paced: PacerStats, open: bool) -> LoadResult {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
-        // On a slow network the first answers come late, though nothing queues.
-        let responses = self.kinds.values().map(|kind| &kind.response);
-        let fastest_us = responses.filter(|it| !it.is_empty()).map(Latencies::min).min();
-        let silent_ns = (fastest_us.unwrap_or(0) * 1_000).saturating_sub(self.warm_up_ns);
-        let silent = silent_ns as f64 / measured_ns.max(1) as f64;
-        let behind = (self.answered as f64) < KEPT_UP * (1.0 - silent) * paced.due as f64;
+        let behind = self.is_behind(paced.due);
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
             kind: kind.name().to_string(),
             outcomes: record.outcomes,
@@ -546,7 +560,8 @@ mod tests {
     fn a_slow_network_is_no_backlog() {
         let mut recorder = Recorder::new(0);
         for due in (0..1_000).map(|ms| ms * MS) {
-            recorder.record(&done(Kind::Read, due, due, due + 80 * MS), ACKNOWLEDGED, NS_PER_S);
+            let delay = if due < 300 * MS { MS } else { 80 * MS };
+            recorder.record(&done(Kind::Read, due, due, due + delay), ACKNOWLEDGED, NS_PER_S);
         }
         let paced = PacerStats { due: 1_000, ..PacerStats::default() };
         assert!(!recorder.measured(NS_PER_S, paced, true).saturated);
@@ -564,7 +579,7 @@ mod tests {
             recorder.measured(NS_PER_S, paced, true).saturated
         };
         assert!(!saturated(1_000, 990, 100, 0));
-        assert!(saturated(1_000, 988, 100, 0), "a growing backlog");
+        assert!(saturated(1_000, 989, 100, 0), "a growing backlog");
         assert!(saturated(1_000, 1_000, LATE_US + 1_000, 0), "a late load");
         assert!(saturated(1_000, 1_000, 100, 1), "something unsent");
     }

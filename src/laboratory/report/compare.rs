@@ -34,6 +34,8 @@ pub struct Line {
     pub high: f64,
     /// More than chance.
     pub is_real: bool,
+    /// Some cell had none at all before, and has some now.
+    pub is_new: bool,
     #[serde(skip)]
     shown: [String; 2],
 }
@@ -42,6 +44,8 @@ pub struct Line {
 #[derive(Clone, Debug, Serialize)]
 pub struct Difference {
     pub cells: usize,
+    /// Cells of the earlier run that the later one lacks.
+    pub missing: usize,
     pub lines: Vec<Line>,
     /// Circumstances that differ.
     pub notes: Vec<String>,
@@ -91,14 +95,18 @@ impl Guard {
         let beyond = |ratio| if self.is_more { ratio > self.ratio } else { ratio < self.ratio };
         let [before, after] = &line.shown;
         let fails = match line.ratio {
-            Some(ratio) => line.is_real && beyond(ratio),
+            _ if self.is_more && line.is_new => true,
+            Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),
             None if !beyond(line.after / line.before) => false,
             None if line.before == 0.0 || line.after == 0.0 => true,
-            None => {
+            _ => {
                 let advice = "chance cannot be told; measure with more `repeats`";
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
         };
+        if !fails && difference.missing > 0 {
+            return Err(format!("{name} cannot be compared: the later run lacks some cells"));
+        }
         // What fails has no latency.
         let failed = difference.lines.iter().find(|line| line.figure == Figure::Failed.title());
         match failed.filter(|it| !fails && it.after > it.before + MORE_FAILED && it.figure != name)
@@ -138,14 +146,21 @@ pub fn difference(before: &Run, after: &Run) -> Result<Difference, String> {
         let [before, after] = [&sides.before, &sides.after].map(|cells| middle(cells));
         let shown = [before, after].map(|value| figure.show(value));
         let ratio = it.as_ref().map(Comparison::ratio);
-        Line { figure: figure.title(), before, after, ratio, low, high, is_real, shown }
+        let has_some = |cell: &Vec<f64>| cell.iter().any(|value| *value > 0.0);
+        let mut cells = sides.before.iter().zip(&sides.after);
+        let is_new = cells.any(|(old, new)| !has_some(old) && has_some(new));
+        Line { figure: figure.title(), before, after, ratio, low, high, is_real, is_new, shown }
     });
     let mut notes = notes(before, after);
     if pairs.len() > 1 {
         let cells = pairs.len();
         notes.insert(0, format!("each figure is the mean over the {cells} cells of both runs"));
     }
-    Ok(Difference { cells: pairs.len(), lines: lines.collect(), notes })
+    let missing = old.len() - pairs.len();
+    if missing > 0 {
+        notes.insert(0, format!("the later run lacks {missing} of {} cells", old.len()));
+    }
+    Ok(Difference { cells: pairs.len(), missing, lines: lines.collect(), notes })
 }
 
 /// Each cell counts once, however many of its trials were calm.
@@ -166,7 +181,8 @@ struct Sides {
 
 fn sides(pairs: &[(&Group<'_>, &Group<'_>)], figure: &Figure) -> Option<Sides> {
     let values = |group: &Group<'_>| -> Vec<f64> {
-        group.trials.iter().filter_map(|trial| figure.of(trial)).collect()
+        let trials = if figure.counts_violations() { &group.all } else { &group.trials };
+        trials.iter().filter_map(|trial| figure.of(trial)).collect()
     };
     let both = pairs.iter().map(|(old, new)| (values(old), values(new)));
     let (before, after): (Vec<_>, Vec<_>) =
@@ -307,6 +323,7 @@ impl Difference {
 impl Line {
     fn verdict(&self) -> String {
         match self.ratio {
+            _ if self.is_new => "new: there was none".to_string(),
             None if self.before == self.after => "equal".to_string(),
             None => "cannot tell".to_string(),
             Some(_) if !self.is_real => "no difference seen".to_string(),
@@ -361,6 +378,27 @@ mod tests {
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("more `repeats`"));
         runs[1].trials[0].operations[0].outcomes.failed = 500;
         assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed operations went"));
+    }
+
+    #[test]
+    fn a_guard_does_not_pass_noise_missing_cells_or_a_loss_in_one_disturbed_trial() {
+        use crate::report::measure::LOST_WRITES;
+        let fails = |text: &str, runs: &[Run; 2]| {
+            Guard::parse(text).unwrap().fails(&difference(&runs[0], &runs[1]).unwrap())
+        };
+        let mut runs = [run(&[500.0, 800.0], 1.0), run(&[500.0, 800.0], 1.0)];
+        let first = runs[0].trials[0].cell.mode;
+        for trial in runs.iter_mut().flat_map(|run| &mut run.trials) {
+            let lost = if trial.cell.mode == first { 0.0 } else { 90.0 };
+            trial.measures = vec![LOST_WRITES.of(lost, 900)];
+        }
+        runs[1].trials[0].processes[0].cpu_user_s *= 500.0;
+        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("more `repeats`"));
+        runs[1].trials[0].measures[0].value = 1.0;
+        runs[1].trials[0].disturbed = vec!["a busy core".into()];
+        assert_eq!(fails("lost_writes > 1.1x", &runs), Ok(true));
+        runs[1].trials.retain(|trial| trial.cell.mode != first);
+        assert!(fails("lost_writes > 1.1x", &runs).unwrap_err().contains("lacks some cells"));
     }
 
     #[test]

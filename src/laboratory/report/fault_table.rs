@@ -20,7 +20,7 @@ const HEADINGS: [(&str, &str); 17] = [
     ("errors", "after"),
     ("stale reads", "during"),
     ("stale reads", "after"),
-    ("lost writes", "around it"),
+    ("lost writes", "in all"),
     ("longest", "outage, s"),
     ("noticed", "after, s"),
     ("as before", "after, s"),
@@ -84,7 +84,8 @@ pub(super) fn table(groups: &[Group<'_>], names: &Names) -> Option<TextTable> {
     Some(table)
 }
 
-/// Medians over the repeats of a fault, in one trial and in all trials of the cell.
+/// Medians over the repeats of a fault, in one trial and in all trials of the cell. But every lost
+/// write counts, and so does the longest outage.
 fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
     let faults = || group.trials.iter().flat_map(|trial| &trial.faults);
     let name = |fault: &FaultWindow| format!("{} {}", fault.what, fault.node);
@@ -98,6 +99,9 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
             typical.map_or(NONE.to_string(), show)
         };
         let stages = [|it: &Impact| it.before, |it: &Impact| it.during, |it: &Impact| it.after];
+        let all = group.all.iter().flat_map(|trial| &trial.faults).filter(|it| name(it) == label);
+        let all = all.flat_map(|fault| &fault.impact).flat_map(|it| stages.map(|at| at(it)));
+        let lost_writes = all.filter_map(|stage| stage.lost_writes).reduce(|a, b| a + b);
         let mut cells =
             vec![names.line(group.cell), super::group::load_name(group.cell.mode), label];
         let served = |us: u64| (us > 0).then_some(us as f64);
@@ -111,8 +115,8 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
             if count == NONE { String::new() } else { count }
         };
         cells.extend(lost.map(|at| judged(&|it| at(it).stale_reads)));
-        cells.push(judged(&|it| stages.iter().map(|at| at(it).lost_writes).sum()));
-        cells.push(middle(&|it| Some(it.longest_outage_s), seconds));
+        cells.push(lost_writes.map_or(String::new(), |all| number::grouped(all as f64)));
+        cells.push(seconds(seen.iter().map(|it| it.longest_outage_s).fold(0.0, f64::max)));
         cells.push(middle(&|it| it.noticed_s, seconds));
         cells.push(middle(&|it| it.recovered_s, seconds));
         cells

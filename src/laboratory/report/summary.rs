@@ -64,7 +64,7 @@ impl Summary {
         let Answer { sentence, sure, next, .. } = &self.answer;
         let effects = self.answer.effects_sentence();
         let out = self.answer.ruled_out_sentence();
-        let expected = self.answer.expected_sentence(&self.run.info);
+        let expected = self.answer.expected_sentence(&self.run.info, &self.run.trials);
         let lines = [
             ("question", Some(&self.run.info.question)),
             ("expected", expected.as_ref()),
@@ -209,7 +209,8 @@ impl Summary {
              (service)"
                 .into(),
         ));
-        if self.run.trials.iter().any(|trial| trial.saturated) {
+        if group::groups(&self.run.trials).iter().any(|it| it.saturated() > 0 && it.failing() == 0)
+        {
             notes.push((
                 "SATURATED".into(),
                 "the load was not kept up with: response times measure the growing backlog, not \
@@ -232,7 +233,8 @@ impl Summary {
             notes.push((
                 "as before".into(),
                 "from the beginning of a fault until, for a second, nothing is lost and nine of \
-                 ten operations are answered within the p99 of the time before it"
+                 ten operations are answered within the p99 of the time before it; an operation \
+                 that times out counts until it does"
                     .into(),
             ));
         }
@@ -440,8 +442,8 @@ fn saturation(group: &Group<'_>, first: bool) -> String {
     if !first {
         return String::new();
     }
-    let saturated = of_all("SATURATED", group.saturated())
-        .or_else(|| of_all("FAILING", group.failing()))
+    let saturated = of_all("FAILING", group.failing())
+        .or_else(|| of_all("SATURATED", group.saturated()))
         .unwrap_or_else(|| "kept".into());
     let cut = of_all("CUT", group.cut());
     let disturbed = (group.disturbed > 0).then(|| match group.disturbed {

@@ -92,6 +92,13 @@ pub fn same_choice(a: &Cell, b: &Cell) -> bool {
 }
 
 impl<'a> Table<'a> {
+    /// The trials of a choice at a load, and those of its twin.
+    pub fn with_twins(&self, trials: &[&'a Trial], load: usize) -> Vec<&'a Trial> {
+        let twins = self.twin.iter().flat_map(|twin| &twin.at[load]);
+        let twins = twins.filter(|twin| trials.iter().any(|it| same_choice(&it.cell, &twin.cell)));
+        trials.iter().chain(twins).copied().collect()
+    }
+
     /// With `any_rate` a choice needs no trial at the rates of the others.
     pub fn of(trials: &'a [Trial], any_rate: bool) -> Table<'a> {
         let is_twin = |trial: &Trial| trial.cell.labels.contains_key(TWIN_LABEL);

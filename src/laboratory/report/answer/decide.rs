@@ -178,12 +178,26 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         is_steadied: table.is_steadied(&goal.figure),
         rows: &rows,
     };
-    let (outcome, sentence, sure, next) = words::say(&findings);
+    let (outcome, sentence, mut sure, next) = words::say(&findings);
+    if let Some(first) = rows.first().filter(|_| rewards_failures && passing > 0) {
+        sure = (sure + &failed_operations(&table, &first.judged.name)).trim().to_string();
+    }
     let choices = rows.into_iter().map(|row| row.judged).collect();
     let effects = effects(&table, &goal.figure);
     let figure = goal.figure.words();
     let unmet = Vec::new();
     Answer { outcome, sentence, sure, next, unmet, figure, choices, effects }
+}
+
+/// A warning, if many operations of a choice have failed.
+fn failed_operations(table: &Table<'_>, name: &str) -> String {
+    let choice = table.choices.iter().filter(|choice| choice.name == name);
+    let trials = choice.flat_map(|choice| &choice.at).flat_map(|trials| deciding(trials));
+    let most = trials.filter_map(|trial| Figure::Failed.of(trial)).fold(0.0, f64::max);
+    if most < MOST_FAILED {
+        return String::new();
+    }
+    format!(" But up to {} of the operations of {name} failed.", words::percent(most))
 }
 
 /// What is quick because it fails is no answer, if some other choice goes on.
@@ -287,7 +301,7 @@ pub(super) fn failures_at(
 ) -> Vec<(usize, Failure)> {
     let failure = |(place, limit): (usize, &Limit)| {
         let trials = match limit.is_promise() {
-            true => choice.at[load].clone(),
+            true => table.with_twins(&choice.at[load], load),
             false => deciding(&choice.at[load]),
         };
         let missed = trials.iter().filter(|trial| !limit.holds(trial)).count();

@@ -7,9 +7,16 @@ use crate::report::trial::{RunInfo, Trial};
 
 impl Answer {
     /// None: the experiment expects nothing, or the answer says already what did not hold.
-    pub fn expected_sentence(&self, info: &RunInfo) -> Option<String> {
+    pub fn expected_sentence(&self, info: &RunInfo, trials: &[Trial]) -> Option<String> {
         let is_kept = info.expect.is_some() && self.unmet.is_empty();
-        is_kept.then(|| "so it was, for every choice".to_string())
+        let (limits, all) = (limits(info), trials.len());
+        let missed = trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial)));
+        is_kept.then(|| match missed.count() {
+            0 => "so it was, for every choice".to_string(),
+            some => {
+                format!("so it was in the median of each choice, but not in {some} of {all} trials")
+            }
+        })
     }
 
     /// What did not hold is the answer, whatever else was measured.
@@ -23,12 +30,14 @@ impl Answer {
     }
 }
 
+fn limits(info: &RunInfo) -> Vec<Limit> {
+    let conditions = info.expect.as_ref().and_then(|expected| expected.parse().ok());
+    conditions.iter().flatten().flat_map(|condition| condition.limits(&info.targets)).collect()
+}
+
 /// What did not hold, a sentence for each choice and condition.
 pub(super) fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<String> {
-    let conditions = info.expect.as_ref().and_then(|expected| expected.parse().ok());
-    let conditions = conditions.unwrap_or_default();
-    let limits: Vec<Limit> =
-        conditions.iter().flat_map(|condition| condition.limits(&info.targets)).collect();
+    let limits = limits(info);
     let table = Table::of(trials, true);
     let of_choice = |choice: &Choice<'_>| {
         let loads = 0..table.loads.len();

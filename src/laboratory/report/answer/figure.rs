@@ -121,9 +121,15 @@ impl Figure {
     /// `lost updates`.
     pub fn title(&self) -> String {
         match self {
-            Figure::Measure(it) if it.name.starts_with("lost_") => it.name.replace('_', " "),
+            Figure::Measure(it) if self.counts_violations() => it.name.replace('_', " "),
             _ => self.words(),
         }
+    }
+
+    /// Whether it counts how often a promise was broken.
+    pub fn counts_violations(&self) -> bool {
+        let mut promises = crate::report::measure::PROMISES.iter();
+        promises.any(|(_, it)| *self == Figure::Measure(*it) && it.unit != "share")
     }
 
     /// A value with its unit.

@@ -47,4 +47,4 @@ pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer
 pub use effects::Effect;
 pub use figure::{Figure, KINDS};
 pub use statistics::{Comparison, compare, holm};
-pub use wanted::{Conditions, Goal, Refused, Wanted, figures};
+pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};

@@ -251,6 +251,24 @@ fn none_at_all_is_the_lowest() {
 fn a_winner_on_average_that_clearly_loses_at_one_load_is_no_verdict() {
     let mut other = trials(4, [1.5, 1.0, 9.0]);
     other.iter_mut().for_each(|trial| trial.cell.workload = "ycsb_b".into());
-    let found = asked(FRESH, &[trials(4, [1.0, 3.0, 9.0]), other].concat());
-    assert!(found.sentence.ends_with("but R=2 W=2 is better at 1 of 2 loads."), "{found:?}");
+    // Also where the averages are equal.
+    for second in [3.0, 1.501] {
+        let found = asked(FRESH, &[trials(4, [1.0, second, 9.0]), other.clone()].concat());
+        assert!(found.sentence.contains("R=2 W=2 is better at 1 of 2 loads"), "{found:?}");
+    }
+}
+
+#[test]
+fn what_the_twin_loses_counts_and_a_winner_that_fails_says_so() {
+    let mut trials = trials(4, [1.0, 1.5, 2.0]);
+    trials.iter_mut().for_each(|trial| trial.operations[0].outcomes.failed = 100);
+    let sure = asked("{cheapest: cpu_us_per_op, where: fresh}", &trials).sure;
+    assert!(sure.contains("of the operations of R=2 W=2 failed"), "{sure}");
+    trials.iter_mut().for_each(|trial| trial.measures = vec![LOST_WRITES.of(0.0, 9)]);
+    let mut twin = trials[0].clone();
+    twin.cell.labels.insert(TWIN_LABEL.into(), "twin".into());
+    twin.measures[0].value = 1.0;
+    trials.push(twin);
+    let found = asked("{cheapest: cpu_us_per_op, where: durability}", &trials);
+    assert_eq!(found.ruled_out(), ["R=1 W=1: lost 1 writes, wanted none (1 of 5 trials)"]);
 }

@@ -262,13 +262,10 @@ impl Condition {
 impl Limit {
     /// Whether one counterexample is enough to break it.
     pub(super) fn is_promise(&self) -> bool {
-        let counts_violations = PROMISES
-            .iter()
-            .any(|(_, it)| self.figure == Figure::Measure(*it) && it.unit != "share");
         let is_ceiling = matches!(self.relation, Relation::Below | Relation::AtMost);
         self.relation == Relation::Equal
             || self.figure == Figure::Overlap
-            || (is_ceiling && (counts_violations || self.value == 0.0))
+            || (is_ceiling && (self.figure.counts_violations() || self.value == 0.0))
     }
 
     /// Whether it bounds a latency, and too many operations have none since they failed.

@@ -38,11 +38,13 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     if tied.is_empty() {
         depends_on_load(found, first, rivals).unwrap_or_else(|| best(found, first, rivals))
     } else {
-        alone_at_zero(found, first, rivals).unwrap_or_else(|| undecided(found, first, &tied))
+        alone_at_zero(found, first, rivals)
+            .or_else(|| depends_on_load(found, first, rivals).filter(|_| found.repeats >= 3))
+            .unwrap_or_else(|| undecided(found, first, &tied))
     }
 }
 
-/// The first choice is the best on average, but at some load each trial of another one is better.
+/// At some load each trial of another choice is clearly better than each of the first one.
 fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
     let is_better = |other: f64, own: f64| match found.goal.order {
         Order::Highest => other > own * CLEARLY,
@@ -56,12 +58,11 @@ fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<
     };
     let rival = rivals.iter().find(|rival| wins(rival) > 0)?;
     let sentence = format!(
-        "It depends on the load: {} {} on average, but {} is better at {} of {} loads.",
-        first.judged.name,
-        is_the_best(found),
+        "It depends on the load: {} is better at {} of {} loads, and {} elsewhere.",
         rival.judged.name,
         wins(rival),
-        found.loads
+        found.loads,
+        first.judged.name
     );
     let next = "Keep only the load that you expect.".to_string();
     Some((Outcome::Undecided, sentence, String::new(), Some(next)))
@@ -384,7 +385,7 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return format!("{share} of the operations failed, too many for a {name} {}", bound(limit));
     }
     if limit.is_promise() && values.len() < trials.len() && values.iter().all(|it| *it == 0.0) {
-        return format!("{}: not judged, or no operation put it to the test", limit.figure.words());
+        return format!("{}: not judged, or no operation put it to the test", limit.figure.title());
     }
     let seen = match limit.is_promise() {
         true => number::spread(&values).map(|(_, most)| most),
@@ -459,9 +460,9 @@ fn difference(order: Order, ratio: Ratio) -> String {
     }
 }
 
-fn percent(share: f64) -> String {
+pub(super) fn percent(share: f64) -> String {
     let percent = share * 100.0;
-    if percent < 9.95 {
+    if percent < 9.95 || (99.5..99.95).contains(&percent) {
         format!("{percent:.1} %")
     } else {
         format!("{} %", number::grouped(percent))
