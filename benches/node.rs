@@ -35,6 +35,7 @@ fn settings(id: NodeId) -> Settings {
         topology: Topology::new(1, ids.clone().map(Member::new).collect()),
         next: None,
         removed: Default::default(),
+        lost: Default::default(),
         addresses: ids.map(|id| (id, Address::default())).collect(),
         replication: Replication::default(),
         timing: Timing::default(),

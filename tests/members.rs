@@ -139,6 +139,8 @@ fn hints_are_shown_paused_and_resumed() {
     std::thread::sleep(std::time::Duration::from_millis(300));
     let paused = said("status");
     assert!(is_behind(&paused) && paused.contains("n2 has paused"), "{paused}");
+    let waited = quorate(&["hints", "wait", "--cluster", &cluster.grpc(1).to_string()]);
+    assert_eq!(waited.status.code(), Some(1));
     said("resume");
     assert_eq!(said("wait"), "no node lacks writes, as far as the others know\n");
 }

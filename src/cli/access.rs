@@ -93,6 +93,13 @@ impl ClusterArgs {
             Ok(ask(&client).await)
         })
     }
+
+    /// Waits for something that takes long, but not for longer than `--timeout-ms`.
+    pub async fn within<T>(&self, end: impl Future<Output = T>) -> Result<T, String> {
+        let Some(ms) = self.timeout_ms else { return Ok(end.await) };
+        let ended = tokio::time::timeout(std::time::Duration::from_millis(ms.into()), end).await;
+        ended.map_err(|_| format!("not done after {ms} ms; the cluster goes on with it"))
+    }
 }
 
 impl KeyArgs {

@@ -2,7 +2,7 @@
 
 use super::access::{ClusterArgs, node_id};
 use super::{FAILED, join, plan, print_result, say, status};
-use quorate_client::{Client, ClientError};
+use quorate_client::Client;
 use quorate_strategies::NodeId;
 use quorate_wire::StatusReply;
 use serde_json::json;
@@ -68,13 +68,17 @@ struct Leave {
     /// Return as soon as the members have agreed, before the data has moved
     #[arg(long)]
     no_wait: bool,
+    /// Accept that acknowledged writes are lost with nodes that are down. If a change waits for
+    /// such nodes, it goes on
+    #[arg(long)]
+    force: bool,
     #[command(flatten)]
     access: ClusterArgs,
 }
 
 /// Between two looks at the members.
 const POLL: Duration = Duration::from_millis(200);
-/// After so many looks a repair says that it goes on.
+/// After so many looks a command says that it goes on.
 const POLLS_UNTIL_WORD: u32 = 50;
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
@@ -89,14 +93,14 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     }
 }
 
-fn run_leave(Leave { nodes, no_wait, access }: Leave) -> anyhow::Result<ExitCode> {
+fn run_leave(Leave { nodes, no_wait, force, access }: Leave) -> anyhow::Result<ExitCode> {
     let left = access.with_client(async |client: &Client| {
-        client.leave(&nodes).await?;
+        client.leave(&nodes, force).await.map_err(|error| error.to_string())?;
         if !no_wait {
             say("the members have agreed; now the data moves");
-            wait(client, &nodes).await;
+            access.within(wait(client, &nodes)).await??;
         }
-        Ok::<(), ClientError>(())
+        Ok::<(), String>(())
     })?;
     if let Err(error) = left {
         say(format!("quorate: {error}"));
@@ -139,7 +143,13 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
                 let why = "does not compare records: its strategy `repair` is `none`";
                 return Ok(Err(format!("{} {why}", NodeId(status.id))));
             }
-            let running = settled(client).await;
+            if asked.iter().any(|(_, it)| it.as_ref().is_ok_and(|it| it.hints_paused)) {
+                return Ok(Err(super::hints::PAUSED.to_string()));
+            }
+            let running = match access.within(settled(client)).await {
+                Ok(running) => running,
+                Err(late) => return Ok(Err(late)),
+            };
             if let Some(damaged) = running.iter().find(|status| !status.problem.is_empty()) {
                 let id = NodeId(damaged.id);
                 return Ok(Err(format!("{id} {}", damaged.problem)));
@@ -192,16 +202,33 @@ async fn settled(client: &Client) -> Vec<StatusReply> {
     Vec::new()
 }
 
-/// Until another node tells that these are no members any more.
-async fn wait(client: &Client, nodes: &[NodeId]) {
-    loop {
+/// Until the newest epoch has none of these members, and those of them that run know it.
+async fn wait(client: &Client, nodes: &[NodeId]) -> Result<(), String> {
+    let (mut has_begun, mut is_over) = (false, false);
+    for poll in 1_u32.. {
         let answers = client.status_all().await;
-        let others = answers.iter().filter(|(id, _)| !nodes.contains(id));
-        let mut views = others.filter_map(|(_, answer)| answer.as_ref().ok());
-        let is_in = |id: u64| nodes.iter().any(|node| node.0 == id);
-        if views.any(|view| !view.members.iter().any(|member| is_in(member.id))) {
-            return;
+        let running = || answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
+        if let Some(view) = running().max_by_key(|view| view.epoch) {
+            match view.members.iter().find(|member| nodes.contains(&NodeId(member.id))) {
+                // A node that is cut off from the others may never know.
+                None if is_over && poll.is_multiple_of(10) => break,
+                None if running().all(|it| it.epoch == view.epoch) => break,
+                None => is_over = true,
+                Some(member) if !member.change.is_empty() => has_begun = true,
+                Some(_) if has_begun => return Err("the change was cancelled".to_string()),
+                Some(_) => {}
+            }
+        }
+        if poll.is_multiple_of(POLLS_UNTIL_WORD) {
+            let troubles = answers.iter().filter_map(|(id, answer)| match answer {
+                Err(_) => Some(format!("; {id} does not answer")),
+                Ok(it) => (!it.problem.is_empty()).then(|| format!("; {id} {}", it.problem)),
+            });
+            let troubles: String = troubles.collect();
+            let advice = ". If that lasts, see `--force` and `quorate cluster cancel`";
+            say(format!("still moving{troubles}{}", if troubles.is_empty() { "" } else { advice }));
         }
         tokio::time::sleep(POLL).await;
     }
+    Ok(())
 }

@@ -36,6 +36,9 @@ const POLL: Duration = Duration::from_millis(200);
 /// After so many times it shows what it waits for.
 const POLLS_UNTIL_WORD: u32 = 25;
 
+pub(super) const PAUSED: &str =
+    "hints are paused, so nobody is repaired: see `quorate hints resume`";
+
 type Answers = Vec<(NodeId, Result<StatusReply, ClientError>)>;
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
@@ -47,8 +50,13 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         Command::Pause(access) => order(access, true)?,
         Command::Resume(access) => order(access, false)?,
         Command::Wait(access) => {
-            let answers = access.with_client(wait)?;
-            (access, answers)
+            match access.with_client(async |client: &Client| access.within(wait(client)).await?)? {
+                Ok(answers) => (access, answers),
+                Err(why) => {
+                    say(format!("quorate: {why}"));
+                    return Ok(ExitCode::from(FAILED));
+                }
+            }
         }
     };
     if let Some((_, Err(error))) = answers.iter().find(|_| answers.iter().all(|it| it.1.is_err())) {
@@ -64,18 +72,17 @@ fn order(access: ClusterArgs, pause: bool) -> anyhow::Result<(ClusterArgs, Answe
     Ok((access, answers))
 }
 
-async fn wait(client: &Client) -> Answers {
+async fn wait(client: &Client) -> Result<Answers, String> {
     let mut polls = 0_u32;
     loop {
         let answers = client.status_all().await;
         let runs = |id: &u64| answers.iter().any(|(node, it)| node.0 == *id && it.is_ok());
         let mut running = answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
-        if running.clone().any(|status| status.hints_paused) {
-            say("hints are paused, so nobody is repaired: see `quorate hints resume`");
-            return answers;
+        if !running.clone().any(|status| status.behind.iter().any(runs)) {
+            return Ok(answers);
         }
-        if !running.any(|status| status.behind.iter().any(runs)) {
-            return answers;
+        if running.any(|status| status.hints_paused) {
+            return Err(PAUSED.to_string());
         }
         polls += 1;
         if polls.is_multiple_of(POLLS_UNTIL_WORD) {
@@ -111,7 +118,7 @@ fn as_text(answers: &Answers) -> String {
     for (id, answer) in answers {
         match answer {
             Ok(status) if status.hints_paused => text.push_str(&format!("{id} has paused\n")),
-            Err(error) => text.push_str(&format!("{id} does not answer: {error}\n")),
+            Err(error) => text.push_str(&format!("{error}\n")),
             Ok(status) if !status.problem.is_empty() => {
                 text.push_str(&format!("{id} {}\n", status.problem));
             }

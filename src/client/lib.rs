@@ -259,13 +259,14 @@ impl Client {
     }
 
     /// Takes members out of the cluster. The others agree on that at once; then the ranges move,
-    /// and the members that leave must run until that has ended.
+    /// and the members that leave must run until that has ended. `force`: also if so many of them
+    /// are down that acknowledged writes may be lost.
     ///
     /// # Errors
     /// If no member can be reached, or the members refuse.
-    pub async fn leave(&self, ids: &[NodeId]) -> Result<(), ClientError> {
+    pub async fn leave(&self, ids: &[NodeId], force: bool) -> Result<(), ClientError> {
         let leave = ids.iter().map(|id| id.0).collect();
-        self.change(MembersChange { leave, ..MembersChange::default() }).await
+        self.change(MembersChange { leave, force, ..MembersChange::default() }).await
     }
 
     /// Takes back the change of the members that is going on, for which ranges still move.

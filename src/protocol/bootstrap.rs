@@ -17,7 +17,10 @@
 //!
 //! * A range is complete when N − W + 1 other owners have been read whose own disks were not empty:
 //!   one of them has every write that W owners had acknowledged. Or when all others have been read.
-//!   Sloppy quorums need all others. Nodes that leave and stay down are not waited for.
+//!   Sloppy quorums need all others.
+//! * An owner that gives a range away is read in any case: it alone may have a write of level ONE.
+//! * Nodes that leave and stay down are not waited for, unless W owners of a range would be lost or
+//!   empty then. That takes an operator who forces it.
 //! * What is read was there after all writes had ended that may have counted on the lost disk. An
 //!   attempt of a write ends after `write_timeout_ms`, so reading begins that late. When a cluster
 //!   starts for the first time all disks are empty, and nothing needs to be waited for.
@@ -31,8 +34,8 @@
 //! * Peers read all their records and send those that match. Reading by token range would be less
 //!   work where a cluster has many more nodes than copies.
 
-use super::routing::Routing;
-use super::{Branch, Effect, Event, Health, Node, Now, Settings, Ticket, storage};
+use super::routing::{Group, Routing};
+use super::{Branch, Effect, Event, Node, Now, Settings, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_strategies::NodeId;
@@ -51,14 +54,29 @@ pub(super) const PROGRESS: Ticket = 4;
 /// An epoch, and the last storage key that each source has sent in it.
 type Progress = (u64, Vec<(NodeId, Vec<u8>)>);
 
-type Group = BTreeSet<NodeId>;
+/// How many of `n` owners have an acknowledged write at least. Linearizable keys need a majority,
+/// whatever the settings say.
+fn written(settings: &Settings, n: usize) -> usize {
+    settings.replication.w.needed(n).clamp(1, n / 2 + 1)
+}
+
+/// How many of `n` owners may be given up unasked. Whoever sets W = 1 has accepted one.
+pub(super) fn bearable_losses(settings: &Settings, n: usize) -> usize {
+    written(settings, n).max(2).min(n) - 1
+}
+
+struct Range {
+    owners: Group,
+    /// How many of the other owners must be read, and how many may be lost.
+    needed: usize,
+    bearable: usize,
+}
 
 pub(super) struct Bootstrap {
     own: NodeId,
     /// The disk was empty. Otherwise this node gains ranges.
     pub is_new: bool,
-    /// The owners of each range that is read, and how many of the others must be.
-    ranges: Vec<(Group, usize)>,
+    ranges: Vec<Range>,
     /// With a sloppy quorum, one owner may be the only one that has a write. So all must be read.
     reads_all: bool,
     sources: Vec<Source>,
@@ -86,7 +104,9 @@ struct Source {
     is_read: bool,
     /// Since when it is down and leaves the cluster.
     lost_since_us: Option<u64>,
-    /// It has been so for long, and will never answer.
+    /// It was so already when the change was asked for.
+    was_lost: bool,
+    /// It has been down for long, and will never answer.
     is_gone: bool,
     /// It still has to read its own data. None: it has not answered yet.
     is_new: Option<bool>,
@@ -119,17 +139,18 @@ impl Bootstrap {
             patience_us: PATIENCE_US,
             is_read: false,
             lost_since_us: None,
+            was_lost: settings.lost.nodes.contains(&id),
             is_gone: false,
             is_new: None,
         };
-        let others = groups.iter().flatten().copied().filter(|id| *id != own);
-        let sources = others.collect::<Group>().into_iter().map(source).collect();
-        let needed = |group: Group| {
-            let (n, others) = (group.len(), group.iter().filter(|id| **id != own).count());
-            let w = settings.replication.w.needed(n).clamp(1, n / 2 + 1);
-            (group, (n - w + 1).min(others))
+        let others = groups.iter().flat_map(|it| &it.before).copied().filter(|id| *id != own);
+        let sources = others.collect::<BTreeSet<_>>().into_iter().map(source).collect();
+        let range = |owners: Group| {
+            let n = owners.before.len();
+            let bearable = if settings.lost.is_forced { n } else { bearable_losses(settings, n) };
+            Range { owners, needed: n - written(settings, n) + 1, bearable }
         };
-        let ranges = groups.into_iter().map(needed).collect();
+        let ranges = groups.into_iter().map(range).collect();
         let reads_all = settings.replication.sloppy;
         let (is_new, begins_us, asked, has_failed) = (false, 0, now.wall_us, false);
         Bootstrap {
@@ -164,11 +185,15 @@ impl Bootstrap {
         self.ranges.iter().all(|range| self.is_complete(range))
     }
 
-    fn is_complete(&self, (group, needed): &(Group, usize)) -> bool {
-        let others = || self.sources.iter().filter(|source| group.contains(&source.id));
-        let read = others().filter(|source| source.is_read && source.is_new == Some(false)).count();
-        (read >= *needed && !self.reads_all)
-            || others().all(|source| source.is_read || source.is_gone)
+    fn is_complete(&self, Range { owners, needed, bearable }: &Range) -> bool {
+        let others = || self.sources.iter().filter(|source| owners.before.contains(&source.id));
+        let whole = others().filter(|it| it.is_read && it.is_new == Some(false)).count();
+        let unread = || others().filter(|source| !source.is_read);
+        if whole >= *needed && !self.reads_all {
+            return unread().all(|it| owners.after.contains(&it.id) || it.was_lost || it.is_gone);
+        }
+        let is_bearable = owners.before.len() - whole <= *bearable;
+        unread().all(|source| source.is_gone && is_bearable)
     }
 
     /// Whether this node does not know yet what it should answer for a key with these owners.
@@ -177,8 +202,8 @@ impl Bootstrap {
         if !self.is_new || !owners.contains(&self.own) {
             return false;
         }
-        let owners: Group = owners.iter().copied().collect();
-        let range = self.ranges.iter().find(|(group, _)| *group == owners);
+        let owners: BTreeSet<NodeId> = owners.iter().copied().collect();
+        let range = self.ranges.iter().find(|range| range.owners.before == owners);
         range.is_some_and(|range| !self.is_complete(range))
     }
 
@@ -289,15 +314,7 @@ impl Node {
         }
         let next = self.settings.next.as_ref();
         let leaves = |id| next.is_some_and(|next| !next.members.iter().any(|it| it.id == id));
-        // The change may be taken back, and the node may return with what the lost disk had. So a
-        // member whose disk was empty waits for much longer.
-        let has_failed = |id| self.membership.health(id) == Health::Failed;
-        let is_patient = bootstrap.is_new
-            && self.settings.topology.members.iter().any(|it| it.id == self.settings.id);
-        let is_lost = |id| {
-            leaves(id) && self.membership.is_agreed_down(id) && (!is_patient || has_failed(id))
-        };
-        bootstrap.give_up(now, is_lost);
+        bootstrap.give_up(now, |id| leaves(id) && self.membership.is_agreed_down(id));
         if !bootstrap.is_finished() {
             // A node without space still finds out whether there is anything to read.
             if !(self.replica.lacks_space && bootstrap.has_news) {

@@ -321,6 +321,7 @@ impl Node {
         // A member that gains ranges serves meanwhile. When a node leaves, that may be all of them.
         let is_member = || topology.members.iter().any(|member| member.id == self.settings.id);
         !self.replica.is_read_only()
+            && !self.settings.removed.contains(&self.settings.id)
             && self.bootstrap.as_ref().is_none_or(|it| !it.is_new && is_member())
             && (replication.sloppy && alive() > replication.n / 2
                 || self.routing.has_quorum(is_alive))

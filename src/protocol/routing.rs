@@ -275,16 +275,22 @@ impl Routing {
 
     /// The groups of owners that a node belongs to: one for each range that it owns, and the
     /// committee.
-    pub(super) fn owned(&self, id: NodeId) -> BTreeSet<BTreeSet<NodeId>> {
+    pub(super) fn owned(&self, id: NodeId) -> BTreeSet<Group> {
         let committee = self.committee.iter().copied().collect();
         let groups = self.groups.iter().map(|group| group.before.clone()).chain([committee]);
-        groups.filter(|group| group.contains(&id)).collect()
+        let owned = groups.filter(|group| group.contains(&id));
+        owned.map(|before| Group { after: before.clone(), before }).collect()
     }
 
-    /// The old owners of all ranges that move to a node.
-    pub(super) fn gained(&self, id: NodeId) -> BTreeSet<BTreeSet<NodeId>> {
+    /// The owners of each range, before any change.
+    pub(super) fn owner_sets(&self) -> impl Iterator<Item = &BTreeSet<NodeId>> {
+        self.groups.iter().map(|group| &group.before)
+    }
+
+    /// The owners of all ranges that move to a node.
+    pub(super) fn gained(&self, id: NodeId) -> BTreeSet<Group> {
         let gains = |it: &&Group| it.after.contains(&id) && !it.before.contains(&id);
-        self.groups.iter().filter(gains).map(|group| group.before.clone()).collect()
+        self.groups.iter().filter(gains).cloned().collect()
     }
 
     /// Whether a majority of every range's owners satisfies `is_alive`.

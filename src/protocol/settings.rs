@@ -19,6 +19,8 @@ pub struct Settings {
     pub next: Option<Topology>,
     /// Nodes that have left. Their ids are never used again: an old disk could come back with them.
     pub removed: BTreeSet<NodeId>,
+    /// Which of the leaving nodes need not be read, while ranges move.
+    pub lost: crate::topology::Lost,
     /// The addresses of all members, including this node.
     pub addresses: BTreeMap<NodeId, Address>,
     pub replication: Replication,
@@ -87,6 +89,7 @@ impl Settings {
             topology: Topology::new(1, config.members.iter().map(|it| it.member()).collect()),
             next: None,
             removed: BTreeSet::new(),
+            lost: Default::default(),
             addresses: config.members.iter().map(|it| (it.id, address(it))).collect(),
             replication: config.cluster.replication.clone(),
             timing: config.cluster.timing.clone(),

@@ -18,7 +18,7 @@
 //! A node that receives a message of an older epoch sends its own state back. If a replica is in
 //! another epoch, it refuses the request, and the coordinator tries again after a pause.
 
-use super::bootstrap::Bootstrap;
+use super::bootstrap::{Bootstrap, bearable_losses};
 use super::summary::RecordSummary;
 use super::{Address, ClientTag, Effect, Event, Health, Node, Now, Settings};
 use bytes::Bytes;
@@ -45,6 +45,17 @@ pub struct ClusterState {
     /// Nodes that have left. Their ids are never used again.
     #[serde(default)]
     pub removed: BTreeSet<NodeId>,
+    #[serde(default)]
+    pub lost: Lost,
+}
+
+/// What a change of the members does without.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lost {
+    /// Leaving nodes that were down when the change was asked for.
+    pub nodes: BTreeSet<NodeId>,
+    /// The operator accepts that acknowledged writes are lost with the leaving nodes.
+    pub is_forced: bool,
 }
 
 /// What an operator wants changed.
@@ -54,6 +65,9 @@ pub struct TopologyChange {
     pub leave: Vec<NodeId>,
     /// Take back the change for which ranges still move. A node that must receive some may be lost.
     pub cancel: bool,
+    /// Let nodes leave although acknowledged writes may be lost with them. This also gets a change
+    /// going that waits for them.
+    pub force: bool,
 }
 
 /// A change that this node has proposed.
@@ -75,6 +89,7 @@ impl ClusterState {
             next: settings.next.as_ref().map(|next| next.members.clone()),
             addresses: settings.addresses.iter().map(|(id, at)| (*id, at.clone())).collect(),
             removed: settings.removed.clone(),
+            lost: settings.lost.clone(),
         }
     }
 
@@ -84,6 +99,7 @@ impl ClusterState {
         settings.next = self.next.clone().map(|members| Topology::new(self.epoch, members));
         settings.addresses = self.addresses.iter().cloned().collect();
         settings.removed = self.removed.clone();
+        settings.lost = self.lost.clone();
     }
 
     /// The state in which ranges begin to move.
@@ -96,7 +112,13 @@ impl ClusterState {
             };
         }
         if self.next.is_some() {
-            let what = "ranges still move since the last change of the members".to_string();
+            if change.force && self.leaving() == change.leave.iter().copied().collect() {
+                return Ok(ClusterState { epoch: self.epoch + 1, ..self.clone() });
+            }
+            let what =
+                "ranges still move since the last change of the members (if a node is down, \
+                        start it, or run `quorate cluster cancel`)"
+                    .to_string();
             return Err(Failure::Overloaded { what });
         }
         if let Some((member, _)) =
@@ -131,7 +153,20 @@ impl ClusterState {
         let addresses = addresses.into_iter().collect();
         let (epoch, members) = (self.epoch + 1, self.members.clone());
         let removed = self.removed.clone();
-        Ok(ClusterState { epoch, members, next: Some(next), addresses, removed })
+        Ok(ClusterState {
+            epoch,
+            members,
+            next: Some(next),
+            addresses,
+            removed,
+            lost: Lost::default(),
+        })
+    }
+
+    /// The members that are none after the change.
+    fn leaving(&self) -> BTreeSet<NodeId> {
+        let next = self.next.as_ref().unwrap_or(&self.members);
+        self.members.iter().filter(|member| !next.contains(member)).map(|it| it.id).collect()
     }
 
     /// The state after all ranges have moved.
@@ -146,7 +181,14 @@ impl ClusterState {
             self.addresses.iter().cloned().partition(|(id, _)| stays(id));
         let removed = self.removed.iter().copied().chain(leave.into_iter().map(|(id, _)| id));
         let removed = removed.collect();
-        ClusterState { epoch: self.epoch + 1, members, next: None, addresses: stay, removed }
+        ClusterState {
+            epoch: self.epoch + 1,
+            members,
+            next: None,
+            addresses: stay,
+            removed,
+            lost: Lost::default(),
+        }
     }
 
     /// Whether a node is a member, or becomes one.
@@ -187,28 +229,38 @@ impl Node {
 
     /// The state in which the ranges of this change begin to move, if it is allowed now.
     fn allowed(&self, change: TopologyChange) -> Result<ClusterState, Failure> {
-        let changed = self.cluster_state().changed(change, self.settings.replication.n);
-        changed.and_then(|state| self.all_are_clean(state))
-    }
-
-    /// Refuses a change while a node that stays may still have records of a range that it gave
-    /// away. If it got that range back, deleted keys would come back, too.
-    fn all_are_clean(&self, state: ClusterState) -> Result<ClusterState, Failure> {
-        let epoch = self.routing.epoch();
-        if epoch == 1 || state.next.is_none() {
+        let is_forced = change.force;
+        let mut state = self.cluster_state().changed(change, self.settings.replication.n)?;
+        if state.next.is_none() {
             return Ok(state);
         }
-        let stays = |id: &NodeId| state.next.iter().flatten().any(|member| member.id == *id);
-        let mut members = state.members.iter().map(|member| member.id).filter(stays);
-        match members.find(|id| self.membership.epoch_of(*id) < epoch) {
-            None => Ok(state),
-            Some(id) => {
-                let what = format!(
-                    "{id} is down, cannot read its data, or still removes what it gave away"
-                );
-                Err(Failure::Overloaded { what })
+        let (leaving, epoch) = (state.leaving(), self.routing.epoch());
+        let mut staying = state.members.iter().map(|it| it.id).filter(|id| !leaving.contains(id));
+        // If a node got a range back of which it still has records, deleted keys would come back.
+        let is_unclean = |id: &NodeId| epoch > 1 && self.membership.epoch_of(*id) < epoch;
+        if let Some(id) = staying.find(is_unclean).filter(|_| !is_forced) {
+            let what =
+                format!("{id} is down, cannot read its data, or still removes what it gave away");
+            return Err(Failure::Overloaded { what });
+        }
+        let is_lost = |id: &NodeId| is_forced || self.membership.health(*id).is_down();
+        state.lost = Lost { nodes: leaving.into_iter().filter(is_lost).collect(), is_forced };
+        self.keeps_all_writes(&state.lost).map(|()| state)
+    }
+
+    /// Refuses to give up on so many owners of a range that they alone may have a write.
+    fn keeps_all_writes(&self, lost: &Lost) -> Result<(), Failure> {
+        for owners in self.routing.owner_sets().filter(|_| !lost.is_forced) {
+            let down: Vec<_> = owners.intersection(&lost.nodes).map(NodeId::to_string).collect();
+            if down.len() > bearable_losses(&self.settings, owners.len()) {
+                return Err(Failure::Invalid(format!(
+                    "acknowledged writes may be only on nodes that are down: {}. Start them before \
+                     they leave, or accept the loss with `quorate cluster leave --force`",
+                    down.join(", ")
+                )));
             }
         }
+        Ok(())
     }
 
     fn propose(

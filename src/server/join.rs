@@ -46,6 +46,7 @@ fn common_settings(config: &NodeConfig) -> Layout {
 pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
     let change = MembersChange {
         cancel: false,
+        force: false,
         join: config.members.iter().find(|member| member.id == config.id).map(|member| {
             MemberStatus {
                 id: member.id.0,
@@ -119,7 +120,8 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
     let stopping = || Status::unavailable(STOPPING);
     let report = node.report().await.ok_or_else(stopping)?;
     let members = report.members;
-    let mut change = TopologyChange { cancel: asked.cancel, ..TopologyChange::default() };
+    let mut change =
+        TopologyChange { cancel: asked.cancel, force: asked.force, ..TopologyChange::default() };
     let leaving = asked.leave.iter().copied().map(NodeId);
     if let Some(new) = &asked.join {
         check_settings(node, &asked.settings)?;
@@ -129,11 +131,17 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
                 asked.leave.contains(&it.id.0) && it.health.is_alive()
             };
             if let Some(healthy) = report.node.members.iter().find(is_up) {
-                return Err(Status::failed_precondition(format!(
-                    "{} is up, and `replaces` is for a node that is lost; is that its `id`? To \
+                // Only a node that does not answer may turn out to be lost.
+                let answers = connect(&healthy.grpc).await.is_ok();
+                let code = if answers { Code::InvalidArgument } else { Code::FailedPrecondition };
+                return Err(Status::new(
+                    code,
+                    format!(
+                        "{} is up, and `replaces` is for a node that is lost; is that its `id`? To \
                      remove it, run `quorate cluster leave`",
-                    healthy.id
-                )));
+                        healthy.id
+                    ),
+                ));
             }
             change.join.push(new);
             change.leave.extend(leaving);
@@ -142,6 +150,13 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
         change.leave.extend(leaving);
     }
     if change != TopologyChange::default() {
+        let mut staying = report.node.members.iter().filter(|it| !change.leave.contains(&it.id));
+        if let Some(down) =
+            staying.find(|it| it.health.is_down() && members.next.is_none() && !change.cancel)
+        {
+            let why = "is down, and the change could not end without it; start it, or take it out";
+            return Err(Status::unavailable(format!("{} {why}", down.id)));
+        }
         let (reply, answered) = oneshot::channel();
         let sent = node.inbox.send(Inbound::Change { change, reply }).await;
         sent.map_err(|_| stopping())?;
@@ -149,6 +164,7 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
             Reply::Failed(failure @ Failure::Invalid(_)) => {
                 return Err(Status::invalid_argument(failure.to_string()));
             }
+            Reply::Failed(Failure::Overloaded { what }) => return Err(Status::unavailable(what)),
             Reply::Failed(failure) => return Err(Status::unavailable(failure.to_string())),
             Reply::Written { .. } | Reply::Read(_) => {}
         }

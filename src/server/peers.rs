@@ -321,7 +321,10 @@ impl Peers {
             ));
         }
         let Some(known) = self.known.get_mut(&from) else {
-            return refused(format!("node {from} is not in the member list of node {id}"));
+            return refused(format!(
+                "node {from} is not in the member list of node {id}; if that lasts, start {id} \
+                 with the address of a member under `join`"
+            ));
         };
         if let Some(incoming) = self.incoming.get_mut(slot)
             && incoming.from.replace(from).is_none()

@@ -8,7 +8,7 @@ use tokio::sync::SetOnce;
 
 /// Why a running node is not ready.
 pub const NOT_READY: &str = "too few replicas of some range are alive, or this node cannot write \
-                             to its disk or still reads its data";
+                             to its disk, still reads its data, or has left";
 
 /// Published by the driver, read by everyone.
 pub struct Shared {

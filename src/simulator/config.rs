@@ -72,6 +72,7 @@ impl Config {
             topology: topology.clone(),
             next: None,
             removed: Default::default(),
+            lost: Default::default(),
             addresses: addresses.clone(),
             replication: self.cluster.replication.clone(),
             timing: self.cluster.timing.clone(),

@@ -275,6 +275,9 @@ pub struct MembersChange {
     /// Take back the change that is going on.
     #[prost(bool, tag = "4")]
     pub cancel: bool,
+    /// Let nodes leave although acknowledged writes may be lost with them.
+    #[prost(bool, tag = "5")]
+    pub force: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct MembersReply {

@@ -103,7 +103,7 @@ structs! {
         id, incarnation, grpc, http, verdict, score, weight, rack, data_center, owns_first,
         owns_any, change
     }
-    MembersChange { join, settings, leave, cancel }
+    MembersChange { join, settings, leave, cancel, force }
     MembersReply { state, fingerprint }
 }
 

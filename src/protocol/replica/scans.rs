@@ -119,7 +119,9 @@ impl Replica {
 /// does not own it any more.
 fn kept(ctx: &mut StepContext, place: &Bytes, record: &Bytes) -> u64 {
     let key = storage::client_key(place);
-    if !is_owned(ctx, &key) && !key.starts_with(SYSTEM_PREFIX) {
+    // A node that has left keeps its data: if it was taken for lost, nobody else may have it.
+    let has_left = ctx.settings.removed.contains(&ctx.settings.id);
+    if !is_owned(ctx, &key) && !key.starts_with(SYSTEM_PREFIX) && !has_left {
         ctx.counters.cleaned_up += 1;
         ctx.reached(Branch::CleanedUp);
         for key in [storage::tombstone_key(place), place.clone()] {

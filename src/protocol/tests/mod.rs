@@ -105,6 +105,7 @@ fn settings(members: u64, n: usize) -> Settings {
         topology: Topology::new(1, ids.clone().map(Member::new).collect()),
         next: None,
         removed: Default::default(),
+        lost: Default::default(),
         addresses: ids
             .map(|id| (id, Address { grpc: format!("{id}:1"), http: format!("{id}:2") }))
             .collect(),

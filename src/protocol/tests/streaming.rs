@@ -42,3 +42,28 @@ fn members_stay_ready_while_a_node_leaves_and_read_only_what_they_gain() {
     let streamed: u64 = (1..=3).map(|id| cluster.counters(id).streamed_bytes).sum();
     assert!((1.9..3.1).contains(&(streamed as f64 / moves as f64)), "{streamed} for {moves}");
 }
+
+#[test]
+fn a_quorum_of_owners_is_given_up_only_by_force() {
+    use crate::topology::TopologyChange;
+    for were_down in [true, false] {
+        let mut cluster = limited(settings(5, 3), Limits::default());
+        let mut tag = 1_000;
+        let mut leave = |cluster: &mut Cluster, force| {
+            let leave = vec![NodeId(4), NodeId(5)];
+            let change = TopologyChange { leave, force, ..TopologyChange::default() };
+            tag += 1;
+            cluster.step(NodeId(1), Input::Change { tag, change });
+            cluster.wait(tag)
+        };
+        (4..=5).for_each(|id| cluster.crash(NodeId(id)));
+        cluster.run(if were_down { 10_000 * MS } else { 0 });
+        let reply = format!("{:?}", leave(&mut cluster, false));
+        assert_eq!(reply.contains("only on nodes that are down: n4, n5"), were_down, "{reply}");
+        cluster.run(60_000 * MS);
+        assert_eq!(cluster.node(1).cluster_state().members.len(), 5);
+        token(leave(&mut cluster, true));
+        cluster.run(40_000 * MS);
+        assert_eq!(cluster.node(1).cluster_state().members.len(), 3);
+    }
+}

@@ -170,7 +170,7 @@ impl Generator {
                 let node = NodeId(self.nodes.into());
                 let change = self.range(1..=10);
                 self.add(match change {
-                    1..=3 => Statement::Leave { node },
+                    1..=3 => Statement::Leave { node, force: false },
                     4 => Statement::CancelChange,
                     _ => Statement::Join { node },
                 });

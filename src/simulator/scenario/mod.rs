@@ -84,6 +84,8 @@ pub enum Statement {
     },
     Leave {
         node: NodeId,
+        /// Although writes may be lost with it.
+        force: bool,
     },
     /// An operator takes the change of the members back that is going on.
     CancelChange,

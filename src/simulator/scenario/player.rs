@@ -345,7 +345,7 @@ fn inject(world: &mut World, fault: &Statement) -> Result<(), InvalidAction> {
         Statement::Crash { node, how } => world.crash(node, how)?,
         Statement::Start { node, options } => world.start(node, options)?,
         Statement::Join { node } => world.join(node)?,
-        Statement::Leave { node } => world.leave(node)?,
+        Statement::Leave { node, force } => world.leave(node, force)?,
         Statement::CancelChange => world.cancel_change(),
         Statement::Pause { node } => world.pause(node)?,
         Statement::Resume { node } => world.resume(node)?,

@@ -131,7 +131,7 @@ fn on_nodes() -> impl Strategy<Value = Statement> {
         }),
         any_node().prop_map(|node| Statement::Pause { node }),
         any_node().prop_map(|node| Statement::Join { node }),
-        any_node().prop_map(|node| Statement::Leave { node }),
+        (any_node(), any::<bool>()).prop_map(|(node, force)| Statement::Leave { node, force }),
         Just(Statement::CancelChange),
         any_node().prop_map(|node| Statement::Resume { node }),
         (any_node(), any_us(), any::<bool>()).prop_map(|(node, us, back)| {

@@ -28,9 +28,9 @@ impl World {
     ///
     /// # Errors
     /// As for [`World::join`].
-    pub fn leave(&mut self, id: NodeId) -> Result<(), InvalidAction> {
+    pub fn leave(&mut self, id: NodeId, force: bool) -> Result<(), InvalidAction> {
         self.check(id)?;
-        self.change(id, TopologyChange { leave: vec![id], ..TopologyChange::default() });
+        self.change(id, TopologyChange { leave: vec![id], force, ..TopologyChange::default() });
         Ok(())
     }
 

@@ -1,5 +1,5 @@
-# n5 is lost, and so is the disk of n4. Once n5 has failed, n4 takes what the other owners have, and the
-# change ends.
+# n5 is lost, and so is the disk of n4. Some writes may be only on n5, so the change waits until it is
+# forced.
 cluster nodes=5 n=3 heartbeat=1s gossip=1s judge=1s
 tick 1s
 put n1 k1 red
@@ -10,7 +10,9 @@ crash n5
 crash n4
 restart n4 empty
 leave n5
-tick 11min
+tick 2min
+force_leave n5
+tick 40s
 get n1 k1
 get n1 k2
 get n1 k3
@@ -34,19 +36,19 @@ get n1 k4
   5000.000 ms  n2 marks n5 down
   5000.000 ms  n3 marks n5 down
  11002.200 ms  n4 marks n5 down
- 36000.000 ms  n1 has read its data from the other owners
- 36000.000 ms  n2 has read its data from the other owners
- 36000.000 ms  n3 has read its data from the other owners
-605002.200 ms  n4 counts n5 as failed
-606000.000 ms  n1 counts n5 as failed
-606000.000 ms  n2 counts n5 as failed
-606000.000 ms  n3 counts n5 as failed
-635002.200 ms  n4 has read its data from the other owners
-636001.100 ms  n1 lives in epoch 3
-636001.300 ms  n2 lives in epoch 3
-636001.300 ms  n3 lives in epoch 3
-636001.300 ms  n4 lives in epoch 3
-661002.600 ms  n1 get k1: red (quorum, 2 of 3) after 0.400 ms
-661003.000 ms  n1 get k2: red (quorum, 2 of 3) after 0.400 ms
-661003.400 ms  n1 get k3: red (quorum, 2 of 3) after 0.400 ms
-661003.800 ms  n1 get k4: red (quorum, 2 of 3) after 0.400 ms
+121003.300 ms  n1 lives in epoch 3
+121003.500 ms  n2 lives in epoch 3
+121003.500 ms  n3 lives in epoch 3
+121003.500 ms  n4 lives in epoch 3
+152000.000 ms  n1 has read its data from the other owners
+152000.000 ms  n2 has read its data from the other owners
+152000.000 ms  n3 has read its data from the other owners
+152000.200 ms  n4 has read its data from the other owners
+153001.100 ms  n1 lives in epoch 4
+153001.300 ms  n2 lives in epoch 4
+153001.300 ms  n3 lives in epoch 4
+153001.300 ms  n4 lives in epoch 4
+161002.600 ms  n1 get k1: red (quorum, 2 of 3) after 0.400 ms
+161003.000 ms  n1 get k2: red (quorum, 2 of 3) after 0.400 ms
+161003.400 ms  n1 get k3: red (quorum, 2 of 3) after 0.400 ms
+161003.800 ms  n1 get k4: red (quorum, 2 of 3) after 0.400 ms
