@@ -79,3 +79,22 @@ fn what_replicas_took_while_they_were_apart_can_be_read_and_replaced() {
     assert_eq!(merged.status, 200, "{}", merged.text());
     assert_eq!(cluster.request(3, "GET", "/v1/kv/cart?r=3", &[], b"").text(), "merged");
 }
+
+#[test]
+fn responses_that_nobody_reads_are_bounded() {
+    use std::io::{Read, Write};
+    let cluster = Cluster::start(1, &format!("replication: {{n: 1}}\n  {SETTINGS}"));
+    assert_eq!(put(&cluster, 1, "/v1/kv/k", 16 * MIB).status, 200);
+    let ask = |_| {
+        let (mut stream, mut head) =
+            (std::net::TcpStream::connect(cluster.http(1)).unwrap(), [0; 12]);
+        stream.write_all(b"GET /v1/kv/k HTTP/1.1\r\nHost: a\r\n\r\n").unwrap();
+        stream.read_exact(&mut head).unwrap();
+        (&head != b"HTTP/1.1 429").then_some(stream)
+    };
+    let unread: Vec<_> = (0..100).map_while(ask).collect();
+    assert!((20..100).contains(&unread.len()), "{}", unread.len());
+    assert_eq!(put(&cluster, 1, "/v1/kv/small", 5).status, 200);
+    drop(unread);
+    common::until("large values are served again", || ask(0).is_some());
+}

@@ -127,6 +127,15 @@ pub enum Effect {
 }
 
 impl Effect {
+    /// Whether it hands on what was read. That may be done before earlier effects.
+    pub fn answers_read(&self) -> bool {
+        matches!(
+            self,
+            Effect::Send { message: Message::Found { .. }, .. }
+                | Effect::Reply { reply: Reply::Read(_), .. }
+        )
+    }
+
     /// Saves something of the node's own state. Nobody waits for it.
     pub(crate) fn note(key: Bytes, record: Bytes) -> Effect {
         Effect::Save { ticket: 0, key, record, expires_s: 0 }

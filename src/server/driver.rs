@@ -328,6 +328,10 @@ impl Driver {
             Effect::Load { ticket, key } => {
                 if let Some(result) = self.storage.load(ticket, key) {
                     self.step(now, Input::Loaded { ticket, result });
+                    // Otherwise all that a round reads would be in memory at once.
+                    if let Some(answer) = self.state.effects.pop_if(|it| it.answers_read()) {
+                        self.apply(now, answer);
+                    }
                 }
             }
             Effect::Scan { ticket, after, until, limit, bytes } => {

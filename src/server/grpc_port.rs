@@ -115,7 +115,7 @@ impl GrpcPort {
     }
 
     async fn serve(&self, mut stream: TcpStream) -> io::Result<()> {
-        let mut frames = Frames::default();
+        let mut frames = Frames::accepted();
         let first = match receive(&mut stream, &mut frames).await {
             Ok(first) => first,
             Err(error) => return refuse(&mut stream, error).await,

@@ -22,6 +22,7 @@ pub struct NodeHandle {
     pub shared: Arc<Shared>,
     pub config: NodeConfig,
     pub storage: Arc<super::storage::Storage>,
+    pub bodies: super::http::Budget,
 }
 
 impl NodeHandle {

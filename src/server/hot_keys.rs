@@ -49,6 +49,8 @@ impl HotKeys {
                 (counter.count, counter.excess) = (counter.count / 2, counter.excess / 2);
             }
         }
+        // It may be longer than any key that is allowed.
+        let key = &key[..key.len().min(1_024)];
         if let Some(counter) = self.counters.iter_mut().find(|counter| counter.key == key) {
             counter.count += 1;
             return;

@@ -13,6 +13,9 @@ const UNREAD_BYTES: usize = if cfg!(test) { 1 << 20 } else { 64 << 20 };
 /// If even more wait, the values that it has asked for are not kept for it.
 const REPLIES_BYTES: usize = 4 * UNREAD_BYTES;
 
+/// If all sessions together hold more, those that hold most are closed.
+const ALL_BYTES: usize = 2 * REPLIES_BYTES;
+
 /// By what part of the time that passes two clocks may drift apart: one in so many.
 const DRIFT_ONE_IN: u64 = 2_000;
 
@@ -32,6 +35,16 @@ struct Session {
 }
 
 impl Session {
+    fn bytes(&self) -> usize {
+        self.outbox.bytes() + self.socket.bytes()
+    }
+
+    fn abandon(&mut self) {
+        (self.closing, self.broken) = (true, true);
+        self.outbox.clear();
+        self.socket.discard();
+    }
+
     /// Whether nothing waits for the client any more.
     fn is_sent(&self) -> bool {
         self.broken || (self.outbox.is_empty() && self.socket.is_idle())
@@ -45,6 +58,8 @@ pub struct Sessions {
     dirty: Vec<SessionId>,
     /// Sessions that may be read again.
     pub resumed: Vec<SessionId>,
+    /// Bytes that were added since all sessions were last summed up.
+    grown: usize,
 }
 
 impl Sessions {
@@ -69,10 +84,31 @@ impl Sessions {
         if session.paused {
             return false;
         }
-        session.socket.receive(buffer).unwrap_or_else(|_| {
+        let (before, received) = (session.bytes(), session.socket.receive(buffer));
+        self.grew(id, before);
+        received.unwrap_or_else(|_| {
             self.close(id);
             false
         })
+    }
+
+    /// A session had `before` bytes. Keeps all together below [`ALL_BYTES`].
+    fn grew(&mut self, id: SessionId, before: usize) {
+        self.grown += self.open[id].bytes().saturating_sub(before);
+        if self.grown < ALL_BYTES / 32 {
+            return;
+        }
+        self.grown = 0;
+        let mut all: usize = self.open.iter().map(|(_, session)| session.bytes()).sum();
+        while all > ALL_BYTES
+            && let Some((id, largest)) = self.open.iter_mut().max_by_key(|(_, it)| it.bytes())
+        {
+            let bytes = largest.bytes();
+            tracing::warn!(bytes, "clients hold too much memory; closed the one that held most");
+            largest.abandon();
+            self.dirty.push(id);
+            all -= bytes;
+        }
     }
 
     /// The next frame that was received.
@@ -108,7 +144,7 @@ impl Sessions {
     }
 
     pub fn send_frame(&mut self, id: SessionId, frame: Batch) {
-        if let Some(session) = self.open.get_mut(id) {
+        if let Some(session) = self.open.get_mut(id).filter(|session| !session.broken) {
             session.outbox.push_frame(frame);
             self.dirty.push(id);
         }
@@ -150,13 +186,14 @@ impl Sessions {
             let what = "this client does not read its replies fast enough".to_string();
             reply = Reply::Failed(Failure::Overloaded { what });
         }
-        let is_first = session.outbox.is_empty();
+        let (is_first, before) = (session.outbox.is_empty(), session.bytes());
         if !session.broken {
             session.outbox.push(&(tag, reply));
         }
         if is_first || session.closing {
             self.dirty.push(id);
         }
+        self.grew(id, before);
     }
 
     /// Sends the round's replies: one system call for each client.
@@ -168,8 +205,7 @@ impl Sessions {
                 frame.seal(&());
             });
             if sent.is_err() {
-                (session.closing, session.broken) = (true, true);
-                session.outbox.clear();
+                session.abandon();
             }
             let is_over = session.closing && session.outstanding == 0 && session.is_sent();
             if session.paused && session.outbox.bytes() <= UNREAD_BYTES {
@@ -252,6 +288,19 @@ mod tests {
         assert_eq!(replies(&mut client), Some(vec![(2, reply())]));
         assert!(client.receive(&mut [0]).is_err());
         assert_eq!((sessions.len(), sessions.next_id()), (0, id), "the slot is used again");
+    }
+
+    #[test]
+    fn many_clients_that_do_not_read_are_closed_and_a_modest_one_is_not() {
+        let mut sessions = Sessions::default();
+        let mut clients: Vec<_> = (0..20).map(|_| open(&mut sessions)).collect();
+        for (id, _) in &clients {
+            let context = vec![0; if *id == 0 { 1 } else { UNREAD_BYTES }].into();
+            sessions.reply(*id, 1, Reply::Written { context, stand_ins: 0 });
+        }
+        sessions.flush();
+        assert_eq!(sessions.len(), ALL_BYTES / UNREAD_BYTES);
+        assert!(replies(&mut clients[0].1).is_some());
     }
 
     #[test]

@@ -91,6 +91,7 @@ impl Socket {
                 }
             }
             if !outbox.next(&mut self.frame) {
+                self.sent = self.frame.len();
                 return Ok(());
             }
             self.sent = 0;
@@ -98,6 +99,16 @@ impl Socket {
                 stamp(&mut self.frame);
             }
         }
+    }
+
+    /// What is partly received or partly sent.
+    pub fn bytes(&self) -> usize {
+        self.frames.bytes() + self.frame.len()
+    }
+
+    /// Forgets that. Nothing can be sent or received afterwards.
+    pub fn discard(&mut self) {
+        (self.frames, self.frame, self.sent) = Default::default();
     }
 
     /// Whether the socket has taken all that it was given.

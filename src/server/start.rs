@@ -193,12 +193,12 @@ impl Running {
             state: State::new(effects),
         };
         let driver = tokio::task::spawn_blocking(move || driver.run());
-
         let node = Arc::new(NodeHandle {
             inbox: inbox.clone(),
             shared: Arc::clone(&shared),
             config,
             storage: Arc::clone(&storage),
+            bodies: http::Budget::default(),
         });
         tokio::spawn(watch_space(Arc::clone(&node)));
         let grpc = serve_grpc(listeners.grpc, &node, &closing, &ended);
@@ -298,11 +298,7 @@ fn serve_http(
     node: Arc<NodeHandle>,
     closing: &CancellationToken,
 ) -> JoinHandle<io::Result<()>> {
-    let listener = listener.tap_io(|stream| {
-        if let Err(error) = stream.set_nodelay(true) {
-            tracing::debug!("TCP_NODELAY: {error}");
-        }
-    });
+    let listener = listener.tap_io(|stream| super::grpc_port::tune(stream));
     let until = closing.clone().cancelled_owned();
     let server = axum::serve(listener, http::router(node)).with_graceful_shutdown(until);
     tokio::spawn(server.into_future())

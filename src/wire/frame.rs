@@ -95,8 +95,8 @@ pub enum BadFrame {
     OtherFormat(u8),
     #[error("frames of kind {0}, which this version of quorate does not know")]
     OtherKind(u8),
-    #[error("a frame of {0} bytes; allowed: {BODY_BYTES}")]
-    TooLong(usize),
+    #[error("a frame of {0} bytes; allowed: {1}")]
+    TooLong(usize, usize),
     #[error("a frame was damaged on its way")]
     Damaged,
 }
@@ -242,9 +242,21 @@ impl Frame {
 #[derive(Debug, Default)]
 pub struct Frames {
     buffer: BytesMut,
+    /// Whether a stranger's first frame is next. Only that of a node is large.
+    is_greeting: bool,
 }
 
 impl Frames {
+    /// For a connection that was just accepted.
+    pub fn accepted() -> Frames {
+        Frames { is_greeting: true, ..Frames::default() }
+    }
+
+    /// What was received of the next frames.
+    pub fn bytes(&self) -> usize {
+        self.buffer.len()
+    }
+
     /// Where the next bytes of the socket are appended.
     pub fn room(&mut self) -> &mut BytesMut {
         if self.buffer.capacity() - self.buffer.len() < ROOM_BYTES / 8 {
@@ -274,14 +286,20 @@ impl Frames {
         }
         let kind = Kind::ALL.into_iter().find(|kind| *kind as u8 == header[3]);
         let kind = kind.ok_or(BadFrame::OtherKind(header[3]))?;
-        if length > BODY_BYTES {
-            return Err(BadFrame::TooLong(length));
+        let most = if self.is_greeting && kind != Kind::Messages { ROOM_BYTES } else { BODY_BYTES };
+        if length > most {
+            return Err(BadFrame::TooLong(length, most));
         }
         if self.buffer.len() < HEADER_BYTES + length {
             return Ok(None);
         }
+        self.is_greeting = false;
         self.buffer.advance(HEADER_BYTES);
         let body = self.buffer.split_to(length).freeze();
+        if length > 4 * ROOM_BYTES {
+            // An idle connection must not keep the memory of a large frame.
+            self.buffer = BytesMut::from(&self.buffer[..]);
+        }
         match checksum(&body) == sum {
             true => Ok(Some(Frame { kind, body })),
             false => Err(BadFrame::Damaged),

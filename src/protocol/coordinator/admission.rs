@@ -18,10 +18,10 @@
 //! * Writes to linearizable keys are bounded by `limits.in_flight` alone.
 
 use crate::step_context::StepContext;
-use quorate_api::Failure;
+use quorate_api::{Failure, Message, Refused, RequestId};
 use quorate_strategies::KeyHash;
 use quorate_strategies::conflict::Change;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::hash::BuildHasher;
 
 /// So many bytes may always wait.
@@ -31,7 +31,24 @@ const OVERHEAD_BYTES: u64 = 128;
 /// Only a write can show that the queue is gone. So one is admitted at least this often.
 const PROBE_US: u64 = 100_000;
 
+/// What replicas have answered to unfinished requests is bounded, if it is large.
+const HELD_BYTES: usize = 256 << 20;
+const LARGE_BYTES: usize = 2 << 10;
+const LEVELS: usize = 8;
+
 pub(super) struct Admission {
+    /// One for each number of replicas that writes wait for. A slow replica fills only that of ALL.
+    queues: [Queue; LEVELS],
+    /// The present second, and its requests by the hash of their key.
+    second: u64,
+    requests: HashMap<u64, u32, KeyHash>,
+    /// The bytes of large records that each request holds, and their sum.
+    held: BTreeMap<RequestId, usize>,
+    held_bytes: usize,
+}
+
+#[derive(Default)]
+struct Queue {
     /// Of the writes whose clients wait.
     bytes: u64,
     /// The recent throughput: bytes that were done, and for how long writes waited meanwhile.
@@ -42,23 +59,21 @@ pub(super) struct Admission {
     ended_us: u64,
     /// When a write was last quick, or none waited.
     quick_us: u64,
-    /// The present second, and its requests by the hash of their key.
-    second: u64,
-    requests: HashMap<u64, u32, KeyHash>,
 }
 
 /// When a write was admitted, and its size.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Admitted {
     pub at_us: u64,
+    level: usize,
     bytes: u64,
 }
 
 impl Admission {
     pub fn new(seed: u64) -> Self {
         let requests = HashMap::with_hasher(KeyHash::seeded(seed));
-        let [bytes, done_bytes, busy_us, admitted_us, ended_us, quick_us, second] = [0; 7];
-        Admission { bytes, done_bytes, busy_us, admitted_us, ended_us, quick_us, second, requests }
+        let (queues, held) = Default::default();
+        Admission { queues, second: 0, requests, held, held_bytes: 0 }
     }
 
     /// Counts a request for a key, and refuses it above the rate limit.
@@ -76,7 +91,51 @@ impl Admission {
     }
 
     /// Admits a write, unless it would wait for too long. [`Self::ended`] must follow.
-    pub fn admit(&mut self, ctx: &StepContext, change: &Change) -> Result<Admitted, Failure> {
+    pub fn admit(
+        &mut self,
+        ctx: &StepContext,
+        change: &Change,
+        needed: u32,
+    ) -> Result<Admitted, Failure> {
+        let level = needed as usize % LEVELS;
+        let bytes = self.queues[level].admit(ctx, change)?;
+        Ok(Admitted { at_us: ctx.now.mono_us, level, bytes })
+    }
+
+    /// The client of a write has its reply.
+    pub fn ended(&mut self, ctx: &StepContext, write: Admitted, is_done: bool) {
+        self.queues[write.level].ended(ctx, write, is_done);
+    }
+
+    /// Takes the answer of a replica, if there is room for its record until [`Self::release`].
+    /// Otherwise a read is refused, and a new version counts as lost on its way.
+    pub fn hold(&mut self, id: RequestId, answer: Message) -> Option<Message> {
+        let bytes = match &answer {
+            Message::Found { record: Some(record), .. } | Message::Applied { record, .. } => {
+                record.encoded_len()
+            }
+            _ => 0,
+        };
+        if bytes >= LARGE_BYTES {
+            // Those that hold something may go further, so that they can end.
+            let most = if self.held.contains_key(&id) { HELD_BYTES } else { HELD_BYTES / 2 };
+            if self.held_bytes > most {
+                let is_read = matches!(answer, Message::Found { .. });
+                return is_read.then_some(Message::Refused { id, reason: Refused::Overloaded });
+            }
+            *self.held.entry(id).or_default() += bytes;
+            self.held_bytes += bytes;
+        }
+        Some(answer)
+    }
+
+    pub fn release(&mut self, id: RequestId) {
+        self.held_bytes -= self.held.remove(&id).unwrap_or(0);
+    }
+}
+
+impl Queue {
+    fn admit(&mut self, ctx: &StepContext, change: &Change) -> Result<u64, Failure> {
         let now_us = ctx.now.mono_us;
         if self.bytes == 0 {
             self.quick_us = now_us;
@@ -92,11 +151,10 @@ impl Admission {
         };
         self.bytes += bytes;
         self.admitted_us = now_us;
-        Ok(Admitted { at_us: now_us, bytes })
+        Ok(bytes)
     }
 
-    /// The client of a write has its reply.
-    pub fn ended(&mut self, ctx: &StepContext, write: Admitted, is_done: bool) {
+    fn ended(&mut self, ctx: &StepContext, write: Admitted, is_done: bool) {
         self.bytes -= write.bytes;
         let now_us = ctx.now.mono_us;
         let busy_us = now_us - std::mem::replace(&mut self.ended_us, now_us).max(write.at_us);

@@ -204,6 +204,9 @@ impl Coordinator {
         if id == UNTRACKED {
             return;
         }
+        let is_pending = self.pending.contains(id);
+        let held = if is_pending { self.admission.hold(id, message) } else { Some(message) };
+        let Some(message) = held else { return };
         self.touch(ctx, id, |pending, ctx| pending.answer(ctx, id, from, message));
     }
 
@@ -314,6 +317,7 @@ impl Coordinator {
             (FollowUp::AttemptAgain, pending) => {
                 let count = if pending.is_write() { &mut self.writes } else { &mut self.reads };
                 *count -= 1;
+                self.admission.release(id);
                 self.pending.remove(id)
             }
             (FollowUp::LookAt(at_us), _) => {
@@ -368,6 +372,7 @@ impl Coordinator {
     /// A request has ended. Owners that missed its write get a hint.
     fn remove(&mut self, ctx: &mut StepContext, id: RequestId) {
         let Some(pending) = self.pending.remove(id) else { return };
+        self.admission.release(id);
         let Pending::Write(write) = pending else { return };
         write.count_unacknowledged(ctx);
         let Some((participants, stored)) = write.stored_by() else { return };

@@ -125,7 +125,7 @@ impl Write {
         let timing = &ctx.settings.timing;
         let timeout_ms = client.timeout_ms.unwrap_or(timing.write_timeout_ms);
         Ok(Write {
-            admitted: admission.admit(ctx, &change)?,
+            admitted: admission.admit(ctx, &change, quorum.progress(alive).1)?,
             client,
             change,
             context,

@@ -1,8 +1,9 @@
 //! One change to the record of a key: a new version, a merge, or a step of Paxos.
 
-use super::arrivals::Arrivals;
 use super::latch::{Job, Latch, Work};
-use super::{Change, Confirmation, Save, acceptor, is_expired, refuse, tombstones};
+use super::{
+    Change, Confirmation, RESTORED, Save, Saves, acceptor, is_expired, refuse, tombstones,
+};
 use crate::step_context::StepContext;
 use crate::table::Table;
 use crate::{Effect, storage, summary};
@@ -15,17 +16,23 @@ use quorate_strategies::conflict::{Record, Stamp};
 /// a network partition.
 const RECORD_BYTES: usize = (32 << 20) - (128 << 10);
 
+/// The most that may wait for the disk. A small change to a large record saves all of it again.
+const UNSAVED_BYTES: usize = 192 << 20;
+
 /// Makes one change to the newest record of a key. Saves the result if it differs.
 pub(super) fn make_change(
     ctx: &mut StepContext,
     latch: &mut Latch,
-    (saves, arrivals): (&mut Table<Save>, &mut Arrivals),
+    Saves { open: saves, bytes: unsaved, arrivals }: &mut Saves,
     key: &Bytes,
     work: Work,
 ) {
     let Work { from, id, sent_us, expires_us, job } = work;
     if is_expired(ctx, expires_us) {
         return refuse(ctx, from, id, Refused::Expired);
+    }
+    if *unsaved > UNSAVED_BYTES && id != RESTORED {
+        return refuse(ctx, from, id, Refused::Overloaded);
     }
     let held = latch.record.as_ref();
     let is_linearizable = ctx.is_linearizable(&storage::client_key(key));
@@ -75,7 +82,9 @@ pub(super) fn make_change(
     if !ctx.resolver.needs_record() {
         arrivals.note(key, ctx.now.mono_us);
     }
-    latch.last_save = saves.insert(Save { key: key.clone(), request: change, also: Vec::new() });
+    let (bytes, also) = (record.encoded_len(), Vec::new());
+    *unsaved += bytes;
+    latch.last_save = saves.insert(Save { key: key.clone(), bytes, request: change, also });
     latch.saves += 1;
     save(ctx, latch, key, record, is_linearizable);
 }

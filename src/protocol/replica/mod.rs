@@ -51,9 +51,7 @@ use std::collections::HashMap;
 pub(super) struct Replica {
     latches: HashMap<Bytes, Latch, KeyHash>,
     loads: Table<Load>,
-    saves: Table<Save>,
-    /// `lww` only.
-    arrivals: Arrivals,
+    saves: Saves,
     /// Changes that wait in latches until the record is loaded.
     queued: usize,
     /// The most loads, saves and queued changes. Further requests are refused as "overloaded".
@@ -81,9 +79,18 @@ enum Load {
     Summary { epoch: u64 },
 }
 
+struct Saves {
+    open: Table<Save>,
+    /// Of their records.
+    bytes: usize,
+    /// `lww` only.
+    arrivals: Arrivals,
+}
+
 /// A record that is being saved.
 struct Save {
     key: Bytes,
+    bytes: usize,
     request: Change,
     /// Later requests whose result is the same record. They are acknowledged with this save.
     also: Vec<Change>,
@@ -123,8 +130,11 @@ impl Replica {
             latches: HashMap::with_hasher(KeyHash::seeded(sequence)),
             loads: Table::new(sequence),
             // The distance ensures that loads and saves never have the same ticket.
-            saves: Table::new(sequence ^ (1 << 43)),
-            arrivals: Arrivals::default(),
+            saves: Saves {
+                open: Table::new(sequence ^ (1 << 43)),
+                bytes: 0,
+                arrivals: Arrivals::default(),
+            },
             queued: 0,
             limit: in_flight_each.saturating_mul(coordinators).min(quorate_config::IN_FLIGHT_MAX),
             read_only: false,
@@ -145,7 +155,7 @@ impl Replica {
     pub fn in_flight(&self) -> InFlight {
         InFlight {
             loads: self.loads.len(),
-            saves: self.saves.len(),
+            saves: self.saves.open.len(),
             queued: self.queued,
             ..InFlight::default()
         }
@@ -231,7 +241,8 @@ impl Replica {
     pub fn note(&mut self, ctx: &mut StepContext, key: Bytes) {
         let answer = Confirmation::Stored { newer_version: None };
         let request = Change { from: ctx.settings.id, id: 0, answer };
-        let ticket = self.saves.insert(Save { key: key.clone(), request, also: Vec::new() });
+        let ticket =
+            self.saves.open.insert(Save { key: key.clone(), bytes: 0, request, also: Vec::new() });
         ctx.out.push(Effect::Save { ticket, key, record: Bytes::from_static(b"1"), expires_s: 0 });
     }
 
@@ -262,7 +273,7 @@ impl Replica {
     }
 
     fn is_full(&self) -> bool {
-        self.loads.len() + self.saves.len() + self.queued >= self.limit
+        self.loads.len() + self.saves.open.len() + self.queued >= self.limit
     }
 
     /// Makes a change, after loading the record if the key has no latch yet.
@@ -273,9 +284,7 @@ impl Replica {
                 latch.waiting.push_back(work);
                 self.queued += 1;
             }
-            Some(latch) => {
-                make_change(ctx, latch, (&mut self.saves, &mut self.arrivals), &key, work)
-            }
+            Some(latch) => make_change(ctx, latch, &mut self.saves, &key, work),
         }
     }
 
@@ -332,7 +341,7 @@ impl Replica {
             Ok(record) => {
                 latch.record = record;
                 for work in waiting {
-                    make_change(ctx, latch, (&mut self.saves, &mut self.arrivals), &key, work);
+                    make_change(ctx, latch, &mut self.saves, &key, work);
                 }
             }
             Err(error) => {
@@ -348,7 +357,7 @@ impl Replica {
                         ctx.reached(Branch::NewActor);
                         ctx.clock.renew_actor();
                     }
-                    make_change(ctx, latch, (&mut self.saves, &mut self.arrivals), &key, work);
+                    make_change(ctx, latch, &mut self.saves, &key, work);
                 }
             }
         }
@@ -358,7 +367,8 @@ impl Replica {
     }
 
     pub fn saved(&mut self, ctx: &mut StepContext, ticket: Ticket, result: Result<(), String>) {
-        let Some(save) = self.saves.remove(ticket) else { return };
+        let Some(save) = self.saves.open.remove(ticket) else { return };
+        self.saves.bytes -= save.bytes;
         self.read_only |= result.is_err();
         for change in std::iter::once(save.request).chain(save.also) {
             match &result {

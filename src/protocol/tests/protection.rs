@@ -107,3 +107,34 @@ fn writes_that_wait_for_a_dead_owner_do_not_lock_others_out() {
     cluster.run(3_000 * MS);
     assert_eq!(offer(&mut cluster, 1), (300, 0));
 }
+
+#[test]
+fn a_client_that_waits_for_all_owners_does_not_get_quorum_writes_shed() {
+    let mut cluster = limited(settings(3, 3), Limits::default());
+    cluster.lose(|_, to, message| to == NodeId(3) && matches!(message, Message::Merge { .. }));
+    for number in 0..400 {
+        cluster.send(1, at(Level::All, large(number, 8)));
+        cluster.run(10 * MS);
+        if number % 15 == 0 {
+            token(cluster.call(1, put("a", "1")));
+        }
+    }
+}
+
+#[test]
+fn small_requests_for_a_large_record_are_bounded_in_bytes() {
+    let conflict = Choice::named("vector_clock").unwrap();
+    let limits = Limits { value_bytes: 8 << 20, ..Limits::default() };
+    let mut cluster = limited(Settings { conflict, ..settings(2, 2) }, limits);
+    let (value, content_type) = (vec![7; 8 << 20].into(), Bytes::new());
+    let operation = Operation::Put { value, content_type, flags: 0, ttl_ms: None };
+    token(cluster.call(1, request("k", operation)));
+    for request in [get("k"), Request { context: Some(Bytes::new()), ..delete("k") }] {
+        let tags: Vec<_> = (0..40).map(|_| cluster.send(1, request.clone())).collect();
+        let failed = tags.into_iter().filter(|tag| matches!(cluster.wait(*tag), Reply::Failed(_)));
+        assert!(failed.count() > 0, "{request:?}");
+        cluster.settle();
+        assert_eq!(values(cluster.call(1, get("k"))).len(), 1);
+    }
+    assert!(cluster.counters(1).refused_overloaded > 0);
+}

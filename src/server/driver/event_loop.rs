@@ -21,6 +21,9 @@ use quorate_wire::frame::{Batch, Frame, Kind};
 use std::io;
 use std::time::Duration;
 
+/// The most requests of one frame. Nothing else happens while they are taken.
+const BATCH_REQUESTS: u64 = 65_536;
+
 /// How often a busy driver looks for more input before it sends.
 const FURTHER_POLLS: usize = 2;
 
@@ -224,6 +227,10 @@ impl Driver {
         let age_ms = (self.state.sessions.age_us(session, sent_us, now.mono_us) / 1_000) as u32;
         let mut count = 0;
         while items.next_item()? {
+            if count == BATCH_REQUESTS {
+                let what = format!("more than {BATCH_REQUESTS} requests");
+                return Err(Malformed { message: "a batch", what });
+            }
             let (tag, request) = items.tagged()?;
             self.state.sessions.expect(session);
             self.handle_session(now, Waiter::Session { session, tag }, age_ms, request);

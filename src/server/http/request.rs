@@ -3,7 +3,7 @@
 use super::error::Problem;
 use super::response::{self, Form};
 use crate::handle::NodeHandle;
-use axum::body::Body;
+use axum::body::{Body, HttpBody};
 use axum::extract::State;
 use axum::http::{HeaderMap, Uri, header};
 use axum::response::Response;
@@ -12,6 +12,7 @@ use quorate_api::{Level, Operation, Reply, Request};
 use quorate_api::{token, ttl};
 use serde::Deserialize;
 use std::sync::Arc;
+use std::time::Duration;
 
 const JSON: &str = "application/json";
 
@@ -25,6 +26,9 @@ const NO_CONDITIONS: &str = "`If-None-Match` is a condition, which only lineariz
 /// A character of JSON text may take six bytes (`\u0000`), and there are braces and field names.
 const JSON_OVERHEAD: usize = 6;
 
+/// How long a client may take to send a body.
+const BODY_TIME: Duration = Duration::from_secs(60);
+
 pub async fn get(
     State(node): State<Arc<NodeHandle>>,
     uri: Uri,
@@ -34,10 +38,16 @@ pub async fn get(
     let form = form(&query, &headers);
     let request =
         request(&node, &uri, &headers, Operation::Get, (level(&headers, query.r)?, query.sloppy))?;
-    match node.call(request).await {
-        Reply::Read(answer) => Ok(response::read(answer, form)),
-        other => Err(unexpected(other)),
-    }
+    let answer = match node.call(request).await {
+        Reply::Read(answer) => answer,
+        other => return Err(unexpected(other)),
+    };
+    let sizes = answer.values.iter().map(|it| it.payload.value.len() + it.version.0.len());
+    let share = node.bodies.take(JSON_OVERHEAD * sizes.sum::<usize>())?;
+    let response = response::read(answer, form);
+    let Some(share) = share else { return Ok(response) };
+    let (head, body) = response.into_parts();
+    Ok(Response::from_parts(head, share.keep(read(body, usize::MAX, 0).await?).into()))
 }
 
 /// The query decides, then the `Accept` header.
@@ -134,8 +144,11 @@ async fn put_request(
     let limit = node.config.cluster.limits.value_bytes;
     let content_type = headers.get(header::CONTENT_TYPE);
     let is_json = content_type.is_some_and(|it| is_media_type(it.as_bytes(), JSON));
-    let body =
-        read(body, if is_json { limit * JSON_OVERHEAD + 1024 } else { limit }, limit).await?;
+    let most = if is_json { limit * JSON_OVERHEAD + 1024 } else { limit };
+    let announced = body.size_hint().upper().map_or(most, |bytes| most.min(bytes as usize));
+    let _share = node.bodies.take(announced)?;
+    let late = |_| Problem::bad_request(format!("the body took more than {BODY_TIME:?}"));
+    let body = tokio::time::timeout(BODY_TIME, read(body, most, limit)).await.map_err(late)??;
     let (value, ttl_ms, content_type) = if is_json {
         let PutBody { value, ttl } = parse(&body, PUT_BODY)?;
         let in_body = ttl.map(ttl::milliseconds).transpose()?;
