@@ -4,7 +4,8 @@
 # Without protection the queues would grow until every write times out, and nothing would be done.
 #
 # Expected: above the limit as many writes are done as at the limit. Coordinators refuse the rest at once
-# (`failed`, not `unknown`), and the others take about a third of their timeout. Memory stays the same.
+# (`failed`, not `unknown`), and the others take about a third of their timeout. Memory stays bounded.
+# Only in the first seconds may some writes time out, until coordinators know how slow the disks are.
 name: overload
 question: What is left of the throughput at three times the load that the disks bear?
 answer: {lowest: rate}

@@ -217,7 +217,7 @@ fn a_history_is_judged_and_the_exit_code_says_whether_all_promises_were_kept() {
     let timeline = "  client 0  ├───┤          write 1       line 1 … line 2\n  \
                       client 1          ├───┤  read nothing  line 3 … line 4\n";
     assert!(printed.ends_with(timeline), "{printed}");
-    assert_eq!(check(&stale, &["--promise", "read_your_writes"]).0, Some(0));
+    assert_eq!(check(&stale, &["--promise", "read_your_writes"]).0, Some(2), "not tested");
     let (code, _, said) = check(&stale[..60], &[]);
     assert_eq!(code, Some(2));
     assert!(said.contains("history.txt: line 4: the file ends within"), "{said}");

@@ -76,28 +76,46 @@ pub fn settled_us(operations: &[Operation], settings: &Settings) -> u64 {
     writes.map(|write| write.ended_us).chain([settings.settled_us]).max().unwrap_or_default()
 }
 
-/// Judges what the last reads of a counter return. Only increments can be added up.
+/// The writes of a key, each with its amount. None: some are no increments.
+pub fn increments(operations: &[Operation]) -> Option<Vec<(&Operation, i64)>> {
+    let writes = operations.iter().filter(|operation| operation.writes());
+    let with_amount = writes.map(|write| match write.action {
+        Action::Increment(amount) => Some((write, amount)),
+        _ => None,
+    });
+    with_amount.collect()
+}
+
+/// Judges the increments of a counter by the last read that is nearest to their sum: other copies
+/// are only behind. As many are lost as make up what it lacks.
 pub fn counter(operations: &[Operation], settled_us: u64) -> Finding {
     let mut finding = Finding::default();
-    let (mut low, mut high) = (0i64, 0i64);
-    for operation in operations.iter().filter(|operation| operation.writes()) {
-        let Action::Increment(amount) = operation.action else { return finding };
-        let is_certain = operation.outcome == Outcome::Done;
+    let (mut low, mut high, mut done, mut largest) = (0i64, 0i64, 0u64, 1);
+    for (write, amount) in increments(operations).unwrap_or_default() {
+        let is_certain = write.outcome == Outcome::Done;
         low = low.saturating_add(if is_certain { amount } else { amount.min(0) });
         high = high.saturating_add(if is_certain { amount } else { amount.max(0) });
-    }
-    for (place, operation) in operations.iter().enumerate() {
-        let Action::Read(Value(number)) = operation.action else { continue };
-        if operation.outcome == Outcome::Done && operation.invoked_us > settled_us {
-            let is_possible = (low..=high).contains(&number.cast_signed());
-            finding.judge(is_possible, || {
-                let reason = match number.cast_signed() < low {
-                    true => "acknowledged increments are missing at the end",
-                    false => "there were fewer increments than that",
-                };
-                Violation::new(reason, operations, [place])
-            });
+        if is_certain {
+            (done, largest) = (done + 1, amount.unsigned_abs().max(largest));
         }
+    }
+    let last = operations.iter().enumerate().filter_map(|(place, it)| {
+        let Action::Read(Value(number)) = it.action else { return None };
+        let number = number.cast_signed();
+        let is_last = it.outcome == Outcome::Done && it.invoked_us > settled_us;
+        is_last.then(|| (number.abs_diff(number.clamp(low, high)), number, place))
+    });
+    let Some((distance, number, place)) = last.min() else {
+        return Finding { undecided: done, ..finding };
+    };
+    for write in 0..done {
+        finding.judge(write >= distance.div_ceil(largest), || {
+            let reason = match number < low {
+                true => "no copy has all acknowledged increments at the end",
+                false => "there were fewer increments than that",
+            };
+            Violation::new(reason, operations, [place])
+        });
     }
     finding
 }

@@ -20,7 +20,7 @@ use crate::finding::{Finding, Settings};
 use crate::history::{Action, Operation, Outcome};
 use crate::register::{Read, Register};
 use crate::violation::Violation;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A read shows the session's own earlier writes, or newer ones.
 pub fn read_your_writes(operations: &[Operation], _: &Settings) -> Finding {
@@ -33,10 +33,11 @@ pub fn read_your_writes(operations: &[Operation], _: &Settings) -> Finding {
 
 /// A read shows nothing older than an earlier read of the session.
 pub fn monotonic_reads(operations: &[Operation], _: &Settings) -> Finding {
+    let changes = operations.iter().filter(|operation| operation.writes()).nth(1).is_some();
     judge(
         operations,
         "the session had read something newer",
-        has_read(operations),
+        |session| session.has_read() && changes,
         |session, known, read| {
             let newer = session.newest.filter(|mark| Some(mark.at_us) > read.span.ended);
             newer.map(|newer| vec![newer.place]).or_else(|| known.came_back(session, read))
@@ -47,7 +48,7 @@ pub fn monotonic_reads(operations: &[Operation], _: &Settings) -> Finding {
 /// Nobody sees two writes of a session in the wrong order.
 pub fn monotonic_writes(operations: &[Operation], _: &Settings) -> Finding {
     let reason = "the session had read a later write of the same client";
-    judge(operations, reason, has_read(operations), |session, known, read| {
+    judge(operations, reason, writes_after(operations, true), |session, known, read| {
         let write = &known.operations()[known.register.source(read)?];
         let later = session.seen.get(&write.client)?;
         let follows = write.outcome == Outcome::Done && later.at_us > write.ended_us;
@@ -58,7 +59,7 @@ pub fn monotonic_writes(operations: &[Operation], _: &Settings) -> Finding {
 /// Nobody sees a write without what its client had read before.
 pub fn writes_follow_reads(operations: &[Operation], _: &Settings) -> Finding {
     let reason = "the session had read a write whose client had read this value before";
-    judge(operations, reason, has_read(operations), |session, known, read| {
+    judge(operations, reason, writes_after(operations, false), |session, known, read| {
         known.register.source(read)?;
         known.readers.get(&read.content)?.iter().find_map(|(client, first)| {
             let later = session.seen.get(client)?;
@@ -98,10 +99,15 @@ struct Known<'a> {
 /// Names the operations that show that a read came too late, if there are any.
 type Rule = fn(&Session, &Known, &Read) -> Option<Vec<usize>>;
 
-/// Whether a session has read a key before, and the key has changed at all.
-fn has_read(operations: &[Operation]) -> impl Fn(&Session) -> bool {
-    let changes = operations.iter().filter(|operation| operation.writes()).nth(1).is_some();
-    move |session| changes && session.latest.iter().any(Option::is_some)
+/// Whether a session has read before, and some client wrote after a write, or else after a read.
+fn writes_after(operations: &[Operation], a_write: bool) -> impl Fn(&Session) -> bool {
+    let mut earlier = BTreeSet::new();
+    let somebody_did = operations.iter().any(|it| {
+        let does = it.writes() && earlier.contains(&it.client);
+        earlier.extend((it.writes() == a_write).then_some(it.client));
+        does
+    });
+    move |session| somebody_did && session.has_read()
 }
 
 /// A read counts as kept only if its session `could_break` the rule.
@@ -187,6 +193,10 @@ impl Known<'_> {
 }
 
 impl Session {
+    fn has_read(&self) -> bool {
+        self.latest.iter().any(Option::is_some)
+    }
+
     fn note_latest(&mut self, content: u32, mark: Mark) {
         let [first, second] = &mut self.latest;
         match first {

@@ -13,8 +13,9 @@
 //!
 //! Of all newer writes, the one that was acknowledged first tells how old the value was.
 
+use crate::end_state::increments;
 use crate::finding::{Finding, Settings};
-use crate::history::{History, Operation, Outcome};
+use crate::history::{Action, History, Operation, Outcome, Value};
 use crate::register::{Read, Register, Span};
 use crate::violation::Violation;
 use rayon::prelude::*;
@@ -57,7 +58,9 @@ pub fn check(operations: &[Operation], _: &Settings) -> Finding {
 pub fn measure(history: &History, within_us: Range<u64>) -> Reads {
     let of_key = |operations: &[Operation]| {
         let mut reads = Reads::default();
-        let Some(register) = Register::new(operations) else { return reads };
+        let Some(register) = Register::new(operations) else {
+            return of_counter(operations, &within_us);
+        };
         let writes = Writes::new(operations);
         let is_measured = |read: &Read| within_us.contains(&read.operation.invoked_us);
         for read in register.reads().filter(is_measured) {
@@ -73,6 +76,33 @@ pub fn measure(history: &History, within_us: Range<u64>) -> Reads {
         all.stale.append(&mut other.stale);
         all
     })
+}
+
+/// The read of a counter that only grows is stale if it is below what was acknowledged before.
+fn of_counter(operations: &[Operation], within_us: &Range<u64>) -> Reads {
+    let mut reads = Reads::default();
+    let growing = increments(operations).filter(|all| all.iter().all(|(_, by)| *by >= 0));
+    let Some(mut sums) = growing else { return reads };
+    sums.retain(|(write, _)| write.outcome == Outcome::Done);
+    sums.sort_unstable_by_key(|(write, _)| write.ended_us);
+    for index in 1..sums.len() {
+        sums[index].1 = sums[index].1.saturating_add(sums[index - 1].1);
+    }
+    let is_measured =
+        |it: &&Operation| it.outcome == Outcome::Done && within_us.contains(&it.invoked_us);
+    for read in operations.iter().filter(is_measured) {
+        let (Action::Read(Value(number)), at_us) = (read.action, read.invoked_us) else { continue };
+        let due = &sums[..sums.partition_point(|(write, _)| write.ended_us < at_us)];
+        let missed = &due[due.partition_point(|(_, sum)| *sum <= number.cast_signed())..];
+        let versions = missed.len() as u64;
+        match missed.first() {
+            Some((it, _)) => {
+                reads.stale.push(Stale { at_us, age_us: at_us - it.ended_us, versions })
+            }
+            None => reads.fresh += 1,
+        }
+    }
+    reads
 }
 
 /// The acknowledged writes of a key, in the order of their invocation.

@@ -22,6 +22,10 @@ pub fn check(operations: &[Operation], settings: &Settings) -> Finding {
     if operations.iter().any(|operation| matches!(operation.action, Action::Increment(_))) {
         return counter(operations, settled_us);
     }
+    register(operations, settled_us)
+}
+
+fn register(operations: &[Operation], settled_us: u64) -> Finding {
     let is_done = |place: usize| operations[place].outcome == Outcome::Done;
     let mut seen: BTreeSet<Value> = BTreeSet::new();
     // The last read of each client, and what it showed.

@@ -293,6 +293,7 @@ fn world(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
     let is_of_engines = |axis: &&String| {
         let name = axis.strip_prefix("cluster.").unwrap_or(axis);
         name.starts_with("strategies.compaction")
+            || (name == "strategies" && spec.cluster.strategies.compaction != Default::default())
             || (name == "engine" && !["lsm", "memory"].contains(&spec.cluster.engine.name()))
             || (name.starts_with("engine.") && !name.contains(".sync"))
     };

@@ -203,3 +203,15 @@ fn a_timeline_shows_who_did_what_when() {
                       client 1               │      read 7              30 µs … 30 µs\n";
     assert_eq!(violation.timeline(&names), expected);
 }
+
+#[test]
+fn a_counter_loses_increments_and_not_copies_and_can_be_read_stale() {
+    let adds = [1, 3, 5].map(|at_us| done(Action::Increment(1), at_us, at_us + 1));
+    let with = |copies: [u64; 2]| [&adds[..], &copies.map(|number| read(number, 10, 11))].concat();
+    for promise in ["durability", "no_lost_updates"] {
+        assert_eq!(counts(promise, &with([1, 3])), (3, 0, 0));
+        assert_eq!(counts(promise, &with([1, 1])), (1, 2, 0));
+    }
+    let reads = crate::staleness::measure(&crate::History::new(with([1, 3])).unwrap(), 0..20);
+    assert_eq!((reads.fresh, reads.stale[0].versions, reads.stale[0].age_us), (1, 2, 6));
+}

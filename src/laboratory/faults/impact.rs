@@ -193,6 +193,7 @@ fn outages(
         /// The first beginning of a request that had not ended at that moment.
         begin_s: f64,
         acknowledged_s: f64,
+        has_failed: bool,
     }
     let (mut ranges, mut outages) = (Vec::<Later>::new(), Vec::new());
     let mut add = |later: &Later, from_s: f64| {
@@ -205,12 +206,20 @@ fn outages(
         // Reads that go on do not end an outage of writes.
         let range = 2 * range_of(one.record) + usize::from(one.writes);
         while ranges.len() <= range {
-            ranges.push(Later { begin_s: f64::INFINITY, acknowledged_s: measured_s });
+            ranges.push(Later {
+                begin_s: f64::INFINITY,
+                acknowledged_s: measured_s,
+                has_failed: false,
+            });
         }
         let later = &mut ranges[range];
         if one.acknowledged {
             add(later, one.end_s());
-            later.acknowledged_s = one.end_s();
+            (later.acknowledged_s, later.has_failed) = (one.end_s(), false);
+        } else if !std::mem::replace(&mut later.has_failed, true) && later.begin_s > one.end_s() {
+            // Nobody asked after the last failure, so nobody knows how long it went on.
+            add(later, one.end_s());
+            later.acknowledged_s = one.end_s().min(measured_s);
         }
         later.begin_s = later.begin_s.min(one.begin_s());
     }
@@ -308,6 +317,18 @@ mod tests {
         let alone = longest_s(|record| record as usize);
         assert!((2.9..3.1).contains(&alone), "{alone}");
         assert!(longest_s(|_| 0) < 0.01);
+    }
+
+    #[test]
+    fn an_outage_ends_with_the_last_request_that_met_it() {
+        let all = ended(20, |at_s, _| match at_s {
+            5.0..5.3 => Some((1_000, false)),
+            5.3..15.0 => None,
+            _ => WELL,
+        });
+        let mut faults = [window(5.0, 5.3)];
+        judge_all(&mut faults, all, 20.0);
+        assert!((faults[0].impact.as_ref().unwrap().longest_outage_s - 0.3).abs() < 0.01);
     }
 
     /// At such a rate, most tenths of a second have no answer even on a good day.

@@ -81,7 +81,8 @@ impl InFlight {
         let stream = OperationStream::new(workload, *records, *seed, 0);
         let warm_up_ns = nanoseconds(parameters.warm_up);
         let remembers = parameters.context == ContextUse::LastSeen;
-        let recorder = Recorder::new(warm_up_ns).beside_faults(&parameters.edges_s);
+        let recorder = Recorder::new(warm_up_ns)
+            .beside_faults(&parameters.edges_s, parameters.measure.as_secs_f64());
         let results = Results { recorder, free: (0..limit).collect() };
         Arc::new_cyclic(|own| InFlight {
             store,

@@ -90,8 +90,8 @@ pub struct Recorder {
     served: u64,
     /// None: they are not kept.
     ended: Option<Vec<Completed>>,
-    /// Operations in flight when the measured phase began, and after three quarters of it.
-    in_flight: [u64; 2],
+    /// Operations in flight when each quarter of the measured phase began.
+    in_flight: [u64; 4],
 }
 
 struct KindRecord {
@@ -122,15 +122,18 @@ impl Recorder {
             answered: 0,
             served: 0,
             ended: None,
-            in_flight: [0; 2],
+            in_flight: [0; 4],
         }
     }
 
     /// If there are faults, keeps the time of every answer, 24 bytes each. `edges_s`: when they
     /// begin and end.
-    pub fn beside_faults(self, edges_s: &[f64]) -> Recorder {
+    pub fn beside_faults(self, edges_s: &[f64], measure_s: f64) -> Recorder {
         let ended = (!edges_s.is_empty()).then(Vec::new);
-        Recorder { ended, steps: Steps::around(edges_s), ..self }
+        // Where the trial begins or ends, there is no change to look at closely.
+        let within: Vec<f64> =
+            edges_s.iter().copied().filter(|s| 0.0 < *s && *s < measure_s).collect();
+        Recorder { ended, steps: Steps::around(&within), ..self }
     }
 
     fn keep(&mut self, done: &Done, outcome: Outcome<'_>, response_us: u64) {
@@ -152,8 +155,9 @@ impl Recorder {
     pub fn record(&mut self, done: &Done, outcome: Outcome<'_>, end_ns: u64) {
         let meanwhile = u64::from((self.warm_up_ns..end_ns).contains(&done.answered_ns));
         self.answered += meanwhile;
-        let late_ns = end_ns - end_ns.saturating_sub(self.warm_up_ns) / 4;
-        for (count, at_ns) in self.in_flight.iter_mut().zip([self.warm_up_ns, late_ns]) {
+        let quarter_ns = end_ns.saturating_sub(self.warm_up_ns) / 4;
+        for (count, quarter) in self.in_flight.iter_mut().zip(0..) {
+            let at_ns = self.warm_up_ns + quarter * quarter_ns;
             *count += u64::from(done.intended_ns < at_ns && at_ns <= done.answered_ns);
         }
         if let Outcome::Acknowledged { .. } = outcome {
@@ -233,9 +237,12 @@ impl Recorder {
     fn is_behind(&self, due: u64) -> bool {
         let errors = self.kinds.values().map(|it| it.outcomes.failed + it.outcomes.unknown);
         let missing = due.saturating_sub(self.answered);
-        let [first, late] = self.in_flight;
-        let by_chance = 3 * late.isqrt() + 3;
-        let grows = first + missing > late + by_chance || missing > due / 10 + 3;
+        let [first, early, middle, late] = self.in_flight;
+        let last = first + missing;
+        let is_clearly_above = |before: u64| last > before + 3 * before.isqrt() + 3;
+        let is_steady =
+            early < middle && middle + 1 < late && late + 1 < last && is_clearly_above(early);
+        let grows = is_steady || is_clearly_above(late) || missing > due / 10 + 3;
         missing > due / KEPT_UP && (grows || errors.sum::<u64>() > due / KEPT_UP)
     }
 
@@ -506,7 +513,7 @@ mod tests {
 
     #[test]
     fn around_a_fault_the_series_has_tenths_of_a_second() {
-        let mut recorder = Recorder::new(0).beside_faults(&[3.5]);
+        let mut recorder = Recorder::new(0).beside_faults(&[3.5], 1e9);
         for at in (0..80).map(|tenth| tenth * NS_PER_S / 10) {
             recorder.record(&done(Kind::Read, at, at, at + MS), ACKNOWLEDGED, 8 * NS_PER_S);
         }
@@ -554,6 +561,16 @@ mod tests {
         assert_eq!((update.response.len(), update.errors.len()), (3, 3));
         assert_eq!((read.outcomes.failed, read.outcomes.unknown), (1, 0));
         assert_eq!(measured.by_node["n1"].len(), 3);
+    }
+
+    #[test]
+    fn a_backlog_that_grows_slowly_is_one() {
+        let mut recorder = Recorder::new(0);
+        for due in (0..1_000).map(|ms| ms * MS) {
+            recorder.record(&done(Kind::Read, due, due, due + due / 25), ACKNOWLEDGED, NS_PER_S);
+        }
+        let paced = PacerStats { due: 1_000, ..PacerStats::default() };
+        assert!(recorder.measured(NS_PER_S, paced, true).saturated);
     }
 
     #[test]

@@ -148,7 +148,11 @@ pub fn difference(before: &Run, after: &Run) -> Result<Difference, String> {
         let ratio = it.as_ref().map(Comparison::ratio);
         let has_some = |cell: &Vec<f64>| cell.iter().any(|value| *value > 0.0);
         let mut cells = sides.before.iter().zip(&sides.after);
-        let is_new = cells.any(|(old, new)| !has_some(old) && has_some(new));
+        let is_new = cells.any(|(old, new)| {
+            // One violation is enough. Anything else may be chance, unless every trial has it.
+            let always = new.len() >= 3 && new.iter().all(|value| *value > 0.0);
+            !has_some(old) && has_some(new) && (always || figure.counts_violations())
+        });
         Line { figure: figure.title(), before, after, ratio, low, high, is_real, is_new, shown }
     });
     let mut notes = notes(before, after);
@@ -323,7 +327,7 @@ impl Difference {
 impl Line {
     fn verdict(&self) -> String {
         match self.ratio {
-            _ if self.is_new => "new: there was none".to_string(),
+            _ if self.is_new => "new in a cell that had none".to_string(),
             None if self.before == self.after => "equal".to_string(),
             None => "cannot tell".to_string(),
             Some(_) if !self.is_real => "no difference seen".to_string(),

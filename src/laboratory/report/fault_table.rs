@@ -3,7 +3,7 @@
 use super::group::{Group, Names, distinct};
 use super::number::{self, NONE};
 use super::text::{Align, Column, TextTable};
-use super::trial::{FaultWindow, Impact};
+use super::trial::{FaultWindow, Impact, Trial};
 
 /// Of the summary, two lines each.
 const HEADINGS: [(&str, &str); 17] = [
@@ -84,6 +84,19 @@ pub(super) fn table(groups: &[Group<'_>], names: &Names) -> Option<TextTable> {
     Some(table)
 }
 
+/// Those around some faults of a trial. The time after one may be the time before the next.
+fn lost_writes(trial: &Trial, is_meant: impl Fn(&FaultWindow) -> bool) -> Option<u64> {
+    let around = |fault: &FaultWindow| {
+        let Impact { before, during, after, .. } = fault.impact.as_ref()?;
+        let edges = trial.faults.iter().flat_map(|it| [it.from_s, it.to_s]);
+        let next_s = edges.filter(|edge| *edge > fault.to_s).fold(f64::INFINITY, f64::min);
+        let comes_again = trial.faults.iter().any(|it| is_meant(it) && it.from_s == next_s);
+        let after = if comes_again { 0 } else { after.lost_writes? };
+        Some(before.lost_writes? + during.lost_writes? + after)
+    };
+    trial.faults.iter().filter(|it| is_meant(it)).filter_map(around).reduce(|a, b| a + b)
+}
+
 /// Medians over the repeats of a fault, in one trial and in all trials of the cell. But every lost
 /// write counts, and so does the longest outage.
 fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
@@ -99,9 +112,8 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
             typical.map_or(NONE.to_string(), show)
         };
         let stages = [|it: &Impact| it.before, |it: &Impact| it.during, |it: &Impact| it.after];
-        let all = group.all.iter().flat_map(|trial| &trial.faults).filter(|it| name(it) == label);
-        let all = all.flat_map(|fault| &fault.impact).flat_map(|it| stages.map(|at| at(it)));
-        let lost_writes = all.filter_map(|stage| stage.lost_writes).reduce(|a, b| a + b);
+        let of_trial = |trial: &&Trial| lost_writes(trial, |fault| name(fault) == label);
+        let lost_writes = group.all.iter().filter_map(of_trial).reduce(|a, b| a + b);
         let mut cells =
             vec![names.line(group.cell), super::group::load_name(group.cell.mode), label];
         let served = |us: u64| (us > 0).then_some(us as f64);

@@ -83,12 +83,14 @@ impl<'a> Group<'a> {
         self.trials.iter().filter(|trial| trial.saturated).count()
     }
 
-    /// Trials in which more than one operation in ten was not acknowledged.
+    /// Trials in which more than one operation in ten was not acknowledged, unless a backlog
+    /// alone explains that.
     pub fn failing(&self) -> usize {
         let fails = |trial: &&&Trial| {
             let outcomes = || trial.operations.iter().map(|operation| &operation.outcomes);
             let errors: u64 = outcomes().map(|it| it.failed + it.unknown).sum();
-            9 * errors > outcomes().map(|it| it.acknowledged).sum()
+            (!trial.saturated || !trial.faults.is_empty())
+                && 9 * errors > outcomes().map(|it| it.acknowledged).sum()
         };
         self.trials.iter().filter(fails).count()
     }

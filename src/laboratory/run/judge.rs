@@ -11,7 +11,7 @@ use crate::report::measure::{
 };
 use crate::report::trial::{Example, Judged, Ledger, Violation, Visibility};
 use crate::spec::MeasureKind;
-use quorate_checks::ledger::ledger;
+use quorate_checks::ledger::{Fate, ledger};
 use quorate_checks::staleness::{self, Reads, Stale};
 use quorate_checks::{CHECKS, History, Names, Settings, visibility};
 
@@ -54,7 +54,7 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
         let reads = staleness::measure(&history, measured.phase_us.clone());
         judgement.measures.extend(stale_reads(&reads));
         let times = reads.stale.iter().map(|read| seconds(read.at_us, measured.phase_us.start));
-        judgement.broken.stale_reads_s = Some(times.collect());
+        judgement.broken.stale_reads_s = (!judgement.measures.is_empty()).then(|| times.collect());
     }
     if planned.measure.contains(&MeasureKind::Prediction) {
         let reads = visibility::measure(&history, measured.phase_us.clone());
@@ -99,7 +99,9 @@ impl Judgement {
                 timeline: example.timeline(&names),
             });
             let lost = found.lost_us.iter().map(|at_us| seconds(*at_us, began_us));
-            self.broken.lost_writes_s = Some(lost.collect());
+            // Of a counter nobody knows which increments were lost.
+            let all = found.writes.get(&Fate::Lost).copied().unwrap_or(0);
+            self.broken.lost_writes_s = (lost.len() as u64 == all).then(|| lost.collect());
             self.judged.ledger =
                 Some(Ledger { writes: writes.collect(), examples: examples.collect() });
         }

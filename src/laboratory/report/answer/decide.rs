@@ -144,7 +144,9 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         Some(goal) if !table.loads.is_empty() => goal,
         found => return words::nothing(info, found.is_some()),
     };
-    let rewards_failures = matches!(goal.figure, Figure::Latency { .. } | Figure::Cpu);
+    let rewards_failures = matches!(goal.figure, Figure::Latency { .. } | Figure::Cpu)
+        || goal.figure.counts_violations()
+        || matches!(goal.figure, Figure::Measure(it) if it.name.starts_with("stale_"));
     if rewards_failures && goal.figures().all(|(_, figure)| *figure != Figure::Failed) {
         goal.conditions.extend(serves(&table));
     }
@@ -156,7 +158,8 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let sign = if goal.order == Order::Highest { -1.0 } else { 1.0 };
     rows.sort_by(|a, b| {
         let failures = |row: &Row| row.judged.failures.len();
-        failures(a).cmp(&failures(b)).then((sign * a.score).total_cmp(&(sign * b.score)))
+        let rank = |row: &Row| (failures(row), row.score.is_infinite());
+        rank(a).cmp(&rank(b)).then((sign * a.score).total_cmp(&(sign * b.score)))
     });
     let passing = rows.iter().filter(|row| row.judged.failures.is_empty()).count();
     let floor = floor(&table, &goal.figure);
@@ -179,7 +182,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         rows: &rows,
     };
     let (outcome, sentence, mut sure, next) = words::say(&findings);
-    if let Some(first) = rows.first().filter(|_| rewards_failures && passing > 0) {
+    if let Some(first) = rows.first().filter(|_| goal.figure != Figure::Failed && passing > 0) {
         sure = (sure + &failed_operations(&table, &first.judged.name)).trim().to_string();
     }
     let choices = rows.into_iter().map(|row| row.judged).collect();

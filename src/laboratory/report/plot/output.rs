@@ -133,6 +133,12 @@ fn paint<B: DrawingBackend>(drawing: &Drawing, area: &Area<B>, to: Backend) -> P
                 let colour = RGBColor(colour.0, colour.1, colour.2);
                 let style = colour.stroke_width(pixels(width * scale).max(1));
                 match *dash {
+                    // At a sharp bend a wide path reaches far beyond its point.
+                    None if to.scale != SVG.scale => {
+                        for ends in points(line).windows(2) {
+                            area.draw(&PathElement::new(ends, style))?;
+                        }
+                    }
                     None => area.draw(&PathElement::new(points(line), style))?,
                     Some((stroke, gap)) => {
                         let (stroke, gap) = (whole(stroke * scale), whole(gap * scale));

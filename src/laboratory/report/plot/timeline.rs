@@ -133,6 +133,7 @@ fn rate_panel(trial: &Trial, kinds: &[String]) -> Panel {
         let nodes: Vec<&str> = trial.faults.iter().filter(is_alike).map(|it| &*it.node).collect();
         span.label = format!("{} {}", fault.what, nodes.join(", "));
     }
+    panel.spans.dedup_by(|a, b| a.label == b.label && (a.to - b.to).abs() < 0.1);
     panel.moments = trial.faults.iter().flat_map(moments).collect();
     Panel { show_x: false, ..panel }
 }
