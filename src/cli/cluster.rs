@@ -98,7 +98,7 @@ fn run_leave(Leave { nodes, no_wait, force, access }: Leave) -> anyhow::Result<E
         client.leave(&nodes, force).await.map_err(|error| error.to_string())?;
         if !no_wait {
             say("the members have agreed; now the data moves");
-            access.within(wait(client, &nodes)).await??;
+            access.within(wait(client, &nodes, force)).await??;
         }
         Ok::<(), String>(())
     })?;
@@ -203,7 +203,7 @@ async fn settled(client: &Client) -> Vec<StatusReply> {
 }
 
 /// Until the newest epoch has none of these members, and those of them that run know it.
-async fn wait(client: &Client, nodes: &[NodeId]) -> Result<(), String> {
+async fn wait(client: &Client, nodes: &[NodeId], is_forced: bool) -> Result<(), String> {
     let (mut has_begun, mut is_over) = (false, false);
     for poll in 1_u32.. {
         let answers = client.status_all().await;
@@ -226,7 +226,10 @@ async fn wait(client: &Client, nodes: &[NodeId]) -> Result<(), String> {
             });
             let troubles: String = troubles.collect();
             let advice = ". If that lasts, see `--force` and `quorate cluster cancel`";
-            say(format!("still moving{troubles}{}", if troubles.is_empty() { "" } else { advice }));
+            say(format!(
+                "still moving{troubles}{}",
+                if troubles.is_empty() || is_forced { "" } else { advice }
+            ));
         }
         tokio::time::sleep(POLL).await;
     }

@@ -34,6 +34,7 @@
 //! * Peers read all their records and send those that match. Reading by token range would be less
 //!   work where a cluster has many more nodes than copies.
 
+use super::membership::Membership;
 use super::routing::{Group, Routing};
 use super::{Branch, Effect, Event, Node, Now, Settings, Ticket, storage};
 use bytes::Bytes;
@@ -54,10 +55,11 @@ pub(super) const PROGRESS: Ticket = 4;
 /// An epoch, and the last storage key that each source has sent in it.
 type Progress = (u64, Vec<(NodeId, Vec<u8>)>);
 
-/// How many of `n` owners have an acknowledged write at least. Linearizable keys need a majority,
-/// whatever the settings say.
+/// How many of `n` owners have an acknowledged write at least. Linearizable keys and the committee
+/// need a majority, whatever the settings say.
 fn written(settings: &Settings, n: usize) -> usize {
-    settings.replication.w.needed(n).clamp(1, n / 2 + 1)
+    let (majority, is_committee) = (n / 2 + 1, n != settings.replication.n);
+    if is_committee { majority } else { settings.replication.w.needed(n).clamp(1, majority) }
 }
 
 /// How many of `n` owners may be given up unasked. Whoever sets W = 1 has accepted one.
@@ -139,7 +141,7 @@ impl Bootstrap {
             patience_us: PATIENCE_US,
             is_read: false,
             lost_since_us: None,
-            was_lost: settings.lost.nodes.contains(&id),
+            was_lost: false,
             is_gone: false,
             is_new: None,
         };
@@ -172,12 +174,17 @@ impl Bootstrap {
         !std::mem::replace(&mut self.has_failed, true)
     }
 
-    /// Which nodes are down and leave the cluster.
-    pub fn give_up(&mut self, now: Now, is_lost: impl Fn(NodeId) -> bool) {
-        for source in &mut self.sources {
+    /// Notes which sources are down and leave the cluster.
+    fn give_up(&mut self, now: Now, settings: &Settings, membership: &Membership) {
+        let (Some(next), lost) = (&settings.next, &settings.lost) else { return };
+        let patience_us = if lost.is_forced { 0 } else { LOST_US };
+        let leaves = |source: &&mut Source| !next.members.iter().any(|it| it.id == source.id);
+        for source in self.sources.iter_mut().filter(leaves) {
             let since_us = *source.lost_since_us.get_or_insert(now.mono_us);
-            source.lost_since_us = is_lost(source.id).then_some(since_us);
-            source.is_gone = source.lost_since_us.is_some_and(|us| us + LOST_US <= now.mono_us);
+            source.lost_since_us = membership.is_agreed_down(source.id).then_some(since_us);
+            source.is_gone = source.lost_since_us.is_some_and(|us| us + patience_us <= now.mono_us);
+            let is_back = !lost.is_forced && membership.health(source.id).is_alive();
+            source.was_lost = lost.nodes.contains(&source.id) && !is_back;
         }
     }
 
@@ -312,9 +319,7 @@ impl Node {
             }
             return;
         }
-        let next = self.settings.next.as_ref();
-        let leaves = |id| next.is_some_and(|next| !next.members.iter().any(|it| it.id == id));
-        bootstrap.give_up(now, |id| leaves(id) && self.membership.is_agreed_down(id));
+        bootstrap.give_up(now, &self.settings, &self.membership);
         if !bootstrap.is_finished() {
             // A node without space still finds out whether there is anything to read.
             if !(self.replica.lacks_space && bootstrap.has_news) {
@@ -323,9 +328,8 @@ impl Node {
             return;
         }
         self.bootstrap = None;
-        self.tell_complete();
         let (_, replica, mut ctx) = self.split(now, out);
-        replica.note(&mut ctx, storage::BOOTSTRAPPED);
+        replica.mark_bootstrapped(&mut ctx);
         out.push(Effect::Event(Event::Bootstrapped));
     }
 }

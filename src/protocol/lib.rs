@@ -264,7 +264,11 @@ impl Node {
             }
             Input::Saved { ticket, result } => {
                 let (_, replica, mut ctx) = self.split(now, out);
+                let was_marking = replica.unsaved_marks > 0;
                 replica.saved(&mut ctx, ticket, result);
+                if was_marking {
+                    self.tell_complete();
+                }
             }
         }
         loop {
@@ -357,6 +361,7 @@ impl Node {
             behind: self.coordinator.handoff.behind(),
             unacknowledged: self.coordinator.unacknowledged(self.stepped_us),
             lacks_space: self.replica.lacks_space,
+            has_empty_disk: self.has_empty_disk(),
             hints_paused: self.coordinator.handoff.is_paused,
             is_comparing: self.coordinator.is_comparing(),
             counters: self.counters.clone(),

@@ -79,6 +79,8 @@ pub struct Status {
     pub hints_paused: bool,
     /// Whether the disk is nearly full.
     pub lacks_space: bool,
+    /// Whether it still reads all its data from the others.
+    pub has_empty_disk: bool,
     /// Whether it compares its records with those of others at the moment.
     pub is_comparing: bool,
     pub counters: Counters,

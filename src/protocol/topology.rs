@@ -117,7 +117,8 @@ impl ClusterState {
             }
             let what =
                 "ranges still move since the last change of the members (if a node is down, \
-                        start it, or run `quorate cluster cancel`)"
+                        start it, run `quorate cluster cancel`, or name all that leave \
+                        with `--force`)"
                     .to_string();
             return Err(Failure::Overloaded { what });
         }
@@ -239,11 +240,16 @@ impl Node {
         // If a node got a range back of which it still has records, deleted keys would come back.
         let is_unclean = |id: &NodeId| epoch > 1 && self.membership.epoch_of(*id) < epoch;
         if let Some(id) = staying.find(is_unclean).filter(|_| !is_forced) {
-            let what =
-                format!("{id} is down, cannot read its data, or still removes what it gave away");
+            let what = format!(
+                "{id} is down, cannot read its data, or still removes what it \
+                 gave away; if it waits for the data of a lost node, see `leave --force`"
+            );
             return Err(Failure::Overloaded { what });
         }
-        let is_lost = |id: &NodeId| is_forced || self.membership.health(*id).is_down();
+        let is_lost = |id: &NodeId| {
+            let health = self.membership.health(*id);
+            is_forced || health.is_down() || health == Health::Unheard
+        };
         state.lost = Lost { nodes: leaving.into_iter().filter(is_lost).collect(), is_forced };
         self.keeps_all_writes(&state.lost).map(|()| state)
     }
@@ -369,7 +375,9 @@ impl Node {
             let next = settings.next.as_ref();
             next.is_some_and(|next| !next.members.iter().any(|it| it.id == id))
         };
-        let has_what_it_owns = self.bootstrap.is_none() && self.summary.has_read_all();
+        let has_what_it_owns = self.bootstrap.is_none()
+            && self.replica.unsaved_marks == 0
+            && self.summary.has_read_all();
         let is_complete = if !self.keeps_copies {
             has_what_it_owns
         } else if leaves(settings.id) {

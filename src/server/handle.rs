@@ -82,10 +82,19 @@ impl NodeHandle {
                 .storage
                 .problem()
                 .or_else(|| status.lacks_space.then(|| LACKS_SPACE.to_string()))
+                .or_else(|| waits_for_data(status))
                 .unwrap_or_default(),
             hot_keys: hot_keys.map(|(key, share)| HotKey { key, share }).collect(),
         }
     }
+}
+
+fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
+    let down = status.members.iter().find(|it| status.has_empty_disk && it.health.is_down())?.id;
+    Some(format!(
+        "has an empty disk, and may need the data of {down}, which is down. If that is lost, too, \
+         start it with an empty folder, or run `quorate cluster leave --force {down}`"
+    ))
 }
 
 fn member_status(status: &quorate_protocol::MemberStatus) -> MemberStatus {

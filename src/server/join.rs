@@ -150,11 +150,15 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
         change.leave.extend(leaving);
     }
     if change != TopologyChange::default() {
+        if let Some(stranger) = change.leave.iter().find(|id| !members.has(**id)) {
+            return Err(Status::invalid_argument(format!("{stranger} is not a member")));
+        }
         let mut staying = report.node.members.iter().filter(|it| !change.leave.contains(&it.id));
         if let Some(down) =
             staying.find(|it| it.health.is_down() && members.next.is_none() && !change.cancel)
         {
-            let why = "is down, and the change could not end without it; start it, or take it out";
+            let why = "is down, and the change could not end without it; start it (with an \
+                       empty folder, if its disk is lost), or take it out";
             return Err(Status::unavailable(format!("{} {why}", down.id)));
         }
         let (reply, answered) = oneshot::channel();

@@ -322,8 +322,8 @@ impl Peers {
         }
         let Some(known) = self.known.get_mut(&from) else {
             return refused(format!(
-                "node {from} is not in the member list of node {id}; if that lasts, start {id} \
-                 with the address of a member under `join`"
+                "node {from} is not in the member list of node {id}. If {from} has left, stop it; \
+                 if {id} has lost its disk, start it with the address of a member under `join`"
             ));
         };
         if let Some(incoming) = self.incoming.get_mut(slot)

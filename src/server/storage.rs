@@ -14,9 +14,10 @@ use super::clocks::Clocks;
 use super::inbox::{Inbound, Sender};
 use bytes::Bytes;
 use parking_lot::{Condvar, Mutex};
-use quorate_config::EngineConfig;
+use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Peek, Write, wal};
 use quorate_protocol::Ticket;
+use quorate_protocol::storage::BOOTSTRAPPED;
 use std::collections::VecDeque;
 use std::ops::{Bound, ControlFlow};
 use std::sync::Arc;
@@ -307,7 +308,10 @@ impl Storage {
     pub fn commit(&self, saves: Saves) -> Inbound {
         let Saves { tickets, writes, .. } = saves;
         let begun_us = self.clocks.true_us();
-        let result = self.engine.commit(writes).map_err(|error| error.to_string());
+        // The old owners remove what was streamed once this mark is saved, whatever `sync` says.
+        let is_mark = |it: &Write| matches!(it, Write::Put { key, .. } if *key == BOOTSTRAPPED);
+        let sync = writes.iter().any(is_mark).then_some(SyncPolicy::Always);
+        let result = self.engine.commit_with(writes, sync).map_err(|error| error.to_string());
         let is_slow = self.clocks.true_us() - begun_us > SLOW_US;
         let quick = if is_slow { 0 } else { self.quick_commits.load(Relaxed) + 1 };
         self.quick_commits.store(quick.min(QUICK_COMMITS), Relaxed);

@@ -268,6 +268,7 @@ impl Coordinator {
             *count -= 1;
             if let Pending::Write(write) = pending {
                 self.admission.ended(ctx, write.admitted, write.is_done());
+                self.admission.release(id);
             }
             ended = match pending {
                 Pending::Proposal(it) if it.blocks_queue() => Some(it.key().clone()),

@@ -486,6 +486,10 @@ impl Membership {
             change: change(member.state.id),
             share: shares.get(&member.state.id).copied().unwrap_or_default(),
         };
-        self.members.iter().map(status).collect()
+        self.members
+            .iter()
+            .filter(|it| !settings.removed.contains(&it.state.id))
+            .map(status)
+            .collect()
     }
 }

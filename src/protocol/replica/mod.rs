@@ -61,6 +61,8 @@ pub(super) struct Replica {
     read_only: bool,
     /// Whether the disk is nearly full.
     pub lacks_space: bool,
+    /// Until [`storage::BOOTSTRAPPED`] is saved, what was streamed may not be synced.
+    pub unsaved_marks: usize,
 }
 
 /// The request id of records that this node has fetched from other owners. Requests of coordinators
@@ -139,6 +141,7 @@ impl Replica {
             limit: in_flight_each.saturating_mul(coordinators).min(quorate_config::IN_FLIGHT_MAX),
             read_only: false,
             lacks_space: false,
+            unsaved_marks: 0,
         }
     }
 
@@ -237,8 +240,10 @@ impl Replica {
         self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, job });
     }
 
-    /// Saves a marker of the node's own state, such as [`storage::BOOTSTRAPPED`].
-    pub fn note(&mut self, ctx: &mut StepContext, key: Bytes) {
+    /// Saves [`storage::BOOTSTRAPPED`].
+    pub fn mark_bootstrapped(&mut self, ctx: &mut StepContext) {
+        let key = storage::BOOTSTRAPPED;
+        self.unsaved_marks += 1;
         let answer = Confirmation::Stored { newer_version: None };
         let request = Change { from: ctx.settings.id, id: 0, answer };
         let ticket =
@@ -369,6 +374,7 @@ impl Replica {
     pub fn saved(&mut self, ctx: &mut StepContext, ticket: Ticket, result: Result<(), String>) {
         let Some(save) = self.saves.open.remove(ticket) else { return };
         self.saves.bytes -= save.bytes;
+        self.unsaved_marks -= usize::from(result.is_ok() && save.key == storage::BOOTSTRAPPED);
         self.read_only |= result.is_err();
         for change in std::iter::once(save.request).chain(save.also) {
             match &result {

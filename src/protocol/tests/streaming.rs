@@ -38,6 +38,7 @@ fn members_stay_ready_while_a_node_leaves_and_read_only_what_they_gain() {
     assert!((1..=3).all(|id| cluster.node(id).is_bootstrapping() && cluster.node(id).is_ready()));
     cluster.run(30_000 * MS);
     assert!((1..=3).all(|id| !cluster.node(id).is_bootstrapping()));
+    assert_eq!(cluster.node(4).status().members.len(), 3, "it knows that it has left");
     // Each record comes from two or three of its old owners.
     let streamed: u64 = (1..=3).map(|id| cluster.counters(id).streamed_bytes).sum();
     assert!((1.9..3.1).contains(&(streamed as f64 / moves as f64)), "{streamed} for {moves}");

@@ -19,9 +19,9 @@ status n1
  35100.000 ms  n3 has read its data from the other owners
  35100.000 ms  n4 has read its data from the other owners
  35100.000 ms  n5 has read its data from the other owners
- 35201.100 ms  n1 lives in epoch 3
- 35201.300 ms  n3 lives in epoch 3
- 35201.300 ms  n4 lives in epoch 3
- 35201.300 ms  n5 lives in epoch 3
+ 35301.100 ms  n1 lives in epoch 3
+ 35301.300 ms  n3 lives in epoch 3
+ 35301.300 ms  n4 lives in epoch 3
+ 35301.300 ms  n5 lives in epoch 3
 n1 runs, ready, epoch 3; sees n3 up, n4 up, n5 up
 n1 counts late answers 2

@@ -47,10 +47,10 @@ get n3 apple level=all
  69500.550 ms  n3 has read its data from the other owners
  69500.550 ms  n5 has read its data from the other owners
  69500.550 ms  n4 has read its data from the other owners
- 69701.100 ms  n1 lives in epoch 3
- 69701.300 ms  n3 lives in epoch 3
- 69701.300 ms  n4 lives in epoch 3
- 69701.300 ms  n5 lives in epoch 3
+ 69801.100 ms  n1 lives in epoch 3
+ 69801.300 ms  n3 lives in epoch 3
+ 69801.300 ms  n4 lives in epoch 3
+ 69801.300 ms  n5 lives in epoch 3
  79001.100 ms  n3 delete apple: done (quorum, 2 of 3) after 0.550 ms
  84001.500 ms  n3 get apple: nothing (all, 3 of 3) after 0.400 ms
 104001.900 ms  n3 get apple: nothing (all, 3 of 3) after 0.400 ms

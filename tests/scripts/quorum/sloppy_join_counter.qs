@@ -76,24 +76,24 @@ get n5 k4 level=all
  26701.400 ms  n4 has read its data from the other owners
  26701.400 ms  n6 has read its data from the other owners
  26710.400 ms  n5 has read its data from the other owners
- 26802.600 ms  n1 lives in epoch 5
- 26802.800 ms  n2 lives in epoch 5
- 26802.800 ms  n3 lives in epoch 5
- 26802.800 ms  n4 lives in epoch 5
- 26802.800 ms  n5 lives in epoch 5
- 26802.800 ms  n6 lives in epoch 5
- 26803.000 ms  n7 lives in epoch 5
+ 26902.600 ms  n1 lives in epoch 5
+ 26902.800 ms  n2 lives in epoch 5
+ 26902.800 ms  n3 lives in epoch 5
+ 26902.800 ms  n4 lives in epoch 5
+ 26902.800 ms  n5 lives in epoch 5
+ 26902.800 ms  n6 lives in epoch 5
+ 26903.000 ms  n7 lives in epoch 5
  28207.050 ms  n5 add k4 3: done (quorum, 2 of 3) after 0.550 ms
- 28802.600 ms  n7 suspects n1, score 2.00
- 28802.600 ms  n7 suspects n2, score 2.00
- 28802.600 ms  n7 suspects n3, score 2.00
- 28802.600 ms  n7 suspects n4, score 2.00
- 28802.600 ms  n7 suspects n6, score 2.00
- 28902.600 ms  n7 suspects n5, score 2.10
- 29802.600 ms  n7 marks n1 down
- 29802.600 ms  n7 marks n2 down
- 29802.600 ms  n7 marks n3 down
- 29802.600 ms  n7 marks n4 down
- 29802.600 ms  n7 marks n6 down
- 29902.600 ms  n7 marks n5 down
+ 28902.600 ms  n7 suspects n1, score 2.00
+ 28902.600 ms  n7 suspects n2, score 2.00
+ 28902.600 ms  n7 suspects n3, score 2.00
+ 28902.600 ms  n7 suspects n4, score 2.00
+ 28902.600 ms  n7 suspects n6, score 2.00
+ 29002.600 ms  n7 suspects n5, score 2.10
+ 29902.600 ms  n7 marks n1 down
+ 29902.600 ms  n7 marks n2 down
+ 29902.600 ms  n7 marks n3 down
+ 29902.600 ms  n7 marks n4 down
+ 29902.600 ms  n7 marks n6 down
+ 30002.600 ms  n7 marks n5 down
  88207.450 ms  n5 get k4: 18 (all, 3 of 3) after 0.400 ms

@@ -31,10 +31,10 @@ apple belongs to n2, n5, n3
  55600.000 ms  n3 has read its data from the other owners
  55600.000 ms  n4 has read its data from the other owners
  55600.000 ms  n5 has read its data from the other owners
- 55701.100 ms  n1 lives in epoch 3
- 55701.300 ms  n3 lives in epoch 3
- 55701.300 ms  n4 lives in epoch 3
- 55701.300 ms  n5 lives in epoch 3
+ 55801.100 ms  n1 lives in epoch 3
+ 55801.300 ms  n3 lives in epoch 3
+ 55801.300 ms  n4 lives in epoch 3
+ 55801.300 ms  n5 lives in epoch 3
 n1 runs, ready, epoch 3; sees n3 up, n4 up, n5 up
 n1 counts hints 1, hints done 1, writes saved for owners that were down 1, copies handed back 1, late answers 2, unchanged 1
 n4 runs, ready, epoch 3; sees n1 up, n3 up, n5 up

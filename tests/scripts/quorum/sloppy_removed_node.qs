@@ -48,8 +48,8 @@ get n3 apple level=all
 110100.000 ms  n3 has read its data from the other owners
 110100.000 ms  n4 has read its data from the other owners
 110100.200 ms  n6 has read its data from the other owners
-110100.200 ms  n2 has read its data from the other owners
-110100.200 ms  n5 has read its data from the other owners
+110100.550 ms  n2 has read its data from the other owners
+110100.550 ms  n5 has read its data from the other owners
 111001.650 ms  n2 lives in epoch 3
 111001.850 ms  n3 lives in epoch 3
 111001.850 ms  n4 lives in epoch 3

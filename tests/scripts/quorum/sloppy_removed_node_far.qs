@@ -58,8 +58,8 @@ get n3 apple level=all
  73240.300 ms  n3 delete apple: done (quorum, 2 of 3) after 120.150 ms
  93620.150 ms  n2 has read its data from the other owners
  93680.150 ms  n3 has read its data from the other owners
- 93680.150 ms  n5 has read its data from the other owners
- 93680.150 ms  n4 has read its data from the other owners
+ 93700.000 ms  n4 has read its data from the other owners
+ 93720.150 ms  n5 has read its data from the other owners
  93720.150 ms  n6 has read its data from the other owners
  94605.150 ms  n2 lives in epoch 3
  94665.150 ms  n3 lives in epoch 3

@@ -40,14 +40,14 @@ get n1 k4
 121003.500 ms  n2 lives in epoch 3
 121003.500 ms  n3 lives in epoch 3
 121003.500 ms  n4 lives in epoch 3
-152000.000 ms  n1 has read its data from the other owners
-152000.000 ms  n2 has read its data from the other owners
-152000.000 ms  n3 has read its data from the other owners
-152000.200 ms  n4 has read its data from the other owners
-153001.100 ms  n1 lives in epoch 4
-153001.300 ms  n2 lives in epoch 4
-153001.300 ms  n3 lives in epoch 4
-153001.300 ms  n4 lives in epoch 4
+124000.800 ms  n1 has read its data from the other owners
+124000.800 ms  n2 has read its data from the other owners
+124000.800 ms  n3 has read its data from the other owners
+124001.000 ms  n4 has read its data from the other owners
+126001.100 ms  n1 lives in epoch 4
+126001.300 ms  n2 lives in epoch 4
+126001.300 ms  n3 lives in epoch 4
+126001.300 ms  n4 lives in epoch 4
 161002.600 ms  n1 get k1: red (quorum, 2 of 3) after 0.400 ms
 161003.000 ms  n1 get k2: red (quorum, 2 of 3) after 0.400 ms
 161003.400 ms  n1 get k3: red (quorum, 2 of 3) after 0.400 ms
