@@ -98,3 +98,15 @@ async fn single_calls_and_status_need_no_session() {
     assert_eq!(status.members.len(), 1);
     assert_eq!(status.engine, "\"memory\"");
 }
+
+#[tokio::test]
+async fn a_batch_that_is_too_large_ends_its_session_with_the_limit() {
+    let cluster = Cluster::start(1, "replication: {n: 1}");
+    let batches = [vec![Request::default(); 70_000], vec![put(1, "k", "x".repeat(1 << 20)); 5]];
+    for (requests, limit) in batches.into_iter().zip(["65536", "4194304"]) {
+        let stream = tokio_stream::iter([ClientBatch { requests, sent_us: 0 }]);
+        let mut replies = connect(&cluster).await.session(stream).await.unwrap().into_inner();
+        let status = replies.message().await.unwrap_err();
+        assert!(status.message().contains(limit), "{status}");
+    }
+}

@@ -10,8 +10,8 @@
 use super::grpc_port::{GrpcPort, receive};
 use super::handle::{STARTING, STOPPING};
 use super::inbox::Inbound;
-use super::join;
 use super::socket::Stream;
+use super::{BATCH_REQUESTS, join};
 use quorate_api::Failure;
 use quorate_wire::frame::{Batch, Frames, Kind};
 use quorate_wire::store_server::Store;
@@ -78,7 +78,13 @@ impl Store for ClientService {
         let tag = request.tag;
         let decoded = quorate_wire::decode_request(request)
             .map_err(|malformed| Status::invalid_argument(malformed.to_string()))?;
-        let reply = self.port.node.call(decoded).await;
+        let mut reply = self.port.node.call(decoded).await;
+        if let quorate_api::Reply::Read(answer) = &mut reply {
+            let mut values = answer.values.iter_mut().map(|shown| &mut shown.payload.value);
+            let bodies = &self.port.node.bodies;
+            let kept = values.try_for_each(|it| bodies.keep(it.clone()).map(|kept| *it = kept));
+            reply = kept.map_or_else(quorate_api::Reply::Failed, |()| reply);
+        }
         Ok(Response::new(quorate_wire::encode_reply(tag, reply)))
     }
 
@@ -105,7 +111,18 @@ async fn read_requests(
     closing: CancellationToken,
 ) {
     let mut batch = Batch::default();
-    while let Some(Ok(Some(received))) = closing.run_until_cancelled(requests.message()).await {
+    let bounded = |batch: ClientBatch| match batch.requests.len() as u64 {
+        ..=BATCH_REQUESTS => Ok(batch),
+        more => {
+            Err(Status::invalid_argument(format!("{more} requests; allowed: {BATCH_REQUESTS}")))
+        }
+    };
+    while let Some(next) = closing.run_until_cancelled(requests.message()).await {
+        let received = match next.and_then(|batch| batch.map(bounded).transpose()) {
+            Ok(Some(received)) => received,
+            Ok(None) => return,
+            Err(status) => return drop(replies.send(Err(status)).await),
+        };
         batch.begin(Kind::Requests);
         let mut refused = Vec::new();
         for request in received.requests {
@@ -133,7 +150,7 @@ async fn read_requests(
 async fn write_replies(mut node: OwnedReadHalf, replies: Batches) -> io::Result<()> {
     let mut frames = Frames::default();
     loop {
-        let frame = receive(&mut node, &mut frames).await?;
+        let frame = receive(&mut node, &mut frames, None).await?;
         if frame.kind != Kind::Replies {
             continue;
         }

@@ -10,6 +10,7 @@
 //!
 //! TLS will have its place before the first byte of either.
 
+use super::budget::Budget;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::join;
@@ -55,12 +56,15 @@ pub fn tune(stream: &TcpStream) {
     }
 }
 
-/// Waits for the next frame.
+/// Waits for the next frame. That of a stranger takes from a `budget`.
 pub async fn receive(
     stream: &mut (impl AsyncRead + Unpin),
     frames: &mut Frames,
+    budget: Option<&Budget>,
 ) -> io::Result<Frame> {
     loop {
+        let _share =
+            budget.map(|it| it.take(frames.bytes())).transpose().map_err(io::Error::other)?;
         if let Some(frame) = frames.next_frame()? {
             return Ok(frame);
         }
@@ -115,8 +119,8 @@ impl GrpcPort {
     }
 
     async fn serve(&self, mut stream: TcpStream) -> io::Result<()> {
-        let mut frames = Frames::accepted();
-        let first = match receive(&mut stream, &mut frames).await {
+        let mut frames = Frames::default();
+        let first = match receive(&mut stream, &mut frames, Some(&self.node.bodies)).await {
             Ok(first) => first,
             Err(error) => return refuse(&mut stream, error).await,
         };

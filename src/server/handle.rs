@@ -22,7 +22,7 @@ pub struct NodeHandle {
     pub shared: Arc<Shared>,
     pub config: NodeConfig,
     pub storage: Arc<super::storage::Storage>,
-    pub bodies: super::http::Budget,
+    pub bodies: super::budget::Budget,
 }
 
 impl NodeHandle {

@@ -39,6 +39,7 @@
 //! * No encryption and no authentication: everybody who reaches the ports is trusted.
 //! * One driver per process, so the protocol uses one core. Several would need a node per range.
 
+mod budget;
 mod clocks;
 mod driver;
 mod faults;
@@ -72,13 +73,20 @@ pub use start::{ServeError, run};
 use std::time::Duration;
 
 /// Window of a stream and of a connection: so large that batches rarely wait for flow control.
-const HTTP2_WINDOW_BYTES: u32 = 32 << 20;
+const HTTP2_WINDOW_BYTES: u32 = 8 << 20;
 
 /// Largest HTTP/2 frame: large batches need few frames.
 const HTTP2_FRAME_BYTES: u32 = 1 << 20;
 
-/// Largest gRPC message that we accept; batches are cut far below it.
-const MESSAGE_BYTES: usize = 64 << 20;
+/// What a gRPC message may have beyond one largest value. Decoded it can be a hundred times as
+/// large.
+const MESSAGE_BYTES: usize = 3 << 20;
+
+/// Calls and sessions of one gRPC connection. Further ones wait in the client.
+const HTTP2_STREAMS: u32 = 128;
+
+/// The most requests of one batch. Nothing else happens while they are taken.
+const BATCH_REQUESTS: u64 = 65_536;
 
 /// How long a stopping node waits for the requests that it has taken.
 const DRAIN: Duration = Duration::from_secs(5);

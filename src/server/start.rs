@@ -14,7 +14,9 @@ use super::peers::{LinkContext, Peers};
 use super::shared::Shared;
 use super::space::watch_space;
 use super::storage::{Commits, Storage};
-use super::{DRAIN, HTTP2_FRAME_BYTES, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, faults, http};
+use super::{
+    DRAIN, HTTP2_FRAME_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, faults, http,
+};
 use axum::serve::ListenerExt;
 use quorate_config::{Address, NodeConfig};
 use quorate_engine::EngineError;
@@ -198,7 +200,7 @@ impl Running {
             shared: Arc::clone(&shared),
             config,
             storage: Arc::clone(&storage),
-            bodies: http::Budget::default(),
+            bodies: Default::default(),
         });
         tokio::spawn(watch_space(Arc::clone(&node)));
         let grpc = serve_grpc(listeners.grpc, &node, &closing, &ended);
@@ -280,10 +282,13 @@ fn serve_grpc(
     let router = Server::builder()
         .initial_stream_window_size(HTTP2_WINDOW_BYTES)
         .initial_connection_window_size(HTTP2_WINDOW_BYTES)
+        .max_concurrent_streams(HTTP2_STREAMS)
         .max_frame_size(HTTP2_FRAME_BYTES)
         .http2_keepalive_interval(Some(Duration::from_secs(10)))
         .http2_keepalive_timeout(Some(Duration::from_secs(20)))
-        .add_service(store.max_decoding_message_size(MESSAGE_BYTES));
+        .add_service(
+            store.max_decoding_message_size(MESSAGE_BYTES + node.config.cluster.limits.value_bytes),
+        );
     let (sender, streams) = mpsc::channel(1);
     let until = closing.clone().cancelled_owned();
     tokio::spawn(async move {

@@ -95,8 +95,8 @@ pub enum BadFrame {
     OtherFormat(u8),
     #[error("frames of kind {0}, which this version of quorate does not know")]
     OtherKind(u8),
-    #[error("a frame of {0} bytes; allowed: {1}")]
-    TooLong(usize, usize),
+    #[error("a frame of {0} bytes; allowed: {BODY_BYTES}")]
+    TooLong(usize),
     #[error("a frame was damaged on its way")]
     Damaged,
 }
@@ -242,16 +242,9 @@ impl Frame {
 #[derive(Debug, Default)]
 pub struct Frames {
     buffer: BytesMut,
-    /// Whether a stranger's first frame is next. Only that of a node is large.
-    is_greeting: bool,
 }
 
 impl Frames {
-    /// For a connection that was just accepted.
-    pub fn accepted() -> Frames {
-        Frames { is_greeting: true, ..Frames::default() }
-    }
-
     /// What was received of the next frames.
     pub fn bytes(&self) -> usize {
         self.buffer.len()
@@ -286,14 +279,12 @@ impl Frames {
         }
         let kind = Kind::ALL.into_iter().find(|kind| *kind as u8 == header[3]);
         let kind = kind.ok_or(BadFrame::OtherKind(header[3]))?;
-        let most = if self.is_greeting && kind != Kind::Messages { ROOM_BYTES } else { BODY_BYTES };
-        if length > most {
-            return Err(BadFrame::TooLong(length, most));
+        if length > BODY_BYTES {
+            return Err(BadFrame::TooLong(length));
         }
         if self.buffer.len() < HEADER_BYTES + length {
             return Ok(None);
         }
-        self.is_greeting = false;
         self.buffer.advance(HEADER_BYTES);
         let body = self.buffer.split_to(length).freeze();
         if length > 4 * ROOM_BYTES {

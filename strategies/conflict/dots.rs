@@ -31,7 +31,7 @@ type Range = [u8; 24];
 pub(super) const ALL_ACTORS: u64 = 0;
 
 /// The counter up to which a context covers the writes of all actors.
-fn horizon(context: &[u8]) -> u64 {
+pub(super) fn horizon(context: &[u8]) -> u64 {
     match ranges(context).first().map(parts) {
         Some((ALL_ACTORS, 0, last)) => last,
         _ => 0,

@@ -59,8 +59,8 @@
 //!   replicas that were apart can exceed it together.
 
 use super::dots::{
-    ALL_ACTORS, attempt_range, covers, covers_attempt, first_dot, highest, is_context, join,
-    last_of, range, ranges_up_to, version, without,
+    ALL_ACTORS, attempt_range, covers, covers_attempt, first_dot, highest, horizon, is_context,
+    join, last_of, range, ranges_up_to, version, without,
 };
 use super::{
     Answer, Attempt, Change, Content, Issued, Record, Refusal, Resolver, Shown, Sibling, Stamp,
@@ -73,6 +73,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 const NAME: &str = "vector_clock";
+
+/// Tokens do not make a context longer than this: the writes of about 850 incarnations.
+const CONTEXT_BYTES: usize = 20 << 10;
 
 pub(super) const ENTRY: Entry<dyn Resolver> = Entry {
     name: NAME,
@@ -134,6 +137,12 @@ impl Resolver for VectorClock {
             return Err(Refusal::TooManySiblings { found, limit });
         }
         let seen = join(held, given);
+        // No replica gave out such a token. It would cover future writes, or make the next token
+        // too long to be sent back.
+        let is_ahead = horizon(given) > horizon(held).max(stamp.time);
+        if is_ahead || seen.len() > held.len().max(CONTEXT_BYTES) {
+            return Err(Refusal::BadContext { strategy: NAME });
+        }
         let before = last_of(&seen, stamp.actor);
         let counter = highest(&seen).saturating_add(1).max(stamp.time);
         let context = join(&seen, &range(stamp.actor, before, counter));
@@ -255,6 +264,14 @@ mod tests {
 
     fn write(local: Option<&Record>, value: &str, context: &[u8], stamp: (u64, u64)) -> Record {
         issue(local, value, context, stamp).record
+    }
+
+    #[test]
+    fn a_token_that_covers_the_future_or_bloats_the_context_is_refused() {
+        let apply = |token: &[u8]| CLOCK.apply(None, &put("a"), Some(token), Stamp::new(1, 50));
+        let long: Vec<u8> = (1..1_000).flat_map(|actor| range(actor, 0, 1)).collect();
+        assert!(apply(&range(ALL_ACTORS, 0, 40)).is_ok());
+        assert!(apply(&range(ALL_ACTORS, 0, 60)).is_err() && apply(&long).is_err());
     }
 
     #[test]

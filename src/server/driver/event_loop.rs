@@ -9,6 +9,7 @@
 //! Nothing in a round waits, and no socket can fill one.
 
 use super::{Driver, ROUND};
+use crate::BATCH_REQUESTS;
 use crate::identity::IdentityError;
 use crate::inbox::{Inbound, SessionId};
 use crate::socket::{READ_BYTES, Stream};
@@ -20,9 +21,6 @@ use quorate_wire::Malformed;
 use quorate_wire::frame::{Batch, Frame, Kind};
 use std::io;
 use std::time::Duration;
-
-/// The most requests of one frame. Nothing else happens while they are taken.
-const BATCH_REQUESTS: u64 = 65_536;
 
 /// How often a busy driver looks for more input before it sends.
 const FURTHER_POLLS: usize = 2;

@@ -42,7 +42,6 @@
 //! An HTTP request costs several times the CPU of one in a batched gRPC session. Values are not
 //! streamed, and there are no range requests.
 
-mod budget;
 mod error;
 mod request;
 mod response;
@@ -58,7 +57,6 @@ use axum::http::{StatusCode, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post, put};
-pub use budget::Budget;
 pub use error::Problem;
 use std::sync::Arc;
 

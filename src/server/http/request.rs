@@ -3,7 +3,7 @@
 use super::error::Problem;
 use super::response::{self, Form};
 use crate::handle::NodeHandle;
-use axum::body::{Body, HttpBody};
+use axum::body::Body;
 use axum::extract::State;
 use axum::http::{HeaderMap, Uri, header};
 use axum::response::Response;
@@ -13,6 +13,7 @@ use quorate_api::{token, ttl};
 use serde::Deserialize;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio_stream::StreamExt;
 
 const JSON: &str = "application/json";
 
@@ -43,11 +44,17 @@ pub async fn get(
         other => return Err(unexpected(other)),
     };
     let sizes = answer.values.iter().map(|it| it.payload.value.len() + it.version.0.len());
-    let share = node.bodies.take(JSON_OVERHEAD * sizes.sum::<usize>())?;
+    let most = JSON_OVERHEAD * (sizes.sum::<usize>() + answer.context.len());
+    let is_large = node.bodies.take(most)?.is_some();
     let response = response::read(answer, form);
-    let Some(share) = share else { return Ok(response) };
+    if !is_large {
+        return Ok(response);
+    }
     let (head, body) = response.into_parts();
-    Ok(Response::from_parts(head, share.keep(read(body, usize::MAX, 0).await?).into()))
+    Ok(Response::from_parts(
+        head,
+        node.bodies.keep(read(&node, body, usize::MAX, 0).await?)?.into(),
+    ))
 }
 
 /// The query decides, then the `Accept` header.
@@ -145,10 +152,7 @@ async fn put_request(
     let content_type = headers.get(header::CONTENT_TYPE);
     let is_json = content_type.is_some_and(|it| is_media_type(it.as_bytes(), JSON));
     let most = if is_json { limit * JSON_OVERHEAD + 1024 } else { limit };
-    let announced = body.size_hint().upper().map_or(most, |bytes| most.min(bytes as usize));
-    let _share = node.bodies.take(announced)?;
-    let late = |_| Problem::bad_request(format!("the body took more than {BODY_TIME:?}"));
-    let body = tokio::time::timeout(BODY_TIME, read(body, most, limit)).await.map_err(late)??;
+    let body = read(node, body, most, limit).await?;
     let (value, ttl_ms, content_type) = if is_json {
         let PutBody { value, ttl } = parse(&body, PUT_BODY)?;
         let in_body = ttl.map(ttl::milliseconds).transpose()?;
@@ -172,7 +176,7 @@ async fn increment_request(
 ) -> Result<Request, Problem> {
     let query = Query::parse(uri, &["w", "sloppy"])?;
     let level = level(headers, query.w)?;
-    let IncrementBody { by } = parse(&read(body, 1024, 1024).await?, INCREMENT_BODY)?;
+    let IncrementBody { by } = parse(&read(node, body, 1024, 1024).await?, INCREMENT_BODY)?;
     request(node, uri, headers, Operation::Increment(by), (level, query.sloppy))
 }
 
@@ -209,17 +213,21 @@ fn parse<'a, T: Deserialize<'a>>(body: &'a [u8], expected: &str) -> Result<T, Pr
 }
 
 /// The whole body, at most `body_limit` bytes. The error message names `limit`.
-async fn read(body: Body, body_limit: usize, limit: usize) -> Result<Bytes, Problem> {
-    axum::body::to_bytes(body, body_limit).await.map_err(|error| {
-        let mut cause: Option<&dyn std::error::Error> = Some(&error);
-        while let Some(error) = cause {
-            if error.to_string().contains("length limit exceeded") {
-                return value_too_large(limit);
+async fn read(node: &NodeHandle, body: Body, most: usize, limit: usize) -> Result<Bytes, Problem> {
+    let unreadable =
+        |why: String| Problem::bad_request(format!("the body could not be read: {why}"));
+    let reading = async {
+        let (mut parts, mut all, mut _share) = (body.into_data_stream(), Vec::new(), None);
+        while let Some(part) = parts.next().await {
+            all.extend_from_slice(&part.map_err(|error| unreadable(error.to_string()))?);
+            if all.len() > most {
+                return Err(value_too_large(limit));
             }
-            cause = error.source();
+            _share = node.bodies.take(all.len())?;
         }
-        Problem::bad_request(format!("the body could not be read: {error}"))
-    })
+        Ok(all.into())
+    };
+    tokio::time::timeout(BODY_TIME, reading).await.map_err(|late| unreadable(late.to_string()))?
 }
 
 fn value_too_large(limit: usize) -> Problem {

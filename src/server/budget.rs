@@ -1,0 +1,62 @@
+//! Bounds the memory of all large bodies and messages outside the driver's loop together, however
+//! slowly clients send or read them.
+
+use bytes::Bytes;
+use quorate_api::Failure;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+const ALL_BYTES: usize = 512 << 20;
+
+/// A smaller body takes no more than the buffers of its connection, and is always allowed.
+const SMALL_BYTES: usize = 64 << 10;
+
+/// The bytes of all shares.
+#[derive(Default)]
+pub struct Budget(Arc<AtomicUsize>);
+
+/// A part of the budget, until it is dropped.
+pub struct Share {
+    all: Arc<AtomicUsize>,
+    bytes: usize,
+}
+
+struct Counted {
+    body: Bytes,
+    _share: Share,
+}
+
+impl Budget {
+    /// Room for `bytes`. None: so little needs none.
+    pub fn take(&self, bytes: usize) -> Result<Option<Share>, Failure> {
+        if bytes <= SMALL_BYTES {
+            return Ok(None);
+        }
+        let share = Share { all: Arc::clone(&self.0), bytes };
+        if self.0.fetch_add(bytes, Relaxed) + bytes > ALL_BYTES {
+            let what = "too many large bodies are being sent and received".to_string();
+            return Err(Failure::Overloaded { what });
+        }
+        Ok(Some(share))
+    }
+
+    /// Counts a body for as long as it lives.
+    pub fn keep(&self, body: Bytes) -> Result<Bytes, Failure> {
+        Ok(match self.take(body.len())? {
+            Some(_share) => Bytes::from_owner(Counted { body, _share }),
+            None => body,
+        })
+    }
+}
+
+impl Drop for Share {
+    fn drop(&mut self) {
+        self.all.fetch_sub(self.bytes, Relaxed);
+    }
+}
+
+impl AsRef<[u8]> for Counted {
+    fn as_ref(&self) -> &[u8] {
+        &self.body
+    }
+}
