@@ -151,8 +151,13 @@ impl History {
     }
 
     /// Whether all owners may have removed what they had of a version: the key was deleted or has
-    /// expired, a grace ago.
-    pub fn may_be_collected(&self, bound: &LowerBound, before_us: u64) -> bool {
+    /// expired, a grace ago. `may_win`: whether an earlier write may have replaced it all the same.
+    pub fn may_be_collected(
+        &self,
+        bound: &LowerBound,
+        before_us: u64,
+        may_win: impl Fn(&Write) -> bool,
+    ) -> bool {
         let since_us = bound.write.map_or(0, |place| self.writes[place].sent_us);
         self.writes.iter().filter(|write| write.maybe_done()).any(|write| {
             let is_later = write.ended_us.is_none_or(|ended_us| ended_us >= since_us);
@@ -160,7 +165,7 @@ impl History {
                 Operation::Delete => Some(write.sent_us),
                 _ => write.ttl_us.map(|ttl_us| write.sent_us + ttl_us),
             };
-            is_later && gone_us.is_some_and(|gone_us| gone_us <= before_us)
+            (is_later || may_win(write)) && gone_us.is_some_and(|gone_us| gone_us <= before_us)
         })
     }
 

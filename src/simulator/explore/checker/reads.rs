@@ -39,6 +39,11 @@ impl CheckedRead<'_> {
             && lost(bound.since_us).left(bound.copies, self.n) + self.replicas > self.n
     }
 
+    /// Whether `bound` must win over an earlier write: clocks were right, or an owner had both.
+    fn is_ordered(&self, earlier: &Write, bound: &LowerBound, lost: &impl Fn(u64) -> Lost) -> bool {
+        !self.skewed || lost(earlier.sent_us).left(earlier.copies, self.n) + bound.copies > self.n
+    }
+
     fn violation(&self, invariant: Invariant, text: String) -> Violation {
         Violation::new(invariant, format!("read #{} {text}", self.tag))
     }
@@ -59,8 +64,11 @@ impl VersionOrder {
         };
         for bound in history.lower_bounds.iter().filter(|bound| read.must_see(bound, &lost)) {
             let before_us = read.now_us.saturating_sub(read.grace_us);
+            let may_win = |earlier: &Write| {
+                self == VersionOrder::Register && !read.is_ordered(earlier, bound, &lost)
+            };
             if !self.covers(&read.answer.context, &bound.token)
-                && !history.may_be_collected(bound, before_us)
+                && !history.may_be_collected(bound, before_us, may_win)
             {
                 let text = format!("is behind the reply to #{}", bound.tag);
                 return Err(read.violation(Invariant::Durability, text));
@@ -147,8 +155,7 @@ fn earlier_writes_do_not_win(
     let Some(write) = bound.write.map(|place| &history.writes[place]) else { return Ok(()) };
     for &place in values {
         let returned = &history.writes[place];
-        let copies = lost(returned.sent_us).left(returned.copies, read.n);
-        let is_known = !read.skewed || copies + bound.copies > read.n;
+        let is_known = read.is_ordered(returned, bound, lost);
         let ended_before = returned.ended_us.is_some_and(|ended_us| ended_us <= write.sent_us);
         if returned.tag != write.tag && ended_before && is_known {
             let text = format!(
