@@ -41,7 +41,7 @@ impl Clocks {
         }
     }
 
-    /// Both clocks, read once per wake-up of the driver: every input of a batch shares them.
+    /// Both clocks. Every input of a batch shares them.
     pub fn now(&self) -> Now {
         let (mono_us, wall_us) = (self.true_us(), wall_us());
         match self.clock() {

@@ -78,6 +78,8 @@ pub struct State {
     draining: Option<oneshot::Sender<()>>,
     /// The next round must not wait.
     at_once: bool,
+    /// The wall clock when the latest input of this round was received.
+    received_wall_us: u64,
     pace: Pace,
     ended: bool,
     /// Until then clients wait for the first data of this node.
@@ -96,6 +98,7 @@ impl State {
 impl Driver {
     fn fire_timers(&mut self, now: Now) {
         while let Some(timer) = self.state.timers.due(now.mono_us) {
+            let now = Now { wall_us: now.wall_us.max(self.state.received_wall_us), ..now };
             self.node.step(now, Input::Timer(timer), &mut self.state.effects);
             if timer == Timer::Judge {
                 self.publish_ready();

@@ -73,6 +73,7 @@ impl Driver {
             let saved =
                 is_quiet.then(|| self.storage.commit(std::mem::take(&mut self.state.saves)));
             let mut now = self.clocks.now();
+            self.state.received_wall_us = 0;
             match saved {
                 Some(saved) => self.handle(now, saved),
                 None => self.state.pace.slept(now.mono_us.saturating_sub(idle_since_us)),
@@ -114,6 +115,7 @@ impl Driver {
         }
         for _ in 0..ROUND {
             let Ok(inbound) = self.inbox.try_recv() else { break };
+            self.has_received();
             let is_read = match &inbound {
                 Inbound::Call { request, .. } => request.operation == Operation::Get,
                 _ => false,
@@ -174,16 +176,24 @@ impl Driver {
         self.state.ready.push((owner, false));
     }
 
+    /// An input may have been sent after the round began. With the wall clock of the round, a write
+    /// would be older than one that had ended before it, and the clock of a peer would seem ahead.
+    fn has_received(&mut self) {
+        self.state.received_wall_us = self.clocks.now().wall_us;
+    }
+
     /// Takes what one socket has received. Returns whether there may be more.
     fn receive(&mut self, now: Now, owner: Owner, buffer: &mut [u8]) -> bool {
         match owner {
             Owner::Session(id) => {
                 let more = self.state.sessions.receive(id, buffer);
+                self.has_received();
                 self.take_requests(now, id);
                 more
             }
             Owner::Incoming(place) => {
                 let received = self.peers.receive(place, buffer);
+                self.has_received();
                 let taken = received.and_then(|more| self.take_frames(now, place).map(|()| more));
                 self.or_refuse(now, place, taken)
             }
