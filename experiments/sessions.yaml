@@ -6,8 +6,8 @@
 # Expected: where R + W is above N = 3, every read meets a copy that has the last write, so no client misses
 # its own. With R = 1, W = 3 some see an older value than before all the same: while a write is on its way, one
 # copy has it and the next one does not. With R = W = 1 many miss their writes, and with R = 1, W = 2 or R = 2,
-# W = 1 some do. With R = 3, W = 1 two writes need not meet at any copy, so clocks alone order them, and in rare
-# cases the earlier one wins.
+# W = 1 some do. With R = 3, W = 1 two writes need not meet at any copy, so clocks alone order them. On one
+# machine they agree.
 name: sessions
 question: Which quorums let clients see their own writes, and never an older value than before?
 answer: {lowest: read.p50, where: [read_your_writes, monotonic_reads]}

@@ -7,9 +7,9 @@
 //!                                                               └► replies ► outbox per client
 //! ```
 //!
-//! The driver works in rounds. Each wake-up is one round: the driver reads both clocks, steps
-//! the node through every queued input, and sends what comes out in one batch per receiver. It
-//! waits for nothing within a round, except once per epoch for the new members to be on disk.
+//! The driver works in rounds. Each wake-up is one round: the driver steps the node through every
+//! queued input, and sends what comes out in one batch per receiver. It waits for nothing within a
+//! round, except once per epoch for the new members to be on disk.
 
 mod event_loop;
 mod timers;
@@ -53,6 +53,9 @@ const FILLS_US: u64 = 10_000_000;
 pub struct Driver {
     pub node: Node,
     pub clocks: Clocks,
+    /// Read after each input has arrived. With an earlier time, a write could be older than one
+    /// that had ended before it was sent, and the clock of a peer would seem ahead.
+    pub now: Now,
     pub inbox: Receiver,
     pub storage: Arc<Storage>,
     pub peers: Peers,
@@ -78,8 +81,6 @@ pub struct State {
     draining: Option<oneshot::Sender<()>>,
     /// The next round must not wait.
     at_once: bool,
-    /// The wall clock when the latest input of this round was received.
-    received_wall_us: u64,
     pace: Pace,
     ended: bool,
     /// Until then clients wait for the first data of this node.
@@ -96,23 +97,22 @@ impl State {
 }
 
 impl Driver {
-    fn fire_timers(&mut self, now: Now) {
-        while let Some(timer) = self.state.timers.due(now.mono_us) {
-            let now = Now { wall_us: now.wall_us.max(self.state.received_wall_us), ..now };
-            self.node.step(now, Input::Timer(timer), &mut self.state.effects);
+    fn fire_timers(&mut self, until_us: u64) {
+        while let Some(timer) = self.state.timers.due(until_us) {
+            self.step(Input::Timer(timer));
             if timer == Timer::Judge {
                 self.publish_ready();
             }
         }
     }
 
-    fn handle(&mut self, now: Now, inbound: Inbound) {
+    fn handle(&mut self, inbound: Inbound) {
         match inbound {
             Inbound::Client { mut stream, frames } => {
                 let id = self.state.sessions.next_id();
                 self.watch(&mut stream, Owner::Session(id));
                 self.state.sessions.open(Socket::new(stream, frames));
-                self.take_requests(now, id);
+                self.take_requests(id);
                 if self.shared.is_stopping() {
                     self.state.sessions.stop(id, STOPPING);
                 }
@@ -121,9 +121,9 @@ impl Driver {
                 let place = self.peers.next_incoming();
                 self.watch(&mut stream, Owner::Incoming(place));
                 self.peers.accept(Socket::new(stream, frames));
-                let taken = self.take_messages(now, place, first);
-                let taken = taken.and_then(|()| self.take_frames(now, place));
-                self.or_refuse(now, place, taken.map(|()| true));
+                let taken = self.take_messages(place, first);
+                let taken = taken.and_then(|()| self.take_frames(place));
+                self.or_refuse(place, taken.map(|()| true));
             }
             Inbound::Connected(mut connected) => {
                 if let Some(number) = self.peers.number(connected.to) {
@@ -134,25 +134,23 @@ impl Driver {
             Inbound::Saved { tickets, result } => {
                 self.state.stats.commits.record(tickets.len() as u64);
                 for ticket in tickets {
-                    self.step(now, Input::Saved { ticket, result: result.clone() });
+                    self.step(Input::Saved { ticket, result: result.clone() });
                 }
             }
             Inbound::Scanned { ticket, result } => {
-                self.step(now, Input::Scanned { ticket, result });
+                self.step(Input::Scanned { ticket, result });
             }
             Inbound::Loaded { ticket, result } => {
-                self.step(now, Input::Loaded { ticket, result });
+                self.step(Input::Loaded { ticket, result });
             }
-            Inbound::Call { request, reply } => {
-                self.handle_request(now, Waiter::Once(reply), request)
-            }
+            Inbound::Call { request, reply } => self.handle_request(Waiter::Once(reply), request),
             Inbound::Change { change, reply } => {
-                let (waiter, since_us) = (Waiter::Once(reply), now.mono_us);
+                let (waiter, since_us) = (Waiter::Once(reply), self.now.mono_us);
                 let pending = Pending { waiter, kind: Kind::Put, bytes: 0, since_us };
                 let tag = self.state.waiting.insert(pending);
-                self.step(now, Input::Change { tag, change });
+                self.step(Input::Change { tag, change });
             }
-            Inbound::Input(input) => self.step(now, input),
+            Inbound::Input(input) => self.step(input),
             Inbound::Status(reply) => {
                 let (node, members) = (self.node.status(), self.node.cluster_state());
                 let report = Report { node, members, driver: self.stats() };
@@ -171,20 +169,14 @@ impl Driver {
         }
     }
 
-    fn step(&mut self, now: Now, input: Input) {
-        self.node.step(now, input, &mut self.state.effects);
+    fn step(&mut self, input: Input) {
+        self.node.step(self.now, input, &mut self.state.effects);
     }
 
     /// `age_ms`: how much longer this request was on its way than the fastest ones of its session.
     /// It is subtracted from the timeout. Otherwise a late write could replace a newer one of a
     /// client that has already given up.
-    fn handle_session(
-        &mut self,
-        now: Now,
-        waiter: Waiter,
-        age_ms: u32,
-        request: Result<Request, Malformed>,
-    ) {
+    fn handle_session(&mut self, waiter: Waiter, age_ms: u32, request: Result<Request, Malformed>) {
         let mut request = match request {
             Ok(request) => request,
             Err(malformed) => {
@@ -200,10 +192,10 @@ impl Driver {
             }
             request.timeout_ms = Some(timeout_ms - age_ms);
         }
-        self.handle_request(now, waiter, request);
+        self.handle_request(waiter, request);
     }
 
-    fn handle_request(&mut self, now: Now, waiter: Waiter, request: Request) {
+    fn handle_request(&mut self, waiter: Waiter, request: Request) {
         // Empty nodes that name the members of a running cluster must not become a second one.
         if self.node.has_empty_disk()
             && let Some(why) = self.peers.refusal()
@@ -222,14 +214,14 @@ impl Driver {
             Operation::Put { value, .. } => value.len(),
             _ => 0,
         };
-        let pending = Pending { waiter, kind, bytes, since_us: now.mono_us };
+        let pending = Pending { waiter, kind, bytes, since_us: self.now.mono_us };
         let tag = self.state.waiting.insert(pending);
         self.state.hot_keys.note(&request.key);
         match self.full_queue() {
             Some(what) if kind != Kind::Get => {
                 self.state.stats.writes_refused[kind as usize] += 1;
                 let failure = Failure::Overloaded { what: what.to_string() };
-                self.reply(now, tag, Reply::Failed(failure));
+                self.reply(tag, Reply::Failed(failure));
             }
             _ if kind == Kind::Get
                 && self.state.waiting.len() < self.node.in_flight_limit()
@@ -237,7 +229,7 @@ impl Driver {
             {
                 self.state.stats.coalesced += 1
             }
-            _ => self.step(now, Input::Client { tag, request }),
+            _ => self.step(Input::Client { tag, request }),
         }
     }
 
@@ -251,7 +243,7 @@ impl Driver {
             .then_some("the unfinished writes of this node exceed 256 MiB")
     }
 
-    fn handle_peer_batch(&mut self, now: Now, header: Header, mut messages: Vec<Message>) {
+    fn handle_peer_batch(&mut self, header: Header, mut messages: Vec<Message>) {
         self.state.stats.peer_batches.record(messages.len() as u64);
         if self.storage.is_full(&self.state.saves) {
             messages.retain(|message| match message {
@@ -267,11 +259,11 @@ impl Driver {
                 _ => true,
             });
         }
-        self.step(now, Input::Peer { header, messages });
+        self.step(Input::Peer { header, messages });
     }
 
     /// Carries out all effects, and those that follow from them at once.
-    fn carry_out(&mut self, now: Now) {
+    fn carry_out(&mut self) {
         self.state.waiting.end_joining();
         while !self.state.effects.is_empty() {
             let mut effects = std::mem::take(&mut self.state.spare);
@@ -284,19 +276,19 @@ impl Driver {
                 self.storage.engine().prefetch(&mut keys);
             }
             for effect in effects.drain(..) {
-                self.apply(now, effect);
+                self.apply(effect);
             }
             self.state.spare = effects;
         }
     }
 
     /// Carries out what is left to do, then saves and sends everything.
-    fn finish_round(&mut self, now: Now) {
-        self.carry_out(now);
+    fn finish_round(&mut self) {
+        self.carry_out();
         while self.storage.commits_inline() && !self.state.saves.is_empty() {
             let saved = self.storage.commit(std::mem::take(&mut self.state.saves));
-            self.handle(now, saved);
-            self.carry_out(now);
+            self.handle(saved);
+            self.carry_out();
         }
         // While few requests come, the next round commits, unless something arrives before it. That
         // is cheaper and quicker than to wake the writer.
@@ -308,7 +300,7 @@ impl Driver {
             return;
         }
         for peer in self.peers.flush(&self.node, self.clocks.now()) {
-            self.step(now, Input::Disconnected { peer });
+            self.step(Input::Disconnected { peer });
             // What follows from it leaves at once, in the next round.
             self.state.at_once = true;
         }
@@ -322,7 +314,7 @@ impl Driver {
         }
     }
 
-    fn apply(&mut self, now: Now, effect: Effect) {
+    fn apply(&mut self, effect: Effect) {
         match effect {
             Effect::Send { to, message } => {
                 self.state.stats.sent.count(&message);
@@ -330,10 +322,10 @@ impl Driver {
             }
             Effect::Load { ticket, key } => {
                 if let Some(result) = self.storage.load(ticket, key) {
-                    self.step(now, Input::Loaded { ticket, result });
+                    self.step(Input::Loaded { ticket, result });
                     // Otherwise all that a round reads would be in memory at once.
                     if let Some(answer) = self.state.effects.pop_if(|it| it.answers_read()) {
-                        self.apply(now, answer);
+                        self.apply(answer);
                     }
                 }
             }
@@ -348,7 +340,7 @@ impl Driver {
             }
             Effect::Expire { up_to_s } => self.storage.engine().expire(up_to_s),
             Effect::Remove { key } => self.state.saves.push(0, Write::Remove { key }),
-            Effect::Reply { tag, reply } => self.reply(now, tag, reply),
+            Effect::Reply { tag, reply } => self.reply(tag, reply),
             Effect::Timer { at_us, timer } => self.state.timers.set(timer, at_us),
             Effect::Topology(members) => self.follow(members),
             Effect::Event(event) => self.log_event(event),
@@ -366,10 +358,10 @@ impl Driver {
         self.state.failed = self.identity.keep(self.shared.fingerprint, members).err();
     }
 
-    fn reply(&mut self, now: Now, mut tag: ClientTag, reply: Reply) {
+    fn reply(&mut self, mut tag: ClientTag, reply: Reply) {
         while let Some(Pending { waiter, kind, since_us, .. }) = self.state.waiting.remove(tag) {
             if !matches!(reply, Reply::Failed(_)) {
-                self.state.stats.latencies[kind as usize].record(now.mono_us - since_us);
+                self.state.stats.latencies[kind as usize].record(self.now.mono_us - since_us);
             }
             let Some(next) = self.state.waiting.follower(tag) else {
                 return self.answer(waiter, reply);
@@ -435,7 +427,7 @@ impl Driver {
     fn publish_ready(&mut self) {
         let ready = self.node.is_ready();
         let unheard = |id| self.node.health(id) == Health::Unheard;
-        let now_us = self.clocks.now().mono_us;
+        let now_us = self.now.mono_us;
         let fills_until_us = *self.state.fills_until_us.get_or_insert(now_us + FILLS_US);
         let is_filling = self.node.is_bootstrapping() && now_us < fills_until_us;
         if !self.shared.is_open() && (ready || !is_filling && !self.peers.ids().any(unheard)) {

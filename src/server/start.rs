@@ -186,6 +186,7 @@ impl Running {
         let driver = Driver {
             node,
             clocks,
+            now: clocks.now(),
             inbox: receiver,
             storage: Arc::clone(&storage),
             peers,

@@ -16,7 +16,8 @@ use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Memory, Peek, Stats, Write, wal};
 use quorate_protocol::{Boot, Node, Settings};
-use quorate_strategies::{Choice, Compaction, NodeId};
+use quorate_strategies::conflict::LOGICAL_BITS;
+use quorate_strategies::{Choice, Compaction, Conflict, NodeId};
 use quorate_wire::frame::{Batch, Frames, Kind};
 use std::io::{Read, Write as _};
 use std::ops::Bound;
@@ -184,6 +185,7 @@ fn driver(engine: Arc<dyn Engine>) -> (Driver, inbox::Sender, Arc<Storage>) {
     let driver = Driver {
         node,
         clocks,
+        now: clocks.now(),
         inbox: receiver,
         storage: Arc::clone(&storage),
         peers: Peers::new(context),
@@ -309,6 +311,25 @@ fn equal_reads_of_one_batch_cost_one_read_and_later_ones_cost_another() {
         assert_eq!((report.node.counters.gets.done, report.driver.coalesced), (round, 9 * round));
     }
     inbox.blocking_send(Inbound::End).unwrap();
+    running.join().unwrap().unwrap();
+    storage.stop();
+}
+
+#[tokio::test]
+async fn each_write_of_a_round_gets_the_time_at_which_it_was_taken() {
+    let (driver, inbox, storage) = driver(Arc::new(Memory::default()));
+    let mut answers = Vec::new();
+    for key in 0..200 {
+        answers.push(put(&inbox, key, &Bytes::new()).await);
+    }
+    let running = thread::spawn(move || driver.run());
+    let (lww, mut times_us) = (Choice::<Conflict>::default().build(), Vec::new());
+    for answer in answers {
+        let Ok(Reply::Written { context, .. }) = answer.await else { panic!("not written") };
+        times_us.push(lww.latest(&context) >> LOGICAL_BITS);
+    }
+    assert!(times_us[0] < times_us[199], "{times_us:?}");
+    inbox.send(Inbound::End).await.unwrap();
     running.join().unwrap().unwrap();
     storage.stop();
 }

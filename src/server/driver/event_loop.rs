@@ -16,7 +16,7 @@ use crate::socket::{READ_BYTES, Stream};
 use crate::waiting::Waiter;
 use mio::{Events, Interest, Token};
 use quorate_api::{Header, Message, Operation};
-use quorate_protocol::{Input, Now};
+use quorate_protocol::Input;
 use quorate_wire::Malformed;
 use quorate_wire::frame::{Batch, Frame, Kind};
 use std::io;
@@ -64,34 +64,32 @@ impl Driver {
     /// If the members of a new epoch cannot be written to disk.
     pub fn run(mut self) -> Result<(), IdentityError> {
         let (mut events, mut buffer) = (Events::with_capacity(ROUND), vec![0; READ_BYTES]);
-        let now = self.clocks.now();
-        self.finish_round(now);
+        self.finish_round();
         self.publish_ready();
         while !self.state.ended {
             let idle_since_us = self.clocks.now().mono_us;
             let is_quiet = !self.sleep(&mut events) && !self.state.saves.is_empty();
             let saved =
                 is_quiet.then(|| self.storage.commit(std::mem::take(&mut self.state.saves)));
-            let mut now = self.clocks.now();
-            self.state.received_wall_us = 0;
+            self.now = self.clocks.now();
+            let began_us = self.now.mono_us;
             match saved {
-                Some(saved) => self.handle(now, saved),
-                None => self.state.pace.slept(now.mono_us.saturating_sub(idle_since_us)),
+                Some(saved) => self.handle(saved),
+                None => self.state.pace.slept(began_us.saturating_sub(idle_since_us)),
             }
             // Inputs come before timers: after a stall, the failure detectors must see the queued
             // heartbeats before they judge anybody for missing ones.
-            self.take_inputs(now, &mut buffer);
+            self.take_inputs(&mut buffer);
             // What has arrived meanwhile, such as a finished commit, rides with this round.
             for _ in 0..if self.state.pace.is_calm() { 0 } else { FURTHER_POLLS } {
                 self.state.at_once = true;
                 if !self.sleep(&mut events) {
                     break;
                 }
-                now = self.clocks.now();
-                self.take_inputs(now, &mut buffer);
+                self.take_inputs(&mut buffer);
             }
-            self.fire_timers(now);
-            self.finish_round(now);
+            self.fire_timers(began_us);
+            self.finish_round();
             if let Some(error) = self.state.failed.take() {
                 return Err(error);
             }
@@ -100,33 +98,33 @@ impl Driver {
     }
 
     /// Steps the node through what the ready sockets and the inbox have.
-    fn take_inputs(&mut self, now: Now, buffer: &mut [u8]) {
+    fn take_inputs(&mut self, buffer: &mut [u8]) {
         for (owner, is_closed) in std::mem::take(&mut self.state.ready) {
-            if self.receive(now, owner, buffer) {
+            if self.receive(owner, buffer) {
                 self.state.ready.push((owner, is_closed));
             } else if is_closed {
                 // No event will tell of the end that follows the last bytes.
-                self.receive(now, owner, buffer);
+                self.receive(owner, buffer);
             }
             // Loads of several sockets are prefetched together, but they must not pile up.
             if self.state.effects.len() > ROUND / 4 {
-                self.carry_out(now);
+                self.carry_out();
             }
         }
         for _ in 0..ROUND {
             let Ok(inbound) = self.inbox.try_recv() else { break };
-            self.has_received();
+            self.now = self.clocks.now();
             let is_read = match &inbound {
                 Inbound::Call { request, .. } => request.operation == Operation::Get,
                 _ => false,
             };
-            self.handle(now, inbound);
+            self.handle(inbound);
             // `full_queue` must count its saves before the next one. Equal reads wait together.
             if !is_read {
-                self.carry_out(now);
+                self.carry_out();
             }
         }
-        self.carry_out(now);
+        self.carry_out();
     }
 
     /// Waits for sockets, for the inbox or for a timer, and notes whose sockets can be read.
@@ -176,30 +174,24 @@ impl Driver {
         self.state.ready.push((owner, false));
     }
 
-    /// An input may have been sent after the round began. With the wall clock of the round, a write
-    /// would be older than one that had ended before it, and the clock of a peer would seem ahead.
-    fn has_received(&mut self) {
-        self.state.received_wall_us = self.clocks.now().wall_us;
-    }
-
     /// Takes what one socket has received. Returns whether there may be more.
-    fn receive(&mut self, now: Now, owner: Owner, buffer: &mut [u8]) -> bool {
+    fn receive(&mut self, owner: Owner, buffer: &mut [u8]) -> bool {
         match owner {
             Owner::Session(id) => {
                 let more = self.state.sessions.receive(id, buffer);
-                self.has_received();
-                self.take_requests(now, id);
+                self.now = self.clocks.now();
+                self.take_requests(id);
                 more
             }
             Owner::Incoming(place) => {
                 let received = self.peers.receive(place, buffer);
-                self.has_received();
-                let taken = received.and_then(|more| self.take_frames(now, place).map(|()| more));
-                self.or_refuse(now, place, taken)
+                self.now = self.clocks.now();
+                let taken = received.and_then(|more| self.take_frames(place).map(|()| more));
+                self.or_refuse(place, taken)
             }
             Owner::Link(number) => {
                 if let Some(peer) = self.peers.receive_close(number, buffer) {
-                    self.step(now, Input::Disconnected { peer });
+                    self.step(Input::Disconnected { peer });
                 }
                 false
             }
@@ -207,32 +199,33 @@ impl Driver {
     }
 
     /// Closes the connection of a peer after an error.
-    pub(super) fn or_refuse(&mut self, now: Now, place: usize, taken: io::Result<bool>) -> bool {
+    pub(super) fn or_refuse(&mut self, place: usize, taken: io::Result<bool>) -> bool {
         taken.unwrap_or_else(|error| {
             if error.kind() == io::ErrorKind::InvalidData {
                 tracing::warn!("refused a link: {error}");
             }
             if let Some(peer) = self.peers.refuse(place, &error.to_string()) {
-                self.step(now, Input::Disconnected { peer });
+                self.step(Input::Disconnected { peer });
             }
             false
         })
     }
 
     /// Takes the frames that a session has received.
-    pub(super) fn take_requests(&mut self, now: Now, session: SessionId) {
+    pub(super) fn take_requests(&mut self, session: SessionId) {
         while let Some(frame) = self.state.sessions.next_frame(session) {
             if frame.kind == Kind::Ping {
                 self.state.sessions.send_frame(session, Batch::single(Kind::Pong, &()));
-            } else if let Err(error) = self.take_batch(now, session, frame) {
+            } else if let Err(error) = self.take_batch(session, frame) {
                 self.state.sessions.stop(session, &error.to_string());
             }
         }
     }
 
-    fn take_batch(&mut self, now: Now, session: SessionId, frame: Frame) -> Result<(), Malformed> {
+    fn take_batch(&mut self, session: SessionId, frame: Frame) -> Result<(), Malformed> {
         let (sent_us, mut items) = frame.open::<u64>()?;
-        let age_ms = (self.state.sessions.age_us(session, sent_us, now.mono_us) / 1_000) as u32;
+        let age_ms =
+            (self.state.sessions.age_us(session, sent_us, self.now.mono_us) / 1_000) as u32;
         let mut count = 0;
         while items.next_item()? {
             if count == BATCH_REQUESTS {
@@ -241,7 +234,7 @@ impl Driver {
             }
             let (tag, request) = items.tagged()?;
             self.state.sessions.expect(session);
-            self.handle_session(now, Waiter::Session { session, tag }, age_ms, request);
+            self.handle_session(Waiter::Session { session, tag }, age_ms, request);
             count += 1;
         }
         self.state.stats.client_batches.record(count);
@@ -249,14 +242,14 @@ impl Driver {
     }
 
     /// Takes the frames that a peer has sent.
-    pub(super) fn take_frames(&mut self, now: Now, place: usize) -> io::Result<()> {
+    pub(super) fn take_frames(&mut self, place: usize) -> io::Result<()> {
         while let Some(frame) = self.peers.next_frame(place)? {
-            self.take_messages(now, place, frame)?;
+            self.take_messages(place, frame)?;
         }
         Ok(())
     }
 
-    pub(super) fn take_messages(&mut self, now: Now, place: usize, frame: Frame) -> io::Result<()> {
+    pub(super) fn take_messages(&mut self, place: usize, frame: Frame) -> io::Result<()> {
         let ((header, fingerprint), mut items) = frame.open::<(Header, u64)>()?;
         self.peers.check(place, header, fingerprint)?;
         let mut messages = Vec::with_capacity(32);
@@ -269,7 +262,7 @@ impl Driver {
                 }
             }
         }
-        self.handle_peer_batch(now, header, messages);
+        self.handle_peer_batch(header, messages);
         Ok(())
     }
 }
