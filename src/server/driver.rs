@@ -28,7 +28,7 @@ use super::storage::{Range, Saves, Storage};
 use super::waiting::{Kind, Pending, Waiter, Waiting};
 use event_loop::Owner;
 use mio::Poll;
-use quorate_api::{Failure, Header, Message, Operation, Refused, Reply, Request};
+use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_engine::Write;
 use quorate_protocol::topology::ClusterState;
 use quorate_protocol::{ClientTag, Effect, Event, Health, Input, Node, Now, Timer};
@@ -204,62 +204,27 @@ impl Driver {
             let failure = Failure::Refused { acks: 0, needed: 0, reason, maybe_done: false };
             return self.answer(waiter, Reply::Failed(failure));
         }
-        let kind = match request.operation {
-            Operation::Get => Kind::Get,
-            Operation::Put { .. } => Kind::Put,
-            Operation::Delete => Kind::Delete,
-            Operation::Increment(_) => Kind::Increment,
-        };
-        let bytes = match &request.operation {
-            Operation::Put { value, .. } => value.len(),
-            _ => 0,
+        let (kind, bytes) = match &request.operation {
+            Operation::Get => (Kind::Get, 0),
+            Operation::Put { value, .. } => (Kind::Put, value.len()),
+            Operation::Delete => (Kind::Delete, 0),
+            Operation::Increment(_) => (Kind::Increment, 0),
         };
         let pending = Pending { waiter, kind, bytes, since_us: self.now.mono_us };
         let tag = self.state.waiting.insert(pending);
         self.state.hot_keys.note(&request.key);
-        match self.full_queue() {
-            Some(what) if kind != Kind::Get => {
-                self.state.stats.writes_refused[kind as usize] += 1;
-                let failure = Failure::Overloaded { what: what.to_string() };
-                self.reply(tag, Reply::Failed(failure));
-            }
-            _ if kind == Kind::Get
-                && self.state.waiting.len() < self.node.in_flight_limit()
-                && self.state.waiting.join(tag, &request) =>
-            {
-                self.state.stats.coalesced += 1
-            }
-            _ => self.step(Input::Client { tag, request }),
+        if kind != Kind::Get && self.state.waiting.bytes() > UNFINISHED_WRITES_MAX_BYTES {
+            self.state.stats.writes_refused[kind as usize] += 1;
+            let what = "the unfinished writes of this node exceed 256 MiB".to_string();
+            self.reply(tag, Reply::Failed(Failure::Overloaded { what }));
+        } else if kind == Kind::Get
+            && self.state.waiting.len() < self.node.in_flight_limit()
+            && self.state.waiting.join(tag, &request)
+        {
+            self.state.stats.coalesced += 1;
+        } else {
+            self.step(Input::Client { tag, request });
         }
-    }
-
-    /// Why this node takes no writes of clients at the moment.
-    fn full_queue(&self) -> Option<&'static str> {
-        if self.storage.is_full(&self.state.saves) {
-            return Some("too much waits for the disk of this node");
-        }
-        let held = self.state.waiting.bytes();
-        (held > UNFINISHED_WRITES_MAX_BYTES)
-            .then_some("the unfinished writes of this node exceed 256 MiB")
-    }
-
-    fn handle_peer_batch(&mut self, header: Header, mut messages: Vec<Message>) {
-        self.state.stats.peer_batches.record(messages.len() as u64);
-        if self.storage.is_full(&self.state.saves) {
-            messages.retain(|message| match message {
-                Message::Apply { request, .. }
-                | Message::Merge { request, .. }
-                | Message::Prepare { request, .. }
-                | Message::Accept { request, .. } => {
-                    self.state.stats.changes_refused += 1;
-                    let refused = Message::Refused { id: request.id, reason: Refused::Overloaded };
-                    self.peers.send(header.from, refused);
-                    false
-                }
-                _ => true,
-            });
-        }
-        self.step(Input::Peer { header, messages });
     }
 
     /// Carries out all effects, and those that follow from them at once.

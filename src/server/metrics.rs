@@ -34,8 +34,6 @@ pub struct DriverStats {
     pub sent: Sent,
     /// Writes of clients that were refused because a queue was full; by [`Kind`].
     pub writes_refused: [u64; 4],
-    /// Changes of peers that were refused because too much waited for the disk.
-    pub changes_refused: u64,
     /// Reads that got the reply of an equal one.
     pub coalesced: u64,
     /// Bytes that wait for the disk.
@@ -237,7 +235,7 @@ fn replication(registry: &mut Registry, report: &Report) {
         ("other_epoch", of.refused_other_epoch),
         ("other_ballot", of.refused_ballot),
         ("not_owner", of.refused_not_owner),
-        ("overloaded", of.refused_overloaded + report.driver.changes_refused),
+        ("overloaded", of.refused_overloaded),
         ("expired", of.refused_expired),
         ("storage", of.refused_storage),
         ("resolver", of.refused_resolver),

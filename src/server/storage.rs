@@ -7,8 +7,7 @@
 //! ```
 //!
 //! One thread writes, so the saves of a key are committed in order. While one commit waits for its
-//! fsync, the next batch grows. Saves cannot be refused any more, so the driver asks whether the
-//! queue [is full](Storage::is_full) before the node sees a change.
+//! fsync, the next batch grows. The replica bounds how many bytes may wait.
 
 use super::clocks::Clocks;
 use super::inbox::{Inbound, Sender};
@@ -30,9 +29,6 @@ const READERS: usize = 4;
 /// The most bytes in one commit, unless a single save is larger. It is far below the engine's limit
 /// for a batch, because a refused commit would stop all writes.
 const COMMIT_BYTES: usize = wal::MAX_BATCH_BYTES / 2;
-
-/// What may wait for the disk. A change that came behind eight full commits would be late anyway.
-pub const QUEUE_BYTES: usize = 8 * COMMIT_BYTES;
 
 /// A commit that takes longer is slow.
 const SLOW_US: u64 = 5_000;
@@ -283,12 +279,6 @@ impl Storage {
     /// Bytes that wait for the disk.
     pub fn waiting_bytes(&self) -> usize {
         self.waiting_bytes.load(Relaxed)
-    }
-
-    /// Whether so much waits for the disk, together with what the driver will queue next, that the
-    /// node must not take further changes.
-    pub fn is_full(&self, next: &Saves) -> bool {
-        !self.commits_inline() && self.waiting_bytes() + next.bytes > QUEUE_BYTES
     }
 
     /// Queues a round's saves for the writer; the answer comes through the inbox. `saves` is empty

@@ -9,7 +9,7 @@ use super::layout::Layout;
 use super::peers::{LinkContext, Peers};
 use super::shared::Shared;
 use super::socket::Stream;
-use super::storage::{Commits, QUEUE_BYTES, Saves, Storage};
+use super::storage::{Commits, Saves, Storage};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_api::{Failure, Operation, Reply, Request};
@@ -214,7 +214,7 @@ async fn writes_are_refused_before_too_much_waits_for_the_disk() {
     let (driver, inbox, storage) = driver(slow);
     let running = tokio::task::spawn_blocking(move || driver.run());
     let value = Bytes::from(vec![7; 4 << 20]);
-    let most = QUEUE_BYTES / value.len();
+    let most = (128 << 20) / value.len();
     let mut answers = Vec::new();
     for key in 0..most + 20 {
         answers.push(put(&inbox, key, &value).await);

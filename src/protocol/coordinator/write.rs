@@ -347,7 +347,11 @@ impl Write {
             self.wait_for_topology(ctx);
         } else {
             self.maybe_done |= !self.current.asked.minus(self.current.refused).is_empty();
-            let failure = self.too_many_refused(describe(from, &reason));
+            let what = describe(from, &reason);
+            let failure = match reason {
+                Refused::Overloaded if !self.maybe_done => Failure::Overloaded { what },
+                _ => self.too_many_refused(what),
+            };
             self.fail(ctx, failure);
         }
     }

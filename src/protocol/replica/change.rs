@@ -17,7 +17,7 @@ use quorate_strategies::conflict::{Record, Stamp};
 const RECORD_BYTES: usize = (32 << 20) - (128 << 10);
 
 /// The most that may wait for the disk. A small change to a large record saves all of it again.
-const UNSAVED_BYTES: usize = 192 << 20;
+const UNSAVED_BYTES: usize = 128 << 20;
 
 /// Makes one change to the newest record of a key. Saves the result if it differs.
 pub(super) fn make_change(

@@ -11,11 +11,11 @@
 use super::{Driver, ROUND};
 use crate::BATCH_REQUESTS;
 use crate::identity::IdentityError;
-use crate::inbox::{Inbound, SessionId};
+use crate::inbox::SessionId;
 use crate::socket::{READ_BYTES, Stream};
 use crate::waiting::Waiter;
 use mio::{Events, Interest, Token};
-use quorate_api::{Header, Message, Operation};
+use quorate_api::{Header, Message};
 use quorate_protocol::Input;
 use quorate_wire::Malformed;
 use quorate_wire::frame::{Batch, Frame, Kind};
@@ -114,15 +114,7 @@ impl Driver {
         for _ in 0..ROUND {
             let Ok(inbound) = self.inbox.try_recv() else { break };
             self.now = self.clocks.now();
-            let is_read = match &inbound {
-                Inbound::Call { request, .. } => request.operation == Operation::Get,
-                _ => false,
-            };
             self.handle(inbound);
-            // `full_queue` must count its saves before the next one. Equal reads wait together.
-            if !is_read {
-                self.carry_out();
-            }
         }
         self.carry_out();
     }
@@ -262,7 +254,8 @@ impl Driver {
                 }
             }
         }
-        self.handle_peer_batch(header, messages);
+        self.state.stats.peer_batches.record(messages.len() as u64);
+        self.step(Input::Peer { header, messages });
         Ok(())
     }
 }
