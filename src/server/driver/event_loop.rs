@@ -25,6 +25,9 @@ use std::time::Duration;
 /// How often a busy driver looks for more input before it sends.
 const FURTHER_POLLS: usize = 2;
 
+/// After so long, further clients wait for the next round. Heartbeats must not wait for a flood.
+const ROUND_US: u64 = 20_000;
+
 /// Whose socket it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Owner {
@@ -79,14 +82,14 @@ impl Driver {
             }
             // Inputs come before timers: after a stall, the failure detectors must see the queued
             // heartbeats before they judge anybody for missing ones.
-            self.take_inputs(&mut buffer);
+            self.take_inputs(began_us, &mut buffer);
             // What has arrived meanwhile, such as a finished commit, rides with this round.
             for _ in 0..if self.state.pace.is_calm() { 0 } else { FURTHER_POLLS } {
                 self.state.at_once = true;
                 if !self.sleep(&mut events) {
                     break;
                 }
-                self.take_inputs(&mut buffer);
+                self.take_inputs(began_us, &mut buffer);
             }
             self.fire_timers(began_us);
             self.finish_round();
@@ -98,9 +101,13 @@ impl Driver {
     }
 
     /// Steps the node through what the ready sockets and the inbox have.
-    fn take_inputs(&mut self, buffer: &mut [u8]) {
+    fn take_inputs(&mut self, began_us: u64, buffer: &mut [u8]) {
+        let mut put_off = 0;
         for (owner, is_closed) in std::mem::take(&mut self.state.ready) {
-            if self.receive(owner, buffer) {
+            if matches!(owner, Owner::Session(_)) && self.now.mono_us > began_us + ROUND_US {
+                self.state.ready.insert(put_off, (owner, is_closed));
+                put_off += 1;
+            } else if self.receive(owner, buffer) {
                 self.state.ready.push((owner, is_closed));
             } else if is_closed {
                 // No event will tell of the end that follows the last bytes.
