@@ -145,6 +145,8 @@ pub struct Node {
     suspended: Option<(u64, u64)>,
 }
 
+const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
+
 /// If a timer is later than this, the process was suspended.
 const SUSPENDED_US: u64 = 500_000;
 
@@ -319,16 +321,27 @@ impl Node {
     /// of every range is alive, or with sloppy quorums as many nodes of any. This node itself must
     /// also accept writes.
     pub fn is_ready(&self) -> bool {
+        self.why_not_ready().is_none()
+    }
+
+    pub fn why_not_ready(&self) -> Option<&'static str> {
         let Settings { replication, topology, .. } = &self.settings;
         let is_alive = |id| self.membership.health(id).is_alive();
         let alive = || topology.members.iter().filter(|member| is_alive(member.id)).count();
         // A member that gains ranges serves meanwhile. When a node leaves, that may be all of them.
         let is_member = || topology.members.iter().any(|member| member.id == self.settings.id);
-        !self.replica.is_read_only()
-            && !self.settings.removed.contains(&self.settings.id)
-            && self.bootstrap.as_ref().is_none_or(|it| !it.is_new && is_member())
-            && (replication.sloppy && alive() > replication.n / 2
-                || self.routing.has_quorum(is_alive))
+        let has_quorum =
+            replication.sloppy && alive() > replication.n / 2 || self.routing.has_quorum(is_alive);
+        if self.settings.removed.contains(&self.settings.id) {
+            Some(HAS_LEFT)
+        } else if self.replica.is_read_only() {
+            Some("this node could not write to its disk; see its log, and restart it")
+        } else if !has_quorum {
+            Some("too few replicas of some range are alive")
+        } else {
+            let reads = self.bootstrap.as_ref().is_some_and(|it| it.is_new || !is_member());
+            reads.then_some("this node still reads its data from the others")
+        }
     }
 
     /// Whether this node is still reading its data from the other owners.

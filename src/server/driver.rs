@@ -22,7 +22,7 @@ use super::inbox::{Inbound, Receiver, Report};
 use super::metrics::DriverStats;
 use super::peers::Peers;
 use super::sessions::Sessions;
-use super::shared::{NOT_READY, Shared};
+use super::shared::Shared;
 use super::socket::Socket;
 use super::storage::{Range, Saves, Storage};
 use super::waiting::{Kind, Pending, Waiter, Waiting};
@@ -390,7 +390,8 @@ impl Driver {
     /// a new cluster all owners are empty at first, and find out within moments that there is
     /// nothing to read.
     fn publish_ready(&mut self) {
-        let ready = self.node.is_ready();
+        let why_not = self.node.why_not_ready();
+        let ready = why_not.is_none();
         let unheard = |id| self.node.health(id) == Health::Unheard;
         let now_us = self.now.mono_us;
         let fills_until_us = *self.state.fills_until_us.get_or_insert(now_us + FILLS_US);
@@ -399,12 +400,7 @@ impl Driver {
             self.shared.open();
             tracing::info!("accepting requests of clients");
         }
-        if self.shared.set_ready(ready) {
-            match ready {
-                true => tracing::info!("ready"),
-                false => tracing::warn!("not ready: {NOT_READY}"),
-            }
-        }
+        self.shared.set_ready(why_not);
     }
 
     fn stats(&self) -> DriverStats {

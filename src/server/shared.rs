@@ -1,14 +1,12 @@
 //! State of the driver that connections read without a message to it.
 
 use super::faults::Faults;
+use super::handle::STARTING;
+use parking_lot::Mutex;
 use quorate_strategies::NodeId;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::SetOnce;
-
-/// Why a running node is not ready.
-pub const NOT_READY: &str = "too few replicas of some range are alive, or this node cannot write \
-                             to its disk, still reads its data, or has left";
 
 /// Published by the driver, read by everyone.
 pub struct Shared {
@@ -19,7 +17,7 @@ pub struct Shared {
     faults: Option<Arc<Faults>>,
     /// Set once clients may send requests.
     open: SetOnce<()>,
-    ready: AtomicBool,
+    why_not_ready: Mutex<Option<&'static str>>,
     stopping: AtomicBool,
 }
 
@@ -30,7 +28,7 @@ impl Shared {
             fingerprint,
             faults,
             open: SetOnce::new(),
-            ready: AtomicBool::new(false),
+            why_not_ready: Mutex::new(Some(STARTING)),
             stopping: AtomicBool::new(false),
         }
     }
@@ -54,9 +52,15 @@ impl Shared {
         self.open.wait().await;
     }
 
-    /// Returns whether this is a change.
-    pub fn set_ready(&self, ready: bool) -> bool {
-        self.ready.swap(ready, Ordering::AcqRel) != ready
+    /// Logs a change.
+    pub fn set_ready(&self, why_not: Option<&'static str>) {
+        let before = std::mem::replace(&mut *self.why_not_ready.lock(), why_not);
+        match why_not {
+            _ if why_not == before => {}
+            None => tracing::info!("ready"),
+            Some(why) if self.is_open() => tracing::warn!("not ready: {why}"),
+            Some(_) => {}
+        }
     }
 
     pub fn set_stopping(&self) {
@@ -71,9 +75,8 @@ impl Shared {
         self.id
     }
 
-    /// Whether the node can serve every key: enough replicas are alive, it can write to its disk,
-    /// has all its data, and is not stopping.
-    pub fn is_ready(&self) -> bool {
-        self.ready.load(Ordering::Acquire) && !self.is_stopping()
+    /// None: the node can serve every key.
+    pub fn why_not_ready(&self) -> Option<&'static str> {
+        if self.is_stopping() { Some("stopping") } else { *self.why_not_ready.lock() }
     }
 }

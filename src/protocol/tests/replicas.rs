@@ -184,7 +184,7 @@ fn after_a_failed_save_nothing_builds_on_what_may_not_be_durable() {
     let answer = sent(&solo.tell(apply(4, "blue")));
     assert_eq!(answer, [Message::Refused { id: 4, reason: Refused::ReadOnly }]);
     solo.tell_and_load(read(5));
-    assert!(!solo.node.is_ready());
+    assert!(solo.node.why_not_ready().is_some_and(|why| why.contains("its disk")));
 }
 
 #[test]

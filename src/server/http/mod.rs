@@ -50,7 +50,6 @@ use super::faults;
 use super::handle::{NodeHandle, STARTING};
 use super::metrics::Snapshot;
 use super::process::Process;
-use super::shared::NOT_READY;
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::{StatusCode, header};
@@ -97,10 +96,9 @@ async fn live() -> &'static str {
 }
 
 async fn ready(State(node): State<Arc<NodeHandle>>) -> (StatusCode, String) {
-    match (node.shared.is_ready(), node.shared.is_stopping()) {
-        (true, _) => (StatusCode::OK, "ready\n".to_string()),
-        (false, true) => (StatusCode::SERVICE_UNAVAILABLE, "stopping\n".to_string()),
-        (false, false) => (StatusCode::SERVICE_UNAVAILABLE, format!("{NOT_READY}\n")),
+    match node.shared.why_not_ready() {
+        None => (StatusCode::OK, "ready\n".to_string()),
+        Some(why) => (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n")),
     }
 }
 
@@ -112,7 +110,7 @@ async fn metrics(State(node): State<Arc<NodeHandle>>) -> Response {
         report: *report,
         engine: node.storage.engine().stats(),
         process: Process::read(),
-        ready: node.shared.is_ready(),
+        ready: node.shared.why_not_ready().is_none(),
     };
     match snapshot.render() {
         Ok(text) => {
