@@ -194,3 +194,19 @@ fn nodes_that_are_configured_differently_refuse_each_other() {
     let ready = cluster.request(1, "GET", "/health/ready", &[], b"");
     assert_eq!(ready.status, 503);
 }
+
+#[cfg(target_os = "linux")]
+#[test]
+fn connections_leave_file_descriptors_for_the_engine() {
+    use rustix::process::{Pid, Resource, Rlimit, prlimit};
+    let mut cluster = Cluster::start(1, "replication: {n: 1}");
+    let pid = cluster.child(1).id();
+    let limit = Rlimit { current: Some(100), maximum: Some(100) };
+    prlimit(Pid::from_raw(pid as i32), Resource::Nofile, limit).unwrap();
+    let ports = [cluster.http(1), cluster.grpc(1)].repeat(100);
+    let idle: Vec<_> = ports.iter().map(std::net::TcpStream::connect).collect();
+    common::until("some are refused", || cluster.log(1).contains("too many connections for 100"));
+    assert!(std::fs::read_dir(format!("/proc/{pid}/fd")).unwrap().count() < 85);
+    drop(idle);
+    cluster.wait_ready(1);
+}

@@ -10,6 +10,7 @@
 use super::grpc_port::{GrpcPort, receive};
 use super::handle::{STARTING, STOPPING};
 use super::inbox::Inbound;
+use super::listener::{FOR_CLIENTS, check_room};
 use super::socket::Stream;
 use super::{BATCH_REQUESTS, join};
 use quorate_api::Failure;
@@ -38,6 +39,7 @@ impl ClientService {
     /// Opens a session, and returns the client's end.
     async fn pair(&self) -> io::Result<UnixStream> {
         let (own, node) = std::os::unix::net::UnixStream::pair()?;
+        check_room(&node, FOR_CLIENTS)?;
         own.set_nonblocking(true)?;
         node.set_nonblocking(true)?;
         let stream = Stream::Unix(mio::net::UnixStream::from_std(node));

@@ -14,7 +14,9 @@ use super::budget::Budget;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::join;
+use super::listener::Listener;
 use super::socket::Stream;
+use axum::serve::Listener as _;
 use quorate_protocol::Input;
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
 use quorate_wire::{Ask, Told};
@@ -23,16 +25,13 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpStream;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 /// How long a new connection may take until it says something.
 const FIRST_BYTE: Duration = Duration::from_secs(10);
-
-/// After an error, such as too many open files.
-const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
 pub struct GrpcPort {
     pub node: Arc<NodeHandle>,
@@ -79,23 +78,14 @@ impl GrpcPort {
     /// that speak gRPC go to `grpc`.
     pub async fn listen(
         self: Arc<Self>,
-        listener: TcpListener,
+        mut listener: Listener,
         grpc: mpsc::Sender<io::Result<TcpStream>>,
     ) {
         let connections = TaskTracker::new();
-        while let Some(accepted) = self.closing.run_until_cancelled(listener.accept()).await {
-            match accepted {
-                Ok((stream, _)) => {
-                    tune(&stream);
-                    let serving = Arc::clone(&self).admit(stream, grpc.clone());
-                    let ended = self.ended.clone();
-                    connections.spawn(async move { ended.run_until_cancelled(serving).await });
-                }
-                Err(error) => {
-                    tracing::warn!("cannot take a connection: {error}");
-                    tokio::time::sleep(ACCEPT_PAUSE).await;
-                }
-            }
+        while let Some((stream, _)) = self.closing.run_until_cancelled(listener.accept()).await {
+            let serving = Arc::clone(&self).admit(stream, grpc.clone());
+            let ended = self.ended.clone();
+            connections.spawn(async move { ended.run_until_cancelled(serving).await });
         }
         connections.close();
         connections.wait().await;

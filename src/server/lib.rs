@@ -52,6 +52,7 @@ mod identity;
 mod inbox;
 mod join;
 mod layout;
+mod listener;
 mod metrics;
 mod outbox;
 mod peers;

@@ -10,6 +10,7 @@ use super::identity::{ENGINE, Identity, IdentityError};
 use super::inbox::{self, Inbound, Sender};
 use super::join::join;
 use super::layout::{Layout, fingerprint};
+use super::listener::{self, FOR_CLIENTS, FOR_PEERS, Listener};
 use super::peers::{LinkContext, Peers};
 use super::shared::Shared;
 use super::space::watch_space;
@@ -17,7 +18,6 @@ use super::storage::{Commits, Storage};
 use super::{
     DRAIN, HTTP2_FRAME_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, faults, http,
 };
-use axum::serve::ListenerExt;
 use quorate_config::{Address, NodeConfig};
 use quorate_engine::EngineError;
 use quorate_protocol::storage::BOOTSTRAPPED;
@@ -79,6 +79,7 @@ pub fn run(
     allow_faults: bool,
     stop: impl Future<Output = ()>,
 ) -> Result<(), ServeError> {
+    listener::raise_limit();
     let mut builder = match config.threads {
         0 | 1 => tokio::runtime::Builder::new_current_thread(),
         threads => {
@@ -119,19 +120,23 @@ struct Running {
 
 /// The sockets of a node, bound.
 struct Listeners {
-    grpc: TcpListener,
-    http: TcpListener,
+    grpc: Listener,
+    http: Listener,
 }
 
 impl Listeners {
     async fn bind(config: &NodeConfig) -> Result<Listeners, ServeError> {
         let (grpc, http) = config.listens_at().ok_or(BadSettings::NotAMember(config.id))?;
-        let bind = async |address: &Address, what: &'static str| {
+        let bind = async |address: &Address, what: &'static str, percent| {
             let listener = TcpListener::bind(address.to_string()).await;
+            let listener = listener.map(|socket| Listener { socket, percent, refused: 0 });
             let address = address.clone();
             listener.map_err(|source| ServeError::Bind { address, what, source })
         };
-        Ok(Listeners { grpc: bind(grpc, "`grpc`").await?, http: bind(http, "`http`").await? })
+        Ok(Listeners {
+            grpc: bind(grpc, "`grpc`", FOR_PEERS).await?,
+            http: bind(http, "`http`", FOR_CLIENTS).await?,
+        })
     }
 }
 
@@ -269,7 +274,7 @@ async fn drained(inbox: &Sender) {
 
 /// Serves frames and gRPC, which share a port.
 fn serve_grpc(
-    listener: TcpListener,
+    listener: Listener,
     node: &Arc<NodeHandle>,
     closing: &CancellationToken,
     ended: &CancellationToken,
@@ -300,11 +305,10 @@ fn serve_grpc(
 }
 
 fn serve_http(
-    listener: TcpListener,
+    listener: Listener,
     node: Arc<NodeHandle>,
     closing: &CancellationToken,
 ) -> JoinHandle<io::Result<()>> {
-    let listener = listener.tap_io(|stream| super::grpc_port::tune(stream));
     let until = closing.clone().cancelled_owned();
     let server = axum::serve(listener, http::router(node)).with_graceful_shutdown(until);
     tokio::spawn(server.into_future())
