@@ -110,3 +110,24 @@ async fn a_batch_that_is_too_large_ends_its_session_with_the_limit() {
         assert!(status.message().contains(limit), "{status}");
     }
 }
+
+#[tokio::test]
+async fn sessions_of_many_connections_share_one_budget() {
+    use tokio_stream::StreamExt;
+    let limits = "limits: {value_bytes: 16777216}";
+    let cluster = Cluster::start(1, &format!("replication: {{n: 1}}\n  {limits}\n  {MEMORY}"));
+    let large = Request { key: vec![0; 16 << 20].into(), ..Request::default() };
+    let mut open = Vec::new();
+    let refused = loop {
+        assert!(open.len() < 40, "no limit");
+        let batch = ClientBatch { requests: vec![large.clone()], sent_us: 0 };
+        let stream = tokio_stream::once(batch).chain(tokio_stream::pending());
+        let mut replies = connect(&cluster).await.session(stream).await.unwrap().into_inner();
+        match replies.message().await {
+            Ok(_) => open.push(replies),
+            Err(status) => break status,
+        }
+    };
+    assert_eq!((refused.code(), open.len()), (tonic::Code::ResourceExhausted, 31));
+    assert_eq!(session(&cluster, vec![vec![put(1, "k", "small".into())]]).await.len(), 1);
+}

@@ -12,7 +12,7 @@ const ALL_BYTES: usize = 512 << 20;
 const SMALL_BYTES: usize = 64 << 10;
 
 /// The bytes of all shares.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Budget(Arc<AtomicUsize>);
 
 /// A part of the budget, until it is dropped.

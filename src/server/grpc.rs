@@ -7,14 +7,18 @@
 //!
 //! So the node knows one kind of session, and gRPC costs only those who use it.
 
+pub mod bounds;
+
+use super::budget::Budget;
 use super::grpc_port::{GrpcPort, receive};
 use super::handle::{STARTING, STOPPING};
 use super::inbox::Inbound;
 use super::listener::{FOR_CLIENTS, check_room};
 use super::socket::Stream;
 use super::{BATCH_REQUESTS, join};
+use bounds::exhausted;
 use quorate_api::Failure;
-use quorate_wire::frame::{Batch, Frames, Kind};
+use quorate_wire::frame::{Batch, Frame, Frames, Kind};
 use quorate_wire::store_server::Store;
 use quorate_wire::{
     ClientBatch, MembersChange, MembersReply, Reply, ReplyBatch, StatusReply, StatusRequest,
@@ -29,7 +33,31 @@ use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status, Streaming};
 
-type Batches = mpsc::Sender<Result<ReplyBatch, Status>>;
+/// What a decoded request or reply takes beside its value.
+const DECODED_BYTES: usize = 256;
+
+/// The way to the client of a session.
+struct Batches {
+    stream: mpsc::Sender<Result<ReplyBatch, Status>>,
+    budget: Budget,
+}
+
+impl Batches {
+    /// Waits until the stream has taken the replies. Their values have `bytes`.
+    async fn send(&self, replies: Vec<Reply>, bytes: usize) -> Result<(), Status> {
+        let _share = self.budget.take(bytes + replies.len() * DECODED_BYTES).map_err(exhausted)?;
+        // Whoever has gone is noticed by the next line.
+        let _ = self.stream.send(Ok(ReplyBatch { replies })).await;
+        self.stream.reserve().await.map(drop).map_err(|_| Status::cancelled("the client has gone"))
+    }
+
+    /// Tells the client why its session ends.
+    async fn end(&self, result: Result<(), Status>) {
+        if let Err(status) = result {
+            let _ = self.stream.send(Err(status)).await;
+        }
+    }
+}
 
 pub struct ClientService {
     pub port: Arc<GrpcPort>,
@@ -62,10 +90,17 @@ impl Store for ClientService {
         open.await.ok_or_else(|| Status::unavailable(STOPPING))?;
         let node = |error: io::Error| Status::unavailable(error.to_string());
         let own = self.pair().await.map_err(node)?;
-        let (replies, batches) = mpsc::channel(1);
+        let (stream, batches) = mpsc::channel(1);
+        let replies = Batches { stream, budget: self.port.node.bodies.clone() };
         let (read, write) = own.into_split();
-        tokio::spawn(read_requests(request.into_inner(), write, replies.clone(), closing));
-        tokio::spawn(write_replies(read, replies));
+        let requests = request.into_inner();
+        tokio::spawn(async move {
+            let reading = async {
+                replies.end(read_requests(requests, write, &replies, closing).await).await
+            };
+            let writing = async { replies.end(write_replies(read, &replies).await).await };
+            tokio::join!(reading, writing);
+        });
         Ok(Response::new(ReceiverStream::new(batches)))
     }
 
@@ -109,23 +144,19 @@ impl Store for ClientService {
 async fn read_requests(
     mut requests: Streaming<ClientBatch>,
     mut node: OwnedWriteHalf,
-    replies: Batches,
+    replies: &Batches,
     closing: CancellationToken,
-) {
-    let mut batch = Batch::default();
-    let bounded = |batch: ClientBatch| match batch.requests.len() as u64 {
-        ..=BATCH_REQUESTS => Ok(batch),
-        more => {
-            Err(Status::invalid_argument(format!("{more} requests; allowed: {BATCH_REQUESTS}")))
+) -> Result<(), Status> {
+    while let Some(next) = closing.run_until_cancelled(requests.message()).await
+        && let Some(received) = next?
+    {
+        let count = received.requests.len() as u64;
+        if count > BATCH_REQUESTS {
+            return Err(Status::invalid_argument(format!(
+                "{count} requests; allowed: {BATCH_REQUESTS}"
+            )));
         }
-    };
-    while let Some(next) = closing.run_until_cancelled(requests.message()).await {
-        let received = match next.and_then(|batch| batch.map(bounded).transpose()) {
-            Ok(Some(received)) => received,
-            Ok(None) => return,
-            Err(status) => return drop(replies.send(Err(status)).await),
-        };
-        batch.begin(Kind::Requests);
+        let mut batch = Batch::new(Kind::Requests);
         let mut refused = Vec::new();
         for request in received.requests {
             let tag = request.tag;
@@ -138,30 +169,33 @@ async fn read_requests(
                 }
             }
         }
-        // Whoever does not listen any more is noticed by the other task.
         if !refused.is_empty() {
-            let _ = replies.send(Ok(ReplyBatch { replies: refused })).await;
+            replies.send(refused, 0).await?;
         }
         if node.write_all(batch.seal(&received.sent_us)).await.is_err() {
-            return;
+            break;
         }
     }
+    Ok(())
 }
 
 /// Hands the node's replies to the stream until the session ends.
-async fn write_replies(mut node: OwnedReadHalf, replies: Batches) -> io::Result<()> {
+async fn write_replies(mut node: OwnedReadHalf, replies: &Batches) -> Result<(), Status> {
     let mut frames = Frames::default();
-    loop {
-        let frame = receive(&mut node, &mut frames, None).await?;
-        if frame.kind != Kind::Replies {
-            continue;
+    while let Ok(frame) = receive(&mut node, &mut frames, None).await {
+        if frame.kind == Kind::Replies {
+            let bytes = frame.body.len();
+            replies.send(decode(frame)?, bytes).await?;
         }
-        let ((), mut items) = frame.open()?;
-        let mut batch = ReplyBatch::default();
-        while items.next_item()? {
-            let (tag, reply) = items.tagged()?;
-            batch.replies.push(quorate_wire::encode_reply(tag, reply?));
-        }
-        replies.send(Ok(batch)).await.map_err(io::Error::other)?;
     }
+    Ok(())
+}
+
+fn decode(frame: Frame) -> io::Result<Vec<Reply>> {
+    let (((), mut items), mut replies) = (frame.open()?, Vec::new());
+    while items.next_item()? {
+        let (tag, reply) = items.tagged()?;
+        replies.push(quorate_wire::encode_reply(tag, reply?));
+    }
+    Ok(replies)
 }

@@ -73,11 +73,11 @@ pub use start::{ServeError, run};
 
 use std::time::Duration;
 
-/// Window of a stream and of a connection: so large that batches rarely wait for flow control.
+/// Window of a connection: so large that batches rarely wait for flow control.
 const HTTP2_WINDOW_BYTES: u32 = 8 << 20;
 
-/// Largest HTTP/2 frame: large batches need few frames.
-const HTTP2_FRAME_BYTES: u32 = 1 << 20;
+/// Window of a call or session. The budget has room for 2,048 of them.
+const HTTP2_STREAM_BYTES: u32 = 256 << 10;
 
 /// What a gRPC message may have beyond one largest value. Decoded it can be a hundred times as
 /// large.

@@ -3,7 +3,7 @@
 
 use super::clocks::wall_us;
 use super::driver::{Driver, State};
-use super::grpc::ClientService;
+use super::grpc::{ClientService, bounds};
 use super::grpc_port::GrpcPort;
 use super::handle::NodeHandle;
 use super::identity::{ENGINE, Identity, IdentityError};
@@ -16,7 +16,7 @@ use super::shared::Shared;
 use super::space::watch_space;
 use super::storage::{Commits, Storage};
 use super::{
-    DRAIN, HTTP2_FRAME_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, faults, http,
+    DRAIN, HTTP2_STREAM_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, faults, http,
 };
 use quorate_config::{Address, NodeConfig};
 use quorate_engine::EngineError;
@@ -167,9 +167,7 @@ impl Running {
             members.apply(&mut settings);
         }
         let addresses = settings.addresses.iter().map(|(id, at)| (*id, at.grpc.clone())).collect();
-        tracing::info!(
-            id = %config.id, incarnation = boot.incarnation, seed = settings.seed, "starting"
-        );
+        tracing::info!(id = %config.id, boot.incarnation, seed = settings.seed, "starting");
         let mut effects = Vec::new();
         let mut node = Node::new(settings, boot, clocks.now(), &mut effects)?;
         if storage.engine().get(&BOOTSTRAPPED)?.is_none() {
@@ -207,6 +205,7 @@ impl Running {
             config,
             storage: Arc::clone(&storage),
             bodies: Default::default(),
+            calls: Default::default(),
         });
         tokio::spawn(watch_space(Arc::clone(&node)));
         let grpc = serve_grpc(listeners.grpc, &node, &closing, &ended);
@@ -285,16 +284,17 @@ fn serve_grpc(
         ended: ended.clone(),
     });
     let store = StoreServer::new(ClientService { port: Arc::clone(&port) });
+    let store =
+        store.max_decoding_message_size(MESSAGE_BYTES + node.config.cluster.limits.value_bytes);
+    let counted = axum::middleware::from_fn_with_state(Arc::clone(node), bounds::count);
+    let routes = tonic::service::Routes::new(store).into_axum_router().layer(counted);
     let router = Server::builder()
-        .initial_stream_window_size(HTTP2_WINDOW_BYTES)
+        .initial_stream_window_size(HTTP2_STREAM_BYTES)
         .initial_connection_window_size(HTTP2_WINDOW_BYTES)
         .max_concurrent_streams(HTTP2_STREAMS)
-        .max_frame_size(HTTP2_FRAME_BYTES)
         .http2_keepalive_interval(Some(Duration::from_secs(10)))
         .http2_keepalive_timeout(Some(Duration::from_secs(20)))
-        .add_service(
-            store.max_decoding_message_size(MESSAGE_BYTES + node.config.cluster.limits.value_bytes),
-        );
+        .add_routes(routes.into());
     let (sender, streams) = mpsc::channel(1);
     let until = closing.clone().cancelled_owned();
     tokio::spawn(async move {

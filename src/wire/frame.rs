@@ -222,7 +222,7 @@ pub fn single(kind: Kind, front: &impl Codec) -> Vec<u8> {
 #[derive(Debug)]
 pub struct Frame {
     pub kind: Kind,
-    body: Bytes,
+    pub body: Bytes,
 }
 
 impl Frame {
