@@ -26,7 +26,8 @@ pub struct Args {
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let (before, after) = (read(&args.before)?, read(&args.after)?);
-    let mut found = difference(&before, &after).map_err(|message| anyhow!(message))?;
+    let mut found =
+        difference(&before, &after, &args.fail_if).map_err(|message| anyhow!(message))?;
     found.notes.splice(0..0, settings(&args.before, &args.after)?);
     let width = text::terminal_width().unwrap_or(120).max(80);
     let document = || serde_json::to_value(&found).unwrap_or_default();

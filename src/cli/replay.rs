@@ -31,7 +31,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Some((summary, code)) = perform(&plan, &options)? else {
         return Ok(ExitCode::from(ENDED_BY_SIGINT));
     };
-    let found = difference(&before, summary.run()).map_err(|message| anyhow!(message))?;
+    let found = difference(&before, summary.run(), &[]).map_err(|message| anyhow!(message))?;
     let width = text::terminal_width().unwrap_or(120).max(80);
     print(format!("{}\n{}", found.text(width), summary.answer_text(width)))?;
     Ok(code)

@@ -119,11 +119,11 @@ impl Guard {
     }
 }
 
-/// Compares a run with an earlier one.
+/// Compares a run with an earlier one, in the usual figures and in those of `guards`.
 ///
 /// # Errors
 /// If no cell of the one is in the other: says what differs.
-pub fn difference(before: &Run, after: &Run) -> Result<Difference, String> {
+pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Difference, String> {
     let (old, new) = (groups(&before.trials), groups(&after.trials));
     let same = |old: &Group<'_>| new.iter().position(|new| is_same(old.cell, new.cell));
     let pairs: Vec<(&Group<'_>, &Group<'_>)> =
@@ -132,7 +132,8 @@ pub fn difference(before: &Run, after: &Run) -> Result<Difference, String> {
         return Err(what_differs(&old, &new));
     }
     let figures = figures(&before.trials, &after.trials);
-    let compared: Vec<(Figure, Sides)> = figures
+    let guarded = guards.iter().map(|guard| guard.figure.clone());
+    let compared: Vec<(Figure, Sides)> = distinct(figures.into_iter().chain(guarded))
         .into_iter()
         .filter_map(|figure| Some((figure.clone(), sides(&pairs, &figure)?)))
         .collect();
@@ -355,7 +356,7 @@ mod tests {
 
     #[test]
     fn a_difference_is_found_and_guards_a_build() {
-        let found = difference(&run(&[500.0], 1.0), &run(&[500.0], 1.3)).unwrap();
+        let found = difference(&run(&[500.0], 1.0), &run(&[500.0], 1.3), &[]).unwrap();
         let fails = |text: &str| Guard::parse(text).unwrap().fails(&found);
         assert_eq!(fails("cpu_us_per_op > 1.1x"), Ok(true));
         assert_eq!(fails("cpu_us_per_op > 1.5x"), Ok(false));
@@ -365,12 +366,20 @@ mod tests {
         assert!(text.contains("no difference seen") && text.contains("+2"), "{text}");
     }
 
+    fn fails(text: &str, runs: &[Run; 2]) -> Result<bool, String> {
+        let guards = [Guard::parse(text).unwrap()];
+        guards[0].fails(&difference(&runs[0], &runs[1], &guards).unwrap())
+    }
+
+    #[test]
+    fn a_guard_may_name_any_latency() {
+        let runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
+        assert_eq!(fails("write.p99.9 > 1.1x", &runs), Ok(false));
+    }
+
     #[test]
     fn a_guard_does_not_pass_what_is_new_what_fails_or_what_it_cannot_tell() {
         use crate::report::measure::{LOST_UPDATES, LOST_WRITES};
-        let fails = |text: &str, runs: &[Run; 2]| {
-            Guard::parse(text).unwrap().fails(&difference(&runs[0], &runs[1]).unwrap())
-        };
         let mut runs = [run(&[500.0], 1.0), run(&[500.0], 2.0)];
         for trial in runs.iter_mut().flat_map(|run| &mut run.trials) {
             trial.measures = vec![LOST_UPDATES.of(0.0, 9), LOST_WRITES.of(0.0, 9)];
@@ -387,9 +396,6 @@ mod tests {
     #[test]
     fn a_guard_does_not_pass_noise_missing_cells_or_a_loss_in_one_disturbed_trial() {
         use crate::report::measure::LOST_WRITES;
-        let fails = |text: &str, runs: &[Run; 2]| {
-            Guard::parse(text).unwrap().fails(&difference(&runs[0], &runs[1]).unwrap())
-        };
         let mut runs = [run(&[500.0, 800.0], 1.0), run(&[500.0, 800.0], 1.0)];
         let first = runs[0].trials[0].cell.mode;
         for trial in runs.iter_mut().flat_map(|run| &mut run.trials) {
@@ -407,7 +413,7 @@ mod tests {
 
     #[test]
     fn runs_without_a_common_cell_say_what_differs() {
-        let refused = difference(&run(&[500.0], 1.0), &run(&[800.0], 1.0)).unwrap_err();
+        let refused = difference(&run(&[500.0], 1.0), &run(&[800.0], 1.0), &[]).unwrap_err();
         let said = "load is 500/s offered there and 800/s offered here";
         assert!(refused.contains(said), "{refused}");
     }
