@@ -201,6 +201,12 @@ pub fn may_meet(fault: &Fault, other: &Fault, measure_s: f64) -> Option<(f64, &'
     let what = match (fault, other) {
         (Fault::Disk(a), Fault::Disk(b)) if a.node.may_be(b.node) => "one entry with both",
         (Fault::Clock(a), Fault::Clock(b)) if a.node.may_be(b.node) => "one entry with both",
+        (Fault::Kill(kill) | Fault::Stop(kill), Fault::Leave(_))
+        | (Fault::Leave(_), Fault::Kill(kill) | Fault::Stop(kill))
+            if kill.restart_after_s.is_none() =>
+        {
+            return None;
+        }
         _ if fault.process()?.may_be(other.process()?) => "another node",
         _ => return None,
     };

@@ -202,7 +202,7 @@ impl<'a> Timeline<'a> {
     pub fn resume_all(&mut self, now_s: f64, cluster: &mut Cluster) {
         for (fault, mut window) in self.active.drain(..) {
             if matches!(self.faults[fault], Fault::Join(_) | Fault::Leave(_)) {
-                window.node.push_str(" (not ended)");
+                window.node.push_str(FaultWindow::NOT_ENDED);
             }
             self.ended.push(FaultWindow { to_s: now_s, ..window });
         }

@@ -163,6 +163,11 @@ pub struct FaultWindow {
     pub impact: Option<Impact>,
 }
 
+impl FaultWindow {
+    /// Stands behind the node of a join or a leave that outlasted its trial.
+    pub const NOT_ENDED: &str = " (not ended)";
+}
+
 /// What clients saw of a fault, all kinds of operations together.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

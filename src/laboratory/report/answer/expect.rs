@@ -3,7 +3,7 @@
 use super::choices::{Choice, Table};
 use super::decide::{Answer, Outcome, failures_at, worst_of_each};
 use super::wanted::Limit;
-use crate::report::trial::{RunInfo, Trial};
+use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
     /// None: the experiment expects nothing, or the answer says already what did not hold.
@@ -11,7 +11,11 @@ impl Answer {
         let is_kept = info.expect.is_some() && self.unmet.is_empty();
         let (limits, all) = (limits(info), trials.len());
         let missed = trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial)));
+        let mut faults = trials.iter().flat_map(|trial| &trial.faults);
         is_kept.then(|| match missed.count() {
+            0 if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) => {
+                "so far, but a join or leave had not ended; raise `phases.measure_s`".to_string()
+            }
             0 => "so it was, for every choice".to_string(),
             some => {
                 format!("so it was in the median of each choice, but not in {some} of {all} trials")
