@@ -77,7 +77,7 @@ fn link(from: &Path, to: &Path) -> anyhow::Result<()> {
 fn report_done(place: &Place, what: &str, from: &Path, to: &Path) -> anyhow::Result<ExitCode> {
     let (from, to) = (from.display().to_string(), to.display().to_string());
     let document = || json!({"done": what, "from": from, "to": to});
-    print_result(place.json, document, || format!("{what} of {from} in {to}\n"))?;
+    print_result(place.json, document, || format!("{what}: {from} to {to}\n"))?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -83,20 +83,27 @@ impl<'a> Group<'a> {
         self.trials.iter().filter(|trial| trial.saturated).count()
     }
 
-    /// Trials in which more than one operation in ten was not acknowledged, unless a backlog
-    /// alone explains that.
     pub fn failing(&self) -> usize {
-        let fails = |trial: &&&Trial| {
-            let outcomes = || trial.operations.iter().map(|operation| &operation.outcomes);
-            let errors: u64 = outcomes().map(|it| it.failed + it.unknown).sum();
-            (!trial.saturated || !trial.faults.is_empty())
-                && 9 * errors > outcomes().map(|it| it.acknowledged).sum()
-        };
-        self.trials.iter().filter(fails).count()
+        self.trials.iter().filter(|trial| trial.is_failing()).count()
     }
 
     pub fn cut(&self) -> usize {
         self.trials.iter().filter(|trial| trial.cut).count()
+    }
+}
+
+impl Trial {
+    /// Whether more than one operation in ten was not acknowledged, unless a backlog alone explains
+    /// that.
+    fn is_failing(&self) -> bool {
+        let outcomes = || self.operations.iter().map(|operation| &operation.outcomes);
+        let errors: u64 = outcomes().map(|it| it.failed + it.unknown).sum();
+        (!self.saturated || !self.faults.is_empty()) && 9 * errors > acknowledged(self)
+    }
+
+    /// The word for a trial that did not serve its load.
+    pub fn trouble(&self) -> Option<&'static str> {
+        if self.is_failing() { Some("FAILING") } else { self.saturated.then_some("SATURATED") }
     }
 }
 

@@ -223,7 +223,7 @@ impl Summary {
             notes.push((
                 "disturbed".into(),
                 format!(
-                    "{all} trials; they count only where no calm one was measured. Trial {}: {}",
+                    "{all} of the trials; they count only where none was calm. Trial {}: {}",
                     first.id,
                     first.disturbed.join(", ")
                 ),
@@ -299,12 +299,13 @@ fn target_name(target: &Target) -> String {
 }
 
 fn latency_table(groups: &[Group<'_>], names: &Names, targets: &[Target]) -> TextTable {
+    let is_one_workload = group::workloads(groups).len() == 1;
     let mut table = TextTable::new(vec![
         Column::new("", "R,W", Align::Left, 0),
         Column::new("", "with", Align::Left, 0),
-        Column::new("", "workload", Align::Left, 0),
-        Column::new("offered", "1/s", Align::Right, 2),
-        Column::new("achieved", "1/s", Align::Right, 4),
+        Column::new("", "workload", Align::Left, if is_one_workload { 8 } else { 0 }),
+        Column::new("offered", "1/s", Align::Right, 0),
+        Column::new("achieved", "1/s", Align::Right, 0),
         Column::new("", "operation", Align::Left, 0),
         Column::new("p50", "ms", Align::Right, 0),
         Column::new("p99", "ms", Align::Right, 0),

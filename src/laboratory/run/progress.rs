@@ -99,7 +99,7 @@ pub fn summary_line(trial: &Trial) -> String {
     if trial.cell.mode != Mode::Idle {
         parts.push(format!("{:.0} op/s", served / trial.measured_s));
     }
-    for operation in &trial.operations {
+    for operation in trial.operations.iter().filter(|it| it.outcomes.acknowledged > 0) {
         let ms = |quantile| operation.response.value_at_quantile(quantile) as f64 / 1_000.0;
         parts.push(format!("{} p50 {:.2} p99 {:.2} ms", operation.kind, ms(0.5), ms(0.99)));
     }
@@ -111,9 +111,7 @@ pub fn summary_line(trial: &Trial) -> String {
     if lost > 0 {
         parts.push(format!("{lost} not acknowledged"));
     }
-    if trial.saturated {
-        parts.push("SATURATED".to_string());
-    }
+    parts.extend(trial.trouble().map(str::to_string));
     if !trial.disturbed.is_empty() {
         parts.push(format!("DISTURBED: {}", trial.disturbed.join("; ")));
     }

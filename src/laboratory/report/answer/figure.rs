@@ -126,6 +126,14 @@ impl Figure {
         }
     }
 
+    /// The name with a value: `lost 3 writes`, `3 reads broke monotonic reads`.
+    pub fn with_value(&self, shown: &str) -> String {
+        match self.title().strip_prefix("broken ") {
+            Some(promise) => format!("{shown} broke {promise}"),
+            None => format!("{} {shown}", self.words()),
+        }
+    }
+
     /// Whether it counts how often a promise was broken.
     pub fn counts_violations(&self) -> bool {
         let mut promises = crate::report::measure::PROMISES.iter();

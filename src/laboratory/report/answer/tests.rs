@@ -173,7 +173,9 @@ fn disturbed_trials_decide_nothing_while_there_are_calm_ones() {
     trials.retain(|trial| trial.cell.repeat > 1);
     let found = asked(FRESH, &trials);
     assert!(
-        found.sure.ends_with("But 9 disturbed trials count, because their cells have no calm one."),
+        found
+            .sure
+            .ends_with("But disturbed trials count (9), because their cells have no calm one."),
         "{found:?}"
     );
 }

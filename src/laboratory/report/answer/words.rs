@@ -335,7 +335,7 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
     }
     if found.restless > 0 {
         text.push_str(&format!(
-            " But {} disturbed trials count, because their cells have no calm one.",
+            " But disturbed trials count ({}), because their cells have no calm one.",
             found.restless
         ));
     }
@@ -391,8 +391,9 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         true => number::spread(&values).map(|(_, most)| most),
         false => number::median(&values),
     };
-    let seen = seen.map_or("without data".to_string(), |value| limit.figure.show(value));
-    format!("{} {seen}, wanted {}", limit.figure.words(), bound(limit))
+    let seen = seen.map(|value| limit.figure.with_value(&limit.figure.show(value)));
+    let seen = seen.unwrap_or_else(|| format!("{} without data", limit.figure.title()));
+    format!("{seen}, wanted {}", bound(limit))
 }
 
 fn bound(limit: &Limit) -> String {
@@ -448,7 +449,7 @@ fn value(figure: &Figure, row: &Row) -> String {
     match figure {
         Figure::Cpu => format!("{range} of CPU per operation"),
         Figure::Rate => range,
-        _ => format!("{} {range}", figure.words()),
+        _ => figure.with_value(&range),
     }
 }
 

@@ -123,9 +123,9 @@ fn rate_panel(trial: &Trial, kinds: &[String]) -> Panel {
         0 | 1 => String::new(),
         repeat => format!(" · repeat {repeat}"),
     };
-    let saturated = if trial.saturated { " · SATURATED" } else { "" };
+    let trouble = trial.trouble().map(|word| format!(" · {word}")).unwrap_or_default();
     let load = group::load_name(trial.cell.mode);
-    let mut panel = panel(trial, format!("{load}{repeat}{saturated}"), series);
+    let mut panel = panel(trial, format!("{load}{repeat}{trouble}"), series);
     for (span, fault) in panel.spans.iter_mut().zip(&trial.faults) {
         // Of names at the same place only the first is drawn.
         let is_alike =
@@ -160,7 +160,9 @@ fn latency_panel(trial: &Trial, kinds: &[String]) -> Panel {
             series.push(Series::new(thin(index), p50, THIN));
         }
     }
-    panel(trial, String::new(), series)
+    let mut panel = panel(trial, String::new(), series);
+    panel.spans.dedup_by(|a, b| (a.from - b.from).abs() < 0.1 && (a.to - b.to).abs() < 0.1);
+    panel
 }
 
 fn intervals<'a>(trial: &'a Trial, kind: &'a str) -> impl Iterator<Item = &'a Interval> {
