@@ -73,6 +73,9 @@ impl Plan {
         leave: &[NodeId],
     ) -> Result<Plan, String> {
         let status = running.iter().max_by_key(|status| status.epoch).ok_or("no node answers")?;
+        if let Some(it) = status.members.iter().find(|it| !it.change.is_empty()) {
+            return Err(format!("n{} is still {}; plan when that has ended", it.id, it.change));
+        }
         let member = |it: &quorate_wire::MemberStatus| Member {
             id: NodeId(it.id),
             weight: it.weight,
@@ -228,5 +231,8 @@ mod tests {
         assert_eq!(refused(&[9]), "n9 is no member; allowed: n1, n2, n3");
         assert_eq!(refused(&[1]), "2 nodes would remain; allowed: 3 or more");
         assert_eq!(Plan::new(&[], 1, 1, &[]).unwrap_err(), "no node answers");
+        let mut changing = running(4);
+        changing[3].members[3].change = "joining".to_string();
+        assert!(Plan::new(&changing, 1, 1, &[]).unwrap_err().contains("n4 is still joining"));
     }
 }
