@@ -145,6 +145,8 @@ pub struct Node {
     suspended: Option<(u64, u64)>,
 }
 
+/// Why a node is not ready.
+pub const READ_ONLY: &str = "this node could not write to its disk; see its log, and restart it";
 const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
 
 /// If a timer is later than this, the process was suspended.
@@ -335,7 +337,7 @@ impl Node {
         if self.settings.removed.contains(&self.settings.id) {
             Some(HAS_LEFT)
         } else if self.replica.is_read_only() {
-            Some("this node could not write to its disk; see its log, and restart it")
+            Some(READ_ONLY)
         } else if !has_quorum {
             Some("too few replicas of some range are alive")
         } else {

@@ -296,13 +296,19 @@ impl Cluster {
         }
     }
 
-    /// Starts every node that was ended again, and waits until all are ready.
+    /// Starts every node again that was ended or is read-only, and waits until all are ready.
     pub fn restart_all(&mut self, stop: &dyn Fn() -> bool) -> Result<(), Error> {
+        for (id, address) in self.observers().collect::<Vec<_>>() {
+            let answer = http::get(address, "/health/ready", PROBE_LIMIT);
+            if answer.is_ok_and(|(_, why)| why.contains(quorate_api::READ_ONLY)) {
+                self.end(id.0 as u16, Signal::KILL);
+            }
+        }
         for node in self.nodes.iter_mut().filter(|node| node.killed && !node.has_left) {
             node.restart()?;
         }
         match self.wait_ready(stop) {
-            // All run, but one still receives data, or has a broken disk. The trial counts.
+            // All run, but one still receives data. The trial counts.
             Err(Error::Node { .. }) if self.check().is_ok() => Ok(()),
             outcome => outcome,
         }

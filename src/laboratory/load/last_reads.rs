@@ -9,10 +9,10 @@ use super::{Clock, LoadResult, level_for};
 use crate::matrix::Planned;
 use bytes::Bytes;
 use quorate_api::{Level, Operation as Ask, Reply, Request};
-use quorate_checks::{LAST_READER, Operation};
+use quorate_checks::{Action, LAST_READER, Operation};
 use quorate_client::Route;
 use quorate_config::Replication;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 /// How long the cluster is left alone before them: late writes arrive, and hints are handed over.
@@ -23,6 +23,7 @@ pub struct LastReads {
     /// By the numbers of their records.
     keys: Vec<(u64, Bytes)>,
     copies: u8,
+    level: Level,
     replication: Replication,
     clock: Clock,
     /// All of them count from here on, so none is older than another.
@@ -31,8 +32,15 @@ pub struct LastReads {
 }
 
 impl LastReads {
-    /// For the history so far.
-    pub fn new(measured: &LoadResult, planned: &Planned, clock: Clock) -> LastReads {
+    /// One batch after the other. Each copy of a counter may have other increments, so counters
+    /// are then read from all copies at once.
+    pub fn batches(measured: &LoadResult, planned: &Planned, clock: &Clock) -> Vec<LastReads> {
+        let each = || LastReads::new(measured, planned, clock.clone());
+        let merged = || LastReads { copies: 1, level: Level::All, ..each() };
+        std::iter::once(each()).chain(planned.counts().then(merged)).collect()
+    }
+
+    fn new(measured: &LoadResult, planned: &Planned, clock: Clock) -> LastReads {
         let Planned { workload, seed, .. } = planned;
         let records = measured.history.operations.iter().map(|operation| u64::from(operation.key));
         let records: BTreeSet<u64> = records.collect();
@@ -42,6 +50,7 @@ impl LastReads {
         LastReads {
             keys: keys.collect(),
             copies: planned.cell.n as u8,
+            level: Level::One,
             replication: planned.cluster.replication.clone(),
             clock,
             began_ns,
@@ -49,8 +58,14 @@ impl LastReads {
         }
     }
 
+    /// The reads of the keys of which every copy has answered. Another copy may have any write.
     pub fn take(&self) -> Vec<Operation> {
-        self.history.take().operations
+        let (mut reads, mut answers) = (self.history.take().operations, BTreeMap::new());
+        for read in reads.iter().filter(|it| matches!(it.action, Action::Read(_))) {
+            *answers.entry(read.key).or_default() += 1;
+        }
+        reads.retain(|read| answers.get(&read.key) == Some(&self.copies));
+        reads
     }
 
     fn place(&self, number: u64) -> (&(u64, Bytes), u8) {
@@ -69,7 +84,7 @@ impl Requests for LastReads {
         let request = Request {
             key: key.clone(),
             operation: Ask::Get,
-            level: level_for(key, &self.replication, Level::One),
+            level: level_for(key, &self.replication, self.level),
             context: None,
             timeout_ms: None,
             sloppy: None,

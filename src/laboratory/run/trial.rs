@@ -136,12 +136,13 @@ impl TrialRunner<'_> {
         if !self.settle(SETTLE)? {
             return Ok(());
         }
-        let reads = LastReads::new(measured, planned, clock);
-        let batch = Batch::begin(Arc::clone(self.store), reads);
-        if let Err(message) = batch.wait(&mut |_| !stop()) {
-            self.progress.say(&format!("some copies cannot be read: {message}"));
+        for reads in LastReads::batches(measured, planned, &clock) {
+            let batch = Batch::begin(Arc::clone(self.store), reads);
+            if let Err(message) = batch.wait(&mut |_| !stop()) {
+                self.progress.say(&format!("some copies cannot be read: {message}"));
+            }
+            measured.last_reads.extend(batch.requests.take());
         }
-        measured.last_reads = batch.requests.take();
         Ok(())
     }
 

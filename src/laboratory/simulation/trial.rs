@@ -21,6 +21,7 @@ use crate::run::interrupt::Interrupt;
 use crate::run::judge::judge;
 use crate::run::trial::{parameters, realised_skew};
 use crate::spec::{Fault, MeasureKind, Phases, Spec};
+use quorate_protocol::READ_ONLY;
 use quorate_simulator::{Config, Log, Purpose, SimStats, World, stream};
 use quorate_strategies::NodeId;
 use rand::{RngExt, SeedableRng};
@@ -335,15 +336,19 @@ fn read_copies(
     let ids: Vec<NodeId> = harness.world.ids().collect();
     for id in ids {
         harness.resume(id);
+        if harness.world.node(id).is_some_and(|node| node.why_not_ready() == Some(READ_ONLY)) {
+            harness.kill(id);
+        }
         harness.start(id);
     }
     wait_ready(harness)?;
     harness.run_to(harness.world.now_us() + SETTLE.as_micros() as u64)?;
-    let reads = LastReads::new(measured, planned, clock);
-    let batch = Batch::begin(harness.client.store(), reads);
-    // Copies that cannot be read leave their keys undecided.
-    let _ = answer_all(harness, &batch)?;
-    measured.last_reads = batch.requests.take();
+    for reads in LastReads::batches(measured, planned, &clock) {
+        let batch = Batch::begin(harness.client.store(), reads);
+        // Copies that cannot be read leave their keys undecided.
+        let _ = answer_all(harness, &batch)?;
+        measured.last_reads.extend(batch.requests.take());
+    }
     Ok(())
 }
 
