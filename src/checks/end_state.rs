@@ -11,6 +11,7 @@
 
 use crate::finding::{Finding, Settings};
 use crate::history::{Action, Operation, Outcome, Value};
+use crate::ledger::{Fate, Key};
 use crate::register::{Read, Register};
 use crate::violation::Violation;
 
@@ -30,11 +31,13 @@ pub fn durability(operations: &[Operation], settings: &Settings) -> Finding {
         return finding;
     };
     let latest_us = writes().map(|(_, write)| write.invoked_us).max().unwrap_or_default();
+    let key = Key::new(operations, settled_us);
     for (place, write) in writes() {
         // Otherwise a newer write had replaced it, and only that one can be lost.
         let is_last = write.ended_us >= latest_us;
         let is_lost = is_last && Some(write.invoked_us) > newest.span.ended;
-        finding.judge(!is_lost, || {
+        // The ledger also knows what each update had read.
+        finding.judge(!is_lost && key.fate(place) != Some(Fate::Lost), || {
             let places = register.source(newest).into_iter().chain([place, newest.place]);
             Violation::new("an acknowledged write is missing at the end", operations, places)
         });
@@ -87,11 +90,16 @@ pub fn increments(operations: &[Operation]) -> Option<Vec<(&Operation, i64)>> {
 }
 
 /// Judges the increments of a counter by the last read that is nearest to their sum: other copies
-/// are only behind. As many are lost as make up what it lacks.
+/// are only behind. As many are lost as make up what it lacks. A delete leaves all undecided.
 pub fn counter(operations: &[Operation], settled_us: u64) -> Finding {
     let mut finding = Finding::default();
     let (mut low, mut high, mut done, mut largest) = (0i64, 0i64, 0u64, 1);
-    for (write, amount) in increments(operations).unwrap_or_default() {
+    let Some(increments) = increments(operations) else {
+        let adds = operations.iter().filter(|it| matches!(it.action, Action::Increment(_)));
+        let undecided = adds.filter(|it| it.outcome == Outcome::Done).count() as u64;
+        return Finding { undecided, ..finding };
+    };
+    for (write, amount) in increments {
         let is_certain = write.outcome == Outcome::Done;
         low = low.saturating_add(if is_certain { amount } else { amount.min(0) });
         high = high.saturating_add(if is_certain { amount } else { amount.max(0) });

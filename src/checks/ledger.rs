@@ -27,8 +27,8 @@
 //!   are undecided.
 
 use crate::contents::{Contents, NONE};
-use crate::end_state::settled_us;
-use crate::finding::Settings;
+use crate::end_state::{counter, settled_us};
+use crate::finding::{Finding, Settings};
 use crate::history::{Action, History, Operation, Outcome, Value};
 use crate::violation::Violation;
 use rayon::prelude::*;
@@ -73,7 +73,7 @@ impl Fate {
                 "by a write that had seen it, or that began after its acknowledgement"
             }
             Fate::Deleted => "by a client that may have seen it",
-            Fate::Undecided => "nobody could read its key at the end",
+            Fate::Undecided => "its key was not read at the end, or is a counter that was deleted",
             Fate::Resurrected => "there again after its delete",
             Fate::Overwritten => "by a concurrent write that had not seen it",
             Fate::Lost => "gone, though no write took its place",
@@ -125,15 +125,11 @@ fn of_key(operations: &[Operation], settings: &Settings) -> Ledger {
     }
     let mut ledger = Ledger::default();
     let key = Key::new(operations, settled_us);
-    let is_value = |it: &Operation| {
-        let writes = matches!(it.action, Action::Write(_) | Action::CompareAndSet { .. });
-        writes && it.outcome == Outcome::Done
-    };
-    for (place, _) in operations.iter().enumerate().filter(|(_, it)| is_value(it)) {
-        let fate = key.fate(place);
+    for (place, write) in operations.iter().enumerate() {
+        let Some(fate) = key.fate(place) else { continue };
         *ledger.writes.entry(fate).or_default() += 1;
         if fate == Fate::Lost {
-            ledger.lost_us.push(operations[place].ended_us);
+            ledger.lost_us.push(write.ended_us);
         }
         let known = ledger.examples.iter().filter(|(of, _)| *of == fate).count();
         if fate >= Fate::Overwritten && known < EXAMPLES {
@@ -143,29 +139,9 @@ fn of_key(operations: &[Operation], settings: &Settings) -> Ledger {
     ledger
 }
 
-/// Nothing of a key that was not only added to.
 fn of_counter(operations: &[Operation], settled_us: u64) -> BTreeMap<Fate, u64> {
-    let (mut count, mut sum, mut largest, mut shown) = (0u64, 0i64, 1, None);
-    for operation in operations.iter().filter(|it| it.outcome != Outcome::NotDone) {
-        match operation.action {
-            Action::Increment(by @ 1..) if operation.outcome == Outcome::Done => {
-                (count, sum, largest) = (count + 1, sum.saturating_add(by), by.max(largest));
-            }
-            Action::Read(Value(number)) if operation.invoked_us > settled_us => {
-                shown = shown.max(Some(number.cast_signed()));
-            }
-            Action::Increment(1..) | Action::Read(_) => {}
-            _ => return BTreeMap::new(),
-        }
-    }
-    let lacks = |shown: i64| sum.saturating_sub(shown).max(0).cast_unsigned();
-    let fates = match shown {
-        None => [(Fate::Undecided, count), (Fate::Lost, 0)],
-        Some(shown) => {
-            let lost = lacks(shown).div_ceil(largest.cast_unsigned()).min(count);
-            [(Fate::Kept, count - lost), (Fate::Lost, lost)]
-        }
-    };
+    let Finding { kept, broken, undecided, .. } = counter(operations, settled_us);
+    let fates = [(Fate::Kept, kept), (Fate::Lost, broken), (Fate::Undecided, undecided)];
     fates.into_iter().filter(|(_, writes)| *writes > 0).collect()
 }
 
@@ -194,7 +170,7 @@ impl Ledger {
 type Answer = Range<usize>;
 
 /// What is known of a key. Contents stand for values: [`Contents`] tells which write left which.
-struct Key<'a> {
+pub(crate) struct Key<'a> {
     operations: &'a [Operation],
     contents: Contents,
     /// For each content, when the first read of it had ended.
@@ -203,6 +179,10 @@ struct Key<'a> {
     successors: Vec<Option<(usize, bool)>>,
     /// Writes that did not ask for the value before, in the order of their invocation.
     blind: Vec<usize>,
+    /// When the last of them may have taken effect.
+    blind_until_us: u64,
+    /// A store that keeps siblings lets no update replace what it had not seen.
+    has_siblings: bool,
     /// What each read-modify-write had read.
     origins: BTreeMap<usize, Answer>,
     /// All answers, in the order of their invocation.
@@ -212,7 +192,7 @@ struct Key<'a> {
 }
 
 impl<'a> Key<'a> {
-    fn new(operations: &'a [Operation], settled_us: u64) -> Key<'a> {
+    pub fn new(operations: &'a [Operation], settled_us: u64) -> Key<'a> {
         let contents = Contents::new(operations);
         let mut key = Key {
             read_us: vec![u64::MAX; contents.len()],
@@ -220,6 +200,8 @@ impl<'a> Key<'a> {
             operations,
             contents,
             blind: Vec::new(),
+            blind_until_us: 0,
+            has_siblings: operations.iter().any(|it| matches!(it.action, Action::Sibling(_))),
             origins: BTreeMap::new(),
             answers: Vec::new(),
             last: 0,
@@ -242,6 +224,10 @@ impl<'a> Key<'a> {
                 },
             }
         }
+        let until_us =
+            |it: Operation| if it.outcome == Outcome::Done { it.ended_us } else { u64::MAX };
+        key.blind_until_us =
+            key.blind.iter().map(|it| until_us(operations[*it])).max().unwrap_or(0);
         key
     }
 
@@ -270,7 +256,27 @@ impl<'a> Key<'a> {
         self.contents.found[answer.clone()].contains(&content)
     }
 
-    fn fate(&self, place: usize) -> Fate {
+    /// Of an acknowledged write. A delete has one only if it is lost.
+    pub fn fate(&self, place: usize) -> Option<Fate> {
+        let write = Some(&self.operations[place]).filter(|it| it.outcome == Outcome::Done)?;
+        match write.action {
+            Action::Write(_) | Action::CompareAndSet { .. } => Some(self.fate_of_value(place)),
+            Action::Delete => {
+                let mut later =
+                    self.operations[place..].iter().filter(|it| it.invoked_us > write.ended_us);
+                let mut last =
+                    self.answers[self.last..].iter().map(|it| &self.operations[it.start]);
+                let is_lost = self.last < self.answers.len()
+                    && last.all(|read| read.action != Action::Read(Value::NOTHING))
+                    && !later.any(|it| it.writes() && it.outcome == Outcome::Done)
+                    && !self.has_rival(place);
+                is_lost.then_some(Fate::Lost)
+            }
+            _ => None,
+        }
+    }
+
+    fn fate_of_value(&self, place: usize) -> Fate {
         let (write, content) = (&self.operations[place], self.contents.left[place]);
         let last = &self.answers[self.last..];
         if last.is_empty() || self.contents.writers(content) != [place as u32] {
@@ -280,11 +286,12 @@ impl<'a> Key<'a> {
         let later = self.blind.partition_point(|it| self.operations[*it].invoked_us <= known_us);
         let later = &self.blind[later..];
         let showing = || last.iter().filter(|answer| self.shows(answer, content));
-        if showing().next().is_some() && self.was_gone(content, later) {
+        if showing().count() == last.len() && self.was_gone(content, later) {
             return Fate::Resurrected;
         }
         let blind = later.first().map(|place| (*place, false));
         let successor = self.successors[content as usize].into_iter().chain(blind).min();
+        let must_stay = self.has_siblings && self.blind_until_us < write.invoked_us;
         match successor {
             // A copy that missed the newer write keeps nothing alive.
             Some((heir, merges)) if showing().count() < last.len() => {
@@ -294,7 +301,9 @@ impl<'a> Key<'a> {
                     _ => Fate::Replaced,
                 }
             }
-            None if showing().next().is_none() && self.has_rival(place) => Fate::Overwritten,
+            None if showing().next().is_none() && self.has_rival(place) && !must_stay => {
+                Fate::Overwritten
+            }
             None if showing().next().is_none() => Fate::Lost,
             _ if showing().any(|answer| answer.len() > 1) => Fate::Sibling,
             _ => Fate::Kept,

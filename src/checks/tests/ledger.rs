@@ -6,7 +6,11 @@ use crate::{Action, History, LAST_READER, Operation, Outcome, Value};
 
 /// The fate of each write of a history in which every write has another one.
 fn fates(operations: &[Operation]) -> Vec<(Fate, u64)> {
-    let ledger = ledger(&History::new(operations.to_vec()).unwrap());
+    let history = History::new(operations.to_vec()).unwrap();
+    let ledger = ledger(&history);
+    let durability = crate::CHECKS.iter().find(|check| check.name == "durability").unwrap();
+    let lost = durability.judge(&history, &Default::default()).broken;
+    assert_eq!(ledger.writes.get(&Fate::Lost).copied().unwrap_or(0), lost);
     ledger.writes.into_iter().collect()
 }
 
@@ -44,6 +48,8 @@ fn of_two_updates_of_one_value_one_is_overwritten_unless_both_are_kept() {
     let merges = [read(6, 50, 51), siblings, write(8, 60, 61).updating()];
     let expected = [(Fate::Kept, 1), (Fate::Merged, 2), (Fate::Replaced, 1)];
     assert_eq!(with(&[merges.to_vec(), copy(&[8])].concat()), expected);
+    let expected = [(Fate::Kept, 1), (Fate::Replaced, 1), (Fate::Lost, 1)];
+    assert_eq!(with(&[&merges[..2], &copy(&[7])].concat()), expected, "a sibling is gone");
     assert_eq!(with(&[]), [(Fate::Undecided, 3)], "nobody looked at the end");
 }
 
@@ -90,8 +96,10 @@ fn what_was_deleted_stays_so_or_is_resurrected() {
         fates(&[operations, copy(&[last])].concat())
     };
     assert_eq!(ends(0, 0), [(Fate::Deleted, 1)]);
-    assert_eq!(ends(0, 1), [(Fate::Resurrected, 1)]);
-    assert_eq!(ends(1, 1), [(Fate::Kept, 1)], "it never was gone");
+    assert_eq!(ends(0, 1), [(Fate::Resurrected, 1), (Fate::Lost, 1)], "the delete is lost");
+    assert_eq!(ends(1, 1), [(Fate::Kept, 1), (Fate::Lost, 1)], "it never was gone");
+    let behind = [vec![write(1, 10, 20), delete(30, 40)], copy(&[0]), copy(&[1])].concat();
+    assert_eq!(fates(&behind), [(Fate::Deleted, 1)], "one copy is behind");
 }
 
 #[test]
@@ -112,4 +120,5 @@ fn a_counter_lost_what_it_lacks() {
     assert_eq!(ends(&[9]), [(Fate::Kept, 3)]);
     assert_eq!(ends(&[2]), [(Fate::Kept, 1), (Fate::Lost, 2)]);
     assert_eq!(ends(&[]), [(Fate::Undecided, 3)]);
+    assert_eq!(fates(&[add(1), delete(30, 40), copy(&[0])[0]]), [(Fate::Undecided, 1)]);
 }
