@@ -153,6 +153,7 @@ fn overruled(spec: &Spec, setting: &str) -> Result<(), SpecError> {
     if axis == path || path.starts_with("matrix") {
         return Ok(());
     }
+    let value = if axis.ends_with("quorum") { "[R,W]" } else { value };
     Err(SpecError {
         file: format!("--set {setting}"),
         line: None,

@@ -31,7 +31,7 @@ pub struct Detection {
 #[derive(Debug)]
 pub struct Watch {
     ended: Arc<AtomicBool>,
-    observers: Vec<JoinHandle<Detection>>,
+    observers: Vec<JoinHandle<Option<Detection>>>,
 }
 
 impl Watch {
@@ -57,18 +57,19 @@ impl Watch {
 
     /// Waits for the threads. After [`Watch::end`] that takes one answer at most.
     pub fn finish(self) -> Vec<Detection> {
-        let join = |observer: JoinHandle<Detection>| observer.join().ok();
+        let join = |observer: JoinHandle<Option<Detection>>| observer.join().ok()?;
         self.observers.into_iter().filter_map(join).collect()
     }
 }
 
+/// None: the observer itself was dead or paused.
 fn observe(
     address: SocketAddr,
     lost: &[NodeId],
     lost_at: Instant,
     ended: &AtomicBool,
     poll: Duration,
-) -> Detection {
+) -> Option<Detection> {
     let mut alive_at = lost_at;
     while !ended.load(Ordering::Relaxed) {
         let asked_at = Instant::now();
@@ -77,14 +78,15 @@ fn observe(
             Some(true) => {
                 let uncertainty = asked_at.elapsed() + (asked_at - alive_at);
                 let after = (alive_at - lost_at) + uncertainty / 2;
-                return Detection { after: Some(after), uncertainty };
+                return Some(Detection { after: Some(after), uncertainty });
             }
             Some(false) => alive_at = asked_at,
             None => {}
         }
         std::thread::sleep(poll.saturating_sub(asked_at.elapsed()));
     }
-    Detection { after: None, uncertainty: Duration::ZERO }
+    (alive_at.elapsed() < ANSWER_LIMIT)
+        .then_some(Detection { after: None, uncertainty: Duration::ZERO })
 }
 
 /// Whether a status page says that one of these members is down. None if it lists no members.

@@ -63,6 +63,8 @@ struct Watched {
     fault: usize,
     from_s: f64,
     watch: Watch,
+    /// The fault ended before the trial did.
+    is_over: bool,
 }
 
 /// The faults that were injected, and how soon they were noticed.
@@ -172,12 +174,14 @@ impl<'a> Timeline<'a> {
             Some((address, lost.clone()))
         });
         let watch = Watch::start(lost_at, observers, self.poll);
-        self.watches.push(Watched { fault, from_s, watch });
+        self.watches.push(Watched { fault, from_s, watch, is_over: false });
     }
 
-    fn end_watch(&self, fault: usize) {
-        let watches = self.watches.iter().filter(|watched| watched.fault == fault);
-        watches.for_each(|watched| watched.watch.end());
+    fn end_watch(&mut self, fault: usize) {
+        for watched in self.watches.iter_mut().filter(|watched| watched.fault == fault) {
+            watched.is_over = true;
+            watched.watch.end();
+        }
     }
 
     /// Tells all nodes what is wrong around them now.
@@ -190,7 +194,7 @@ impl<'a> Timeline<'a> {
 
     fn record(&mut self, step: Step, now_s: f64) {
         if step.begins {
-            let window = FaultWindow::new(&self.faults[step.fault], now_s, f64::INFINITY);
+            let window = FaultWindow::new(self.faults, step.fault, now_s, f64::INFINITY);
             self.active.push((step.fault, window));
         } else if let Some(at) = self.active.iter().position(|(fault, _)| *fault == step.fault) {
             let window = self.active.remove(at).1;
@@ -225,7 +229,7 @@ impl<'a> Timeline<'a> {
     pub fn finish(self) -> InjectedFaults {
         let (windows, noticed, moved_s) = (self.ended, Vec::new(), self.moved_s);
         let mut faults = InjectedFaults { windows, noticed, moved_s };
-        for Watched { fault, from_s, watch } in self.watches {
+        for Watched { fault, from_s, watch, is_over } in self.watches {
             let fault = &self.faults[fault];
             let noticed = watch.finish();
             let is_its = |it: &&mut FaultWindow| it.from_s == from_s && it.is_of(fault);
@@ -236,7 +240,9 @@ impl<'a> Timeline<'a> {
             }
             // Nobody died of a partition.
             if !matches!(fault, Fault::Partition(_)) {
-                faults.noticed.extend(noticed);
+                faults
+                    .noticed
+                    .extend(noticed.into_iter().filter(|it| is_over || it.after.is_some()));
             }
         }
         faults

@@ -77,25 +77,30 @@ fn steps_of(faults: &[Fault], spans: impl Fn(&Fault) -> Vec<(f64, Option<f64>)>)
 
 /// The time of each fault: from a pause to its end, from a kill to the next start.
 pub fn windows(faults: &[Fault], measure_s: f64, seed: u64) -> Vec<FaultWindow> {
-    let of = |fault: &Fault| {
+    let of = |(place, fault): (usize, &Fault)| {
         let window = |(from_s, to_s): (f64, Option<f64>)| {
-            FaultWindow::new(fault, from_s, to_s.unwrap_or(measure_s))
+            FaultWindow::new(faults, place, from_s, to_s.unwrap_or(measure_s))
         };
         spans(fault, measure_s, seed).into_iter().map(window).collect::<Vec<_>>()
     };
-    let mut windows: Vec<FaultWindow> = faults.iter().flat_map(of).collect();
+    let mut windows: Vec<FaultWindow> = faults.iter().enumerate().flat_map(of).collect();
     windows.sort_by(|a, b| a.from_s.total_cmp(&b.from_s));
     windows
 }
 
 impl FaultWindow {
-    pub fn new(fault: &Fault, from_s: f64, to_s: f64) -> FaultWindow {
-        let (what, node) = (fault.kind().to_string(), fault.target());
+    pub fn new(faults: &[Fault], place: usize, from_s: f64, to_s: f64) -> FaultWindow {
+        let (what, mut node) = (faults[place].kind().to_string(), faults[place].target());
+        // Two entries with the same name may do different things.
+        let is_alike = |it: &&Fault| it.kind() == what && it.target() == node;
+        if let earlier @ 1.. = faults[..place].iter().filter(is_alike).count() {
+            node = format!("{node} #{}", earlier + 1);
+        }
         FaultWindow { what, node, from_s, to_s, impact: None }
     }
 
     pub fn is_of(&self, fault: &Fault) -> bool {
-        self.what == fault.kind() && self.node == fault.target()
+        self.what == fault.kind() && self.node.split(" #").next() == Some(&fault.target())
     }
 }
 

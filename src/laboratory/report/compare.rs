@@ -20,6 +20,9 @@ use std::path::Path;
 /// If this share more of the operations fails, other figures say nothing.
 const MORE_FAILED: f64 = 0.01;
 
+/// A cell so far outside the interval of the mean is shown.
+const APART: f64 = 1.1;
+
 /// A figure of both runs.
 #[derive(Clone, Debug, Serialize)]
 pub struct Line {
@@ -36,6 +39,10 @@ pub struct Line {
     pub is_real: bool,
     /// Some cell had none at all before, and has some now.
     pub is_new: bool,
+    /// Some cell had this figure before, and lacks it now.
+    pub is_missing: bool,
+    /// The lowest and the highest ratio that all trials of one cell show, of three at least.
+    pub by_cell: [f64; 2],
     #[serde(skip)]
     shown: [String; 2],
 }
@@ -96,6 +103,7 @@ impl Guard {
         let [before, after] = &line.shown;
         let fails = match line.ratio {
             _ if self.is_more && line.is_new => true,
+            _ if line.by_cell.iter().any(|ratio| *ratio != 1.0 && beyond(*ratio)) => true,
             Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),
             None if !beyond(line.after / line.before) => false,
             None if line.before == 0.0 || line.after == 0.0 => true,
@@ -104,7 +112,7 @@ impl Guard {
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
         };
-        if !fails && difference.missing > 0 {
+        if !fails && (difference.missing > 0 || line.is_missing) {
             return Err(format!("{name} cannot be compared: the later run lacks some cells"));
         }
         // What fails has no latency.
@@ -154,7 +162,20 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             let always = new.len() >= 3 && new.iter().all(|value| *value > 0.0);
             !has_some(old) && has_some(new) && (always || figure.counts_violations())
         });
-        Line { figure: figure.title(), before, after, ratio, low, high, is_real, is_new, shown }
+        let (figure, is_missing, by_cell) = (figure.title(), sides.is_missing, sides.by_cell());
+        Line {
+            figure,
+            before,
+            after,
+            ratio,
+            low,
+            high,
+            is_real,
+            is_new,
+            is_missing,
+            by_cell,
+            shown,
+        }
     });
     let mut notes = notes(before, after);
     if pairs.len() > 1 {
@@ -182,6 +203,19 @@ fn middle(cells: &[Vec<f64>]) -> f64 {
 struct Sides {
     before: Vec<Vec<f64>>,
     after: Vec<Vec<f64>>,
+    is_missing: bool,
+}
+
+impl Sides {
+    fn by_cell(&self) -> [f64; 2] {
+        let spread =
+            |cell: &Vec<f64>| number::spread(cell).filter(|it| cell.len() >= 3 && it.0 > 0.0);
+        let cells = self.before.iter().zip(&self.after);
+        let cells = cells.filter_map(|(old, new)| spread(old).zip(spread(new)));
+        cells.fold([1.0; 2], |[low, high], (old, new)| {
+            [low.min(new.1 / old.0), high.max(new.0 / old.1)]
+        })
+    }
 }
 
 fn sides(pairs: &[(&Group<'_>, &Group<'_>)], figure: &Figure) -> Option<Sides> {
@@ -190,9 +224,10 @@ fn sides(pairs: &[(&Group<'_>, &Group<'_>)], figure: &Figure) -> Option<Sides> {
         trials.iter().filter_map(|trial| figure.of(trial)).collect()
     };
     let both = pairs.iter().map(|(old, new)| (values(old), values(new)));
+    let is_missing = both.clone().any(|(old, new)| !old.is_empty() && new.is_empty());
     let (before, after): (Vec<_>, Vec<_>) =
         both.filter(|(old, new)| !old.is_empty() && !new.is_empty()).unzip();
-    (!before.is_empty()).then_some(Sides { before, after })
+    (!before.is_empty()).then_some(Sides { before, after, is_missing })
 }
 
 fn is_same(a: &Cell, b: &Cell) -> bool {
@@ -314,7 +349,14 @@ impl Difference {
                 None => String::new(),
             };
             let [before, after] = line.shown.clone();
-            table.row(vec![line.figure.clone(), before, after, ratio, interval, line.verdict()]);
+            let [low, high] = line.by_cell;
+            let apart =
+                [(low, low * APART < line.low.min(1.0)), (high, high > line.high.max(1.0) * APART)];
+            let mut verdict = line.verdict();
+            for (ratio, _) in apart.into_iter().filter(|it| it.1) {
+                verdict += &format!("; {} in one cell", number::difference(ratio - 1.0));
+            }
+            table.row(vec![line.figure.clone(), before, after, ratio, interval, verdict]);
         }
         let mut text = table.render(width);
         text.push('\n');
@@ -329,6 +371,7 @@ impl Line {
     fn verdict(&self) -> String {
         match self.ratio {
             _ if self.is_new => "new in a cell that had none".to_string(),
+            _ if self.is_missing => "missing in a cell that had it".to_string(),
             None if self.before == self.after => "equal".to_string(),
             None => "cannot tell".to_string(),
             Some(_) if !self.is_real => "no difference seen".to_string(),
@@ -369,6 +412,17 @@ mod tests {
     fn fails(text: &str, runs: &[Run; 2]) -> Result<bool, String> {
         let guards = [Guard::parse(text).unwrap()];
         guards[0].fails(&difference(&runs[0], &runs[1], &guards).unwrap())
+    }
+
+    #[test]
+    fn a_guard_sees_one_cell_that_got_worse_or_lost_its_figure() {
+        let mut runs = [1.0, 1.0].map(|cpu| run(&[500.0, 600.0, 700.0], cpu));
+        let is_first = |trial: &&mut Trial| trial.cell.mode == Mode::Open { rate: 500.0 };
+        let nodes = runs[1].trials.iter_mut().filter(is_first).flat_map(|it| &mut it.processes);
+        nodes.for_each(|node| node.cpu_user_s *= 3.0);
+        assert_eq!(fails("cpu_us_per_op > 1.6x", &runs), Ok(true));
+        runs[1].trials.iter_mut().filter(is_first).for_each(|trial| trial.processes.clear());
+        assert!(fails("cpu_us_per_op > 1.6x", &runs).is_err());
     }
 
     #[test]

@@ -66,7 +66,7 @@ pub(super) fn sheet(groups: &[Group<'_>], names: &Names) -> (Vec<String>, Vec<Ve
 /// The table of the summary. None: nothing was seen of any fault.
 pub(super) fn table(groups: &[Group<'_>], names: &Names) -> Option<TextTable> {
     // What is left out first says least.
-    let dispensable = [0, 1, 0, 2, 2, 7, 0, 0, 6, 0, 5, 0, 4, 0, 0, 0, 0];
+    let dispensable = [0, 0, 0, 2, 2, 7, 0, 0, 6, 0, 5, 0, 4, 0, 0, 0, 0];
     let column = |(index, (upper, lower)): (usize, &(&str, &str))| {
         let align = if index < 3 { Align::Left } else { Align::Right };
         Column::new(upper, lower, align, dispensable[index])
@@ -74,7 +74,7 @@ pub(super) fn table(groups: &[Group<'_>], names: &Names) -> Option<TextTable> {
     let mut table = TextTable::new(HEADINGS.iter().enumerate().map(column).collect());
     let mut rows: Vec<_> = groups.iter().flat_map(|group| rows(group, names)).collect();
     // The load stands there only if there are several.
-    if groups.iter().all(|group| group.cell.mode == groups[0].cell.mode) {
+    if groups.iter().all(|group| names.load(group.cell) == names.load(groups[0].cell)) {
         rows.iter_mut().for_each(|row| row[1].clear());
     }
     if rows.is_empty() {
@@ -114,8 +114,7 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
         let stages = [|it: &Impact| it.before, |it: &Impact| it.during, |it: &Impact| it.after];
         let of_trial = |trial: &&Trial| lost_writes(trial, |fault| name(fault) == label);
         let lost_writes = group.all.iter().filter_map(of_trial).reduce(|a, b| a + b);
-        let mut cells =
-            vec![names.line(group.cell), super::group::load_name(group.cell.mode), label];
+        let mut cells = vec![names.line(group.cell), names.load(group.cell), label];
         let served = |us: u64| (us > 0).then_some(us as f64);
         cells.extend(stages.map(|at| middle(&|it| served(at(it).response_p50_us), number::ms)));
         cells.extend(stages.map(|at| middle(&|it| served(at(it).response_p99_us), number::ms)));

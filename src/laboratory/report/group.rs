@@ -110,6 +110,7 @@ impl Trial {
 /// Names of cells within a run: only what differs is said.
 pub(super) struct Names {
     several_n: bool,
+    several_workloads: bool,
     /// Labels that take more than one value.
     varying: Vec<String>,
 }
@@ -127,6 +128,7 @@ impl Names {
         let varying = values.iter().filter(|(_, seen)| seen.len() > 1);
         Self {
             several_n: trials.windows(2).any(|pair| pair[0].cell.n != pair[1].cell.n),
+            several_workloads: trials.iter().any(|it| it.cell.workload != trials[0].cell.workload),
             varying: varying.map(|(key, _)| key.to_string()).collect(),
         }
     }
@@ -144,6 +146,12 @@ impl Names {
         let n = if self.several_n { format!("N={} ", cell.n) } else { String::new() };
         let labels = self.labels_without_backend(cell);
         format!("{n}R={} W={} {labels}", cell.r, cell.w).trim_end().to_string()
+    }
+
+    /// The offered load, with the workload where that varies.
+    pub fn load(&self, cell: &Cell) -> String {
+        let load = load_name(cell.mode);
+        if self.several_workloads { format!("{} {load}", cell.workload) } else { load }
     }
 
     /// `1,3` or `3: 1,3` for the table's narrow column.

@@ -1,7 +1,7 @@
 //! What became of the acknowledged writes: a bar for each cell, for the summary, the page and a
 //! plot.
 
-use super::group::{Group, Names, load_name, workloads};
+use super::group::{Group, Names};
 use super::number;
 use super::text::{Align, Column, TextTable, wrap};
 use super::trial::{Example, Ledger};
@@ -48,7 +48,6 @@ pub(super) struct Entry {
 
 /// Of the cells whose writes were followed.
 pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
-    let has_several = workloads(groups).len() > 1;
     let bar = |group: &Group<'_>| {
         let ledgers = group.all.iter().filter_map(|trial| trial.judged.ledger.as_ref());
         let ledgers: Vec<&Ledger> = ledgers.collect();
@@ -75,9 +74,7 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
         });
         let gone: Vec<String> = gone.into_iter().flatten().collect();
         let lost = if gone.is_empty() { "none lost".to_string() } else { gone.join(", ") };
-        let workload =
-            if has_several { format!("{} ", group.cell.workload) } else { String::new() };
-        let load = format!("{workload}{}", load_name(group.cell.mode));
+        let load = names.load(group.cell);
         let examples = ledgers.iter().find(|ledger| !ledger.examples.is_empty());
         let examples = examples.map(|ledger| ledger.examples.clone()).unwrap_or_default();
         let choice = names.line(group.cell);

@@ -125,6 +125,9 @@ quantities! {
     DETECTION_TIME_S: "detection_time_s", "s",
         "from the death of a node until another one marks it as down; a sample is one \
          observer";
+    UNDETECTED_DEATHS: "undetected_deaths", "deaths",
+        "deaths that an observer had not noticed when the node was back; the detection time \
+         leaves them out, so it is too low and decides nothing";
     DETECTED_BY_ALL_S: "detected_by_all_s", "s",
         "from the death of a node until every other one has marked it as down";
     MOVING_TIME_S: "moving_time_s", "s",

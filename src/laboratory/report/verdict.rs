@@ -51,20 +51,20 @@ pub fn judge(operation: &OperationResult, targets: &[Target]) -> Verdict {
     }
     let missed: Vec<String> = targets
         .iter()
-        .filter(|target| {
-            at(&operation.response, target.percentile) / 1_000.0 >= target.below_ms
-                || fails_too_often(operation, target.percentile)
-        })
+        .filter(|target| of_all(operation, target.percentile) / 1_000.0 >= target.below_ms)
         .map(|target| number::percentile(target.percentile))
         .collect();
     if missed.is_empty() { Verdict::Met } else { Verdict::Missed(missed) }
 }
 
-/// Whether so many operations were not acknowledged that no latency reaches this percentile of all.
-pub(super) fn fails_too_often(operation: &OperationResult, percentile: f64) -> bool {
+/// Microseconds at a percentile of all operations. What was not acknowledged takes for ever.
+pub(super) fn of_all(operation: &OperationResult, percentile: f64) -> f64 {
     let of = &operation.outcomes;
     let all = of.acknowledged + of.failed + of.unknown;
-    (100 * of.acknowledged) < (percentile * all as f64) as u64
+    match percentile * (all as f64 / of.acknowledged as f64) {
+        of_acknowledged @ ..=100.000_000_1 => at(&operation.response, of_acknowledged),
+        _ => f64::INFINITY,
+    }
 }
 
 /// Microseconds at a percentile from 0 to 100; not a number when the histogram is empty.

@@ -5,7 +5,7 @@ use crate::matrix::Planned;
 use crate::report::measure::{
     BYTES_PER_OPERATION, DETECTION_TIME_S, FALSE_POSITIVE_SHARE, LONGEST_STALL_MS,
     MESSAGES_PER_OPERATION, Measure, REQUEST_MESSAGES_PER_OPERATION, SPACE_AMPLIFICATION,
-    WRITE_AMPLIFICATION,
+    UNDETECTED_DEATHS, WRITE_AMPLIFICATION,
 };
 use crate::report::measure::{COMPARISON_BYTES, DIFFERING_KEYS, REPAIRED_RECORDS};
 use crate::run::closed_form;
@@ -59,7 +59,12 @@ pub fn measures(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     for one in &planned.measure {
         match one {
             MeasureKind::Messages => all.extend(messages(seen)),
-            MeasureKind::Detection => all.extend(detection(planned, seen.noticed)),
+            MeasureKind::Detection => {
+                all.extend(detection(planned, seen.noticed));
+                let missed = seen.noticed.iter().filter(|it| it.after.is_none()).count();
+                let missed = UNDETECTED_DEATHS.of(missed as f64, seen.noticed.len() as u64);
+                all.extend(Some(missed).filter(|it| it.samples > 0));
+            }
             MeasureKind::Storage => all.extend(storage(planned, seen)),
             MeasureKind::Repair => all.extend(repair(seen)),
             // The judges do.
@@ -129,16 +134,10 @@ fn detection(planned: &Planned, noticed: &[Detection]) -> Option<Measure> {
         noticed.iter().filter_map(|one| one.after).map(|after| after.as_secs_f64()).collect();
     let measure = DETECTION_TIME_S.mean(&samples)?;
     let widest = noticed.iter().map(|one| one.uncertainty).max().unwrap_or_default();
-    let mut measure = measure.noting(&format!(
+    let measure = measure.noting(&format!(
         "measured by polling every surviving node, to within {:.0} ms",
         widest.as_secs_f64() * 1e3
     ));
-    if samples.len() < noticed.len() {
-        let missed = noticed.len() - samples.len();
-        measure = measure.noting(&format!(
-            "{missed} nodes had not marked the killed node as down when polling ended"
-        ));
-    }
     Some(match closed_form::detection_s(planned) {
         Some((expected_s, source)) => measure.expecting(expected_s, source),
         None => measure,
@@ -230,8 +229,8 @@ mod tests {
         let found = measures(&spec, &seen);
         assert_eq!((found[0].value, found[0].samples), (2.5, 2));
         assert_eq!(found[0].expected.as_ref().unwrap().value, 2.5);
-        assert!(found[0].about.contains("6 ms") && found[0].about.contains("1 nodes had not"));
+        assert!(found[0].about.contains("6 ms") && found[1].value == 1.0);
         let none = Observed { noticed: &all[1..2], ..observed(&counters) };
-        assert!(measures(&spec, &none).is_empty());
+        assert_eq!(measures(&spec, &none), [UNDETECTED_DEATHS.of(1.0, 1)]);
     }
 }

@@ -93,7 +93,9 @@ pub fn run(plan: &Plan, options: &Options, interrupt: &Interrupt) -> Result<Summ
 fn needs_fresh(plan: &Plan, before: &Planned, next: &Planned) -> bool {
     let changed = before.workload.inserts()
         || before.workload.ttl_s.is_some()
-        || before.workload.share(|it| it.delete) > 0.0;
+        || before.workload.share(|it| it.delete) > 0.0
+// Siblings pile up.
+|| before.cluster.strategies.conflict.build().keeps_concurrent();
     plan.spec.cluster.fresh == Fresh::PerTrial
         || before.other_build.is_some()
         || next.other_build.is_some()

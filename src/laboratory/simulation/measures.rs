@@ -9,6 +9,7 @@ use crate::report::measure::{
     BYTES_PER_NODE_S, BYTES_PER_OPERATION, DETECTED_BY_ALL_S, DETECTION_TIME_S,
     MEMBERSHIP_MESSAGES_PER_NODE_S, MESSAGES_PER_OPERATION, MISTAKE_DURATION_S,
     MISTAKES_PER_PEER_HOUR, Measure, REQUEST_MESSAGES_PER_OPERATION, ROUNDS_TO_INFORM_ALL,
+    UNDETECTED_DEATHS,
 };
 use crate::run::closed_form;
 use crate::spec::MeasureKind;
@@ -92,12 +93,11 @@ fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
         }
         let judged_ms = planned.cluster.timing.judged_every_ms();
         measure = measure.noting(&format!("peers are judged every {judged_ms} ms"));
-        if results.undetected > 0 {
-            let note =
-                "crashes that an observer did not detect before the node was back are left out";
-            measure = measure.noting(note);
-        }
         measures.push(measure);
+    }
+    let all = results.undetected + results.detections_s.len() as u64;
+    if all > 0 {
+        measures.push(UNDETECTED_DEATHS.of(results.undetected as f64, all));
     }
     measures.extend(DETECTED_BY_ALL_S.mean(&results.by_all_s));
     let watched_hours = results.watched_us as f64 / US_PER_HOUR;

@@ -21,7 +21,7 @@ use crate::run::interrupt::Interrupt;
 use crate::run::judge::judge;
 use crate::run::trial::{parameters, realised_skew};
 use crate::spec::{Fault, MeasureKind, Phases, Spec};
-use quorate_protocol::READ_ONLY;
+use quorate_api::READ_ONLY;
 use quorate_simulator::{Config, Log, Purpose, SimStats, World, stream};
 use quorate_strategies::NodeId;
 use rand::{RngExt, SeedableRng};
@@ -72,8 +72,12 @@ impl<'a> Bench<'a> {
 
     fn complete(&self, id: &str, planned: &Planned) -> Result<Trial, TrialError> {
         let mut harness = self.harness(planned)?;
+        // Records are loaded to all their owners, whatever the network loses later.
+        let network = harness.world.config().network;
+        harness.world.set_network(quorate_faults::Link { loss: 0.0, ..network });
         start(&mut harness, planned)?;
         load(&mut harness, planned)?;
+        harness.world.set_network(network);
         let settled_us = harness.world.now_us() + us(self.phases.settle_s);
         harness.run_to(settled_us)?;
         let faults = cast(self.faults, planned);
@@ -333,6 +337,7 @@ fn read_copies(
     clock: Clock,
 ) -> Result<(), TrialError> {
     spoil(harness, std::iter::empty());
+    harness.world.set_network(quorate_faults::Link { loss: 0.0, ..harness.world.config().network });
     let ids: Vec<NodeId> = harness.world.ids().collect();
     for id in ids {
         harness.resume(id);

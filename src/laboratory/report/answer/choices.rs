@@ -8,18 +8,10 @@ use crate::report::trial::{BACKEND_LABEL, Cell, Mode, TWIN_LABEL, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Labels that say what the world is like, not what was decided. Also as `network.loss`.
-const WORLD: [&str; 10] = [
-    BACKEND_LABEL,
-    "load",
-    "records",
-    "nodes",
-    "network",
-    "disk",
-    "arrival",
-    "connections",
-    "route",
-    "context",
-];
+const WORLD: [&str; 7] = [BACKEND_LABEL, "load", "records", "nodes", "network", "disk", "arrival"];
+
+/// What a client decides, though it is a part of `load`.
+const CLIENT: [&str; 4] = ["connections", "route", "context", "levels"];
 
 /// What a choice has to cope with.
 #[derive(Clone, Debug, PartialEq)]
@@ -62,6 +54,7 @@ impl<'a> Load<'a> {
 
 fn is_world(label: &str) -> bool {
     WORLD.contains(&label.split('.').next().unwrap_or(label))
+        && !label.split('.').any(|part| CLIENT.contains(&part))
 }
 
 fn labels(cell: &Cell, keep: impl Fn(&str) -> bool) -> BTreeMap<&str, &str> {
@@ -74,7 +67,8 @@ fn load(cell: &Cell) -> Load<'_> {
 }
 
 fn decision(cell: &Cell) -> Decision<'_> {
-    let decided = |label: &str| !is_world(label) && label != TWIN_LABEL;
+    let decided =
+        |label: &str| !is_world(label) && label != TWIN_LABEL && !label.ends_with("replication.n");
     Decision { quorum: (cell.n, cell.r, cell.w), labels: labels(cell, decided) }
 }
 

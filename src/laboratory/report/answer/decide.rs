@@ -9,7 +9,7 @@ use super::wanted::{Condition, Goal, Limit, Order, Relation};
 use super::words;
 use crate::report::group::{deciding, distinct};
 use crate::report::number;
-use crate::report::trial::{RunInfo, Trial};
+use crate::report::trial::{Mode, RunInfo, Trial};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -83,6 +83,9 @@ pub struct Failure {
     /// Some trials met the condition, and one broken promise would not be enough.
     #[serde(default)]
     pub varies: bool,
+    /// How far the median was from the limit, as a share of it; from a limit of 0, the value.
+    #[serde(default)]
+    pub distance: f64,
 }
 
 /// How many times as much, with the interval that chance allows.
@@ -144,10 +147,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         Some(goal) if !table.loads.is_empty() => goal,
         found => return words::nothing(info, found.is_some()),
     };
-    let rewards_failures = matches!(goal.figure, Figure::Latency { .. } | Figure::Cpu)
-        || goal.figure.counts_violations()
-        || matches!(goal.figure, Figure::Measure(it) if it.name.starts_with("stale_"));
-    if rewards_failures && goal.figures().all(|(_, figure)| *figure != Figure::Failed) {
+    if rewards_failures(&goal, trials) {
         goal.conditions.extend(serves(&table));
     }
     let limits: Vec<Limit> =
@@ -159,7 +159,9 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     rows.sort_by(|a, b| {
         let failures = |row: &Row| row.judged.failures.len();
         let rank = |row: &Row| (failures(row), row.score.is_infinite());
-        rank(a).cmp(&rank(b)).then((sign * a.score).total_cmp(&(sign * b.score)))
+        let distance = |row: &Row| row.judged.failures.iter().fold(0.0, |d, it| it.distance.max(d));
+        let nearer = distance(a).total_cmp(&distance(b));
+        rank(a).cmp(&rank(b)).then(nearer).then((sign * a.score).total_cmp(&(sign * b.score)))
     });
     let passing = rows.iter().filter(|row| row.judged.failures.is_empty()).count();
     let floor = floor(&table, &goal.figure);
@@ -181,7 +183,17 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         is_steadied: table.is_steadied(&goal.figure),
         rows: &rows,
     };
-    let (outcome, sentence, mut sure, next) = words::say(&findings);
+    let (outcome, sentence, mut sure, mut next) = words::say(&findings);
+    if is_of_rates(&goal) && passing > 0 && kept_every_rate(&table, &rows[0].judged) {
+        sure = format!(
+            "{} kept the most that was offered: its limit is unknown.",
+            rows[0].judged.name
+        );
+        next = Some("Offer more, or leave `rate` out to search for it.".to_string());
+    }
+    if let ([only], false) = (&rows[..], is_of_rates(&goal)) {
+        sure = (sure + &by_load(&table, &only.judged, &goal.figure)).trim().to_string();
+    }
     if let Some(first) = rows.first().filter(|_| goal.figure != Figure::Failed && passing > 0) {
         sure = (sure + &failed_operations(&table, &first.judged.name)).trim().to_string();
     }
@@ -190,6 +202,23 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let figure = goal.figure.words();
     let unmet = Vec::new();
     Answer { outcome, sentence, sure, next, unmet, figure, choices, effects }
+}
+
+fn kept_every_rate(table: &Table<'_>, judged: &Judged) -> bool {
+    let choice = table.choices.iter().filter(|choice| choice.name == judged.name);
+    let mut trials = choice.flat_map(|choice| &choice.at).flatten();
+    judged.missed == 0
+        && trials.all(|it| matches!(it.cell.mode, Mode::Open { .. }) && !it.saturated)
+}
+
+/// Where there is nothing to choose, the differences between a few loads are the result.
+fn by_load(table: &Table<'_>, only: &Judged, figure: &Figure) -> String {
+    if only.values.len() != table.loads.len() || !(2..=6).contains(&table.loads.len()) {
+        return String::new();
+    }
+    let each = table.loads.iter().zip(&only.values);
+    let each = each.map(|(load, it)| format!("{}: {}", table.load_name(load), figure.show(*it)));
+    format!(" One choice at several loads; {}.", each.collect::<Vec<_>>().join(", "))
 }
 
 /// A warning, if many operations of a choice have failed.
@@ -201,6 +230,22 @@ fn failed_operations(table: &Table<'_>, name: &str) -> String {
         return String::new();
     }
     format!(" But up to {} of the operations of {name} failed.", words::percent(most))
+}
+
+/// Whether a choice can win by refusing operations. A closed loop runs faster then, too.
+fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
+    let rewards = match &goal.figure {
+        Figure::Latency { .. } | Figure::Cpu | Figure::Memory => true,
+        Figure::Rate => trials.iter().all(|it| matches!(it.cell.mode, Mode::Closed { .. })),
+        Figure::Measure(it) => {
+            goal.figure.counts_violations()
+                || it.name.starts_with("stale_")
+                || it.name.ends_with("_per_operation")
+                || it.unit == "ms"
+        }
+        Figure::Failed | Figure::Overlap => false,
+    };
+    rewards && goal.figures().all(|(_, figure)| *figure != Figure::Failed)
 }
 
 /// What is quick because it fails is no answer, if some other choice goes on.
@@ -308,7 +353,7 @@ pub(super) fn failures_at(
             false => deciding(&choice.at[load]),
         };
         let missed = trials.iter().filter(|trial| !limit.holds(trial)).count();
-        let values: Vec<f64> = trials.iter().filter_map(|trial| limit.figure.of(trial)).collect();
+        let values: Vec<f64> = trials.iter().filter_map(|trial| limit.seen(trial)).collect();
         let fails = match number::median(&values) {
             Some(middle) if !limit.is_promise() => {
                 !limit.allows(middle) || 2 * missed > trials.len()
@@ -323,6 +368,9 @@ pub(super) fn failures_at(
             is_certain: limit.figure == Figure::Overlap
                 && trials.iter().all(|it| it.cell.r + it.cell.w <= it.cell.n),
             varies: !limit.is_promise() && missed < trials.len(),
+            distance: number::median(&values).map_or(f64::MAX, |middle| {
+                (middle - limit.value).abs() / if limit.value > 0.0 { limit.value } else { 1.0 }
+            }),
         };
         fails.then(|| (place, failure()))
     };

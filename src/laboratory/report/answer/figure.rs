@@ -1,6 +1,8 @@
 //! The figures that an answer may be about, by the names that the YAML has for them.
 
-use crate::report::measure::{QUANTITIES, Quantity, STALE_READS_SHARE};
+use crate::report::measure::{
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, QUANTITIES, Quantity, STALE_READS_SHARE, UNDETECTED_DEATHS,
+};
 use crate::report::trial::{Mode, OperationResult, Trial};
 use crate::report::{group, number, verdict};
 
@@ -95,11 +97,18 @@ impl Figure {
                 let cell = &trial.cell;
                 f64::from((cell.r + cell.w).saturating_sub(cell.n))
             }
+            Figure::Measure(_) if self.lacks_deaths(trial) => return None,
             Figure::Measure(quantity) => {
                 trial.measures.iter().find(|measure| measure.name == quantity.name)?.value
             }
         };
         value.is_finite().then_some(value)
+    }
+
+    /// Whether it is a time of detection, and the slowest samples are missing.
+    pub(super) fn lacks_deaths(&self, trial: &Trial) -> bool {
+        [DETECTION_TIME_S, DETECTED_BY_ALL_S].map(Figure::Measure).contains(self)
+            && trial.measures.iter().any(|it| it.name == UNDETECTED_DEATHS.name && it.value > 0.0)
     }
 
     /// The name in words: `read p99`, `CPU per operation`.

@@ -60,6 +60,8 @@ impl Default for Conditions {
 
 /// The condition that all targets of the experiment are met.
 const TARGETS: &str = "targets";
+/// The latency of what has failed: finite, so that it counts in a median.
+const NEVER_MS: f64 = 1e15;
 /// The condition that no read is stale.
 const FRESH: &str = "fresh";
 
@@ -224,6 +226,13 @@ impl Condition {
         let is_plain = number.split(',').skip(1).all(is_group) && !number.starts_with("0,");
         let number: Option<f64> = number.replace(['_', ','], "").parse().ok().filter(|_| is_plain);
         match (number, figure.scale(unit.trim())) {
+            (Some(1.0..), _)
+                if unit.is_empty() && figure.scale("%").is_some() && text.contains('<') =>
+            {
+                Err(format!(
+                    "`{name}` is a share, no count; allowed: such as `< {limit}%` or `= 0`"
+                ))
+            }
             (Some(number), Some(scale)) => {
                 Ok(Condition::Limit(Limit { figure, relation, value: number * scale }))
             }
@@ -268,11 +277,22 @@ impl Limit {
             || (is_ceiling && (self.figure.counts_violations() || self.value == 0.0))
     }
 
-    /// Whether it bounds a latency, and too many operations have none since they failed.
+    /// What is held against it. Below a ceiling for a latency, failed operations count as slow.
+    pub(super) fn seen(&self, trial: &Trial) -> Option<f64> {
+        match &self.figure {
+            Figure::Latency { kind, percentile } if !self.allows(f64::MAX) => {
+                let kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
+                let ms = kinds.map(|all| verdict::of_all(all, *percentile) / 1_000.0);
+                ms.reduce(f64::max).map(|ms| ms.min(NEVER_MS))
+            }
+            figure => figure.of(trial),
+        }
+    }
+
+    /// Whether failures made a trial miss it.
     pub(super) fn fails_too_often(&self, trial: &Trial) -> bool {
-        let Figure::Latency { kind, percentile } = &self.figure else { return false };
-        let mut kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
-        !self.allows(f64::INFINITY) && kinds.any(|all| verdict::fails_too_often(all, *percentile))
+        let of_acknowledged = self.figure.of(trial).is_some_and(|value| self.allows(value));
+        self.seen(trial).is_some_and(|it| it == NEVER_MS || of_acknowledged && !self.allows(it))
     }
 
     /// A trial that has no such operations has no slow ones. Otherwise one without the figure meets
@@ -283,8 +303,7 @@ impl Limit {
         {
             return true;
         }
-        self.figure.of(trial).is_some_and(|value| self.allows(value))
-            && !self.fails_too_often(trial)
+        self.seen(trial).is_some_and(|value| self.allows(value))
     }
 
     pub(super) fn allows(&self, value: f64) -> bool {
@@ -344,6 +363,7 @@ mod tests {
                 "where",
                 "no unit `MiB`; allowed: such as `1.00 ms`",
             ),
+            ("{where: 'failed < 1'}", "where", "is a share, no count"),
             ("{where: 'stale = 0'}", "where", "`stale` is no figure"),
             ("{where: linearisable}", "where", "did you mean `linearizable`? allowed: `targets`"),
             ("{where: {read_your_write: true}}", "where", "did you mean `read_your_writes`?"),

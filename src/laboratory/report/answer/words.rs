@@ -133,7 +133,8 @@ impl Answer {
             Outcome::Best => Outcome::Undecided,
             other => other,
         };
-        let next = "`quorate experiment --resume` and its folder go on with it.".to_string();
+        let next = "To go on: `quorate experiment --resume FOLDER`, with the folder of this run."
+            .to_string();
         Answer { outcome, sentence, next: Some(next), ..self }
     }
 
@@ -377,12 +378,15 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         let why = if sums { ", since R + W is not above N" } else { "" };
         return format!("reads can be stale{why}{seen}");
     }
+    if trials.iter().any(|trial| limit.figure.lacks_deaths(trial)) {
+        return "some deaths were not detected before the node was back".to_string();
+    }
     let values: Vec<f64> = trials.iter().filter_map(|trial| limit.figure.of(trial)).collect();
     let failing = trials.iter().filter(|trial| limit.fails_too_often(trial));
     let failed: Vec<f64> = failing.filter_map(|trial| Figure::Failed.of(trial)).collect();
     if let Some(share) = number::median(&failed) {
         let (share, name) = (percent(share), limit.figure.words());
-        return format!("{share} of the operations failed, too many for a {name} {}", bound(limit));
+        return format!("{share} of the operations failed, too many for {name} {}", bound(limit));
     }
     if limit.is_promise() && values.len() < trials.len() && values.iter().all(|it| *it == 0.0) {
         return format!("{}: not judged, or no operation put it to the test", limit.figure.title());

@@ -1,0 +1,112 @@
+//! Small simulated experiments whose right verdict is known, as a user runs them.
+#![allow(clippy::unwrap_used)]
+
+mod common;
+
+use common::experiment::{experiment, stderr};
+
+const BASE: &str = "\
+name: x
+question: y
+backend: simulation
+workload: {base: a, field_count: 1}
+records: 20
+";
+
+const OPEN: &str = "load: {rate: 100}\nphases: {warm_up_s: 0, measure_s: 4}";
+
+/// Runs an experiment with these further lines. It must end so, and say this.
+#[track_caller]
+fn ends(code: i32, words: &str, lines: &[&str]) {
+    let folder = tempfile::tempdir().unwrap();
+    let output =
+        experiment(folder.path(), &(BASE.to_string() + &lines.join("\n"))).output().unwrap();
+    let text = String::from_utf8_lossy(&output.stdout).into_owned() + &stderr(&output);
+    let flowing = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(
+        output.status.code() == Some(code) && flowing.contains(words),
+        "{}\n{text}",
+        output.status
+    );
+}
+
+#[test]
+fn copies_of_a_counter_that_have_diverged_lost_nothing() {
+    let lines = [
+        OPEN,
+        "cluster:\n  replication: {r: 1, w: 1}",
+        "  strategies: {conflict: {crdt: {type: g_counter}}, handoff: none}",
+        "measure: [promises]\nexpect: durability",
+        "faults: [{partition: {shape: halves, at_s: 1}}]",
+    ];
+    ends(0, "none lost", &lines);
+}
+
+#[test]
+fn failed_and_slow_operations_miss_a_target_together() {
+    let lines = [
+        OPEN,
+        "cluster: {timing: {write_timeout_ms: 100}}",
+        "targets: [{kind: update, percentile: 70, below_ms: 10}]",
+        "faults:\n- link: {loss: 1, at_s: 0.5, for_s: 0.8}",
+        "- link: {delay: constant(20ms), at_s: 2, for_s: 0.8}",
+    ];
+    ends(1, "link all #2", &lines);
+}
+
+#[test]
+fn a_closed_loop_does_not_win_by_refusing_its_writes() {
+    let lines = [
+        "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 4}",
+        "network: {delay: constant(3ms)}\nanswer: {highest: rate}",
+        "faults: [{kill: {node: 1, at_s: 0}}]\nmatrix: {quorum: [[1, 3], [2, 2]]}",
+    ];
+    ends(0, "R=2 W=2 is the only one", &lines);
+}
+
+#[test]
+fn a_rate_that_all_keep_bounds_no_difference() {
+    let lines = [OPEN, "answer: {highest: rate}\nmatrix: {quorum: [[1, 1], [2, 2]]}"];
+    ends(3, "its limit is unknown", &lines);
+}
+
+#[test]
+fn deaths_that_nobody_noticed_meet_no_detection_time() {
+    let lines = [
+        "load: {mode: none}\nphases: {measure_s: 100}\nmeasure: [detection]",
+        "expect: detection_time_s < 2.5",
+        "faults: [{kill: {node: 1, at_s: 5, every_s: 10, restart_after_s: 2.3, jitter_s: 1}}]",
+    ];
+    ends(1, "some deaths were not detected", &lines);
+}
+
+#[test]
+fn the_smallest_miss_came_closest() {
+    let lines = [
+        OPEN,
+        "network: {delay: exponential(5ms)}\nmatrix: {quorum: [[1, 3], [3, 1]]}",
+        "answer: {lowest: read.p50, where: update.p50 < 0.1ms}",
+    ];
+    ends(1, "R=3 W=1 came closest", &lines);
+}
+
+#[test]
+fn what_a_client_decides_is_a_choice() {
+    let lines = [
+        OPEN,
+        "cluster: {nodes: 5, replication: {r: 1}}\nnetwork: {delay: constant(2ms)}",
+        "matrix: {load.route: [non_replica, replica]}",
+        "answer: {lowest: read.p50, where: read.p50 < 2ms}",
+    ];
+    ends(0, "replica is the only one of 2", &lines);
+}
+
+#[test]
+fn a_full_disk_and_heavy_loss_are_judged() {
+    let lines = [
+        OPEN,
+        "network: {loss: 0.4}\nmeasure: [promises]\nexpect: durability",
+        "faults: [{disk: {node: 1, full: true, at_s: 2}}]",
+    ];
+    ends(0, "so it was", &lines);
+}
