@@ -343,3 +343,39 @@ fn nobody_joins_while_a_member_is_down() {
     cluster.spawn(3);
     wait_for_members(&cluster, 1, &[1, 2, 3, 4]);
 }
+
+#[test]
+fn a_restored_node_does_not_vote_before_it_has_read_what_it_forgot() {
+    let mut cluster =
+        Cluster::start(3, &format!("replication: {{linearizable: [lock]}}\n  {QUICK}"));
+    let [one, two] = [1, 2].map(|node| cluster.data_path(node).display().to_string());
+    let backup = format!("{one}.backup");
+    let engine = |what, from: &str, to: &str| quorate(&["engine", what, from, to]).status.success();
+    let lock = |cluster: &Cluster| {
+        cluster.request(1, "PUT", "/v1/kv/lock", &[("if-none-match", "*")], b"mine").status
+    };
+    assert_eq!(cluster.request(1, "PUT", "/v1/kv/old?w=all", &[], b"old").status, 200);
+    cluster.kill(1);
+    assert!(engine("snapshot", &one, &backup));
+    cluster.kill(3);
+    cluster.restart(1);
+    assert_eq!(lock(&cluster), 200);
+    (1..=2).for_each(|node| cluster.kill(node));
+    fs::remove_dir_all(&one).unwrap();
+    assert!(engine("restore", &backup, &one) && !engine("restore", &backup, &two));
+    [1, 3].into_iter().for_each(|node| cluster.spawn(node));
+    cluster.wait_ready(3);
+    assert_ne!(lock(&cluster), 200);
+    cluster.spawn(2);
+    cluster.wait_ready(1);
+    assert_eq!(lock(&cluster), 412);
+
+    // The backup is all that is left.
+    for node in 1..=3 {
+        cluster.kill(node);
+        fs::remove_dir_all(cluster.data_path(node)).unwrap();
+    }
+    assert!(engine("restore", &backup, &one));
+    cluster.start_all();
+    assert_eq!(cluster.request(3, "GET", "/v1/kv/old?r=1", &[], b"").text(), "old");
+}

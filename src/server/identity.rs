@@ -74,6 +74,10 @@ pub enum IdentityError {
     Io { path: String, source: io::Error },
     #[error("{path}: another process uses this data folder")]
     InUse { path: String },
+    #[error("{path}: the data is of {of}, and this folder of another node or of other settings")]
+    OtherSnapshot { path: String, of: NodeId },
+    #[error("{path}: this is the folder of an engine; a node has these files in `{ENGINE}` below")]
+    IsEngine { path: String },
     #[error(
         "{path}: the data folder belongs to node {found}, not to {expected}; correct `id` or `data`"
     )]
@@ -140,6 +144,9 @@ impl Identity {
         layout: Layout,
         wall_s: u64,
     ) -> Result<Identity, IdentityError> {
+        if folder.join("CURRENT").exists() {
+            return Err(IdentityError::IsEngine { path: folder.display().to_string() });
+        }
         create(folder).map_err(io_error(folder))?;
         let lock = lock(&folder.join(LOCK))?;
         let earlier = read(&folder.join(FILE), wall_s)?;
@@ -162,7 +169,7 @@ impl Identity {
         let stored = Stored { format, id: id.0, incarnation, actor, layout, fingerprint, members };
         let identity =
             Identity { folder: folder.to_path_buf(), stored: stored.into(), _lock: lock };
-        identity.write(&identity.stored.lock())?;
+        identity.stored.lock().write(folder)?;
         Ok(identity)
     }
 
@@ -187,25 +194,48 @@ impl Identity {
     pub fn keep(&self, fingerprint: u64, members: ClusterState) -> Result<(), IdentityError> {
         let mut stored = self.stored.lock();
         (stored.fingerprint, stored.members) = (Some(fingerprint), Some(members));
-        self.write(&stored)
-    }
-
-    /// Replaces the file atomically: writes and synchronises a new one, then renames it.
-    fn write(&self, stored: &Stored) -> Result<(), IdentityError> {
-        let path = self.folder.join(FILE);
-        let new = self.folder.join("identity.json.new");
-        let write = || -> io::Result<()> {
-            let mut file = File::create(&new)?;
-            file.write_all(&serde_json::to_vec(stored)?)?;
-            file.sync_all()?;
-            fs::rename(&new, &path)?;
-            File::open(&self.folder)?.sync_all()
-        };
-        write().map_err(io_error(&path))
+        stored.write(&self.folder)
     }
 }
 
+/// Gives a data folder the identity of another one, unless it has that of the same node already.
+/// False: there is none to give.
+///
+/// # Errors
+/// If the folder belongs to another node, or holds other settings.
+pub fn copy_identity(from: &Path, to: &Path) -> Result<bool, IdentityError> {
+    let wall_s = super::clocks::wall_us() / 1_000_000;
+    let Some(stored) = read(&from.join(FILE), wall_s)? else { return Ok(false) };
+    match read(&to.join(FILE), wall_s)? {
+        Some(there)
+            if there.id != stored.id || there.layout.changes_since(&stored.layout).is_some() =>
+        {
+            return Err(IdentityError::OtherSnapshot {
+                path: to.display().to_string(),
+                of: NodeId(stored.id),
+            });
+        }
+        Some(_) => {}
+        None => create(to).map_err(io_error(to)).and_then(|()| stored.write(to))?,
+    }
+    Ok(true)
+}
+
 impl Stored {
+    /// Replaces the file atomically: writes and synchronises a new one, then renames it.
+    fn write(&self, folder: &Path) -> Result<(), IdentityError> {
+        let path = folder.join(FILE);
+        let new = folder.join("identity.json.new");
+        let write = || -> io::Result<()> {
+            let mut file = File::create(&new)?;
+            file.write_all(&serde_json::to_vec(self)?)?;
+            file.sync_all()?;
+            fs::rename(&new, &path)?;
+            File::open(folder)?.sync_all()
+        };
+        write().map_err(io_error(&path))
+    }
+
     /// Refuses a node that the data is not for.
     fn check(
         &self,

@@ -67,7 +67,7 @@ mod storage;
 mod tests;
 mod waiting;
 
-pub use identity::IdentityError;
+pub use identity::{ENGINE, IdentityError, copy_identity};
 pub use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
 pub use start::{ServeError, run};
 

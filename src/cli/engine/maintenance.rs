@@ -6,7 +6,7 @@ use crate::cli::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
 use quorate_engine::{Engine, Lsm, Write};
-use quorate_server::{BOOTSTRAPPED, STREAMED};
+use quorate_server::{BOOTSTRAPPED, ENGINE, STREAMED, copy_identity};
 use quorate_strategies::compaction::{Job, Picker, View};
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -22,7 +22,7 @@ pub(super) struct Snapshot {
     target: PathBuf,
 }
 
-/// Verify a snapshot, and make an engine of it by hard links in an empty or new folder
+/// Verify a snapshot, and link it into a data folder that is new or has no engine
 #[derive(Debug, clap::Args)]
 pub(super) struct Restore {
     /// The snapshot, which stays
@@ -57,8 +57,8 @@ pub(super) fn snapshot(args: &Snapshot) -> anyhow::Result<ExitCode> {
     if !survey.damage.is_empty() {
         return Ok(refuse(&survey, "nothing was copied"));
     }
-    link(&dir, &args.target)?;
-    report_done(&args.place, "snapshot", &dir, &args.target)
+    let to = copy(&dir, &args.target)?;
+    report_done(&args.place, "snapshot", &dir, &to)
 }
 
 /// Reports every damage.
@@ -67,11 +67,24 @@ fn refuse(survey: &Survey, what: &str) -> ExitCode {
     ExitCode::from(FAILED)
 }
 
-fn link(from: &Path, to: &Path) -> anyhow::Result<()> {
-    let engine = Lsm::open(&LsmConfig::default(), from, Box::new(NoCompaction))?;
-    engine.snapshot(to)?;
+/// Copies an engine, and returns where to. That of a node becomes a data folder with its identity.
+fn copy(from: &Path, to: &Path) -> anyhow::Result<PathBuf> {
+    let open = |dir| Lsm::open(&LsmConfig::default(), dir, Box::new(NoCompaction));
+    let data = to.parent().filter(|_| to.ends_with(ENGINE)).unwrap_or(to);
+    let engine = open(from)?;
+    let is_node = from.ends_with(ENGINE) && copy_identity(&from.join(".."), data)?;
+    let to = if is_node { data.join(ENGINE) } else { engine_folder(to) };
+    engine.snapshot(&to)?;
     engine.close()?;
-    Ok(())
+    close_as_incomplete(open(&to)?)?;
+    Ok(to)
+}
+
+/// Acknowledged writes and promises may be missing. So a node must read its data from the others
+/// again, before its answers count.
+fn close_as_incomplete(engine: Lsm) -> anyhow::Result<()> {
+    engine.commit([BOOTSTRAPPED, STREAMED].map(|key| Write::Remove { key }).into())?;
+    Ok(engine.close()?)
 }
 
 fn report_done(place: &Place, what: &str, from: &Path, to: &Path) -> anyhow::Result<ExitCode> {
@@ -83,12 +96,11 @@ fn report_done(place: &Place, what: &str, from: &Path, to: &Path) -> anyhow::Res
 
 pub(super) fn restore(args: &Restore) -> anyhow::Result<ExitCode> {
     let from = engine_folder(&args.snapshot);
-    let to = engine_folder(&args.place.dir);
     let survey = Inspection::open(&from)?.verify();
     if !survey.damage.is_empty() {
         return Ok(refuse(&survey, "nothing was restored"));
     }
-    link(&from, &to)?;
+    let to = copy(&from, &args.place.dir)?;
     report_done(&args.place, "restored", &from, &to)
 }
 
@@ -106,10 +118,7 @@ pub(super) fn salvage(args: &Salvage) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
     let (engine, replayed) = Lsm::salvage(&LsmConfig::default(), &dir, Box::new(NoCompaction))?;
-    // Acknowledged writes are missing. So the node must read its data from the others again, before
-    // its answers count.
-    engine.commit([BOOTSTRAPPED, STREAMED].map(|key| Write::Remove { key }).into())?;
-    engine.close()?;
+    close_as_incomplete(engine)?;
     let mut segments = Vec::new();
     let mut hole = None;
     if let Some(salvaged) = replayed.salvaged {
