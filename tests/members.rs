@@ -379,3 +379,19 @@ fn a_restored_node_does_not_vote_before_it_has_read_what_it_forgot() {
     cluster.start_all();
     assert_eq!(cluster.request(3, "GET", "/v1/kv/old?r=1", &[], b"").text(), "old");
 }
+
+#[test]
+fn first_members_that_have_all_lost_their_disks_do_not_stay_a_second_cluster() {
+    let mut cluster = three_and_one();
+    (1..=4).for_each(|node| cluster.spawn(node));
+    (1..=4).for_each(|node| cluster.wait_ready(node));
+    wait_for_members(&cluster, 4, &[1, 2, 3, 4]);
+    for node in 1..=3 {
+        cluster.kill(node);
+        fs::remove_dir_all(cluster.data_path(node)).unwrap();
+    }
+    (1..=3).for_each(|node| cluster.spawn(node));
+    cluster.wait_for(1, "/health/live", 200);
+    let put = || cluster.request(1, "PUT", "/v1/kv/key", &[], b"new").text();
+    common::until("n1 refuses", || put().contains("a later epoch"));
+}

@@ -56,6 +56,10 @@ pub enum Input {
     PauseHints(bool),
     /// Whether the disk has less free space than `limits.disk_reserve_mib`.
     LacksSpace(bool),
+    /// A node of this cluster that is no member here has called, from this epoch.
+    Stranger {
+        epoch: u64,
+    },
     /// The result of [`Effect::Scan`].
     Scanned {
         ticket: Ticket,

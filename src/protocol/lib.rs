@@ -64,6 +64,7 @@ mod io;
 mod membership;
 mod peer_clocks;
 mod quorum;
+mod readiness;
 mod receive;
 mod replica;
 mod routing;
@@ -136,6 +137,7 @@ pub struct Node {
     local: VecDeque<Message>,
     peer_clocks: PeerClocks,
     newest_epoch: u64,
+    epoch_of_strangers: u64,
     /// The time of the latest step.
     stepped_us: u64,
     /// When the `Sweep` timer fires, if it is set.
@@ -144,10 +146,6 @@ pub struct Node {
     /// may still arrive, in microseconds. The second is the length of the pause in milliseconds.
     suspended: Option<(u64, u64)>,
 }
-
-/// Why a node is not ready.
-pub const READ_ONLY: &str = "this node could not write to its disk; see its log, and restart it";
-const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
 
 /// If a timer is later than this, the process was suspended.
 const SUSPENDED_US: u64 = 500_000;
@@ -204,6 +202,7 @@ impl Node {
             local: VecDeque::new(),
             peer_clocks: PeerClocks::new(now.mono_us + heartbeat_us),
             newest_epoch: settings.topology.epoch,
+            epoch_of_strangers: 0,
             stepped_us: now.mono_us,
             sweep_at_us: None,
             suspended: None,
@@ -222,11 +221,7 @@ impl Node {
         self.stepped_us = now.mono_us;
         self.notice_suspension(now);
         match input {
-            Input::Client { tag, request } if request.key.starts_with(SYSTEM_PREFIX) => {
-                let why = "keys that begin with a zero byte and `quorate/` are the cluster's own";
-                let reply = Reply::Failed(Failure::Invalid(why.to_string()));
-                out.push(Effect::Reply { tag, reply });
-            }
+            Input::Client { tag, request } => self.client(now, tag, request, out),
             Input::Change { tag, change } => self.change(now, tag, change, out),
             Input::CompareRecords => {
                 let members = self.settings.topology.members.len();
@@ -237,9 +232,8 @@ impl Node {
                 self.replica.lacks_space = lacks;
                 self.coordinator.handoff.lacks_space = lacks;
             }
-            Input::Client { tag, request } => {
-                let (coordinator, _, mut ctx) = self.split(now, out);
-                coordinator.client(&mut ctx, tag, request);
+            Input::Stranger { epoch } => {
+                self.epoch_of_strangers = self.epoch_of_strangers.max(epoch)
             }
             Input::Peer { header, messages } => self.peer(now, header, messages, out),
             Input::Timer(timer) => self.timer(now, timer, out),
@@ -288,6 +282,19 @@ impl Node {
         self.arm_sweep(out);
     }
 
+    fn client(&mut self, now: Now, tag: ClientTag, request: Request, out: &mut Vec<Effect>) {
+        let failure = if request.key.starts_with(SYSTEM_PREFIX) {
+            let why = "keys that begin with a zero byte and `quorate/` are the cluster's own";
+            Failure::Invalid(why.to_string())
+        } else if let Some(why) = self.refusal() {
+            Failure::Refused { acks: 0, needed: 0, reason: why.to_string(), maybe_done: false }
+        } else {
+            let (coordinator, _, mut ctx) = self.split(now, out);
+            return coordinator.client(&mut ctx, tag, request);
+        };
+        out.push(Effect::Reply { tag, reply: Reply::Failed(failure) });
+    }
+
     /// Notices that the process was suspended. Writes that have waited since then must be refused.
     /// Their clients may have given up and written something else, which an old write could
     /// replace.
@@ -317,33 +324,6 @@ impl Node {
         let Now { mono_us: sent_us, wall_us } = now;
         let heard = self.peer_clocks.heard(to, sent_us);
         Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard }
-    }
-
-    /// Whether the cluster can serve all keys, as far as this node knows: a majority of the owners
-    /// of every range is alive, or with sloppy quorums as many nodes of any. This node itself must
-    /// also accept writes.
-    pub fn is_ready(&self) -> bool {
-        self.why_not_ready().is_none()
-    }
-
-    pub fn why_not_ready(&self) -> Option<&'static str> {
-        let Settings { replication, topology, .. } = &self.settings;
-        let is_alive = |id| self.membership.health(id).is_alive();
-        let alive = || topology.members.iter().filter(|member| is_alive(member.id)).count();
-        // A member that gains ranges serves meanwhile. When a node leaves, that may be all of them.
-        let is_member = || topology.members.iter().any(|member| member.id == self.settings.id);
-        let has_quorum =
-            replication.sloppy && alive() > replication.n / 2 || self.routing.has_quorum(is_alive);
-        if self.settings.removed.contains(&self.settings.id) {
-            Some(HAS_LEFT)
-        } else if self.replica.is_read_only() {
-            Some(READ_ONLY)
-        } else if !has_quorum {
-            Some("too few replicas of some range are alive")
-        } else {
-            let reads = self.bootstrap.as_ref().is_some_and(|it| it.is_new || !is_member());
-            reads.then_some("this node still reads its data from the others")
-        }
     }
 
     /// Whether this node is still reading its data from the other owners.

@@ -323,7 +323,7 @@ impl Peers {
         let Some(known) = self.known.get_mut(&from) else {
             return refused(format!(
                 "node {from} is not in the member list of node {id}. If {from} has left, stop it; \
-                 if {id} has lost its disk, start it with the address of a member under `join`"
+                 if {id} has lost its disk, start it empty, alone under `members`, and with `join`"
             ));
         };
         if let Some(incoming) = self.incoming.get_mut(slot)

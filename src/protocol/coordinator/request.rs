@@ -15,10 +15,6 @@ const CONTEXT_AHEAD: u64 = (10 * 365 * 86_400_000_000) << LOGICAL_BITS;
 
 /// Checks the fields of a request. Everything that is stored or queued has a maximum size.
 pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
-    if ctx.settings.removed.contains(&ctx.settings.id) {
-        let reason = crate::HAS_LEFT.to_string();
-        return Err(Failure::Refused { acks: 0, needed: 0, reason, maybe_done: false });
-    }
     let limits = &ctx.settings.limits;
     let (length, limit) = (request.key.len(), limits.key_bytes);
     if length == 0 || length > limit {

@@ -250,6 +250,9 @@ impl Driver {
 
     pub(super) fn take_messages(&mut self, place: usize, frame: Frame) -> io::Result<()> {
         let ((header, fingerprint), mut items) = frame.open::<(Header, u64)>()?;
+        if fingerprint == self.shared.fingerprint && self.peers.number(header.from).is_none() {
+            self.step(Input::Stranger { epoch: header.epoch });
+        }
         self.peers.check(place, header, fingerprint)?;
         let mut messages = Vec::with_capacity(32);
         while items.next_item()? {

@@ -1,0 +1,53 @@
+//! Whether a node can serve clients, and why not.
+
+use crate::{Node, Settings};
+use quorate_api::READ_ONLY;
+
+const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
+const OUTDATED: &str = "nodes of a later epoch of this cluster run, and this one does not know \
+    them. If it has lost its disk, start it on an empty folder, with itself alone under `members` \
+    and one of them under `join`. If a new cluster is meant, stop them, and restart this node";
+
+impl Node {
+    /// Whether the cluster can serve all keys, as far as this node knows: a majority of the owners
+    /// of every range is alive, or with sloppy quorums as many nodes of any. This node itself must
+    /// also accept writes.
+    pub fn is_ready(&self) -> bool {
+        self.why_not_ready().is_none()
+    }
+
+    pub fn why_not_ready(&self) -> Option<&'static str> {
+        let Settings { replication, topology, .. } = &self.settings;
+        let is_alive = |id| self.membership.health(id).is_alive();
+        let alive = || topology.members.iter().filter(|member| is_alive(member.id)).count();
+        // A member that gains ranges serves meanwhile. When a node leaves, that may be all of them.
+        let is_member = || topology.members.iter().any(|member| member.id == self.settings.id);
+        let has_quorum =
+            replication.sloppy && alive() > replication.n / 2 || self.routing.has_quorum(is_alive);
+        if self.settings.removed.contains(&self.settings.id) {
+            Some(HAS_LEFT)
+        } else if self.is_outdated() {
+            Some(OUTDATED)
+        } else if self.replica.is_read_only() {
+            Some(READ_ONLY)
+        } else if !has_quorum {
+            Some("too few replicas of some range are alive")
+        } else {
+            let reads = self.bootstrap.as_ref().is_some_and(|it| it.is_new || !is_member());
+            reads.then_some("this node still reads its data from the others")
+        }
+    }
+
+    /// A whole change of the members has passed this node by. If all that it knows of are as empty
+    /// as it is, they would be a second cluster.
+    fn is_outdated(&self) -> bool {
+        self.epoch_of_strangers >= self.routing.epoch() + 2
+    }
+
+    /// Why no request is taken. A node that has left coordinates for as long as it hears others.
+    pub(super) fn refusal(&self) -> Option<&'static str> {
+        let is_alone = self.settings.removed.contains(&self.settings.id)
+            && !self.routing.has_quorum(|id| self.health(id).is_alive());
+        if is_alone { Some(HAS_LEFT) } else { self.is_outdated().then_some(OUTDATED) }
+    }
+}
