@@ -203,7 +203,8 @@ fn a_new_node_takes_the_place_of_one_that_is_lost() {
 
 #[test]
 fn a_member_that_has_lost_its_disk_comes_back_as_it_came() {
-    let mut cluster = three_and_one();
+    // The members are a larger value than clients may write.
+    let mut cluster = three_and_one_with(&format!("limits: {{value_bytes: 99}}\n  {QUICK}"));
     (1..=4).for_each(|node| cluster.spawn(node));
     (1..=4).for_each(|node| cluster.wait_ready(node));
     wait_for_members(&cluster, 1, &[1, 2, 3, 4]);

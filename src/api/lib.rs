@@ -194,7 +194,7 @@ pub enum Refused {
     DiskFull,
     /// This replica has started with an empty disk, and is still reading its data from the other
     /// owners.
-    #[error("this replica has an empty disk and reads its data from the others")]
+    #[error("this replica has an empty disk and reads its data from the others, which must run")]
     Bootstrapping,
     /// The record of this replica is damaged. It has created no version.
     #[error("this replica cannot read its copy: {0}")]

@@ -17,7 +17,7 @@
 //!
 //! * A range is complete when N − W + 1 other owners have been read whose own disks were not empty:
 //!   one of them has every write that W owners had acknowledged. Or when all others have been read.
-//!   Sloppy quorums need all others.
+//!   Sloppy quorums need all others. An empty node also waits for every owner that keeps answering.
 //! * An owner that gives a range away is read in any case: it alone may have a write of level ONE.
 //! * Nodes that leave and stay down are not waited for, unless W owners of a range would be lost or
 //!   empty then. That takes an operator who forces it.
@@ -196,6 +196,11 @@ impl Bootstrap {
         let others = || self.sources.iter().filter(|source| owners.before.contains(&source.id));
         let whole = others().filter(|it| it.is_read && it.is_new == Some(false)).count();
         let unread = || others().filter(|source| !source.is_read);
+        // It alone may have a write of a lower level than W.
+        let answers = |it: &Source| it.is_new == Some(false) && it.patience_us < PATIENCE_MAX_US;
+        if self.is_new && unread().any(answers) {
+            return false;
+        }
         if whole >= *needed && !self.reads_all {
             return unread().all(|it| owners.after.contains(&it.id) || it.was_lost || it.is_gone);
         }

@@ -242,7 +242,7 @@ impl Node {
         if let Some(id) = staying.find(is_unclean).filter(|_| !is_forced) {
             let what = format!(
                 "{id} is down, cannot read its data, or still removes what it \
-                 gave away; if it waits for the data of a lost node, see `leave --force`"
+                 gave away; `quorate status` says what helps"
             );
             return Err(Failure::Overloaded { what });
         }
@@ -346,9 +346,10 @@ impl Node {
         let (_, replica, mut ctx) = self.split(now, out);
         replica.enter_epoch(&mut ctx);
         self.fetch_new_ranges(now, out);
+        self.tell_complete();
     }
 
-    /// Begins to read the ranges that move to this node, or tells that there are none.
+    /// Begins to read the ranges that move to this node.
     pub(super) fn fetch_new_ranges(&mut self, now: Now, out: &mut Vec<Effect>) {
         let gained = self.routing.gained(self.settings.id);
         self.bootstrap = match &self.bootstrap {
@@ -360,10 +361,7 @@ impl Node {
                 Some(Bootstrap::of(gained, &self.settings, now))
             }
         };
-        match self.bootstrap {
-            None => self.tell_complete(),
-            Some(_) => self.go_on_bootstrapping(now, out),
-        }
+        self.go_on_bootstrapping(now, out);
     }
 
     /// Tells the others if this node has what it owns. If no ranges move, it must also have removed

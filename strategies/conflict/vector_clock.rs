@@ -132,8 +132,14 @@ impl Resolver for VectorClock {
         let old = local.map_or(&[][..], |record| &record.siblings);
         let mut siblings = Vec::with_capacity(old.len() + 1);
         siblings.extend(old.iter().filter(|sibling| !replaced(sibling)).cloned());
-        if siblings.len() >= self.max_siblings {
-            let (found, limit) = (siblings.len(), self.max_siblings);
+        // No reader is shown what has expired, so nobody would reconcile it. But it stays, since
+        // this clock may be wrong.
+        let now_ms = (stamp.time >> super::LOGICAL_BITS) / 1_000;
+        let counts = |it: &&Sibling| {
+            it.content == Content::Tombstone || it.content.live_at(now_ms).is_some()
+        };
+        let (found, limit) = (siblings.iter().filter(counts).count(), self.max_siblings);
+        if found >= limit {
             return Err(Refusal::TooManySiblings { found, limit });
         }
         let seen = join(held, given);

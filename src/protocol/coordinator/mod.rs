@@ -114,8 +114,10 @@ impl Coordinator {
         kind: Kind,
         request: Request,
     ) -> Result<(), Failure> {
-        request::check(ctx, &request)?;
-        self.admission.count(ctx, &request.key)?;
+        if tag != crate::topology::OWN_TAG {
+            request::check(ctx, &request)?;
+            self.admission.count(ctx, &request.key)?;
+        }
         let limit = ctx.settings.limits.in_flight;
         if self.reads + self.writes >= limit {
             let what = format!("this node coordinates {limit} requests, its limit");

@@ -57,9 +57,6 @@ use xxhash_rust::xxh3::xxh3_64;
 /// progress.
 const QUICK_READS: u32 = 3;
 
-/// The longest time that an attempt waits for answers.
-const PATIENCE_MAX_US: u64 = 1_000_000;
-
 pub(super) struct Proposal {
     client: ClientRequest,
     /// None: a get.
@@ -419,7 +416,7 @@ impl Proposal {
         if self.current.phase != Phase::Queued && now_us >= self.next_attempt_us {
             // Without another coordinator, the cause must be that answers took too long.
             if !self.current.is_contended {
-                self.patience_us = (2 * self.patience_us).min(PATIENCE_MAX_US);
+                self.patience_us = (2 * self.patience_us).min(ctx.attempt_us());
             }
             self.next_attempt_us = u64::MAX;
             self.follow_up = Some(FollowUp::AttemptAgain);

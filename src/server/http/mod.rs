@@ -129,7 +129,7 @@ async fn status(State(node): State<Arc<NodeHandle>>) -> Response {
 }
 
 async fn unknown_path() -> Problem {
-    Problem::not_found("no such path; keys live under /v1/kv/{key}")
+    Problem::not_found("no such path; keys live under /v1/kv/{key}, with %2F for a slash in a key")
 }
 
 async fn wrong_method() -> Problem {

@@ -63,7 +63,7 @@ impl Resolver for Counter {
             }
             Change::Delete => {
                 let seen = if context.is_none() { rows.clone() } else { seen };
-                Ok(Issued { record: record(&remove(rows, &seen)), token: state(&seen) })
+                Ok(Issued { record: record(&remove(rows, &seen, stamp)), token: state(&seen) })
             }
         }
     }
@@ -101,7 +101,7 @@ fn wrong(change: &'static str, instead: &'static str) -> Refusal {
 }
 
 /// A row: the totals of one actor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Row {
     actor: u64,
     born: u64,
@@ -205,9 +205,7 @@ fn add(mut rows: Vec<Row>, by: i64, stamp: Stamp) -> Result<Vec<Row>, Refusal> {
         Some(place) => place,
         None => {
             let place = rows.partition_point(|row| row.actor < stamp.actor);
-            let (actor, born) = (stamp.actor, stamp.time);
-            let (added, taken, removed_added, removed_taken) = (0, 0, 0, 0);
-            rows.insert(place, Row { actor, born, added, taken, removed_added, removed_taken });
+            rows.insert(place, Row { actor: stamp.actor, born: stamp.time, ..Row::default() });
             place
         }
     };
@@ -234,7 +232,18 @@ fn see_own(mut seen: Vec<Row>, before: &[Row], after: &[Row], actor: u64) -> Vec
 }
 
 /// Removes the increments that `seen` covers. This replica may not know all of them yet.
-fn remove(rows: Vec<Row>, seen: &[Row]) -> Vec<Row> {
+///
+/// A row that it lacks may also have been collected, with higher totals that other tokens still
+/// name. So its actor gets a new row to add to.
+fn remove(rows: Vec<Row>, seen: &[Row], stamp: Stamp) -> Vec<Row> {
+    let lacks = |row: &Row| rows.binary_search_by_key(&row.name(), Row::name).is_err();
+    let latest = seen.chunk_by(|a, b| a.actor == b.actor).filter_map(<[Row]>::last);
+    let successors = latest.filter(|row| lacks(row)).map(|row| Row {
+        actor: row.actor,
+        born: stamp.time.max(row.born.saturating_add(1)),
+        ..Row::default()
+    });
+    let rows = join(&rows, &successors.collect::<Vec<_>>());
     let removed =
         seen.iter().map(|row| Row { removed_added: row.added, removed_taken: row.taken, ..*row });
     join(&rows, &removed.collect::<Vec<_>>())

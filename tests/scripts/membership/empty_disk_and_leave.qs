@@ -57,4 +57,4 @@ n6 counts unchanged 5
  11501.850 ms  n4 lives in epoch 3
  11501.850 ms  n6 lives in epoch 3
  11501.850 ms  n7 lives in epoch 3
- 12000.950 ms  n2 get apple: not done after 0.400 ms: too many replicas refused: 1 of 2 answered; n6: this replica has an empty disk and reads its data from the others
+ 12000.950 ms  n2 get apple: not done after 0.400 ms: too many replicas refused: 1 of 2 answered; n6: this replica has an empty disk and reads its data from the others, which must run

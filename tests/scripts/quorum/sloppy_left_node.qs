@@ -30,7 +30,7 @@ get n1 apple
   6300.000 ms  n4 marks n2 down
   6300.000 ms  n4 marks n3 down
   6300.000 ms  n4 marks n5 down
- 15500.000 ms  n4 put apple red: not done after 0.000 ms: too few live replicas: 1 needed, 0 alive
+ 15500.000 ms  n4 put apple red: not done after 0.000 ms: this node has left the cluster; send requests to another one
 606300.000 ms  n4 counts n1 as failed
 606300.000 ms  n4 counts n2 as failed
 606300.000 ms  n4 counts n3 as failed

@@ -64,8 +64,15 @@ impl VersionOrder {
         };
         for bound in history.lower_bounds.iter().filter(|bound| read.must_see(bound, &lost)) {
             let before_us = read.now_us.saturating_sub(read.grace_us);
-            let may_win = |earlier: &Write| {
-                self == VersionOrder::Register && !read.is_ordered(earlier, bound, &lost)
+            let may_win = |earlier: &Write| match self {
+                VersionOrder::Register => !read.is_ordered(earlier, bound, &lost),
+                // A second delete of the same increments leaves the tombstone of the first.
+                VersionOrder::Counter => history
+                    .writes
+                    .iter()
+                    .filter(|it| it.amount() != 0 && it.sent_us <= bound.since_us)
+                    .all(|it| it.ended_us.is_some_and(|us| us <= earlier.sent_us)),
+                _ => false,
             };
             if !self.covers(&read.answer.context, &bound.token)
                 && !history.may_be_collected(bound, before_us, may_win)
