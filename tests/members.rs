@@ -395,4 +395,18 @@ fn first_members_that_have_all_lost_their_disks_do_not_stay_a_second_cluster() {
     cluster.wait_for(1, "/health/live", 200);
     let put = || cluster.request(1, "PUT", "/v1/kv/key", &[], b"new").text();
     common::until("n1 refuses", || put().contains("a later epoch"));
+
+    let fills = |cluster: &Cluster| cluster.log(2).matches("received all data").count();
+    common::until("n2 has no more to read", || {
+        cluster.log(2).rsplit("starting").next().unwrap().contains("received all data")
+    });
+    cluster.kill(1);
+    fs::remove_dir_all(cluster.data_path(1)).unwrap();
+    change_file(&cluster, 1, |file| {
+        let alone = file.lines().filter(|it| !it.contains("{id: 2,") && !it.contains("{id: 3,"));
+        format!("join: [\"{}\"]\n{}", cluster.grpc(4), alone.collect::<Vec<_>>().join("\n"))
+    });
+    let before = fills(&cluster);
+    cluster.spawn(1);
+    common::until("n2 reads again", || fills(&cluster) > before);
 }

@@ -5,8 +5,9 @@ use quorate_api::READ_ONLY;
 
 const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
 const OUTDATED: &str = "nodes of a later epoch of this cluster run, and this one does not know \
-    them. If it has lost its disk, start it on an empty folder, with itself alone under `members` \
-    and one of them under `join`. If a new cluster is meant, stop them, and restart this node";
+    them. After lost disks, start ONE such node on an empty folder, with itself alone under \
+    `members` and a running node under `join`; the others keep their folders, and learn from it. \
+    If a new cluster is meant, stop the old nodes, and restart this one";
 
 impl Node {
     /// Whether the cluster can serve all keys, as far as this node knows: a majority of the owners

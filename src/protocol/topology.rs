@@ -335,6 +335,12 @@ impl Node {
         let write_timeout_us = u64::from(self.settings.timing.write_timeout_ms) * 1_000;
         self.settled_us = now.mono_us + write_timeout_us;
         let (topology, next) = (self.settings.topology.clone(), self.settings.next.clone());
+        // No change ends without a node that stays. So this one has lost its disk since, even if it
+        // has read all that other empty nodes had.
+        let ids = |all: &[Member]| all.iter().map(|it| it.id).collect::<BTreeSet<_>>();
+        let has_forgotten = state.has(self.settings.id)
+            && !self.has_empty_disk()
+            && next.iter().chain([&topology]).all(|it| ids(&it.members) != ids(&state.members));
         state.apply(&mut self.settings);
         let routing = self.routing.following((&topology, next.as_ref()), &self.settings);
         self.routing = Arc::new(routing);
@@ -345,6 +351,10 @@ impl Node {
         out.push(Effect::Topology(state));
         let (_, replica, mut ctx) = self.split(now, out);
         replica.enter_epoch(&mut ctx);
+        if has_forgotten {
+            out.push(Effect::Remove { key: crate::storage::BOOTSTRAPPED });
+            self.bootstrap = Some(Bootstrap::new(&self.routing, &self.settings, now));
+        }
         self.fetch_new_ranges(now, out);
         self.tell_complete();
     }

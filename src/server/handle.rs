@@ -94,8 +94,9 @@ impl NodeHandle {
 fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
     let down = status.members.iter().find(|it| status.has_empty_disk && it.health.is_down())?.id;
     Some(format!(
-        "has an empty disk, and may need the data of {down}, which is down. If that is lost, too, \
-         start it with an empty folder, or run `quorate cluster leave --force {down}`"
+        "has an empty disk or a restored one, and may need the data of {down}, which is down. If \
+         that is lost, too, start {down} with an empty folder. If enough nodes remain, it can \
+         also leave: `quorate cluster leave --force {down}`"
     ))
 }
 
