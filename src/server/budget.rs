@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 const ALL_BYTES: usize = 512 << 20;
 
-/// A smaller body takes no more than the buffers of its connection, and is always allowed.
-const SMALL_BYTES: usize = 64 << 10;
+/// A smaller body is counted with its call, and is always allowed.
+pub const SMALL_BYTES: usize = 64 << 10;
 
 /// The bytes of all shares.
 #[derive(Clone, Default)]
@@ -42,10 +42,15 @@ impl Budget {
 
     /// Counts a body for as long as it lives.
     pub fn keep(&self, body: Bytes) -> Result<Bytes, Failure> {
-        Ok(match self.take(body.len())? {
-            Some(_share) => Bytes::from_owner(Counted { body, _share }),
-            None => body,
-        })
+        Ok(tie(self.take(body.len())?, body))
+    }
+}
+
+/// Keeps a share for as long as a body lives.
+pub fn tie(share: Option<Share>, body: Bytes) -> Bytes {
+    match share {
+        Some(_share) => Bytes::from_owner(Counted { body, _share }),
+        None => body,
     }
 }
 

@@ -25,7 +25,7 @@ use super::sessions::Sessions;
 use super::shared::Shared;
 use super::socket::Socket;
 use super::storage::{Range, Saves, Storage};
-use super::waiting::{Kind, Pending, Waiter, Waiting};
+use super::waiting::{Kind, Pending, Waiter, Waiting, fields};
 use event_loop::Owner;
 use mio::Poll;
 use quorate_api::{Failure, Operation, Reply, Request};
@@ -44,7 +44,7 @@ const ROUND: usize = 256;
 /// overload the others are then answered in time, where all would be late.
 const SHED_PART: u32 = 2;
 
-/// Above this many bytes of values in unfinished writes, further writes are refused.
+/// Above this many bytes in unfinished requests, further writes are refused.
 const UNFINISHED_WRITES_MAX_BYTES: usize = 256 << 20;
 
 /// How long clients wait for a node that is still reading its data from the others.
@@ -195,7 +195,7 @@ impl Driver {
         self.handle_request(waiter, request);
     }
 
-    fn handle_request(&mut self, waiter: Waiter, request: Request) {
+    fn handle_request(&mut self, waiter: Waiter, mut request: Request) {
         // Empty nodes that name the members of a running cluster must not become a second one.
         if self.node.has_empty_disk()
             && let Some(why) = self.peers.refusal()
@@ -204,12 +204,13 @@ impl Driver {
             let failure = Failure::Refused { acks: 0, needed: 0, reason, maybe_done: false };
             return self.answer(waiter, Reply::Failed(failure));
         }
-        let (kind, bytes) = match &request.operation {
-            Operation::Get => (Kind::Get, 0),
-            Operation::Put { value, .. } => (Kind::Put, value.len()),
-            Operation::Delete => (Kind::Delete, 0),
-            Operation::Increment(_) => (Kind::Increment, 0),
+        let kind = match request.operation {
+            Operation::Get => Kind::Get,
+            Operation::Put { .. } => Kind::Put,
+            Operation::Delete => Kind::Delete,
+            Operation::Increment(_) => Kind::Increment,
         };
+        let bytes = fields(&mut request).map(|field| field.len()).sum();
         let pending = Pending { waiter, kind, bytes, since_us: self.now.mono_us };
         let tag = self.state.waiting.insert(pending);
         self.state.hot_keys.note(&request.key);

@@ -23,7 +23,7 @@ pub struct NodeHandle {
     pub config: NodeConfig,
     pub storage: Arc<super::storage::Storage>,
     pub bodies: super::budget::Budget,
-    /// The windows of open gRPC calls. Large bodies leave room for them.
+    /// Open calls of gRPC and HTTP. Large bodies leave room for them.
     pub calls: super::budget::Budget,
 }
 

@@ -2,15 +2,20 @@
 //! takes no more writes.
 
 use super::grpc_port::tune;
+use axum::extract::connect_info::Connected;
+use axum::serve::IncomingStream;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::io;
-use std::net::SocketAddr;
 use std::os::fd::AsRawFd;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
 
 /// A node raises its limit of open files to this, as far as it may.
 const OPEN_FILES: u64 = 16_384;
+
+/// Each can hold half a MiB of headers.
+const HTTP_CONNECTIONS: usize = 2_048;
 
 /// After an error of the listening socket.
 const PAUSE: Duration = Duration::from_millis(100);
@@ -22,9 +27,38 @@ pub const FOR_CLIENTS: u64 = 65;
 pub const FOR_PEERS: u64 = 75;
 
 pub struct Listener {
-    pub socket: TcpListener,
-    pub percent: u64,
-    pub refused: u64,
+    socket: TcpListener,
+    percent: u64,
+    refused: u64,
+    open: Arc<()>,
+}
+
+/// Counts an HTTP connection until its last clone is dropped.
+#[derive(Clone, Debug, Default)]
+#[allow(clippy::redundant_allocation)]
+pub struct Slot {
+    _open: Arc<Arc<()>>,
+}
+
+impl Connected<IncomingStream<'_, Listener>> for Slot {
+    fn connect_info(stream: IncomingStream<'_, Listener>) -> Slot {
+        stream.remote_addr().clone()
+    }
+}
+
+impl Listener {
+    pub fn new(socket: TcpListener, percent: u64) -> Listener {
+        Listener { socket, percent, refused: 0, open: Arc::default() }
+    }
+
+    fn admit(&self, stream: TcpStream) -> io::Result<(TcpStream, Slot)> {
+        if Arc::strong_count(&self.open) > HTTP_CONNECTIONS {
+            return Err(io::Error::other(format!("{HTTP_CONNECTIONS} are open over HTTP")));
+        }
+        check_room(&stream, self.percent)?;
+        tune(&stream);
+        Ok((stream, Slot { _open: Arc::new(Arc::clone(&self.open)) }))
+    }
 }
 
 pub fn raise_limit() {
@@ -47,19 +81,16 @@ pub fn check_room(new: &impl AsRawFd, percent: u64) -> io::Result<()> {
 
 impl axum::serve::Listener for Listener {
     type Io = TcpStream;
-    type Addr = SocketAddr;
+    type Addr = Slot;
 
-    async fn accept(&mut self) -> (TcpStream, SocketAddr) {
+    async fn accept(&mut self) -> (TcpStream, Slot) {
         loop {
             let accepted = self.socket.accept().await;
             if accepted.is_err() {
                 tokio::time::sleep(PAUSE).await;
             }
-            match accepted.and_then(|it| check_room(&it.0, self.percent).map(|()| it)) {
-                Ok(accepted) => {
-                    tune(&accepted.0);
-                    return accepted;
-                }
+            match accepted.and_then(|(stream, _)| self.admit(stream)) {
+                Ok(admitted) => return admitted,
                 Err(error) => {
                     self.refused += 1;
                     if self.refused.is_power_of_two() {
@@ -70,7 +101,7 @@ impl axum::serve::Listener for Listener {
         }
     }
 
-    fn local_addr(&self) -> io::Result<SocketAddr> {
-        self.socket.local_addr()
+    fn local_addr(&self) -> io::Result<Slot> {
+        Ok(Slot::default())
     }
 }

@@ -129,7 +129,7 @@ impl Listeners {
         let (grpc, http) = config.listens_at().ok_or(BadSettings::NotAMember(config.id))?;
         let bind = async |address: &Address, what: &'static str, percent| {
             let listener = TcpListener::bind(address.to_string()).await;
-            let listener = listener.map(|socket| Listener { socket, percent, refused: 0 });
+            let listener = listener.map(|socket| Listener::new(socket, percent));
             let address = address.clone();
             listener.map_err(|source| ServeError::Bind { address, what, source })
         };
@@ -310,6 +310,7 @@ fn serve_http(
     closing: &CancellationToken,
 ) -> JoinHandle<io::Result<()>> {
     let until = closing.clone().cancelled_owned();
-    let server = axum::serve(listener, http::router(node)).with_graceful_shutdown(until);
+    let routes = http::router(node).into_make_service_with_connect_info::<listener::Slot>();
+    let server = axum::serve(listener, routes).with_graceful_shutdown(until);
     tokio::spawn(server.into_future())
 }

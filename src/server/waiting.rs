@@ -7,7 +7,8 @@
 //! read must not join: a write may have been acknowledged in between.
 
 use super::inbox::SessionId;
-use quorate_api::{Reply, Request};
+use bytes::Bytes;
+use quorate_api::{Operation, Reply, Request};
 use quorate_protocol::ClientTag;
 use tokio::sync::oneshot;
 use xxhash_rust::xxh3::xxh3_64;
@@ -40,10 +41,27 @@ impl Kind {
     }
 }
 
+/// The fields of a request are slices of its frame, and keep all of that in memory. They are copied
+/// if the frame is large, or if many requests wait.
+pub fn detach(mut request: Request, frame_bytes: usize, waiting: usize) -> Request {
+    if frame_bytes > 256 << 10 || waiting > 1_024 {
+        fields(&mut request).for_each(|field| *field = Bytes::copy_from_slice(field));
+    }
+    request
+}
+
+pub fn fields(request: &mut Request) -> impl Iterator<Item = &mut Bytes> {
+    let of_put = match &mut request.operation {
+        Operation::Put { value, content_type, .. } => Some([value, content_type]),
+        _ => None,
+    };
+    of_put.into_iter().flatten().chain([&mut request.key]).chain(&mut request.context)
+}
+
 pub struct Pending {
     pub waiter: Waiter,
     pub kind: Kind,
-    /// Of the value that is written.
+    /// Of its key, value and context.
     pub bytes: usize,
     /// Monotonic time at which the request was taken.
     pub since_us: u64,
@@ -118,7 +136,7 @@ impl Waiting {
         Some(pending)
     }
 
-    /// Of all values that are being written.
+    /// Of all requests that wait.
     pub fn bytes(&self) -> usize {
         self.bytes
     }

@@ -64,7 +64,8 @@ pub(super) fn make_change(
         Job::Collect { hash } => return tombstones::collect(ctx, latch, key, hash),
     };
     let record = match made.and_then(|record| bounded(record, RECORD_BYTES)) {
-        Ok(record) => record,
+        // Answers with an unchanged record share its memory.
+        Ok(record) => held.filter(|held| **held == record).cloned().unwrap_or(record),
         Err(reason) => return refuse(ctx, from, id, reason),
     };
     let answer = match promises {

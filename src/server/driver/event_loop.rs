@@ -13,7 +13,7 @@ use crate::BATCH_REQUESTS;
 use crate::identity::IdentityError;
 use crate::inbox::SessionId;
 use crate::socket::{READ_BYTES, Stream};
-use crate::waiting::Waiter;
+use crate::waiting::{Waiter, detach};
 use mio::{Events, Interest, Token};
 use quorate_api::{Header, Message};
 use quorate_protocol::Input;
@@ -151,9 +151,7 @@ impl Driver {
                 self.state.sessions.writable(id);
             }
             if event.is_readable() || event.is_read_closed() || event.is_error() {
-                let (known, new) = self.state.ready.split_at_mut(left);
-                debug_assert!(new.iter().all(|(other, _)| *other != owner), "one event a socket");
-                match known.iter_mut().find(|(other, _)| *other == owner) {
+                match self.state.ready[..left].iter_mut().find(|(other, _)| *other == owner) {
                     Some((_, is_closed)) => *is_closed |= event.is_read_closed(),
                     None => self.state.ready.push((owner, event.is_read_closed())),
                 }
@@ -222,7 +220,7 @@ impl Driver {
     }
 
     fn take_batch(&mut self, session: SessionId, frame: Frame) -> Result<(), Malformed> {
-        let (sent_us, mut items) = frame.open::<u64>()?;
+        let (bytes, (sent_us, mut items)) = (frame.body.len(), frame.open::<u64>()?);
         let age_ms =
             (self.state.sessions.age_us(session, sent_us, self.now.mono_us) / 1_000) as u32;
         let mut count = 0;
@@ -232,6 +230,7 @@ impl Driver {
                 return Err(Malformed { message: "a batch", what });
             }
             let (tag, request) = items.tagged()?;
+            let request = request.map(|it| detach(it, bytes, self.state.waiting.len()));
             self.state.sessions.expect(session);
             self.handle_session(Waiter::Session { session, tag }, age_ms, request);
             count += 1;

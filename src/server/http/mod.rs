@@ -46,6 +46,7 @@ mod error;
 mod request;
 mod response;
 
+use super::budget::{SMALL_BYTES, tie};
 use super::faults;
 use super::handle::{NodeHandle, STARTING};
 use super::metrics::Snapshot;
@@ -69,6 +70,7 @@ pub fn router(node: Arc<NodeHandle>) -> Router {
         .route("/metrics", get(metrics))
         .fallback(unknown_path)
         .method_not_allowed_fallback(wrong_method)
+        .layer(from_fn_with_state(Arc::clone(&node), count))
         .with_state(node)
 }
 
@@ -81,6 +83,18 @@ fn versioned(node: &Arc<NodeHandle>) -> Router<Arc<NodeHandle>> {
         .route_layer(from_fn_with_state(Arc::clone(node), when_open))
         .route("/status", get(status))
         .route("/faults", put(faults::put))
+}
+
+/// Counts a request until its client has read the response. One connection of HTTP/2 has hundreds.
+async fn count(State(node): State<Arc<NodeHandle>>, request: Request, next: Next) -> Response {
+    // A node that is only busy must not be restarted.
+    let bytes = if request.uri().path() == "/health/live" { 0 } else { 2 * SMALL_BYTES };
+    let Ok(call) = node.calls.take(bytes) else {
+        return Problem::unavailable("too many requests are open").into_response();
+    };
+    let (head, body) = next.run(request).await.into_parts();
+    let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
+    Response::from_parts(head, tie(call, body).into())
 }
 
 /// Passes requests on once the node takes them.

@@ -63,7 +63,11 @@ impl Resolver for Counter {
             }
             Change::Delete => {
                 let seen = if context.is_none() { rows.clone() } else { seen };
-                Ok(Issued { record: record(&remove(rows, &seen, stamp)), token: state(&seen) })
+                let (held, rows) = (rows.len(), remove(rows, &seen, stamp));
+                if rows.len() > held.max(MOST_ROWS) {
+                    return Err(Refusal::BadContext { strategy: NAME });
+                }
+                Ok(Issued { record: record(&rows), token: state(&seen) })
             }
         }
     }
@@ -112,6 +116,9 @@ struct Row {
 }
 
 const ROW_BYTES: usize = 48;
+
+/// Tokens do not give a counter more rows than this.
+const MOST_ROWS: usize = 1_000;
 
 impl Row {
     fn name(&self) -> (u64, u64) {
@@ -276,6 +283,12 @@ mod tests {
     use super::*;
 
     const PN: Counter = Counter { shrinks: true };
+
+    #[test]
+    fn a_forged_token_does_not_inflate_a_counter() {
+        let rows: Vec<_> = (0..1_001).map(|actor| Row { actor, ..Row::default() }).collect();
+        assert!(PN.apply(None, &Change::Delete, Some(&state(&rows)), at(1, 1)).is_err());
+    }
 
     fn at(actor: u64, time: u64) -> Stamp {
         Stamp::new(actor, time)
