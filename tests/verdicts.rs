@@ -110,3 +110,23 @@ fn a_full_disk_and_heavy_loss_are_judged() {
     ];
     ends(0, "so it was", &lines);
 }
+
+#[test]
+fn where_all_fail_somewhat_the_one_that_is_down_does_not_win() {
+    let lines = [
+        OPEN,
+        "answer: {lowest: read.p99}\nmatrix: {quorum: [[2, 2], [3, 3]]}",
+        "faults: [{partition: {shape: node, at_s: 1}}]",
+    ];
+    ends(0, "R=2 W=2 is the only one", &lines);
+}
+
+#[test]
+fn a_store_that_serves_nothing_keeps_no_promise() {
+    let lines = [
+        OPEN,
+        "measure: [promises]\nexpect: linearizable",
+        "faults: [{kill: {node: 1, at_s: 0}}, {kill: {node: 2, at_s: 0}}]",
+    ];
+    ends(1, "no operation put it to the test", &lines);
+}

@@ -262,13 +262,11 @@ impl<'a> Key<'a> {
         match write.action {
             Action::Write(_) | Action::CompareAndSet { .. } => Some(self.fate_of_value(place)),
             Action::Delete => {
-                let mut later =
-                    self.operations[place..].iter().filter(|it| it.invoked_us > write.ended_us);
                 let mut last =
                     self.answers[self.last..].iter().map(|it| &self.operations[it.start]);
                 let is_lost = self.last < self.answers.len()
                     && last.all(|read| read.action != Action::Read(Value::NOTHING))
-                    && !later.any(|it| it.writes() && it.outcome == Outcome::Done)
+                    && self.is_last(place)
                     && !self.has_rival(place);
                 is_lost.then_some(Fate::Lost)
             }
@@ -293,6 +291,10 @@ impl<'a> Key<'a> {
         let successor = self.successors[content as usize].into_iter().chain(blind).min();
         let must_stay = self.has_siblings && self.blind_until_us < write.invoked_us;
         match successor {
+            // Its heir was not acknowledged, and is not there either.
+            _ if showing().next().is_none() && self.is_last(place) && !self.has_rival(place) => {
+                Fate::Lost
+            }
             // A copy that missed the newer write keeps nothing alive.
             Some((heir, merges)) if showing().count() < last.len() => {
                 match self.operations[heir].action {
@@ -308,6 +310,13 @@ impl<'a> Key<'a> {
             _ if showing().any(|answer| answer.len() > 1) => Fate::Sibling,
             _ => Fate::Kept,
         }
+    }
+
+    /// Whether no acknowledged write began after this one had ended.
+    fn is_last(&self, place: usize) -> bool {
+        let ended_us = self.operations[place].ended_us;
+        let mut later = self.operations[place..].iter().filter(|it| it.invoked_us > ended_us);
+        !later.any(|it| it.writes() && it.outcome == Outcome::Done)
     }
 
     /// Whether the key shows another write at the end that had not ended before this one began.

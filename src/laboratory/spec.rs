@@ -209,6 +209,7 @@ impl MeasureKind {
             | measure::WRITE_P99_MS => MeasureKind::Prediction,
             measure::DETECTION_TIME_S
             | measure::DETECTED_BY_ALL_S
+            | measure::UNDETECTED_DEATHS
             | measure::MISTAKES_PER_PEER_HOUR
             | measure::MISTAKE_DURATION_S => MeasureKind::Detection,
             measure::ROUNDS_TO_INFORM_ALL

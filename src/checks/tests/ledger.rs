@@ -87,6 +87,8 @@ fn a_write_that_a_later_one_could_not_replace_is_kept_and_the_later_one_lost() {
     assert_eq!(ends(&[&[1], &[1]]), [(Fate::Kept, 1), (Fate::Lost, 1)]);
     assert_eq!(ends(&[&[1], &[2]]), [(Fate::Kept, 1), (Fate::Replaced, 1)], "one copy is behind");
     assert_eq!(ends(&[&[0], &[0]]), [(Fate::Replaced, 1), (Fate::Lost, 1)]);
+    let unanswered = [writes[0], writes[1].with(Outcome::Unknown), copy(&[0])[0]];
+    assert_eq!(fates(&unanswered), [(Fate::Lost, 1)]);
 }
 
 #[test]

@@ -238,11 +238,10 @@ impl<'a> Timeline<'a> {
                 let noticed_s = typical(after_s.collect());
                 window.impact = Some(Impact { noticed_s, ..Impact::default() });
             }
+            let counts = is_over || noticed.iter().any(|it| it.after.is_some());
             // Nobody died of a partition.
-            if !matches!(fault, Fault::Partition(_)) {
-                faults
-                    .noticed
-                    .extend(noticed.into_iter().filter(|it| is_over || it.after.is_some()));
+            if counts && !matches!(fault, Fault::Partition(_)) {
+                faults.noticed.extend(noticed);
             }
         }
         faults

@@ -23,6 +23,9 @@ const MORE_FAILED: f64 = 0.01;
 /// A cell so far outside the interval of the mean is shown.
 const APART: f64 = 1.1;
 
+/// How often equal runs may seem to differ in some cell.
+const CELL_ALPHA: f64 = 0.01;
+
 /// A figure of both runs.
 #[derive(Clone, Debug, Serialize)]
 pub struct Line {
@@ -41,7 +44,7 @@ pub struct Line {
     pub is_new: bool,
     /// Some cell had this figure before, and lacks it now.
     pub is_missing: bool,
-    /// The lowest and the highest ratio that all trials of one cell show, of three at least.
+    /// The lowest and the highest ratio that is sure for one cell, of three trials at least.
     pub by_cell: [f64; 2],
     #[serde(skip)]
     shown: [String; 2],
@@ -116,9 +119,11 @@ impl Guard {
             return Err(format!("{name} cannot be compared: the later run lacks some cells"));
         }
         // What fails has no latency.
-        let failed = difference.lines.iter().find(|line| line.figure == Figure::Failed.title());
-        match failed.filter(|it| !fails && it.after > it.before + MORE_FAILED && it.figure != name)
-        {
+        let failed =
+            difference.lines.iter().find(|line| line.figure == Figure::FailedOfKind.title());
+        match failed.filter(|it| {
+            !fails && it.after > it.before + MORE_FAILED && self.figure != Figure::Failed
+        }) {
             Some(Line { shown: [before, after], .. }) => Err(format!(
                 "{name} cannot be compared: failed operations went from {before} to {after}"
             )),
@@ -208,13 +213,12 @@ struct Sides {
 
 impl Sides {
     fn by_cell(&self) -> [f64; 2] {
-        let spread =
-            |cell: &Vec<f64>| number::spread(cell).filter(|it| cell.len() >= 3 && it.0 > 0.0);
-        let cells = self.before.iter().zip(&self.after);
-        let cells = cells.filter_map(|(old, new)| spread(old).zip(spread(new)));
-        cells.fold([1.0; 2], |[low, high], (old, new)| {
-            [low.min(new.1 / old.0), high.max(new.0 / old.1)]
-        })
+        // Every cell is one more chance to be wrong.
+        let alpha = CELL_ALPHA / self.before.len() as f64;
+        let cells = self.before.chunks(1).zip(self.after.chunks(1));
+        let cells = cells.filter(|(old, new)| old[0].len().min(new[0].len()) >= 3);
+        let intervals = cells.filter_map(|(old, new)| Some(compare(new, old)?.interval(alpha)));
+        intervals.fold([1.0; 2], |[low, high], it| [low.min(it.1), high.max(it.0)])
     }
 }
 
@@ -224,7 +228,8 @@ fn sides(pairs: &[(&Group<'_>, &Group<'_>)], figure: &Figure) -> Option<Sides> {
         trials.iter().filter_map(|trial| figure.of(trial)).collect()
     };
     let both = pairs.iter().map(|(old, new)| (values(old), values(new)));
-    let is_missing = both.clone().any(|(old, new)| !old.is_empty() && new.is_empty());
+    let is_missing = both.clone().any(|(old, new)| !old.is_empty() && new.is_empty())
+        || pairs.iter().flat_map(|(_, new)| &new.trials).any(|it| figure.lacks_deaths(it));
     let (before, after): (Vec<_>, Vec<_>) =
         both.filter(|(old, new)| !old.is_empty() && !new.is_empty()).unzip();
     (!before.is_empty()).then_some(Sides { before, after, is_missing })
@@ -266,7 +271,7 @@ fn figures(before: &[Trial], after: &[Trial]) -> Vec<Figure> {
     if all.iter().any(|trial| matches!(trial.cell.mode, Mode::Closed { .. })) {
         figures.push(Figure::Rate);
     }
-    figures.extend([Figure::Cpu, Figure::Memory, Figure::Failed]);
+    figures.extend([Figure::Cpu, Figure::Memory, Figure::Failed, Figure::FailedOfKind]);
     let measures = all.iter().flat_map(|trial| &trial.measures);
     let measures = distinct(measures.map(|measure| measure.name.as_str()));
     figures.extend(measures.into_iter().filter_map(|name| Figure::parse(name).ok()));
@@ -354,7 +359,7 @@ impl Difference {
                 [(low, low * APART < line.low.min(1.0)), (high, high > line.high.max(1.0) * APART)];
             let mut verdict = line.verdict();
             for (ratio, _) in apart.into_iter().filter(|it| it.1) {
-                verdict += &format!("; {} in one cell", number::difference(ratio - 1.0));
+                verdict += &format!("; at least {} in one cell", number::difference(ratio - 1.0));
             }
             table.row(vec![line.figure.clone(), before, after, ratio, interval, verdict]);
         }

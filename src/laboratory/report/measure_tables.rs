@@ -78,7 +78,7 @@ fn widest(table: &str) -> usize {
 }
 
 fn measure_table(groups: &[Group<'_>], names: &Names, kinds: &[&Measure]) -> TextTable {
-    let mut columns = coordinate_columns();
+    let mut columns = coordinate_columns(groups);
     for kind in kinds {
         columns.push(Column::headed(heading(kind), Align::Right));
         columns.push(Column::new("to the", "expected", Align::Right, 0));
@@ -96,7 +96,7 @@ fn measure_table(groups: &[Group<'_>], names: &Names, kinds: &[&Measure]) -> Tex
         }));
         table.row(cells);
         if found.iter().any(|found| !spread(found.as_ref()).is_empty()) {
-            let mut cells = vec![String::new(); coordinate_columns().len()];
+            let mut cells = vec![String::new(); coordinate_columns(groups).len()];
             cells.extend(found.iter().flat_map(|found| [spread(found.as_ref()), String::new()]));
             table.row(cells);
         }
@@ -104,12 +104,15 @@ fn measure_table(groups: &[Group<'_>], names: &Names, kinds: &[&Measure]) -> Tex
     table
 }
 
-fn coordinate_columns() -> Vec<Column> {
+/// What tells the rows apart always stays.
+fn coordinate_columns(groups: &[Group<'_>]) -> Vec<Column> {
+    let one_workload = groups.iter().all(|it| it.cell.workload == groups[0].cell.workload);
+    let one_mode = groups.iter().all(|it| it.cell.mode == groups[0].cell.mode);
     vec![
         Column::new("", "R,W", Align::Left, 0),
         Column::new("", "with", Align::Left, 0),
-        Column::new("", "workload", Align::Left, 1),
-        Column::new("offered", "1/s", Align::Right, 2),
+        Column::new("", "workload", Align::Left, one_workload.into()),
+        Column::new("offered", "1/s", Align::Right, one_mode.into()),
     ]
 }
 
@@ -149,7 +152,7 @@ fn spread(found: Option<&Measured<'_>>) -> String {
 fn gap_table(groups: &[Group<'_>], names: &Names, kinds: &[&Measure]) -> Option<TextTable> {
     let pairs = measured::pairs(groups);
     let backend = |group: &Group<'_>| measured::backend(group.cell).unwrap_or_default().to_string();
-    let mut columns = coordinate_columns();
+    let mut columns = coordinate_columns(groups);
     columns.push(Column::new("", "measure", Align::Left, 0));
     columns.push(Column::new("", "unit", Align::Left, 3));
     let first = pairs.first()?;

@@ -42,6 +42,8 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
     // Without them the end state is not known.
     let has_end = !last_reads.is_empty();
     let mut operations = kept.operations;
+    // Loading and the last reads alone keep every promise.
+    let has_served = operations.iter().any(|it| it.outcome == quorate_checks::Outcome::Done);
     operations.extend(loaded(&operations, planned.records, planned.counts()));
     operations.extend(last_reads);
     // Fails only if an operation ends before it begins, which the load's own clock rules out.
@@ -64,6 +66,7 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
     }
     if planned.measure.contains(&MeasureKind::Promises) {
         judgement.add_promises(&history, has_end, measured.phase_us.start);
+        judgement.measures.retain(|it| has_served || it.value > 0.0);
         // Writing to memory cannot fail.
         judgement.judged.history = pack(history.operations()).unwrap_or_default();
     }

@@ -12,7 +12,7 @@ pub const FIRST: f64 = 1_000.0;
 /// A store that cannot serve this rate serves none.
 const LEAST: f64 = 10.0;
 /// About how many trials a search takes before it confirms.
-pub const TRIALS: usize = 8;
+pub const TRIALS: usize = 10;
 
 /// One trial: the rate that was offered, and whether all conditions were met.
 pub type Tried = (f64, bool);
@@ -26,6 +26,8 @@ pub fn next(tried: &[Tried], repeats: usize) -> Option<f64> {
     let below = |rate: &f64| missed.is_none_or(|missed| *rate < missed);
     let met = rates().filter(|rate| is_met(*rate)).filter(below).reduce(f64::max);
     match (met, missed) {
+        // One unlucky trial must not become the ceiling.
+        (_, Some(missed)) if at(missed).filter(|it| !it.1).count() < repeats.min(2) => Some(missed),
         (None, None) => Some(FIRST),
         (Some(met), None) => Some(2.0 * met),
         (None, Some(missed)) => Some(missed / 2.0).filter(|rate| *rate >= LEAST),
@@ -62,6 +64,11 @@ mod tests {
             );
             assert_eq!(tried.iter().filter(|trial| trial.0 == found).count(), 3);
         }
+    }
+
+    #[test]
+    fn one_unlucky_trial_changes_nothing() {
+        assert_eq!(search(10_000.0, &[1]).last(), search(10_000.0, &[]).last());
     }
 
     #[test]

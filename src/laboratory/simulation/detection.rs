@@ -76,12 +76,16 @@ impl DetectionMonitor {
         self.results = DetectionResults::default();
     }
 
-    /// Ends the count. Crashes that are not detected yet are left out.
+    /// Ends the count. Crashes that nobody has detected yet are left out.
     pub fn end(&mut self, now_us: u64) -> DetectionResults {
         self.advance(now_us);
         self.counting = false;
         for victim in 0..self.states.len() {
-            self.conclude(victim);
+            let before = self.results.detections_s.len();
+            let undetected = self.conclude(victim);
+            if self.results.detections_s.len() > before {
+                self.results.undetected += undetected;
+            }
         }
         std::mem::take(&mut self.results)
     }

@@ -8,6 +8,7 @@ use super::statistics::{Comparison, compare, holm};
 use super::wanted::{Condition, Goal, Limit, Order, Relation};
 use super::words;
 use crate::report::group::{deciding, distinct};
+use crate::report::measure::UNDETECTED_DEATHS;
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
 use serde::{Deserialize, Serialize};
@@ -150,11 +151,16 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     if rewards_failures(&goal, trials) {
         goal.conditions.extend(serves(&table));
     }
+    if trials.iter().any(|trial| goal.figure.lacks_deaths(trial)) {
+        let (figure, relation) = (Figure::Measure(UNDETECTED_DEATHS), Relation::Equal);
+        goal.conditions.push(Condition::Limit(Limit { figure, relation, value: 0.0 }));
+    }
     let limits: Vec<Limit> =
         goal.conditions.iter().flat_map(|condition| condition.limits(&info.targets)).collect();
     let columns = columns(&table, &goal);
     let judge = |choice| judge(&table, choice, &goal, &limits, &columns);
     let mut rows: Vec<Row> = table.choices.iter().map(judge).collect();
+    skip_empty_loads(&mut rows);
     let sign = if goal.order == Order::Highest { -1.0 } else { 1.0 };
     rows.sort_by(|a, b| {
         let failures = |row: &Row| row.judged.failures.len();
@@ -176,7 +182,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         passing,
         comparisons: &comparisons,
         repeats: compared.map(Vec::len).min().unwrap_or_default(),
-        loads: columns.len(),
+        loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
         disturbed: trials.iter().filter(is_disturbed).count(),
         restless: cells.flat_map(|trials| deciding(trials)).filter(is_disturbed).count(),
@@ -189,7 +195,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
             "{} kept the most that was offered: its limit is unknown.",
             rows[0].judged.name
         );
-        next = Some("Offer more, or leave `rate` out to search for it.".to_string());
+        next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
     }
     if let ([only], false) = (&rows[..], is_of_rates(&goal)) {
         sure = (sure + &by_load(&table, &only.judged, &goal.figure)).trim().to_string();
@@ -243,20 +249,40 @@ fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
                 || it.name.ends_with("_per_operation")
                 || it.unit == "ms"
         }
-        Figure::Failed | Figure::Overlap => false,
+        Figure::Failed | Figure::FailedOfKind | Figure::Overlap => false,
     };
     rewards && goal.figures().all(|(_, figure)| *figure != Figure::Failed)
 }
 
-/// What is quick because it fails is no answer, if some other choice goes on.
+/// What is quick because it fails is no answer, if some other choice fails clearly less.
 fn serves(table: &Table<'_>) -> Option<Condition> {
-    let (figure, relation) = (Figure::Failed, Relation::Below);
-    let limit = Limit { figure, relation, value: MOST_FAILED };
-    let goes_on = |choice: &&Choice<'_>| {
-        choice.at.iter().all(|trials| deciding(trials).iter().all(|trial| limit.holds(trial)))
+    let ruling_out = |figure: Figure| {
+        let worst = |choice: &Choice<'_>| {
+            let trials = choice.at.iter().flat_map(|trials| deciding(trials));
+            trials.filter_map(|trial| figure.of(trial)).fold(0.0, f64::max)
+        };
+        let shares: Vec<f64> = table.choices.iter().map(worst).collect();
+        let least = shares.iter().copied().fold(1.0, f64::min);
+        let value = MOST_FAILED + if least < MOST_FAILED { 0.0 } else { 1.5 * least };
+        let out = shares.iter().filter(|share| **share >= value).count();
+        (out, Limit { figure, relation: Relation::Below, value })
     };
-    let going_on = table.choices.iter().filter(goes_on).count();
-    (1..table.choices.len()).contains(&going_on).then_some(Condition::Limit(limit))
+    let limits = [Figure::FailedOfKind, Figure::Failed].map(ruling_out);
+    let (out, limit) = limits.into_iter().max_by_key(|(out, _)| *out)?;
+    (out > 0).then_some(Condition::Limit(limit))
+}
+
+/// A load at which no choice has the figure says nothing about it.
+fn skip_empty_loads(rows: &mut [Row]) {
+    let loads = rows.iter().map(|row| row.cells.len()).min().unwrap_or_default();
+    for load in (0..loads).rev() {
+        if rows.iter().all(|row| row.cells.len() > 1 && row.cells[load].is_empty()) {
+            for row in rows.iter_mut() {
+                row.cells.remove(load);
+                row.score = score(&row.cells);
+            }
+        }
+    }
 }
 
 /// What the experiment asks for. Without a word of it: the least CPU or, where that is not

@@ -20,6 +20,8 @@ pub enum Figure {
     Memory,
     /// Operations that were not acknowledged, as a share of all.
     Failed,
+    /// The same of the kind that fails most. Rare writes can all fail beside many reads.
+    FailedOfKind,
     /// How many copies a read has in common with the last write before it: R + W − N. None where a
     /// stale read was seen all the same.
     Overlap,
@@ -92,6 +94,12 @@ impl Figure {
                 let lost = count(|all| all.outcomes.failed + all.outcomes.unknown);
                 lost / (lost + count(|all| all.outcomes.acknowledged))
             }
+            Figure::FailedOfKind => {
+                let outcomes = trial.operations.iter().map(|all| &all.outcomes);
+                let counts =
+                    outcomes.map(|it| ((it.failed + it.unknown) as f64, it.acknowledged as f64));
+                counts.map(|(lost, done)| lost / (lost + done)).reduce(f64::max)?
+            }
             Figure::Overlap if stale_reads(trial) > 0.0 => 0.0,
             Figure::Overlap => {
                 let cell = &trial.cell;
@@ -106,7 +114,7 @@ impl Figure {
     }
 
     /// Whether it is a time of detection, and the slowest samples are missing.
-    pub(super) fn lacks_deaths(&self, trial: &Trial) -> bool {
+    pub fn lacks_deaths(&self, trial: &Trial) -> bool {
         [DETECTION_TIME_S, DETECTED_BY_ALL_S].map(Figure::Measure).contains(self)
             && trial.measures.iter().any(|it| it.name == UNDETECTED_DEATHS.name && it.value > 0.0)
     }
@@ -121,6 +129,7 @@ impl Figure {
             Figure::Cpu => "CPU per operation".to_string(),
             Figure::Memory => "memory".to_string(),
             Figure::Failed => "failed operations".to_string(),
+            Figure::FailedOfKind => "failed operations of one kind".to_string(),
             Figure::Overlap => "fresh copies".to_string(),
             Figure::Measure(quantity) => quantity.of(0.0, 0).words(),
         }
@@ -157,7 +166,7 @@ impl Figure {
             Figure::Cpu => format!("{} µs", number::significant(round(value, 3))),
             Figure::Memory => format!("{} MiB", number::grouped(value)),
             Figure::Overlap => number::grouped(value),
-            Figure::Failed => share(value),
+            Figure::Failed | Figure::FailedOfKind => share(value),
             Figure::Measure(quantity) if quantity.unit == "share" => share(value),
             Figure::Measure(quantity) => {
                 let (value, unit) = (number::significant(round(value, 3)), quantity.unit);

@@ -109,6 +109,8 @@ fn what_chance_may_have_made_is_no_verdict() {
     let found = asked(FRESH, &trials(4, [1.0, 1.001, 2.0]));
     assert_eq!(found.outcome, Outcome::Undecided);
     assert!(found.sentence.starts_with("No verdict between R=1 W=1 and R=2 W=2: both met"));
+    assert!(found.next.unwrap().contains("as good as equal"));
+    let found = asked(FRESH, &trials(3, [1.0, 1.03, 2.0]));
     assert!(found.next.unwrap().contains("repeats would show a difference of 5.0 %"));
 }
 
@@ -225,7 +227,7 @@ fn what_fails_meets_no_target_and_wins_no_comparison() {
     }
     assert_eq!(asked("{cheapest: cpu_us_per_op, where: []}", &trials).choices[0].name, "R=2 W=2");
     let out = asked("{cheapest: cpu_us_per_op, where: ['read.p99 < 9s', 'failed < 90%']}", &trials);
-    assert!(out.ruled_out()[0].starts_with("R=1 W=1: 50 % of the operations failed"), "{out:?}");
+    assert!(out.ruled_out()[0].starts_with("R=1 W=1: 50 % of one kind failed"), "{out:?}");
 }
 
 #[test]

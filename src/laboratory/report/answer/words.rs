@@ -265,6 +265,10 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
         let seen = comparison.difference.abs().exp().max(WORTH_SEEING);
         Some((comparison.effort(seen) * found.repeats as f64, seen))
     };
+    let is_near = |it: Ratio| it.high.max(1.0 / it.low) < WORTH_SEEING;
+    if tied.iter().all(|judged| judged.ratio.is_some_and(is_near)) {
+        return "They are as good as equal: choose by another figure.".to_string();
+    }
     let most = tied.iter().filter_map(closest).max_by(|a, b| a.0.total_cmp(&b.0));
     let calmer = match found.disturbed {
         0 => String::new(),
@@ -379,14 +383,14 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return format!("reads can be stale{why}{seen}");
     }
     if trials.iter().any(|trial| limit.figure.lacks_deaths(trial)) {
-        return "some deaths were not detected before the node was back".to_string();
+        return "some deaths were not detected while they lasted".to_string();
     }
     let values: Vec<f64> = trials.iter().filter_map(|trial| limit.figure.of(trial)).collect();
     let failing = trials.iter().filter(|trial| limit.fails_too_often(trial));
-    let failed: Vec<f64> = failing.filter_map(|trial| Figure::Failed.of(trial)).collect();
+    let failed: Vec<f64> = failing.filter_map(|trial| Figure::FailedOfKind.of(trial)).collect();
     if let Some(share) = number::median(&failed) {
         let (share, name) = (percent(share), limit.figure.words());
-        return format!("{share} of the operations failed, too many for {name} {}", bound(limit));
+        return format!("{share} of one kind failed, too many for {name} {}", bound(limit));
     }
     if limit.is_promise() && values.len() < trials.len() && values.iter().all(|it| *it == 0.0) {
         return format!("{}: not judged, or no operation put it to the test", limit.figure.title());

@@ -75,12 +75,21 @@ impl<'a> Columns<'a> {
     /// The load that asks most of the store, and its name.
     pub fn busiest(&self, workload: &str) -> Option<(Mode, String)> {
         let modes = self.trials(workload).into_iter().map(|trial| trial.cell.mode);
+        // A search ends in overload, and at another rate for each choice.
+        let info = &self.run.info;
+        let is_of_rates =
+            info.answer.as_ref().is_some_and(|it| it.highest.as_deref() == Some("rate"));
+        let kept_by = |mode: &Mode| {
+            let keeps = |it: &&Trial| is_of_rates && it.cell.mode == *mode && info.is_met_by(it);
+            self.shown.iter().filter(|column| column.of(workload).iter().any(keeps)).count()
+        };
         let much = |mode: &Mode| match mode {
             Mode::Open { rate } => *rate,
             Mode::Closed { outstanding } => f64::from(*outstanding),
             Mode::Idle => 0.0,
         };
-        let most = modes.max_by(|a, b| much(a).total_cmp(&much(b)))?;
+        let most =
+            modes.max_by(|a, b| kept_by(a).cmp(&kept_by(b)).then(much(a).total_cmp(&much(b))))?;
         let load = match most {
             Mode::Open { rate } => format!("at {} operations/s", number::count(rate)),
             Mode::Closed { outstanding } => format!("with {outstanding} operations in flight"),
