@@ -299,21 +299,23 @@ fn target_name(target: &Target) -> String {
 }
 
 fn latency_table(groups: &[Group<'_>], names: &Names, targets: &[Target]) -> TextTable {
+    let mut operations = groups.iter().flat_map(|it| &it.trials).flat_map(|it| &it.operations);
+    let is_all_done = operations.all(|it| it.outcomes.failed + it.outcomes.unknown == 0);
     let is_one_workload = group::workloads(groups).len() == 1;
     let mut table = TextTable::new(vec![
         Column::new("", "R,W", Align::Left, 0),
         Column::new("", "with", Align::Left, 0),
         Column::new("", "workload", Align::Left, if is_one_workload { 8 } else { 0 }),
         Column::new("offered", "1/s", Align::Right, 0),
-        Column::new("achieved", "1/s", Align::Right, 0),
+        Column::new("achieved", "1/s", Align::Right, 1),
         Column::new("", "operation", Align::Left, 0),
         Column::new("p50", "ms", Align::Right, 0),
         Column::new("p99", "ms", Align::Right, 0),
         Column::new("p99.9", "ms", Align::Right, 5),
         Column::new("service", "p99 ms", Align::Right, 7),
         Column::new("", "targets", Align::Left, 0),
-        Column::new("", "failed", Align::Right, 1),
-        Column::new("", "unknown", Align::Right, 1),
+        Column::new("", "failed", Align::Right, 2 * u8::from(is_all_done)),
+        Column::new("", "unknown", Align::Right, 2 * u8::from(is_all_done)),
         Column::new("not", "found", Align::Right, 2),
         Column::new("", "load", Align::Left, 0),
     ]);
