@@ -20,10 +20,11 @@
 //! * Every queue is bounded, and one slow peer or client delays no other:
 //!   - a socket brings at most three reads of 64 KiB into a round.
 //!   - the inbox holds 1,024 items. If it is full, a single call is `Overloaded`.
-//!   - what waits for the disk by 128 MiB, and the values of unfinished writes by 256 MiB. Above
+//!   - what waits for the disk by 128 MiB, and the bytes of unfinished requests by 256 MiB. Above
 //!     that, writes are `Overloaded`.
 //!   - messages to a peer by 32 MiB. What is too much is dropped and counted.
 //!   - replies to a client by 256 MiB. Above that, reads are `Overloaded`.
+//!   - connections (`listener`), and the calls and bodies of HTTP and gRPC (`budget`).
 //! * Heartbeats and gossip go before all other messages and are never dropped for them.
 //! * The ports are bound before anything is created on disk.
 //! * The node's new incarnation is on disk before its first message leaves (`identity`).

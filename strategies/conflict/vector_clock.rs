@@ -88,7 +88,7 @@ pub(super) const ENTRY: Entry<dyn Resolver> = Entry {
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct VectorClock {
-    /// Siblings of one key, tombstones included. A write that would leave more is refused.
+    /// Live siblings and tombstones of one key. A write that would leave more is refused.
     #[schemars(range(min = 1, max = 10_000))]
     max_siblings: usize,
     /// A context with more entries that are older than all siblings is pruned, once all owners

@@ -94,8 +94,8 @@ fn needs_fresh(plan: &Plan, before: &Planned, next: &Planned) -> bool {
     let changed = before.workload.inserts()
         || before.workload.ttl_s.is_some()
         || before.workload.share(|it| it.delete) > 0.0
-// Siblings pile up.
-|| before.cluster.strategies.conflict.build().keeps_concurrent();
+        // Siblings pile up.
+        || before.cluster.strategies.conflict.build().keeps_concurrent();
     plan.spec.cluster.fresh == Fresh::PerTrial
         || before.other_build.is_some()
         || next.other_build.is_some()
