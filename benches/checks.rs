@@ -34,8 +34,10 @@ fn history(count: u64, keys: usize) -> Vec<Operation> {
 fn checks(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("checks");
     group.sample_size(10);
-    for (count, keys) in [(1_000_000, 10_000), (10_000_000, 100_000)] {
-        let operations = history(count, keys);
+    // A build without optimisation only shows that this runs.
+    let least = if cfg!(debug_assertions) { 10_000 } else { 1_000_000 };
+    for count in [least, 10 * least] {
+        let operations = history(count, count as usize / 100);
         group.throughput(Throughput::Elements(count));
         group.bench_function(BenchmarkId::new("group by key", count), |bencher| {
             bencher.iter(|| History::new(operations.clone()));
