@@ -41,6 +41,10 @@ impl Outbox {
         self.bytes
     }
 
+    pub fn frames(&self) -> usize {
+        self.batches.len()
+    }
+
     pub fn push(&mut self, item: &impl Codec) {
         let grows = |last: &Batch| !last.is_sealed() && last.len() < FRAME_BYTES;
         if !self.batches.back().is_some_and(grows) {

@@ -1,5 +1,6 @@
 //! One long-lived connection to every peer, and the connections that peers open to us. A node sends
-//! messages only on connections that it has opened.
+//! messages only on connections that it has opened, so only the process at a member's address
+//! can be its replica.
 //!
 //! ```text
 //!   driver ─► outbox for n2 ─► injected faults, if any ─► socket ─► n2

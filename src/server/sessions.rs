@@ -16,6 +16,8 @@ const REPLIES_BYTES: usize = 4 * UNREAD_BYTES;
 /// If all sessions together hold more, those that hold most are closed.
 const ALL_BYTES: usize = 2 * REPLIES_BYTES;
 
+const UNREAD_FRAMES: usize = 64;
+
 /// By what part of the time that passes two clocks may drift apart: one in so many.
 const DRIFT_ONE_IN: u64 = 2_000;
 
@@ -143,7 +145,14 @@ impl Sessions {
         self.open.iter().map(|(id, _)| id).collect()
     }
 
-    pub fn send_frame(&mut self, id: SessionId, frame: Batch) {
+    /// Answers a ping, unless the client has not even read the last answers.
+    pub fn pong(&mut self, id: SessionId) {
+        if self.open.get(id).is_some_and(|session| session.outbox.frames() < UNREAD_FRAMES) {
+            self.send_frame(id, Batch::single(Kind::Pong, &()));
+        }
+    }
+
+    fn send_frame(&mut self, id: SessionId, frame: Batch) {
         if let Some(session) = self.open.get_mut(id).filter(|session| !session.broken) {
             session.outbox.push_frame(frame);
             self.dirty.push(id);
@@ -269,6 +278,14 @@ mod tests {
         for hour in 3..30 {
             assert_eq!(age_us(hour * hour_us, 200 + hour * hour_us / 10_000), 0);
         }
+    }
+
+    #[test]
+    fn unread_pongs_do_not_pile_up() {
+        let mut sessions = Sessions::default();
+        let (id, _client) = open(&mut sessions);
+        (0..10_000).for_each(|_| sessions.pong(id));
+        assert_eq!(sessions.open[id].outbox.frames(), UNREAD_FRAMES);
     }
 
     #[test]

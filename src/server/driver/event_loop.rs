@@ -18,7 +18,7 @@ use mio::{Events, Interest, Token};
 use quorate_api::{Header, Message};
 use quorate_protocol::Input;
 use quorate_wire::Malformed;
-use quorate_wire::frame::{Batch, Frame, Kind};
+use quorate_wire::frame::{Frame, Kind};
 use std::io;
 use std::time::Duration;
 
@@ -212,7 +212,7 @@ impl Driver {
     pub(super) fn take_requests(&mut self, session: SessionId) {
         while let Some(frame) = self.state.sessions.next_frame(session) {
             if frame.kind == Kind::Ping {
-                self.state.sessions.send_frame(session, Batch::single(Kind::Pong, &()));
+                self.state.sessions.pong(session);
             } else if let Err(error) = self.take_batch(session, frame) {
                 self.state.sessions.stop(session, &error.to_string());
             }
