@@ -257,6 +257,11 @@ impl Routing {
         }
     }
 
+    /// Whether a node is among the [`Self::write_owners`] of a key.
+    pub(super) fn stores(&self, id: NodeId, key: &[u8]) -> bool {
+        self.owners(key).contains(&id) || self.write_owners(key).position(id).is_some()
+    }
+
     /// The key under which the storage engine has the record of `key`.
     pub fn storage_key(&self, key: &[u8]) -> Bytes {
         storage::record_key(self.partitioner.token(key), key)

@@ -2,7 +2,7 @@
 
 use super::pool::Pool;
 use super::record::{Change, ChecksumSeed, Group};
-use super::segment::{self, HEADER_BYTES};
+use super::segment::{self, HEADER_BYTES, write_zeros};
 use crate::disk::Handle;
 use parking_lot::Mutex;
 use quorate_storage::EngineError;
@@ -207,13 +207,12 @@ impl Log {
     /// `fdatasync` would take several times as long, because it would have to write metadata for
     /// new blocks.
     fn fill_ahead(&mut self) -> Result<(), EngineError> {
-        static ZEROS: [u8; FILL_BYTES] = [0; FILL_BYTES];
         if !self.zeros || self.at <= self.filled {
             return Ok(());
         }
         let left = self.pool.segment_bytes().saturating_sub(self.at);
         let step = left.min(FILL_BYTES as u64);
-        self.handle.write(&ZEROS[..step as usize], self.at)?;
+        write_zeros(&self.handle, self.at, step)?;
         self.filled = self.at + step;
         Ok(())
     }

@@ -135,6 +135,15 @@ pub(super) enum FillStep {
     Cancel,
 }
 
+/// Linux caches a large write in one large folio, and each later sync walks through all of it. So
+/// zeros are written in small pieces.
+pub(super) fn write_zeros(handle: &Handle, at: u64, bytes: u64) -> Result<(), EngineError> {
+    static ZEROS: [u8; 16 << 10] = [0; _];
+    (0..bytes).step_by(ZEROS.len()).try_for_each(|done| {
+        handle.write(&ZEROS[..ZEROS.len().min((bytes - done) as usize)], at + done)
+    })
+}
+
 /// A file that will be used for a later segment. It contains zeros or old records.
 pub(super) struct Spare {
     pub name: String,
@@ -159,11 +168,10 @@ impl Spare {
         // This helps the file system to allocate one contiguous extent. It may fail, because the
         // zeros below allocate the space anyway.
         handle.allocate(bytes);
-        let zeros = vec![0; THROTTLED_STEP_BYTES];
         let mut at = 0;
         while at < bytes {
-            let step = (bytes - at).min(zeros.len() as u64);
-            handle.write(&zeros[..step as usize], at)?;
+            let step = (bytes - at).min(THROTTLED_STEP_BYTES as u64);
+            write_zeros(&handle, at, step)?;
             at += step;
             if speed == FillSpeed::Throttled {
                 handle.sync()?;

@@ -5,7 +5,6 @@ use bytes::Bytes;
 use quorate_api::{Ballot, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Attempt, Change, Record};
-use std::collections::VecDeque;
 
 /// A requested change to one key.
 pub(super) struct Work {
@@ -52,8 +51,8 @@ pub(super) struct Latch {
     pub hash: u64,
     /// Whether the record is still being loaded.
     pub loading: bool,
-    /// Changes that wait until the record is loaded, in order.
-    pub waiting: VecDeque<Work>,
+    /// Changes that came while the record was being loaded for an earlier one, in order.
+    pub waiting: Vec<Work>,
     /// The number of saves in progress.
     pub saves: usize,
     /// The latest save. When it is durable, `record` is durable.

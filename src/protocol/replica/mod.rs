@@ -46,7 +46,7 @@ use quorate_api::{KeyRequest, Message, Refused, RequestId};
 use quorate_strategies::KeyHash;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
-use std::collections::HashMap;
+use std::collections::hash_map::{Entry, HashMap};
 
 pub(super) struct Replica {
     latches: HashMap<Bytes, Latch, KeyHash>,
@@ -73,8 +73,8 @@ pub const RESTORED: RequestId = 1;
 enum Load {
     /// To answer a Read.
     Read { from: NodeId, id: RequestId, expires_us: u64 },
-    /// To make the changes that wait in the latch of the key.
-    Change { key: Bytes },
+    /// To make a change, and then those that wait in the latch of the key.
+    Change { key: Bytes, first: Work },
     /// To answer a Fetch. `is_new`: this node did not have all its data when the scan began.
     Fetch { from: NodeId, id: RequestId, is_new: bool, only_gained: bool },
     /// To fill the summary of all records, which is a new one in each epoch.
@@ -262,7 +262,7 @@ impl Replica {
         if epoch != own_epoch {
             return Err(Refused::OtherEpoch { epoch: own_epoch });
         }
-        let is_owner = ctx.routing.write_owners(key).position(ctx.settings.id).is_some();
+        let is_owner = ctx.routing.stores(ctx.settings.id, key);
         if is_owner == stand_in {
             return Err(Refused::NotOwner);
         }
@@ -283,23 +283,18 @@ impl Replica {
 
     /// Makes a change, after loading the record if the key has no latch yet.
     fn change(&mut self, ctx: &mut StepContext, key: Bytes, work: Work) {
-        match self.latches.get_mut(&key) {
-            None => self.load(ctx, key, work),
-            Some(latch) if latch.loading => {
-                latch.waiting.push_back(work);
-                self.queued += 1;
+        match self.latches.entry(key.clone()) {
+            Entry::Vacant(latch) => {
+                latch.insert(Latch { loading: true, ..Latch::default() });
+                let ticket = self.loads.insert(Load::Change { key: key.clone(), first: work });
+                ctx.out.push(Effect::Load { ticket, key });
             }
-            Some(latch) => make_change(ctx, latch, &mut self.saves, &key, work),
+            Entry::Occupied(latch) if latch.get().loading => latch.into_mut().waiting.push(work),
+            Entry::Occupied(latch) => {
+                return make_change(ctx, latch.into_mut(), &mut self.saves, &key, work);
+            }
         }
-    }
-
-    fn load(&mut self, ctx: &mut StepContext, key: Bytes, work: Work) {
-        let mut latch = Latch { loading: true, ..Latch::default() };
-        latch.waiting.push_back(work);
         self.queued += 1;
-        self.latches.insert(key.clone(), latch);
-        let ticket = self.loads.insert(Load::Change { key: key.clone() });
-        ctx.out.push(Effect::Load { ticket, key });
     }
 
     pub fn loaded(
@@ -308,16 +303,9 @@ impl Replica {
         ticket: Ticket,
         result: Result<Option<Bytes>, String>,
     ) {
-        let load = self.loads.remove(ticket);
-        if let (Some(Load::Change { key }), Ok(Some(record))) = (&load, &result)
-            && let Some(latch) = self.latches.get_mut(key)
-        {
-            latch.hash = summary::hash(key, record);
-        }
-        let result = result.and_then(decode);
-        match load {
-            Some(Load::Change { key }) => self.make_waiting_changes(ctx, key, result),
-            Some(Load::Read { from, id, expires_us }) => match result {
+        match self.loads.remove(ticket) {
+            Some(Load::Change { key, first }) => self.make_waiting_changes(ctx, key, first, result),
+            Some(Load::Read { from, id, expires_us }) => match result.and_then(decode) {
                 Err(error) => refuse(ctx, from, id, Refused::Unreadable(error)),
                 Ok(_) if is_expired(ctx, expires_us) => refuse(ctx, from, id, Refused::Expired),
                 Ok(record) => ctx.send(from, Message::Found { id, record }),
@@ -331,13 +319,17 @@ impl Replica {
         &mut self,
         ctx: &mut StepContext,
         key: Bytes,
-        result: Result<Option<Record>, String>,
+        first: Work,
+        result: Result<Option<Bytes>, String>,
     ) {
         let Some(latch) = self.latches.get_mut(&key) else { return };
-        let waiting = std::mem::take(&mut latch.waiting);
-        self.queued -= waiting.len();
+        self.queued -= 1 + latch.waiting.len();
+        let waiting = std::iter::once(first).chain(std::mem::take(&mut latch.waiting));
         latch.loading = false;
-        match result {
+        if let Ok(Some(record)) = &result {
+            latch.hash = summary::hash(&key, record);
+        }
+        match result.and_then(decode) {
             Ok(_) if self.read_only => {
                 for work in waiting {
                     refuse(ctx, work.from, work.id, Refused::ReadOnly);
@@ -385,10 +377,10 @@ impl Replica {
             }
         }
         ctx.counters.copies_held += u64::from(storage::is_copy(&save.key));
-        let Some(latch) = self.latches.get_mut(&save.key) else { return };
-        latch.saves -= 1;
-        if latch.is_idle() {
-            self.latches.remove(&save.key);
+        let Entry::Occupied(mut latch) = self.latches.entry(save.key) else { return };
+        latch.get_mut().saves -= 1;
+        if latch.get().is_idle() {
+            latch.remove();
         }
     }
 }
