@@ -14,10 +14,11 @@
 mod event_loop;
 mod timers;
 
+use super::ServeError;
 use super::clocks::Clocks;
 use super::handle::STOPPING;
 use super::hot_keys::HotKeys;
-use super::identity::{Identity, IdentityError};
+use super::identity::Identity;
 use super::inbox::{Inbound, Receiver, Report};
 use super::metrics::DriverStats;
 use super::peers::Peers;
@@ -86,7 +87,7 @@ pub struct State {
     /// Until then clients wait for the first data of this node.
     fills_until_us: Option<u64>,
     /// Why this node cannot go on.
-    failed: Option<IdentityError>,
+    failed: Option<ServeError>,
 }
 
 impl State {
@@ -321,7 +322,10 @@ impl Driver {
         }
         let addresses = members.addresses.iter().map(|(id, at)| (*id, at.grpc.clone()));
         self.peers.set_members(&addresses.collect());
-        self.state.failed = self.identity.keep(self.shared.fingerprint, members).err();
+        // Nor may it come back in this epoch as one that has all its data.
+        let unmarked = if self.node.has_empty_disk() { self.storage.unmark() } else { Ok(()) };
+        let keep = |()| self.identity.keep(self.shared.fingerprint, members).map_err(Into::into);
+        self.state.failed = unmarked.map_err(ServeError::from).and_then(keep).err();
     }
 
     fn reply(&mut self, mut tag: ClientTag, reply: Reply) {

@@ -113,7 +113,7 @@ struct Running {
     closing: CancellationToken,
     /// Cancelled last: all tasks end.
     ended: CancellationToken,
-    driver: JoinHandle<Result<(), IdentityError>>,
+    driver: JoinHandle<Result<(), ServeError>>,
     grpc: JoinHandle<Result<(), tonic::transport::Error>>,
     http: JoinHandle<io::Result<()>>,
 }
@@ -220,7 +220,7 @@ impl Running {
         let outcome = tokio::select! {
             () = stop => Ok(()),
             end = &mut self.driver => match end {
-                Ok(Err(error)) => Err(error.into()),
+                Ok(Err(error)) => Err(error),
                 end => ended("the driver", format!("{end:?}")),
             },
             end = &mut self.grpc => ended("the gRPC listener", format!("{end:?}")),

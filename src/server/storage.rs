@@ -313,6 +313,11 @@ impl Storage {
         Inbound::Saved { tickets, result }
     }
 
+    /// Removes [`BOOTSTRAPPED`] durably, on the caller's thread.
+    pub fn unmark(&self) -> Result<(), EngineError> {
+        self.engine.commit_with(vec![Write::Remove { key: BOOTSTRAPPED }], Some(SyncPolicy::Always))
+    }
+
     /// The writer's thread.
     fn write(&self, inbox: &Sender) {
         loop {

@@ -9,11 +9,10 @@
 //! Nothing in a round waits, and no socket can fill one.
 
 use super::{Driver, ROUND};
-use crate::BATCH_REQUESTS;
-use crate::identity::IdentityError;
 use crate::inbox::SessionId;
 use crate::socket::{READ_BYTES, Stream};
 use crate::waiting::{Waiter, detach};
+use crate::{BATCH_REQUESTS, ServeError};
 use mio::{Events, Interest, Token};
 use quorate_api::{Header, Message};
 use quorate_protocol::Input;
@@ -65,7 +64,7 @@ impl Driver {
     ///
     /// # Errors
     /// If the members of a new epoch cannot be written to disk.
-    pub fn run(mut self) -> Result<(), IdentityError> {
+    pub fn run(mut self) -> Result<(), ServeError> {
         let (mut events, mut buffer) = (Events::with_capacity(ROUND), vec![0; READ_BYTES]);
         self.finish_round();
         self.publish_ready();
