@@ -4,7 +4,7 @@
 //! cells, so a run with more of the slow ones does not look slower. The rules are those of an
 //! answer: the trial is the unit, and what chance may have made is no difference.
 
-use super::answer::{Comparison, Figure, compare, holm};
+use super::answer::{Comparison, Figure, RATE_PRECISION, compare, holm};
 use super::group::{Group, distinct, groups, kinds_of};
 use super::number;
 use super::reader::Run;
@@ -145,7 +145,9 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         return Err(what_differs(&old, &new));
     }
     let figures = figures(&before.trials, &after.trials);
+    let highest = highest_rate([(before, &old), (after, &new)]);
     let guarded = guards.iter().map(|guard| guard.figure.clone());
+    let guarded = guarded.filter(|figure| *figure != Figure::Rate || highest.is_none());
     let compared: Vec<(Figure, Sides)> = distinct(figures.into_iter().chain(guarded))
         .into_iter()
         .filter_map(|figure| Some((figure.clone(), sides(&pairs, &figure)?)))
@@ -187,11 +189,56 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         let cells = pairs.len();
         notes.insert(0, format!("each figure is the mean over the {cells} cells of both runs"));
     }
-    let missing = old.len() - pairs.len();
+    // Two searches try different rates.
+    let missing = if highest.is_some() { 0 } else { old.len() - pairs.len() };
     if missing > 0 {
         notes.insert(0, format!("the later run lacks {missing} of {} cells", old.len()));
     }
-    Ok(Difference { cells: pairs.len(), missing, lines: lines.collect(), notes })
+    let lines = highest.into_iter().chain(lines).collect();
+    Ok(Difference { cells: pairs.len(), missing, lines, notes })
+}
+
+/// The highest rates that were kept, if both runs ask for that, and have the same choices. Each is
+/// known only as well as the steps of a search allow.
+fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
+    let choice = |group: &Group<'_>| Cell { mode: Mode::Idle, repeat: 0, ..group.cell.clone() };
+    let choices = distinct(runs[0].1.iter().map(choice));
+    let [old, new] = runs.map(|(run, groups)| {
+        run.info.answer.as_ref()?.highest.as_ref().filter(|it| *it == "rate")?;
+        let kept = |group: &Group<'_>| {
+            let Mode::Open { rate } = group.cell.mode else { return None };
+            let met = group.trials.iter().filter(|trial| run.info.is_met_by(trial)).count();
+            Some(if 2 * met > group.trials.len() { rate } else { 0.0 })
+        };
+        let highest = choices.iter().map(|of| {
+            let rates = groups.iter().filter(|group| choice(group) == *of).filter_map(kept);
+            Some(vec![rates.reduce(f64::max)?])
+        });
+        highest.collect::<Option<Vec<_>>>()
+    });
+    let (old, new) = (old?, new?);
+    let (before, after) = (middle(&old), middle(&new));
+    let (ratio, around) = (after / before, |it: f64| (it / RATE_PRECISION, it * RATE_PRECISION));
+    let (low, high) = around(ratio);
+    let by_cell = extremes(old.iter().zip(&new).map(|(old, new)| around(new[0] / old[0])));
+    Some(Line {
+        figure: Figure::Rate.title(),
+        before,
+        after,
+        ratio: ratio.is_normal().then_some(ratio),
+        low,
+        high,
+        is_real: !(low..=high).contains(&1.0),
+        is_new: false,
+        is_missing: false,
+        by_cell,
+        shown: [before, after].map(|rate| Figure::Rate.show(rate)),
+    })
+}
+
+/// The lowest and the highest ratio that one of these intervals makes sure.
+fn extremes(intervals: impl Iterator<Item = (f64, f64)>) -> [f64; 2] {
+    intervals.fold([1.0; 2], |[low, high], it| [low.min(it.1), high.max(it.0)])
 }
 
 /// Each cell counts once, however many of its trials were calm.
@@ -217,8 +264,7 @@ impl Sides {
         let alpha = CELL_ALPHA / self.before.len() as f64;
         let cells = self.before.chunks(1).zip(self.after.chunks(1));
         let cells = cells.filter(|(old, new)| old[0].len().min(new[0].len()) >= 3);
-        let intervals = cells.filter_map(|(old, new)| Some(compare(new, old)?.interval(alpha)));
-        intervals.fold([1.0; 2], |[low, high], it| [low.min(it.1), high.max(it.0)])
+        extremes(cells.filter_map(|(old, new)| Some(compare(new, old)?.interval(alpha))))
     }
 }
 
@@ -428,6 +474,18 @@ mod tests {
         assert_eq!(fails("cpu_us_per_op > 1.6x", &runs), Ok(true));
         runs[1].trials.iter_mut().filter(is_first).for_each(|trial| trial.processes.clear());
         assert!(fails("cpu_us_per_op > 1.6x", &runs).is_err());
+    }
+
+    #[test]
+    fn two_searches_are_compared_by_their_highest_rates() {
+        for (highest, expected) in [(510.0, true), (990.0, false)] {
+            let mut runs = [run(&[500.0, 1_000.0], 1.0), run(&[500.0, highest], 1.0)];
+            for run in &mut runs {
+                run.info.answer = serde_yaml::from_str("highest: rate").unwrap();
+                run.info.targets.clear();
+            }
+            assert_eq!(fails("rate < 0.8x", &runs), Ok(expected));
+        }
     }
 
     #[test]

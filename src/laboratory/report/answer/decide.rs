@@ -190,7 +190,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         rows: &rows,
     };
     let (outcome, sentence, mut sure, mut next) = words::say(&findings);
-    if is_of_rates(&goal) && passing > 0 && kept_every_rate(&table, &rows[0].judged) {
+    if is_of_rates(&goal) && passing > 0 && kept_every_rate(info, &table, &rows[0].judged) {
         sure = format!(
             "{} kept the most that was offered: its limit is unknown.",
             rows[0].judged.name
@@ -210,11 +210,10 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     Answer { outcome, sentence, sure, next, unmet, figure, choices, effects }
 }
 
-fn kept_every_rate(table: &Table<'_>, judged: &Judged) -> bool {
+fn kept_every_rate(info: &RunInfo, table: &Table<'_>, judged: &Judged) -> bool {
     let choice = table.choices.iter().filter(|choice| choice.name == judged.name);
-    let mut trials = choice.flat_map(|choice| &choice.at).flatten();
-    judged.missed == 0
-        && trials.all(|it| matches!(it.cell.mode, Mode::Open { .. }) && !it.saturated)
+    let mut trials = choice.flat_map(|choice| &choice.at).flat_map(|trials| deciding(trials));
+    trials.all(|it| matches!(it.cell.mode, Mode::Open { .. }) && info.is_met_by(it))
 }
 
 /// Where there is nothing to choose, the differences between a few loads are the result.
@@ -333,7 +332,8 @@ fn judge(
     };
     let middle = |load: usize| number::median(&values(load)).unwrap_or(f64::NAN);
     let mut failures = Vec::new();
-    let mut cells = Vec::new();
+    // Rates that were only tried on the way to the highest one do not count.
+    let mut counted = Vec::new();
     for column in columns {
         let tried = column.iter().filter(|load| !choice.at[**load].is_empty());
         let judged = tried.map(|load| (*load, failures_at(table, choice, limits, *load)));
@@ -344,16 +344,17 @@ fn judge(
         let merit = |load: usize| (kept_up(load), middle(load));
         match passing.max_by(|a, b| merit(a.0).partial_cmp(&merit(b.0)).unwrap_or(Ordering::Equal))
         {
-            Some((load, _)) => cells.push(values(*load)),
+            Some((load, _)) => counted.push(*load),
             None => {
                 let least = judged.into_iter().min_by_key(|(_, failures)| failures.len());
                 let Some((load, found)) = least else { continue };
-                cells.push(values(load));
+                counted.push(load);
                 failures.extend(found);
             }
         }
     }
-    let trials = choice.at.iter().flat_map(|trials| deciding(trials));
+    let cells: Vec<_> = counted.iter().map(|load| values(*load)).collect();
+    let trials = counted.iter().flat_map(|load| deciding(&choice.at[*load]));
     let missed = trials.clone().filter(|trial| !limits.iter().all(|it| it.holds(trial))).count();
     let judged = Judged {
         name: choice.name.clone(),
