@@ -211,6 +211,7 @@ fn a_history_is_judged_and_the_exit_code_says_whether_all_promises_were_kept() {
     let fresh = "0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read 1\n";
     let (code, printed, said) = check(fresh, &[]);
     assert_eq!((code, said.as_str()), (Some(0), ""), "{printed}");
+    assert_eq!(check(&fresh.replace(":ok", ":fail"), &[]).0, Some(2));
     let stale = fresh.replace(":read 1", ":read nil");
     let (code, printed, _) = check(&stale, &["--promise", "linearizable"]);
     assert_eq!(code, Some(1));

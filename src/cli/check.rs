@@ -17,7 +17,7 @@ use std::process::ExitCode;
 /// Judge a history of an experiment, of Jepsen or of Porcupine: which promises were kept?
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Exit codes: 0 all promises were kept; 1 one was broken; 2 the file is no \
-                        history, or the budget did not suffice.")]
+                        history, tests nothing, or is too hard for the budget.")]
 pub struct Args {
     /// The history, such as trials/001/history.csv.gz of a run, or Jepsen's history.edn; `-` is
     /// standard input
@@ -74,6 +74,12 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
             "quorate: {shown}: {} keys are too hard for `{}`; try a larger --budget than {}",
             it.undecided, check.name, settings.budget
         ));
+        return Ok(ExitCode::from(COULD_NOT_RUN));
+    }
+    let end_us = if history.settled_us() > 0 { history.settled_us() } else { u64::MAX };
+    if !history.operations().iter().any(|it| it.outcome == Outcome::Done && it.invoked_us < end_us)
+    {
+        say(format!("quorate: {shown}: no operation of a client succeeded, so nothing was tested"));
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }
     let mut named = judged.promises.iter().filter(|_| !args.promise.is_empty());
