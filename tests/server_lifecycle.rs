@@ -210,3 +210,13 @@ fn connections_leave_file_descriptors_for_the_engine() {
     drop(idle);
     cluster.wait_ready(1);
 }
+
+#[test]
+fn a_node_that_waits_for_its_peers_tells_its_status() {
+    let mut cluster = Cluster::prepare(3, QUICK);
+    cluster.spawn(1);
+    cluster.wait_for(1, "/v1/status", 200);
+    let mut status = Command::new(env!("CARGO_BIN_EXE_quorate"));
+    let told = status.args(["status", "--cluster", &cluster.grpc(1).to_string()]).output().unwrap();
+    assert!(told.status.success(), "{told:?}");
+}

@@ -83,8 +83,15 @@ pub(super) fn node_id(text: &str) -> Result<NodeId, String> {
 impl ClusterArgs {
     /// Connects and runs `ask`, on the current thread.
     pub fn with_client<T>(&self, ask: impl AsyncFnOnce(&Client) -> T) -> anyhow::Result<T> {
+        self.with_options(Options::default(), ask)
+    }
+
+    pub fn with_options<T>(
+        &self,
+        mut options: Options,
+        ask: impl AsyncFnOnce(&Client) -> T,
+    ) -> anyhow::Result<T> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        let mut options = Options::default();
         if let Some(timeout_ms) = self.timeout_ms {
             options.connect_timeout_ms = options.connect_timeout_ms.min(timeout_ms);
         }

@@ -5,7 +5,9 @@ use super::{COULD_NOT_RUN, FAILED, print_result, read_bytes, say};
 use anyhow::Context;
 use quorate_checks::import::{Imported, import};
 use quorate_checks::ledger::{Ledger, ledger};
-use quorate_checks::{CHECKS, Check, Finding, History, Names, Outcome, Settings, Violation};
+use quorate_checks::{
+    CHECKS, Check, Finding, History, LAST_READER, Names, Outcome, Settings, Violation,
+};
 use quorate_laboratory::report::history;
 use quorate_schema::unknown;
 use rayon::iter::ParallelIterator;
@@ -76,9 +78,8 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         ));
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }
-    let end_us = if history.settled_us() > 0 { history.settled_us() } else { u64::MAX };
-    if !history.operations().iter().any(|it| it.outcome == Outcome::Done && it.invoked_us < end_us)
-    {
+    let mut of_clients = history.operations().iter().filter(|it| it.client != LAST_READER);
+    if !of_clients.any(|it| it.outcome == Outcome::Done) {
         say(format!("quorate: {shown}: no operation of a client succeeded, so nothing was tested"));
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }

@@ -3,7 +3,7 @@
 use super::access::{ClusterArgs, node_id};
 use super::text::TextTable;
 use super::{COULD_NOT_RUN, FAILED, print_result, say};
-use quorate_client::{Client, ClientError};
+use quorate_client::{Client, ClientError, Options};
 use quorate_strategies::NodeId;
 use quorate_wire::{MemberStatus, StatusReply};
 use serde_json::{Value, json};
@@ -23,7 +23,9 @@ type Answers = Vec<(NodeId, Result<StatusReply, ClientError>)>;
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Args { node, access } = args;
-    let answers = access.with_client(async |client: &Client| client.status_all().await)?;
+    let options = Options { awaits_sessions: false, ..Options::default() };
+    let answers =
+        access.with_options(options, async |client: &Client| client.status_all().await)?;
     let Some(view) = view(&answers, node, &access) else {
         let (code, why) = no_reply(&answers, node);
         say(format!("quorate: {why}"));

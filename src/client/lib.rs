@@ -96,6 +96,8 @@ pub struct Options {
     pub grace_ms: u32,
     /// The timeout of each attempt to connect, and of each request for a node's status.
     pub connect_timeout_ms: u32,
+    /// Whether connecting waits until a member takes requests. Nodes tell their status before that.
+    pub awaits_sessions: bool,
     /// The most requests that may wait for a reply on one connection. Further requests fail as
     /// `Overloaded`.
     pub in_flight: usize,
@@ -112,6 +114,7 @@ impl Default for Options {
             timeout_ms: 5_000,
             grace_ms: 250,
             connect_timeout_ms: 1_000,
+            awaits_sessions: true,
             in_flight: 16_384,
             retry_share: 0.1,
             seed: None,
@@ -192,11 +195,11 @@ impl Client {
         let lost = Arc::new(Notify::new());
         let context = connection::SessionContext { lost: lost.clone(), connect_timeout: timeout };
         let (nodes, tried) = tasks::open_nodes(&layout, &[], &options, &context, &stop);
-        for first_attempt in tried {
+        for first_attempt in tried.into_iter().filter(|_| options.awaits_sessions) {
             // An error means that the task has ended. Then its first attempt has ended, too.
             let _ = first_attempt.await;
         }
-        if !nodes.iter().any(|node| node.is_up()) {
+        if options.awaits_sessions && !nodes.iter().any(|node| node.is_up()) {
             let addresses: Vec<_> = layout.addresses.iter().map(|(_, at)| at.as_str()).collect();
             return Err(ClientError::NoMember { tried: addresses.join(", ") });
         }
