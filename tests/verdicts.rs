@@ -130,3 +130,24 @@ fn a_store_that_serves_nothing_keeps_no_promise() {
     ];
     ends(1, "no operation put it to the test", &lines);
 }
+
+#[test]
+fn no_choice_wins_by_failing_a_rare_kind() {
+    let lines = [
+        "load: {rate: 300}\nphases: {warm_up_s: 0, measure_s: 10}",
+        "answer: {lowest: read.p99}\nmatrix: {workload: [b], quorum: [[1, 3], [2, 2]]}",
+        "faults: [{disk: {node: 1, full: true, at_s: 8.8}}]",
+    ];
+    ends(0, "R=2 W=2 is the only one", &lines);
+}
+
+#[test]
+fn deaths_that_are_unnoticed_at_the_end_keep_no_bound_on_detection() {
+    let lines = [
+        "load: {mode: none}\nphases: {measure_s: 22.5}\nnetwork: {loss: 0.3}",
+        "cluster: {nodes: 20, strategies: {detection: {heartbeat: {down_after_ms: 4000}}}}",
+        "faults: [{kill: {node: 1, at_s: 20}}]",
+        "measure: [detection]\nexpect: detection_time_s < 2.5",
+    ];
+    ends(1, "some deaths were not detected", &lines);
+}
