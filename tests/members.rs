@@ -1,6 +1,8 @@
 //! Nodes join and leave a cluster of real processes.
 #![allow(clippy::unwrap_used)]
 
+#[path = "members/addresses.rs"]
+mod addresses;
 mod common;
 #[path = "members/kills.rs"]
 mod kills;

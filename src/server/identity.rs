@@ -21,9 +21,9 @@
 use super::layout::Layout;
 use parking_lot::Mutex;
 use quorate_engine::lock::Lock;
-use quorate_protocol::Boot;
 use quorate_protocol::topology::ClusterState;
-use quorate_strategies::{NodeId, Topology};
+use quorate_protocol::{Boot, Settings};
+use quorate_strategies::NodeId;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
@@ -100,6 +100,11 @@ pub enum IdentityError {
          move its folder away"
     )]
     OtherMembers { path: String, was: String, is: String },
+    #[error(
+        "{path}: the cluster of this data knows {id} at {was}, but `members` says {is}. To change \
+         addresses, name all of {all} under `members`, without `join`, in the file of every node"
+    )]
+    OtherAddress { path: String, id: NodeId, was: String, is: String, all: String },
     #[error(
         "{path}: {id} has left the cluster, and its id is not used again; give the node another \
          `id` and `data`, and start it with `join`"
@@ -187,6 +192,31 @@ impl Identity {
         self.stored.lock().members.clone()
     }
 
+    /// Puts the members of the latest epoch into the settings of a configuration. Its addresses
+    /// count if it names all members.
+    ///
+    /// # Errors
+    /// If it names only some, at other addresses. This may be a restored copy of a cluster, which
+    /// must not call the original.
+    pub fn apply(&self, settings: &mut Settings) -> Result<(), IdentityError> {
+        let Some(mut state) = self.members() else { return Ok(()) };
+        let all: Vec<_> = state.addresses.iter().map(|(id, _)| id.to_string()).collect();
+        let names_all = state.addresses.iter().all(|(id, _)| settings.addresses.contains_key(id));
+        for (id, kept) in &mut state.addresses {
+            let Some(named) = settings.addresses.get(id) else { continue };
+            if !names_all && named.grpc != kept.grpc {
+                let (path, all) = (self.folder.display().to_string(), all.join(", "));
+                let (id, was, is) = (*id, kept.grpc.clone(), named.grpc.clone());
+                return Err(IdentityError::OtherAddress { path, id, was, is, all });
+            }
+            kept.clone_from(named);
+        }
+        state.apply(settings);
+        let mut stored = self.stored.lock();
+        stored.members = Some(state);
+        stored.write(&self.folder)
+    }
+
     /// Keeps the members of a new epoch. When this returns they are on disk.
     ///
     /// # Errors
@@ -248,10 +278,12 @@ impl Stored {
             return Err(IdentityError::OtherNode { path, found: NodeId(self.id), expected: id });
         }
         let Some(layout) = layout else { return Ok(()) };
-        let sorted =
-            |state: &ClusterState| Topology::new(state.epoch, state.members.clone()).members;
-        let present = self.members.as_ref().map(sorted);
-        if layout.members != self.layout.members && Some(&layout.members) != present.as_ref() {
+        let names_no_stranger = self.members.as_ref().is_some_and(|state| {
+            let known = || state.members.iter().chain(state.next.iter().flatten());
+            let mut named = layout.members.iter();
+            named.all(|it| known().any(|known| known == it) || state.removed.contains(&it.id))
+        });
+        if layout.members != self.layout.members && !names_no_stranger {
             let (was, is) = (self.layout.describe_members(), layout.describe_members());
             return Err(IdentityError::OtherMembers { path, was, is });
         }

@@ -153,6 +153,9 @@ impl Running {
             let (fingerprint, members) = join(&config).await.map_err(ServeError::Join)?;
             identity.keep(fingerprint, members)?;
         }
+        let boot = identity.boot();
+        let mut settings = Settings::from_config(&config, boot.actor ^ boot.incarnation);
+        identity.apply(&mut settings)?;
         let picker = config.cluster.strategies.compaction.build();
         let (clocks, disk, faults) = faults::start(allow_faults, config.id.0);
         let engine =
@@ -161,11 +164,6 @@ impl Running {
         let storage = Storage::start(engine, Commits::of(engine_config), clocks, &inbox);
         let storage = storage.map_err(ServeError::Threads)?;
 
-        let boot = identity.boot();
-        let mut settings = Settings::from_config(&config, boot.actor ^ boot.incarnation);
-        if let Some(members) = identity.members() {
-            members.apply(&mut settings);
-        }
         let addresses = settings.addresses.iter().map(|(id, at)| (*id, at.grpc.clone())).collect();
         tracing::info!(id = %config.id, boot.incarnation, seed = settings.seed, "starting");
         let mut effects = Vec::new();
