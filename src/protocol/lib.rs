@@ -138,6 +138,8 @@ pub struct Node {
     peer_clocks: PeerClocks,
     newest_epoch: u64,
     epoch_of_strangers: u64,
+    /// Whether a peer has heard a later incarnation of this node, and so ignores this one.
+    is_superseded: bool,
     /// The time of the latest step.
     stepped_us: u64,
     /// When the `Sweep` timer fires, if it is set.
@@ -203,6 +205,7 @@ impl Node {
             peer_clocks: PeerClocks::new(now.mono_us + heartbeat_us),
             newest_epoch: settings.topology.epoch,
             epoch_of_strangers: 0,
+            is_superseded: false,
             stepped_us: now.mono_us,
             sweep_at_us: None,
             suspended: None,

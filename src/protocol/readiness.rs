@@ -4,6 +4,8 @@ use crate::{Node, Settings};
 use quorate_api::READ_ONLY;
 
 const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
+const SUPERSEDED: &str = "the others have heard a later start of this node, and ignore this one; \
+    stop any other process with its id, check its clock, and restart it";
 const OUTDATED: &str = "nodes of a later epoch of this cluster run, and this one does not know \
     them. After lost disks, start ONE such node on an empty folder, with itself alone under \
     `members` and a running node under `join`; the others keep their folders, and learn from it. \
@@ -31,6 +33,8 @@ impl Node {
             Some(OUTDATED)
         } else if self.replica.is_read_only() {
             Some(READ_ONLY)
+        } else if !has_quorum && self.is_superseded {
+            Some(SUPERSEDED)
         } else if !has_quorum {
             Some("too few replicas of some range are alive")
         } else {

@@ -33,6 +33,7 @@ impl Node {
             out.push(Effect::Event(Event::ClockDrift { peer: header.from, ahead_ms }));
             return;
         }
+        self.is_superseded |= header.heard.incarnation > self.boot.incarnation;
         self.newest_epoch = self.newest_epoch.max(header.epoch);
         let Some(sender) = self.peer_clocks.observe(header, self.boot.incarnation, now.mono_us)
         else {

@@ -368,3 +368,12 @@ fn settings_that_cannot_work_are_refused_with_the_limits() {
         assert_eq!(refuse(change).as_deref(), Some(why));
     }
 }
+
+#[test]
+fn a_node_that_is_ignored_for_a_later_start_says_so() {
+    let mut cluster = Cluster::three();
+    cluster.crash(NodeId(3));
+    cluster.boot(NodeId(3), 50);
+    cluster.run(10_000 * MS);
+    assert!(cluster.node(3).why_not_ready().unwrap().contains("a later start of this node"));
+}
