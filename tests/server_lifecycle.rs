@@ -220,3 +220,29 @@ fn a_node_that_waits_for_its_peers_tells_its_status() {
     let told = status.args(["status", "--cluster", &cluster.grpc(1).to_string()]).output().unwrap();
     assert!(told.status.success(), "{told:?}");
 }
+
+#[test]
+fn a_node_that_has_lost_the_end_of_its_log_does_not_vote() {
+    let mut cluster = Cluster::start(3, QUICK);
+    assert_eq!(put(&cluster, 1, "/v1/kv/first?w=3", "v").status, 200);
+    terminate(&mut cluster, 3);
+    assert_eq!(put(&cluster, 2, "/v1/kv/k", "on two disks").status, 200);
+    for node in [1, 2] {
+        terminate(&mut cluster, node);
+    }
+    for file in fs::read_dir(cluster.data_path(1).join("engine")).unwrap() {
+        let path = file.unwrap().path();
+        let mut bytes = fs::read(&path).unwrap();
+        if let Some(at) = bytes.windows(12).take(1 << 16).position(|it| it == b"on two disks") {
+            bytes[at..].fill(0);
+            fs::write(path, bytes).unwrap();
+        }
+    }
+    cluster.spawn(1);
+    cluster.spawn(3);
+    cluster.wait_ready(3);
+    let read = |cluster: &Cluster| cluster.request(3, "GET", "/v1/kv/k", &[], b"");
+    assert!(read(&cluster).status >= 500, "{}", cluster.log(1));
+    cluster.spawn(2);
+    until("the write is read", || (read(&cluster).text() == "on two disks").then_some(()));
+}

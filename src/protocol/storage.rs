@@ -29,6 +29,9 @@ pub const BOOTSTRAPPED: Bytes = Bytes::from_static(b"nbootstrapped");
 /// How far the node has read the data of the others.
 pub const STREAMED: Bytes = Bytes::from_static(b"nstreamed");
 
+/// A number that the identity of the node has, too, unless the engine has lost writes.
+pub const CHECKPOINT: Bytes = Bytes::from_static(b"ncheckpoint");
+
 /// The storage key for the record of a client's key.
 pub(super) fn record_key(token: Token, key: &[u8]) -> Bytes {
     [&[RECORDS][..], &token.0.to_be_bytes(), key].concat().into()

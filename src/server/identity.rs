@@ -55,6 +55,9 @@ struct Stored {
     /// The members of the latest epoch. None: still those of the configuration.
     #[serde(default)]
     members: Option<ClusterState>,
+    /// The engine had made this checkpoint durable.
+    #[serde(default)]
+    checkpoint: u64,
 }
 
 /// What every format has in common.
@@ -168,10 +171,20 @@ impl Identity {
             earlier.as_ref().map_or((None, None), |it| (it.fingerprint, it.members.clone()));
         // The members of the first configuration stay allowed, whatever was accepted since.
         let layout = earlier.as_ref().filter(|_| has_data).map_or(layout, |it| it.layout.clone());
+        let checkpoint = earlier.as_ref().map_or(0, |it| it.checkpoint);
         let before = earlier.map(|it| Boot { incarnation: it.incarnation, actor: it.actor });
         let Boot { incarnation, actor } = Boot::after(before, random(&folder.join(FILE))?, wall_s);
         let format = FORMAT;
-        let stored = Stored { format, id: id.0, incarnation, actor, layout, fingerprint, members };
+        let stored = Stored {
+            format,
+            id: id.0,
+            incarnation,
+            actor,
+            layout,
+            fingerprint,
+            members,
+            checkpoint,
+        };
         let identity =
             Identity { folder: folder.to_path_buf(), stored: stored.into(), _lock: lock };
         identity.stored.lock().write(folder)?;
@@ -181,6 +194,16 @@ impl Identity {
     pub fn boot(&self) -> Boot {
         let stored = self.stored.lock();
         Boot { incarnation: stored.incarnation, actor: stored.actor }
+    }
+
+    pub fn checkpoint(&self) -> u64 {
+        self.stored.lock().checkpoint
+    }
+
+    pub fn keep_checkpoint(&self, checkpoint: u64) -> Result<(), IdentityError> {
+        let mut stored = self.stored.lock();
+        stored.checkpoint = checkpoint;
+        stored.write(&self.folder)
     }
 
     pub fn fingerprint(&self) -> Option<u64> {

@@ -16,11 +16,11 @@ use super::shared::Shared;
 use super::space::watch_space;
 use super::storage::{Commits, Storage};
 use super::{
-    DRAIN, HTTP2_STREAM_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, faults, http,
+    DRAIN, HTTP2_STREAM_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, checkpoint,
+    faults, http,
 };
 use quorate_config::{Address, NodeConfig};
 use quorate_engine::EngineError;
-use quorate_protocol::storage::BOOTSTRAPPED;
 use quorate_protocol::{BadSettings, Node, Settings};
 use quorate_wire::store_server::StoreServer;
 use std::future::Future;
@@ -105,7 +105,7 @@ pub fn run(
 /// A node that serves.
 struct Running {
     /// Keeps the data folder locked until the engine is closed.
-    _identity: Arc<Identity>,
+    identity: Arc<Identity>,
     storage: Arc<Storage>,
     shared: Arc<Shared>,
     inbox: Sender,
@@ -164,11 +164,13 @@ impl Running {
         let storage = Storage::start(engine, Commits::of(engine_config), clocks, &inbox);
         let storage = storage.map_err(ServeError::Threads)?;
 
+        let is_whole = checkpoint::is_whole(&storage, &identity)?;
+        checkpoint::advance(&storage, &identity);
         let addresses = settings.addresses.iter().map(|(id, at)| (*id, at.grpc.clone())).collect();
         tracing::info!(id = %config.id, boot.incarnation, seed = settings.seed, "starting");
         let mut effects = Vec::new();
         let mut node = Node::new(settings, boot, clocks.now(), &mut effects)?;
-        if storage.engine().get(&BOOTSTRAPPED)?.is_none() {
+        if !is_whole {
             node.bootstrap(clocks.now(), &mut effects);
         }
         let fingerprint = identity.fingerprint().unwrap_or_else(|| fingerprint(&config));
@@ -208,8 +210,7 @@ impl Running {
         tokio::spawn(watch_space(Arc::clone(&node)));
         let grpc = serve_grpc(listeners.grpc, &node, &closing, &ended);
         let http = serve_http(listeners.http, node, &closing);
-        let _identity = identity;
-        Ok(Running { _identity, storage, shared, inbox, closing, ended, driver, grpc, http })
+        Ok(Running { identity, storage, shared, inbox, closing, ended, driver, grpc, http })
     }
 
     /// Serves until `stop`, or until a part of the node ends by itself.
@@ -244,6 +245,7 @@ impl Running {
         finish(&mut self.grpc, "the gRPC listener").await;
         finish(&mut self.driver, "the driver").await;
         self.storage.stop();
+        checkpoint::advance(&self.storage, &self.identity);
         self.storage.engine().close()?;
         tracing::info!("stopped");
         Ok(())

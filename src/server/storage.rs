@@ -16,7 +16,7 @@ use parking_lot::{Condvar, Mutex};
 use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Peek, Write, wal};
 use quorate_protocol::Ticket;
-use quorate_protocol::storage::BOOTSTRAPPED;
+use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
 use std::collections::VecDeque;
 use std::ops::{Bound, ControlFlow};
 use std::sync::Arc;
@@ -313,9 +313,10 @@ impl Storage {
         Inbound::Saved { tickets, result }
     }
 
-    /// Removes [`BOOTSTRAPPED`] durably, on the caller's thread.
+    /// Forgets that data was read from the others: durably, and on the caller's thread.
     pub fn unmark(&self) -> Result<(), EngineError> {
-        self.engine.commit_with(vec![Write::Remove { key: BOOTSTRAPPED }], Some(SyncPolicy::Always))
+        let marks = [BOOTSTRAPPED, STREAMED].map(|key| Write::Remove { key });
+        self.engine.commit_with(marks.into(), Some(SyncPolicy::Always))
     }
 
     /// The writer's thread.

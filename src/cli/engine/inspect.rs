@@ -173,8 +173,7 @@ fn log(log: Option<&LogFacts>) -> String {
     }
     if let Some(torn) = &log.torn {
         text.push_str(&format!(
-            "log: a write was cut short at {}, byte {}; {} bytes of it go, which nobody was \
-             promised\n",
+            "log: a write was cut short at {}, byte {}; {} bytes of it go\n",
             torn.path.display(),
             torn.offset,
             log.dropped_bytes

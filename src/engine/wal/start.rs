@@ -81,8 +81,7 @@ fn tell(replayed: &Replayed) {
             path = %torn.path.display(),
             offset = torn.offset,
             bytes = replayed.dropped_bytes,
-            "dropped the end of the log: it was written when the power or the process failed, and \
-             was never acknowledged as durable"
+            "dropped the end of the log: it looks like a write that a crash has interrupted"
         );
     }
     if let Some(salvaged) = &replayed.salvaged {
