@@ -124,11 +124,12 @@ fn where_all_fail_somewhat_the_one_that_is_down_does_not_win() {
 #[test]
 fn a_store_that_serves_nothing_keeps_no_promise() {
     let lines = [
-        OPEN,
+        "load: {rate: 100}\nphases: {warm_up_s: 1, measure_s: 4}",
         "measure: [promises]\nexpect: linearizable",
         "faults: [{kill: {node: 1, at_s: 0}}, {kill: {node: 2, at_s: 0}}]",
     ];
     ends(1, "no operation put it to the test", &lines);
+    ends(0, "No verdict: no operation succeeded", &[OPEN, lines[2]]);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use anyhow::Context;
 use quorate_checks::import::{Imported, import};
 use quorate_checks::ledger::{Ledger, ledger};
 use quorate_checks::{
-    CHECKS, Check, Finding, History, LAST_READER, Names, Outcome, Settings, Violation,
+    CHECKS, Check, Finding, History, LAST_READER, LOADER, Names, Outcome, Settings, Violation,
 };
 use quorate_laboratory::report::history;
 use quorate_schema::unknown;
@@ -78,7 +78,8 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         ));
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }
-    let mut of_clients = history.operations().iter().filter(|it| it.client != LAST_READER);
+    let mut of_clients =
+        history.operations().iter().filter(|it| ![LOADER, LAST_READER].contains(&it.client));
     if !of_clients.any(|it| it.outcome == Outcome::Done) {
         say(format!("quorate: {shown}: no operation of a client succeeded, so nothing was tested"));
         return Ok(ExitCode::from(COULD_NOT_RUN));

@@ -42,8 +42,9 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
     // Without them the end state is not known.
     let has_end = !last_reads.is_empty();
     let mut operations = kept.operations;
-    // Loading and the last reads alone keep every promise.
-    let has_served = operations.iter().any(|it| it.outcome == quorate_checks::Outcome::Done);
+    // Loading, the warm-up and the last reads alone keep every promise.
+    let mut of_phase = operations.iter().filter(|it| it.invoked_us >= measured.phase_us.start);
+    let has_served = of_phase.any(|it| it.outcome == quorate_checks::Outcome::Done);
     operations.extend(loaded(&operations, planned.records, planned.counts()));
     operations.extend(last_reads);
     // Fails only if an operation ends before it begins, which the load's own clock rules out.

@@ -146,7 +146,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let table = Table::of(trials, goal.as_ref().is_some_and(is_of_rates));
     let mut goal = match goal {
         Some(goal) if !table.loads.is_empty() => goal,
-        found => return words::nothing(info, found.is_some()),
+        found => return words::nothing(info, trials, found.is_some()),
     };
     if rewards_failures(&goal, trials) {
         goal.conditions.extend(serves(&table));

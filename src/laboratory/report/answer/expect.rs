@@ -2,7 +2,9 @@
 
 use super::choices::{Choice, Table};
 use super::decide::{Answer, Outcome, failures_at, worst_of_each};
+use super::figure::Figure;
 use super::wanted::Limit;
+use super::words::percent;
 use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
@@ -12,9 +14,13 @@ impl Answer {
         let (limits, all) = (limits(info), trials.len());
         let missed = trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial)));
         let mut faults = trials.iter().flat_map(|trial| &trial.faults);
+        let failed = trials.iter().filter_map(|it| Figure::Failed.of(it)).fold(0.0, f64::max);
         is_kept.then(|| match missed.count() {
             0 if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) => {
                 "so far, but a join or leave had not ended; raise `phases.measure_s`".to_string()
+            }
+            0 if failed > 0.1 => {
+                format!("so it was, but up to {} of the operations failed", percent(failed))
             }
             0 => "so it was, for every choice".to_string(),
             some => {

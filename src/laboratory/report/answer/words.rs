@@ -84,8 +84,12 @@ fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Sa
 }
 
 /// A run without a choice to judge.
-pub(super) fn nothing(info: &RunInfo, has_goal: bool) -> Answer {
+pub(super) fn nothing(info: &RunInfo, trials: &[Trial], has_goal: bool) -> Answer {
+    let has_failed = |trial| Figure::Failed.of(trial) == Some(1.0);
     let (why, next) = match has_goal {
+        _ if !trials.is_empty() && trials.iter().all(has_failed) => {
+            ("no operation succeeded", "See the errors in summary.txt.")
+        }
         true => ("no load was offered to all choices", "Offer each choice the same loads."),
         false if info.answer.is_none() && info.has_both_backends() => (
             "the run compares simulated and measured figures, not choices",
