@@ -216,7 +216,8 @@ pub struct Timing {
     /// write asks another replica to issue its version.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub hedge_ms: u32,
-    /// Between two heartbeats to a peer. Detectors measure in multiples of it.
+    /// Between two heartbeats to a peer. The timeouts under `strategies.detection` do not follow
+    /// it: change them, too.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub heartbeat_interval_ms: u32,
     /// With how many others a node exchanges heartbeats. Those tell the rest of a larger cluster

@@ -92,6 +92,10 @@ impl NodeHandle {
 }
 
 fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
+    let unheard = status.members.iter().find(|it| it.health == Health::Unheard);
+    if let Some(unheard) = unheard.filter(|_| !status.ready) {
+        return Some(format!("has just started, and waits to hear from {}", unheard.id));
+    }
     let down = status.members.iter().find(|it| status.has_empty_disk && it.health.is_down())?.id;
     Some(format!(
         "has an empty disk or a restored one, and may need the data of {down}, which is down. If \
