@@ -1,6 +1,6 @@
 //! `quorate compare`: two runs side by side, and a guard for a build.
 
-use super::{FAILED, print_result, say, text};
+use super::{COULD_NOT_RUN, FAILED, print_result, say, text};
 use anyhow::anyhow;
 use quorate_laboratory::report::compare::{Guard, difference, settings};
 use quorate_laboratory::report::read;
@@ -32,12 +32,17 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let width = text::terminal_width().unwrap_or(120).max(80);
     let document = || serde_json::to_value(&found).unwrap_or_default();
     print_result(args.json, document, || found.text(width))?;
-    let mut code = ExitCode::SUCCESS;
-    for guard in &args.fail_if {
-        if guard.fails(&found).map_err(|message| anyhow!(message))? {
-            say(format!("quorate: {guard}"));
-            code = ExitCode::from(FAILED);
+    let verdicts: Vec<_> = args.fail_if.iter().map(|guard| guard.fails(&found)).collect();
+    for (guard, verdict) in args.fail_if.iter().zip(&verdicts) {
+        match verdict {
+            Ok(false) => {}
+            Ok(true) => say(format!("quorate: {guard}")),
+            Err(why) => say(format!("quorate: {why}")),
         }
     }
-    Ok(code)
+    Ok(ExitCode::from(match verdicts.iter().any(Result::is_err) {
+        _ if verdicts.contains(&Ok(true)) => FAILED,
+        true => COULD_NOT_RUN,
+        false => 0,
+    }))
 }

@@ -4,7 +4,8 @@
 //! cells, so a run with more of the slow ones does not look slower. The rules are those of an
 //! answer: the trial is the unit, and what chance may have made is no difference.
 
-use super::answer::{Comparison, Figure, RATE_PRECISION, compare, holm};
+use super::answer::{Comparison, Figure, compare, holm};
+use super::capacity::Capacity;
 use super::group::{Group, distinct, groups, kinds_of};
 use super::number;
 use super::reader::Run;
@@ -46,6 +47,8 @@ pub struct Line {
     pub is_missing: bool,
     /// The lowest and the highest ratio that is sure for one cell, of three trials at least.
     pub by_cell: [f64; 2],
+    /// Of the highest rates. Its interval comes from the rates that were offered, not from chance.
+    pub is_capacity: bool,
     #[serde(skip)]
     shown: [String; 2],
 }
@@ -107,6 +110,12 @@ impl Guard {
         let fails = match line.ratio {
             _ if self.is_more && line.is_new => true,
             _ if line.by_cell.iter().any(|ratio| *ratio != 1.0 && beyond(*ratio)) => true,
+            // Rates above the highest one fail, and two searches try different ones.
+            Some(ratio) if line.is_capacity && !beyond(ratio) => return Ok(false),
+            _ if line.is_capacity => {
+                let advice = "the rates that calm trials kept and missed leave its limit open";
+                return Err(format!("{name} went from {before} to {after}, but {advice}"));
+            }
             Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),
             None if !beyond(line.after / line.before) => false,
             None if line.before == 0.0 || line.after == 0.0 => true,
@@ -181,6 +190,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             is_new,
             is_missing,
             by_cell,
+            is_capacity: false,
             shown,
         }
     });
@@ -189,8 +199,11 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         let cells = pairs.len();
         notes.insert(0, format!("each figure is the mean over the {cells} cells of both runs"));
     }
-    // Two searches try different rates.
-    let missing = if highest.is_some() { 0 } else { old.len() - pairs.len() };
+    let [earlier, later] = [&old, &new].map(|it| it.iter().map(|it| it.disturbed).sum::<usize>());
+    if earlier + later > 0 {
+        notes.insert(0, format!("disturbed trials: {earlier} before, {later} after"));
+    }
+    let missing = old.len() - pairs.len();
     if missing > 0 {
         notes.insert(0, format!("the later run lacks {missing} of {} cells", old.len()));
     }
@@ -198,36 +211,29 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     Ok(Difference { cells: pairs.len(), missing, lines, notes })
 }
 
-/// The highest rates that were kept, if both runs ask for that, and have the same choices. Each is
-/// known only as well as the steps of a search allow.
+/// The highest rates that were kept, if both runs ask for that, and have the same choices.
 fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
-    let choice = |group: &Group<'_>| Cell { mode: Mode::Idle, repeat: 0, ..group.cell.clone() };
-    let choices = distinct(runs[0].1.iter().map(choice));
-    let [old, new] = runs.map(|(run, groups)| {
-        run.info.answer.as_ref()?.highest.as_ref().filter(|it| *it == "rate")?;
-        let kept = |group: &Group<'_>| {
-            let Mode::Open { rate } = group.cell.mode else { return None };
-            let met = group.trials.iter().filter(|trial| run.info.is_met_by(trial)).count();
-            Some(if 2 * met > group.trials.len() { rate } else { 0.0 })
-        };
-        let highest = choices.iter().map(|of| {
-            let rates = groups.iter().filter(|group| choice(group) == *of).filter_map(kept);
-            Some(vec![rates.reduce(f64::max)?])
-        });
-        highest.collect::<Option<Vec<_>>>()
+    let choices = distinct(runs[0].1.iter().map(|group| group.cell.at_any_rate()));
+    let both = choices.iter().map(|choice| {
+        let [old, new] = runs.map(|(run, groups)| Capacity::of(&run.info, groups, choice));
+        old.zip(new)
     });
-    let (old, new) = (old?, new?);
-    let (before, after) = (middle(&old), middle(&new));
-    let (ratio, around) = (after / before, |it: f64| (it / RATE_PRECISION, it * RATE_PRECISION));
-    let (low, high) = around(ratio);
-    let by_cell = extremes(old.iter().zip(&new).map(|(old, new)| around(new[0] / old[0])));
+    let both: Vec<_> = both.collect::<Option<_>>()?;
+    let mean = |value: fn(Capacity, Capacity) -> f64| {
+        let sum: f64 = both.iter().map(|(old, new)| value(*old, *new).ln()).sum();
+        (sum / both.len() as f64).exp()
+    };
+    let (before, after) = (mean(|old, _| old.kept), mean(|_, new| new.kept));
+    let (low, high) = (mean(|old, new| new.by(old).0), mean(|old, new| new.by(old).1));
+    let by_cell = extremes(both.iter().map(|(old, new)| new.by(*old)));
     Some(Line {
         figure: Figure::Rate.title(),
         before,
         after,
-        ratio: ratio.is_normal().then_some(ratio),
+        ratio: (before > 0.0).then_some(after / before),
         low,
         high,
+        is_capacity: true,
         is_real: !(low..=high).contains(&1.0),
         is_new: false,
         is_missing: false,
@@ -423,6 +429,10 @@ impl Line {
         match self.ratio {
             _ if self.is_new => "new in a cell that had none".to_string(),
             _ if self.is_missing => "missing in a cell that had it".to_string(),
+            None if self.is_capacity => "a choice kept no rate before".to_string(),
+            Some(_) if self.is_capacity && !self.is_real && self.before != self.after => {
+                "cannot tell".to_string()
+            }
             None if self.before == self.after => "equal".to_string(),
             None => "cannot tell".to_string(),
             Some(_) if !self.is_real => "no difference seen".to_string(),
@@ -478,14 +488,22 @@ mod tests {
 
     #[test]
     fn two_searches_are_compared_by_their_highest_rates() {
-        for (highest, expected) in [(510.0, true), (990.0, false)] {
-            let mut runs = [run(&[500.0, 1_000.0], 1.0), run(&[500.0, highest], 1.0)];
-            for run in &mut runs {
-                run.info.answer = serde_yaml::from_str("highest: rate").unwrap();
-                run.info.targets.clear();
+        let search = |kept: f64, missed: f64| {
+            let mut run = run(&[100.0, kept, missed], 1.0);
+            run.info.answer = serde_yaml::from_str("highest: rate").unwrap();
+            run.info.targets.clear();
+            for trial in &mut run.trials {
+                trial.saturated = trial.cell.mode == Mode::Open { rate: missed };
             }
-            assert_eq!(fails("rate < 0.8x", &runs), Ok(expected));
-        }
+            run
+        };
+        let guard = |after| fails("rate < 0.8x", &[search(1_000.0, 1_100.0), after]).ok();
+        assert_eq!(guard(search(950.0, 1_020.0)), Some(false));
+        assert_eq!(guard(search(500.0, 550.0)), Some(true));
+        assert_eq!(guard(search(500.0, 1_000.0)), None, "it may keep 999");
+        let mut disturbed = search(500.0, 550.0);
+        disturbed.trials.iter_mut().for_each(|it| it.disturbed = vec!["a busy core".into()]);
+        assert_eq!(guard(disturbed), None);
     }
 
     #[test]

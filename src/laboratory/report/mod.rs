@@ -33,6 +33,7 @@
 
 pub mod amplification;
 pub mod answer;
+mod capacity;
 pub mod compare;
 mod cost_table;
 mod csv_files;

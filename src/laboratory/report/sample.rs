@@ -34,6 +34,7 @@ pub(super) fn info() -> RunInfo {
         stores: Vec::new(),
         skipped: BTreeMap::new(),
         interrupted: false,
+        searched: false,
         provenance: Provenance {
             command: "quorate experiment experiments/quorum.yaml".into(),
             started_utc: "2026-03-01T12:00:00Z".into(),

@@ -301,13 +301,14 @@ fn target_name(target: &Target) -> String {
 fn latency_table(groups: &[Group<'_>], names: &Names, targets: &[Target]) -> TextTable {
     let mut operations = groups.iter().flat_map(|it| &it.trials).flat_map(|it| &it.operations);
     let is_all_done = operations.all(|it| it.outcomes.failed + it.outcomes.unknown == 0);
+    let has_closed = groups.iter().any(|it| matches!(it.cell.mode, Mode::Closed { .. }));
     let is_one_workload = group::workloads(groups).len() == 1;
     let mut table = TextTable::new(vec![
         Column::new("", "R,W", Align::Left, 0),
         Column::new("", "with", Align::Left, 0),
         Column::new("", "workload", Align::Left, if is_one_workload { 8 } else { 0 }),
         Column::new("offered", "1/s", Align::Right, 0),
-        Column::new("achieved", "1/s", Align::Right, 1),
+        Column::new("achieved", "1/s", Align::Right, u8::from(!has_closed)),
         Column::new("", "operation", Align::Left, 0),
         Column::new("p50", "ms", Align::Right, 0),
         Column::new("p99", "ms", Align::Right, 0),

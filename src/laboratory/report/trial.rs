@@ -391,6 +391,9 @@ pub struct RunInfo {
     pub skipped: BTreeMap<String, String>,
     /// True when Ctrl-C or an error ended it before the last trial.
     pub interrupted: bool,
+    /// The run chose its rates itself, to find the highest one.
+    #[serde(default)]
+    pub searched: bool,
     pub provenance: Provenance,
     /// The other builds that ran trials, by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

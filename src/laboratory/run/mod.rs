@@ -112,8 +112,8 @@ struct Runner<'a> {
     work: Vec<Planned>,
     /// Trials of an interrupted run, by their ids.
     finished: BTreeMap<String, Trial>,
-    /// What the search for the highest rate has tried, for each choice.
-    searched: Vec<(Cell, Vec<search::Tried>)>,
+    /// What the search for the highest rate has tried for each choice, and whether that was calm.
+    searched: Vec<(Cell, Vec<(search::Tried, bool)>)>,
     options: &'a Options,
     interrupt: &'a Interrupt,
     progress: Progress,
@@ -156,6 +156,7 @@ impl<'a> Runner<'a> {
             stores: promises(plan),
             skipped: BTreeMap::new(),
             interrupted: true,
+            searched: spec.searches_rate(),
             provenance: provenance::collect(
                 &options.build,
                 spec.seed,
@@ -278,16 +279,17 @@ impl<'a> Runner<'a> {
     /// Plans the next trial in the search for a choice's highest rate, behind those of the others.
     fn search(&mut self, trial: &Trial, planned: &Planned) {
         let Mode::Open { rate } = planned.cell.mode else { return };
-        let choice = Cell { mode: Mode::Idle, repeat: 0, ..planned.cell.clone() };
+        let choice = planned.cell.at_any_rate();
         let tried = self.searched.iter().position(|(known, _)| *known == choice);
         let tried = tried.unwrap_or_else(|| {
             self.searched.push((choice, Vec::new()));
             self.searched.len() - 1
         });
         let tried = &mut self.searched[tried].1;
-        tried.push((rate, self.info.is_met_by(trial)));
-        let Some(rate) = search::next(tried, self.plan.spec.repeats as usize) else { return };
-        let repeat = tried.iter().filter(|trial| trial.0 == rate).count() as u32 + 1;
+        tried.push(((rate, self.info.is_met_by(trial)), trial.disturbed.is_empty()));
+        let counting = search::counting(tried, self.plan.spec.retry_disturbed as usize);
+        let Some(rate) = search::next(&counting, self.plan.spec.repeats as usize) else { return };
+        let repeat = tried.iter().filter(|(trial, _)| trial.0 == rate).count() as u32 + 1;
         let mut next = planned.clone();
         (next.cell.mode, next.cell.repeat, next.load.rate) =
             (Mode::Open { rate }, repeat, Some(rate));

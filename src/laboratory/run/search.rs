@@ -17,6 +17,20 @@ pub const TRIALS: usize = 10;
 /// One trial: the rate that was offered, and whether all conditions were met.
 pub type Tried = (f64, bool);
 
+/// Leaves out the disturbed trials that are measured again, at most `retries` at each rate. Each
+/// trial comes with whether it was calm.
+pub fn counting(tried: &[(Tried, bool)], retries: usize) -> Vec<Tried> {
+    let mut again = Vec::new();
+    let counts = |((rate, is_met), is_calm): &&(Tried, bool)| {
+        // The answer does not look at it beside a calm one.
+        let has_calm = tried.iter().any(|(other, is_calm)| other.0 == *rate && *is_calm);
+        let is_doubtful = !is_calm && (!is_met || has_calm);
+        again.extend(is_doubtful.then_some(*rate));
+        !is_doubtful || again.iter().filter(|it| *it == rate).count() > retries
+    };
+    tried.iter().filter(counts).map(|(trial, _)| *trial).collect()
+}
+
 /// The rate of the next trial. None when the answer is found and was seen `repeats` times.
 pub fn next(tried: &[Tried], repeats: usize) -> Option<f64> {
     let at = |rate: f64| tried.iter().filter(move |trial| trial.0 == rate);
@@ -64,6 +78,13 @@ mod tests {
             );
             assert_eq!(tried.iter().filter(|trial| trial.0 == found).count(), 3);
         }
+    }
+
+    #[test]
+    fn a_disturbed_miss_is_measured_again_but_not_for_ever() {
+        let (met, missed) = (((1.0, true), false), ((2.0, false), false));
+        assert_eq!(counting(&[met, missed, missed], 2), [met.0]);
+        assert_eq!(counting(&[met, missed, missed], 1), [met.0, missed.0]);
     }
 
     #[test]

@@ -98,7 +98,7 @@ impl<'a> Table<'a> {
         let is_twin = |trial: &Trial| trial.cell.labels.contains_key(TWIN_LABEL);
         let (twins, trials): (Vec<&Trial>, Vec<&Trial>) = trials.iter().partition(|it| is_twin(it));
         let decisions = distinct(trials.iter().map(|trial| decision(&trial.cell)));
-        let mut loads = distinct(trials.iter().map(|trial| load(&trial.cell)));
+        let mut loads = distinct(trials.iter().chain(&twins).map(|trial| load(&trial.cell)));
         let loads_of = |choice: &Decision<'_>| -> Vec<Load<'_>> {
             let mine = trials.iter().filter(|trial| decision(&trial.cell) == *choice);
             mine.map(|trial| load(&trial.cell)).collect()
@@ -137,6 +137,10 @@ impl<'a> Table<'a> {
             }
             _ => Some(value),
         }
+    }
+
+    pub fn is_open(&self) -> bool {
+        self.loads.iter().all(|load| matches!(load.mode, Mode::Open { .. }))
     }
 
     pub fn is_steadied(&self, figure: &Figure) -> bool {

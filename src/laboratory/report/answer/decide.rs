@@ -7,6 +7,7 @@ use super::figure::Figure;
 use super::statistics::{Comparison, compare, holm};
 use super::wanted::{Condition, Goal, Limit, Order, Relation};
 use super::words;
+use crate::report::capacity::is_kept;
 use crate::report::group::{deciding, distinct};
 use crate::report::measure::UNDETECTED_DEATHS;
 use crate::report::number;
@@ -105,12 +106,18 @@ pub(super) struct Row {
     /// The figure's values for each load that counts.
     pub cells: Vec<Vec<f64>>,
     score: f64,
+    /// The highest share of failed operations at those loads.
+    failed: f64,
+    /// Whether it kept up with all of them.
+    kept_up: bool,
 }
 
 /// Everything that the words are made of.
 pub(super) struct Findings<'a> {
     pub goal: &'a Goal,
     pub has_targets: bool,
+    /// The highest rate is sought among those that were offered.
+    pub offers_rates: bool,
     /// In the order of [`Answer::choices`].
     pub rows: &'a [Row],
     /// How many of them meet all conditions.
@@ -170,7 +177,8 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         rank(a).cmp(&rank(b)).then(nearer).then((sign * a.score).total_cmp(&(sign * b.score)))
     });
     let passing = rows.iter().filter(|row| row.judged.failures.is_empty()).count();
-    let floor = floor(&table, &goal.figure);
+    let floor = table.twin.as_ref().zip(table.choices.first());
+    let floor = floor.and_then(|(twin, first)| apart([judge(twin), judge(first)]));
     let precision = if is_of_rates(&goal) { RATE_PRECISION } else { 1.0 };
     let comparisons = compare_to_first(&mut rows, passing, floor, precision);
     let compared = rows[..passing].iter().flat_map(|row| &row.cells);
@@ -179,6 +187,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let findings = Findings {
         goal: &goal,
         has_targets: !info.targets.is_empty(),
+        offers_rates: is_of_rates(&goal) && table.is_open(),
         passing,
         comparisons: &comparisons,
         repeats: compared.map(Vec::len).min().unwrap_or_default(),
@@ -201,7 +210,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         sure = (sure + &by_load(&table, &only.judged, &goal.figure)).trim().to_string();
     }
     if let Some(first) = rows.first().filter(|_| goal.figure != Figure::Failed && passing > 0) {
-        sure = (sure + &failed_operations(&table, &first.judged.name)).trim().to_string();
+        sure = (sure + &caveats(first, &goal)).trim().to_string();
     }
     let choices = rows.into_iter().map(|row| row.judged).collect();
     let effects = effects(&table, &goal.figure);
@@ -226,15 +235,17 @@ fn by_load(table: &Table<'_>, only: &Judged, figure: &Figure) -> String {
     format!(" One choice at several loads; {}.", each.collect::<Vec<_>>().join(", "))
 }
 
-/// A warning, if many operations of a choice have failed.
-fn failed_operations(table: &Table<'_>, name: &str) -> String {
-    let choice = table.choices.iter().filter(|choice| choice.name == name);
-    let trials = choice.flat_map(|choice| &choice.at).flat_map(|trials| deciding(trials));
-    let most = trials.filter_map(|trial| Figure::Failed.of(trial)).fold(0.0, f64::max);
-    if most < MOST_FAILED {
-        return String::new();
+/// Warnings about the first choice.
+fn caveats(row: &Row, goal: &Goal) -> String {
+    let (mut text, name) = (String::new(), &row.judged.name);
+    if row.failed >= MOST_FAILED {
+        let most = words::percent(row.failed);
+        text += &format!(" But up to {most} of the operations of {name} failed.");
     }
-    format!(" But up to {} of the operations of {name} failed.", words::percent(most))
+    if is_of_rates(goal) && !row.kept_up {
+        text += &format!(" {name} served that only under overload: offer lower rates, too.");
+    }
+    text
 }
 
 /// Whether a choice can win by refusing operations. A closed loop runs faster then, too.
@@ -331,6 +342,8 @@ fn judge(
         deciding(&choice.at[load]).iter().filter_map(value).collect()
     };
     let middle = |load: usize| number::median(&values(load)).unwrap_or(f64::NAN);
+    // An overloaded trial may serve more, but nobody can rely on that.
+    let kept_up = |load: usize| is_kept(&choice.at[load], |trial| !trial.saturated);
     let mut failures = Vec::new();
     // Rates that were only tried on the way to the highest one do not count.
     let mut counted = Vec::new();
@@ -339,8 +352,6 @@ fn judge(
         let judged = tried.map(|load| (*load, failures_at(table, choice, limits, *load)));
         let judged: Vec<(usize, Vec<(usize, Failure)>)> = judged.collect();
         let passing = judged.iter().filter(|(_, failures)| failures.is_empty());
-        // An overloaded trial may serve more, but nobody can rely on that.
-        let kept_up = |load: usize| deciding(&choice.at[load]).iter().any(|trial| !trial.saturated);
         let merit = |load: usize| (kept_up(load), middle(load));
         match passing.max_by(|a, b| merit(a.0).partial_cmp(&merit(b.0)).unwrap_or(Ordering::Equal))
         {
@@ -356,6 +367,7 @@ fn judge(
     let cells: Vec<_> = counted.iter().map(|load| values(*load)).collect();
     let trials = counted.iter().flat_map(|load| deciding(&choice.at[*load]));
     let missed = trials.clone().filter(|trial| !limits.iter().all(|it| it.holds(trial))).count();
+    let failed = trials.clone().filter_map(|trial| Figure::Failed.of(trial)).fold(0.0, f64::max);
     let judged = Judged {
         name: choice.name.clone(),
         failures: worst_of_each(failures),
@@ -364,7 +376,7 @@ fn judge(
         values: cells.iter().filter_map(|values| number::median(values)).collect(),
         ratio: None,
     };
-    Row { score: score(&cells), judged, cells }
+    Row { score: score(&cells), judged, cells, failed, kept_up: counted.into_iter().all(kept_up) }
 }
 
 /// The limits that a choice does not keep at one load, with their places.
@@ -424,16 +436,13 @@ fn score(cells: &[Vec<f64>]) -> f64 {
     if total.is_nan() { f64::INFINITY } else { total }
 }
 
-/// How far the first choice and its twin are apart, in logarithms.
-fn floor(table: &Table<'_>, figure: &Figure) -> Option<f64> {
-    let values = |choice: &Choice<'_>| -> Vec<Vec<f64>> {
-        let of = |trials: &Vec<&Trial>| {
-            deciding(trials).iter().filter_map(|trial| table.value(figure, trial)).collect()
-        };
-        choice.at.iter().map(of).collect()
-    };
-    let (twin, first) = (table.twin.as_ref()?, table.choices.first()?);
-    Some(compare(&values(first), &values(twin))?.difference.abs())
+/// How far a choice and its twin are apart, in logarithms.
+fn apart(mut twins: [Row; 2]) -> Option<f64> {
+    skip_empty_loads(&mut twins);
+    let [one, other] = &twins;
+    let has_ratio = twins.iter().flat_map(|it| &it.cells).flatten().all(|value| *value > 0.0);
+    let apart = (one.score - other.score).abs() / one.cells.len() as f64;
+    (has_ratio && one.cells.len() == other.cells.len() && apart.is_finite()).then_some(apart)
 }
 
 /// Compares all other choices that pass with the first one, and marks which differ.

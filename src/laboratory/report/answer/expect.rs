@@ -5,12 +5,15 @@ use super::decide::{Answer, Outcome, failures_at, worst_of_each};
 use super::figure::Figure;
 use super::wanted::Limit;
 use super::words::percent;
+use crate::report::capacity::is_kept;
 use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
     /// None: the experiment expects nothing, or the answer says already what did not hold.
     pub fn expected_sentence(&self, info: &RunInfo, trials: &[Trial]) -> Option<String> {
         let is_kept = info.expect.is_some() && self.unmet.is_empty();
+        let trials = trials.iter().filter(|trial| !info.searched || info.is_met_by(trial));
+        let trials: Vec<_> = trials.collect();
         let (limits, all) = (limits(info), trials.len());
         let missed = trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial)));
         let mut faults = trials.iter().flat_map(|trial| &trial.faults);
@@ -51,7 +54,16 @@ pub(super) fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<String> {
     let table = Table::of(trials, true);
     let of_choice = |choice: &Choice<'_>| {
         let loads = 0..table.loads.len();
-        let failures = loads.flat_map(|load| failures_at(&table, choice, &limits, load));
+        let is_met = |load: usize| is_kept(&choice.at[load], |trial| info.is_met_by(trial));
+        // A search overloads on purpose. What it must not break there are the promises.
+        let has_found = info.searched && loads.clone().any(is_met);
+        let failures = loads.flat_map(|load| {
+            let mut found = failures_at(&table, choice, &limits, load);
+            let counts = !has_found || is_met(load);
+            let is_safety = |limit: &Limit| limit.is_promise() && limit.figure != Figure::Failed;
+            found.retain(|(place, _)| counts || is_safety(&limits[*place]));
+            found
+        });
         let failures = worst_of_each(failures.collect());
         let sentences = failures.iter().map(|it| format!("{}: {}", choice.name, it.sentence()));
         sentences.collect::<Vec<_>>()

@@ -276,3 +276,21 @@ fn what_the_twin_loses_counts_and_a_winner_that_fails_says_so() {
     let found = asked("{cheapest: cpu_us_per_op, where: durability}", &trials);
     assert_eq!(found.ruled_out(), ["R=1 W=1: lost 1 writes, wanted none (1 of 5 trials)"]);
 }
+
+#[test]
+fn a_rate_that_a_search_mostly_missed_is_no_answer_and_breaks_no_expectation() {
+    let rates = &[500.0, 600.0];
+    let matrix =
+        Matrix { levels: &[(2, 2)], workloads: &["ycsb_a"], rates, repeats: 3, seconds: 1 };
+    let mut trials = sample::trials(&matrix);
+    for trial in trials.iter_mut().filter(|it| it.cell.mode == Mode::Open { rate: 600.0 }).skip(1) {
+        (trial.saturated, trial.operations[0].outcomes.failed) = (true, 100);
+    }
+    let mut info = RunInfo { searched: true, targets: Vec::new(), ..sample::info() };
+    info.answer = serde_yaml::from_str("highest: rate").unwrap();
+    info.expect = serde_yaml::from_str("failed < 1 %").unwrap();
+    let found = answer(&info, &trials);
+    assert!(found.unmet.is_empty() && found.choices[0].values[0] < 550.0, "{found:?}");
+    assert!(!found.sure.contains("failed"), "{found:?}");
+    assert_eq!(answer(&RunInfo { searched: false, ..info }, &trials).unmet.len(), 1);
+}

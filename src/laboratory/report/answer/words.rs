@@ -244,6 +244,12 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
     let missing: Vec<&str> = tied.iter().filter(is_missing).map(|it| it.name.as_str()).collect();
     let widest = tied.iter().filter_map(|it| it.ratio).map(|ratio| ratio.high.max(1.0 / ratio.low));
     let sure = match widest.reduce(f64::max) {
+        Some(_) if found.offers_rates => {
+            let twins = found.floor.map(|it| percent(it - 1.0));
+            let twins = twins.map(|apart| format!(" Two equal clusters were {apart} apart."));
+            let known = "Each limit lies between a rate that was kept and the next one offered.";
+            known.to_string() + &twins.unwrap_or_default()
+        }
         Some(ratio) if ratio > MANY_TIMES => {
             format!("The trials differ too much among themselves to tell{}.", trials(found))
         }
@@ -286,9 +292,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
             "Longer trials may show it: see what `measures.csv` has.".to_string()
         }
         None => "Measure each choice several times: `repeats: 5`.".to_string(),
-        Some(_) if is_of_rates(found.goal) => {
-            format!("Rates less than a tenth apart count as equal{calmer}.")
-        }
+        Some(_) if is_of_rates(found.goal) => "Rates within a tenth count as equal.".to_string(),
         Some((repeats, ratio)) if repeats <= MANY_REPEATS => {
             let repeats = repeats.ceil().max(found.repeats as f64 + 1.0);
             format!(
