@@ -61,7 +61,7 @@ pub(super) struct Replica {
     read_only: bool,
     /// Whether the disk is nearly full.
     pub lacks_space: bool,
-    /// Until [`storage::BOOTSTRAPPED`] is saved, what was streamed may not be synced.
+    /// Until [`storage::BOOTSTRAPPED`] is saved, what was streamed or removed may not be synced.
     pub unsaved_marks: usize,
 }
 
@@ -76,7 +76,7 @@ enum Load {
     /// To make a change, and then those that wait in the latch of the key.
     Change { key: Bytes, first: Work },
     /// To answer a Fetch. `is_new`: this node did not have all its data when the scan began.
-    Fetch { from: NodeId, id: RequestId, is_new: bool, only_gained: bool },
+    Fetch { from: NodeId, id: RequestId, epoch: u64, is_new: bool, only_gained: bool },
     /// To fill the summary of all records, which is a new one in each epoch.
     Summary { epoch: u64 },
 }

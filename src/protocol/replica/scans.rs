@@ -37,7 +37,13 @@ impl Replica {
 
     /// Reads the next records for the summary of all records, if some are missing.
     pub fn summarize(&mut self, ctx: &mut StepContext) {
-        if ctx.bootstrap.is_some() {
+        // A scan would miss a record that is still being saved, and so never remove it.
+        let is_given_away =
+            |place: &Bytes| !storage::is_copy(place) && !is_owned(ctx, &storage::client_key(place));
+        if ctx.bootstrap.is_some()
+            || ctx.summary.has_read_all()
+            || self.latches.keys().any(is_given_away)
+        {
             return;
         }
         let saved = self.latches.iter().filter(|(_, latch)| latch.saves > 0 && latch.hash != 0);
@@ -62,7 +68,8 @@ impl Replica {
             return;
         }
         let is_new = ctx.bootstrap.is_some_and(|bootstrap| bootstrap.is_new);
-        let ticket = self.loads.insert(Load::Fetch { from, id, is_new, only_gained });
+        let epoch = ctx.routing.epoch();
+        let ticket = self.loads.insert(Load::Fetch { from, id, epoch, is_new, only_gained });
         let (_, until) = storage::all_records();
         // Clients wait while a page is handled. So it is no larger than the throttle needs.
         let page_bytes = (ctx.settings.limits.stream_kib_per_s << 10) / PAGES_PER_S;
@@ -70,8 +77,8 @@ impl Replica {
         ctx.out.push(Effect::Scan { ticket, after, until, limit, bytes });
     }
 
-    /// Sends the records that were read for a Fetch, if the asking node owns them. After a read
-    /// error nothing is sent, and the node asks again.
+    /// Sends the records that were read for a Fetch, if both nodes own them. After a read error or
+    /// a change of the epoch nothing is sent, and the node asks again.
     pub fn scanned(
         &mut self,
         ctx: &mut StepContext,
@@ -92,18 +99,24 @@ impl Replica {
                     })
                     .collect()
             });
-            return ctx.summary.add(hashes);
-        }
-        let (Some(Load::Fetch { from, id, is_new, only_gained }), Ok(entries)) = (load, result)
-        else {
+            ctx.summary.add(hashes);
+            // The removals must be durable before the others hear of them.
+            if ctx.summary.has_read_all() && ctx.counters.cleaned_up > 0 {
+                self.mark_bootstrapped(ctx);
+            }
             return;
-        };
+        }
+        let Some(Load::Fetch { from, id, epoch, is_new, only_gained }) = load else { return };
+        let Some(entries) = result.ok().filter(|_| epoch == ctx.routing.epoch()) else { return };
         let next = entries.last().map(|entry| entry.0.clone());
         let mut records = Vec::new();
         for (storage_key, record) in entries {
             let key = storage::client_key(&storage_key);
-            let has_it = only_gained && ctx.routing.owners(&key).contains(&from);
-            if has_it || ctx.routing.write_owners(&key).position(from).is_none() {
+            let owners = ctx.routing.owners(&key);
+            // This node has missed the deletes of what it gave away and has not removed yet.
+            let is_left_over = !owners.contains(&ctx.settings.id);
+            let has_it = only_gained && owners.contains(&from);
+            if is_left_over || has_it || !ctx.routing.stores(from, &key) {
                 continue;
             }
             // A damaged record is skipped. The next client read will rebuild it.
@@ -133,5 +146,5 @@ fn kept(ctx: &mut StepContext, place: &Bytes, record: &Bytes) -> u64 {
 }
 
 fn is_owned(ctx: &StepContext, key: &[u8]) -> bool {
-    ctx.routing.write_owners(key).position(ctx.settings.id).is_some()
+    ctx.routing.stores(ctx.settings.id, key)
 }
