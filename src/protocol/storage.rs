@@ -11,6 +11,7 @@
 //! A hint has no data of its own. Records are sorted by token, so an owner can send a range of
 //! tokens to another node with one scan.
 
+use crate::topology::SYSTEM_PREFIX;
 use bytes::Bytes;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::{NodeId, Token};
@@ -31,6 +32,13 @@ pub const STREAMED: Bytes = Bytes::from_static(b"nstreamed");
 
 /// A number that the identity of the node has, too, unless the engine has lost writes.
 pub const CHECKPOINT: Bytes = Bytes::from_static(b"ncheckpoint");
+
+/// Whether a save must be synchronised with all before it, whatever the engine's `sync` says. Old
+/// owners remove their records once the mark is saved, and a vote on an epoch is a promise.
+pub fn needs_sync(storage_key: &[u8]) -> bool {
+    let key = storage_key.strip_prefix(&[RECORDS]).and_then(|rest| rest.get(PREFIX_BYTES - 1..));
+    *storage_key == BOOTSTRAPPED || key.is_some_and(|key| key.starts_with(SYSTEM_PREFIX))
+}
 
 /// The storage key for the record of a client's key.
 pub(super) fn record_key(token: Token, key: &[u8]) -> Bytes {

@@ -16,7 +16,7 @@ use parking_lot::{Condvar, Mutex};
 use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Peek, Write, wal};
 use quorate_protocol::Ticket;
-use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
+use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED, needs_sync};
 use std::collections::VecDeque;
 use std::ops::{Bound, ControlFlow};
 use std::sync::Arc;
@@ -298,9 +298,8 @@ impl Storage {
     pub fn commit(&self, saves: Saves) -> Inbound {
         let Saves { tickets, writes, .. } = saves;
         let begun_us = self.clocks.true_us();
-        // The old owners remove what was streamed once this mark is saved, whatever `sync` says.
-        let is_mark = |it: &Write| matches!(it, Write::Put { key, .. } if *key == BOOTSTRAPPED);
-        let sync = writes.iter().any(is_mark).then_some(SyncPolicy::Always);
+        let must_sync = |it: &Write| matches!(it, Write::Put { key, .. } if needs_sync(key));
+        let sync = writes.iter().any(must_sync).then_some(SyncPolicy::Always);
         let result = self.engine.commit_with(writes, sync).map_err(|error| error.to_string());
         let is_slow = self.clocks.true_us() - begun_us > SLOW_US;
         let quick = if is_slow { 0 } else { self.quick_commits.load(Relaxed) + 1 };

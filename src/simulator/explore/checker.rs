@@ -147,6 +147,9 @@ impl Checker {
     fn check_state(&mut self, world: &World) -> Result<(), Violation> {
         self.check_deadlines(world)?;
         self.check_queues(world)?;
+        if self.config.members < self.config.nodes {
+            incarnations::check_topologies(world, &self.data_loss)?;
+        }
         self.incarnations.check(world)
     }
 

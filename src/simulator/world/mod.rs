@@ -19,7 +19,7 @@ use bytes::Bytes;
 use quorate_api::{Failure, Message, Operation, Reply, Request};
 use quorate_protocol::topology::TopologyChange;
 use quorate_protocol::{
-    BadSettings, Boot, ClientTag, Effect, Event, Input, Node, Routing, Settings, Ticket, Timer,
+    BadSettings, Boot, ClientTag, Effect, Event, Input, Node, Now, Routing, Settings, Ticket, Timer,
 };
 use quorate_storage::Engine;
 use quorate_strategies::NodeId;
@@ -218,6 +218,11 @@ impl World {
     /// The incarnation and actor id of a node's last start.
     pub fn boot_of(&self, id: NodeId) -> Option<Boot> {
         self.machine(id).ok()?.boot
+    }
+
+    /// What the clocks of a machine show.
+    pub fn now_of(&self, id: NodeId) -> Option<Now> {
+        Some(crate::clock::read(&self.machine(id).ok()?.clock, self.now_us))
     }
 
     /// The disk of a machine. The node does not have to run.

@@ -7,7 +7,9 @@ use crate::machine::{Machine, Saves};
 use crate::network::{Cause, Delivery, Packet, kind};
 use bytes::Bytes;
 use quorate_api::{Failure, Message, Reply};
+use quorate_config::SyncPolicy;
 use quorate_faults::MessageKind;
+use quorate_protocol::storage::needs_sync;
 use quorate_protocol::{ClientTag, Effect, Input, Ticket, Timer};
 use quorate_storage::{Engine, Write};
 use quorate_strategies::NodeId;
@@ -251,7 +253,9 @@ impl World {
         if machine.disk_fails(&mut self.random) {
             machine.disk.break_down(IO_ERROR);
         }
-        let result = machine.disk.commit(writes).map_err(|error| error.to_string());
+        let must_sync = |it: &Write| matches!(it, Write::Put { key, .. } if needs_sync(key));
+        let sync = writes.iter().any(must_sync).then_some(SyncPolicy::Always);
+        let result = machine.disk.commit_with(writes, sync).map_err(|error| error.to_string());
         if machine.durability.syncs_at_intervals()
             && let Some(process) = machine.process.as_mut().filter(|process| !process.syncs)
         {

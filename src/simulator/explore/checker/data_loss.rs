@@ -66,6 +66,13 @@ impl DataLoss {
         }
     }
 
+    /// Whether some node may have lost what it had synchronised.
+    pub fn has_lost_a_disk(&self) -> bool {
+        let is_volatile = self.durability == Durability::Memory;
+        !self.emptied_us.is_empty()
+            || self.last_us.values().any(|us| is_volatile || *us == u64::MAX)
+    }
+
     /// Whether the node may have lost data after `since_us`.
     pub fn since(&self, node: NodeId, since_us: u64) -> bool {
         is_since(&self.last_us, node, since_us) || is_since(&self.emptied_us, node, since_us)

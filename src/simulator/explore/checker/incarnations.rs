@@ -4,7 +4,7 @@ use super::data_loss::DataLoss;
 use super::{Invariant, Violation};
 use crate::scenario::Statement;
 use crate::world::World;
-use quorate_protocol::{Boot, Now};
+use quorate_protocol::{Boot, Node};
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,6 +16,8 @@ pub struct Incarnations {
     started: BTreeMap<NodeId, bool>,
     /// The nodes that have lost data since their last start.
     lost_data: BTreeSet<NodeId>,
+    /// The nodes whose own clocks were changed. Their hybrid clocks may go back.
+    skewed: BTreeSet<NodeId>,
     /// Whether a node with a new disk has used an old incarnation again.
     pub repeated: bool,
 }
@@ -36,6 +38,7 @@ impl Incarnations {
                 self.lost_data.insert(node);
             }
             Statement::Start { node, options } => drop(self.started.insert(node, options.empty)),
+            Statement::ClockOffset { node, .. } => drop(self.skewed.insert(node)),
             _ => {}
         }
     }
@@ -48,7 +51,8 @@ impl Incarnations {
             if empty.is_some() || !self.nodes.contains_key(&id) {
                 self.begin(id, boot, empty.unwrap_or(false))?;
             }
-            let header = node.header(id, Now { mono_us: 0, wall_us: 0 }, 0);
+            let Some(now) = world.now_of(id) else { continue };
+            let header = node.header(id, now, 0);
             let gossip = world.ids().map(|peer| (peer, node.known_version(peer))).collect();
             let incarnation =
                 Incarnation { boot, epoch: header.epoch, clock: header.clock, gossip };
@@ -93,7 +97,9 @@ impl Incarnations {
             .find(|(peer, gossip)| **gossip > (0, 0) && last.gossip.get(peer) > Some(gossip));
         let what = match older {
             _ if now.epoch < last.epoch => Some("the epoch".to_string()),
-            _ if now.clock < last.clock => Some("the hybrid clock".to_string()),
+            _ if now.clock < last.clock && !self.skewed.contains(&id) => {
+                Some("the hybrid clock".to_string())
+            }
             Some((peer, _)) => Some(format!("what gossip told of {peer}")),
             None => None,
         };
@@ -105,6 +111,20 @@ impl Incarnations {
             None => Ok(()),
         }
     }
+}
+
+/// Checks that no epoch was decided twice.
+pub fn check_topologies(world: &World, data_loss: &DataLoss) -> Result<(), Violation> {
+    let mut first = BTreeMap::new();
+    for id in world.ids().filter(|_| !data_loss.has_lost_a_disk()) {
+        let Some(state) = world.node(id).map(Node::cluster_state) else { continue };
+        let (other, known) = first.entry(state.epoch).or_insert_with(|| (id, state.clone()));
+        if (&known.members, &known.next) != (&state.members, &state.next) {
+            let text = format!("{other} and {id} have other members in epoch {}", state.epoch);
+            return Err(Violation::new(Invariant::OneTopology, text));
+        }
+    }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -43,8 +43,11 @@ pub enum Invariant {
     QueueLimits,
     /// Each start of a node has a new incarnation and, if its disk has lost data, a new actor id.
     /// Within an incarnation, the epoch, the hybrid clock and the versions of gossip never
-    /// decrease. A node with a new disk may use an old incarnation again.
+    /// decrease. A node with a new disk may use an old incarnation again, and the hybrid clock may
+    /// follow the node's own wall clock back.
     Incarnations,
+    /// All nodes in one epoch have the same members. This is not checked after a disk was lost.
+    OneTopology,
     /// In a healed cluster, reads at level ALL succeed. A clock that was too fast may still be
     /// ahead, but by less than `max_clock_drift`.
     Availability,
