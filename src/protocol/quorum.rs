@@ -64,6 +64,11 @@ impl Quorum {
         Quorum { groups: [(owners, needed as u8), Default::default()] }
     }
 
+    /// A quorum of one group that also needs each of these owners.
+    pub fn with(self, owners: Set) -> Quorum {
+        Quorum { groups: [self.groups[0], (owners, owners.len() as u8)] }
+    }
+
     /// The quorum that satisfies both `self` and `other`.
     pub fn and(self, other: Quorum) -> Quorum {
         let stricter = |index: usize| {

@@ -8,7 +8,8 @@
 //! ```
 //!
 //! A hint has no value: the owners that took the write have it. So a hint takes little space, many
-//! writes of one key leave one, and an old value cannot come back with it.
+//! writes of one key leave one, and an old value cannot come back with it. An owner that refuses or
+//! is slow is left out, as long as so many others answer that one has every acknowledged write.
 //!
 //! # Caveats
 //!
@@ -62,6 +63,8 @@ pub(crate) struct Handoff {
     /// Nodes that could not be repaired, such as one with a full disk: when to try again, and the
     /// pause after that.
     pauses: BTreeMap<NodeId, (u64, u64)>,
+    /// Where their passes go on, so that keys that cannot be repaired block no others.
+    stopped_after: BTreeMap<NodeId, Bytes>,
 }
 
 /// One way through all hints for a node.
@@ -90,6 +93,7 @@ impl Handoff {
             present: None,
             repairing: BTreeMap::new(),
             pauses: BTreeMap::new(),
+            stopped_after: BTreeMap::new(),
         }
     }
 
@@ -145,8 +149,10 @@ impl Handoff {
             let may_go = |node: NodeId| is_due(node) && (is_up(node) || !is_member(ctx, node));
             let Some(node) = self.next_node(may_go) else { return };
             self.latest = node;
-            let (after, until) = storage::hints_of(node);
-            let (is_scanning, needs_another, has_skipped) = (false, false, false);
+            let ((first, until), stopped) =
+                (storage::hints_of(node), self.stopped_after.remove(&node));
+            let (is_scanning, needs_another, has_skipped) = (false, stopped.is_some(), false);
+            let after = stopped.unwrap_or(first);
             self.present =
                 Some(Pass { node, after, until, is_scanning, needs_another, has_skipped });
         }
@@ -210,8 +216,8 @@ impl Handoff {
         if is_done {
             self.pauses.remove(&node);
         } else if self.repairing.is_empty() {
-            // The other hints would meet the same.
-            self.present = None;
+            // The other hints may meet the same.
+            self.stopped_after.extend(self.present.take().map(|pass| (node, pass.after)));
             self.pause(node);
         }
         if is_done && is_last {

@@ -67,14 +67,18 @@ impl Purpose {
             // others.
             Purpose::Handoff { to } => {
                 let alive = ctx.membership.alive(owners);
-                let target = owners.position(to).map_or(Set::default(), Set::one);
-                // Some of the others must have the write that the target has missed.
-                let others = owners.all().minus(target);
-                let w = replication.w.needed(replication.n);
-                let needed = (others.len() + 1).saturating_sub(w).clamp(1, others.len().max(1));
-                Quorum::some_of(others, needed).require(alive)?;
+                let (target, sources) = handoff(ctx, owners, to);
+                sources.require(alive)?;
                 Quorum::each_of(alive.union(target))
             }
         })
     }
+}
+
+/// The owner that is to be repaired, and so many others that one has the write that it has missed.
+pub(super) fn handoff(ctx: &StepContext, owners: &Owners, to: NodeId) -> (Set, Quorum) {
+    let target = owners.position(to).map_or(Set::default(), Set::one);
+    let (others, replication) = (owners.all().minus(target), &ctx.settings.replication);
+    let needed = (others.len() + 1).saturating_sub(replication.w.needed(replication.n));
+    (target, Quorum::some_of(others, needed.max(1).min(others.len())))
 }

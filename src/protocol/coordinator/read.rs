@@ -403,6 +403,7 @@ impl Read {
                 self.follow_up = Some(FollowUp::Rebuild);
             }
         }
+        self.go_on_with_fewer(ctx, id);
         if self.state == State::Asking && self.is_answered(ctx) {
             return self.decide(ctx, id);
         }
@@ -456,6 +457,7 @@ impl Read {
             let asked = self.asked;
             while self.ask_another(ctx, id) {}
             ctx.counters.hedges += u64::from(self.asked != asked);
+            self.go_on_with_fewer(ctx, id);
         }
         Some(self.hedge_at_us.max(now_us + 1).min(self.deadline_us))
     }

@@ -22,6 +22,6 @@ expect n3 holds size small
    501.650 ms  n1 put taste sweet: done (quorum, 2 of 3) after 0.550 ms
    502.200 ms  n1 put size small: done (quorum, 2 of 3) after 0.550 ms
 n1 runs, ready, epoch 1; sees n2 up, n3 up
-n1 counts read repairs 92, repair merges 92, hints 4
+n1 counts read repairs 84, repair merges 84, hints 4
 600502.600 ms  n3 hears n1 n2
 600502.800 ms  n1 hears n3, n2 hears n3

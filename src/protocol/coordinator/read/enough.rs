@@ -2,7 +2,8 @@
 
 use super::{FollowUp, Read, State};
 use crate::coordinator::describe;
-use crate::coordinator::purpose::Purpose;
+use crate::coordinator::purpose::{Purpose, handoff};
+use crate::quorum::Quorum;
 use crate::routing::Set;
 use crate::step_context::StepContext;
 use quorate_api::{Failure, Refused, RequestId};
@@ -25,6 +26,21 @@ impl Read {
     pub(super) fn may_rebuild(&self, ctx: &StepContext) -> bool {
         let w = ctx.settings.replication.w.needed(ctx.settings.replication.n);
         self.unreadable.len() < w.max(2)
+    }
+
+    /// An owner refuses or is slow. A handoff goes on with those that it cannot do without.
+    pub(super) fn go_on_with_fewer(&mut self, ctx: &mut StepContext, id: RequestId) {
+        let Purpose::Handoff { to } = self.purpose else { return };
+        let (target, sources) = handoff(ctx, &self.owners, to);
+        if self.state == State::Asking {
+            self.quorum = sources.with(target);
+            if self.is_answered(ctx) {
+                self.decide(ctx, id);
+            }
+        } else if self.state == State::Repairing && !target.is_empty() {
+            self.quorum = Quorum::each_of(target);
+            self.finish_if_repaired(ctx);
+        }
     }
 
     /// Only stand-ins have answered, and nobody else is left.
