@@ -129,6 +129,11 @@ impl Admission {
         Some(answer)
     }
 
+    /// Whether a request holds a large record while room gets scarce.
+    pub fn crowds(&self, id: RequestId) -> bool {
+        self.held_bytes > HELD_BYTES / 4 && self.held.contains_key(&id)
+    }
+
     pub fn release(&mut self, id: RequestId) {
         self.held_bytes -= self.held.remove(&id).unwrap_or(0);
     }

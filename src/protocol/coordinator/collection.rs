@@ -25,7 +25,8 @@
 //!   node is asked, since an old copy that it holds for an owner would bring the value back. So
 //!   nothing is removed while any node is down, or if there are more than 32.
 //! * Linearizable keys keep their tombstones, since these contain the promises of Paxos.
-//! * A node checks at most [`AT_ONCE`] keys between two judgements of the failure detectors.
+//! * A node checks at most [`AT_ONCE`] keys, or [`AT_ONCE_BYTES`], between two judgements of the
+//!   failure detectors.
 
 use super::UNTRACKED;
 use crate::routing::OWNERS_MAX;
@@ -42,6 +43,7 @@ pub const TOMBSTONES: Ticket = 2;
 
 /// Keys that are read at the same time.
 const AT_ONCE: usize = 512;
+const AT_ONCE_BYTES: u64 = 4 << 20;
 /// Notes that are looked at in one scan.
 const NOTES: usize = 4_096;
 
@@ -52,6 +54,8 @@ pub struct Note {
     pub due_ms: u64,
     /// The record does not expire earlier in the engine, in seconds since 1970.
     pub expires_s: u64,
+    /// The size of the record.
+    bytes: u64,
     found: Found,
 }
 
@@ -73,19 +77,19 @@ enum Found {
 
 impl Note {
     /// For a record that is to be looked at one grace after this time, or after now.
-    pub(crate) fn after(ctx: &StepContext, at_ms: u64) -> Note {
+    pub(crate) fn after(ctx: &StepContext, at_ms: u64, record: &Record) -> Note {
         let grace_ms = u64::from(ctx.settings.timing.grace_ms());
         let due_ms = at_ms.max(ctx.wall_ms()).saturating_add(grace_ms);
         let expires_s = (due_ms / 1_000).max(*ctx.expiry_floor_s + 1);
-        Note { due_ms, expires_s, found: Found::Nothing }
+        Note { due_ms, expires_s, bytes: record.encoded_len() as u64, found: Found::Nothing }
     }
 
     pub(crate) fn save(self, ctx: &mut StepContext, place: &[u8]) {
-        let Note { due_ms, expires_s, found } = self;
+        let Note { due_ms, expires_s, bytes, found } = self;
         let numbers: &[u64] = match found {
-            Found::Nothing => &[due_ms, expires_s],
-            Found::Equal { epoch, hash } => &[due_ms, expires_s, 1, epoch, hash],
-            Found::Reached { epoch, time } => &[due_ms, expires_s, 2, epoch, time],
+            Found::Nothing => &[due_ms, expires_s, bytes],
+            Found::Equal { epoch, hash } => &[due_ms, expires_s, 1, epoch, hash, bytes],
+            Found::Reached { epoch, time } => &[due_ms, expires_s, 2, epoch, time, bytes],
         };
         let record = numbers.iter().flat_map(|number| number.to_be_bytes()).collect();
         let key = storage::tombstone_key(place);
@@ -95,13 +99,17 @@ impl Note {
     /// A damaged note is due at once, and says nothing.
     fn decode(bytes: &[u8]) -> Note {
         let numbers = bytes.as_chunks().0.iter().map(|number| u64::from_be_bytes(*number));
-        let (due_ms, expires_s, found) = match numbers.collect::<Vec<_>>()[..] {
+        let mut numbers: Vec<u64> = numbers.collect();
+        // Notes of earlier versions have no size.
+        let has_size = numbers.len().is_multiple_of(3);
+        let bytes = numbers.pop_if(|_| has_size).unwrap_or(0);
+        let (due_ms, expires_s, found) = match numbers[..] {
             [due, expires] => (due, expires, Found::Nothing),
             [due, expires, 1, epoch, hash] => (due, expires, Found::Equal { epoch, hash }),
             [due, expires, 2, epoch, time] => (due, expires, Found::Reached { epoch, time }),
             _ => (0, 0, Found::Nothing),
         };
-        Note { due_ms, expires_s, found }
+        Note { due_ms, expires_s, bytes, found }
     }
 }
 
@@ -155,6 +163,7 @@ impl Collection {
             self.after = None;
             self.next_us = ctx.now.mono_us + u64::from(ctx.settings.timing.grace_ms()) * 250;
         }
+        let mut room_bytes = AT_ONCE_BYTES;
         for (place, note) in notes {
             let (key, note) =
                 (storage::client_key(&storage::tombstone_record(&place)), Note::decode(&note));
@@ -162,9 +171,10 @@ impl Collection {
             self.expired_s = self.expired_s.min(note.expires_s.saturating_sub(1));
             let is_first = ctx.routing.owners(&key).first() == Some(&ctx.settings.id);
             if is_first && note.due_ms <= ctx.wall_ms() {
+                room_bytes = room_bytes.saturating_sub(note.bytes);
                 self.reading.insert(key, note);
             }
-            if self.reading.len() == AT_ONCE {
+            if self.reading.len() == AT_ONCE || room_bytes == 0 {
                 break;
             }
         }
@@ -225,7 +235,7 @@ fn prune(ctx: &mut StepContext, key: &Bytes, record: &Record, note: Note) -> Not
     let past_ms = ctx.wall_ms().saturating_sub(ctx.settings.timing.max_clock_drift_ms.into());
     let time = ctx.resolver.latest(&record.context).min((past_ms * 1_000) << LOGICAL_BITS);
     let found = Found::Reached { epoch: ctx.routing.epoch(), time };
-    Note { due_ms: Note::after(ctx, 0).due_ms, found, ..note }
+    Note { due_ms: Note::after(ctx, 0, record).due_ms, found, ..note }
 }
 
 fn collect(ctx: &mut StepContext, owner: NodeId, key: &Bytes, hash: u64) {

@@ -18,6 +18,7 @@
 //! * If a replica acknowledges a write twice, it counts once.
 //! * An answer is dropped if its request is no longer pending.
 //! * At most `limits.in_flight` requests wait, and at most as many linger.
+//! * What lingers takes no memory that a waiting request needs.
 
 mod admission;
 mod anti_entropy;
@@ -263,7 +264,6 @@ impl Coordinator {
         change(pending, ctx);
         let follow_up = pending.take_follow_up();
         let settled = waited && !pending.is_waiting();
-        let finished = pending.is_finished();
         let mut ended = None;
         if settled {
             let count = if pending.is_write() { &mut self.writes } else { &mut self.reads };
@@ -294,6 +294,7 @@ impl Coordinator {
                 _ => {}
             }
         }
+        let finished = pending.is_finished() || !pending.is_waiting() && self.admission.crowds(id);
         let next = follow_up.and_then(|follow_up| self.next(ctx, id, follow_up));
         if finished {
             self.remove(ctx, id);

@@ -16,10 +16,10 @@ pub fn note(ctx: &mut StepContext, place: &Bytes, before: Option<&Record>, recor
         // If each write began the note anew, a busy key would never be pruned.
         let size = |record: &Record| record.context.len().checked_ilog2();
         if long_before.is_none_or(|before| size(before) < size(record)) {
-            Note::after(ctx, 0).save(ctx, place);
+            Note::after(ctx, 0, record).save(ctx, place);
         }
     } else if let Some(end_ms) = record.ends_at_ms() {
-        let note = Note::after(ctx, end_ms);
+        let note = Note::after(ctx, end_ms, record);
         note.save(ctx, place);
         return note.expires_s;
     } else if long_before.is_some() || before.and_then(Record::ends_at_ms).is_some() {

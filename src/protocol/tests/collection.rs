@@ -51,3 +51,17 @@ fn the_engine_may_drop_an_expired_value_only_after_all_owners_have_confirmed_it(
     assert!((1..=3).all(|node| cluster.stored(node, "k").is_none()));
     assert!((1..=3).all(|node| cluster.process(node).expired_s > expires_s + 20));
 }
+
+#[test]
+fn large_values_are_collected_a_few_at_a_time() {
+    let mut cluster = cluster();
+    let tags: Vec<_> = (0..30)
+        .map(|key| cluster.send(1, protection::huge(key.to_string(), Some(1_000))))
+        .collect();
+    tags.into_iter().for_each(|tag| drop(token(cluster.wait(tag))));
+    let (until_us, mut most) = (cluster.now_us + 8_000 * MS, 0);
+    while cluster.advance(until_us) {
+        most = (1..=3).map(|node| cluster.node(node).in_flight().reads).fold(most, usize::max);
+    }
+    assert_eq!((most, cluster.counters(1).collected), (4, 30));
+}

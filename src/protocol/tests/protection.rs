@@ -138,3 +138,23 @@ fn small_requests_for_a_large_record_are_bounded_in_bytes() {
     }
     assert!(cluster.counters(1).refused_overloaded > 0);
 }
+
+/// A put of 1 MiB.
+pub fn huge(key: String, ttl_ms: Option<u64>) -> Request {
+    static VALUE: [u8; 1 << 20] = [0; 1 << 20];
+    let (value, content_type) = (Bytes::from_static(&VALUE), Bytes::new());
+    let operation = Operation::Put { value, content_type, flags: 0, ttl_ms };
+    Request { key: key.into(), ..request("", operation) }
+}
+
+#[test]
+fn reads_that_wait_for_a_silent_owner_after_their_reply_leave_room_for_others() {
+    let mut settings = settings(3, 3);
+    settings.replication.read_fanout = quorate_config::ReadFanout::All;
+    let mut cluster = limited(settings, Limits::default());
+    token(cluster.call(1, huge("k".into(), None)));
+    cluster.lose(|_, to, message| to == NodeId(3) && matches!(message, Message::Read { .. }));
+    for _ in 0..100 {
+        answer(cluster.call(1, get("k")));
+    }
+}
