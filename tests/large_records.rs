@@ -60,7 +60,7 @@ fn a_record_at_its_limit_leaves_the_node_writable() {
 #[test]
 fn what_replicas_took_while_they_were_apart_can_be_read_and_replaced() {
     // A node with an empty disk first asks the others what it should have.
-    let mut cluster = Cluster::start(3, SETTINGS);
+    let mut cluster = Cluster::start(3, &SETTINGS.replace("16777216", "11000000"));
     (1..=3).for_each(|node| cluster.kill(node));
     let mut siblings = 0;
     for node in 1..=3 {

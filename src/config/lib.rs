@@ -286,7 +286,8 @@ pub struct Limits {
     /// Length of the longest key.
     #[schemars(range(min = 1, max = 65_000))]
     pub key_bytes: usize,
-    /// Size of the largest value. HTTP answers 413 above it.
+    /// Size of the largest value. HTTP answers 413 above it. With siblings, `n` such values must
+    /// fit in a record of about 32 MiB.
     #[schemars(range(min = 1, max = 16_777_216))]
     pub value_bytes: usize,
     /// Requests that one coordinator works on at once. It refuses more as "overloaded".
@@ -452,6 +453,11 @@ impl MemberConfig {
     }
 }
 
+/// The largest record, with all its siblings. An engine must be able to write it in one batch. A
+/// single write may fill only an N-th of it. So the records of N replicas can still be merged after
+/// a network partition.
+pub const RECORD_BYTES: usize = (32 << 20) - (128 << 10);
+
 impl ClusterConfig {
     /// Refuses what no cluster of `nodes` members can run with.
     pub fn check(&self, nodes: usize) -> Result<(), OutOfRange> {
@@ -461,6 +467,14 @@ impl ClusterConfig {
             let allowed =
                 "none, or `sync: always` of the engine: a promise must outlast a power cut";
             return Err(OutOfRange::new("cluster.replication.linearizable", prefix, allowed));
+        }
+        // A context takes the rest.
+        let (n, found) = (self.replication.n, self.limits.value_bytes);
+        let most = RECORD_BYTES / n - (64 << 10);
+        if found > most && self.strategies.conflict.build().keeps_concurrent() {
+            let allowed =
+                format!("at most {most}, so that siblings of {n} replicas fit in a record");
+            return Err(OutOfRange::new("cluster.limits.value_bytes", found, allowed));
         }
         self.replication.check(nodes).map_err(|refused| refused.within("cluster.replication"))
     }
@@ -545,6 +559,10 @@ members:
             (with("{timing: {hedge_ms: 0}}"), "hedge_ms"),
             (with("{timing: {judge_interval_ms: 0}}"), "judge_interval_ms"),
             (with("{limits: {key_bytes: 0}}"), "key_bytes"),
+            (
+                with("{limits: {value_bytes: 16777216}, strategies: {conflict: vector_clock}}"),
+                "so that siblings of 3 replicas fit in a record",
+            ),
             (format!("{THREE}threads: 0\n"), "threads"),
             (format!("{THREE}replaces: 2\n"), "`replaces` is 2; allowed: nothing, or `join`"),
         ] {

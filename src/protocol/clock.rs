@@ -37,6 +37,10 @@ pub(super) struct Clock {
     /// are those of the current window and of the one before.
     lead_us: [u64; 2],
     window_ends_us: u64,
+    /// The present when a lead was last forgotten. Otherwise expired values would come back.
+    floor_us: u64,
+    /// The wall clock in the latest message of a peer.
+    heard_us: u64,
 }
 
 /// The error if a peer's wall clock is too far ahead of this node's own.
@@ -48,7 +52,8 @@ pub(super) struct Drift {
 impl Clock {
     pub fn new(drift_max_ms: u32, actor: u64) -> Self {
         let drift_max_us = u64::from(drift_max_ms) * 1_000;
-        Clock { actor, last: 0, drift_max_us, lead_us: [0; 2], window_ends_us: 0 }
+        let (last, lead_us, window_ends_us, floor_us, heard_us) = Default::default();
+        Clock { actor, last, drift_max_us, lead_us, window_ends_us, floor_us, heard_us }
     }
 
     /// A new, unique stamp for a version.
@@ -87,7 +92,15 @@ impl Clock {
     /// node with a slow clock would create versions that are older than acknowledged ones, and
     /// values that have already expired.
     pub fn present_us(&self, wall_us: u64) -> u64 {
-        wall_us.saturating_add(self.lead_us[0].max(self.lead_us[1]))
+        let present_us = wall_us.saturating_add(self.lead_us[0].max(self.lead_us[1]));
+        let is_corrected = self.floor_us > wall_us.saturating_add(self.drift_max_us);
+        if is_corrected { present_us } else { present_us.max(self.floor_us) }
+    }
+
+    /// A time that has passed for every node, even if the clock of this one or of a peer is wrong.
+    pub fn past_us(&self, wall_us: u64, has_peers: bool) -> u64 {
+        let agreed_us = if has_peers { wall_us.min(self.heard_us) } else { wall_us };
+        agreed_us.saturating_sub(self.drift_max_us)
     }
 
     /// Handles the clocks in a peer's message: its hybrid clock `remote`, and its wall clock
@@ -100,7 +113,9 @@ impl Clock {
         if ahead_us > self.drift_max_us {
             return Err(Drift { ahead_ms: ahead_us / 1_000 });
         }
+        self.heard_us = remote_us;
         if now.mono_us >= self.window_ends_us {
+            self.floor_us = self.present_us(now.wall_us);
             self.lead_us = [0, self.lead_us[0]];
             self.window_ends_us = now.mono_us + WINDOW_US;
         }
