@@ -100,19 +100,31 @@ pub(super) fn png(drawing: &Drawing, path: &Path) -> Result<(), ReportError> {
     files::write_whole(path, &file)
 }
 
-/// Each pixel of the result is the mean of a square of the larger picture.
+/// Each pixel of the result is the mean of a square of the larger picture. Most of it is white, and
+/// is passed over in strips.
 fn average(large: &[u8], (width, height): (u32, u32)) -> Vec<u8> {
-    let n = SUPERSAMPLING as usize;
-    let row_bytes = width as usize * n * 3;
-    let mut small = Vec::with_capacity((width * height * 3) as usize);
-    let mut sums = vec![0u16; width as usize * 3];
-    for rows in large.chunks_exact(row_bytes * n) {
-        sums.fill(0);
-        for (index, value) in rows.iter().enumerate() {
-            let at = index % row_bytes;
-            sums[at / (3 * n) * 3 + at % 3] += u16::from(*value);
+    const N: usize = SUPERSAMPLING as usize;
+    const STRIP_BYTES: usize = 32 * 3;
+    let row_bytes = width as usize * 3;
+    let mut small = vec![u8::MAX; row_bytes * height as usize];
+    let white = [u8::MAX; N * STRIP_BYTES];
+    let rows = small.chunks_exact_mut(row_bytes).zip(large.chunks_exact(N * N * row_bytes));
+    for (row, large_rows) in rows {
+        for (place, strip) in row.chunks_mut(STRIP_BYTES).enumerate() {
+            let (start, bytes) = (N * place * STRIP_BYTES, N * strip.len());
+            let lines: [&[u8]; N] =
+                std::array::from_fn(|line| &large_rows[line * N * row_bytes + start..][..bytes]);
+            if lines.iter().all(|line| **line == white[..bytes]) {
+                continue;
+            }
+            for (at, mean) in strip.iter_mut().enumerate() {
+                let (first, mut sum) = (at / 3 * 3 * N + at % 3, 0);
+                for sample in 0..N * N {
+                    sum += usize::from(lines[sample / N][first + sample % N * 3]);
+                }
+                *mean = (sum / (N * N)) as u8;
+            }
         }
-        small.extend(sums.iter().map(|sum| (sum / (n * n) as u16) as u8));
     }
     small
 }
