@@ -52,7 +52,9 @@ fn an_unknown_family_is_named_with_the_near_one() {
 #[test]
 fn a_cluster_that_is_not_there_could_not_be_asked() {
     let address = closed_port();
-    for arguments in [&["get", "k"][..], &["put", "k", "v"], &["status"]] {
+    // A token may begin like an option.
+    let put = ["put", "k", "v", "--context", "-yVMbxz9eN1mN5Zo_9bgAQ"];
+    for arguments in [&["get", "k"][..], &put, &["status"]] {
         let (code, printed, said) = run(&[arguments, &["--cluster", &address]].concat());
         assert_eq!((code, printed.as_str()), (Some(2), ""), "{arguments:?}");
         assert!(said.starts_with(&format!("quorate: no node answers at {address} (")), "{said}");
