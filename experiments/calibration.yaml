@@ -24,7 +24,6 @@ cluster:
   strategies:
     detection: {phi_accrual: {threshold: 4, first_interval_ms: 200}}
 network: {delay: exponential(0.1ms)}
-disk: {commit: constant(5us)}
 workload: {base: a, field_count: 1, field_length: 100}
 records: 100
 load: {mode: open, rate: 1000, arrival: poisson}

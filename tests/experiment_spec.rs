@@ -758,3 +758,48 @@ fn tables_show_the_copies_that_a_kind_of_operation_waits_for() {
     assert_eq!(waits("target: redis"), (1, 1, 1));
     assert_eq!(waits("target: etcd\ncluster: {nodes: 5}"), (5, 3, 3));
 }
+
+#[test]
+fn a_field_of_a_named_workload_leaves_the_others_as_they_are() {
+    let set = planned(GOOD, &["workload.field_length=7"], &[]);
+    let axis = planned(&with("matrix: {workload.field_length: [7]}"), &[], &[]);
+    let named = planned(GOOD, &[], &[]).unwrap().trials.remove(0).workload;
+    for plan in [set, axis] {
+        assert_eq!(plan.unwrap().trials[0].workload, Workload { field_length: 7, ..named.clone() });
+    }
+}
+
+#[test]
+fn an_axis_drops_no_setting_in_silence() {
+    check(&[
+        (
+            "cluster: {engine: {lsm: {sync: never}}}\nmatrix: {engine: [lsm, hash]}",
+            "no trial would have `cluster.engine.lsm.sync`",
+        ),
+        (
+            "cluster: {strategies: {conflict: crdt}}\nmatrix: {strategies: [{handoff: none}]}",
+            "no trial would have `cluster.strategies.conflict`",
+        ),
+        (
+            "workload: {base: a, field_count: 1}\nmatrix: {workload: [a, b]}",
+            "no trial would have `workload.field_count`",
+        ),
+        ("matrix: {workload.field_count: [1, 2], workload: [a, b]}", "allowed: before it"),
+        ("matrix: {engine: [lsm, hash], engine.lsm.sync: [never]}", "is no setting of `hash`"),
+    ]);
+    let defaults = "cluster: {engine: {lsm: {sync: always}}}\nmatrix: {engine: [lsm, hash]}";
+    planned(&with(defaults), &[], &[]).unwrap();
+}
+
+#[test]
+fn what_a_run_could_not_tell_is_refused_before_it() {
+    check(&[
+        ("measure: [promises]\nexpect: read_your_writes", "with `load: {mode: closed"),
+        ("expect: read.p99.9 < 100ms", "of about 500 operations in a trial; allowed: of 1000"),
+        (
+            "measure: [detection]\nfaults: [{kill: {node: 1, at_s: 1}}]\n\
+             expect: mistakes_per_peer_hour < 1",
+            "`phases.measure_s` of 1800 or more",
+        ),
+    ]);
+}

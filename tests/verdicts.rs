@@ -129,14 +129,15 @@ fn a_store_that_serves_nothing_keeps_no_promise() {
         "faults: [{kill: {node: 1, at_s: 0}}, {kill: {node: 2, at_s: 0}}]",
     ];
     ends(1, "no operation put it to the test", &lines);
-    ends(0, "No verdict: no operation succeeded", &[OPEN, lines[2]]);
+    ends(1, "No verdict: no operation succeeded", &[OPEN, lines[2]]);
 }
 
 #[test]
 fn no_choice_wins_by_failing_a_rare_kind() {
     let lines = [
         "load: {rate: 300}\nphases: {warm_up_s: 0, measure_s: 10}",
-        "answer: {lowest: read.p99}\nmatrix: {workload: [b], quorum: [[1, 3], [2, 2]]}",
+        "answer: {lowest: read.p99}",
+        "matrix: {workload: [{base: b, field_count: 1}], quorum: [[1, 3], [2, 2]]}",
         "faults: [{disk: {node: 1, full: true, at_s: 8.8}}]",
     ];
     ends(0, "R=2 W=2 is the only one", &lines);
@@ -151,4 +152,41 @@ fn deaths_that_are_unnoticed_at_the_end_keep_no_bound_on_detection() {
         "measure: [detection]\nexpect: detection_time_s < 2.5",
     ];
     ends(1, "some deaths were not detected", &lines);
+}
+
+#[test]
+fn a_choice_that_falls_behind_does_not_win() {
+    let lines = [
+        "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 2}",
+        "answer: {lowest: read.p50}\nmatrix: {quorum: [[1, 3], [2, 2]]}",
+        "faults: [{disk: {node: 3, bytes_per_s: 10000, at_s: 0}}]",
+    ];
+    ends(0, "R=2 W=2 is the only one of 2 choices that kept up", &lines);
+}
+
+#[test]
+fn a_closed_loop_shows_a_small_difference_in_throughput() {
+    let lines = [
+        "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 2}\nrepeats: 3",
+        "network: {delay: constant(2ms)}\nanswer: {highest: rate}",
+        "matrix: {quorum: [[2, 2], [2, 3]]}",
+        "faults: [{disk: {node: 3, slow: constant(1ms), at_s: 0}}]",
+    ];
+    ends(0, "R=2 W=2 has the highest throughput", &lines);
+}
+
+#[test]
+fn a_simulated_disk_makes_only_those_wait_who_sync() {
+    let lines = [
+        OPEN,
+        "disk: {commit: constant(10ms)}\nanswer: {lowest: write.p50}\nrepeats: 3",
+        "matrix: {engine.lsm.sync: [always, never]}",
+    ];
+    ends(0, "never has the lowest write p50", &lines);
+}
+
+#[test]
+fn a_promise_that_nothing_tested_is_not_called_broken() {
+    let lines = [OPEN, "measure: [promises]\nanswer: {lowest: read.p50, where: no_lost_updates}"];
+    ends(3, "No verdict on R=2 W=2: lost updates: not judged", &lines);
 }

@@ -78,6 +78,69 @@ pub fn known_axis(source: &Source, axis: &str) -> Result<(), SpecError> {
     Err(source.error(&format!("matrix.{axis}"), message))
 }
 
+/// Refuses a matrix whose trials would not be what the file says: an axis replaces its whole field,
+/// with all that the file or an earlier axis has put there. `base` is the rest of the experiment.
+pub fn check_nothing_is_lost(
+    source: &Source,
+    base: &Value,
+    matrix: &Matrix,
+) -> Result<(), SpecError> {
+    let refuse = |axis: &str, message| Err(source.error(&format!("matrix.{axis}"), message));
+    for (place, (axis, values)) in matrix.0.iter().enumerate().filter(|(_, it)| it.0 != "load") {
+        let field = path(axis);
+        for (other_place, (other, _)) in matrix.0.iter().enumerate() {
+            let Some(inner) = path(other).strip_prefix(&format!("{field}.")).map(str::to_string)
+            else {
+                continue;
+            };
+            if other_place < place {
+                return refuse(axis, format!("replaces what `{other}` sets; allowed: before it"));
+            }
+            let name = inner.split('.').next().unwrap_or_default();
+            let mut names = values.iter().filter_map(Value::as_str).filter(|_| axis != "workload");
+            if let Some(found) = names.find(|found| *found != name) {
+                let allowed = format!("the settings among the values of `{axis}`");
+                return refuse(other, format!("is no setting of `{found}`; allowed: {allowed}"));
+            }
+        }
+        let pointer = format!("/{}", field.replace('.', "/"));
+        let is_lost = |inner: &String| {
+            inner != "/base"
+                && values.iter().all(|value| value.pointer(inner).is_none())
+                && is_set(source, base, &format!("{pointer}{inner}"))
+        };
+        // A field of a workload is one value.
+        let replaced = base.pointer(&pointer).filter(|_| !axis.starts_with("workload."));
+        if let Some(lost) = replaced.into_iter().flat_map(pointers).find(is_lost) {
+            let lost = format!("{field}{}", lost.replace('/', "."));
+            let message = format!(
+                "replaces all of `{field}`, so no trial would have `{lost}`; allowed: that setting \
+                 in the values of the axis, or nowhere"
+            );
+            return refuse(axis, message);
+        }
+    }
+    Ok(())
+}
+
+/// JSON pointers to all that is within a map, the innermost first.
+fn pointers(value: &Value) -> Vec<String> {
+    let mut all = Vec::new();
+    for (name, value) in value.as_object().into_iter().flatten() {
+        all.extend(pointers(value).iter().map(|inner| format!("/{name}{inner}")));
+        all.push(format!("/{name}"));
+    }
+    all
+}
+
+/// Whether it would be another experiment without this value.
+fn is_set(source: &Source, spec: &Value, pointer: &str) -> bool {
+    let (parent, name) = pointer.rsplit_once('/').unwrap_or_default();
+    let mut without = spec.clone();
+    without.pointer_mut(parent).and_then(Value::as_object_mut).and_then(|map| map.remove(name));
+    source.complete(without, "").is_ok_and(|read| serde_json::json!(read) != *spec)
+}
+
 /// The field that an axis sets; for `quorum` without its last letter, for it sets two.
 pub fn path(axis: &str) -> String {
     let first = axis.split('.').next().unwrap_or(axis);

@@ -1,6 +1,6 @@
 //! From a specification to its trials: the product of the axes, repeated and ordered.
 
-use super::axes::{Matrix, coordinates, known_axis, path};
+use super::axes::{Matrix, check_nothing_is_lost, coordinates, known_axis, path};
 use super::error::SpecError;
 use super::parse::{Source, set, unknown};
 use super::spec::{Backend, ClusterSpec, Load, LoadMode, MeasureKind, Order, Spec, WorkloadRef};
@@ -181,7 +181,7 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
     }
     base.matrix.0.clear();
     let base = serde_json::to_value(&base).expect("a specification has only string keys");
-    let mut partial = vec![(base, BTreeMap::new(), String::new())];
+    let mut partial = vec![(base.clone(), BTreeMap::new(), String::new())];
     for (axis, values) in &spec.matrix.0 {
         let path = format!("matrix.{axis}");
         known_axis(source, axis)?;
@@ -206,6 +206,7 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
         }
         partial = next;
     }
+    check_nothing_is_lost(source, &base, &spec.matrix)?;
     let finish = |(value, labels, at): (Value, _, String)| {
         let resolved = source.complete(value, "").map_err(|e| source.error(&at, e.message))?;
         resolve(source, resolved, &spec.matrix, labels)
@@ -262,7 +263,13 @@ fn apply(source: &Source, spec: &mut Value, axis: &str, new: &Value) -> Result<(
             };
             fields.into_iter().for_each(|(name, value)| set(spec, &["load", &name], value));
         }
-        _ => set(spec, &path(axis).split('.').collect::<Vec<_>>(), new),
+        _ => {
+            let path = path(axis);
+            let steps: Vec<&str> = path.split('.').collect();
+            let refused = |message| source.error(&format!("matrix.{axis}"), message);
+            source.spell_out_workload(spec, &steps).map_err(refused)?;
+            set(spec, &steps, new);
+        }
     }
     Ok(())
 }
@@ -353,7 +360,8 @@ fn hold_workloads(source: &Source, spec: &mut Spec) -> Result<(), SpecError> {
         Ok(Some(serde_json::to_value(&workload).expect("a workload has only string keys")))
     };
     if let WorkloadRef::Named(name) = &spec.workload
-        && let Some(Value::Object(map)) = held(name, &spec.matrix.place("workload"))?
+        && spec.matrix.place("workload") == "workload"
+        && let Some(Value::Object(map)) = held(name, "workload")?
     {
         spec.workload = WorkloadRef::Inline(map);
     }

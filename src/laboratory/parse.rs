@@ -5,6 +5,7 @@ use super::error::SpecError;
 use super::spec::{ClusterSpec, Load, Phases, Spec};
 pub use quorate_schema::unknown;
 use quorate_schema::yaml::{self, Malformed, place};
+use quorate_workloads::Workload;
 use serde_json::{Value, json};
 use std::collections::VecDeque;
 use std::path::Path;
@@ -87,12 +88,23 @@ impl Source {
             Some(("", axis)) => vec!["matrix", axis],
             _ => path.split('.').collect(),
         };
+        self.spell_out_workload(spec, &steps).map_err(refused)?;
         set(spec, &steps, new.clone());
         self.complete(spec.clone(), "").map(|_| ()).map_err(|error| {
             let about = if path.starts_with(&error.field) { "" } else { error.field.as_str() };
             let gap = if about.is_empty() { "" } else { ": " };
             refused(format!("{about}{gap}{}", error.message))
         })
+    }
+
+    /// Replaces the name of a workload by its fields if the path leads to one of them. So the
+    /// others stay as they are.
+    pub fn spell_out_workload(&self, spec: &mut Value, steps: &[&str]) -> Result<(), String> {
+        if let (["workload", _, ..], Some(name)) = (steps, spec["workload"].as_str()) {
+            let workload = Workload::load_from(self.folder(), name).map_err(|e| e.to_string())?;
+            spec["workload"] = json!(workload);
+        }
+        Ok(())
     }
 
     /// Reads a specification from its generic form. `origin` stands where a line number would.

@@ -33,7 +33,7 @@ pub struct Config {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct DiskSpeed {
-    /// A group commit, synchronisation included.
+    /// A group commit with its synchronisation. In an experiment only `sync: always` waits for it.
     pub commit: Delay,
     /// A lookup. 0: within the node's own step, as from memory.
     pub read: Delay,

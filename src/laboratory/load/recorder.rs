@@ -73,8 +73,8 @@ pub struct LoadResult {
     pub ended: Vec<Completed>,
 }
 
-/// The record of one trial. Only operations whose intended start lies in the measured phase enter
-/// it.
+/// The record of one trial. Its totals are of the operations whose intended start lies in the
+/// measured phase. Its series has every answer that came during that phase.
 pub struct Recorder {
     warm_up_ns: u64,
     kinds: BTreeMap<Kind, KindRecord>,
@@ -92,6 +92,8 @@ pub struct Recorder {
     ended: Option<Vec<Completed>>,
     /// Operations in flight when each quarter of the measured phase began.
     in_flight: [u64; 4],
+    /// For how long operations were in flight during each quarter, all together.
+    waited_ns: [u64; 4],
 }
 
 struct KindRecord {
@@ -123,6 +125,7 @@ impl Recorder {
             served: 0,
             ended: None,
             in_flight: [0; 4],
+            waited_ns: [0; 4],
         }
     }
 
@@ -156,25 +159,31 @@ impl Recorder {
         let meanwhile = u64::from((self.warm_up_ns..end_ns).contains(&done.answered_ns));
         self.answered += meanwhile;
         let quarter_ns = end_ns.saturating_sub(self.warm_up_ns) / 4;
-        for (count, quarter) in self.in_flight.iter_mut().zip(0..) {
-            let at_ns = self.warm_up_ns + quarter * quarter_ns;
-            *count += u64::from(done.intended_ns < at_ns && at_ns <= done.answered_ns);
+        for quarter in 0..4 {
+            let at_ns = self.warm_up_ns + quarter as u64 * quarter_ns;
+            let (from_ns, until_ns) = (done.intended_ns, done.answered_ns);
+            self.in_flight[quarter] += u64::from(from_ns < at_ns && at_ns <= until_ns);
+            self.waited_ns[quarter] +=
+                until_ns.min(at_ns + quarter_ns).saturating_sub(from_ns.max(at_ns));
         }
         if let Outcome::Acknowledged { .. } = outcome {
             self.served += meanwhile;
         }
-        if !self.is_measured(done.intended_ns, end_ns) {
+        let is_measured = self.is_measured(done.intended_ns, end_ns);
+        if !is_measured && meanwhile == 0 {
             return;
         }
         let response_us = microseconds(done.answered_ns, done.intended_ns);
         let service_us = microseconds(done.answered_ns, done.sent_ns);
         self.keep(done, outcome, response_us);
-        let kind = self.kinds.entry(done.kind).or_insert_with(KindRecord::new);
-        kind.count(outcome);
-        if let Outcome::Acknowledged { .. } = outcome {
-            kind.response.saturating_record(response_us);
-            kind.service.saturating_record(service_us);
-            self.of_node(done.node).saturating_record(response_us);
+        if is_measured {
+            let kind = self.kinds.entry(done.kind).or_insert_with(KindRecord::new);
+            kind.count(outcome);
+            if let Outcome::Acknowledged { .. } = outcome {
+                kind.response.saturating_record(response_us);
+                kind.service.saturating_record(service_us);
+                self.of_node(done.node).saturating_record(response_us);
+            }
         }
         // Answers come in the order of time, so an interval is over when the next one has begun.
         let tenth = self.steps.at(done.answered_ns.saturating_sub(self.warm_up_ns));
@@ -234,14 +243,15 @@ impl Recorder {
 
     /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
     /// grow, and nothing fails.
-    fn is_behind(&self, due: u64) -> bool {
+    fn is_behind(&self, due: u64, measured_ns: u64) -> bool {
         let errors = self.kinds.values().map(|it| it.outcomes.failed + it.outcomes.unknown);
         let missing = due.saturating_sub(self.answered);
-        let [first, early, middle, late] = self.in_flight;
+        let [first, early, _, late] = self.in_flight;
         let last = first + missing;
         let is_clearly_above = |before: u64| last > before + 3 * before.isqrt() + 3;
-        let is_steady =
-            early < middle && middle + 1 < late && late + 1 < last && is_clearly_above(early);
+        // Group commits make a sawtooth of single instants, so the means of the quarters count.
+        let rises = self.waited_ns.windows(2).all(|it| it[0] + measured_ns / 4 < it[1]);
+        let is_steady = rises && is_clearly_above(early);
         let grows = is_steady || is_clearly_above(late) || missing > due / 10 + 3;
         missing > due / KEPT_UP && (grows || errors.sum::<u64>() > due / KEPT_UP)
     }
@@ -251,7 +261,7 @@ impl Recorder {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
-        let behind = self.is_behind(paced.due);
+        let behind = self.is_behind(paced.due, measured_ns);
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
             kind: kind.name().to_string(),
             outcomes: record.outcomes,
@@ -568,6 +578,17 @@ mod tests {
         let mut recorder = Recorder::new(0);
         for due in (0..1_000).map(|ms| ms * MS) {
             recorder.record(&done(Kind::Read, due, due, due + due / 25), ACKNOWLEDGED, NS_PER_S);
+        }
+        let paced = PacerStats { due: 1_000, ..PacerStats::default() };
+        assert!(recorder.measured(NS_PER_S, paced, true).saturated);
+    }
+
+    #[test]
+    fn a_backlog_that_is_served_in_batches_is_one() {
+        let mut recorder = Recorder::new(0);
+        for due in (0..1_000).map(|ms| ms * MS) {
+            let answered = (due + due / 15).next_multiple_of(70 * MS);
+            recorder.record(&done(Kind::Update, due, due, answered), ACKNOWLEDGED, NS_PER_S);
         }
         let paced = PacerStats { due: 1_000, ..PacerStats::default() };
         assert!(recorder.measured(NS_PER_S, paced, true).saturated);

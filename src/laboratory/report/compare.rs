@@ -59,6 +59,8 @@ pub struct Difference {
     pub cells: usize,
     /// Cells of the earlier run that the later one lacks.
     pub missing: usize,
+    /// Cells that had a calm trial in the earlier run, and have none in the later one.
+    pub disturbed: usize,
     pub lines: Vec<Line>,
     /// Circumstances that differ.
     pub notes: Vec<String>,
@@ -124,6 +126,11 @@ impl Guard {
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
         };
+        let is_timed = matches!(self.figure, Figure::Latency { .. } | Figure::Rate | Figure::Cpu);
+        if fails && is_timed && difference.disturbed > 0 {
+            let advice = "some cell of the later run has no calm trial; measure it again";
+            return Err(format!("{name} went from {before} to {after}, but {advice}"));
+        }
         if !fails && (difference.missing > 0 || line.is_missing) {
             return Err(format!("{name} cannot be compared: the later run lacks some cells"));
         }
@@ -194,6 +201,8 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             shown,
         }
     });
+    let is_calm = |group: &Group<'_>| group.disturbed < group.all.len();
+    let disturbed = pairs.iter().filter(|(old, new)| is_calm(old) && !is_calm(new)).count();
     let mut notes = notes(before, after);
     if pairs.len() > 1 {
         let cells = pairs.len();
@@ -208,7 +217,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         notes.insert(0, format!("the later run lacks {missing} of {} cells", old.len()));
     }
     let lines = highest.into_iter().chain(lines).collect();
-    Ok(Difference { cells: pairs.len(), missing, lines, notes })
+    Ok(Difference { cells: pairs.len(), missing, disturbed, lines, notes })
 }
 
 /// The highest rates that were kept, if both runs ask for that, and have the same choices.
@@ -504,6 +513,14 @@ mod tests {
         let mut disturbed = search(500.0, 550.0);
         disturbed.trials.iter_mut().for_each(|it| it.disturbed = vec!["a busy core".into()]);
         assert_eq!(guard(disturbed), None);
+    }
+
+    #[test]
+    fn a_guard_does_not_blame_the_store_for_a_busy_machine() {
+        let mut runs = [run(&[500.0], 1.0), run(&[500.0], 2.0)];
+        assert_eq!(fails("cpu_us_per_op > 1.1x", &runs), Ok(true));
+        runs[1].trials.iter_mut().for_each(|it| it.disturbed = vec!["a busy core".into()]);
+        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("no calm trial"));
     }
 
     #[test]

@@ -156,6 +156,14 @@ pub const PROMISES: &[(&str, Quantity)] = &[
     ("convergence", DIVERGED_KEYS),
 ];
 
+/// The promises to a client that comes back.
+pub const SESSIONS: [Quantity; 4] = [
+    BROKEN_READ_YOUR_WRITES,
+    BROKEN_MONOTONIC_READS,
+    BROKEN_MONOTONIC_WRITES,
+    BROKEN_WRITES_FOLLOW_READS,
+];
+
 impl Quantity {
     /// A value from this many samples.
     pub fn of(&self, value: f64, samples: u64) -> Measure {

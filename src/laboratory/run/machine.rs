@@ -8,7 +8,7 @@ use std::time::Instant;
 /// A trial is disturbed when others took more than this share of all processors. Two cores that do
 /// nothing else need about 1 % for themselves.
 const OTHERS: f64 = 0.10;
-/// The same for what the hypervisor gave to other machines.
+/// The same for what the hypervisor took: for other machines, or for the disk of this one.
 const STOLEN: f64 = 0.03;
 /// A load that is sent this much later than a target allows in all has made the latencies itself.
 const LATE: f64 = 0.1;
@@ -93,7 +93,7 @@ pub fn disturbances(
             found.push(format!("other programs took {:.0} % of the processors", others * 100.0));
         }
         if *stolen > STOLEN {
-            found.push(format!("other machines took {:.0} % of the processors", stolen * 100.0));
+            found.push(format!("the hypervisor took {:.0} % of the processors", stolen * 100.0));
         }
     }
     let tails = targets.iter().filter(|target| target.percentile >= 99.0);
@@ -148,7 +148,7 @@ mod tests {
         };
         assert_eq!(found(machine(0.05, 0.0), 300, open, &[]), "");
         assert!(found(machine(0.5, 0.0), 300, open, &[]).contains("took 50 %"));
-        assert!(found(machine(0.0, 0.1), 300, open, &[]).contains("other machines"));
+        assert!(found(machine(0.0, 0.1), 300, open, &[]).contains("the hypervisor"));
         assert!(found(machine(0.0, 0.0), 3_000, open, &[]).contains("3.0 ms late"));
         assert_eq!(found(machine(0.0, 0.0), 3_000, open, std::slice::from_ref(&target)), "");
         assert_eq!(found(machine(0.0, 0.0), 3_000, Mode::Closed { outstanding: 1 }, &[]), "");

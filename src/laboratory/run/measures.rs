@@ -119,7 +119,8 @@ fn storage(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     let worst = stalls.iter().copied().reduce(f64::max);
     [
         WRITE_AMPLIFICATION.ratio(written, flushed as u64),
-        SPACE_AMPLIFICATION.mean(&space),
+        // Below 1, records are still in the memtables, which are not counted.
+        SPACE_AMPLIFICATION.mean(&space).filter(|it| it.value >= 1.0),
         FALSE_POSITIVE_SHARE
             .ratio(false_positives, (false_positives + grown("bloom_negatives")) as u64),
         worst.map(|worst| LONGEST_STALL_MS.of(worst, stalls.len() as u64)),

@@ -160,7 +160,7 @@ impl<'a> Runner<'a> {
             provenance: provenance::collect(
                 &options.build,
                 spec.seed,
-                &spec.cluster.engine,
+                plan.trials.iter().map(|planned| &planned.cluster.engine),
                 scratch.path(),
             ),
             builds: BTreeMap::new(),

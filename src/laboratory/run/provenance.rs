@@ -2,6 +2,7 @@
 
 use crate::report::trial::Provenance;
 use quorate_config::SyncPolicy;
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -17,12 +18,13 @@ pub struct Build {
 }
 
 /// Describes this program, this machine and the file system under `data`.
-pub fn collect(
+pub fn collect<'a>(
     build: &Build,
     seed: u64,
-    engine: &quorate_config::EngineConfig,
+    engines: impl IntoIterator<Item = &'a quorate_config::EngineConfig>,
     data: &Path,
 ) -> Provenance {
+    let durabilities: BTreeSet<String> = engines.into_iter().map(durability).collect();
     let uname = rustix::system::uname();
     Provenance {
         command: std::env::args().collect::<Vec<_>>().join(" "),
@@ -42,7 +44,7 @@ pub fn collect(
         memory_gib: memory_gib().unwrap_or_default(),
         file_system: file_system(data).unwrap_or_else(unknown),
         seed,
-        durability: durability(engine),
+        durability: Vec::from_iter(durabilities).join(" or "),
     }
 }
 
@@ -160,7 +162,7 @@ mod tests {
     #[test]
     fn this_machine_is_described() {
         let build = Build { commit: "0123456789ab", compiler: "rustc 1.95.0", profile: "debug" };
-        let found = collect(&build, 7, &quorate_config::EngineConfig::Memory, Path::new("."));
+        let found = collect(&build, 7, [&quorate_config::EngineConfig::Memory], Path::new("."));
         assert_eq!(found.commit, build.commit);
         assert!(found.cores > 0 && found.memory_gib > 0.0 && found.file_system.contains(" on "));
         assert_eq!(found.durability, "memory: nothing outlives the process");

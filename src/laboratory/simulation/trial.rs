@@ -22,6 +22,8 @@ use crate::run::judge::judge;
 use crate::run::trial::{parameters, realised_skew};
 use crate::spec::{Fault, MeasureKind, Phases, Spec};
 use quorate_api::READ_ONLY;
+use quorate_config::SyncPolicy;
+use quorate_faults::Delay;
 use quorate_simulator::{Config, Log, Purpose, SimStats, World, stream};
 use quorate_strategies::NodeId;
 use rand::{RngExt, SeedableRng};
@@ -122,13 +124,17 @@ impl<'a> Bench<'a> {
     }
 
     fn harness(&self, planned: &Planned) -> Result<Harness<'_>, TrialError> {
+        let mut disk = planned.disk;
+        if planned.cluster.engine.sync().is_none_or(|(sync, _)| sync != SyncPolicy::Always) {
+            disk.commit = Delay::constant_us(0);
+        }
         let config = Config {
             nodes: planned.cluster.nodes,
             members: planned.cluster.nodes,
             data_centers: planned.cluster.data_centers,
             cluster: planned.cluster.config(),
             network: planned.network,
-            disk: planned.disk,
+            disk,
             seed: planned.seed,
         };
         let refused =

@@ -1,15 +1,16 @@
 //! Judges every choice and compares those that are left.
 
 use super::choices::{Choice, Table};
+use super::conditions;
 use super::effects::{Effect, effects};
 use super::expect;
 use super::figure::Figure;
+use super::implied::{self, MOST_FAILED};
 use super::statistics::{Comparison, compare, holm};
-use super::wanted::{Condition, Goal, Limit, Order, Relation};
+use super::wanted::{Goal, Limit, Order};
 use super::words;
 use crate::report::capacity::is_kept;
 use crate::report::group::{deciding, distinct};
-use crate::report::measure::UNDETECTED_DEATHS;
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
 use serde::{Deserialize, Serialize};
@@ -100,6 +101,13 @@ pub struct Ratio {
     pub is_real: bool,
 }
 
+impl Ratio {
+    /// Whether the interval has two ends. That of a highest rate may be open.
+    pub fn is_bounded(&self) -> bool {
+        self.low > 0.0 && self.high < f64::MAX
+    }
+}
+
 /// A choice on its way to a verdict.
 pub(super) struct Row {
     pub judged: Judged,
@@ -110,6 +118,8 @@ pub(super) struct Row {
     failed: f64,
     /// Whether it kept up with all of them.
     kept_up: bool,
+    /// The highest rate may be so many times the one that was kept. 1 for other figures.
+    headroom: f64,
 }
 
 /// Everything that the words are made of.
@@ -139,9 +149,6 @@ pub(super) struct Findings<'a> {
 /// higher. So nearer rates count as equal.
 pub const RATE_PRECISION: f64 = 1.1;
 
-/// The share of operations that may fail, where the experiment does not say.
-const MOST_FAILED: f64 = 0.01;
-
 /// Answers the question of a run from its trials alone.
 pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     let answer = best_choice(info, trials).held_against(expect::unmet(info, trials));
@@ -155,13 +162,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         Some(goal) if !table.loads.is_empty() => goal,
         found => return words::nothing(info, trials, found.is_some()),
     };
-    if rewards_failures(&goal, trials) {
-        goal.conditions.extend(serves(&table));
-    }
-    if trials.iter().any(|trial| goal.figure.lacks_deaths(trial)) {
-        let (figure, relation) = (Figure::Measure(UNDETECTED_DEATHS), Relation::Equal);
-        goal.conditions.push(Condition::Limit(Limit { figure, relation, value: 0.0 }));
-    }
+    goal.conditions.extend(implied::conditions(&goal, &table, trials));
     let limits: Vec<Limit> =
         goal.conditions.iter().flat_map(|condition| condition.limits(&info.targets)).collect();
     let columns = columns(&table, &goal);
@@ -179,7 +180,8 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let passing = rows.iter().filter(|row| row.judged.failures.is_empty()).count();
     let floor = table.twin.as_ref().zip(table.choices.first());
     let floor = floor.and_then(|(twin, first)| apart([judge(twin), judge(first)]));
-    let precision = if is_of_rates(&goal) { RATE_PRECISION } else { 1.0 };
+    let offers_rates = is_of_rates(&goal) && table.is_open();
+    let precision = if offers_rates { RATE_PRECISION } else { 1.0 };
     let comparisons = compare_to_first(&mut rows, passing, floor, precision);
     let compared = rows[..passing].iter().flat_map(|row| &row.cells);
     let is_disturbed = |trial: &&Trial| !trial.disturbed.is_empty();
@@ -187,7 +189,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let findings = Findings {
         goal: &goal,
         has_targets: !info.targets.is_empty(),
-        offers_rates: is_of_rates(&goal) && table.is_open(),
+        offers_rates,
         passing,
         comparisons: &comparisons,
         repeats: compared.map(Vec::len).min().unwrap_or_default(),
@@ -244,42 +246,10 @@ fn caveats(row: &Row, goal: &Goal) -> String {
     }
     if is_of_rates(goal) && !row.kept_up {
         text += &format!(" {name} served that only under overload: offer lower rates, too.");
+    } else if !row.kept_up {
+        text += &format!(" But {name} was saturated: the offered rate was not reached.");
     }
     text
-}
-
-/// Whether a choice can win by refusing operations. A closed loop runs faster then, too.
-fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
-    let rewards = match &goal.figure {
-        Figure::Latency { .. } | Figure::Cpu | Figure::Memory => true,
-        Figure::Rate => trials.iter().all(|it| matches!(it.cell.mode, Mode::Closed { .. })),
-        Figure::Measure(it) => {
-            goal.figure.counts_violations()
-                || it.name.starts_with("stale_")
-                || it.name.ends_with("_per_operation")
-                || it.unit == "ms"
-        }
-        Figure::Failed | Figure::FailedOfKind | Figure::Overlap => false,
-    };
-    rewards && goal.figures().all(|(_, figure)| *figure != Figure::Failed)
-}
-
-/// What is quick because it fails is no answer, if some other choice fails clearly less.
-fn serves(table: &Table<'_>) -> Option<Condition> {
-    let ruling_out = |figure: Figure| {
-        let worst = |choice: &Choice<'_>| {
-            let trials = choice.at.iter().flat_map(|trials| deciding(trials));
-            trials.filter_map(|trial| figure.of(trial)).fold(0.0, f64::max)
-        };
-        let shares: Vec<f64> = table.choices.iter().map(worst).collect();
-        let least = shares.iter().copied().fold(1.0, f64::min);
-        let value = MOST_FAILED + if least < MOST_FAILED { 0.0 } else { 1.5 * least };
-        let out = shares.iter().filter(|share| **share >= value).count();
-        (out, Limit { figure, relation: Relation::Below, value })
-    };
-    let limits = [Figure::FailedOfKind, Figure::Failed].map(ruling_out);
-    let (out, limit) = limits.into_iter().max_by_key(|(out, _)| *out)?;
-    (out > 0).then_some(Condition::Limit(limit))
 }
 
 /// A load at which no choice has the figure says nothing about it.
@@ -346,7 +316,7 @@ fn judge(
     let kept_up = |load: usize| is_kept(&choice.at[load], |trial| !trial.saturated);
     let mut failures = Vec::new();
     // Rates that were only tried on the way to the highest one do not count.
-    let mut counted = Vec::new();
+    let (mut counted, mut headroom) = (Vec::new(), 1.0);
     for column in columns {
         let tried = column.iter().filter(|load| !choice.at[**load].is_empty());
         let judged = tried.map(|load| (*load, failures_at(table, choice, limits, *load)));
@@ -355,7 +325,11 @@ fn judge(
         let merit = |load: usize| (kept_up(load), middle(load));
         match passing.max_by(|a, b| merit(a.0).partial_cmp(&merit(b.0)).unwrap_or(Ordering::Equal))
         {
-            Some((load, _)) => counted.push(*load),
+            Some((load, _)) => {
+                counted.push(*load);
+                let to_next = is_of_rates(goal).then(|| to_next_rate(table, choice, column, *load));
+                headroom *= to_next.unwrap_or(1.0).powf(1.0 / columns.len() as f64);
+            }
             None => {
                 let least = judged.into_iter().min_by_key(|(_, failures)| failures.len());
                 let Some((load, found)) = least else { continue };
@@ -376,7 +350,19 @@ fn judge(
         values: cells.iter().filter_map(|values| number::median(values)).collect(),
         ratio: None,
     };
-    Row { score: score(&cells), judged, cells, failed, kept_up: counted.into_iter().all(kept_up) }
+    let kept_up = counted.into_iter().all(kept_up);
+    Row { score: score(&cells), judged, cells, failed, kept_up, headroom }
+}
+
+/// The ratio of the next higher rate with a calm trial to that of a load. 1 in a closed loop.
+fn to_next_rate(table: &Table<'_>, choice: &Choice<'_>, column: &[usize], load: usize) -> f64 {
+    let Mode::Open { rate: kept } = table.loads[load].mode else { return 1.0 };
+    let is_calm = |load: &&usize| choice.at[**load].iter().any(|it| it.disturbed.is_empty());
+    let rates = column.iter().filter(is_calm).filter_map(|load| match table.loads[*load].mode {
+        Mode::Open { rate } if rate > kept => Some(rate / kept),
+        _ => None,
+    });
+    rates.fold(f64::INFINITY, f64::min)
 }
 
 /// The limits that a choice does not keep at one load, with their places.
@@ -393,21 +379,21 @@ pub(super) fn failures_at(
         };
         let missed = trials.iter().filter(|trial| !limit.holds(trial)).count();
         let values: Vec<f64> = trials.iter().filter_map(|trial| limit.seen(trial)).collect();
-        let fails = match number::median(&values) {
+        let fails = match limit.figure.middle(&values) {
             Some(middle) if !limit.is_promise() => {
                 !limit.allows(middle) || 2 * missed > trials.len()
             }
             _ => missed > 0,
         };
         let failure = || Failure {
-            what: words::failure(limit, &trials),
+            what: conditions::failure(limit, &trials),
             load: table.load_name(&table.loads[load]),
             missed,
             trials: trials.len(),
             is_certain: limit.figure == Figure::Overlap
                 && trials.iter().all(|it| it.cell.r + it.cell.w <= it.cell.n),
             varies: !limit.is_promise() && missed < trials.len(),
-            distance: number::median(&values).map_or(f64::MAX, |middle| {
+            distance: limit.figure.middle(&values).map_or(f64::MAX, |middle| {
                 (middle - limit.value).abs() / if limit.value > 0.0 { limit.value } else { 1.0 }
             }),
         };
@@ -462,7 +448,10 @@ fn compare_to_first(
             let (low, high) = it.interval(level);
             let unseen = floor.unwrap_or_default().max(precision.ln());
             let is_real = is_real && it.difference.abs() > unseen;
-            Ratio { ratio: it.ratio(), low: low / precision, high: high * precision, is_real }
+            // A choice that has missed a rate that the first one kept is not above it.
+            let most = if is_real && row.headroom > 1.0 { 1.0 } else { f64::MAX };
+            let (low, high) = (low / first.headroom, (high * row.headroom).min(most));
+            Ratio { ratio: it.ratio(), low, high, is_real }
         };
         row.judged.ratio = it.as_ref().map(ratio);
     }

@@ -31,10 +31,12 @@
 //!   said instead.
 
 mod choices;
+mod conditions;
 mod decide;
 mod effects;
 mod expect;
 mod figure;
+mod implied;
 mod statistics;
 #[cfg(test)]
 mod tests;

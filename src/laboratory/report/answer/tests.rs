@@ -2,7 +2,9 @@
 #![allow(clippy::unwrap_used)]
 
 use super::{Answer, Outcome, Wanted, answer};
-use crate::report::measure::{BROKEN_LINEARIZABILITY, LOST_WRITES, STALE_READS_SHARE};
+use crate::report::measure::{
+    BROKEN_LINEARIZABILITY, LOST_WRITES, MISTAKES_PER_PEER_HOUR, STALE_READS_SHARE,
+};
 use crate::report::sample::{self, Matrix};
 use crate::report::trial::{Mode, ProcessUse, RunInfo, TWIN_LABEL, Trial};
 
@@ -197,6 +199,9 @@ fn the_highest_rate_is_sought_for_each_choice_among_those_it_can_serve() {
     assert_eq!(found.choices[0].name, "R=1 W=1");
     let rates: Vec<f64> = found.choices.iter().map(|it| it.values[0]).collect();
     assert!(rates[0] > 7_000.0 && rates[1] < 2_500.0, "{rates:?}");
+    let ratio = found.choices[1].ratio.unwrap();
+    assert!(ratio.low == 0.0 && ratio.high > 0.95, "the other may keep 7,999: {ratio:?}");
+    assert!(!found.sentence.contains("% more"), "{}", found.sentence);
     assert!(trials.iter().any(|it| it.cell.mode == Mode::Open { rate: 8_000.0 } && it.saturated));
 }
 
@@ -293,4 +298,33 @@ fn a_rate_that_a_search_mostly_missed_is_no_answer_and_breaks_no_expectation() {
     assert!(found.unmet.is_empty() && found.choices[0].values[0] < 550.0, "{found:?}");
     assert!(!found.sure.contains("failed"), "{found:?}");
     assert_eq!(answer(&RunInfo { searched: false, ..info }, &trials).unmet.len(), 1);
+}
+
+#[test]
+fn mistakes_that_most_trials_lack_still_count() {
+    let mut trials = trials(5, [1.0, 1.5, 2.0]);
+    for trial in &mut trials {
+        let has_one = trial.cell.r == 1 && trial.cell.repeat <= 2;
+        trial.measures = vec![MISTAKES_PER_PEER_HOUR.of(if has_one { 12.0 } else { 0.0 }, 1)];
+    }
+    let found = asked("{where: 'mistakes_per_peer_hour < 1'}", &trials);
+    assert!(found.ruled_out()[0].contains("4.8/h"), "{found:?}");
+}
+
+#[test]
+fn a_choice_with_one_trial_is_within_no_bound() {
+    let mut trials = trials(3, [1.0, 1.001, 2.0]);
+    trials.retain(|trial| trial.cell.repeat == 1 || trial.cell.r == 2);
+    let found = asked(FRESH, &trials);
+    assert!(found.sure.contains("chance is unknown"), "{found:?}");
+}
+
+#[test]
+fn a_lucky_load_does_not_make_it_depend_on_the_load() {
+    let mut other = trials(3, [1.0, 0.8, 9.0]);
+    other.iter_mut().for_each(|trial| trial.cell.workload = "ycsb_b".into());
+    let mut noisy = trials(3, [0.7, 1.0, 9.0]);
+    noisy[0].processes[0].cpu_user_s *= 2.0;
+    let found = asked(FRESH, &[noisy, other].concat());
+    assert!(found.sentence.starts_with("No verdict between"), "{found:?}");
 }

@@ -1,9 +1,10 @@
 //! The answer in sentences. Plain words: what was asked, who does it, by how much, how sure.
 
-use super::decide::{Answer, Findings, Judged, Outcome, Ratio, Row, is_of_rates};
-use super::figure::{self, Figure};
-use super::statistics::ALPHA;
-use super::wanted::{Condition, Limit, Order, Relation};
+use super::conditions::clauses;
+use super::decide::{Answer, Findings, Judged, Outcome, Ratio, Row};
+use super::figure::Figure;
+use super::statistics::{ALPHA, compare};
+use super::wanted::Order;
 use crate::report::number;
 use crate::report::trial::{RunInfo, Trial};
 
@@ -17,6 +18,9 @@ const MANY_TIMES: f64 = 10.0;
 const OUT_SHOWN: usize = 3;
 /// More repeats than this are no advice.
 const MANY_REPEATS: f64 = 200.0;
+
+const BETWEEN_RATES: &str =
+    "Each limit lies between a rate that was kept and the next one offered.";
 
 type Said = (Outcome, String, String, Option<String>);
 
@@ -44,23 +48,23 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     }
 }
 
-/// At some load each trial of another choice is clearly better than each of the first one.
+/// At some load another choice is clearly better than the first one, and by more than chance.
 fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
-    let is_better = |other: f64, own: f64| match found.goal.order {
-        Order::Highest => other > own * CLEARLY,
-        Order::Cheapest | Order::Lowest => other * CLEARLY < own,
+    let level = ALPHA / (rivals.len() * found.loads) as f64;
+    let is_better = |(a, b): &(&Vec<f64>, &Vec<f64>)| {
+        let (low, high) = if found.goal.order == Order::Highest { (b, a) } else { (a, b) };
+        low.iter().all(|low| high.iter().all(|high| low * CLEARLY < *high))
+            && compare(&[low.to_vec()], &[high.to_vec()])
+                .map_or(low.len().min(high.len()) >= 3, |it| it.p() <= level)
     };
-    let wins = |rival: &Row| {
-        let loads = rival.cells.iter().zip(&first.cells);
-        loads
-            .filter(|(other, own)| other.iter().all(|a| own.iter().all(|b| is_better(*a, *b))))
-            .count()
-    };
-    let rival = rivals.iter().find(|rival| wins(rival) > 0)?;
+    let wins = |a: &Row, b: &Row| a.cells.iter().zip(&b.cells).filter(is_better).count();
+    let is_behind = |row: &Row| row.judged.ratio.is_some_and(|it| it.is_real);
+    let loses_too = |rival: &Row| is_behind(rival) || wins(first, rival) > 0;
+    let rival = rivals.iter().find(|rival| wins(rival, first) > 0 && loses_too(rival))?;
     let sentence = format!(
         "It depends on the load: {} is better at {} of {} loads, and {} elsewhere.",
         rival.judged.name,
-        wins(rival),
+        wins(rival, first),
         found.loads,
         first.judged.name
     );
@@ -86,10 +90,9 @@ fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Sa
 /// A run without a choice to judge.
 pub(super) fn nothing(info: &RunInfo, trials: &[Trial], has_goal: bool) -> Answer {
     let has_failed = |trial| Figure::Failed.of(trial) == Some(1.0);
+    let all_failed = !trials.is_empty() && trials.iter().all(has_failed);
     let (why, next) = match has_goal {
-        _ if !trials.is_empty() && trials.iter().all(has_failed) => {
-            ("no operation succeeded", "See the errors in summary.txt.")
-        }
+        _ if all_failed => ("no operation succeeded", "See the errors in summary.txt."),
         true => ("no load was offered to all choices", "Offer each choice the same loads."),
         false if info.answer.is_none() && info.has_both_backends() => (
             "the run compares simulated and measured figures, not choices",
@@ -105,7 +108,7 @@ pub(super) fn nothing(info: &RunInfo, trials: &[Trial], has_goal: bool) -> Answe
         ),
     };
     Answer {
-        outcome: Outcome::NoData,
+        outcome: if all_failed { Outcome::NoneMeets } else { Outcome::NoData },
         sentence: format!("No verdict: {why}."),
         sure: String::new(),
         next: Some(next.to_string()),
@@ -194,7 +197,11 @@ fn best(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Said {
             };
             let less = difference(found.goal.order, ratio);
             let less = if found.loads > 1 { format!("on average {less}") } else { less };
-            format!("{name} {} {that}: {value}, {less} than {next}.", is_the_best(found))
+            let other = match found.offers_rates {
+                true => format!("; {next} kept {}", self::value(&found.goal.figure, &rivals[0])),
+                false => format!(", {less} than {next}"),
+            };
+            format!("{name} {} {that}: {value}{other}.", is_the_best(found))
         }
     };
     (Outcome::Best, sentence, sure(found, first, rivals), None)
@@ -242,13 +249,12 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
         format!("No verdict between {}: {did}this run cannot tell which {what}.", list(&names));
     let is_missing = |judged: &&&Judged| judged.values.iter().all(|value| value.is_nan());
     let missing: Vec<&str> = tied.iter().filter(is_missing).map(|it| it.name.as_str()).collect();
-    let widest = tied.iter().filter_map(|it| it.ratio).map(|ratio| ratio.high.max(1.0 / ratio.low));
-    let sure = match widest.reduce(f64::max) {
+    let width = |it: &&Judged| it.ratio.map(|ratio| ratio.high.max(1.0 / ratio.low));
+    let sure = match tied.iter().try_fold(1.0, |most, it| Some(width(it)?.max(most))) {
         Some(_) if found.offers_rates => {
             let twins = found.floor.map(|it| percent(it - 1.0));
             let twins = twins.map(|apart| format!(" Two equal clusters were {apart} apart."));
-            let known = "Each limit lies between a rate that was kept and the next one offered.";
-            known.to_string() + &twins.unwrap_or_default()
+            BETWEEN_RATES.to_string() + &twins.unwrap_or_default()
         }
         Some(ratio) if ratio > MANY_TIMES => {
             format!("The trials differ too much among themselves to tell{}.", trials(found))
@@ -279,7 +285,8 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
     if tied.iter().all(|judged| judged.ratio.is_some_and(is_near)) {
         return "They are as good as equal: choose by another figure.".to_string();
     }
-    let most = tied.iter().filter_map(closest).max_by(|a, b| a.0.total_cmp(&b.0));
+    let each: Option<Vec<_>> = tied.iter().map(closest).collect();
+    let most = each.into_iter().flatten().max_by(|a, b| a.0.total_cmp(&b.0));
     let calmer = match found.disturbed {
         0 => String::new(),
         disturbed => format!(", and so would a calmer machine: {disturbed} trials were disturbed"),
@@ -292,7 +299,9 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
             "Longer trials may show it: see what `measures.csv` has.".to_string()
         }
         None => "Measure each choice several times: `repeats: 5`.".to_string(),
-        Some(_) if is_of_rates(found.goal) => "Rates within a tenth count as equal.".to_string(),
+        Some(_) if found.offers_rates => {
+            "Offer rates in between; those within a tenth count as equal.".to_string()
+        }
         Some((repeats, ratio)) if repeats <= MANY_REPEATS => {
             let repeats = repeats.ceil().max(found.repeats as f64 + 1.0);
             format!(
@@ -305,6 +314,12 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
 }
 
 fn none_meets(found: &Findings<'_>, first: &Row) -> Said {
+    let is_untested = |it: &&Judged| it.failures.iter().all(super::Failure::is_untested);
+    if let Some(open) = found.rows.iter().map(|row| &row.judged).find(is_untested) {
+        let sentence = format!("No verdict on {}: {}.", open.name, open.failures[0].sentence());
+        let next = "Run longer, with fewer records, or with the operations that it is about.";
+        return (Outcome::NoData, sentence, String::new(), Some(next.to_string()));
+    }
     let all = found.rows.len();
     let judged = &first.judged;
     let reasons: Vec<String> = judged.failures.iter().map(super::Failure::sentence).collect();
@@ -324,7 +339,9 @@ fn none_meets(found: &Findings<'_>, first: &Row) -> Said {
 /// Why the best choice is more than luck.
 fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
     let mut text = String::new();
-    if let Some(ratio) = rivals.first().and_then(|row| row.judged.ratio) {
+    if found.offers_rates && !rivals.is_empty() {
+        text = BETWEEN_RATES.to_string();
+    } else if let Some(ratio) = rivals.first().and_then(|row| row.judged.ratio) {
         // The ratio is the other's to the best one's.
         let (low, high) = match found.goal.order {
             Order::Highest => (1.0 / ratio.high - 1.0, 1.0 / ratio.low - 1.0),
@@ -368,85 +385,6 @@ fn trials(found: &Findings<'_>) -> String {
     format!(" ({sure:.0} % interval, {repeats} repeat{plural}{loads}{floor}{steadied})")
 }
 
-impl super::Failure {
-    /// With where and how often: `read p99 12.3 ms, wanted below 10 ms (at 8,000/s, 3 of 3
-    /// trials)`.
-    pub fn sentence(&self) -> String {
-        if self.is_certain {
-            return self.what.clone();
-        }
-        let load = if self.load.is_empty() { String::new() } else { format!("{}, ", self.load) };
-        format!("{} ({load}{} of {} trials)", self.what, self.missed, self.trials)
-    }
-}
-
-/// What was seen and what was wanted: `stale reads 0.12 %, wanted 0 %`.
-pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
-    if limit.figure == Figure::Overlap {
-        let seen = trials.iter().map(|trial| figure::stale_reads(trial)).fold(0.0, f64::max);
-        let seen =
-            if seen > 0.0 { format!("; up to {} were", percent(seen)) } else { String::new() };
-        let sums = trials.iter().all(|trial| trial.cell.r + trial.cell.w <= trial.cell.n);
-        let why = if sums { ", since R + W is not above N" } else { "" };
-        return format!("reads can be stale{why}{seen}");
-    }
-    if trials.iter().any(|trial| limit.figure.lacks_deaths(trial)) {
-        return "some deaths were not detected while they lasted".to_string();
-    }
-    let values: Vec<f64> = trials.iter().filter_map(|trial| limit.figure.of(trial)).collect();
-    let failing = trials.iter().filter(|trial| limit.fails_too_often(trial));
-    let failed: Vec<f64> = failing.filter_map(|trial| Figure::FailedOfKind.of(trial)).collect();
-    if let Some(share) = number::median(&failed) {
-        let (share, name) = (percent(share), limit.figure.words());
-        return format!("{share} of one kind failed, too many for {name} {}", bound(limit));
-    }
-    if limit.is_promise() && values.len() < trials.len() && values.iter().all(|it| *it == 0.0) {
-        return format!("{}: not judged, or no operation put it to the test", limit.figure.title());
-    }
-    let seen = match limit.is_promise() {
-        true => number::spread(&values).map(|(_, most)| most),
-        false => number::median(&values),
-    };
-    let seen = seen.map(|value| limit.figure.with_value(&limit.figure.show(value)));
-    let seen = seen.unwrap_or_else(|| format!("{} without data", limit.figure.title()));
-    format!("{seen}, wanted {}", bound(limit))
-}
-
-fn bound(limit: &Limit) -> String {
-    let relation = match limit.relation {
-        Relation::Below => "below ",
-        Relation::AtMost => "at most ",
-        Relation::Equal if limit.value == 0.0 => return "none".to_string(),
-        Relation::Equal => "",
-        Relation::AtLeast => "at least ",
-        Relation::Above => "above ",
-    };
-    format!("{relation}{}", limit.figure.show(limit.value))
-}
-
-/// What the conditions ask, as what a choice did: `met all targets and never read stale data`.
-fn clauses(found: &Findings<'_>) -> String {
-    let clause = |condition: &Condition| match condition {
-        Condition::Targets => found.has_targets.then(|| "met all targets".to_string()),
-        Condition::Fresh => Some("kept every read fresh".to_string()),
-        Condition::Limit(limit) => {
-            Some(match (&limit.figure, limit.is_promise() && limit.value == 0.0) {
-                (Figure::Failed, true) => "failed no operation".to_string(),
-                (Figure::Measure(it), true) if *it == crate::report::measure::STALE_READS_SHARE => {
-                    "never read stale data".to_string()
-                }
-                (Figure::Measure(it), true) => match it.name.strip_prefix("broken_") {
-                    Some(promise) => format!("kept {}", promise.replace('_', " ")),
-                    None => format!("had no {}", it.name.replace('_', " ")),
-                },
-                _ => format!("kept {} {}", limit.figure.words(), bound(limit)),
-            })
-        }
-    };
-    let all: Vec<String> = found.goal.conditions.iter().filter_map(clause).collect();
-    list(&all.iter().map(String::as_str).collect::<Vec<_>>())
-}
-
 fn is_the_best(found: &Findings<'_>) -> String {
     match found.goal.order {
         Order::Cheapest => "is the cheapest".to_string(),
@@ -487,7 +425,7 @@ pub(super) fn percent(share: f64) -> String {
 }
 
 /// `a`, `a and b`, `a, b and c`.
-fn list(all: &[&str]) -> String {
+pub(super) fn list(all: &[&str]) -> String {
     match all {
         [] => String::new(),
         [one] => one.to_string(),

@@ -171,6 +171,8 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     let change = number::difference(ratio.ratio - 1.0);
     let (low, high) = (number::difference(ratio.low - 1.0), number::difference(ratio.high - 1.0));
     match ratio.is_real {
+        true if !ratio.is_bounded() => format!("{} {change} at the rates offered", answer.figure),
+        false if !ratio.is_bounded() => "Cannot tell".to_string(),
         true => format!("{} {change} ({low} to {high})", answer.figure),
         false => format!("No difference seen: {} {low} to {high}", answer.figure),
     }

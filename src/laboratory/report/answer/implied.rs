@@ -1,0 +1,66 @@
+//! Conditions that go without saying: no choice wins by leaving work undone.
+
+use super::choices::{Choice, Table};
+use super::figure::Figure;
+use super::wanted::{Condition, Goal, Limit, Relation};
+use crate::report::capacity::is_kept;
+use crate::report::group::deciding;
+use crate::report::measure::UNDETECTED_DEATHS;
+use crate::report::trial::{Mode, Trial};
+
+/// The share of operations that may fail, where the experiment does not say.
+pub(super) const MOST_FAILED: f64 = 0.01;
+
+pub(super) fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
+    let mut all = Vec::from_iter(rewards_failures(goal, trials).then(|| serves(table)).flatten());
+    if matches!(goal.figure, Figure::Latency { .. } | Figure::Cpu | Figure::Memory) {
+        all.extend(keeps_up(table));
+    }
+    if trials.iter().any(|trial| goal.figure.lacks_deaths(trial)) {
+        let (figure, relation) = (Figure::Measure(UNDETECTED_DEATHS), Relation::Equal);
+        all.push(Condition::Limit(Limit { figure, relation, value: 0.0 }));
+    }
+    all
+}
+
+/// Whether a choice can win by refusing operations. A closed loop runs faster then, too.
+fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
+    let rewards = match &goal.figure {
+        Figure::Latency { .. } | Figure::Cpu | Figure::Memory => true,
+        Figure::Rate => trials.iter().all(|it| matches!(it.cell.mode, Mode::Closed { .. })),
+        Figure::Measure(it) => {
+            goal.figure.counts_violations()
+                || it.name.starts_with("stale_")
+                || it.name.ends_with("_per_operation")
+                || it.unit == "ms"
+        }
+        Figure::Failed | Figure::FailedOfKind | Figure::Overlap | Figure::Behind => false,
+    };
+    rewards && goal.figures().all(|(_, figure)| *figure != Figure::Failed)
+}
+
+/// What is quick because it fails is no answer, if some other choice fails clearly less.
+fn serves(table: &Table<'_>) -> Option<Condition> {
+    let ruling_out = |figure: Figure| {
+        let worst = |choice: &Choice<'_>| {
+            let trials = choice.at.iter().flat_map(|trials| deciding(trials));
+            trials.filter_map(|trial| figure.of(trial)).fold(0.0, f64::max)
+        };
+        let shares: Vec<f64> = table.choices.iter().map(worst).collect();
+        let least = shares.iter().copied().fold(1.0, f64::min);
+        let value = MOST_FAILED + if least < MOST_FAILED { 0.0 } else { 1.5 * least };
+        let out = shares.iter().filter(|share| **share >= value).count();
+        (out, Limit { figure, relation: Relation::Below, value })
+    };
+    let limits = [Figure::FailedOfKind, Figure::Failed].map(ruling_out);
+    let (out, limit) = limits.into_iter().max_by_key(|(out, _)| *out)?;
+    (out > 0).then_some(Condition::Limit(limit))
+}
+
+/// A choice that falls behind the offered rate is no answer, if another one keeps up.
+fn keeps_up(table: &Table<'_>) -> Option<Condition> {
+    let limit = Limit { figure: Figure::Behind, relation: Relation::Below, value: 0.5 };
+    let keeps = |choice: &&Choice<'_>| choice.at.iter().all(|at| is_kept(at, |it| limit.holds(it)));
+    let keeping = table.choices.iter().filter(keeps).count();
+    (1..table.choices.len()).contains(&keeping).then_some(Condition::Limit(limit))
+}
