@@ -8,9 +8,11 @@ tick 1s
 put n2 session alice ttl=60s
 get n2 session
 get n1 session
+expect n1 holds session alice
 put n1 lock held ttl=5s
 tick 10s
 get n2 lock
+expect n2 holds lock nothing
 ---
      0.400 ms  all nodes hear each other
     10.150 ms  n1 put x y: done (one, 1 of 3) after 0.150 ms

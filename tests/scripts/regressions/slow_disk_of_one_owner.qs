@@ -8,6 +8,7 @@ tick 60s
 put n1 color b context=a as=b
 put n5 color c context=b
 get n1 color
+expect n2 holds color c
 ---
      0.400 ms  all nodes hear each other
 color belongs to n4, n2, n3
