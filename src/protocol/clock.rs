@@ -39,8 +39,6 @@ pub(super) struct Clock {
     window_ends_us: u64,
     /// The present when a lead was last forgotten. Otherwise expired values would come back.
     floor_us: u64,
-    /// The wall clock in the latest message of a peer.
-    heard_us: u64,
 }
 
 /// The error if a peer's wall clock is too far ahead of this node's own.
@@ -52,8 +50,8 @@ pub(super) struct Drift {
 impl Clock {
     pub fn new(drift_max_ms: u32, actor: u64) -> Self {
         let drift_max_us = u64::from(drift_max_ms) * 1_000;
-        let (last, lead_us, window_ends_us, floor_us, heard_us) = Default::default();
-        Clock { actor, last, drift_max_us, lead_us, window_ends_us, floor_us, heard_us }
+        let (last, lead_us, window_ends_us, floor_us) = Default::default();
+        Clock { actor, last, drift_max_us, lead_us, window_ends_us, floor_us }
     }
 
     /// A new, unique stamp for a version.
@@ -97,12 +95,6 @@ impl Clock {
         if is_corrected { present_us } else { present_us.max(self.floor_us) }
     }
 
-    /// A time that has passed for every node, even if the clock of this one or of a peer is wrong.
-    pub fn past_us(&self, wall_us: u64, has_peers: bool) -> u64 {
-        let agreed_us = if has_peers { wall_us.min(self.heard_us) } else { wall_us };
-        agreed_us.saturating_sub(self.drift_max_us)
-    }
-
     /// Handles the clocks in a peer's message: its hybrid clock `remote`, and its wall clock
     /// `remote_us`. Fails if the wall clock is too far ahead. The hybrid clock may be further
     /// ahead, since the peer can have it from other nodes. Then this clock follows only up to the
@@ -113,9 +105,12 @@ impl Clock {
         if ahead_us > self.drift_max_us {
             return Err(Drift { ahead_ms: ahead_us / 1_000 });
         }
-        self.heard_us = remote_us;
+        // The wall clock was set back. That time must not count again when it comes near.
+        self.floor_us = self.floor_us.min(self.present_us(now.wall_us));
         if now.mono_us >= self.window_ends_us {
-            self.floor_us = self.present_us(now.wall_us);
+            if self.lead_us[1] > self.lead_us[0] {
+                self.floor_us = self.present_us(now.wall_us);
+            }
             self.lead_us = [0, self.lead_us[0]];
             self.window_ends_us = now.mono_us + WINDOW_US;
         }

@@ -133,7 +133,7 @@ impl Resolver for VectorClock {
         let mut siblings = Vec::with_capacity(old.len() + 1);
         siblings.extend(old.iter().filter(|sibling| !replaced(sibling)).cloned());
         // No reader is shown what has expired, so nobody would reconcile it. But it stays, since
-        // this clock may be wrong: the replica takes it out once another clock agrees.
+        // this clock may be wrong.
         let now_ms = (stamp.time >> super::LOGICAL_BITS) / 1_000;
         let counts = |it: &&Sibling| {
             it.content == Content::Tombstone || it.content.live_at(now_ms).is_some()

@@ -35,6 +35,8 @@ pub const HINTS: Ticket = 1;
 
 /// Keys that are repaired at the same time.
 const AT_ONCE: usize = 64;
+/// Fewer are if their records may have more bytes than this together.
+const AT_ONCE_BYTES: usize = 8 << 20;
 
 /// How long a node is left alone that could not be repaired, at first and at most.
 const FIRST_PAUSE_US: u64 = 200_000;
@@ -65,6 +67,8 @@ pub(crate) struct Handoff {
     pauses: BTreeMap<NodeId, (u64, u64)>,
     /// Where their passes go on, so that keys that cannot be repaired block no others.
     stopped_after: BTreeMap<NodeId, Bytes>,
+    /// The size of the largest record that was repaired lately. It halves with each scan.
+    largest_bytes: usize,
 }
 
 /// One way through all hints for a node.
@@ -94,6 +98,7 @@ impl Handoff {
             repairing: BTreeMap::new(),
             pauses: BTreeMap::new(),
             stopped_after: BTreeMap::new(),
+            largest_bytes: 0,
         }
     }
 
@@ -148,7 +153,7 @@ impl Handoff {
             // Of a node that has left, the hints are only removed.
             let may_go = |node: NodeId| is_due(node) && (is_up(node) || !is_member(ctx, node));
             let Some(node) = self.next_node(may_go) else { return };
-            self.latest = node;
+            (self.latest, self.largest_bytes) = (node, ctx.settings.limits.value_bytes);
             let ((first, until), stopped) =
                 (storage::hints_of(node), self.stopped_after.remove(&node));
             let (is_scanning, needs_another, has_skipped) = (false, stopped.is_some(), false);
@@ -159,7 +164,9 @@ impl Handoff {
         let Some(pass) = self.present.as_mut().filter(|pass| !pass.is_scanning) else { return };
         pass.is_scanning = true;
         let (after, until) = (pass.after.clone(), pass.until.clone());
-        ctx.out.push(Effect::Scan { ticket: HINTS, after, until, limit: AT_ONCE, bytes: 1 << 20 });
+        let limit = (AT_ONCE_BYTES / self.largest_bytes.max(1)).clamp(1, AT_ONCE);
+        self.largest_bytes /= 2;
+        ctx.out.push(Effect::Scan { ticket: HINTS, after, until, limit, bytes: 1 << 20 });
     }
 
     /// The next node after the latest one that is up.
@@ -209,8 +216,16 @@ impl Handoff {
         self.pauses.insert(node, (self.now_us + pause_us - jitter_us, next_us));
     }
 
-    /// The repair of a key has ended. `is_done`: the node holds what all live owners hold.
-    pub fn ended(&mut self, ctx: &mut StepContext, node: NodeId, key: &[u8], is_done: bool) {
+    /// The repair of a key has ended. `repaired`: the size of the record that the node holds now.
+    pub fn ended(
+        &mut self,
+        ctx: &mut StepContext,
+        node: NodeId,
+        key: &[u8],
+        repaired: Option<usize>,
+    ) {
+        self.largest_bytes = self.largest_bytes.max(repaired.unwrap_or(0));
+        let is_done = repaired.is_some();
         let hint = storage::hint_key(node, &ctx.routing.storage_key(key));
         let is_last = self.repairing.remove(&hint).unwrap_or(false);
         if is_done {

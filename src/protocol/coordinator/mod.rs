@@ -40,7 +40,7 @@ use super::{ClientTag, InFlight};
 use bytes::Bytes;
 use quorate_api::{Failure, Message, Refused, Reply, Request, RequestId};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::Change;
+use quorate_strategies::conflict::{Change, Record};
 use quorate_strategies::handoff::Kept;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -282,7 +282,8 @@ impl Coordinator {
         {
             match (read.purpose(), read.result()) {
                 (Purpose::Handoff { to }, (key, found)) => {
-                    self.handoff.ended(ctx, to, &key, found.is_some());
+                    let bytes = found.map(|record| record.map_or(0, Record::encoded_len));
+                    self.handoff.ended(ctx, to, &key, bytes);
                     self.handoff.go_on(ctx);
                 }
                 (Purpose::HandBack, (key, found)) => {

@@ -10,7 +10,7 @@ use crate::{Effect, storage, summary};
 use bytes::Bytes;
 use quorate_api::{Message, Refused};
 use quorate_config::RECORD_BYTES;
-use quorate_strategies::conflict::{Content, Record, Sibling, Stamp};
+use quorate_strategies::conflict::{Record, Stamp};
 
 /// The most that may wait for the disk. A small change to a large record saves all of it again.
 const UNSAVED_BYTES: usize = 128 << 20;
@@ -36,9 +36,7 @@ pub(super) fn make_change(
     let made = match job {
         Job::Apply { change, context, attempt } => {
             let stamp = Stamp { attempt, ..ctx.stamp() };
-            let pruned = held.and_then(|held| without_expired(ctx, held));
-            let issued =
-                ctx.resolver.apply(pruned.as_ref().or(held), &change, context.as_deref(), stamp);
+            let issued = ctx.resolver.apply(held, &change, context.as_deref(), stamp);
             let issued = issued.map_err(|refusal| Refused::Resolver(refusal.to_string()));
             issued.and_then(|issued| {
                 token = Some(issued.token);
@@ -88,19 +86,6 @@ pub(super) fn make_change(
     save(ctx, latch, key, record, is_linearizable);
 }
 
-/// The record without siblings that have long expired, if it has some. No reader is shown them, so
-/// no writer would replace them. Its context still covers them.
-fn without_expired(ctx: &StepContext, record: &Record) -> Option<Record> {
-    let has_peers = ctx.settings.topology.members.len() > 1;
-    let past_ms = ctx.clock.past_us(ctx.now.wall_us, has_peers) / 1_000;
-    let stays =
-        |it: &&Sibling| it.content == Content::Tombstone || it.content.live_at(past_ms).is_some();
-    let siblings = record.siblings.iter().filter(stays);
-    let has_expired = siblings.clone().count() < record.siblings.len();
-    (has_expired && ctx.resolver.keeps_concurrent())
-        .then(|| Record { context: record.context.clone(), siblings: siblings.cloned().collect() })
-}
-
 /// Saves the new record of a key, with what the node keeps about it.
 fn save(
     ctx: &mut StepContext,
@@ -132,7 +117,10 @@ fn bounded(record: Record, most: usize) -> Result<Record, Refused> {
     if bytes <= most {
         return Ok(record);
     }
-    let why = format!("all values of the key together have {bytes} bytes; allowed: {most}");
+    let why = format!(
+        "all values of the key together, expired ones included, have {bytes} bytes; allowed: \
+         {most}. Write with the context of a read, or delete the key"
+    );
     Err(Refused::Resolver(why))
 }
 

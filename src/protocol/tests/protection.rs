@@ -158,3 +158,17 @@ fn reads_that_wait_for_a_silent_owner_after_their_reply_leave_room_for_others() 
         answer(cluster.call(1, get("k")));
     }
 }
+
+#[test]
+fn large_values_are_handed_off_a_few_at_a_time() {
+    let mut cluster = limited(settings(3, 3), Limits::default());
+    cluster.crash(NodeId(3));
+    cluster.run(1_000 * MS);
+    (0..30).for_each(|key| drop(token(cluster.call(1, huge(key.to_string(), None)))));
+    cluster.boot(NodeId(3), 101);
+    let (until_us, mut most) = (cluster.now_us + 5_000 * MS, 0);
+    while cluster.advance(until_us) {
+        most = most.max(cluster.node(1).in_flight().reads);
+    }
+    assert_eq!((most, cluster.counters(1).hints_done), (8, 30));
+}

@@ -33,7 +33,9 @@ impl Read {
         let Purpose::Handoff { to } = self.purpose else { return };
         let (target, sources) = handoff(ctx, &self.owners, to);
         if self.state == State::Asking {
-            self.quorum = sources.with(target);
+            // The coordinator of a write may be the only one that has it.
+            let own = self.owners.position(ctx.settings.id).map_or(Set::default(), Set::one);
+            self.quorum = sources.with(target.union(own));
             if self.is_answered(ctx) {
                 self.decide(ctx, id);
             }
