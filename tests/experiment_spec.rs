@@ -767,6 +767,8 @@ fn a_field_of_a_named_workload_leaves_the_others_as_they_are() {
     for plan in [set, axis] {
         assert_eq!(plan.unwrap().trials[0].workload, Workload { field_length: 7, ..named.clone() });
     }
+    let other = planned(GOOD, &["workload.base=c"], &[]).unwrap();
+    assert_eq!(other.trials[0].workload.name, "ycsb_c");
 }
 
 #[test]
@@ -774,16 +776,22 @@ fn an_axis_drops_no_setting_in_silence() {
     check(&[
         (
             "cluster: {engine: {lsm: {sync: never}}}\nmatrix: {engine: [lsm, hash]}",
-            "no trial would have `cluster.engine.lsm.sync`",
+            "trials would lack `cluster.engine.lsm.sync`",
         ),
         (
             "cluster: {strategies: {conflict: crdt}}\nmatrix: {strategies: [{handoff: none}]}",
-            "no trial would have `cluster.strategies.conflict`",
+            "trials would lack `cluster.strategies.conflict`",
         ),
         (
             "workload: {base: a, field_count: 1}\nmatrix: {workload: [a, b]}",
-            "no trial would have `workload.field_count`",
+            "trials would lack `workload.field_count`",
         ),
+        (
+            "cluster: {engine: {lsm: {sync: never}}}\nmatrix: {engine: [{lsm: {sync: never}}, hash]}",
+            "trials would lack `cluster.engine.lsm.sync`",
+        ),
+        ("matrix: {replication.r: [1, 3], quorum: [[2, 2]]}", "would run the same"),
+        ("matrix: {workload.record_count: [10, 99]}", "would run the same"),
         ("matrix: {workload.field_count: [1, 2], workload: [a, b]}", "allowed: before it"),
         ("matrix: {engine: [lsm, hash], engine.lsm.sync: [never]}", "is no setting of `hash`"),
     ]);
@@ -795,6 +803,7 @@ fn an_axis_drops_no_setting_in_silence() {
 fn what_a_run_could_not_tell_is_refused_before_it() {
     check(&[
         ("measure: [promises]\nexpect: read_your_writes", "with `load: {mode: closed"),
+        ("load: {rate: 900, shape: [{line: [[0, 0.1]]}]}\nexpect: read.p99.9 < 1s", "about 450"),
         ("expect: read.p99.9 < 100ms", "of about 500 operations in a trial; allowed: of 1000"),
         (
             "measure: [detection]\nfaults: [{kill: {node: 1, at_s: 1}}]\n\
@@ -802,4 +811,23 @@ fn what_a_run_could_not_tell_is_refused_before_it() {
             "`phases.measure_s` of 1800 or more",
         ),
     ]);
+}
+
+#[test]
+fn a_setting_takes_effect_or_is_refused_with_one_that_does() {
+    for (lines, setting) in [
+        ("matrix: {workload: [a, b]}", "workload.field_length=7"),
+        ("matrix: {load: [{rate: 1}, {rate: 2}]}", "load.rate=7"),
+        ("matrix: {rate: [1, 2]}", "load={rate: 7}"),
+    ] {
+        let message = planned(&with(lines), &[setting], &[]).unwrap_err().to_string();
+        let advice = message.rsplit_once("`--set ").unwrap().1.trim_end_matches('`');
+        planned(&with(lines), &[advice], &[]).unwrap();
+    }
+    let message = planned(GOOD, &["load.outstanding=7"], &[]).unwrap_err().to_string();
+    assert!(message.contains("`--set load.mode=closed`"), "{message}");
+    let text =
+        with("matrix: {load: [{rate: 1}]}\ntargets: [{kind: read, percentile: 9, below_ms: 1}]");
+    let plan = planned(&text, &["load.connections=2", "targets[0].below_ms=5"], &[]).unwrap();
+    assert_eq!((plan.trials[0].load.connections, plan.spec.targets[0].below_ms), (2, 5.0));
 }

@@ -155,13 +155,13 @@ fn deaths_that_are_unnoticed_at_the_end_keep_no_bound_on_detection() {
 }
 
 #[test]
-fn a_choice_that_falls_behind_does_not_win() {
+fn a_winner_that_falls_behind_says_so() {
     let lines = [
         "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 2}",
         "answer: {lowest: read.p50}\nmatrix: {quorum: [[1, 3], [2, 2]]}",
-        "faults: [{disk: {node: 3, bytes_per_s: 10000, at_s: 0}}]",
+        "faults: [{disk: {node: 3, bytes_per_s: 10000, at_s: 0}}]\nrepeats: 2",
     ];
-    ends(0, "R=2 W=2 is the only one of 2 choices that kept up", &lines);
+    ends(0, "But R=1 W=3 was saturated", &lines);
 }
 
 #[test]
@@ -182,7 +182,7 @@ fn a_simulated_disk_makes_only_those_wait_who_sync() {
         "disk: {commit: constant(10ms)}\nanswer: {lowest: write.p50}\nrepeats: 3",
         "matrix: {engine.lsm.sync: [always, never]}",
     ];
-    ends(0, "never has the lowest write p50", &lines);
+    ends(0, "The choices differ in durability: always or never.", &lines);
 }
 
 #[test]

@@ -44,15 +44,20 @@ impl Matrix {
 
     /// Where a field has its value from: its axis if the matrix has one, else the field itself.
     pub fn place(&self, field: &str) -> String {
-        let gives = |axis: &str| {
+        let gives = |axis: &str, values: &[Value]| {
             let path = path(axis);
-            let parts = if axis == "quorum" { vec!["r", "w"] } else { vec![""] };
+            let names = values.iter().filter_map(Value::as_object).flat_map(|map| map.keys());
+            let parts: Vec<String> = match axis {
+                "quorum" => vec!["r".into(), "w".into()],
+                "load" => names.map(|name| format!(".{name}")).collect(),
+                _ => vec![String::new()],
+            };
             parts.iter().any(|part| {
                 let rest = field.strip_prefix(&format!("{path}{part}"));
                 rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
             })
         };
-        let axis = self.0.iter().find(|(axis, _)| gives(axis));
+        let axis = self.0.iter().find(|(axis, values)| gives(axis, values));
         axis.map_or_else(|| field.to_string(), |(axis, _)| format!("matrix.{axis}"))
     }
 }
@@ -106,7 +111,7 @@ pub fn check_nothing_is_lost(
         let pointer = format!("/{}", field.replace('.', "/"));
         let is_lost = |inner: &String| {
             inner != "/base"
-                && values.iter().all(|value| value.pointer(inner).is_none())
+                && values.iter().any(|value| value.pointer(inner).is_none())
                 && is_set(source, base, &format!("{pointer}{inner}"))
         };
         // A field of a workload is one value.
@@ -114,8 +119,8 @@ pub fn check_nothing_is_lost(
         if let Some(lost) = replaced.into_iter().flat_map(pointers).find(is_lost) {
             let lost = format!("{field}{}", lost.replace('/', "."));
             let message = format!(
-                "replaces all of `{field}`, so no trial would have `{lost}`; allowed: that setting \
-                 in the values of the axis, or nowhere"
+                "replaces all of `{field}`, so trials would lack `{lost}`; allowed: settings in the \
+                 values of the axis alone"
             );
             return refuse(axis, message);
         }

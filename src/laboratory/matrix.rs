@@ -57,6 +57,14 @@ impl Planned {
         TIMEOUT_MS.min(self.cluster.timing.grace_ms())
     }
 
+    /// Whether two trials differ in their labels alone.
+    fn is_like(&self, other: &Planned) -> bool {
+        self.cluster == other.cluster
+            && (&self.workload, &self.load) == (&other.workload, &other.load)
+            && self.other_build.is_none()
+            && self.shares_cluster(other)
+    }
+
     /// Whether two trials may run on one cluster with one set of loaded records.
     ///
     /// R and W travel with each request, so they do not matter here.
@@ -212,21 +220,25 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
         resolve(source, resolved, &spec.matrix, labels)
     };
     let cells: Vec<Planned> = partial.into_iter().map(finish).collect::<Result<_, _>>()?;
-    let twice = cells
-        .iter()
-        .enumerate()
-        .find(|(at, one)| cells[..*at].iter().any(|other| other.cell == one.cell));
-    match twice {
-        None => Ok(cells),
-        Some((_, planned)) => {
-            let name = title(planned);
-            let message = format!(
+    for (at, one) in cells.iter().enumerate() {
+        let Some(other) = cells[..at].iter().find(|it| it.cell == one.cell || it.is_like(one))
+        else {
+            continue;
+        };
+        let (name, other_name) = (title(one), title(other));
+        let message = match other.cell == one.cell {
+            true => format!(
                 "two trials are both {name}; allowed: values that differ, and a `name` of its own \
                  for each workload"
-            );
-            Err(source.error("matrix", message))
-        }
+            ),
+            false => format!(
+                "{other_name} and {name} would run the same; allowed: axes that change something, \
+                 and that no other field overrules"
+            ),
+        };
+        return Err(source.error("matrix", message));
     }
+    Ok(cells)
 }
 
 /// `ycsb_a R=1 W=3 strategies.conflict=lww, open loop at 3000/s`.

@@ -1,8 +1,9 @@
 //! From a file and the command line's `--set` to a [`Spec`], with errors that say file, line and
 //! field.
 
+use super::axes;
 use super::error::SpecError;
-use super::spec::{ClusterSpec, Load, Phases, Spec};
+use super::spec::{ClusterSpec, Load, LoadMode, Phases, Spec};
 pub use quorate_schema::unknown;
 use quorate_schema::yaml::{self, Malformed, place};
 use quorate_workloads::Workload;
@@ -86,7 +87,7 @@ impl Source {
         // An axis has dots in its name: `matrix.strategies.conflict` is one key of `matrix`.
         let steps: Vec<&str> = match path.split_once("matrix.") {
             Some(("", axis)) => vec!["matrix", axis],
-            _ => path.split('.').collect(),
+            _ => path.split(['.', '[', ']']).filter(|step| !step.is_empty()).collect(),
         };
         self.spell_out_workload(spec, &steps).map_err(refused)?;
         set(spec, &steps, new.clone());
@@ -97,12 +98,13 @@ impl Source {
         })
     }
 
-    /// Replaces the name of a workload by its fields if the path leads to one of them. So the
+    /// Replaces the name of a workload by a map if the path leads to one of its fields. So the
     /// others stay as they are.
     pub fn spell_out_workload(&self, spec: &mut Value, steps: &[&str]) -> Result<(), String> {
         if let (["workload", _, ..], Some(name)) = (steps, spec["workload"].as_str()) {
             let workload = Workload::load_from(self.folder(), name).map_err(|e| e.to_string())?;
-            spec["workload"] = json!(workload);
+            let is_built_in = Workload::named(name).is_ok_and(|named| named == workload);
+            spec["workload"] = if is_built_in { json!({"base": name}) } else { json!(workload) };
         }
         Ok(())
     }
@@ -158,28 +160,51 @@ pub fn path_of(field: &str) -> Option<String> {
     None
 }
 
-/// Refuses a setting that the matrix gives another value in every trial.
+/// Refuses a setting that no trial would have.
 fn overruled(spec: &Spec, setting: &str) -> Result<(), SpecError> {
-    let (path, value) = setting.split_once('=').unwrap_or((setting, ""));
-    let axis = spec.matrix.place(path);
-    if axis == path || path.starts_with("matrix") {
-        return Ok(());
+    let refuse = |message: String| {
+        let (file, field) = (format!("--set {setting}"), String::new());
+        Err(SpecError { file, line: None, field, message })
+    };
+    let (path, text) = setting.split_once('=').unwrap_or((setting, ""));
+    let value: Value = yaml::read(text).unwrap_or_default();
+    let fields = value.as_object().into_iter().flatten();
+    let fields = fields.map(|(name, value)| (format!("{path}.{name}"), value.to_string()));
+    for (field, value) in [(path.to_string(), text.to_string())].into_iter().chain(fields) {
+        let axis = spec.matrix.place(&field);
+        let instead = match axis.strip_prefix("matrix.").filter(|_| !path.starts_with("matrix")) {
+            Some("quorum") => "quorum=[[R,W]]".to_string(),
+            Some("load") => format!("load=[{{{}: {value}}}]", field.trim_start_matches("load.")),
+            Some(name) if axes::path(name) == field => format!("{name}=[{value}]"),
+            Some(_) => format!("{}=[{value}]", field.trim_start_matches("cluster.")),
+            None => {
+                let needs = [("load.rate", LoadMode::Open), ("load.outstanding", LoadMode::Closed)];
+                let is_fixed = spec.matrix.place("load.mode") == "load.mode";
+                let mut needs = needs.into_iter().filter(|it| is_fixed && it.1 != spec.load.mode);
+                let Some((_, mode)) = needs.find(|(name, _)| *name == field) else { continue };
+                let mode = json!(mode).to_string().replace('"', "");
+                return refuse(format!(
+                    "this load has none; allowed: with `--set load.mode={mode}`"
+                ));
+            }
+        };
+        return refuse(format!(
+            "`{axis}` sets this in every trial; allowed: `--set matrix.{instead}`"
+        ));
     }
-    let value = if axis.ends_with("quorum") { "[R,W]" } else { value };
-    Err(SpecError {
-        file: format!("--set {setting}"),
-        line: None,
-        field: String::new(),
-        message: format!("`{axis}` sets this in every trial; allowed: `--set {axis}=[{value}]`"),
-    })
+    Ok(())
 }
 
-/// Puts `new` at the end of a path of map keys; creates maps that are missing on the way.
+/// Puts `new` at the end of a path of map keys and places in lists; creates maps that are missing
+/// on the way.
 pub fn set(target: &mut Value, steps: &[&str], new: Value) {
     let Some((step, rest)) = steps.split_first() else {
         *target = new;
         return;
     };
+    if let Some(item) = step.parse::<usize>().ok().and_then(|place| target.get_mut(place)) {
+        return set(item, rest, new);
+    }
     if !target.is_object() {
         *target = Value::Object(Default::default());
     }

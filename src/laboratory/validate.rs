@@ -1,15 +1,18 @@
 //! What holds for a specification. Limits of single fields come from its schema; here is what fits
 //! together.
 
+mod answer;
+
+pub use answer::has_kind;
+
 use super::axes::Matrix;
 use super::error::SpecError;
 use super::parse::{Source, unknown};
 use super::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
 use crate::faults;
 use crate::faults::target::Node;
-use crate::report::answer::{Condition, Figure, KINDS, figures};
-use crate::report::measure::{MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, SESSIONS};
-use crate::report::trial::{BACKEND_LABEL, SIMULATION, TARGET_LABEL, Target};
+use crate::report::answer::KINDS;
+use crate::report::trial::{BACKEND_LABEL, SIMULATION, TARGET_LABEL};
 use crate::target::Targets;
 use quorate_config::ReadFanout;
 use quorate_schema::{OutOfRange, check};
@@ -65,155 +68,7 @@ pub fn cell(
     for index in 0..spec.measure.len() {
         check_measure(source, index, spec, workload)?;
     }
-    answer(source, spec, workload)
-}
-
-fn answer(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
-    for (index, Target { kind, percentile, .. }) in spec.targets.iter().enumerate() {
-        let field = format!("targets[{index}].percentile");
-        has_samples(source, spec, workload, &field, (kind, *percentile))?;
-    }
-    if let Some(wanted) = &spec.answer {
-        let place = |field: &str| format!("answer.{field}");
-        let goal = wanted.goal();
-        let goal = goal.map_err(|refused| source.error(&place(refused.field), refused.message))?;
-        freshness(source, spec, &place("where"), &goal.conditions)?;
-        rare_mistakes(source, spec, &place("where"), &goal.conditions)?;
-        for (field, figure) in goal.figures() {
-            is_measured(source, spec, workload, (&place(field), figure))?;
-        }
-    }
-    if let Some(expected) = &spec.expect {
-        let conditions = expected.parse().map_err(|message| source.error("expect", message))?;
-        freshness(source, spec, "expect", &conditions)?;
-        rare_mistakes(source, spec, "expect", &conditions)?;
-        let has_targets = !conditions.contains(&Condition::Targets) || !spec.targets.is_empty();
-        require(source, "expect", &"`targets`", has_targets, "where the file has `targets`")?;
-        for figure in figures(&conditions) {
-            is_measured(source, spec, workload, ("expect", figure))?;
-        }
-    }
-    Ok(())
-}
-
-/// R + W > N says that reads are fresh only while nothing goes wrong.
-fn freshness(
-    source: &Source,
-    spec: &Spec,
-    field: &str,
-    conditions: &[Condition],
-) -> Result<(), SpecError> {
-    let has_levels = Kind::ALL.iter().any(|kind| spec.load.levels.of(*kind).is_some());
-    let follows = spec.faults.is_empty() && !spec.cluster.replication.sloppy && !has_levels;
-    let is_known = follows || spec.measure.iter().any(|kind| kind.judges_reads());
-    let found = "`fresh` beside faults, `sloppy` or `load.levels`, where R + W > N is no proof";
-    let holds = is_known || !conditions.contains(&Condition::Fresh);
-    require(source, field, &found, holds, "with `measure: [staleness]`")
-}
-
-/// A percentile of the far tail is unknown while a trial has no operation beyond it.
-fn has_samples(
-    source: &Source,
-    spec: &Spec,
-    workload: &Workload,
-    field: &str,
-    (kind, percentile): (&str, f64),
-) -> Result<(), SpecError> {
-    let rate = spec.load.rate.filter(|_| spec.load.mode == LoadMode::Open).unwrap_or(f64::INFINITY);
-    let found = (rate * spec.phases.measure_s * share(workload, kind)).round();
-    let needed = (100.0 / (100.0 - percentile)).round();
-    let is_too_few = percentile > 99.0 && needed.is_finite() && found > 0.0 && found < needed;
-    let found = format!("p{percentile} of about {found} operations in a trial");
-    let allowed = format!("of {needed} or more; raise `phases.measure_s`");
-    require(source, field, &found, !is_too_few, &allowed)
-}
-
-/// A run without a mistake shows a limit only if it had time for three (the rule of three).
-fn rare_mistakes(
-    source: &Source,
-    spec: &Spec,
-    field: &str,
-    conditions: &[Condition],
-) -> Result<(), SpecError> {
-    let nodes = f64::from(spec.cluster.nodes);
-    let peer_hours_per_s = f64::from(spec.repeats) * nodes * (nodes - 1.0) / 3_600.0;
-    for condition in conditions {
-        let Condition::Limit(limit) = condition else { continue };
-        if limit.figure == Figure::Measure(MISTAKES_PER_PEER_HOUR) && limit.value > 0.0 {
-            let needed_s = (3.0 / (limit.value * peer_hours_per_s)).ceil();
-            let found = "trials that are too short to show so rare mistakes";
-            let allowed = format!("`phases.measure_s` of {needed_s} or more, or more `repeats`");
-            require(source, field, &found, spec.phases.measure_s >= needed_s, &allowed)?;
-        }
-    }
-    Ok(())
-}
-
-/// Only what is measured can be asked for.
-fn is_measured(
-    source: &Source,
-    spec: &Spec,
-    workload: &Workload,
-    (field, figure): (&str, &Figure),
-) -> Result<(), SpecError> {
-    let missing = match figure {
-        Figure::Latency { kind, .. } if !has_kind(workload, &spec.load, kind) => {
-            format!("{} has no operations of the kind `{kind}`", workload.name)
-        }
-        Figure::Latency { kind, percentile } => {
-            return has_samples(source, spec, workload, field, (kind, *percentile));
-        }
-        Figure::Measure(it) if SESSIONS.contains(it) && spec.load.mode == LoadMode::Open => {
-            "clients of an open loop do not come back, so nothing puts a promise to them to the \
-             test; allowed: with `load: {mode: closed, outstanding: 8}`"
-                .to_string()
-        }
-        Figure::Rate | Figure::Failed if spec.load.mode == LoadMode::Idle => {
-            "there is no load; allowed: figures of what is measured besides".to_string()
-        }
-        Figure::Cpu | Figure::Memory if spec.backend == Backend::Simulation => {
-            "simulated nodes cost no processor time and no memory of their own; allowed: \
-                 latencies, `rate`, `failed` and what `measure` names"
-                .to_string()
-        }
-        Figure::Measure(quantity) if *quantity == MOVING_TIME_S => {
-            if spec.faults.iter().any(Fault::moves_data) {
-                return Ok(());
-            }
-            "no data moves; allowed: with `join`, `leave` or a `kill` that `loses_disk` under \
-             `faults`"
-                .to_string()
-        }
-        Figure::Measure(quantity) => {
-            let kind = MeasureKind::of(quantity);
-            let tells = |it: &MeasureKind| {
-                *it == kind || (kind == MeasureKind::Staleness && it.judges_reads())
-            };
-            if spec.measure.iter().any(tells) {
-                return Ok(());
-            }
-            let kind = serde_json::to_value(kind).unwrap_or_default();
-            let kind = kind.as_str().unwrap_or_default();
-            format!("`{}` is not measured; allowed: with `measure: [{kind}]`", quantity.name)
-        }
-        _ => return Ok(()),
-    };
-    Err(source.error(field, missing))
-}
-
-pub fn has_kind(workload: &Workload, load: &Load, kind: &str) -> bool {
-    load.mode != LoadMode::Idle && share(workload, kind) > 0.0
-}
-
-fn share(workload: &Workload, kind: &str) -> f64 {
-    workload.share(|all| match kind {
-        "read" => all.read,
-        "update" => all.update,
-        "insert" => all.insert,
-        "read_modify_write" => all.read_modify_write,
-        "delete" => all.delete,
-        _ => all.update + all.insert + all.read_modify_write + all.delete,
-    })
+    answer::check(source, spec, workload)
 }
 
 fn require(

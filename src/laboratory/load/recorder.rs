@@ -94,6 +94,8 @@ pub struct Recorder {
     in_flight: [u64; 4],
     /// For how long operations were in flight during each quarter, all together.
     waited_ns: [u64; 4],
+    /// Operations that were due in each quarter.
+    due: [u64; 4],
 }
 
 struct KindRecord {
@@ -126,6 +128,7 @@ impl Recorder {
             ended: None,
             in_flight: [0; 4],
             waited_ns: [0; 4],
+            due: [0; 4],
         }
     }
 
@@ -163,6 +166,7 @@ impl Recorder {
             let at_ns = self.warm_up_ns + quarter as u64 * quarter_ns;
             let (from_ns, until_ns) = (done.intended_ns, done.answered_ns);
             self.in_flight[quarter] += u64::from(from_ns < at_ns && at_ns <= until_ns);
+            self.due[quarter] += u64::from((at_ns..at_ns + quarter_ns).contains(&from_ns));
             self.waited_ns[quarter] +=
                 until_ns.min(at_ns + quarter_ns).saturating_sub(from_ns.max(at_ns));
         }
@@ -243,16 +247,19 @@ impl Recorder {
 
     /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
     /// grow, and nothing fails.
-    fn is_behind(&self, due: u64, measured_ns: u64) -> bool {
+    fn is_behind(&self, due: u64) -> bool {
         let errors = self.kinds.values().map(|it| it.outcomes.failed + it.outcomes.unknown);
         let missing = due.saturating_sub(self.answered);
         let [first, early, _, late] = self.in_flight;
         let last = first + missing;
         let is_clearly_above = |before: u64| last > before + 3 * before.isqrt() + 3;
-        // Group commits make a sawtooth of single instants, so the means of the quarters count.
-        let rises = self.waited_ns.windows(2).all(|it| it[0] + measured_ns / 4 < it[1]);
+        // Group commits make a sawtooth of single instants, and a rising load has more in flight.
+        // So what counts is the mean wait of an operation in each quarter.
+        let wait_ns = [0, 1, 2, 3].map(|at| self.waited_ns[at] / self.due[at].max(1));
+        let rises = wait_ns.windows(2).all(|it| it[0] + it[0] / 20 < it[1]);
         let is_steady = rises && is_clearly_above(early);
-        let grows = is_steady || is_clearly_above(late) || missing > due / 10 + 3;
+        let is_level = wait_ns[2].abs_diff(wait_ns[3]) < wait_ns[2] / 10;
+        let grows = is_steady || is_clearly_above(late) || missing > due / 10 + 3 && !is_level;
         missing > due / KEPT_UP && (grows || errors.sum::<u64>() > due / KEPT_UP)
     }
 
@@ -261,7 +268,7 @@ impl Recorder {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
-        let behind = self.is_behind(paced.due, measured_ns);
+        let behind = self.is_behind(paced.due);
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
             kind: kind.name().to_string(),
             outcomes: record.outcomes,
@@ -596,10 +603,22 @@ mod tests {
 
     #[test]
     fn a_slow_network_is_no_backlog() {
+        for slow in [80 * MS, 150 * MS] {
+            let mut recorder = Recorder::new(0);
+            for due in (0..1_000).map(|ms| ms * MS) {
+                let delay = if due < 300 * MS { MS } else { slow };
+                recorder.record(&done(Kind::Read, due, due, due + delay), ACKNOWLEDGED, NS_PER_S);
+            }
+            let paced = PacerStats { due: 1_000, ..PacerStats::default() };
+            assert!(!recorder.measured(NS_PER_S, paced, true).saturated, "{slow}");
+        }
+    }
+
+    #[test]
+    fn a_rising_load_is_no_backlog() {
         let mut recorder = Recorder::new(0);
-        for due in (0..1_000).map(|ms| ms * MS) {
-            let delay = if due < 300 * MS { MS } else { 80 * MS };
-            recorder.record(&done(Kind::Read, due, due, due + delay), ACKNOWLEDGED, NS_PER_S);
+        for due in (0..1_000u64).map(|number| (number * 1_000_000_000_000_000).isqrt()) {
+            recorder.record(&done(Kind::Read, due, due, due + 30 * MS), ACKNOWLEDGED, NS_PER_S);
         }
         let paced = PacerStats { due: 1_000, ..PacerStats::default() };
         assert!(!recorder.measured(NS_PER_S, paced, true).saturated);

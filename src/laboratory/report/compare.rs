@@ -59,8 +59,8 @@ pub struct Difference {
     pub cells: usize,
     /// Cells of the earlier run that the later one lacks.
     pub missing: usize,
-    /// Cells that had a calm trial in the earlier run, and have none in the later one.
-    pub disturbed: usize,
+    /// Cells that lack a calm trial in the earlier run alone, and in the later one alone.
+    pub disturbed: [usize; 2],
     pub lines: Vec<Line>,
     /// Circumstances that differ.
     pub notes: Vec<String>,
@@ -127,8 +127,9 @@ impl Guard {
             }
         };
         let is_timed = matches!(self.figure, Figure::Latency { .. } | Figure::Rate | Figure::Cpu);
-        if fails && is_timed && difference.disturbed > 0 {
-            let advice = "some cell of the later run has no calm trial; measure it again";
+        if is_timed && difference.disturbed[usize::from(fails)] > 0 {
+            let run = if fails { "later" } else { "earlier" };
+            let advice = format!("some cell of the {run} run has no calm trial; measure it again");
             return Err(format!("{name} went from {before} to {after}, but {advice}"));
         }
         if !fails && (difference.missing > 0 || line.is_missing) {
@@ -202,7 +203,8 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         }
     });
     let is_calm = |group: &Group<'_>| group.disturbed < group.all.len();
-    let disturbed = pairs.iter().filter(|(old, new)| is_calm(old) && !is_calm(new)).count();
+    let disturbed = [(false, true), (true, false)]
+        .map(|which| pairs.iter().filter(|it| (is_calm(it.0), is_calm(it.1)) == which).count());
     let mut notes = notes(before, after);
     if pairs.len() > 1 {
         let cells = pairs.len();
@@ -521,6 +523,8 @@ mod tests {
         assert_eq!(fails("cpu_us_per_op > 1.1x", &runs), Ok(true));
         runs[1].trials.iter_mut().for_each(|it| it.disturbed = vec!["a busy core".into()]);
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("no calm trial"));
+        runs.reverse();
+        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("earlier run"));
     }
 
     #[test]

@@ -108,7 +108,8 @@ quantities! {
     WRITE_AMPLIFICATION: "write_amplification", "bytes by byte",
         "bytes that flushes and compactions wrote to tables, per byte that was flushed";
     SPACE_AMPLIFICATION: "space_amplification", "entries by record",
-        "entries in the tables of all nodes, per record and replica; sampled once a second";
+        "entries in the tables of all nodes, per record and replica; sampled once a second; \
+         missing below 1, and where the workload inserts or deletes";
     FALSE_POSITIVE_SHARE: "reads_in_vain_share", "share",
         "tables that were read because of a false positive of their filter, as a share of the \
          tables that did not hold the key";

@@ -467,3 +467,10 @@ pub struct Provenance {
     /// `always`, `interval 100 ms`, `never`: what an acknowledged write means on one node.
     pub durability: String,
 }
+
+impl Provenance {
+    /// Whether the trials differ in when they synchronise.
+    pub fn syncs_differ(&self) -> bool {
+        self.durability.contains(" or ")
+    }
+}

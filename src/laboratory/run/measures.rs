@@ -114,13 +114,14 @@ fn storage(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     let false_positives = grown("bloom_false_positives");
     let copies = (planned.records * planned.cluster.replication.n as u64) as f64;
     let space: Vec<f64> = seen.table_entries.iter().map(|entries| entries / copies).collect();
+    // Inserts and deletes change the number of records. Below 1, many are still in memtables.
+    let is_known = planned.workload.share(|it| it.insert + it.delete) == 0.0;
     let stalls = engine_gauges(seen.gauges, "longest_stall_seconds");
     let stalls: Vec<f64> = stalls.map(|seconds| seconds * 1e3).collect();
     let worst = stalls.iter().copied().reduce(f64::max);
     [
         WRITE_AMPLIFICATION.ratio(written, flushed as u64),
-        // Below 1, records are still in the memtables, which are not counted.
-        SPACE_AMPLIFICATION.mean(&space).filter(|it| it.value >= 1.0),
+        SPACE_AMPLIFICATION.mean(&space).filter(|it| is_known && it.value >= 1.0),
         FALSE_POSITIVE_SHARE
             .ratio(false_positives, (false_positives + grown("bloom_negatives")) as u64),
         worst.map(|worst| LONGEST_STALL_MS.of(worst, stalls.len() as u64)),

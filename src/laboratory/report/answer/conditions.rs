@@ -36,9 +36,6 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         let why = if sums { ", since R + W is not above N" } else { "" };
         return format!("reads can be stale{why}{seen}");
     }
-    if limit.figure == Figure::Behind {
-        return "saturated: the offered rate was not reached".to_string();
-    }
     if trials.iter().any(|trial| limit.figure.lacks_deaths(trial)) {
         return "some deaths were not detected while they lasted".to_string();
     }
@@ -80,7 +77,6 @@ pub(super) fn clauses(found: &Findings<'_>) -> String {
         Condition::Fresh => Some("kept every read fresh".to_string()),
         Condition::Limit(limit) => {
             Some(match (&limit.figure, limit.is_promise() && limit.value == 0.0) {
-                (Figure::Behind, _) => "kept up with the load".to_string(),
                 (Figure::Failed, true) => "failed no operation".to_string(),
                 (Figure::Measure(it), true) if *it == crate::report::measure::STALE_READS_SHARE => {
                     "never read stale data".to_string()

@@ -151,7 +151,11 @@ pub const RATE_PRECISION: f64 = 1.1;
 
 /// Answers the question of a run from its trials alone.
 pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
-    let answer = best_choice(info, trials).held_against(expect::unmet(info, trials));
+    let mut answer = best_choice(info, trials).held_against(expect::unmet(info, trials));
+    if answer.outcome == Outcome::Best && info.provenance.syncs_differ() {
+        let differs = format!("The choices differ in durability: {}.", info.provenance.durability);
+        answer.sure = format!("{} {differs}", answer.sure).trim().to_string();
+    }
     if info.interrupted { answer.so_far() } else { answer }
 }
 
@@ -247,7 +251,7 @@ fn caveats(row: &Row, goal: &Goal) -> String {
     if is_of_rates(goal) && !row.kept_up {
         text += &format!(" {name} served that only under overload: offer lower rates, too.");
     } else if !row.kept_up {
-        text += &format!(" But {name} was saturated: the offered rate was not reached.");
+        text += &format!(" But {name} was saturated: it did not reach the offered rate.");
     }
     text
 }
@@ -381,7 +385,7 @@ pub(super) fn failures_at(
         let values: Vec<f64> = trials.iter().filter_map(|trial| limit.seen(trial)).collect();
         let fails = match limit.figure.middle(&values) {
             Some(middle) if !limit.is_promise() => {
-                !limit.allows(middle) || 2 * missed > trials.len()
+                !limit.allows(middle) || !limit.figure.is_rare() && 2 * missed > trials.len()
             }
             _ => missed > 0,
         };

@@ -23,8 +23,6 @@ pub enum Figure {
     Failed,
     /// The same of the kind that fails most. Rare writes can all fail beside many reads.
     FailedOfKind,
-    /// 1 if the store fell behind the offered rate while nothing disturbed it, else 0.
-    Behind,
     /// How many copies a read has in common with the last write before it: R + W − N. None where a
     /// stale read was seen all the same.
     Overlap,
@@ -103,7 +101,6 @@ impl Figure {
                     outcomes.map(|it| ((it.failed + it.unknown) as f64, it.acknowledged as f64));
                 counts.map(|(lost, done)| lost / (lost + done)).reduce(f64::max)?
             }
-            Figure::Behind => f64::from(u8::from(trial.saturated && trial.disturbed.is_empty())),
             Figure::Overlap if stale_reads(trial) > 0.0 => 0.0,
             Figure::Overlap => {
                 let cell = &trial.cell;
@@ -120,8 +117,12 @@ impl Figure {
     /// What several trials had together. The median would hide events that most of them lack.
     pub fn middle(&self, values: &[f64]) -> Option<f64> {
         let mean = || values.iter().sum::<f64>() / values.len() as f64;
-        let is_rare = *self == Figure::Measure(MISTAKES_PER_PEER_HOUR) && !values.is_empty();
-        is_rare.then(mean).or_else(|| number::median(values))
+        (self.is_rare() && !values.is_empty()).then(mean).or_else(|| number::median(values))
+    }
+
+    /// Whether it is a rate of events of which a trial has few.
+    pub fn is_rare(&self) -> bool {
+        *self == Figure::Measure(MISTAKES_PER_PEER_HOUR)
     }
 
     /// Whether it is a time of detection, and the slowest samples are missing.
@@ -141,7 +142,6 @@ impl Figure {
             Figure::Memory => "memory".to_string(),
             Figure::Failed => "failed operations".to_string(),
             Figure::FailedOfKind => "failed operations of one kind".to_string(),
-            Figure::Behind => "saturation".to_string(),
             Figure::Overlap => "fresh copies".to_string(),
             Figure::Measure(quantity) => quantity.of(0.0, 0).words(),
         }
@@ -177,7 +177,7 @@ impl Figure {
             Figure::Rate => format!("{} operations/s", number::count(value)),
             Figure::Cpu => format!("{} µs", number::significant(round(value, 3))),
             Figure::Memory => format!("{} MiB", number::grouped(value)),
-            Figure::Overlap | Figure::Behind => number::grouped(value),
+            Figure::Overlap => number::grouped(value),
             Figure::Failed | Figure::FailedOfKind => share(value),
             Figure::Measure(quantity) if quantity.unit == "share" => share(value),
             Figure::Measure(quantity) => {

@@ -3,7 +3,6 @@
 use super::choices::{Choice, Table};
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
-use crate::report::capacity::is_kept;
 use crate::report::group::deciding;
 use crate::report::measure::UNDETECTED_DEATHS;
 use crate::report::trial::{Mode, Trial};
@@ -13,9 +12,6 @@ pub(super) const MOST_FAILED: f64 = 0.01;
 
 pub(super) fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
     let mut all = Vec::from_iter(rewards_failures(goal, trials).then(|| serves(table)).flatten());
-    if matches!(goal.figure, Figure::Latency { .. } | Figure::Cpu | Figure::Memory) {
-        all.extend(keeps_up(table));
-    }
     if trials.iter().any(|trial| goal.figure.lacks_deaths(trial)) {
         let (figure, relation) = (Figure::Measure(UNDETECTED_DEATHS), Relation::Equal);
         all.push(Condition::Limit(Limit { figure, relation, value: 0.0 }));
@@ -34,7 +30,7 @@ fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
                 || it.name.ends_with("_per_operation")
                 || it.unit == "ms"
         }
-        Figure::Failed | Figure::FailedOfKind | Figure::Overlap | Figure::Behind => false,
+        Figure::Failed | Figure::FailedOfKind | Figure::Overlap => false,
     };
     rewards && goal.figures().all(|(_, figure)| *figure != Figure::Failed)
 }
@@ -55,12 +51,4 @@ fn serves(table: &Table<'_>) -> Option<Condition> {
     let limits = [Figure::FailedOfKind, Figure::Failed].map(ruling_out);
     let (out, limit) = limits.into_iter().max_by_key(|(out, _)| *out)?;
     (out > 0).then_some(Condition::Limit(limit))
-}
-
-/// A choice that falls behind the offered rate is no answer, if another one keeps up.
-fn keeps_up(table: &Table<'_>) -> Option<Condition> {
-    let limit = Limit { figure: Figure::Behind, relation: Relation::Below, value: 0.5 };
-    let keeps = |choice: &&Choice<'_>| choice.at.iter().all(|at| is_kept(at, |it| limit.holds(it)));
-    let keeping = table.choices.iter().filter(keeps).count();
-    (1..table.choices.len()).contains(&keeping).then_some(Condition::Limit(limit))
 }

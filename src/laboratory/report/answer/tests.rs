@@ -309,6 +309,9 @@ fn mistakes_that_most_trials_lack_still_count() {
     }
     let found = asked("{where: 'mistakes_per_peer_hour < 1'}", &trials);
     assert!(found.ruled_out()[0].contains("4.8/h"), "{found:?}");
+    trials.retain(|trial| trial.cell.repeat <= 3);
+    let found = asked("{where: 'mistakes_per_peer_hour < 9'}", &trials);
+    assert!(found.ruled_out().is_empty(), "the mean is 8: {found:?}");
 }
 
 #[test]

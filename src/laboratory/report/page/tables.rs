@@ -205,7 +205,8 @@ pub fn fairness(run: &Run) -> Vec<Fact> {
             "The nodes talk over its loopback: a real network adds a round trip wherever a request \
              waits for another node",
         ));
-        facts.push(fact("Sync to disk", provenance.durability.clone(), ""));
+        let mind = if provenance.syncs_differ() { "Not equal for all choices" } else { "" };
+        facts.push(fact("Sync to disk", provenance.durability.clone(), mind));
     }
     let lengths: Vec<f64> = run.trials.iter().map(|trial| trial.measured_s).collect();
     let length_s = number::median(&lengths).unwrap_or_default();
