@@ -31,7 +31,7 @@ impl Coordinator {
         let has_left = !handoff::is_member(ctx, node);
         for key in keys {
             if has_left {
-                self.handoff.ended(ctx, node, &key, Some(0));
+                self.handoff.ended(ctx, node, &key, true);
             } else if !self.read_for(ctx, &key, Purpose::Handoff { to: node }, None) {
                 self.handoff.skipped(ctx, node, &key);
             }

@@ -8,8 +8,8 @@
 //! ```
 //!
 //! A hint has no value: the owners that took the write have it. So a hint takes little space, many
-//! writes of one key leave one, and an old value cannot come back with it. An owner that refuses or
-//! is slow is left out, as long as so many others answer that one has every acknowledged write.
+//! writes of one key leave one, and an old value cannot come back with it. If another owner refuses
+//! or hangs, the node is repaired from the rest, but the hint stays.
 //!
 //! # Caveats
 //!
@@ -200,7 +200,7 @@ impl Handoff {
         Some((pass.node, keys))
     }
 
-    /// A key cannot be repaired now, because too few of its owners are up. Others may be.
+    /// The hint of a key stays, because too few of its owners answer. Those of others may.
     pub fn skipped(&mut self, ctx: &StepContext, node: NodeId, key: &[u8]) {
         self.repairing.remove(&storage::hint_key(node, &ctx.routing.storage_key(key)));
         if let Some(pass) = &mut self.present {
@@ -216,16 +216,13 @@ impl Handoff {
         self.pauses.insert(node, (self.now_us + pause_us - jitter_us, next_us));
     }
 
-    /// The repair of a key has ended. `repaired`: the size of the record that the node holds now.
-    pub fn ended(
-        &mut self,
-        ctx: &mut StepContext,
-        node: NodeId,
-        key: &[u8],
-        repaired: Option<usize>,
-    ) {
-        self.largest_bytes = self.largest_bytes.max(repaired.unwrap_or(0));
-        let is_done = repaired.is_some();
+    /// A repair has read a record of this size.
+    pub fn saw(&mut self, bytes: usize) {
+        self.largest_bytes = self.largest_bytes.max(bytes);
+    }
+
+    /// The repair of a key has ended. `is_done`: the node holds what all live owners hold.
+    pub fn ended(&mut self, ctx: &mut StepContext, node: NodeId, key: &[u8], is_done: bool) {
         let hint = storage::hint_key(node, &ctx.routing.storage_key(key));
         let is_last = self.repairing.remove(&hint).unwrap_or(false);
         if is_done {

@@ -282,8 +282,11 @@ impl Coordinator {
         {
             match (read.purpose(), read.result()) {
                 (Purpose::Handoff { to }, (key, found)) => {
-                    let bytes = found.map(|record| record.map_or(0, Record::encoded_len));
-                    self.handoff.ended(ctx, to, &key, bytes);
+                    self.handoff.saw(found.flatten().map_or(0, Record::encoded_len));
+                    match read.has_left_out() {
+                        true => self.handoff.skipped(ctx, to, &key),
+                        false => self.handoff.ended(ctx, to, &key, found.is_some()),
+                    }
                     self.handoff.go_on(ctx);
                 }
                 (Purpose::HandBack, (key, found)) => {

@@ -153,6 +153,10 @@ impl Read {
             return self.resume_at_us;
         }
         self.hedge_at_us = ctx.now.mono_us + u64::from(ctx.settings.timing.hedge_ms) * 1_000;
+        if matches!(self.purpose, Purpose::Handoff { .. }) {
+            // All are asked at once, and distant ones are worth waiting for.
+            self.hedge_at_us = ctx.now.mono_us.midpoint(self.deadline_us);
+        }
         let asks_all = ctx.settings.replication.read_fanout == ReadFanout::All
             || self.purpose == Purpose::HandBack;
         while (asks_all || !self.quorum.is_met(self.asked)) && self.ask_another(ctx, id) {}

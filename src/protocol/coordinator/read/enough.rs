@@ -33,9 +33,7 @@ impl Read {
         let Purpose::Handoff { to } = self.purpose else { return };
         let (target, sources) = handoff(ctx, &self.owners, to);
         if self.state == State::Asking {
-            // The coordinator of a write may be the only one that has it.
-            let own = self.owners.position(ctx.settings.id).map_or(Set::default(), Set::one);
-            self.quorum = sources.with(target.union(own));
+            self.quorum = sources.with(target);
             if self.is_answered(ctx) {
                 self.decide(ctx, id);
             }
@@ -43,6 +41,11 @@ impl Read {
             self.quorum = Quorum::each_of(target);
             self.finish_if_repaired(ctx);
         }
+    }
+
+    /// Whether it has ended without an owner that was asked. That one alone may have a write.
+    pub fn has_left_out(&self) -> bool {
+        self.state == State::Finished && self.answered != self.asked
     }
 
     /// Only stand-ins have answered, and nobody else is left.
