@@ -787,7 +787,8 @@ fn an_axis_drops_no_setting_in_silence() {
             "trials would lack `workload.field_count`",
         ),
         (
-            "cluster: {engine: {lsm: {sync: never}}}\nmatrix: {engine: [{lsm: {sync: never}}, hash]}",
+            "cluster: {engine: {lsm: {sync: never}}}\n\
+             matrix: {engine: [{lsm: {sync: never}}, hash]}",
             "trials would lack `cluster.engine.lsm.sync`",
         ),
         ("matrix: {replication.r: [1, 3], quorum: [[2, 2]]}", "would run the same"),

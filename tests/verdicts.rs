@@ -161,7 +161,7 @@ fn a_winner_that_falls_behind_says_so() {
         "answer: {lowest: read.p50}\nmatrix: {quorum: [[1, 3], [2, 2]]}",
         "faults: [{disk: {node: 3, bytes_per_s: 10000, at_s: 0}}]\nrepeats: 2",
     ];
-    ends(0, "But R=1 W=3 was saturated", &lines);
+    ends(0, "But R=1 W=3 did not reach the offered rate", &lines);
 }
 
 #[test]

@@ -119,8 +119,8 @@ pub fn check_nothing_is_lost(
         if let Some(lost) = replaced.into_iter().flat_map(pointers).find(is_lost) {
             let lost = format!("{field}{}", lost.replace('/', "."));
             let message = format!(
-                "replaces all of `{field}`, so trials would lack `{lost}`; allowed: settings in the \
-                 values of the axis alone"
+                "replaces all of `{field}`, so trials would lack `{lost}`; allowed: settings in \
+                 the values of the axis alone"
             );
             return refuse(axis, message);
         }

@@ -179,7 +179,7 @@ fn overruled(spec: &Spec, setting: &str) -> Result<(), SpecError> {
             Some(_) => format!("{}=[{value}]", field.trim_start_matches("cluster.")),
             None => {
                 let needs = [("load.rate", LoadMode::Open), ("load.outstanding", LoadMode::Closed)];
-                let is_fixed = spec.matrix.place("load.mode") == "load.mode";
+                let is_fixed = value != "null" && spec.matrix.place("load.mode") == "load.mode";
                 let mut needs = needs.into_iter().filter(|it| is_fixed && it.1 != spec.load.mode);
                 let Some((_, mode)) = needs.find(|(name, _)| *name == field) else { continue };
                 let mode = json!(mode).to_string().replace('"', "");

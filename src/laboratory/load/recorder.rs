@@ -247,7 +247,7 @@ impl Recorder {
 
     /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
     /// grow, and nothing fails.
-    fn is_behind(&self, due: u64) -> bool {
+    fn is_behind(&self, due: u64, measured_ns: u64) -> bool {
         let errors = self.kinds.values().map(|it| it.outcomes.failed + it.outcomes.unknown);
         let missing = due.saturating_sub(self.answered);
         let [first, early, _, late] = self.in_flight;
@@ -256,9 +256,11 @@ impl Recorder {
         // Group commits make a sawtooth of single instants, and a rising load has more in flight.
         // So what counts is the mean wait of an operation in each quarter.
         let wait_ns = [0, 1, 2, 3].map(|at| self.waited_ns[at] / self.due[at].max(1));
-        let rises = wait_ns.windows(2).all(|it| it[0] + it[0] / 20 < it[1]);
+        // Half of what a steady backlog of that size would add in each.
+        let step_ns = (measured_ns / 8 / due.max(1)) * missing;
+        let rises = wait_ns.windows(2).all(|it| it[0] + step_ns < it[1]);
         let is_steady = rises && is_clearly_above(early);
-        let is_level = wait_ns[2].abs_diff(wait_ns[3]) < wait_ns[2] / 10;
+        let is_level = wait_ns[2].abs_diff(wait_ns[3]) < step_ns;
         let grows = is_steady || is_clearly_above(late) || missing > due / 10 + 3 && !is_level;
         missing > due / KEPT_UP && (grows || errors.sum::<u64>() > due / KEPT_UP)
     }
@@ -268,7 +270,7 @@ impl Recorder {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
-        let behind = self.is_behind(paced.due);
+        let behind = self.is_behind(paced.due, measured_ns);
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
             kind: kind.name().to_string(),
             outcomes: record.outcomes,
@@ -612,6 +614,20 @@ mod tests {
             let paced = PacerStats { due: 1_000, ..PacerStats::default() };
             assert!(!recorder.measured(NS_PER_S, paced, true).saturated, "{slow}");
         }
+    }
+
+    #[test]
+    fn a_backlog_from_a_long_warm_up_still_is_one() {
+        let mut recorder = Recorder::new(15 * NS_PER_S);
+        for due in (0..16_000).map(|ms| ms * MS) {
+            recorder.record(
+                &done(Kind::Read, due, due, due + due / 5),
+                ACKNOWLEDGED,
+                16 * NS_PER_S,
+            );
+        }
+        let paced = PacerStats { due: 1_000, ..PacerStats::default() };
+        assert!(recorder.measured(16 * NS_PER_S, paced, true).saturated);
     }
 
     #[test]

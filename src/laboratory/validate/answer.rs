@@ -61,7 +61,9 @@ fn has_samples(
     field: &str,
     (kind, percentile): (&str, f64),
 ) -> Result<(), SpecError> {
-    let rate = spec.load.rate.filter(|_| spec.load.mode == LoadMode::Open).unwrap_or(f64::INFINITY);
+    let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.highest.as_deref() == Some("rate"));
+    let is_known = spec.load.mode == LoadMode::Open && !seeks_rate;
+    let Some(rate) = spec.load.rate.filter(|_| is_known) else { return Ok(()) };
     let measure_s = spec.phases.measure_s;
     let factors = (0..1_000).map(|at| factor(&spec.load.shape, measure_s * f64::from(at) / 1e3));
     let found = (rate * factors.sum::<f64>() / 1e3 * measure_s * share(workload, kind)).round();

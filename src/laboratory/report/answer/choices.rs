@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const WORLD: [&str; 8] =
     [BACKEND_LABEL, "workload", "load", "records", "nodes", "network", "disk", "arrival"];
 
-/// What a client decides, though it is a part of `load`.
-const CLIENT: [&str; 4] = ["connections", "route", "context", "levels"];
+/// What a client decides, though it is a part of `load` or `workload`.
+const CLIENT: [&str; 5] = ["connections", "route", "context", "levels", "update"];
 
 /// What a choice has to cope with.
 #[derive(Clone, Debug, PartialEq)]
@@ -55,7 +55,7 @@ impl<'a> Load<'a> {
 
 fn is_world(label: &str) -> bool {
     WORLD.contains(&label.split('.').next().unwrap_or(label))
-        && !label.split('.').any(|part| CLIENT.contains(&part))
+        && !label.split('.').take(2).any(|part| CLIENT.contains(&part))
 }
 
 fn labels(cell: &Cell, keep: impl Fn(&str) -> bool) -> BTreeMap<&str, &str> {

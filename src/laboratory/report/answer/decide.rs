@@ -118,6 +118,8 @@ pub(super) struct Row {
     failed: f64,
     /// Whether it kept up with all of them.
     kept_up: bool,
+    /// Its trials that did not.
+    saturated: usize,
     /// The highest rate may be so many times the one that was kept. 1 for other figures.
     headroom: f64,
 }
@@ -250,8 +252,9 @@ fn caveats(row: &Row, goal: &Goal) -> String {
     }
     if is_of_rates(goal) && !row.kept_up {
         text += &format!(" {name} served that only under overload: offer lower rates, too.");
-    } else if !row.kept_up {
-        text += &format!(" But {name} was saturated: it did not reach the offered rate.");
+    } else if !is_of_rates(goal) && row.saturated > 0 {
+        let (some, all) = (row.saturated, row.judged.trials);
+        text += &format!(" But {name} did not reach the offered rate in {some} of {all} trials.");
     }
     text
 }
@@ -346,6 +349,7 @@ fn judge(
     let trials = counted.iter().flat_map(|load| deciding(&choice.at[*load]));
     let missed = trials.clone().filter(|trial| !limits.iter().all(|it| it.holds(trial))).count();
     let failed = trials.clone().filter_map(|trial| Figure::Failed.of(trial)).fold(0.0, f64::max);
+    let saturated = trials.clone().filter(|trial| trial.saturated).count();
     let judged = Judged {
         name: choice.name.clone(),
         failures: worst_of_each(failures),
@@ -355,7 +359,7 @@ fn judge(
         ratio: None,
     };
     let kept_up = counted.into_iter().all(kept_up);
-    Row { score: score(&cells), judged, cells, failed, kept_up, headroom }
+    Row { score: score(&cells), judged, cells, failed, kept_up, saturated, headroom }
 }
 
 /// The ratio of the next higher rate with a calm trial to that of a load. 1 in a closed loop.
