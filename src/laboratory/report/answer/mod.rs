@@ -18,7 +18,7 @@
 //! * The trial is the unit. Requests of one trial share its luck, so a million of them prove no
 //!   more than one trial does.
 //! * A condition with `=` is a promise, and so is `fresh`: one counterexample breaks it. Any other
-//!   condition is held against the median of the trials at each load.
+//!   condition is held against the median of the trials at each load; for rare events, the mean.
 //! * Where chance could have made the difference, the answer is "no verdict", with what would bring
 //!   one.
 //! * A disturbed trial decides nothing while a calm one of the same cell exists. It can still break
