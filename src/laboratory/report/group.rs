@@ -49,6 +49,11 @@ pub(super) fn deciding<'a>(trials: &[&'a Trial]) -> Vec<&'a Trial> {
     best(&best(trials, |it| !it.cut), |it| it.disturbed.is_empty())
 }
 
+/// Whether the trials that decide are disturbed ones.
+pub(super) fn is_disturbed(trials: &[&Trial]) -> bool {
+    deciding(trials).iter().any(|trial| !trial.disturbed.is_empty())
+}
+
 fn same_cell(a: &Cell, b: &Cell) -> bool {
     same_line(a, b) && a.workload == b.workload && a.mode == b.mode
 }
@@ -77,6 +82,11 @@ impl<'a> Group<'a> {
     /// One number per repeat.
     pub fn each(&self, measure: impl Fn(&Trial) -> f64) -> Vec<f64> {
         self.trials.iter().map(|trial| measure(trial)).collect()
+    }
+
+    /// Whether disturbed trials count, because none was calm.
+    pub fn is_disturbed(&self) -> bool {
+        is_disturbed(&self.trials)
     }
 
     pub fn saturated(&self) -> usize {

@@ -451,7 +451,7 @@ fn saturation(group: &Group<'_>, first: bool) -> String {
         .unwrap_or_else(|| "kept".into());
     let cut = of_all("CUT", group.cut());
     let disturbed = (group.disturbed > 0).then(|| match group.disturbed {
-        all_of_them if group.trials.iter().any(|it| !it.disturbed.is_empty()) => {
+        all_of_them if group.is_disturbed() => {
             format!("DISTURBED {all_of_them}")
         }
         left_out => format!("{left_out} disturbed left out"),

@@ -155,6 +155,20 @@ fn a_trial_that_was_cut_short_is_not_called_finished() {
 }
 
 #[test]
+fn the_page_marks_what_rests_on_disturbed_trials() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut trials = small();
+    let of_one = trials.iter_mut().filter(|trial| trial.cell.r == 3);
+    of_one.for_each(|trial| trial.disturbed = vec!["a busy core".into()]);
+    write(folder.path(), &trials, false);
+    let page = fs::read_to_string(folder.path().join("report.html")).unwrap();
+    for part in ["R=3 W=3 (disturbed)", "offered, DISTURBED", "<circle class=\"faint"] {
+        assert!(page.contains(part), "{part}");
+    }
+    assert!(!page.contains("R=1 W=1 (disturbed)"));
+}
+
+#[test]
 fn values_that_nobody_wrote_stand_at_the_top_of_the_summary() {
     let folder = tempfile::tempdir().unwrap();
     let mut trials = small();

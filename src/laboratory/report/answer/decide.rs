@@ -10,7 +10,7 @@ use super::statistics::{Comparison, compare, holm};
 use super::wanted::{Goal, Limit, Order};
 use super::words;
 use crate::report::capacity::is_kept;
-use crate::report::group::{deciding, distinct};
+use crate::report::group::{deciding, distinct, is_disturbed};
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
 use serde::{Deserialize, Serialize};
@@ -141,8 +141,6 @@ pub(super) struct Findings<'a> {
     /// How far two equal clusters were apart, as a ratio above 1.
     pub floor: Option<f64>,
     pub disturbed: usize,
-    /// Disturbed trials that decide, because no trial of their cell was calm.
-    pub restless: usize,
     /// What the machine's own changes made of the figure was taken out.
     pub is_steadied: bool,
 }
@@ -158,7 +156,20 @@ pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
         let differs = format!("The choices differ in durability: {}.", info.provenance.durability);
         answer.sure = format!("{} {differs}", answer.sure).trim().to_string();
     }
+    answer.sure = (answer.sure + &without_calm_trials(trials)).trim().to_string();
     if info.interrupted { answer.so_far() } else { answer }
+}
+
+/// Names the choices that a busy machine may have made look worse.
+fn without_calm_trials(trials: &[Trial]) -> String {
+    let all = Table::of(trials, true).choices;
+    let some = all.iter().filter(|choice| choice.at.iter().any(|trials| is_disturbed(trials)));
+    let names = match some.map(|choice| choice.name.as_str()).collect::<Vec<_>>() {
+        names if names.is_empty() => return String::new(),
+        names if names.len() == all.len().max(2) => "every choice".to_string(),
+        names => words::list(&names),
+    };
+    format!(" But disturbed trials count for {names}, where none was calm.")
 }
 
 fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
@@ -190,8 +201,6 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let precision = if offers_rates { RATE_PRECISION } else { 1.0 };
     let comparisons = compare_to_first(&mut rows, passing, floor, precision);
     let compared = rows[..passing].iter().flat_map(|row| &row.cells);
-    let is_disturbed = |trial: &&Trial| !trial.disturbed.is_empty();
-    let cells = table.choices.iter().flat_map(|choice| &choice.at);
     let findings = Findings {
         goal: &goal,
         has_targets: !info.targets.is_empty(),
@@ -201,8 +210,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         repeats: compared.map(Vec::len).min().unwrap_or_default(),
         loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
-        disturbed: trials.iter().filter(is_disturbed).count(),
-        restless: cells.flat_map(|trials| deciding(trials)).filter(is_disturbed).count(),
+        disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
         is_steadied: table.is_steadied(&goal.figure),
         rows: &rows,
     };

@@ -176,12 +176,18 @@ fn disturbed_trials_decide_nothing_while_there_are_calm_ones() {
     trials.iter_mut().for_each(|trial| trial.disturbed = vec!["another program".into()]);
     trials.retain(|trial| trial.cell.repeat > 1);
     let found = asked(FRESH, &trials);
-    assert!(
-        found
-            .sure
-            .ends_with("But disturbed trials count (9), because their cells have no calm one."),
-        "{found:?}"
-    );
+    assert!(found.sure.contains("But disturbed trials count for every choice"), "{found:?}");
+}
+
+#[test]
+fn any_answer_names_the_choices_that_lack_calm_trials() {
+    let mut trials = trials(3, [1.0, 1.001, 2.0]);
+    let of_one = trials.iter_mut().filter(|trial| trial.cell.r == 3);
+    of_one.for_each(|trial| trial.disturbed = vec!["another program".into()]);
+    for wanted in [FRESH, "{where: 'read.p99 < 0.001 ms'}", "{lowest: read.p50}"] {
+        let sure = asked(wanted, &trials).sure;
+        assert!(sure.contains("disturbed trials count for R=3 W=3,"), "{wanted}: {sure}");
+    }
 }
 
 #[test]

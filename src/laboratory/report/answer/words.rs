@@ -363,12 +363,6 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
     if missed > 0 {
         text.push_str(&format!(" {missed} of its {trials} trials missed a condition."));
     }
-    if found.restless > 0 {
-        text.push_str(&format!(
-            " But disturbed trials count ({}), because their cells have no calm one.",
-            found.restless
-        ));
-    }
     text.trim().to_string()
 }
 

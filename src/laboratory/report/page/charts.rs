@@ -37,10 +37,23 @@ struct Panel {
     /// The best choice, to compare with: a broad line beneath.
     reference: Vec<String>,
     lines: Vec<String>,
+    /// Lines of disturbed trials.
+    faint: Vec<String>,
     dots: Vec<Dot>,
     /// Upper ends of what is allowed.
     limits: Vec<f64>,
     bands: Vec<Band>,
+}
+
+impl Panel {
+    /// With a line for each trial.
+    fn of(trials: &[&Trial], line: impl Fn(&Trial) -> String) -> Panel {
+        let [lines, faint] = [true, false].map(|is_calm| {
+            let trials = trials.iter().filter(|trial| trial.disturbed.is_empty() == is_calm);
+            trials.map(|trial| line(trial)).collect()
+        });
+        Panel { lines, faint, ..Panel::default() }
+    }
 }
 
 #[derive(Serialize)]
@@ -49,6 +62,8 @@ struct Dot {
     y: f64,
     text: String,
     is_missed: bool,
+    /// Of a disturbed trial.
+    is_faint: bool,
 }
 
 #[derive(Serialize)]
@@ -65,6 +80,12 @@ pub fn charts(columns: &Columns<'_>) -> Vec<Chart> {
         charts.extend(by_rate(columns, workload).or_else(|| by_percentile(columns, workload)));
         charts.extend(visibility::chart(columns, workload));
         charts.extend(by_time(columns, workload));
+    }
+    let is_faint = |it: &Panel| !it.faint.is_empty() || it.dots.iter().any(|dot| dot.is_faint);
+    for chart in &mut charts {
+        if chart.rows.iter().flat_map(|row| &row.panels).any(is_faint) {
+            chart.lead.push_str(" Faint lines and dots are of disturbed trials.");
+        }
     }
     charts.retain(|chart| !chart.rows.is_empty());
     charts
@@ -159,7 +180,7 @@ fn by_rate(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
                 lines: both(column),
                 dots: dots.filter(|dot| dot.y.is_finite()).collect(),
                 limits: limits.map(|ms| scale.y(ms)).collect(),
-                bands: Vec::new(),
+                ..Panel::default()
             }
         };
         latency_row(kind, &scale, columns.shown.iter().map(panel).collect())
@@ -197,6 +218,7 @@ fn dot(
             number::ms(ms * 1_000.0)
         ),
         is_missed: limits(columns, kind, percentile).iter().any(|limit| ms >= *limit),
+        is_faint: !trial.disturbed.is_empty(),
     }
 }
 
@@ -225,7 +247,7 @@ fn by_percentile<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
                 let calm = deciding(&at_load(of));
                 vec![points(&|p| middle(&calm, |it| latency(it, kind, p)), &scale)]
             };
-            let one = |trial: &&Trial| points(&|p| latency(trial, kind, p), &scale);
+            let one = |trial: &Trial| points(&|p| latency(trial, kind, p), &scale);
             let dots = x.iter().zip(PERCENTILES).flat_map(|(x, percentile)| {
                 trials
                     .iter()
@@ -234,9 +256,8 @@ fn by_percentile<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
             });
             Panel {
                 reference: columns.reference(column).map(medians).unwrap_or_default(),
-                lines: trials.iter().map(one).collect(),
                 dots: dots.filter(|dot| dot.is_missed).collect(),
-                ..Panel::default()
+                ..Panel::of(&trials, one)
             }
         };
         latency_row(kind, &scale, columns.shown.iter().map(panel).collect())
@@ -284,9 +305,8 @@ fn by_time<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
                 text: format!("{} {}", fault.what, fault.node),
             };
             Panel {
-                lines: vec![path(&points)],
                 bands: trial.faults.iter().map(band).collect(),
-                ..Panel::default()
+                ..Panel::of(&[trial], |_| path(&points))
             }
         };
         let panels = trials.iter().map(panel).collect();

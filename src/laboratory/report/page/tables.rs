@@ -138,8 +138,9 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
         };
         let cpu = trials.iter().map(|trial| group::server_cpu_per_operation_us(trial));
         let cpu = middle(cpu.filter(|us| *us > 0.0).collect());
+        let disturbed = if group::is_disturbed(&trials) { " (disturbed)" } else { "" };
         Row {
-            name: judged.name.clone(),
+            name: format!("{}{disturbed}", judged.name),
             verdict: verdict(answer, place, judged),
             is_best: place == 0 && answer.outcome == Outcome::Best,
             is_out: !judged.failures.is_empty(),
@@ -261,6 +262,10 @@ pub fn promises(run: &Run) -> Sheet {
     Sheet { headings, rows }
 }
 
+fn load_name(group: &Group<'_>) -> String {
+    group::load_name(group.cell.mode) + if group.is_disturbed() { ", DISTURBED" } else { "" }
+}
+
 /// Medians of every cell, with the smallest and the largest repeat.
 pub fn cells(run: &Run) -> Sheet {
     let names = Names::of(&run.trials);
@@ -280,7 +285,7 @@ pub fn cells(run: &Run) -> Sheet {
             vec![
                 names.line(group.cell),
                 group.cell.workload.clone(),
-                group::load_name(group.cell.mode),
+                load_name(group),
                 achieved.map_or(String::new(), number::count),
                 kind.replace('_', " "),
                 at(50.0),
@@ -309,7 +314,7 @@ pub fn measures(run: &Run) -> Sheet {
         found.map_or(number::NONE.to_string(), |it| number::significant(it.value))
     };
     let row = |group: &Group<'_>| {
-        let load = match (group.cell.mode, group::load_name(group.cell.mode)) {
+        let load = match (group.cell.mode, load_name(group)) {
             (Mode::Idle, load) => load,
             (_, load) => format!("{} {load}", group.cell.workload),
         };

@@ -38,7 +38,8 @@ fn figure(run: &Run, sweeps: &[Sweep<'_, '_>]) -> Figure {
         for line in sweep.lines() {
             let points = sweep.points(&line, |_, group| {
                 let (time, rate) = measures(group)?;
-                Some(DataPoint { marker: true, ..DataPoint::at(time, rate.max(y.from)) })
+                let at = DataPoint::at(time, rate.max(y.from));
+                Some(DataPoint { marker: true, disturbed: group.is_disturbed(), ..at })
             });
             series.push(Series::new(style::line(sweep.number(&line, &names)), points, 1.8));
         }

@@ -17,6 +17,7 @@ pub(super) enum Sample {
     Plain(LineStyle, f64),
     Limit,
     Hollow,
+    Crossed,
     Fault,
     /// A part of a bar.
     Area(Colour),
@@ -46,6 +47,8 @@ pub(super) struct Figure {
     /// Paragraphs beneath the legend.
     pub notes: Vec<String>,
 }
+
+const CROSSED: &str = "crossed: DISTURBED, no trial was calm";
 
 const MARGIN: f64 = 24.0;
 const GAP: f64 = 22.0;
@@ -128,7 +131,10 @@ impl Figure {
         const SIZE: f64 = 13.0;
         let beside = SAMPLE + 8.0;
         let (mut x, mut y) = (MARGIN, top);
-        for (label, sample) in &self.legend {
+        let series = self.panels.iter().flat_map(|panel| &panel.series);
+        let is_crossed = series.flat_map(|series| &series.points).any(|point| point.disturbed);
+        let crossed = is_crossed.then(|| (CROSSED.to_string(), Sample::Crossed));
+        for (label, sample) in self.legend.iter().chain(&crossed) {
             let lines = wrap::lines(label, page.width - 2.0 * MARGIN - beside, SIZE, false);
             let texts = lines.into_iter().map(|it| Text::new(it, (0.0, 0.0), SIZE, style::INK));
             let texts: Vec<Text> = texts.collect();
@@ -163,6 +169,10 @@ fn draw_sample(page: &mut Drawing, sample: Sample, (x, y): (f64, f64), width: f6
         Sample::Hollow => {
             let black = LineStyle { colour: style::INK, ..style::line(0) };
             style::marker(page, black, middle, true);
+        }
+        Sample::Crossed => {
+            style::cross(page, style::INK, middle);
+            style::marker(page, LineStyle { colour: style::INK, ..style::line(0) }, middle, false);
         }
         Sample::Expected => {
             let black = LineStyle { colour: style::INK, ..style::line(0) };

@@ -56,16 +56,19 @@ fn panel(kind: &Measure, sweep: &Sweep<'_, '_>, names: &[String]) -> Panel {
     let xs: Vec<f64> = sweep.cells.iter().filter_map(|(_, at)| sweep.x_of(at)).collect();
     let mut series = Vec::new();
     for line in sweep.lines() {
-        let found = sweep.points(&line, |x, group| Some((x, measured::of(group, &kind.name)?)));
+        let found = sweep.points(&line, |x, group| {
+            Some((x, measured::of(group, &kind.name)?, group.is_disturbed()))
+        });
         let style = style::line(sweep.number(&line, names));
-        let expected = |(x, it): &(f64, measured::Measured<'_>)| {
+        let expected = |(x, it, _): &(f64, measured::Measured<'_>, bool)| {
             Some(DataPoint { marker: true, hollow: true, ..DataPoint::at(*x, it.expected?.value) })
         };
         let expected: Vec<DataPoint> = found.iter().filter_map(expected).collect();
         if !expected.is_empty() {
             series.push(Series { expected: true, ..Series::new(style, expected, 1.4) });
         }
-        let points = found.iter().map(|(x, it)| DataPoint {
+        let points = found.iter().map(|(x, it, disturbed)| DataPoint {
+            disturbed: *disturbed,
             spread: it.spread,
             marker: true,
             ..DataPoint::at(*x, it.value)

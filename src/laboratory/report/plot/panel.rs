@@ -14,6 +14,8 @@ pub(super) struct DataPoint {
     pub spread: Option<(f64, f64)>,
     pub marker: bool,
     pub hollow: bool,
+    /// Of disturbed trials alone.
+    pub disturbed: bool,
 }
 
 impl DataPoint {
@@ -158,10 +160,16 @@ impl Panel {
         self.limits.iter().for_each(|limit| self.draw_limit(page, frame, limit));
         for series in &self.series {
             let points = series.points.iter().filter(|point| point.marker);
-            points.for_each(|point| match series.expected {
-                true => style::ring(page, series.style, at(point.x, point.y)),
-                false => style::marker(page, series.style, at(point.x, point.y), point.hollow),
-            });
+            for point in points {
+                let at = at(point.x, point.y);
+                if point.disturbed {
+                    style::cross(page, series.style.colour, at);
+                }
+                match series.expected {
+                    true => style::ring(page, series.style, at),
+                    false => style::marker(page, series.style, at, point.hollow),
+                }
+            }
         }
         if self.bars.is_empty() && self.series.iter().all(|series| series.points.is_empty()) {
             let middle = ((frame.left + frame.right) / 2.0, (frame.top + frame.bottom) / 2.0);

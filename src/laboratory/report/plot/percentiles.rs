@@ -103,8 +103,8 @@ pub(super) fn latency(group: &Group<'_>, kind: &str, percentile: f64, x: f64) ->
     let us = group::each_at(&group.operations(kind), |it| &it.response, percentile);
     let ms: Vec<f64> = us.into_iter().map(|us| us / 1_000.0).filter(|ms| *ms > 0.0).collect();
     let spread = number::spread(&ms).filter(|_| ms.len() > 1);
-    let hollow = group.saturated() > 0;
-    Some(DataPoint { x, y: number::median(&ms)?, spread, marker: true, hollow })
+    let (hollow, disturbed) = (group.saturated() > 0, group.is_disturbed());
+    Some(DataPoint { x, y: number::median(&ms)?, spread, marker: true, hollow, disturbed })
 }
 
 /// A line ends where no operation lies beyond: a higher percentile would repeat the maximum.

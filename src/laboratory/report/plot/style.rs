@@ -67,6 +67,14 @@ pub(super) fn marker(drawing: &mut Drawing, style: LineStyle, at: Point, hollow:
     drawing.line(closed, edge, if hollow { 1.5 } else { 0.7 });
 }
 
+/// Draws a cross that shows behind a marker: it says DISTURBED.
+pub(super) fn cross(drawing: &mut Drawing, colour: Colour, (x, y): Point) {
+    const ARM: f64 = 8.0;
+    for up in [ARM, -ARM] {
+        drawing.line(vec![(x - ARM, y - up), (x + ARM, y + up)], colour, 1.6);
+    }
+}
+
 /// Draws a ring that a marker fits into: a value that a formula predicts.
 pub(super) fn ring(drawing: &mut Drawing, style: LineStyle, at: Point) {
     let mut circle = outline(Marker::Circle, at, 7.0);

@@ -126,6 +126,18 @@ fn a_long_label_stands_in_the_title_whole() {
 }
 
 #[test]
+fn every_figure_says_where_disturbed_trials_count() {
+    let is_marked =
+        |figure: &Figure| texts(&figure.draw()).any(|text| text.content.contains("DISTURBED"));
+    let mut run = long_named();
+    run.trials.iter_mut().for_each(|trial| trial.disturbed = vec!["a busy core".into()]);
+    assert!(figures(&run).iter().all(is_marked));
+    run.trials.iter_mut().for_each(|trial| trial.faults.clear());
+    run.trials.iter_mut().filter(|it| it.cell.repeat == 11).for_each(|it| it.disturbed.clear());
+    assert!(!figures(&run).iter().any(is_marked), "each point is of its calm trial");
+}
+
+#[test]
 fn the_model_of_compaction_has_a_legend_as_long_as_its_strategies() {
     let line = |last| super::super::amplification::Line {
         label: long_label(15, last),

@@ -124,8 +124,9 @@ fn rate_panel(trial: &Trial, kinds: &[String]) -> Panel {
         repeat => format!(" · repeat {repeat}"),
     };
     let trouble = trial.trouble().map(|word| format!(" · {word}")).unwrap_or_default();
+    let disturbed = if trial.disturbed.is_empty() { "" } else { " · DISTURBED" };
     let load = group::load_name(trial.cell.mode);
-    let mut panel = panel(trial, format!("{load}{repeat}{trouble}"), series);
+    let mut panel = panel(trial, format!("{load}{repeat}{trouble}{disturbed}"), series);
     for (span, fault) in panel.spans.iter_mut().zip(&trial.faults) {
         // Of names at the same place only the first is drawn.
         let is_alike =

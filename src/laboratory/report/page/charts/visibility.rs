@@ -5,23 +5,25 @@ use crate::report::group::deciding;
 use crate::report::number;
 use crate::report::page::scale::{Scale, Tick, round};
 use crate::report::page::tables::{Column, Columns};
-use crate::report::trial::Visibility;
+use crate::report::trial::{Trial, Visibility};
 
 /// Nothing of trials that did not measure it.
-pub fn chart(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
-    let curves = |column: &Column<'_>| -> Vec<Vec<Visibility>> {
-        let trials = deciding(&column.of(workload)).into_iter();
-        trials.map(|trial| trial.visibility.clone()).filter(|curve| !curve.is_empty()).collect()
+pub fn chart<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
+    let trials = |column: &Column<'a>| {
+        let mut trials = deciding(&column.of(workload));
+        trials.retain(|trial| !trial.visibility.is_empty());
+        trials
     };
-    let shown: Vec<Vec<Vec<Visibility>>> = columns.shown.iter().map(curves).collect();
-    let times = || shown.iter().flatten().flatten().map(|point| point.after_ms);
+    let shown: Vec<Vec<&Trial>> = columns.shown.iter().map(trials).collect();
+    let times = || shown.iter().flatten().flat_map(|it| &it.visibility).map(|it| it.after_ms);
     times().next()?;
     // Like a height that lies on its side.
     let across = Scale::log(times(), 100.0);
     let x = |ms: f64| round(100.0 - across.y(ms));
     let up = Scale::linear(std::iter::once(100.0), HEIGHT);
-    let line = |curve: &Vec<Visibility>, share: fn(&Visibility) -> f64| {
-        let points = curve.iter().map(|point| (x(point.after_ms), up.y(100.0 * share(point))));
+    let line = |trial: &Trial, share: fn(&Visibility) -> f64| {
+        let points =
+            trial.visibility.iter().map(|point| (x(point.after_ms), up.y(100.0 * share(point))));
         path(&points.collect::<Vec<_>>())
     };
     let dot = |point: &Visibility| Dot {
@@ -35,12 +37,12 @@ pub fn chart(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
             100.0 * point.expected
         ),
         is_missed: false,
+        is_faint: false,
     };
-    let panel = |curves: &Vec<Vec<Visibility>>| Panel {
-        reference: curves.iter().map(|curve| line(curve, |point| point.expected)).collect(),
-        lines: curves.iter().map(|curve| line(curve, |point| point.fresh)).collect(),
-        dots: curves.iter().flatten().map(dot).collect(),
-        ..Panel::default()
+    let panel = |trials: &Vec<&Trial>| Panel {
+        reference: trials.iter().map(|trial| line(trial, |point| point.expected)).collect(),
+        dots: trials.iter().flat_map(|trial| &trial.visibility).map(dot).collect(),
+        ..Panel::of(trials, |trial| line(trial, |point| point.fresh))
     };
     let panels = shown.iter().map(panel).collect();
     let tick = |tick: Tick| {
