@@ -59,8 +59,8 @@ pub struct Difference {
     pub cells: usize,
     /// Cells of the earlier run that the later one lacks.
     pub missing: usize,
-    /// Cells that lack a calm trial in the earlier run alone, and in the later one alone.
-    pub disturbed: [usize; 2],
+    /// Cells that lack a calm trial in the earlier run alone, in the later one alone, and in both.
+    pub disturbed: [usize; 3],
     pub lines: Vec<Line>,
     /// Circumstances that differ.
     pub notes: Vec<String>,
@@ -127,9 +127,15 @@ impl Guard {
             }
         };
         let is_timed = matches!(self.figure, Figure::Latency { .. } | Figure::Rate | Figure::Cpu);
-        if is_timed && difference.disturbed[usize::from(fails)] > 0 {
-            let run = if fails { "later" } else { "earlier" };
-            let advice = format!("some cell of the {run} run has no calm trial; measure it again");
+        let run = match difference.disturbed.map(|cells| cells > 0) {
+            [_, _, true] => Some("each"),
+            [_, true, _] if fails => Some("the later"),
+            [true, _, _] if !fails => Some("the earlier"),
+            _ => None,
+        };
+        // Only calm trials bound a capacity.
+        if let Some(run) = run.filter(|_| is_timed && !line.is_capacity) {
+            let advice = format!("some cell of {run} run has no calm trial; measure it again");
             return Err(format!("{name} went from {before} to {after}, but {advice}"));
         }
         if !fails && (difference.missing > 0 || line.is_missing) {
@@ -202,9 +208,9 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             shown,
         }
     });
-    let is_calm = |group: &Group<'_>| group.disturbed < group.all.len();
-    let disturbed = [(false, true), (true, false)]
-        .map(|which| pairs.iter().filter(|it| (is_calm(it.0), is_calm(it.1)) == which).count());
+    let each = pairs.iter().map(|(old, new)| (old.is_disturbed(), new.is_disturbed()));
+    let disturbed = [(true, false), (false, true), (true, true)]
+        .map(|which| each.clone().filter(|it| *it == which).count());
     let mut notes = notes(before, after);
     if pairs.len() > 1 {
         let cells = pairs.len();
@@ -515,6 +521,11 @@ mod tests {
         let mut disturbed = search(500.0, 550.0);
         disturbed.trials.iter_mut().for_each(|it| it.disturbed = vec!["a busy core".into()]);
         assert_eq!(guard(disturbed), None);
+        let mut runs = [search(1_000.0, 1_100.0), search(500.0, 550.0)];
+        let trials = runs.iter_mut().flat_map(|run| &mut run.trials);
+        let lowest = trials.filter(|it| it.cell.mode == Mode::Open { rate: 100.0 });
+        lowest.for_each(|it| it.disturbed = vec!["a busy core".into()]);
+        assert_eq!(fails("rate < 0.8x", &runs), Ok(true), "calm trials missed 550");
     }
 
     #[test]
@@ -525,6 +536,16 @@ mod tests {
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("no calm trial"));
         runs.reverse();
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("earlier run"));
+    }
+
+    #[test]
+    fn two_disturbed_runs_decide_no_guard() {
+        for cpu in [1.0, 2.0] {
+            let mut runs = [run(&[500.0], 1.0), run(&[500.0], cpu)];
+            let trials = runs.iter_mut().flat_map(|run| &mut run.trials);
+            trials.for_each(|it| it.disturbed = vec!["a busy core".into()]);
+            assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("of each run"));
+        }
     }
 
     #[test]
