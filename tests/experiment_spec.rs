@@ -832,3 +832,10 @@ fn a_setting_takes_effect_or_is_refused_with_one_that_does() {
     let plan = planned(&text, &["load.connections=2", "targets[0].below_ms=5"], &[]).unwrap();
     assert_eq!((plan.trials[0].load.connections, plan.spec.targets[0].below_ms), (2, 5.0));
 }
+
+#[test]
+fn a_filter_names_the_rate_of_the_file_whatever_its_shape() {
+    let text = with("load: {shape: [{line: [[0, 3]]}]}\nmatrix: {rate: [100, 300]}");
+    let plan = planned(&text, &[], &["rate=300"]).unwrap();
+    assert_eq!(plan.trials[0].cell.mode, Mode::Open { rate: 900.0 });
+}

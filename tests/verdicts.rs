@@ -190,3 +190,22 @@ fn a_promise_that_nothing_tested_is_not_called_broken() {
     let lines = [OPEN, "measure: [promises]\nanswer: {lowest: read.p50, where: no_lost_updates}"];
     ends(3, "No verdict on R=2 W=2: lost updates: not judged", &lines);
 }
+
+#[test]
+fn what_is_offered_has_the_shape_of_the_load() {
+    let lines = [
+        "load: {rate: 100, shape: [{line: [[0, 1], [2, 5]]}]}",
+        "phases: {warm_up_s: 1, measure_s: 2}",
+    ];
+    ends(0, "ycsb_a 300 300 read", &lines);
+}
+
+#[test]
+fn a_shape_is_a_load_and_no_choice() {
+    let lines = [
+        OPEN,
+        "answer: {lowest: read.p50}",
+        "matrix: {load: [{shape: [{line: [[0, 2]]}]}, {shape: [{line: [[0, 3]]}]}]}",
+    ];
+    ends(0, "One choice at several loads", &lines);
+}

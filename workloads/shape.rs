@@ -50,6 +50,14 @@ pub fn factor(shape: &[Part], at_s: f64) -> f64 {
     shape.iter().map(|part| part.factor(at_s)).product()
 }
 
+/// The mean of [`factor`] over the first seconds.
+pub fn mean_factor(shape: &[Part], seconds: f64) -> f64 {
+    // Once in a millisecond, as a schedule asks for it.
+    let steps = (seconds * 1e3).clamp(1e3, 1e6).round();
+    let at = |step: u32| factor(shape, seconds * (f64::from(step) + 0.5) / steps);
+    (0..steps as u32).map(at).sum::<f64>() / steps
+}
+
 impl Part {
     fn factor(&self, at_s: f64) -> f64 {
         match self {

@@ -3,7 +3,7 @@
 use super::axes::{Matrix, check_nothing_is_lost, coordinates, known_axis, path};
 use super::error::SpecError;
 use super::parse::{Source, set, unknown};
-use super::spec::{Backend, ClusterSpec, Load, LoadMode, MeasureKind, Order, Spec, WorkloadRef};
+use super::spec::{Backend, ClusterSpec, Load, MeasureKind, Order, Spec, WorkloadRef};
 use super::validate;
 use crate::faults;
 use crate::load::records::TIMEOUT_MS;
@@ -325,11 +325,7 @@ fn resolve(
     validate::cell(source, &spec, &workload, axes)?;
     let copies = spec.target.build().copies(spec.cluster.nodes);
     let (n, r, w) = copies.unwrap_or_else(|| waits(&spec, &workload));
-    let mode = match spec.load.mode {
-        LoadMode::Open => Mode::Open { rate: spec.load.rate.unwrap_or_default() },
-        LoadMode::Closed => Mode::Closed { outstanding: spec.load.outstanding.unwrap_or_default() },
-        LoadMode::Idle => Mode::Idle,
-    };
+    let mode = spec.load.offered(spec.phases.measure_s);
     let cell = Cell {
         workload: match mode {
             Mode::Idle => NO_WORKLOAD.to_string(),
@@ -431,9 +427,9 @@ pub fn labels(planned: &Planned) -> BTreeMap<String, String> {
             all.insert("mode".to_string(), "closed".to_string());
             all.insert("outstanding".to_string(), outstanding.to_string());
         }
-        Mode::Open { rate } => {
+        Mode::Open { .. } => {
             all.insert("mode".to_string(), "open".to_string());
-            all.insert("rate".to_string(), rate.to_string());
+            all.insert("rate".to_string(), planned.load.rate.unwrap_or_default().to_string());
         }
         Mode::Idle => {
             all.insert("mode".to_string(), "none".to_string());

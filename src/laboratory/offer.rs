@@ -1,6 +1,8 @@
 //! What an experiment says under `load`: how requests are offered, and what they ask of the store.
 
+use crate::report::trial::Mode;
 use quorate_api::Level;
+use quorate_workloads::shape::mean_factor;
 use quorate_workloads::{Kind, Shape};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -53,6 +55,23 @@ impl Default for Load {
             context: ContextUse::None,
             read_back: None,
             levels: Levels::default(),
+        }
+    }
+}
+
+impl Load {
+    /// What is offered in a measured phase of this length. With a shape, that is the mean rate.
+    pub fn offered(&self, measure_s: f64) -> Mode {
+        let rate = self.rate.unwrap_or_default();
+        match self.mode {
+            LoadMode::Open if self.shape.is_empty() => Mode::Open { rate },
+            LoadMode::Open => {
+                // Six digits: a whole wave is to leave the rate as it is.
+                let mean = rate * mean_factor(&self.shape, measure_s);
+                Mode::Open { rate: format!("{mean:.5e}").parse().unwrap_or(mean) }
+            }
+            LoadMode::Closed => Mode::Closed { outstanding: self.outstanding.unwrap_or_default() },
+            LoadMode::Idle => Mode::Idle,
         }
     }
 }

@@ -27,7 +27,8 @@ pub fn latencies() -> Latencies {
 pub enum Mode {
     /// A fixed number outstanding; the next is sent when one returns.
     Closed { outstanding: u32 },
-    /// Sent when due, whether or not earlier ones returned: operations per second.
+    /// Sent when due, whether or not earlier ones returned: operations per second, in the mean of
+    /// the measured phase.
     Open { rate: f64 },
     /// Nothing is asked.
     #[serde(rename = "none")]

@@ -278,7 +278,9 @@ impl<'a> Runner<'a> {
 
     /// Plans the next trial in the search for a choice's highest rate, behind those of the others.
     fn search(&mut self, trial: &Trial, planned: &Planned) {
-        let Mode::Open { rate } = planned.cell.mode else { return };
+        let (Mode::Open { .. }, Some(rate)) = (planned.cell.mode, planned.load.rate) else {
+            return;
+        };
         let choice = planned.cell.at_any_rate();
         let tried = self.searched.iter().position(|(known, _)| *known == choice);
         let tried = tried.unwrap_or_else(|| {
@@ -291,8 +293,8 @@ impl<'a> Runner<'a> {
         let Some(rate) = search::next(&counting, self.plan.spec.repeats as usize) else { return };
         let repeat = tried.iter().filter(|(trial, _)| trial.0 == rate).count() as u32 + 1;
         let mut next = planned.clone();
-        (next.cell.mode, next.cell.repeat, next.load.rate) =
-            (Mode::Open { rate }, repeat, Some(rate));
+        (next.cell.repeat, next.load.rate) = (repeat, Some(rate));
+        next.cell.mode = next.load.offered(self.plan.spec.phases.measure_s);
         next.seed = matrix::mix(self.plan.spec.seed, self.work.len() as u64 + 1);
         self.work.push(next);
     }

@@ -307,12 +307,12 @@ pub fn parameters(planned: &Planned, phases: Phases, nodes: Vec<NodeId>) -> Para
     let offer = match planned.cell.mode {
         Mode::Closed { outstanding } => OfferedLoad::Closed { outstanding },
         Mode::Idle => OfferedLoad::Idle,
-        Mode::Open { rate } => {
+        Mode::Open { .. } => {
             let arrival = match planned.load.arrival {
                 Arrivals::Constant => Arrival::Constant,
                 Arrivals::Poisson => Arrival::Poisson,
             };
-            OfferedLoad::Open { rate, arrival }
+            OfferedLoad::Open { rate: planned.load.rate.unwrap_or_default(), arrival }
         }
     };
     let replication = &planned.cluster.replication;

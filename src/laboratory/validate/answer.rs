@@ -5,9 +5,8 @@ use crate::error::SpecError;
 use crate::parse::Source;
 use crate::report::answer::{Condition, Figure, figures};
 use crate::report::measure::{MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, SESSIONS};
-use crate::report::trial::Target;
+use crate::report::trial::{Mode, Target};
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
-use quorate_workloads::shape::factor;
 use quorate_workloads::{Kind, Workload};
 
 pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
@@ -62,11 +61,11 @@ fn has_samples(
     (kind, percentile): (&str, f64),
 ) -> Result<(), SpecError> {
     let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.highest.as_deref() == Some("rate"));
-    let is_known = spec.load.mode == LoadMode::Open && !seeks_rate;
-    let Some(rate) = spec.load.rate.filter(|_| is_known) else { return Ok(()) };
     let measure_s = spec.phases.measure_s;
-    let factors = (0..1_000).map(|at| factor(&spec.load.shape, measure_s * f64::from(at) / 1e3));
-    let found = (rate * factors.sum::<f64>() / 1e3 * measure_s * share(workload, kind)).round();
+    let (Mode::Open { rate }, false) = (spec.load.offered(measure_s), seeks_rate) else {
+        return Ok(());
+    };
+    let found = (rate * measure_s * share(workload, kind)).round();
     let needed = (100.0 / (100.0 - percentile)).round();
     let is_too_few = percentile > 99.0 && needed.is_finite() && found > 0.0 && found < needed;
     let found = format!("p{percentile} of about {found} operations in a trial");

@@ -8,8 +8,8 @@ use crate::report::trial::{BACKEND_LABEL, Cell, Mode, TWIN_LABEL, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Labels that say what the world is like, not what was decided. Also as `network.loss`.
-const WORLD: [&str; 8] =
-    [BACKEND_LABEL, "workload", "load", "records", "nodes", "network", "disk", "arrival"];
+const WORLD: [&str; 9] =
+    [BACKEND_LABEL, "workload", "load", "records", "nodes", "network", "disk", "arrival", "shape"];
 
 /// What a client decides, though it is a part of `load` or `workload`.
 const CLIENT: [&str; 5] = ["connections", "route", "context", "levels", "update"];
