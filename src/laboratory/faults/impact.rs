@@ -16,7 +16,7 @@ const OPERATIONS: f64 = 20.0;
 /// While a fault lasts, a recovery is undone by a median of so many times the earlier p99.
 const RELAPSE: u64 = 10;
 
-/// An operation that ended during the measured phase.
+/// An operation that ended during the measured phase, or was asked in it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Completed {
     /// Since the measured phase began.
@@ -197,9 +197,9 @@ fn outages(
     }
     let (mut ranges, mut outages) = (Vec::<Later>::new(), Vec::new());
     let mut add = |later: &Later, from_s: f64| {
-        let from_s = later.begin_s.max(from_s);
-        if later.acknowledged_s - from_s >= SHORTEST_OUTAGE_S {
-            outages.push((from_s, later.acknowledged_s));
+        let (from_s, to_s) = (later.begin_s.max(from_s), later.acknowledged_s.min(measured_s));
+        if to_s - from_s >= SHORTEST_OUTAGE_S {
+            outages.push((from_s, to_s));
         }
     };
     for one in ended.iter().rev() {
@@ -219,7 +219,7 @@ fn outages(
         } else if !std::mem::replace(&mut later.has_failed, true) && later.begin_s > one.end_s() {
             // Nobody asked after the last failure, so nobody knows how long it went on.
             add(later, one.end_s());
-            later.acknowledged_s = one.end_s().min(measured_s);
+            later.acknowledged_s = one.end_s();
         }
         later.begin_s = later.begin_s.min(one.begin_s());
     }
@@ -329,6 +329,16 @@ mod tests {
         let mut faults = [window(5.0, 5.3)];
         judge_all(&mut faults, all, 20.0);
         assert!((faults[0].impact.as_ref().unwrap().longest_outage_s - 0.3).abs() < 0.01);
+    }
+
+    #[test]
+    fn an_outage_ends_with_the_measured_phase() {
+        // What is asked from second 9 on is answered at second 12.
+        let mut all = ended(9, |_, _| WELL);
+        all.push(Completed { at_us: 12_000_000, response_us: 3_000_000, ..all[0] });
+        let mut faults = [window(9.0, 10.0)];
+        judge_all(&mut faults, all, 10.0);
+        assert_eq!(faults[0].impact.as_ref().unwrap().longest_outage_s, 1.0);
     }
 
     /// At such a rate, most tenths of a second have no answer even on a good day.
