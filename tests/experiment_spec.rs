@@ -839,3 +839,21 @@ fn a_filter_names_the_rate_of_the_file_whatever_its_shape() {
     let plan = planned(&text, &[], &["rate=300"]).unwrap();
     assert_eq!(plan.trials[0].cell.mode, Mode::Open { rate: 900.0 });
 }
+
+#[test]
+fn a_commit_that_nobody_waits_for_is_refused() {
+    let (slow, axis) =
+        ("disk: {commit: constant(9ms)}", "disk.commit: [constant(1ms), constant(9ms)]");
+    let simulated = |lines: String| with(&format!("backend: simulation\n{lines}"));
+    for (lines, place) in [
+        (format!("cluster: {{engine: {{lsm: {{sync: never}}}}}}\n{slow}"), " disk.commit: only"),
+        (format!("cluster: {{engine: memory}}\nmatrix: {{{axis}}}"), " matrix.disk.commit: only"),
+    ] {
+        let message = refused(&simulated(lines));
+        assert!(message.contains(place) && message.contains("`sync: always`"), "{message}");
+    }
+    let some = simulated(format!("matrix: {{engine.lsm.sync: [always, never], {axis}}}"));
+    planned(&some, &[], &["engine.lsm.sync=never"]).unwrap();
+    let reads = simulated("cluster: {engine: memory}\ndisk: {read: constant(1ms)}".into());
+    planned(&reads, &[], &[]).unwrap();
+}

@@ -13,7 +13,7 @@ use crate::run::other_build::{self, OtherBuild};
 use crate::run::search;
 use crate::target::TargetChoice;
 use quorate_api::Level;
-use quorate_config::Replication;
+use quorate_config::{Replication, SyncPolicy};
 use quorate_schema::yaml::{self, Malformed};
 use quorate_simulator::{DiskSpeed, Link};
 use quorate_workloads::{Kind, Workload};
@@ -50,6 +50,11 @@ impl Planned {
     pub fn counts(&self) -> bool {
         let kind = self.cluster.strategies.conflict.settings().get("type");
         kind.is_some_and(|kind| kind != "lww_register")
+    }
+
+    /// Whether writes wait for the disk.
+    pub fn syncs_always(&self) -> bool {
+        matches!(self.cluster.engine.sync(), Some((SyncPolicy::Always, _)))
     }
 
     /// Of a write before the load. Nodes refuse what could outlast a tombstone.
@@ -116,6 +121,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
             return Err(source.error(&format!("targets[{index}].kind"), message));
         }
     }
+    validate::commits(source, &cells, &spec.matrix)?;
     let cells = keep(source, cells, &spec.only, "only:")?;
     let cells = keep(source, cells, only, "--only")?;
     spec.only.extend_from_slice(only);

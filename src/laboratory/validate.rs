@@ -7,6 +7,7 @@ pub use answer::has_kind;
 
 use super::axes::Matrix;
 use super::error::SpecError;
+use super::matrix::Planned;
 use super::parse::{Source, unknown};
 use super::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
 use crate::faults;
@@ -16,6 +17,7 @@ use crate::report::trial::{BACKEND_LABEL, SIMULATION, TARGET_LABEL};
 use crate::target::Targets;
 use quorate_config::ReadFanout;
 use quorate_schema::{OutOfRange, check};
+use quorate_simulator::DiskSpeed;
 use quorate_strategies::Family;
 use quorate_workloads::values::STAMP_BYTES;
 use quorate_workloads::{Kind, Workload};
@@ -227,6 +229,18 @@ fn world(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
         }
     }
     Ok(())
+}
+
+/// A time for commits must have an effect in some cell. Beside those, others may go without.
+pub fn commits(source: &Source, cells: &[Planned], axes: &Matrix) -> Result<(), SpecError> {
+    let mut simulated = cells.iter().filter(|it| it.backend == Backend::Simulation);
+    let is_set = simulated.clone().any(|it| it.disk.commit != DiskSpeed::default().commit);
+    if !is_set || simulated.any(Planned::syncs_always) {
+        return Ok(());
+    }
+    let message = "only `sync: always` waits for a commit, and no trial has it; allowed: with such \
+                   an engine";
+    Err(source.error(&axes.place("disk.commit"), message))
 }
 
 fn load(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {

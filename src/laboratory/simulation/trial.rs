@@ -22,7 +22,6 @@ use crate::run::judge::judge;
 use crate::run::trial::{parameters, realised_skew};
 use crate::spec::{Fault, MeasureKind, Phases, Spec};
 use quorate_api::READ_ONLY;
-use quorate_config::SyncPolicy;
 use quorate_faults::Delay;
 use quorate_simulator::{Config, Log, Purpose, SimStats, World, stream};
 use quorate_strategies::NodeId;
@@ -125,7 +124,7 @@ impl<'a> Bench<'a> {
 
     fn harness(&self, planned: &Planned) -> Result<Harness<'_>, TrialError> {
         let mut disk = planned.disk;
-        if planned.cluster.engine.sync().is_none_or(|(sync, _)| sync != SyncPolicy::Always) {
+        if !planned.syncs_always() {
             disk.commit = Delay::constant_us(0);
         }
         let config = Config {
