@@ -857,3 +857,46 @@ fn a_commit_that_nobody_waits_for_is_refused() {
     let reads = simulated("cluster: {engine: memory}\ndisk: {read: constant(1ms)}".into());
     planned(&reads, &[], &[]).unwrap();
 }
+
+#[test]
+fn the_advice_for_a_setting_of_one_engine_among_several_works() {
+    for (engines, expected) in [
+        ("[btree, {lsm: {cache_mib: 7}}]", vec![false, true]),
+        ("[lsm, hash, {lsm: {cache_mib: 7}}]", vec![true, false, true]),
+        ("[lsm, {lsm: {cache_mib: 7}}]", vec![true, true]),
+        ("[btree, hash]", vec![true]),
+    ] {
+        let text = with(&format!("matrix: {{engine: {engines}}}"));
+        let message = planned(&text, &["cluster.engine.lsm.sync=never"], &[]).unwrap_err().message;
+        let advice = message.trim_end_matches('`').split("--set ").skip(1);
+        let advice: Vec<&str> = advice.map(|it| it.trim().trim_matches('\'')).collect();
+        let trials = planned(&text, &advice, &[]).unwrap().trials;
+        let engines = trials.iter().map(|it| format!("{:?}", it.cluster.engine));
+        assert_eq!(engines.map(|it| it.contains("Never")).collect::<Vec<_>>(), expected);
+    }
+}
+
+#[test]
+fn a_setting_of_another_strategy_chooses_it_unless_a_setting_would_be_lost() {
+    let setting = "cluster.strategies.detection.phi_accrual.threshold=12";
+    let cluster = planned(GOOD, &[setting], &[]).unwrap().spec.cluster;
+    assert_eq!(cluster.strategies.detection.settings()["threshold"].as_f64(), Some(12.0));
+    let hash = ["cluster.engine.hash.file_mib=8"];
+    assert_eq!(planned(GOOD, &hash, &[]).unwrap().spec.cluster.engine.name(), "hash");
+    let text = with("cluster: {engine: {lsm: {sync: never}}}");
+    assert!(planned(&text, &hash, &[]).unwrap_err().message.contains("one engine at a time"));
+}
+
+#[test]
+fn a_workload_from_a_file_takes_no_other_base() {
+    let file = format!("workload={}/workloads/ycsb/b.yaml", env!("CARGO_MANIFEST_DIR"));
+    for settings in [
+        &[&file, "workload.base=c"][..],
+        &[&file, "workload.field_count=1", "workload.base=c"],
+        &[&file, "matrix.workload.base=[c]"],
+    ] {
+        let message = planned(GOOD, settings, &[]).unwrap_err().message;
+        assert!(message.contains("`base` would change nothing"), "{message}");
+    }
+    assert_eq!(planned(GOOD, &["workload.base=c"], &[]).unwrap().trials[0].cell.workload, "ycsb_c");
+}

@@ -85,17 +85,39 @@ impl Source {
             ));
         }
         // An axis has dots in its name: `matrix.strategies.conflict` is one key of `matrix`.
-        let steps: Vec<&str> = match path.split_once("matrix.") {
-            Some(("", axis)) => vec!["matrix", axis],
-            _ => path.split(['.', '[', ']']).filter(|step| !step.is_empty()).collect(),
+        let (mut steps, rest) = match path.strip_prefix("matrix.") {
+            Some(axis) => {
+                let (axis, rest) = axis.split_once('[').unwrap_or((axis, ""));
+                (vec!["matrix", axis], rest)
+            }
+            None => (Vec::new(), path),
         };
+        steps.extend(rest.split(['.', '[', ']']).filter(|step| !step.is_empty()));
         self.spell_out_workload(spec, &steps).map_err(refused)?;
+        self.give_way(spec, &steps);
         set(spec, &steps, new.clone());
         self.complete(spec.clone(), "").map(|_| ()).map_err(|error| {
             let about = if path.starts_with(&error.field) { "" } else { error.field.as_str() };
             let gap = if about.is_empty() { "" } else { ": " };
             refused(format!("{about}{gap}{}", error.message))
         })
+    }
+
+    /// Takes a strategy or an engine off the path to another one, if it has only its defaults.
+    fn give_way(&self, spec: &mut Value, steps: &[&str]) {
+        let read = |spec: &Value| self.complete(spec.clone(), "").ok().map(|it| json!(it));
+        for (depth, step) in steps.iter().enumerate() {
+            let found = spec.pointer(&format!("/{}", steps[..depth].join("/")));
+            let other = found.and_then(Value::as_object).filter(|it| it.len() == 1);
+            let Some(name) = other.and_then(|it| it.keys().find(|name| name != step)) else {
+                continue;
+            };
+            let mut bare = spec.clone();
+            set(&mut bare, &steps[..depth], json!(name));
+            if read(&bare) == read(spec) {
+                *spec = bare;
+            }
+        }
     }
 
     /// Replaces the name of a workload by a map if the path leads to one of its fields. So the
@@ -105,6 +127,13 @@ impl Source {
             let workload = Workload::load_from(self.folder(), name).map_err(|e| e.to_string())?;
             let is_built_in = Workload::named(name).is_ok_and(|named| named == workload);
             spec["workload"] = if is_built_in { json!({"base": name}) } else { json!(workload) };
+        }
+        let has = |field| spec["workload"].get(field).is_some();
+        let is_whole = !has("base") && has("proportions") && has("request_distribution");
+        if is_whole && steps == ["workload", "base"] {
+            let message = "the workload is a file or has its own mix and distribution, so `base` \
+                           would change nothing; allowed: another `workload`";
+            return Err(message.to_string());
         }
         Ok(())
     }
@@ -176,7 +205,8 @@ fn overruled(spec: &Spec, setting: &str) -> Result<(), SpecError> {
             Some("quorum") => "quorum=[[R,W]]".to_string(),
             Some("load") => format!("load=[{{{}: {value}}}]", field.trim_start_matches("load.")),
             Some(name) if axes::path(name) == field => format!("{name}=[{value}]"),
-            Some(_) => format!("{}=[{value}]", field.trim_start_matches("cluster.")),
+            Some(name) => within_values(spec, name, &field, &value)
+                .unwrap_or_else(|| format!("{}=[{value}]", field.trim_start_matches("cluster."))),
             None => {
                 let needs = [("load.rate", LoadMode::Open), ("load.outstanding", LoadMode::Closed)];
                 let is_fixed = value != "null" && spec.matrix.place("load.mode") == "load.mode";
@@ -193,6 +223,27 @@ fn overruled(spec: &Spec, setting: &str) -> Result<(), SpecError> {
         ));
     }
     Ok(())
+}
+
+/// How to set a field of one strategy or engine, if an axis has others. Another axis would give
+/// the field to all of them.
+fn within_values(spec: &Spec, axis: &str, field: &str, value: &str) -> Option<String> {
+    let path = axes::path(axis);
+    let steps: Vec<&str> = path.split('.').collect();
+    if !matches!(steps[..], ["target"] | ["cluster", "engine"] | ["cluster", "strategies", _]) {
+        return None;
+    }
+    let inner = field.strip_prefix(&format!("{path}."))?;
+    let name = inner.split('.').next()?;
+    let (_, values) = spec.matrix.0.iter().find(|(other, _)| other == axis)?;
+    let own = values.iter().enumerate().filter(|(_, it)| *it == name || it.get(name).is_some());
+    let each: Vec<String> = own.map(|(at, _)| format!("{axis}[{at}].{inner}={value}")).collect();
+    if each.is_empty() {
+        let whole =
+            inner.rsplit('.').fold(value.into(), |it: String, key| format!("{{{key}: {it}}}"));
+        return Some(format!("{axis}=[{whole}]"));
+    }
+    (each.len() < values.len()).then(|| each.join(" --set matrix."))
 }
 
 /// Puts `new` at the end of a path of map keys and places in lists; creates maps that are missing
