@@ -50,7 +50,12 @@ impl Summary {
         let missed = verdict::count_missed(&run.trials, &run.info.targets);
         let operations = run.trials.iter().flat_map(|trial| &trial.operations);
         let invalid = operations.map(|operation| operation.outcomes.invalid).sum();
-        let answer = answer::answer(&run.info, &run.trials);
+        let mut answer = answer::answer(&run.info, &run.trials);
+        if run.info.interrupted {
+            let dir = dir.display().to_string();
+            let dir = if dir.contains(' ') { format!("'{dir}'") } else { dir };
+            answer.next = Some(format!("To go on: `quorate experiment --resume {dir}`."));
+        }
         Self { run, dir: dir.to_path_buf(), missed, invalid, answer }
     }
 

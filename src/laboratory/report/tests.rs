@@ -155,6 +155,14 @@ fn a_trial_that_was_cut_short_is_not_called_finished() {
 }
 
 #[test]
+fn an_interrupted_run_says_which_folder_to_resume() {
+    let folder = tempfile::tempdir().unwrap();
+    write(folder.path(), &small()[..1], true);
+    let next = render(folder.path()).unwrap().answer.next.unwrap();
+    assert!(next.contains(&format!("--resume {}`", folder.path().display())), "{next}");
+}
+
+#[test]
 fn the_page_marks_what_rests_on_disturbed_trials() {
     let folder = tempfile::tempdir().unwrap();
     let mut trials = small();

@@ -55,7 +55,9 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
     };
     let seen = seen.map(|value| limit.figure.with_value(&limit.figure.show(value)));
     let seen = seen.unwrap_or_else(|| format!("{} without data", limit.figure.title()));
-    format!("{seen}, wanted {}", bound(limit))
+    let missed = values.iter().filter(|value| !limit.allows(**value)).count();
+    let which = if limit.is_promise() && missed > 1 { " in the worst trial" } else { "" };
+    format!("{seen}{which}, wanted {}", bound(limit))
 }
 
 fn bound(limit: &Limit) -> String {

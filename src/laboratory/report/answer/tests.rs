@@ -191,6 +191,16 @@ fn any_answer_names_the_choices_that_lack_calm_trials() {
 }
 
 #[test]
+fn a_loss_in_several_trials_is_that_of_the_worst() {
+    let mut trials = trials(3, [1.0, 1.5, 2.0]);
+    for (trial, lost) in trials.iter_mut().zip([3.0, 7.0].into_iter().chain([0.0; 7])) {
+        trial.measures = vec![LOST_WRITES.of(lost, 100)];
+    }
+    let out = "R=1 W=1: lost 7 writes in the worst trial, wanted none (2 of 3 trials)";
+    assert_eq!(asked("{where: durability}", &trials).ruled_out(), [out]);
+}
+
+#[test]
 fn the_highest_rate_is_sought_for_each_choice_among_those_it_can_serve() {
     let matrix = Matrix {
         levels: &[(1, 1), (3, 3)],

@@ -140,9 +140,7 @@ impl Answer {
             Outcome::Best => Outcome::Undecided,
             other => other,
         };
-        let next = "To go on: `quorate experiment --resume FOLDER`, with the folder of this run."
-            .to_string();
-        Answer { outcome, sentence, next: Some(next), ..self }
+        Answer { outcome, sentence, next: None, ..self }
     }
 
     /// Why the choices that are no answer are none, each in a sentence. Empty where none is one,
