@@ -29,16 +29,25 @@ impl Capacity {
     /// None if the run does not ask for the highest rate, lacks the choice, or has a closed loop.
     pub fn of(info: &RunInfo, groups: &[Group<'_>], choice: &Cell) -> Option<Capacity> {
         info.answer.as_ref()?.highest.as_ref().filter(|it| *it == "rate")?;
-        let mut rates = Vec::new();
+        let mut tried = Vec::new();
         for group in groups.iter().filter(|group| group.cell.at_any_rate() == *choice) {
             let Mode::Open { rate } = group.cell.mode else { return None };
-            let is_calm = group.trials.iter().all(|it| it.disturbed.is_empty() && !it.cut);
-            rates.push((rate, is_kept(&group.trials, |it| info.is_met_by(it)), is_calm));
+            tried.push((rate, &group.trials[..]));
         }
-        let kept = rates.iter().map(|(rate, is_kept, _)| if *is_kept { *rate } else { 0.0 });
-        let kept = kept.reduce(f64::max)?;
-        let above = rates.iter().filter(|(rate, _, is_calm)| *rate > kept && *is_calm);
-        Some(Capacity { kept, missed: above.fold(f64::INFINITY, |least, it| least.min(it.0)) })
+        let is_met = |trials| is_kept(trials, |it| info.is_met_by(it));
+        let kept = tried.iter().map(|(rate, trials)| if is_met(trials) { *rate } else { 0.0 });
+        let trials = tried.iter().flat_map(|(_, trials)| *trials);
+        Some(Capacity::above(kept.reduce(f64::max)?, trials.copied()))
+    }
+
+    /// From the highest rate that a choice kept, and its trials at all rates.
+    pub fn above<'a>(kept: f64, trials: impl Iterator<Item = &'a Trial>) -> Capacity {
+        let calm = trials.filter(|trial| trial.disturbed.is_empty() && !trial.cut);
+        let missed = calm.filter_map(|trial| match trial.cell.mode {
+            Mode::Open { rate } if rate > kept => Some(rate),
+            _ => None,
+        });
+        Capacity { kept, missed: missed.fold(f64::INFINITY, f64::min) }
     }
 
     /// The lowest and the highest ratio to an earlier capacity that both runs allow.

@@ -9,7 +9,7 @@ use super::implied::{self, MOST_FAILED};
 use super::statistics::{Comparison, compare, holm};
 use super::wanted::{Goal, Limit, Order};
 use super::words;
-use crate::report::capacity::is_kept;
+use crate::report::capacity::{Capacity, is_kept};
 use crate::report::group::{deciding, distinct, is_disturbed};
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
@@ -342,8 +342,11 @@ fn judge(
         {
             Some((load, _)) => {
                 counted.push(*load);
-                let to_next = is_of_rates(goal).then(|| to_next_rate(table, choice, column, *load));
-                headroom *= to_next.unwrap_or(1.0).powf(1.0 / columns.len() as f64);
+                if let (true, Mode::Open { rate }) = (is_of_rates(goal), table.loads[*load].mode) {
+                    let trials = column.iter().flat_map(|load| &choice.at[*load]).copied();
+                    let Capacity { kept, missed } = Capacity::above(rate, trials);
+                    headroom *= (missed / kept).powf(1.0 / columns.len() as f64);
+                }
             }
             None => {
                 let least = judged.into_iter().min_by_key(|(_, failures)| failures.len());
@@ -368,17 +371,6 @@ fn judge(
     };
     let kept_up = counted.into_iter().all(kept_up);
     Row { score: score(&cells), judged, cells, failed, kept_up, saturated, headroom }
-}
-
-/// The ratio of the next higher rate with a calm trial to that of a load. 1 in a closed loop.
-fn to_next_rate(table: &Table<'_>, choice: &Choice<'_>, column: &[usize], load: usize) -> f64 {
-    let Mode::Open { rate: kept } = table.loads[load].mode else { return 1.0 };
-    let is_calm = |load: &&usize| choice.at[**load].iter().any(|it| it.disturbed.is_empty());
-    let rates = column.iter().filter(is_calm).filter_map(|load| match table.loads[*load].mode {
-        Mode::Open { rate } if rate > kept => Some(rate / kept),
-        _ => None,
-    });
-    rates.fold(f64::INFINITY, f64::min)
 }
 
 /// The limits that a choice does not keep at one load, with their places.

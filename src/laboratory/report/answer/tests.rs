@@ -201,6 +201,24 @@ fn a_loss_in_several_trials_is_that_of_the_worst() {
 }
 
 #[test]
+fn a_trial_that_was_cut_short_bounds_no_highest_rate() {
+    let rates = &[500.0, 2_000.0, 8_000.0];
+    let levels = &[(1, 1), (3, 3)];
+    let matrix = Matrix { levels, workloads: &["ycsb_a"], rates, repeats: 3, seconds: 1 };
+    let mut trials = sample::trials(&matrix);
+    for trial in &mut trials {
+        let limit = if trial.cell.r == 1 { 2_000.0 } else { 500.0 };
+        trial.saturated = matches!(trial.cell.mode, Mode::Open { rate } if rate > limit);
+    }
+    let low = |trials: &[Trial]| {
+        asked("{highest: rate, where: []}", trials).choices[1].ratio.unwrap().low
+    };
+    assert!(low(&trials) > 0.0);
+    trials.iter_mut().for_each(|trial| trial.cut = trial.saturated);
+    assert_eq!(low(&trials), 0.0);
+}
+
+#[test]
 fn the_highest_rate_is_sought_for_each_choice_among_those_it_can_serve() {
     let matrix = Matrix {
         levels: &[(1, 1), (3, 3)],
