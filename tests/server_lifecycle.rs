@@ -171,6 +171,8 @@ fn a_node_refuses_data_of_another_topology() {
     let said = refused("cluster:\n  strategies: {conflict: vector_clock}\n");
     assert!(said.contains("was lww and is vector_clock; keys would be looked"), "{said}");
     assert!(said.contains("Change the settings back"), "{said}");
+    let said = refused("cluster:\n  engine: memory\n");
+    assert!(said.contains("`engine: memory` would start without this data"), "{said}");
 
     let timing = "cluster:\n  timing: {hedge_ms: 7}\n";
     fs::write(&file, before.replace("cluster:\n", timing)).unwrap();

@@ -19,7 +19,7 @@ use super::{
     DRAIN, HTTP2_STREAM_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, checkpoint,
     faults, http,
 };
-use quorate_config::{Address, NodeConfig};
+use quorate_config::{Address, EngineConfig, NodeConfig};
 use quorate_engine::EngineError;
 use quorate_protocol::{BadSettings, Node, Settings};
 use quorate_wire::store_server::StoreServer;
@@ -49,6 +49,11 @@ pub enum ServeError {
     Settings(#[from] BadSettings),
     #[error(transparent)]
     Identity(#[from] IdentityError),
+    #[error(
+        "{path}: an engine has its files here, and `engine: memory` would start without this data; \
+         set that engine again, or give the node another `data`"
+    )]
+    HasFiles { path: String },
     #[error("cannot join the cluster: {0}")]
     Join(String),
     #[error("engine: {0}")]
@@ -140,12 +145,23 @@ impl Listeners {
     }
 }
 
+/// The engine `memory` opens no folder, so it does not notice the data of another one.
+fn refuse_files(config: &NodeConfig) -> Result<(), ServeError> {
+    let files = config.data.join(ENGINE);
+    let has_files = files.read_dir().is_ok_and(|mut all| all.next().is_some());
+    if has_files && config.cluster.engine == EngineConfig::Memory {
+        return Err(ServeError::HasFiles { path: files.display().to_string() });
+    }
+    Ok(())
+}
+
 impl Running {
     async fn start(config: NodeConfig, allow_faults: bool) -> Result<Running, ServeError> {
         if config.join.is_empty() {
             Settings::from_config(&config, 0).check()?;
         }
         let listeners = Listeners::bind(&config).await?;
+        refuse_files(&config)?;
         let engine_config = &config.cluster.engine;
         let (layout, wall_s) = (Layout::of(&config), wall_us() / 1_000_000);
         let identity = Arc::new(Identity::claim(&config.data, config.id, layout, wall_s)?);
