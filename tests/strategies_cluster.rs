@@ -125,3 +125,17 @@ fn counters_add_up_across_nodes() {
     let refused = cluster.request(1, "PUT", "/v1/kv/visits", &[], b"3");
     assert_eq!(refused.status, 409, "{}", refused.text());
 }
+
+#[test]
+fn an_increment_says_why_its_token_is_empty() {
+    let counters = "strategies: {conflict: {crdt: {type: g_counter}}}";
+    let cluster = Cluster::start(1, &format!("replication: {{n: 1}}\n  {counters}"));
+    let increment = || {
+        let mut command = std::process::Command::new(common::experiment::PROGRAM);
+        command.args(["increment", "visits", "--cluster", &cluster.grpc(1).to_string()]);
+        let output = command.output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        (output.stdout == b"\n", common::experiment::stderr(&output).contains("token is empty"))
+    };
+    assert_eq!([increment(), increment()], [(false, false), (true, true)]);
+}
