@@ -431,6 +431,10 @@ impl Write {
             }
             ctx.reached(Branch::SecondAttempt);
             self.silent.insert(issuer);
+            if self.may_issue(ctx).minus(self.silent).is_empty() {
+                // Each gets another turn. Otherwise all further attempts might ask a dead one.
+                self.silent = Set::one(issuer);
+            }
             self.maybe_done = true;
             self.hedge_after_us *= 2;
             ctx.counters.hedges += 1;
