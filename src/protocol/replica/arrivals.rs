@@ -1,4 +1,4 @@
-//! When this replica got the version that it holds of a key.
+//! Which version of a key this replica held when a write was sent.
 //!
 //! A coordinator that uses `lww` repeats a write with a higher timestamp if too few owners take it,
 //! because they have a newer version. That is right if the newer version was there before the write
@@ -6,35 +6,55 @@
 //! are concurrent. Somebody may already have seen this write and replaced it, so it must not come
 //! back.
 
-use bytes::Bytes;
 use quorate_strategies::KeyHash;
+use quorate_strategies::conflict::{Record, Resolver};
 use std::collections::VecDeque;
 use std::hash::BuildHasher;
 
 /// So many arrivals are remembered. A version that was forgotten counts as an old one.
 const MOST: usize = 1 << 16;
 
-/// The time on the monotonic clock and the hash of the key, oldest first. Every write adds one, but
-/// few look for one, so this is a log and no map.
-#[derive(Default)]
-pub struct Arrivals(VecDeque<(u64, u64)>);
+/// The timestamp and the hash of a version.
+#[derive(Clone, Copy)]
+pub struct Age(u64, u64);
 
-impl Arrivals {
-    pub fn note(&mut self, key: &Bytes, now_us: u64) {
-        if self.0.len() == MOST {
-            self.0.pop_front();
-        }
-        self.0.push_back((now_us, hash(key)));
-    }
-
-    /// Whether the version that is held of a key came after this time.
-    pub fn is_after(&self, key: &Bytes, at_us: u64) -> bool {
-        let hash = hash(key);
-        let mut later = self.0.iter().rev().take_while(|(arrived_us, _)| *arrived_us > at_us);
-        later.any(|(_, other)| *other == hash)
+impl Age {
+    pub fn of(resolver: &dyn Resolver, record: &Record) -> Option<Age> {
+        let version = &record.siblings.first()?.version.0;
+        Some(Age(resolver.latest(version), hash(version)))
     }
 }
 
-fn hash(key: &Bytes) -> u64 {
-    KeyHash::seeded(0).hash_one(key)
+struct Arrival {
+    /// On the monotonic clock.
+    at_us: u64,
+    /// The hash of the key.
+    key: u64,
+    replaced: Option<Age>,
+}
+
+/// Oldest first. Every write adds one, but few look for one, so this is a log and no map.
+#[derive(Default)]
+pub struct Arrivals(VecDeque<Arrival>);
+
+impl Arrivals {
+    pub fn note(&mut self, key: &[u8], at_us: u64, replaced: Option<Age>) {
+        if self.0.len() == MOST {
+            self.0.pop_front();
+        }
+        self.0.push_back(Arrival { at_us, key: hash(key), replaced });
+    }
+
+    /// Whether all that is newer than `written` has come after it was sent.
+    pub fn are_concurrent(&self, key: &[u8], sent_us: u64, written: Option<Age>) -> bool {
+        let key = hash(key);
+        let later = self.0.iter().rev().take_while(|it| it.at_us > sent_us);
+        later.filter(|it| it.key == key).last().is_some_and(|first| {
+            first.replaced.zip(written).is_none_or(|(held, new)| held.0 < new.0 || held.1 == new.1)
+        })
+    }
+}
+
+fn hash(bytes: &[u8]) -> u64 {
+    KeyHash::seeded(0).hash_one(bytes)
 }

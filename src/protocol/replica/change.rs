@@ -1,5 +1,6 @@
 //! One change to the record of a key: a new version, a merge, or a step of Paxos.
 
+use super::arrivals::Age;
 use super::latch::{Job, Latch, Work};
 use super::{
     Change, Confirmation, RESTORED, Save, Saves, acceptor, is_expired, refuse, tombstones,
@@ -26,13 +27,15 @@ pub(super) fn make_change(
     let Work { from, id, sent_us, expires_us, job } = work;
     if is_expired(ctx, expires_us) {
         return refuse(ctx, from, id, Refused::Expired);
-    }
-    if *unsaved > UNSAVED_BYTES && id != RESTORED {
+    } else if *unsaved > UNSAVED_BYTES && id != RESTORED {
         return refuse(ctx, from, id, Refused::Overloaded);
     }
-    let held = latch.record.as_ref();
+    let (held, resolver) = (latch.record.as_ref(), ctx.resolver);
+    let age = |record: &Record| Age::of(resolver, record);
     let is_linearizable = ctx.is_linearizable(&storage::client_key(key));
     let (mut token, mut newer_version, mut promises) = (None, None, false);
+    // What replaces a lost disk or a damaged copy was written long before it comes.
+    let is_old = id == RESTORED || matches!(job, Job::Merge { complete: true, .. });
     let made = match job {
         Job::Apply { change, context, attempt } => {
             let stamp = Stamp { attempt, ..ctx.stamp() };
@@ -53,7 +56,7 @@ pub(super) fn make_change(
             Some(held) if is_linearizable => acceptor::merge(held, &record),
             Some(held) => {
                 newer_version = ctx.resolver.newer_version(&record, held);
-                newer_version.take_if(|_| arrivals.is_after(key, sent_us));
+                newer_version.take_if(|_| arrivals.are_concurrent(key, sent_us, age(&record)));
                 ctx.resolver.merge(held, &record)
             }
         }),
@@ -64,10 +67,8 @@ pub(super) fn make_change(
         Ok(record) => held.filter(|held| **held == record).cloned().unwrap_or(record),
         Err(reason) => return refuse(ctx, from, id, reason),
     };
-    let answer = match promises {
-        true => Confirmation::Promised(record.clone()),
-        false => Confirmation::Stored { newer_version },
-    };
+    let promise = promises.then(|| Confirmation::Promised(record.clone()));
+    let answer = promise.unwrap_or(Confirmation::Stored { newer_version });
     let change = Change { from, id, answer };
     if let Some(token) = token {
         ctx.send(from, Message::Applied { id, record: record.clone(), token });
@@ -76,8 +77,8 @@ pub(super) fn make_change(
         ctx.counters.unchanged += 1;
         return confirm_unchanged(ctx, latch, saves, change);
     }
-    if !ctx.resolver.needs_record() {
-        arrivals.note(key, ctx.now.mono_us);
+    if !resolver.needs_record() && !is_old {
+        arrivals.note(key, ctx.now.mono_us, held.and_then(age));
     }
     let (bytes, also) = (record.encoded_len(), Vec::new());
     *unsaved += bytes;
