@@ -60,7 +60,7 @@
 
 use super::dots::{
     ALL_ACTORS, attempt_range, covers, covers_attempt, first_dot, highest, horizon, is_context,
-    join, last_of, range, ranges_up_to, version, without,
+    join, last_of, overlapping, range, ranges_up_to, version, without,
 };
 use super::{
     Answer, Attempt, Change, Content, Issued, Record, Refusal, Resolver, Shown, Sibling, Stamp,
@@ -152,11 +152,16 @@ impl Resolver for VectorClock {
         let before = last_of(&seen, stamp.actor);
         let counter = highest(&seen).saturating_add(1).max(stamp.time);
         let context = join(&seen, &range(stamp.actor, before, counter));
-        let token = without(&context, siblings.iter().map(|sibling| &sibling.version)).into();
+        let mut token = without(&context, siblings.iter().map(|sibling| &sibling.version));
+        if siblings.len() > limit {
+            // Expired siblings have no limit, and each would leave a range.
+            let own = range(stamp.actor, counter - 1, counter);
+            token = join(given, &overlapping(&token, &join(given, &own)));
+        }
         let version = version(stamp.actor, counter, stamp.attempt);
         let place = siblings.partition_point(|sibling| sibling.version < version);
         siblings.insert(place, Sibling { version, content });
-        Ok(Issued { record: Record { context: context.into(), siblings }, token })
+        Ok(Issued { record: Record { context: context.into(), siblings }, token: token.into() })
     }
 
     fn merge(&self, left: &Record, right: &Record) -> Record {
@@ -307,6 +312,23 @@ mod tests {
             assert!(issued.token.len() <= 48, "{} bytes", issued.token.len());
             (*token, record) = (issued.token, Some(issued.record));
         }
+    }
+
+    #[test]
+    fn a_token_does_not_grow_with_expired_siblings() {
+        let brief = Change::Put(Payload { expires_at_ms: Some(0), ..Payload::default() });
+        let (mut record, mut token) = (write(None, "milk", b"", (1, 1)), Bytes::new());
+        for time in (10..3_000).step_by(10) {
+            let issued = CLOCK.apply(Some(&record), &brief, None, Stamp::new(1, time)).unwrap();
+            assert!(issued.token.len() <= 24 * 101, "{} bytes", issued.token.len());
+            (record, token) = (issued.record, issued.token);
+        }
+        let before = record.siblings.len();
+        for time in (3_000..4_000).step_by(10) {
+            Issued { record, token } = issue(Some(&record), "eggs", &token, (1, time));
+            assert_eq!((token.len(), record.siblings.len()), (24, before));
+        }
+        assert_eq!(shown(&record), ["milk", "eggs"]);
     }
 
     #[test]
