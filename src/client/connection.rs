@@ -41,8 +41,9 @@ const ATTRACTS_BYTES: usize = 16 << 10;
 const QUEUE_BYTES: usize = 64 << 20;
 const FIRST_BACKOFF: Duration = Duration::from_millis(20);
 const MAX_BACKOFF: Duration = Duration::from_secs(1);
-/// After it was suspended, a node refuses writes for so long.
-const CATCH_UP: Duration = Duration::from_millis(100);
+/// After it was suspended, a node refuses writes until 100 ms after it has read its backlog. Its
+/// first answer can come before that.
+const CATCH_UP: Duration = Duration::from_millis(300);
 /// If requests wait and no reply has come for this long, the client prefers other nodes.
 const QUIET_US: u64 = 200_000;
 /// A node that has sent nothing for so many sweeps is asked whether it is alive.
