@@ -66,6 +66,7 @@ pub fn judge(
         };
         // What began during the fault and ended later has waited because of it.
         let is_hit = |it: &Completed| it.begin_s() < to_s && it.end_s() >= from_s;
+        let meets_next = |it: &Completed| next_s < measured_s && it.end_s() >= next_s;
         let stage = |from_s: f64, to_s: f64, part: &dyn Fn(&Completed) -> bool| Stage {
             stale_reads: count(&broken.stale_reads_s, from_s, to_s),
             lost_writes: count(&broken.lost_writes_s, from_s, to_s),
@@ -83,7 +84,7 @@ pub fn judge(
             before: Stage { lost: fails(&|it| (since_s..from_s).contains(&it.end_s())), ..before },
             during: Stage { lost: fails(&is_hit), ..stage(from_s, to_s, &is_hit) },
             after: Stage {
-                lost: fails(&|it| (to_s..until_s).contains(&it.begin_s())),
+                lost: fails(&|it| (to_s..until_s).contains(&it.begin_s()) && !meets_next(it)),
                 ..stage(to_s, until_s, &|it| !is_hit(it) && it.end_s() < until_s)
             },
             longest_outage_s: longest(&outages, from_s, to_s),
@@ -286,6 +287,18 @@ mod tests {
         assert_eq!(stages.map(|stage| stage.stale_reads), [Some(1), Some(2), Some(1)]);
         assert_eq!(stages.map(|stage| stage.lost_writes), [Some(1), Some(0), Some(0)]);
         assert_eq!(faults[1].impact.as_ref().unwrap().recovered_s, Some(0.0));
+    }
+
+    #[test]
+    fn what_was_in_flight_when_a_fault_began_does_not_count_for_the_one_before() {
+        let all = ended(20, |at_s, _| match at_s {
+            10.0..10.1 => Some((500_000, false)),
+            _ => WELL,
+        });
+        let mut faults = [window(5.0, 8.0), window(10.0, 12.0)];
+        judge_all(&mut faults, all, 20.0);
+        let [first, second] = faults.map(|fault| fault.impact.unwrap());
+        assert_eq!((first.after.lost, second.during.lost), (0, 100));
     }
 
     #[test]
