@@ -147,6 +147,20 @@ fn hints_are_shown_paused_and_resumed() {
     assert_eq!(said("wait"), "no node lacks writes, as far as the others know\n");
 }
 
+#[test]
+fn owners_that_do_not_hear_each_other_are_not_called_equal() {
+    let mut cluster = Cluster::prepare(3, QUICK);
+    cluster.arguments = vec!["--allow-faults"];
+    cluster.start_all();
+    let cut = |to| serde_json::json!({"to": to, "link": {"delay": "constant(0ms)", "loss": 1}});
+    let faults = serde_json::json!({"lease_ms": 60_000, "conditions": {"links": [cut(1), cut(2)]}});
+    let set = cluster.request(3, "PUT", "/v1/faults", &[], faults.to_string().as_bytes());
+    assert!(set.status < 300, "{}", set.text());
+    let output = quorate(&["cluster", "repair", "--cluster", &cluster.grpc(1).to_string()]);
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(!output.status.success() && said.contains("could not compare its records"), "{said}");
+}
+
 /// n3 misses all writes, and nobody keeps hints for it.
 #[test]
 fn owners_are_repaired_when_somebody_asks_and_a_plan_says_what_would_move() {

@@ -150,9 +150,8 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
                 Ok(running) => running,
                 Err(late) => return Ok(Err(late)),
             };
-            if let Some(damaged) = running.iter().find(|status| !status.problem.is_empty()) {
-                let id = NodeId(damaged.id);
-                return Ok(Err(format!("{id} {}", damaged.problem)));
+            if let Some(why) = running.iter().find_map(|it| not_compared(it, &running)) {
+                return Ok(Err(why));
             }
             let differing = running.iter().map(|status| status.differing_keys);
             let sum = differing.sum::<u64>();
@@ -183,6 +182,23 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::from(FAILED))
 }
 
+/// Why a node has not compared its records with all others that run.
+fn not_compared(status: &StatusReply, running: &[StatusReply]) -> Option<String> {
+    let id = NodeId(status.id);
+    if !status.problem.is_empty() {
+        return Some(format!("{id} {}", status.problem));
+    }
+    if status.members.iter().any(|member| !member.change.is_empty()) {
+        return Some("records are not compared while nodes join or leave; try again later".into());
+    }
+    let runs = |peer: u64| peer != status.id && running.iter().any(|it| it.id == peer);
+    let peer = status.members.iter().find(|it| runs(it.id) && it.verdict != "up")?;
+    let (verdict, peer) = (&peer.verdict, NodeId(peer.id));
+    Some(format!(
+        "{id} could not compare its records with {peer}, which runs but is {verdict} to it"
+    ))
+}
+
 /// Waits until all nodes have compared their records and repaired what differed. Returns those that
 /// run.
 async fn settled(client: &Client) -> Vec<StatusReply> {
@@ -196,7 +212,8 @@ async fn settled(client: &Client) -> Vec<StatusReply> {
             return running;
         }
         if poll == POLLS_UNTIL_WORD {
-            say("still repairing; if this lasts, some node takes no writes: see its log");
+            say("still repairing; a node that has just started must first read all its records");
+            say("if this lasts, some node may take no writes: see its log");
         }
     }
     Vec::new()

@@ -84,14 +84,14 @@ pub use clock::next_actor;
 pub use delays::{DelayHistogram, Delays};
 pub use io::{ClientTag, Effect, Event, Input, Now, Ticket, Timer};
 pub use routing::Routing;
-pub use settings::{Address, BadSettings, Boot, Settings};
+pub use settings::{Address, BadSettings, Boot, Settings, keeps_copies};
 pub use status::{
     Counters, Health, Histogram, InFlight, MemberChange, MemberStatus, Outcomes, Status,
 };
 
 use bootstrap::Bootstrap;
 use clock::Clock;
-use coordinator::Coordinator;
+use coordinator::{Coordinator, HINTS};
 use membership::{Membership, MembershipContext};
 use peer_clocks::{PeerClocks, Sender};
 use quorate_api::{Failure, Header, Message, Operation, Reply, Request};
@@ -186,7 +186,7 @@ impl Node {
         let heartbeat_us = u64::from(settings.timing.heartbeat_interval_ms) * 1_000;
         let mut node = Node {
             resolver: settings.conflict.build(),
-            keeps_copies: settings.keeps_copies(),
+            keeps_copies: keeps_copies(&settings.replication, &settings.handoff),
             hint_keeper: settings.handoff.build(),
             summary: RecordSummary::new(&settings, &routing),
             routing,
@@ -227,8 +227,8 @@ impl Node {
             Input::Client { tag, request } => self.client(now, tag, request, out),
             Input::Change { tag, change } => self.change(now, tag, change, out),
             Input::CompareRecords => {
-                let members = self.settings.topology.members.len();
-                self.coordinator.compare_all(members.saturating_sub(1));
+                let members = self.settings.topology.members.iter().map(|member| member.id);
+                self.coordinator.compare_all(members.filter(|id| *id != self.settings.id));
             }
             Input::PauseHints(pause) => self.coordinator.handoff.is_paused = pause,
             Input::LacksSpace(lacks) => {
@@ -263,6 +263,7 @@ impl Node {
                 replica.scanned(&mut ctx, ticket, result);
                 self.tell_complete();
             }
+            Input::Saved { ticket: HINTS, .. } => _ = self.coordinator.handoff.unsaved.pop_front(),
             Input::Saved { ticket, result } => {
                 let (_, replica, mut ctx) = self.split(now, out);
                 let was_marking = replica.unsaved_marks > 0;

@@ -65,6 +65,11 @@ impl Boot {
     }
 }
 
+/// Whether nodes keep whole records for owners that are down. All nodes must agree on this.
+pub fn keeps_copies(replication: &Replication, handoff: &Choice<Handoff>) -> bool {
+    replication.sloppy || handoff.build().kept(0) == Kept::Record
+}
+
 /// The error for invalid settings.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadSettings {
@@ -101,11 +106,6 @@ impl Settings {
             repair: strategies.repair.clone(),
             seed: config.seed.unwrap_or(seed),
         }
-    }
-
-    /// Whether nodes keep whole records for owners that are down.
-    pub fn keeps_copies(&self) -> bool {
-        self.replication.sloppy || self.handoff.build().kept(0) == Kept::Record
     }
 
     /// Checks the settings, so that a wrong one is an error at the start and not with each request.

@@ -9,6 +9,7 @@
 //! without them, two clusters on one machine could take each other's nodes for their own.
 
 use quorate_config::NodeConfig;
+use quorate_protocol::keeps_copies;
 use quorate_strategies::{Choice, Conflict, Member, Partitioning, Topology};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
@@ -23,6 +24,9 @@ pub struct Layout {
     conflict: String,
     /// Prefixes of the keys whose records are Paxos registers.
     linearizable: Vec<String>,
+    /// Whether nodes keep records for each other. Then a tombstone must wait for all nodes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    keeps_copies: bool,
     /// Ascending by id, whatever the order in the file.
     pub members: Vec<Member>,
 }
@@ -30,11 +34,13 @@ pub struct Layout {
 impl Layout {
     pub fn of(config: &NodeConfig) -> Layout {
         let members = config.members.iter().map(|member| member.member()).collect();
+        let cluster = &config.cluster;
         Layout {
-            replicas: config.cluster.replication.n,
-            partitioning: config.cluster.strategies.partitioning.clone(),
-            conflict: records_of(&config.cluster.strategies.conflict),
-            linearizable: config.cluster.replication.linearizable.clone(),
+            replicas: cluster.replication.n,
+            partitioning: cluster.strategies.partitioning.clone(),
+            conflict: records_of(&cluster.strategies.conflict),
+            linearizable: cluster.replication.linearizable.clone(),
+            keeps_copies: keeps_copies(&cluster.replication, &cluster.strategies.handoff),
             members: Topology::new(1, members).members,
         }
     }
@@ -51,13 +57,14 @@ impl Layout {
     }
 
     /// Every setting by its name in YAML.
-    fn settings(&self) -> [(&'static str, String); 4] {
+    fn settings(&self) -> [(&'static str, String); 5] {
         let partitioning = serde_json::to_string(&self.partitioning).unwrap_or_default();
         [
             ("cluster.replication.n", self.replicas.to_string()),
             ("cluster.strategies.partitioning", partitioning),
             ("cluster.strategies.conflict", self.conflict.clone()),
             ("cluster.replication.linearizable", format!("{:?}", self.linearizable)),
+            ("sloppy` or `handoff: neighbour", if self.keeps_copies { "on" } else { "off" }.into()),
         ]
     }
 }
@@ -146,6 +153,8 @@ members:
         let vnodes = "{strategies: {partitioning: {vnodes: {per_node: 7}}}}";
         for (changed, said) in [
             (with("{replication: {n: 2}}"), "`cluster.replication.n` was 3 and is 2"),
+            (with("{replication: {sloppy: true}}"), "`sloppy` or `handoff: neighbour` was off and"),
+            (with("{strategies: {handoff: neighbour}}"), "neighbour` was off and is on"),
             (with(vnodes), "\"per_node\":7"),
             (with("{strategies: {conflict: vector_clock}}"), "was lww and is vector_clock"),
             (with("{strategies: {conflict: {crdt: {type: g_counter}}}}"), "crdt of type g_counter"),

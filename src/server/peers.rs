@@ -317,7 +317,8 @@ impl Peers {
                 "nodes {from} and {id} {DIFFERENT} ({fingerprint:016x} and \
                  {own:016x}); these settings must be equal: `members`, \
                  `cluster.replication.n`, `cluster.replication.linearizable`, \
-                 `cluster.strategies.partitioning` and `cluster.strategies.conflict`. To add a \
+                 `cluster.strategies.partitioning`, `cluster.strategies.conflict`, and whether \
+                 `sloppy` or `handoff: neighbour` is on. To add a \
                  node, leave `members` as it was, and run `quorate cluster join` on an empty folder"
             ));
         }

@@ -24,7 +24,7 @@ use bytes::{Buf, BufMut, Bytes, BytesMut};
 use quorate_api::Message;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::{NodeId, Token};
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The most records in one scan.
 const RECORDS: usize = 4_096;
@@ -33,12 +33,15 @@ const BYTES: usize = 4 << 20;
 /// Ranges that are read at the same time, and that may wait for their turn.
 const AT_ONCE: usize = 4;
 const WAITING: usize = 16_384;
+/// A comparison that an operator has asked for begins again if it has not ended after this time.
+const AGAIN_US: u64 = 1_000_000;
 
 pub(super) struct AntiEntropy {
     /// When to begin the next comparison.
     next_us: u64,
-    /// So many comparisons begin before that, because an operator has asked for them.
-    hurried: usize,
+    /// An operator has asked for comparisons with these peers, and none has ended since. With the
+    /// time at which to begin the next one.
+    hurried: BTreeMap<NodeId, u64>,
     /// The peer of the latest one.
     latest: NodeId,
     reading: Table<Task>,
@@ -65,25 +68,37 @@ impl AntiEntropy {
     pub fn new(sequence: u64) -> Self {
         // The distance ensures that tickets are never those of the replica.
         let reading = Table::new(sequence ^ (1 << 42));
-        AntiEntropy { next_us: 0, hurried: 0, latest: NodeId(0), reading, waiting: VecDeque::new() }
+        let (hurried, waiting) = Default::default();
+        AntiEntropy { next_us: 0, hurried, latest: NodeId(0), reading, waiting }
     }
 
-    /// Begins this many comparisons without waiting for their time.
-    pub fn hurry(&mut self, comparisons: usize) {
-        self.hurried = comparisons;
+    /// Compares with each of these peers that is alive, as soon as both have read their records.
+    pub fn hurry(&mut self, peers: impl Iterator<Item = NodeId>) {
+        self.hurried = peers.map(|peer| (peer, 0)).collect();
     }
 
     pub fn is_hurrying(&self) -> bool {
-        self.hurried > 0 || self.reading.len() > 0 || !self.waiting.is_empty()
+        !self.hurried.is_empty() || self.reading.len() > 0 || !self.waiting.is_empty()
     }
 
     /// Begins a comparison with the next peer, if it is time.
     pub fn go_on(&mut self, ctx: &mut StepContext) {
-        let is_time = self.hurried > 0 || ctx.now.mono_us >= self.next_us;
-        if !is_time || !self.waiting.is_empty() {
+        self.hurried.retain(|peer, _| ctx.membership.health(*peer).is_alive());
+        if !self.waiting.is_empty() {
             return;
         }
-        self.hurried = self.hurried.saturating_sub(1);
+        let now_us = ctx.now.mono_us;
+        let due = self.hurried.iter_mut().find(|(_, again_us)| **again_us <= now_us);
+        if let Some((&peer, again_us)) = due.filter(|_| ctx.summary.has_read_all()) {
+            *again_us = now_us + AGAIN_US;
+            if !begin(ctx, peer) {
+                self.hurried.remove(&peer);
+            }
+            return;
+        }
+        if now_us < self.next_us {
+            return;
+        }
         let interval_us = ctx.settings.repair.build().interval_ms().saturating_mul(1_000);
         self.next_us = ctx.now.mono_us.saturating_add(interval_us);
         let own = ctx.settings.id;
@@ -91,19 +106,23 @@ impl AntiEntropy {
         let peers = peers.filter(|id| *id != own && ctx.membership.health(*id).is_alive());
         let peers: BTreeSet<NodeId> = peers.collect();
         let later = peers.iter().filter(|id| **id > self.latest);
-        for peer in later.chain(&peers).copied() {
-            if let Some(begun) = ctx.summary.compare(peer, None) {
-                self.latest = peer;
-                ctx.counters.comparisons += 1;
-                return send(ctx, peer, begun.reply);
-            }
-        }
+        let next = later.chain(&peers).find(|peer| begin(ctx, **peer));
+        self.latest = next.copied().unwrap_or(self.latest);
     }
 
-    /// A peer has sent its part of a comparison.
+    /// A peer has sent its part of a comparison. An empty one says that it has ended.
     pub fn compare(&mut self, ctx: &mut StepContext, peer: NodeId, message: &[u8]) {
-        let Some(found) = ctx.summary.compare(peer, Some(message)) else { return };
-        send(ctx, peer, found.reply);
+        if message.is_empty() {
+            self.hurried.remove(&peer);
+        }
+        if message.is_empty() || !ctx.summary.has_read_all() {
+            return;
+        }
+        let found = ctx.summary.compare(peer, Some(message)).unwrap_or_default();
+        if found.reply.is_none() {
+            self.hurried.remove(&peer);
+        }
+        send(ctx, peer, found.reply.unwrap_or_default());
         for range in found.differing {
             self.read(ctx, Task { peer, range, reason: Reason::List });
         }
@@ -193,8 +212,14 @@ impl AntiEntropy {
     }
 }
 
-fn send(ctx: &mut StepContext, peer: NodeId, summary: Option<Bytes>) {
-    let Some(summary) = summary else { return };
+/// Begins a comparison. False: this node has nothing to compare with that peer.
+fn begin(ctx: &mut StepContext, peer: NodeId) -> bool {
+    let first = ctx.summary.compare(peer, None).and_then(|begun| begun.reply);
+    ctx.counters.comparisons += u64::from(first.is_some());
+    first.map(|summary| send(ctx, peer, summary)).is_some()
+}
+
+fn send(ctx: &mut StepContext, peer: NodeId, summary: Bytes) {
     ctx.counters.comparison_bytes += summary.len() as u64;
     let epoch = ctx.routing.epoch();
     ctx.send(peer, Message::Compare { epoch, summary });

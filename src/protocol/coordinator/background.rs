@@ -53,6 +53,7 @@ impl Coordinator {
         let client = ClientRequest { tag, kind, key, level, timeout_ms, sloppy };
         let is_free = self.reads + self.writes < ctx.settings.limits.in_flight;
         let read = Read::new(ctx, client, purpose).ok().filter(|_| is_free);
+        let read = read.and_then(|read| read.without(ctx, |owner| self.handoff.leaves_out(owner)));
         read.map(|read| self.begin(ctx, Pending::Read(read.with_copy(copy)))).is_some()
     }
 
@@ -67,7 +68,7 @@ impl Coordinator {
     }
 
     /// Compares the records with those of all other owners, without waiting for the time of each.
-    pub fn compare_all(&mut self, peers: usize) {
+    pub fn compare_all(&mut self, peers: impl Iterator<Item = NodeId>) {
         self.anti_entropy.hurry(peers);
     }
 

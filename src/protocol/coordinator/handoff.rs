@@ -26,11 +26,11 @@ use crate::step_context::StepContext;
 use crate::{Effect, Ticket, storage};
 use bytes::Bytes;
 use quorate_strategies::NodeId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Bound::{Excluded, Unbounded};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
-/// The ticket of the scan for hints. Those of replicas are greater.
+/// The ticket of scans and saves of hints. Those of replicas are greater.
 pub const HINTS: Ticket = 1;
 
 /// Keys that are repaired at the same time.
@@ -48,6 +48,8 @@ pub(crate) struct Handoff {
     nodes: BTreeMap<NodeId, Option<u64>>,
     /// At least the bytes of the hints that this incarnation keeps for each node.
     bytes: BTreeMap<NodeId, u64>,
+    /// The nodes of the hints that are being saved, oldest first. A scan does not find these yet.
+    pub unsaved: VecDeque<NodeId>,
     /// Makes the pauses of coordinators differ.
     seed: u64,
     /// The latest time that this knows.
@@ -81,6 +83,16 @@ struct Pass {
     needs_another: bool,
     /// Some keys had too few live owners.
     has_skipped: bool,
+    /// Other owners that have let a repair wait. This pass goes on without them.
+    silent: BTreeSet<NodeId>,
+}
+
+impl Pass {
+    fn new(node: NodeId) -> Pass {
+        let (after, until) = storage::hints_of(node);
+        let (is_scanning, needs_another, has_skipped, silent) = Default::default();
+        Pass { node, after, until, is_scanning, needs_another, has_skipped, silent }
+    }
 }
 
 impl Handoff {
@@ -89,6 +101,7 @@ impl Handoff {
         Handoff {
             nodes: members.into_iter().map(|id| (id, None)).collect(),
             bytes: BTreeMap::new(),
+            unsaved: VecDeque::new(),
             seed,
             now_us,
             is_paused: false,
@@ -134,7 +147,9 @@ impl Handoff {
         }
         *self.bytes.entry(node).or_default() += hint.len() as u64;
         ctx.counters.hints += 1;
-        ctx.out.push(Effect::note(hint, Bytes::from_static(b"1")));
+        self.unsaved.push_back(node);
+        let record = Bytes::from_static(b"1");
+        ctx.out.push(Effect::Save { ticket: HINTS, key: hint, record, expires_s: 0 });
     }
 
     /// Reads the next hints, if there may be some for a node that is up.
@@ -154,12 +169,10 @@ impl Handoff {
             let may_go = |node: NodeId| is_due(node) && (is_up(node) || !is_member(ctx, node));
             let Some(node) = self.next_node(may_go) else { return };
             (self.latest, self.largest_bytes) = (node, ctx.settings.limits.value_bytes);
-            let ((first, until), stopped) =
-                (storage::hints_of(node), self.stopped_after.remove(&node));
-            let (is_scanning, needs_another, has_skipped) = (false, stopped.is_some(), false);
-            let after = stopped.unwrap_or(first);
-            self.present =
-                Some(Pass { node, after, until, is_scanning, needs_another, has_skipped });
+            let (pass, stopped) = (Pass::new(node), self.stopped_after.remove(&node));
+            let needs_another = stopped.is_some() || self.unsaved.contains(&node);
+            let after = stopped.unwrap_or_else(|| pass.after.clone());
+            self.present = Some(Pass { after, needs_another, ..pass });
         }
         let Some(pass) = self.present.as_mut().filter(|pass| !pass.is_scanning) else { return };
         pass.is_scanning = true;
@@ -208,6 +221,17 @@ impl Handoff {
         }
     }
 
+    /// Other owners have let a repair wait.
+    pub fn leave_out(&mut self, owners: impl Iterator<Item = NodeId>) {
+        if let Some(pass) = &mut self.present {
+            pass.silent.extend(owners);
+        }
+    }
+
+    pub fn leaves_out(&self, owner: NodeId) -> bool {
+        self.present.as_ref().is_some_and(|pass| pass.silent.contains(&owner))
+    }
+
     /// Leaves a node alone for a while, for longer each time.
     fn pause(&mut self, node: NodeId) {
         let pause_us = self.pauses.get(&node).map_or(FIRST_PAUSE_US, |(_, pause_us)| *pause_us);
@@ -252,17 +276,8 @@ mod tests {
 
     fn scanning(node: u64) -> Handoff {
         let mut handoff = Handoff::new(0, 0, [1, 2, 3].map(NodeId));
-        let (after, until) = storage::hints_of(NodeId(node));
-        let (is_scanning, needs_another, has_skipped) = (true, false, false);
         handoff.latest = NodeId(node);
-        handoff.present = Some(Pass {
-            node: NodeId(node),
-            after,
-            until,
-            is_scanning,
-            needs_another,
-            has_skipped,
-        });
+        handoff.present = Some(Pass { is_scanning: true, ..Pass::new(NodeId(node)) });
         handoff
     }
 

@@ -48,6 +48,7 @@ use admission::Admission;
 use anti_entropy::AntiEntropy;
 use collection::Collection;
 pub use collection::Note;
+pub use handoff::HINTS;
 use handoff::Handoff;
 use pending::{ClientRequest, FollowUp, Kind, Pending, conclude};
 use proposal::Proposal;
@@ -283,7 +284,8 @@ impl Coordinator {
             match (read.purpose(), read.result()) {
                 (Purpose::Handoff { to }, (key, found)) => {
                     self.handoff.saw(found.flatten().map_or(0, Record::encoded_len));
-                    match read.has_left_out() {
+                    self.handoff.leave_out(read.silent_sources(to));
+                    match read.has_left_out(to) {
                         true => self.handoff.skipped(ctx, to, &key),
                         false => self.handoff.ended(ctx, to, &key, found.is_some()),
                     }

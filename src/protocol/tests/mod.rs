@@ -7,6 +7,7 @@ mod collection;
 mod members;
 mod protection;
 mod reads;
+mod repair;
 mod replicas;
 mod schedules;
 mod stand_ins;

@@ -43,9 +43,29 @@ impl Read {
         }
     }
 
-    /// Whether it has ended without an owner that was asked. That one alone may have a write.
-    pub fn has_left_out(&self) -> bool {
-        self.state == State::Finished && self.answered != self.asked
+    /// A handoff that does not ask some of the other owners. None: it needs them.
+    pub fn without(mut self, ctx: &StepContext, is_out: impl Fn(NodeId) -> bool) -> Option<Read> {
+        let Purpose::Handoff { to } = self.purpose else { return Some(self) };
+        let alive = ctx.membership.alive(&self.owners);
+        for position in alive.positions().filter(|it| is_out(self.owners.at(*it))) {
+            self.refused.insert(position);
+        }
+        let (rest, (target, sources)) = (alive.minus(self.refused), handoff(ctx, &self.owners, to));
+        (self.asked, self.quorum) = (self.refused, Quorum::each_of(rest.union(target)));
+        sources.is_met(rest).then_some(self)
+    }
+
+    /// Whether a handoff has ended without an owner that was asked, through no fault of the one to
+    /// repair. That owner alone may have a write.
+    pub fn has_left_out(&self, to: NodeId) -> bool {
+        let willing = self.answered.minus(self.refused);
+        let is_willing = self.owners.position(to).is_none_or(|it| willing.contains(it));
+        (self.state == State::Finished || is_willing) && self.answered != self.asked
+    }
+
+    /// The other owners that a handoff has waited for in vain.
+    pub fn silent_sources(&self, to: NodeId) -> impl Iterator<Item = NodeId> {
+        self.silent().positions().map(|it| self.owners.at(it)).filter(move |it| *it != to)
     }
 
     /// Only stand-ins have answered, and nobody else is left.

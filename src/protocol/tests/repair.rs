@@ -1,0 +1,53 @@
+//! Handoff and anti-entropy beside nodes that cannot take part.
+
+use super::protection::{huge, large};
+use super::*;
+
+#[test]
+fn a_silent_owner_delays_a_handoff_once() {
+    for w in [Level::One, Level::Quorum] {
+        let mut settings = settings(6, 3);
+        settings.replication.w = w;
+        let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
+        cluster.crash(NodeId(3));
+        cluster.run(1_000 * MS);
+        let writes: Vec<_> = (0..2_000).map(|number| large(number, 0)).collect();
+        writes.iter().for_each(|write| drop(token(cluster.call(1, write.clone()))));
+        cluster.lose(|_, to, message| to == NodeId(5) && matches!(message, Message::Read { .. }));
+        cluster.boot(NodeId(3), 101);
+        cluster.run(6_000 * MS);
+        let routing = Arc::clone(&cluster.node(1).routing);
+        let lacking = |cluster: &Cluster, without: NodeId| {
+            let lacks = |key: &[u8]| {
+                let owners = routing.owners(key);
+                let has_it = cluster.disks[&NodeId(3)].contains_key(&routing.storage_key(key));
+                owners.contains(&NodeId(3)) && !owners.contains(&without) && !has_it
+            };
+            writes.iter().filter(|write| lacks(&write.key)).count()
+        };
+        assert_eq!(lacking(&cluster, NodeId(5)), 0, "{w}");
+        assert_eq!(lacking(&cluster, NodeId(0)) > 0, w == Level::One, "it alone may have a write");
+        cluster.heal();
+        cluster.run(30_000 * MS);
+        assert_eq!(lacking(&cluster, NodeId(0)), 0, "{w}");
+        assert_eq!(cluster.node(1).status().behind, []);
+    }
+}
+
+#[test]
+fn a_comparison_that_was_asked_for_lasts_until_the_peer_has_taken_part() {
+    let (handoff, repair) = (Choice::named("none").unwrap(), Choice::named("merkle").unwrap());
+    let settings = Settings { handoff, repair, ..settings(3, 3) };
+    let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
+    (0..40).for_each(|key| drop(token(cluster.call(1, huge(key.to_string(), None)))));
+    cluster.crash(NodeId(3));
+    token(cluster.call(1, put("apple", "red")));
+    cluster.run(3_000 * MS);
+    cluster.boot(NodeId(3), 101);
+    cluster.run(250 * MS);
+    cluster.step(NodeId(1), Input::CompareRecords);
+    cluster.run(500 * MS);
+    assert!(cluster.node(1).status().is_comparing, "n3 has not read its records");
+    cluster.run(5_000 * MS);
+    assert!(!cluster.node(1).status().is_comparing && cluster.stored(3, "apple").is_some());
+}
