@@ -9,6 +9,7 @@
 //!
 //! [`Invariant`] lists the invariants, and the faults under which they are not checked.
 
+mod availability;
 mod data_loss;
 mod deadlines;
 mod history;
@@ -28,13 +29,14 @@ use crate::config::Config;
 use crate::disk::Durability;
 use crate::scenario::{SentRequest, Statement, Stored, disagreement};
 use crate::world::World;
+use availability::{Faulty, Part};
 use bytes::Bytes;
 use data_loss::DataLoss;
 use deadlines::{Deadlines, Timeouts};
 use history::{History, LowerBound, State};
 use incarnations::Incarnations;
 use linearizability::Histories;
-use quorate_api::{Failure, Level, Operation, Outcome, Reply};
+use quorate_api::{Failure, Operation, Outcome, Reply};
 use quorate_protocol::{ClientTag, InFlight};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Answer, Record, Sibling};
@@ -42,10 +44,10 @@ use reads::CheckedRead;
 use std::collections::{BTreeMap, BTreeSet};
 use version_order::VersionOrder;
 
-/// How long after the last fault reads at ALL must succeed.
+/// How long after a fault it may still make requests fail.
 const RECOVERY_US: u64 = 1_500_000;
-/// The same where a node has to read its data from the others first, without its throttle.
-const BOOTSTRAP_US: u64 = 6_000_000;
+/// A node notices a pause of this length.
+const LONG_PAUSE_US: u64 = 1_000_000;
 /// When a write ends whose coordinator is paused.
 const NEVER_US: u64 = u64::MAX / 2;
 
@@ -64,6 +66,9 @@ pub struct Checker {
     timeouts: Timeouts,
     active_faults: ActiveFaults,
     fault_free_since_us: Option<u64>,
+    faulty: Faulty,
+    /// An operator has asked for other members at some time.
+    members_change: bool,
     /// A clock was wrong at some time.
     skewed: bool,
     keys: BTreeMap<Bytes, History>,
@@ -90,7 +95,11 @@ impl Checker {
             write_us: u64::from(timing.write_timeout_ms) * 1_000,
         };
         let active_faults = ActiveFaults::new(config);
+        let mut faulty = Faulty::default();
+        faulty.note(&active_faults, 0);
         Checker {
+            faulty,
+            members_change: false,
             order: VersionOrder::of(&config.cluster),
             timeouts,
             fault_free_since_us: active_faults.is_empty().then_some(0),
@@ -249,8 +258,8 @@ impl Checker {
         sent: &SentRequest,
         failure: &Failure,
     ) -> Result<(), Violation> {
-        if self.must_succeed(world, sent) {
-            let text = format!("read #{} of all replicas failed: {failure}", sent.tag);
+        if self.must_succeed(world, sent) || self.had_a_quorum(world, sent, failure) {
+            let text = format!("#{} failed though enough nodes are healthy: {failure}", sent.tag);
             return Err(Violation::new(Invariant::Availability, text));
         }
         let Some(history) = self.keys.get_mut(&sent.request.key) else { return Ok(()) };
@@ -263,30 +272,6 @@ impl Checker {
         Ok(())
     }
 
-    /// Whether it is a read of all replicas that was sent when no fault had been active for a while
-    /// and no other request was open.
-    fn must_succeed(&self, world: &World, sent: &SentRequest) -> bool {
-        let request = &sent.request;
-        let bytes_per_s = self.config.cluster.limits.stream_kib_per_s << 10;
-        let recovery_us = world
-            .ids()
-            .filter_map(|id| world.node(id).filter(|node| node.is_bootstrapping()))
-            .map(|node| BOOTSTRAP_US + node.counters().streamed_bytes * 1_000_000 / bytes_per_s)
-            .fold(RECOVERY_US, u64::max);
-        let quiet = self.fault_free_since_us.is_some_and(|us| us + recovery_us <= sent.at_us);
-        let state = world.node(request.node).map(|node| node.cluster_state());
-        let is_member = state.is_some_and(|state| {
-            state.next.is_none() && state.members.iter().any(|member| member.id == request.node)
-        });
-        request.operation == Operation::Get
-            && request.level == Some(Level::All)
-            && !request.background
-            && quiet
-            && self.is_healed()
-            && self.deadlines.are_none()
-            && is_member
-    }
-
     fn written(
         &mut self,
         world: &World,
@@ -295,6 +280,7 @@ impl Checker {
         stand_ins: usize,
     ) -> Result<(), Violation> {
         let needed = self.needed(sent);
+        let token = &self.order.confirmed(token, sent.context.as_deref().unwrap_or_default());
         let key = &sent.request.key;
         let owners = world.owners(key);
         let records: Vec<Option<Record>> =
@@ -361,6 +347,8 @@ impl Checker {
             n: owners.len(),
             sequence: self.sent_at.get(&sent.tag).copied().unwrap_or(u64::MAX),
             skewed: self.skewed,
+            clocks_right_us: self.faulty.until_us(Part::Clocks).unwrap_or(0),
+            drift_us: u64::from(self.config.cluster.timing.max_clock_drift_ms) * 1_000,
             grace_us: u64::from(self.config.cluster.timing.grace_ms()) * 1_000,
             sent_us: sent.at_us,
             now_us: world.now_us(),
@@ -413,12 +401,14 @@ impl Checker {
     fn apply(&mut self, world: &World, statement: &Statement) {
         let now_us = world.now_us();
         self.active_faults.apply(statement);
+        self.faulty.note(&self.active_faults, now_us);
         self.data_loss.apply(now_us, statement);
         self.incarnations.apply(&self.data_loss, statement);
         match *statement {
             Statement::Pause { node } => self.paused(now_us, node),
             Statement::Resume { node } => self.resumed(now_us, node),
             Statement::Crash { node, .. } => self.deadlines.resumed(now_us, node),
+            Statement::Join { .. } | Statement::Leave { .. } => self.members_change = true,
             Statement::ClockOffset { .. } => self.skewed = true,
             Statement::ClockDrift { .. } => {
                 self.deadlines.stretch();
@@ -451,13 +441,15 @@ impl Checker {
         }
     }
 
-    /// The timeouts of requests that waited for a paused coordinator start now.
+    /// The timeouts of requests that waited for a paused coordinator start now. But it must notice
+    /// a long pause: then a write keeps the deadline that its client has in mind.
     fn resumed(&mut self, now_us: u64, node: NodeId) {
         self.deadlines.resumed(now_us, node);
         let writes = self.keys.values_mut().flat_map(|history| &mut history.writes);
         for write in writes.filter(|write| write.state == State::Open) {
             if write.node == node && write.ends_us == NEVER_US {
-                write.ends_us = now_us + write.timeout_us;
+                let is_old = now_us > write.sent_us + LONG_PAUSE_US;
+                write.ends_us = write.timeout_us + if is_old { write.sent_us } else { now_us };
             }
         }
     }

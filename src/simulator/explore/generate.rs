@@ -93,7 +93,7 @@ struct Generator {
     active_faults: ActiveFaults,
     counts: bool,
     grows_only: bool,
-    /// Whether the last node is not a member at first, but joins and leaves.
+    /// Whether nodes join and leave. The last one is not a member at first.
     joins: bool,
     /// See [`needs_good_clocks`].
     strict_clocks: bool,
@@ -167,7 +167,7 @@ impl Generator {
                 self.inject_fault();
             }
             if self.joins && self.chance(5) {
-                let node = NodeId(self.nodes.into());
+                let node = if self.chance(60) { NodeId(self.nodes.into()) } else { self.node() };
                 let change = self.range(1..=10);
                 self.add(match change {
                     1..=3 => Statement::Leave { node, force: false },

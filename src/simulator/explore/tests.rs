@@ -88,6 +88,14 @@ fn the_same_violation_is_found_by_the_player_of_scripts() {
 }
 
 #[test]
+fn an_increment_with_a_context_from_before_a_collected_delete_is_no_violation() {
+    let script = "cluster conflict=crdt conflict.type=pn_counter grace=1s max_clock_drift=1s\n\
+                  tick 1s\nadd n1 k 1\ndelete n1 k\nget n1 k as=old\ntick 20s\n\
+                  add n1 k 1 context=old\nget n1 k level=all\n";
+    assert_eq!(play(&statements(script)).unwrap().violation, None);
+}
+
+#[test]
 fn a_scenario_that_asks_the_impossible_is_no_violation() {
     let impossible = statements("cluster nodes=3\nrestart n1\n");
     assert!(play(&impossible).is_err());

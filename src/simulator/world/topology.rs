@@ -51,13 +51,18 @@ impl World {
     }
 
     /// A node has switched to another epoch. Saves the new state for its next start, and starts the
-    /// nodes that join in this epoch.
+    /// nodes that join in this epoch. A real node that has left does not start again. This one
+    /// does, as if it had crashed just before it heard of it.
     pub(super) fn follow(&mut self, node: NodeId, state: &ClusterState) {
-        state.apply(&mut self.machines[index(node)].settings);
+        let mut settings = self.machines[index(node)].settings.clone();
+        state.apply(&mut settings);
+        if state.has(node) {
+            self.machines[index(node)].settings = settings.clone();
+        }
         if state.epoch <= self.routing.epoch() {
             return;
         }
-        self.routing = Arc::new(Routing::new(&self.machines[index(node)].settings));
+        self.routing = Arc::new(Routing::new(&settings));
         for member in state.next.iter().flatten() {
             let machine = &mut self.machines[index(member.id)];
             if machine.process.is_none() && machine.boot.is_none() {

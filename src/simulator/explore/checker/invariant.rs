@@ -29,7 +29,8 @@ pub enum Invariant {
     /// ended. So after an unknown outcome, a client can try again. This is not checked after a
     /// clock was wrong.
     Deadlines,
-    /// No read returns an expired value. This is not checked after a clock was wrong.
+    /// A value is shown until it expires, and no longer. After a wrong clock this is checked for
+    /// later writes, and may be off by `max_clock_drift`.
     Expiry,
     /// A sibling that an acknowledged write has replaced does not come back.
     NoResurrection,
@@ -48,6 +49,10 @@ pub enum Invariant {
     Incarnations,
     /// All nodes in one epoch have the same members. This is not checked after a disk was lost.
     OneTopology,
+    /// A request succeeds while the network, its coordinator and as many owners as its level needs
+    /// are healthy. An increment needs all nodes, and so does any request once members have
+    /// changed. This is not checked while a clock is wrong, nor with a timeout below a second.
+    ///
     /// In a healed cluster, reads at level ALL succeed. A clock that was too fast may still be
     /// ahead, but by less than `max_clock_drift`.
     Availability,

@@ -24,6 +24,9 @@ pub struct CheckedRead<'a> {
     pub sequence: u64,
     /// Whether a clock was wrong at some time.
     pub skewed: bool,
+    /// Since when all clocks have been right, and how far a node follows one that is ahead.
+    pub clocks_right_us: u64,
+    pub drift_us: u64,
     /// How long tombstones stay at least.
     pub grace_us: u64,
     /// When the read was sent.
@@ -42,6 +45,19 @@ impl CheckedRead<'_> {
     /// Whether `bound` must win over an earlier write: clocks were right, or an owner had both.
     fn is_ordered(&self, earlier: &Write, bound: &LowerBound, lost: &impl Fn(u64) -> Lost) -> bool {
         !self.skewed || lost(earlier.sent_us).left(earlier.copies, self.n) + bound.copies > self.n
+    }
+
+    /// How much too early or too late the value of a write may expire.
+    fn expiry_error_us(&self, write: &Write) -> u64 {
+        match self.skewed {
+            false => 0,
+            true if write.sent_us >= self.clocks_right_us => self.drift_us,
+            true => u64::MAX / 2,
+        }
+    }
+
+    fn may_have_expired(&self, write: &Write) -> bool {
+        write.may_have_expired(self.now_us + self.expiry_error_us(write))
     }
 
     fn violation(&self, invariant: Invariant, text: String) -> Violation {
@@ -91,6 +107,14 @@ impl VersionOrder {
                 VersionOrder::Counter => {}
             }
         }
+        if self == VersionOrder::Register && values.is_empty() {
+            let is_hidden = |it: &&Write| it.versions.contains(&read.answer.context);
+            let mut hidden = history.writes.iter().filter(is_hidden);
+            if let Some(write) = hidden.find(|it| !read.may_have_expired(it)) {
+                let text = format!("found the version of #{}, but not its value", write.tag);
+                return Err(read.violation(Invariant::Expiry, text));
+            }
+        }
         if self == VersionOrder::Counter && !history.has_deletes() {
             counter_is_possible(history, read, &lost)?;
         }
@@ -137,7 +161,7 @@ fn check_write(
         let text = format!("returned the value of #{tag}, which was reported as not done");
         return Err(read.violation(Invariant::NoAbortedReads, text));
     }
-    if !read.skewed && write.has_expired(read.sent_us) {
+    if write.has_expired(read.sent_us.saturating_sub(read.expiry_error_us(write))) {
         let text = format!("returned the value of #{tag}, which had expired");
         return Err(read.violation(Invariant::Expiry, text));
     }
@@ -184,7 +208,7 @@ fn siblings_are_kept(
 ) -> Result<(), Violation> {
     for &place in bound.values.iter().filter(|place| !values.contains(place)) {
         let lost = &history.writes[place];
-        if lost.may_have_expired(read.now_us) || (read.skewed && lost.ttl_us.is_some()) {
+        if read.may_have_expired(lost) {
             continue;
         }
         let replaces = |write: &Write| {

@@ -5,7 +5,7 @@ use super::*;
 use crate::log::Log;
 use crate::scenario::{ClientRequest, Observer, Setup, put};
 use crate::world::{Crash, SimOutput, StartOptions};
-use quorate_api::Failure;
+use quorate_api::{Failure, Level};
 use quorate_strategies::conflict::{Payload, Shown, Version};
 
 /// An idle cluster with invented replies.
@@ -170,11 +170,12 @@ fn what_was_not_done_must_not_be_seen_before_or_after() {
     let unknown = || Reply::Failed(Failure::TimedOut { acks: 1, needed: 2, maybe_done: true });
     let version = numbers(&[hybrid_time(10), 1]);
     for (reply, broken) in [(refused(), Some(Invariant::NoAbortedReads)), (unknown(), None)] {
-        let mut after = Fake::new(&[]);
+        // With so short a timeout, a request may fail in a healthy cluster.
+        let mut after = Fake::new(&[("write_timeout", "300ms")]);
         let write = after.put("value", None);
         assert_eq!(after.reply(&write, reply.clone()), None);
         assert_eq!(after.read(&[("value", &version)], &version), broken);
-        let mut before = Fake::new(&[]);
+        let mut before = Fake::new(&[("write_timeout", "300ms")]);
         let write = before.put("value", None);
         assert_eq!(before.read(&[("value", &version)], &version), None);
         assert_eq!(before.reply(&write, reply), broken);
@@ -313,6 +314,19 @@ fn a_read_at_all_must_succeed_when_the_cluster_is_healed() {
         fake.tick(RECOVERY_US);
         let sent = fake.send(Operation::Get, None);
         assert_eq!(fake.reply(&sent, failed()), broken);
+    }
+}
+
+#[test]
+fn a_write_must_succeed_while_enough_owners_are_healthy() {
+    for (paused, broken) in [(2..=2, Some(Invariant::Availability)), (2..=3, None), (1..=1, None)] {
+        let mut fake = Fake::new(&[("nodes", "3")]);
+        let sent = fake.put("value", None);
+        for node in paused.map(NodeId) {
+            fake.observer.on_statement(&fake.world, &Statement::Pause { node }).unwrap();
+        }
+        let failure = Failure::TimedOut { acks: 1, needed: 2, maybe_done: true };
+        assert_eq!(fake.reply(&sent, Reply::Failed(failure)), broken);
     }
 }
 

@@ -38,6 +38,16 @@ impl VersionOrder {
         }
     }
 
+    /// What the token of a write says that replicas have. That of a counter repeats the `given`
+    /// context, whose rows may have been collected.
+    pub fn confirmed(self, token: &Bytes, given: &[u8]) -> Bytes {
+        if self != VersionOrder::Counter {
+            return token.clone();
+        }
+        let is_new = |row: &&[u8; 48]| rows::<48>(given).all(|old| old != *row);
+        rows::<48>(token).filter(is_new).flatten().copied().collect()
+    }
+
     /// Whether a replica with this `state` has all versions that `token` names, or later ones.
     pub fn covers(self, state: &[u8], token: &[u8]) -> bool {
         match self {

@@ -32,6 +32,9 @@ impl Generator {
             }
             Fault::Loss | Fault::Duplicate | Fault::Reorder => self.change_links(),
         }
+        if self.chance(20) {
+            self.probe(node);
+        }
     }
 
     fn other(&mut self, than: NodeId) -> NodeId {
@@ -122,6 +125,11 @@ impl Generator {
         let sign = self.pick(&[1, -1]);
         if self.chance(70) {
             self.add(Statement::ClockOffset { node, us: sign * magnitude });
+            if self.chance(30) {
+                self.probe(node);
+                self.add(Statement::ClockOffset { node, us: 0 });
+                self.probe(node);
+            }
         } else {
             // A clock keeps what it has gained, so that must stay within the nodes' bound.
             let gains: &[i32] =

@@ -35,6 +35,18 @@ impl Generator {
         self.add(Statement::Request(request));
     }
 
+    /// A write through this node, one through any node, and a read, all of one key and mostly one
+    /// after the other. Random requests rarely show so directly what a fault has done.
+    pub fn probe(&mut self, node: NodeId) {
+        let before = (self.keys, self.get_share);
+        for (node, get_share) in [(node, 0), (self.node(), 0), (self.node(), 100)] {
+            (self.keys, self.get_share) = (1, get_share);
+            self.request(node);
+            self.wait(1_000, 100_000);
+        }
+        (self.keys, self.get_share) = before;
+    }
+
     fn operation(&mut self, number: u32) -> Operation {
         if self.chance(self.get_share) {
             return Operation::Get;
@@ -47,7 +59,7 @@ impl Generator {
             if let Operation::Put { ttl_ms, .. } = &mut operation
                 && self.chance(self.ttl_share)
             {
-                *ttl_ms = Some(self.log_uniform(10, 5_000));
+                *ttl_ms = Some(self.log_uniform(10, 30_000));
             }
             return operation;
         }

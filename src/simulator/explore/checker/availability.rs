@@ -1,0 +1,129 @@
+//! Which requests must succeed.
+
+use super::{Checker, RECOVERY_US};
+use crate::explore::active_faults::ActiveFaults;
+use crate::scenario::SentRequest;
+use crate::world::World;
+use quorate_api::{Failure, Level, Operation, Refused};
+use quorate_protocol::Health::Unheard;
+use quorate_strategies::NodeId;
+use std::collections::BTreeMap;
+
+/// Like [`RECOVERY_US`], where a node has to read its data from the others, without its throttle.
+const BOOTSTRAP_US: u64 = 6_000_000;
+/// With a shorter timeout, a request may fail by bad luck with healthy links and disks.
+const TIMEOUT_US: u64 = 1_000_000;
+/// With less room, the requests of a scenario may overload a healthy node.
+const IN_FLIGHT: usize = 1_000;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Part {
+    Network,
+    Clocks,
+    Node(NodeId),
+}
+
+/// When the last fault of each part has ended. `u64::MAX`: it has not.
+#[derive(Default)]
+pub struct Faulty {
+    until_us: BTreeMap<Part, u64>,
+    /// A clock keeps what it has gained.
+    has_drifted: bool,
+}
+
+impl Faulty {
+    pub fn note(&mut self, faults: &ActiveFaults, now_us: u64) {
+        self.until_us.values_mut().for_each(|until_us| *until_us = now_us.min(*until_us));
+        let ActiveFaults { down, paused, slow, read_only, corrupted, clocks, .. } = faults;
+        self.has_drifted |= clocks.values().any(|skew| skew.drift_ppm != 0);
+        let is_skewed = self.has_drifted || clocks.values().any(|skew| skew.offset_us != 0);
+        let is_cut = faults.cuts || faults.links || !faults.holds.is_empty();
+        let nodes = [down, paused, slow, read_only, corrupted].into_iter().flatten();
+        let parts = (nodes.copied().map(Part::Node))
+            .chain(is_cut.then_some(Part::Network))
+            .chain(is_skewed.then_some(Part::Clocks));
+        self.until_us.extend(parts.map(|part| (part, u64::MAX)));
+    }
+
+    pub fn until_us(&self, part: Part) -> Option<u64> {
+        self.until_us.get(&part).copied()
+    }
+
+    fn had_recovered(&self, part: Part, at_us: u64) -> bool {
+        self.until_us(part).is_none_or(|until_us| until_us.saturating_add(RECOVERY_US) <= at_us)
+    }
+}
+
+impl Checker {
+    /// Whether a request had no reason to fail: since well before it was sent, the network, its
+    /// coordinator and enough owners were healthy. Other nodes may do what they like.
+    pub(super) fn had_a_quorum(&self, world: &World, sent: &SentRequest, why: &Failure) -> bool {
+        let (request, cluster) = (&sent.request, &self.config.cluster);
+        let had_recovered = |part| self.faulty.had_recovered(part, sent.at_us);
+        let is_healthy =
+            |&id: &NodeId| had_recovered(Part::Node(id)) && !self.data_loss.since(id, 0);
+        let owners = world.owners(&request.key);
+        let needed = match request.operation {
+            // One owner counts it, and is never replaced. While ranges move, both groups count.
+            Operation::Increment(_) => None,
+            _ if self.members_change => None,
+            // It may have to read first.
+            Operation::Delete => {
+                Some(self.needed(sent).max(cluster.replication.r.needed(owners.len())))
+            }
+            _ => Some(self.needed(sent)),
+        };
+        let is_enough = match needed {
+            Some(needed) => owners.iter().filter(|it| is_healthy(it)).count() >= needed,
+            None => world.ids().all(|node| is_healthy(&node)),
+        };
+        is_enough
+            && is_healthy(&request.node)
+            && is_member(world, request.node)
+            && [Part::Network, Part::Clocks].into_iter().all(had_recovered)
+            && !self.incarnations.repeated
+            && self.timeouts.of(sent) >= TIMEOUT_US
+            && cluster.limits.in_flight >= IN_FLIGHT
+            && !self.is_excused(world, request.node, why)
+    }
+
+    fn is_excused(&self, world: &World, coordinator: NodeId, why: &Failure) -> bool {
+        let is_unheard = |id| world.node(coordinator).is_some_and(|it| it.health(id) == Unheard);
+        match why {
+            Failure::Invalid(_) | Failure::RejectedByResolver(_) => true,
+            Failure::Refused { reason, .. } => {
+                reason.contains(&Refused::Resolver(String::new()).to_string())
+            }
+            // A node that joins is an owner before its first heartbeat.
+            Failure::TooFewReplicas { .. } => self.members_change && world.ids().any(is_unheard),
+            _ => false,
+        }
+    }
+
+    /// Whether it is a read of all replicas that was sent when no fault had been active for a while
+    /// and no other request was open.
+    pub(super) fn must_succeed(&self, world: &World, sent: &SentRequest) -> bool {
+        let request = &sent.request;
+        let bytes_per_s = self.config.cluster.limits.stream_kib_per_s << 10;
+        let recovery_us = world
+            .ids()
+            .filter_map(|id| world.node(id).filter(|node| node.is_bootstrapping()))
+            .map(|node| BOOTSTRAP_US + node.counters().streamed_bytes * 1_000_000 / bytes_per_s)
+            .fold(RECOVERY_US, u64::max);
+        let quiet = self.fault_free_since_us.is_some_and(|us| us + recovery_us <= sent.at_us);
+        let state = world.node(request.node).map(|node| node.cluster_state());
+        request.operation == Operation::Get
+            && request.level == Some(Level::All)
+            && !request.background
+            && quiet
+            && self.is_healed()
+            && self.deadlines.are_none()
+            && is_member(world, request.node)
+            && state.is_some_and(|state| state.next.is_none())
+    }
+}
+
+/// Whether a node runs, and takes itself for a member.
+fn is_member(world: &World, id: NodeId) -> bool {
+    world.node(id).is_some_and(|node| node.cluster_state().members.iter().any(|it| it.id == id))
+}
