@@ -52,8 +52,9 @@
 //!   versions may have timestamps that are too low, until it receives a message from a peer.
 //! * Under `lww`, the order of two writes follows the clocks if W is at most half of the copies.
 //!   Then no copy may tell the second write of the first one.
-//! * Under `lww`, a key may be written faster than reads can repair it. Then a read may show a
-//!   write that is retried with a higher timestamp, after others have seen a newer one.
+//! * Under `lww`, a read may show a write that is then retried with a higher timestamp, after
+//!   others have replaced it. That takes a key that is written faster than reads can repair it, or
+//!   a write that the newer one overtakes on its way to one owner while another one is silent.
 
 mod bootstrap;
 mod branch;

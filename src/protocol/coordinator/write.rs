@@ -31,7 +31,8 @@
 //!   all know the same epoch, and sends the same version to the owners of that epoch.
 //! * Under `lww`: some owners had a newer version already, and fewer than W took this one. The next
 //!   attempt uses a timestamp above the newer version. This is done only once. If there is a newer
-//!   version even then, it was written after this write began.
+//!   version even then, it was written after this write began. After `write_timeout_ms` it is not
+//!   done at all, and the outcome is unknown.
 
 mod attempt;
 
@@ -319,6 +320,12 @@ impl Write {
 
     /// Creates the version again, with a timestamp above the newer version that an owner holds.
     fn reissue(&mut self, ctx: &mut StepContext) {
+        // Others may have read the value long ago, and replaced it. It must not come back.
+        if ctx.now.mono_us >= self.admitted.at_us + ctx.attempt_us() {
+            self.maybe_done = true;
+            let why = "an owner has a newer version, which may have replaced this write";
+            return self.fail(ctx, self.too_many_refused(why.to_string()));
+        }
         let seen = self.context.as_deref().unwrap_or_default();
         self.context = Some(ctx.resolver.join(seen, &self.current.newer_version));
         (self.is_reissued, self.maybe_done) = (true, true);
