@@ -116,16 +116,6 @@ pub(super) fn is_context(bytes: &[u8]) -> bool {
             .all(|(actor, after, last)| after < last && (actor != ALL_ACTORS || after == 0))
 }
 
-/// The ranges of a context that have a dot in common with another one.
-pub(super) fn overlapping(context: &[u8], other: &[u8]) -> Vec<u8> {
-    let overlaps = |range: &&Range| {
-        let (actor, after, last) = parts(range);
-        let next = ranges(other).partition_point(|it| (parts(it).0, parts(it).2) <= (actor, after));
-        ranges(other).get(next).map(parts).is_some_and(|it| it.0 == actor && it.1 < last)
-    };
-    ranges(context).iter().filter(overlaps).flatten().copied().collect()
-}
-
 /// The highest counter of any actor in the context, 0 if it is empty.
 pub(super) fn highest(context: &[u8]) -> u64 {
     ranges(context).iter().map(|range| parts(range).2).max().unwrap_or(0)

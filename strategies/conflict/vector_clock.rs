@@ -60,7 +60,7 @@
 
 use super::dots::{
     ALL_ACTORS, attempt_range, covers, covers_attempt, first_dot, highest, horizon, is_context,
-    join, last_of, overlapping, range, ranges_up_to, version, without,
+    join, last_of, range, ranges_up_to, version, without,
 };
 use super::{
     Answer, Attempt, Change, Content, Issued, Record, Refusal, Resolver, Shown, Sibling, Stamp,
@@ -152,12 +152,11 @@ impl Resolver for VectorClock {
         let before = last_of(&seen, stamp.actor);
         let counter = highest(&seen).saturating_add(1).max(stamp.time);
         let context = join(&seen, &range(stamp.actor, before, counter));
-        let mut token = without(&context, siblings.iter().map(|sibling| &sibling.version));
-        if siblings.len() > limit {
-            // Expired siblings have no limit, and each would leave a range.
-            let own = range(stamp.actor, counter - 1, counter);
-            token = join(given, &overlapping(&token, &join(given, &own)));
-        }
+        // Each sibling leaves a range, and expired ones have no limit. The record knows the rest.
+        let token = match siblings.len() > limit {
+            true => range(stamp.actor, before, counter).to_vec(),
+            false => without(&context, siblings.iter().map(|sibling| &sibling.version)),
+        };
         let version = version(stamp.actor, counter, stamp.attempt);
         let place = siblings.partition_point(|sibling| sibling.version < version);
         siblings.insert(place, Sibling { version, content });
@@ -323,8 +322,10 @@ mod tests {
             assert!(issued.token.len() <= 24 * 101, "{} bytes", issued.token.len());
             (record, token) = (issued.record, issued.token);
         }
-        let before = record.siblings.len();
         for time in (3_000..4_000).step_by(10) {
+            let between = CLOCK.apply(Some(&record), &brief, None, Stamp::new(1, time - 5));
+            record = between.unwrap().record;
+            let before = record.siblings.len();
             Issued { record, token } = issue(Some(&record), "eggs", &token, (1, time));
             assert_eq!((token.len(), record.siblings.len()), (24, before));
         }
