@@ -78,7 +78,8 @@ struct Leave {
 
 /// Between two looks at the members.
 const POLL: Duration = Duration::from_millis(200);
-/// After so many looks a command says that it goes on.
+/// After so many rounds of comparisons, or so many looks, a command says that it goes on.
+const ROUNDS_UNTIL_WORD: u32 = 6;
 const POLLS_UNTIL_WORD: u32 = 50;
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
@@ -129,9 +130,13 @@ fn cancel(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
-    let found = access.with_client(async |client: &Client| {
-        let (mut first, mut before) = (None, None);
+    let rounds = async |client: &Client| {
+        let (mut first, mut before, mut round) = (None, None, 0);
         loop {
+            round += 1;
+            if round == ROUNDS_UNTIL_WORD {
+                say("keys still differ; while clients write, that may last until they pause");
+            }
             // Those that are down get what they miss when they are back.
             let asked = client.compare_records().await;
             if asked.iter().all(|(_, answer)| answer.is_err()) {
@@ -146,10 +151,7 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
             if asked.iter().any(|(_, it)| it.as_ref().is_ok_and(|it| it.hints_paused)) {
                 return Ok(Err(super::hints::PAUSED.to_string()));
             }
-            let running = match access.within(settled(client)).await {
-                Ok(running) => running,
-                Err(late) => return Ok(Err(late)),
-            };
+            let running = settled(client).await;
             if let Some(why) = running.iter().find_map(|it| not_compared(it, &running)) {
                 return Ok(Err(why));
             }
@@ -162,6 +164,9 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
                 return Ok(Ok(sum.saturating_sub(first)));
             }
         }
+    };
+    let found = access.with_client(async |client: &Client| {
+        access.within(rounds(client)).await.unwrap_or_else(|late| Ok(Err(late)))
     })?;
     match found {
         Ok(Ok(differences)) => {
@@ -187,6 +192,10 @@ fn not_compared(status: &StatusReply, running: &[StatusReply]) -> Option<String>
     let id = NodeId(status.id);
     if !status.problem.is_empty() {
         return Some(format!("{id} {}", status.problem));
+    }
+    if let Some(other) = running.iter().find(|it| it.repair != status.repair) {
+        let (own, peer, theirs) = (&status.repair, NodeId(other.id), &other.repair);
+        return Some(format!("`repair` must be equal, but {id} has {own} and {peer} {theirs}"));
     }
     if status.members.iter().any(|member| !member.change.is_empty()) {
         return Some("records are not compared while nodes join or leave; try again later".into());

@@ -170,7 +170,8 @@ impl Identity {
         let (fingerprint, members) =
             earlier.as_ref().map_or((None, None), |it| (it.fingerprint, it.members.clone()));
         // The members of the first configuration stay allowed, whatever was accepted since.
-        let layout = earlier.as_ref().filter(|_| has_data).map_or(layout, |it| it.layout.clone());
+        let kept = earlier.as_ref().filter(|_| has_data).map(|it| it.layout.clone());
+        let layout = kept.map(|it| it.keeping_copies(layout.keeps_copies)).unwrap_or(layout);
         let checkpoint = earlier.as_ref().map_or(0, |it| it.checkpoint);
         let before = earlier.map(|it| Boot { incarnation: it.incarnation, actor: it.actor });
         let Boot { incarnation, actor } = Boot::after(before, random(&folder.join(FILE))?, wall_s);
@@ -313,7 +314,9 @@ impl Stored {
         if self.members.as_ref().is_some_and(|state| !state.has(id)) {
             return Err(IdentityError::HasLeft { path, id });
         }
-        match layout.changes_since(&self.layout) {
+        // Nodes may begin to keep copies: none is left over from before.
+        let keeps_copies = self.layout.keeps_copies || layout.keeps_copies;
+        match layout.changes_since(&self.layout.clone().keeping_copies(keeps_copies)) {
             Some(changes) => Err(IdentityError::OtherLayout { path, changes }),
             None => Ok(()),
         }
@@ -435,6 +438,18 @@ mod tests {
         assert!(refused.to_string().contains(said), "{refused}");
         assert_eq!(fs::read(folder.path().join(FILE)).unwrap(), before);
         start(folder.path(), 2_000);
+    }
+
+    #[test]
+    fn nodes_may_begin_to_keep_copies_but_not_stop() {
+        let folder = tempfile::tempdir().unwrap();
+        let claim = |keeps| {
+            Identity::claim(folder.path(), NodeId(1), layout(3).keeping_copies(keeps), 1_000)
+        };
+        claim(false).unwrap();
+        fs::create_dir(folder.path().join(ENGINE)).unwrap();
+        claim(true).unwrap();
+        assert!(claim(false).unwrap_err().to_string().contains("was on and is off"));
     }
 
     #[test]

@@ -113,19 +113,23 @@ impl AntiEntropy {
     /// A peer has sent its part of a comparison. An empty one says that it has ended.
     pub fn compare(&mut self, ctx: &mut StepContext, peer: NodeId, message: &[u8]) {
         if message.is_empty() {
-            self.hurried.remove(&peer);
-        }
-        if message.is_empty() || !ctx.summary.has_read_all() {
+            return self.ended(peer);
+        } else if !ctx.summary.has_read_all() {
             return;
         }
         let found = ctx.summary.compare(peer, Some(message)).unwrap_or_default();
         if found.reply.is_none() {
-            self.hurried.remove(&peer);
+            self.ended(peer);
         }
         send(ctx, peer, found.reply.unwrap_or_default());
         for range in found.differing {
             self.read(ctx, Task { peer, range, reason: Reason::List });
         }
+    }
+
+    /// This node must have begun one, too: in a large range each finds other differences.
+    fn ended(&mut self, peer: NodeId) {
+        self.hurried.retain(|other, again_us| *other != peer || *again_us == 0);
     }
 
     /// A peer has sent the hashes of its records in a range, or of those that it lacks.

@@ -9,7 +9,8 @@
 //!
 //! A hint has no value: the owners that took the write have it. So a hint takes little space, many
 //! writes of one key leave one, and an old value cannot come back with it. If another owner refuses
-//! or hangs, the node is repaired from the rest, but the hint stays.
+//! or hangs, or so many are down that the write may be missing, the node is repaired from the rest,
+//! but the hint stays.
 //!
 //! # Caveats
 //!

@@ -285,7 +285,7 @@ impl Coordinator {
                 (Purpose::Handoff { to }, (key, found)) => {
                     self.handoff.saw(found.flatten().map_or(0, Record::encoded_len));
                     self.handoff.leave_out(read.silent_sources(to));
-                    match read.has_left_out(to) {
+                    match read.has_left_out(ctx, to) {
                         true => self.handoff.skipped(ctx, to, &key),
                         false => self.handoff.ended(ctx, to, &key, found.is_some()),
                     }

@@ -67,18 +67,17 @@ impl Purpose {
             // others.
             Purpose::Handoff { to } => {
                 let alive = ctx.membership.alive(owners);
-                let (target, sources) = handoff(ctx, owners, to);
-                sources.require(alive)?;
+                let (target, source) = handoff(owners, to, 1);
+                source.require(alive)?;
                 Quorum::each_of(alive.union(target))
             }
         })
     }
 }
 
-/// The owner that is to be repaired, and so many others that one has the write that it has missed.
-pub(super) fn handoff(ctx: &StepContext, owners: &Owners, to: NodeId) -> (Set, Quorum) {
+/// The owner that is to be repaired, and a quorum of so many others, if there are that many.
+pub(super) fn handoff(owners: &Owners, to: NodeId, needed: usize) -> (Set, Quorum) {
     let target = owners.position(to).map_or(Set::default(), Set::one);
-    let (others, replication) = (owners.all().minus(target), &ctx.settings.replication);
-    let needed = (others.len() + 1).saturating_sub(replication.w.needed(replication.n));
+    let others = owners.all().minus(target);
     (target, Quorum::some_of(others, needed.max(1).min(others.len())))
 }

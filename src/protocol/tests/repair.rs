@@ -26,7 +26,8 @@ fn a_silent_owner_delays_a_handoff_once() {
             writes.iter().filter(|write| lacks(&write.key)).count()
         };
         assert_eq!(lacking(&cluster, NodeId(5)), 0, "{w}");
-        assert_eq!(lacking(&cluster, NodeId(0)) > 0, w == Level::One, "it alone may have a write");
+        assert_eq!(lacking(&cluster, NodeId(0)), 0, "{w}");
+        assert_eq!(cluster.node(1).status().behind.len(), 1, "n5 alone may have a write");
         cluster.heal();
         cluster.run(30_000 * MS);
         assert_eq!(lacking(&cluster, NodeId(0)), 0, "{w}");

@@ -28,10 +28,10 @@ impl Read {
         self.unreadable.len() < w.max(2)
     }
 
-    /// An owner refuses or is slow. A handoff goes on with those that it cannot do without.
+    /// An owner refuses or is slow. A handoff goes on with the others.
     pub(super) fn go_on_with_fewer(&mut self, ctx: &mut StepContext, id: RequestId) {
         let Purpose::Handoff { to } = self.purpose else { return };
-        let (target, sources) = handoff(ctx, &self.owners, to);
+        let (target, sources) = handoff(&self.owners, to, 1);
         if self.state == State::Asking {
             self.quorum = sources.with(target);
             if self.is_answered(ctx) {
@@ -43,24 +43,28 @@ impl Read {
         }
     }
 
-    /// A handoff that does not ask some of the other owners. None: it needs them.
+    /// A handoff that does not ask some of the other owners. None: no other is left.
     pub fn without(mut self, ctx: &StepContext, is_out: impl Fn(NodeId) -> bool) -> Option<Read> {
         let Purpose::Handoff { to } = self.purpose else { return Some(self) };
         let alive = ctx.membership.alive(&self.owners);
         for position in alive.positions().filter(|it| is_out(self.owners.at(*it))) {
             self.refused.insert(position);
         }
-        let (rest, (target, sources)) = (alive.minus(self.refused), handoff(ctx, &self.owners, to));
+        let (rest, (target, sources)) = (alive.minus(self.refused), handoff(&self.owners, to, 1));
         (self.asked, self.quorum) = (self.refused, Quorum::each_of(rest.union(target)));
         sources.is_met(rest).then_some(self)
     }
 
-    /// Whether a handoff has ended without an owner that was asked, through no fault of the one to
-    /// repair. That owner alone may have a write.
-    pub fn has_left_out(&self, to: NodeId) -> bool {
-        let willing = self.answered.minus(self.refused);
+    /// Whether a handoff has ended without an owner that may have the write, through no fault of
+    /// the one to repair: one that was asked, or so many that an acknowledged write may be missing.
+    pub fn has_left_out(&self, ctx: &StepContext, to: NodeId) -> bool {
+        let willing = self.answered.minus(self.refused.union(self.repairing));
         let is_willing = self.owners.position(to).is_none_or(|it| willing.contains(it));
-        (self.state == State::Finished || is_willing) && self.answered != self.asked
+        let replication = &ctx.settings.replication;
+        let others = self.owners.as_slice().iter().filter(|it| **it != to).count();
+        let needed = (others + 1).saturating_sub(replication.w.needed(replication.n));
+        let has_all = handoff(&self.owners, to, needed).1.is_met(self.answered);
+        (self.state == State::Finished || is_willing) && (self.answered != self.asked || !has_all)
     }
 
     /// The other owners that a handoff has waited for in vain.
