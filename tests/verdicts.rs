@@ -198,6 +198,18 @@ fn what_is_offered_has_the_shape_of_the_load() {
         "phases: {warm_up_s: 1, measure_s: 2}",
     ];
     ends(0, "ycsb_a 300 300 read", &lines);
+    ends(0, "The load has a shape", &lines);
+}
+
+#[test]
+fn a_rate_that_is_refused_is_not_kept() {
+    let lines = [
+        "network: {delay: constant(5ms)}",
+        "cluster: {limits: {in_flight: 2}}",
+        "matrix: {rate: [20, 2000]}",
+        "answer: {highest: rate}",
+    ];
+    ends(0, "answer R=2 W=2: 20 operations", &lines);
 }
 
 #[test]
@@ -208,4 +220,17 @@ fn a_shape_is_a_load_and_no_choice() {
         "matrix: {load: [{shape: [{line: [[0, 2]]}]}, {shape: [{line: [[0, 3]]}]}]}",
     ];
     ends(0, "One choice at several loads", &lines);
+}
+
+#[test]
+fn quorums_that_do_not_overlap_are_not_linearizable_by_luck() {
+    let asked =
+        "matrix: {quorum: [[1, 1], [2, 2]]}\nanswer: {lowest: read.p50, where: linearizable}";
+    ends(0, "answer R=2 W=2 is the only one", &[OPEN, "measure: [promises]", asked]);
+}
+
+#[test]
+fn a_winner_that_misses_a_target_says_so() {
+    let target = "targets: [{kind: read, percentile: 50, below_ms: 0.001}]";
+    ends(0, "missed a target", &[OPEN, target, "answer: {lowest: read.p50, where: fresh}"]);
 }

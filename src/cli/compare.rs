@@ -10,13 +10,14 @@ use std::process::ExitCode;
 /// Compare two runs of the same experiment: what differs by more than chance?
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Exit codes: 0 compared; 1 a difference that --fail-if names; 2 the runs \
-                        cannot be compared.")]
+                        cannot be compared, or cannot tell.")]
 pub struct Args {
     /// The folder of the earlier run, such as results/quorum/20260301T120000Z-0123456789ab
     before: PathBuf,
     /// The folder of the later one
     after: PathBuf,
-    /// Exit with 1 if this is shown, such as `read.p99 > 1.1x` or `rate < 0.9x`; repeatable
+    /// Such as `read.p99 > 1.1x` or `rate < 0.9x`; repeatable. Exit with 1 if it is shown, and with
+    /// 2 if the runs are too noisy to rule it out
     #[arg(long, value_name = "FIGURE > RATIOx", value_parser = Guard::parse)]
     fail_if: Vec<Guard>,
     /// Print JSON

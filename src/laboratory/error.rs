@@ -16,7 +16,8 @@ pub enum Error {
     OtherBuild { name: String, program: PathBuf, said: String },
     #[error(
         "`{program}` is not on the PATH: install it, or name servers that run, as in \
-         `target: {{redis: {{servers: [\"localhost:6379\"]}}}}`"
+         `target: {{{}: {{servers: [\"HOST:PORT\"]}}}}`",
+        .program.trim_end_matches("-server")
     )]
     NoProgram { program: &'static str },
     #[error("loading the records: {0}")]

@@ -53,19 +53,22 @@ pub fn judge(
     }
     ended.sort_unstable_by_key(|one| one.at_us);
     let outages = outages(&ended, &mut range_of, measured_s);
-    let edges: Vec<f64> = faults.iter().flat_map(|fault| [fault.from_s, fault.to_s]).collect();
-    let beginnings: Vec<f64> = faults.iter().map(|fault| fault.from_s).collect();
+    let windows: Vec<(f64, f64)> = faults.iter().map(|fault| (fault.from_s, fault.to_s)).collect();
     for fault in faults {
         let (from_s, to_s) = (fault.from_s, fault.to_s);
-        let edges = || edges.iter().copied();
-        let since_s = edges().filter(|edge| *edge < from_s).fold(0.0, f64::max);
-        let until_s = edges().filter(|edge| *edge > to_s).fold(measured_s, f64::min);
-        let next_s = beginnings.iter().copied().filter(|it| *it > to_s).fold(measured_s, f64::min);
+        let earlier = || windows.iter().filter(|it| it.0 < from_s);
+        // What was asked before an earlier fault had ended counts for that one.
+        let ends = earlier().map(|it| it.1).filter(|end_s| *end_s <= from_s);
+        let own_s = ends.fold(f64::NEG_INFINITY, f64::max);
+        let since_s = earlier().map(|it| it.0).fold(own_s.max(0.0), f64::max);
+        let later = windows.iter().map(|it| it.0).filter(|it| *it > from_s && *it >= to_s);
+        let next_s = later.fold(measured_s, f64::min);
+        let until_s = windows.iter().map(|it| it.1).filter(|it| *it > to_s).fold(next_s, f64::min);
         let fails = |part: &dyn Fn(&Completed) -> bool| {
             ended.iter().filter(|one| !one.acknowledged && part(one)).count() as u64
         };
         // What began during the fault and ended later has waited because of it.
-        let is_hit = |it: &Completed| it.begin_s() < to_s && it.end_s() >= from_s;
+        let is_hit = |it: &Completed| (own_s..to_s).contains(&it.begin_s()) && it.end_s() >= from_s;
         let meets_next = |it: &Completed| next_s < measured_s && it.end_s() >= next_s;
         let stage = |from_s: f64, to_s: f64, part: &dyn Fn(&Completed) -> bool| Stage {
             stale_reads: count(&broken.stale_reads_s, from_s, to_s),
@@ -73,11 +76,15 @@ pub fn judge(
             ..stage(between(&ended, from_s, f64::INFINITY).iter().filter(|it| part(it)))
         };
         let has_baseline = from_s - since_s >= 2.0 * INTERVAL_S;
-        let before = stage(since_s, from_s, &|it| has_baseline && it.end_s() < from_s);
+        let before = stage(since_s, from_s, &|it| {
+            has_baseline && it.begin_s() >= own_s && it.end_s() < from_s
+        });
         let baseline = Baseline {
             per_s: before.acknowledged as f64 / (from_s - since_s),
             p99_us: before.response_p99_us,
+            own_s,
         };
+        let (longest_outage_s, outage_goes_on) = longest(&outages, (from_s, to_s), measured_s);
         fault.impact = Some(Impact {
             recovered_s: baseline.recovery_time(&ended, (from_s, to_s), next_s),
             // What fails at its deadline was hit by the fault that was there before that.
@@ -85,9 +92,10 @@ pub fn judge(
             during: Stage { lost: fails(&is_hit), ..stage(from_s, to_s, &is_hit) },
             after: Stage {
                 lost: fails(&|it| (to_s..until_s).contains(&it.begin_s()) && !meets_next(it)),
-                ..stage(to_s, until_s, &|it| !is_hit(it) && it.end_s() < until_s)
+                ..stage(to_s, until_s, &|it| it.begin_s() >= to_s && it.end_s() < until_s)
             },
-            longest_outage_s: longest(&outages, from_s, to_s),
+            longest_outage_s,
+            outage_goes_on,
             noticed_s: fault.impact.take().and_then(|impact| impact.noticed_s),
         });
     }
@@ -126,6 +134,8 @@ struct Baseline {
     /// Acknowledged operations.
     per_s: f64,
     p99_us: u64,
+    /// What was asked before this time was hit by an earlier fault.
+    own_s: f64,
 }
 
 impl Baseline {
@@ -142,6 +152,7 @@ impl Baseline {
         }
         // An operation that fails at its deadline was lost all the time before it.
         let lost = ended.iter().filter(|one| !one.acknowledged && one.end_s() >= from_s);
+        let lost = lost.filter(|one| one.begin_s() >= self.own_s);
         let mut lost: Vec<(f64, f64)> = lost.map(|one| (one.begin_s(), one.end_s())).collect();
         lost.sort_by(|a, b| a.0.total_cmp(&b.0));
         let (mut next, mut lost_until_s) = (0, f64::NEG_INFINITY);
@@ -228,10 +239,11 @@ fn outages(
     outages
 }
 
-/// The longest of those that touch a fault.
-fn longest(outages: &[(f64, f64)], from_s: f64, to_s: f64) -> f64 {
+/// The longest of those that touch a fault, and whether it lasts until the end of the trial.
+fn longest(outages: &[(f64, f64)], (from_s, to_s): (f64, f64), measured_s: f64) -> (f64, bool) {
     let touching = outages.iter().filter(|outage| outage.1 > from_s && outage.0 < to_s);
-    touching.map(|outage| outage.1 - outage.0).fold(0.0, f64::max)
+    let each = touching.map(|outage| (outage.1 - outage.0, outage.1 >= measured_s));
+    each.max_by(|a, b| a.0.total_cmp(&b.0)).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -299,6 +311,23 @@ mod tests {
         judge_all(&mut faults, all, 20.0);
         let [first, second] = faults.map(|fault| fault.impact.unwrap());
         assert_eq!((first.after.lost, second.during.lost), (0, 100));
+    }
+
+    #[test]
+    fn a_harmless_fault_is_not_blamed_for_the_one_before() {
+        // What is asked from 2 to 4 s times out after 2 s.
+        let all = ended(20, |at_s, _| match at_s {
+            4.0..6.0 if (at_s * 1e3).round() % 2.0 == 1.0 => Some((2_000_000, false)),
+            _ => WELL,
+        });
+        for from_s in [4.0, 4.5] {
+            let mut faults = [window(1.0, 2.0), window(2.0, 4.0), window(from_s, 8.0)];
+            judge_all(&mut faults, all.clone(), 20.0);
+            let impacts = faults.map(|fault| fault.impact.unwrap());
+            let errors = impacts.each_ref().map(|it| (it.during.lost, it.after.lost));
+            assert_eq!(errors, [(0, 0), (1_000, 0), (0, 0)]);
+            assert_eq!(impacts[1].before.acknowledged, 0, "there is no time before it");
+        }
     }
 
     #[test]

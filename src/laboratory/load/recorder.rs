@@ -261,7 +261,10 @@ impl Recorder {
         let rises = wait_ns.windows(2).all(|it| it[0] + step_ns < it[1]);
         let is_steady = rises && is_clearly_above(early);
         let is_level = wait_ns[2].abs_diff(wait_ns[3]) < step_ns;
-        let grows = is_steady || is_clearly_above(late) || missing > due / 10 + 3 && !is_level;
+        // A burst at the end leaves more in flight, too, but nothing waits longer.
+        let is_burst = wait_ns[3] > 0 && wait_ns[3] <= wait_ns[2] + wait_ns[2] / 10;
+        let is_late = is_clearly_above(late) && !is_burst;
+        let grows = is_steady || is_late || missing > due / 10 + 3 && !is_level;
         missing > due / KEPT_UP && (grows || errors.sum::<u64>() > due / KEPT_UP)
     }
 
@@ -282,7 +285,7 @@ impl Recorder {
             measured_s: measured_ns as f64 / NS_PER_S as f64,
             operations: self.kinds.into_iter().map(operation).collect(),
             by_node: self.by_node.into_iter().map(|(id, all)| (id.to_string(), all)).collect(),
-            series: complete(self.series, &self.steps, measured_ns.div_ceil(NS_PER_S)),
+            series: complete(self.series, &self.steps, measured_ns),
             served: self.served,
             saturated: open && (late || behind || paced.unsent > 0),
             history: Kept::default(),
@@ -337,7 +340,7 @@ impl Steps {
 
 /// A row for each interval of the measured phase, with zeros where nothing was answered: an outage
 /// is no gap in the record. Answers that came after the phase belong to no interval of it.
-fn complete(rows: Vec<Interval>, steps: &Steps, seconds: u64) -> Vec<Interval> {
+fn complete(rows: Vec<Interval>, steps: &Steps, measured_ns: u64) -> Vec<Interval> {
     let mut kinds: Vec<String> = Vec::new();
     for row in &rows {
         if !kinds.contains(&row.kind) {
@@ -351,10 +354,14 @@ fn complete(rows: Vec<Interval>, steps: &Steps, seconds: u64) -> Vec<Interval> {
     let mut found: BTreeMap<(u64, usize), Interval> =
         rows.into_iter().map(|row| (place(&row), row)).collect();
     let mut all = Vec::new();
-    for tenth in steps.all(seconds) {
+    let tenths = steps.all(measured_ns.div_ceil(NS_PER_S)).into_iter();
+    for tenth in tenths.filter(|tenth| tenth * (NS_PER_S / 10) < measured_ns) {
+        // The last one ends with the phase.
+        let left_s = (measured_ns - tenth * (NS_PER_S / 10)) as f64 / NS_PER_S as f64;
         for (place, kind) in kinds.iter().enumerate() {
             let none = || IntervalRecord::new().close(tenth, steps.length(tenth), kind.clone());
-            all.push(found.remove(&(tenth, place)).unwrap_or_else(none));
+            let row = found.remove(&(tenth, place)).unwrap_or_else(none);
+            all.push(Interval { length_s: row.length_s.min(left_s), ..row });
         }
     }
     all
@@ -637,6 +644,26 @@ mod tests {
             recorder.record(&done(Kind::Read, due, due, due + 30 * MS), ACKNOWLEDGED, NS_PER_S);
         }
         let paced = PacerStats { due: 1_000, ..PacerStats::default() };
+        assert!(!recorder.measured(NS_PER_S, paced, true).saturated);
+    }
+
+    #[test]
+    fn the_last_interval_ends_with_the_phase() {
+        let (mut recorder, end_ns) = (Recorder::new(0), 1_500 * MS);
+        for due in (0..150).map(|it| it * 10 * MS) {
+            recorder.record(&done(Kind::Read, due, due, due + MS), ACKNOWLEDGED, end_ns);
+        }
+        let series = recorder.measured(end_ns, PacerStats::default(), true).series;
+        assert!(series.iter().all(|row| row.per_s(row.acknowledged) == 100.0), "{series:?}");
+    }
+
+    #[test]
+    fn a_burst_at_the_end_is_no_backlog() {
+        let mut recorder = Recorder::new(0);
+        for due in (0..900).map(|ms| ms * MS).chain((0..500).map(|it| 900 * MS + it * MS / 5)) {
+            recorder.record(&done(Kind::Read, due, due, due + 20 * MS), ACKNOWLEDGED, NS_PER_S);
+        }
+        let paced = PacerStats { due: 1_400, ..PacerStats::default() };
         assert!(!recorder.measured(NS_PER_S, paced, true).saturated);
     }
 

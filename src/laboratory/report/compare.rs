@@ -108,12 +108,13 @@ impl Guard {
             return Err(format!("{name} is not in both runs; there are: {}", all.join(", ")));
         };
         let beyond = |ratio| if self.is_more { ratio > self.ratio } else { ratio < self.ratio };
-        let [before, after] = &line.shown;
+        let ([before, after], worst) =
+            (&line.shown, if self.is_more { line.high } else { line.low });
         let fails = match line.ratio {
             _ if self.is_more && line.is_new => true,
             _ if line.by_cell.iter().any(|ratio| *ratio != 1.0 && beyond(*ratio)) => true,
             // Rates above the highest one fail, and two searches try different ones.
-            Some(ratio) if line.is_capacity && !beyond(ratio) => return Ok(false),
+            Some(_) if line.is_capacity && !beyond(worst) => return Ok(false),
             _ if line.is_capacity => {
                 let advice = "the rates that calm trials kept and missed leave its limit open";
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
@@ -150,7 +151,8 @@ impl Guard {
             Some(Line { shown: [before, after], .. }) => Err(format!(
                 "{name} cannot be compared: failed operations went from {before} to {after}"
             )),
-            None => Ok(fails),
+            None if fails || !is_timed => Ok(fails),
+            None => line.rules_out(worst, beyond(worst)).map(|()| false),
         }
     }
 }
@@ -214,7 +216,10 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     let mut notes = notes(before, after);
     if pairs.len() > 1 {
         let cells = pairs.len();
-        notes.insert(0, format!("each figure is the mean over the {cells} cells of both runs"));
+        notes.insert(
+            0,
+            format!("each figure is the geometric mean over the {cells} cells of both runs"),
+        );
     }
     let [earlier, later] = [&old, &new].map(|it| it.iter().map(|it| it.disturbed).sum::<usize>());
     if earlier + later > 0 {
@@ -405,6 +410,10 @@ fn notes(before: &Run, after: &Run) -> Vec<String> {
     notes
 }
 
+fn ratio(ratio: f64) -> String {
+    if ratio < 1_000.0 { format!("{ratio:.2}") } else { "∞".to_string() }
+}
+
 impl Difference {
     /// As text for a terminal of `width` columns.
     pub fn text(&self, width: usize) -> String {
@@ -419,7 +428,7 @@ impl Difference {
         for line in &self.lines {
             let ratio = line.ratio.map_or(number::NONE.to_string(), |it| format!("{it:.2}"));
             let interval = match line.ratio {
-                Some(_) => format!("{:.2}–{:.2}", line.low, line.high),
+                Some(_) => format!("{}–{}", self::ratio(line.low), self::ratio(line.high)),
                 None => String::new(),
             };
             let [before, after] = line.shown.clone();
@@ -442,6 +451,19 @@ impl Difference {
 }
 
 impl Line {
+    /// A time is not shown to be good by being noisy. `worst` is one end of the interval.
+    fn rules_out(&self, worst: f64, is_beyond: bool) -> Result<(), String> {
+        let doubt = match self.ratio {
+            Some(_) if is_beyond => format!("the ratio may be {}", ratio(worst)),
+            None if self.before != self.after => "chance cannot be told".to_string(),
+            _ => return Ok(()),
+        };
+        let (name, [before, after]) = (&self.figure, &self.shown);
+        Err(format!(
+            "{name} went from {before} to {after}, but {doubt}; measure with more `repeats`"
+        ))
+    }
+
     fn verdict(&self) -> String {
         match self.ratio {
             _ if self.is_new => "new in a cell that had none".to_string(),
@@ -452,6 +474,7 @@ impl Line {
             }
             None if self.before == self.after => "equal".to_string(),
             None => "cannot tell".to_string(),
+            Some(_) if !self.is_real && self.high > 10.0 * self.low => "cannot tell".to_string(),
             Some(_) if !self.is_real => "no difference seen".to_string(),
             Some(ratio) => number::difference(ratio - 1.0),
         }
@@ -481,7 +504,7 @@ mod tests {
         let fails = |text: &str| Guard::parse(text).unwrap().fails(&found);
         assert_eq!(fails("cpu_us_per_op > 1.1x"), Ok(true));
         assert_eq!(fails("cpu_us_per_op > 1.5x"), Ok(false));
-        assert_eq!(fails("read.p50 > 1.0x"), Ok(false), "the same");
+        assert_eq!(fails("read.p50 > 1.1x"), Ok(false), "the same");
         assert!(fails("delete.p50 > 1.1x").unwrap_err().contains("there are: read p50"));
         let text = found.text(120);
         assert!(text.contains("no difference seen") && text.contains("+2"), "{text}");
@@ -518,6 +541,14 @@ mod tests {
         assert_eq!(guard(search(950.0, 1_020.0)), Some(false));
         assert_eq!(guard(search(500.0, 550.0)), Some(true));
         assert_eq!(guard(search(500.0, 1_000.0)), None, "it may keep 999");
+        assert_eq!(guard(search(1_000.0, 30_000.0)), Some(false));
+        let coarse = [search(1_000.0, 30_000.0), search(1_000.0, 30_000.0)];
+        assert!(fails("rate < 0.8x", &coarse).is_err(), "it may have kept 29,000 before");
+        let mut refusing = search(1_000.0, 1_100.0);
+        let fast =
+            refusing.trials.iter_mut().filter(|it| it.cell.mode != Mode::Open { rate: 100.0 });
+        fast.for_each(|it| it.operations[0].outcomes.failed = 500);
+        assert_eq!(guard(refusing), None, "it kept 100, and refused much of 1,000");
         let mut disturbed = search(500.0, 550.0);
         disturbed.trials.iter_mut().for_each(|it| it.disturbed = vec!["a busy core".into()]);
         assert_eq!(guard(disturbed), None);
@@ -549,9 +580,19 @@ mod tests {
     }
 
     #[test]
+    fn a_guard_passes_only_what_the_runs_rule_out() {
+        let mut runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
+        for (trial, factor) in runs[1].trials.iter_mut().zip([0.5, 2.0, 0.5, 2.0, 1.0]) {
+            trial.processes.iter_mut().for_each(|it| it.cpu_user_s *= factor);
+        }
+        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("the ratio may be"));
+        assert_eq!(fails("cpu_us_per_op > 9x", &runs), Ok(false));
+    }
+
+    #[test]
     fn a_guard_may_name_any_latency() {
         let runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
-        assert_eq!(fails("write.p99.9 > 1.1x", &runs), Ok(false));
+        assert_eq!(fails("write.p99.9 > 2x", &runs), Ok(false));
     }
 
     #[test]

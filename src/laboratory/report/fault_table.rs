@@ -127,7 +127,9 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
         };
         cells.extend(lost.map(|at| judged(&|it| at(it).stale_reads)));
         cells.push(lost_writes.map_or(String::new(), |all| number::grouped(all as f64)));
-        cells.push(seconds(seen.iter().map(|it| it.longest_outage_s).fold(0.0, f64::max)));
+        let longest = seen.iter().max_by(|a, b| a.longest_outage_s.total_cmp(&b.longest_outage_s));
+        let least = if longest.is_some_and(|it| it.outage_goes_on) { "≥ " } else { "" };
+        cells.push(format!("{least}{}", seconds(longest.map_or(0.0, |it| it.longest_outage_s))));
         cells.push(middle(&|it| it.noticed_s, seconds));
         cells.push(middle(&|it| it.recovered_s, seconds));
         cells

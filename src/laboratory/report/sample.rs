@@ -35,6 +35,8 @@ pub(super) fn info() -> RunInfo {
         skipped: BTreeMap::new(),
         interrupted: false,
         searched: false,
+        shaped: false,
+        has_linearizable_keys: false,
         provenance: Provenance {
             command: "quorate experiment experiments/quorum.yaml".into(),
             started_utc: "2026-03-01T12:00:00Z".into(),

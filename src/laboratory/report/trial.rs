@@ -181,6 +181,9 @@ pub struct Impact {
     /// The longest time in which requests for keys with the same owners waited or failed, and none
     /// was acknowledged. Counts if it touches the fault.
     pub longest_outage_s: f64,
+    /// The trial has ended before that outage did.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub outage_goes_on: bool,
     /// From its beginning until clients were served as before: for one second nothing was lost, at
     /// least half as much was served, and nine tenths of it within the earlier p99. None: not in
     /// this trial.
@@ -395,6 +398,12 @@ pub struct RunInfo {
     /// The run chose its rates itself, to find the highest one.
     #[serde(default)]
     pub searched: bool,
+    /// Some load had a shape, so its rate is a mean.
+    #[serde(default)]
+    pub shaped: bool,
+    /// In some trial owners agreed by Paxos, whatever R and W were.
+    #[serde(default)]
+    pub has_linearizable_keys: bool,
     pub provenance: Provenance,
     /// The other builds that ran trials, by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -432,7 +441,7 @@ impl RunInfo {
     /// Whether a trial kept its schedule and met every condition of the answer.
     pub fn is_met_by(&self, trial: &Trial) -> bool {
         let goal = self.answer.clone().unwrap_or_default().goal();
-        !trial.saturated && goal.is_ok_and(|goal| goal.is_met_by(trial, &self.targets))
+        goal.is_ok_and(|goal| goal.keeps_up(trial) && goal.is_met_by(trial, &self.targets))
     }
 
     pub fn has_both_backends(&self) -> bool {

@@ -21,10 +21,12 @@ pub type Tried = (f64, bool);
 /// trial comes with whether it was calm.
 pub fn counting(tried: &[(Tried, bool)], retries: usize) -> Vec<Tried> {
     let mut again = Vec::new();
-    let counts = |((rate, is_met), is_calm): &&(Tried, bool)| {
+    let counts = |((rate, _), is_calm): &&(Tried, bool)| {
         // The answer does not look at it beside a calm one.
         let has_calm = tried.iter().any(|(other, is_calm)| other.0 == *rate && *is_calm);
-        let is_doubtful = !is_calm && (!is_met || has_calm);
+        // Without one, it goes by the majority of all.
+        let has_met = tried.iter().any(|(other, _)| *other == (*rate, true));
+        let is_doubtful = !is_calm && (has_calm || !has_met);
         again.extend(is_doubtful.then_some(*rate));
         !is_doubtful || again.iter().filter(|it| *it == rate).count() > retries
     };
@@ -85,6 +87,8 @@ mod tests {
         let (met, missed) = (((1.0, true), false), ((2.0, false), false));
         assert_eq!(counting(&[met, missed, missed], 2), [met.0]);
         assert_eq!(counting(&[met, missed, missed], 1), [met.0, missed.0]);
+        let lucky = ((2.0, true), false);
+        assert_eq!(counting(&[missed, lucky], 2), [missed.0, lucky.0], "as the answer counts");
     }
 
     #[test]

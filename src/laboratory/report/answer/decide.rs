@@ -6,6 +6,7 @@ use super::effects::{Effect, effects};
 use super::expect;
 use super::figure::Figure;
 use super::implied::{self, MOST_FAILED};
+use super::notes;
 use super::statistics::{Comparison, compare, holm};
 use super::wanted::{Goal, Limit, Order};
 use super::words;
@@ -113,6 +114,9 @@ pub(super) struct Row {
     pub judged: Judged,
     /// The figure's values for each load that counts.
     pub cells: Vec<Vec<f64>>,
+    /// The same of all trials, calm or not, and whether some load had no calm one.
+    all_cells: Vec<Vec<f64>>,
+    is_disturbed: bool,
     score: f64,
     /// The highest share of failed operations at those loads.
     failed: f64,
@@ -152,24 +156,8 @@ pub const RATE_PRECISION: f64 = 1.1;
 /// Answers the question of a run from its trials alone.
 pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     let mut answer = best_choice(info, trials).held_against(expect::unmet(info, trials));
-    if answer.outcome == Outcome::Best && info.provenance.syncs_differ() {
-        let differs = format!("The choices differ in durability: {}.", info.provenance.durability);
-        answer.sure = format!("{} {differs}", answer.sure).trim().to_string();
-    }
-    answer.sure = (answer.sure + &without_calm_trials(trials)).trim().to_string();
+    answer.sure = notes::beside(&answer, info, trials);
     if info.interrupted { answer.so_far() } else { answer }
-}
-
-/// Names the choices that a busy machine may have made look worse.
-fn without_calm_trials(trials: &[Trial]) -> String {
-    let all = Table::of(trials, true).choices;
-    let some = all.iter().filter(|choice| choice.at.iter().any(|trials| is_disturbed(trials)));
-    let names = match some.map(|choice| choice.name.as_str()).collect::<Vec<_>>() {
-        names if names.is_empty() => return String::new(),
-        names if names.len() == all.len().max(2) => "every choice".to_string(),
-        names => words::list(&names),
-    };
-    format!(" But disturbed trials count for {names}, where none was calm.")
 }
 
 fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
@@ -179,7 +167,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         Some(goal) if !table.loads.is_empty() => goal,
         found => return words::nothing(info, trials, found.is_some()),
     };
-    goal.conditions.extend(implied::conditions(&goal, &table, trials));
+    goal.conditions.extend(implied::conditions(info, &goal, &table, trials));
     let limits: Vec<Limit> =
         goal.conditions.iter().flat_map(|condition| condition.limits(&info.targets)).collect();
     let columns = columns(&table, &goal);
@@ -258,7 +246,9 @@ fn caveats(row: &Row, goal: &Goal) -> String {
         let most = words::percent(row.failed);
         text += &format!(" But up to {most} of the operations of {name} failed.");
     }
-    if is_of_rates(goal) && !row.kept_up {
+    if is_of_rates(goal) && !row.kept_up && row.saturated == 0 {
+        text += " So no rate counts as kept, unless `where` allows it, as in `failed < 10%`.";
+    } else if is_of_rates(goal) && !row.kept_up {
         text += &format!(" {name} served that only under overload: offer lower rates, too.");
     } else if !is_of_rates(goal) && row.saturated > 0 {
         let (some, all) = (row.saturated, row.judged.trials);
@@ -274,6 +264,7 @@ fn skip_empty_loads(rows: &mut [Row]) {
         if rows.iter().all(|row| row.cells.len() > 1 && row.cells[load].is_empty()) {
             for row in rows.iter_mut() {
                 row.cells.remove(load);
+                row.all_cells.remove(load);
                 row.score = score(&row.cells);
             }
         }
@@ -328,7 +319,7 @@ fn judge(
     };
     let middle = |load: usize| number::median(&values(load)).unwrap_or(f64::NAN);
     // An overloaded trial may serve more, but nobody can rely on that.
-    let kept_up = |load: usize| is_kept(&choice.at[load], |trial| !trial.saturated);
+    let kept_up = |load: usize| is_kept(&choice.at[load], |trial| goal.keeps_up(trial));
     let mut failures = Vec::new();
     // Rates that were only tried on the way to the highest one do not count.
     let (mut counted, mut headroom) = (Vec::new(), 1.0);
@@ -369,8 +360,14 @@ fn judge(
         values: cells.iter().filter_map(|values| number::median(values)).collect(),
         ratio: None,
     };
-    let kept_up = counted.into_iter().all(kept_up);
-    Row { score: score(&cells), judged, cells, failed, kept_up, saturated, headroom }
+    let all_cells = counted.iter().map(|load| all_values(table, goal, &choice.at[*load])).collect();
+    let is_disturbed = counted.iter().any(|load| is_disturbed(&choice.at[*load]));
+    let (kept_up, score) = (counted.into_iter().all(kept_up), score(&cells));
+    Row { score, judged, cells, all_cells, is_disturbed, failed, kept_up, saturated, headroom }
+}
+
+fn all_values(table: &Table<'_>, goal: &Goal, trials: &[&Trial]) -> Vec<f64> {
+    trials.iter().filter(|it| !it.cut).filter_map(|it| table.value(&goal.figure, it)).collect()
 }
 
 /// The limits that a choice does not keep at one load, with their places.
@@ -448,8 +445,17 @@ fn compare_to_first(
 ) -> Vec<Option<Comparison>> {
     let Some((first, others)) = rows.split_first_mut() else { return Vec::new() };
     let others = &mut others[..passing.saturating_sub(1)];
-    let compared: Vec<Option<Comparison>> =
-        others.iter().map(|row| compare(&row.cells, &first.cells)).collect();
+    let fairly = |row: &Row| {
+        let calm = compare(&row.cells, &first.cells);
+        // The luck of having calm trials must not win.
+        let all = compare(&row.all_cells, &first.all_cells).filter(|_| row.is_disturbed);
+        match (calm, all) {
+            (Some(calm), Some(all)) if calm.difference * all.difference <= 0.0 => None,
+            (Some(calm), Some(all)) if calm.p() < all.p() => Some(all),
+            (calm, _) => calm,
+        }
+    };
+    let compared: Vec<Option<Comparison>> = others.iter().map(fairly).collect();
     let ps: Vec<f64> = compared.iter().map(|it| it.as_ref().map_or(1.0, Comparison::p)).collect();
     for ((row, it), (is_real, level)) in others.iter_mut().zip(&compared).zip(holm(&ps)) {
         let ratio = |it: &Comparison| {

@@ -36,7 +36,11 @@ pub(super) fn effects(table: &Table<'_>, figure: &Figure) -> Vec<Effect> {
     let varies = |name: &String| levels(&points, &[name]).len() > 1;
     let names: Vec<String> = names.into_iter().filter(varies).collect();
     let total: f64 = points.iter().map(|point| point.value.powi(2)).sum();
-    if names.len() < 2 || total == 0.0 {
+    // Decisions that change together cannot be told apart.
+    let count = |names: &[&String]| levels(&points, names).len();
+    let is_crossed = |a, b| a == b || count(&[a, b]) == count(&[a]) * count(&[b]);
+    let is_matrix = names.iter().all(|a| names.iter().all(|b| is_crossed(a, b)));
+    if names.len() < 2 || total == 0.0 || !is_matrix {
         return Vec::new();
     }
     let all: Vec<&String> = names.iter().collect();

@@ -4,17 +4,33 @@ use super::choices::{Choice, Table};
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
-use crate::report::measure::UNDETECTED_DEATHS;
-use crate::report::trial::{Mode, Trial};
+use crate::report::measure::{BROKEN_LINEARIZABILITY, UNDETECTED_DEATHS};
+use crate::report::trial::{Mode, RunInfo, Trial};
 
 /// The share of operations that may fail, where the experiment does not say.
 pub(super) const MOST_FAILED: f64 = 0.01;
 
-pub(super) fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
+pub(super) fn conditions(
+    info: &RunInfo,
+    goal: &Goal,
+    table: &Table<'_>,
+    trials: &[Trial],
+) -> Vec<Condition> {
     let mut all = Vec::from_iter(rewards_failures(goal, trials).then(|| serves(table)).flatten());
     if trials.iter().any(|trial| goal.figure.lacks_deaths(trial)) {
         let (figure, relation) = (Figure::Measure(UNDETECTED_DEATHS), Relation::Equal);
         all.push(Condition::Limit(Limit { figure, relation, value: 0.0 }));
+    }
+    // A run with few operations may not break it, but only overlapping quorums can keep it.
+    let linearizable = Figure::Measure(BROKEN_LINEARIZABILITY);
+    let is_lucky = |choice: &Choice<'_>| {
+        let mut trials = choice.at.iter().flatten();
+        trials.all(|it| it.cell.r + it.cell.w <= it.cell.n && linearizable.of(it) == Some(0.0))
+    };
+    let is_asked = goal.figures().any(|it| it == ("where", &linearizable))
+        && !goal.conditions.iter().any(|it| matches!(it, Condition::Fresh));
+    if is_asked && !info.has_linearizable_keys && table.choices.iter().any(is_lucky) {
+        all.push(Condition::Fresh);
     }
     all
 }

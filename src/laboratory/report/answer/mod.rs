@@ -37,6 +37,7 @@ mod effects;
 mod expect;
 mod figure;
 mod implied;
+mod notes;
 mod statistics;
 #[cfg(test)]
 mod tests;

@@ -176,7 +176,7 @@ fn disturbed_trials_decide_nothing_while_there_are_calm_ones() {
     trials.iter_mut().for_each(|trial| trial.disturbed = vec!["another program".into()]);
     trials.retain(|trial| trial.cell.repeat > 1);
     let found = asked(FRESH, &trials);
-    assert!(found.sure.contains("But disturbed trials count for every choice"), "{found:?}");
+    assert!(found.sure.contains("disturbed trials count for every choice"), "{found:?}");
 }
 
 #[test]
@@ -188,6 +188,51 @@ fn any_answer_names_the_choices_that_lack_calm_trials() {
         let sure = asked(wanted, &trials).sure;
         assert!(sure.contains("disturbed trials count for R=3 W=3,"), "{wanted}: {sure}");
     }
+}
+
+#[test]
+fn the_luck_of_calm_trials_does_not_win() {
+    let mut trials = trials(5, [1.0, 1.0, 2.0]);
+    for trial in &mut trials {
+        if trial.cell.r == 1 && trial.cell.repeat <= 2 {
+            trial.processes[0].cpu_user_s *= 0.7;
+        } else {
+            trial.disturbed = vec!["another program".into()];
+        }
+    }
+    assert_eq!(asked(FRESH, &trials).outcome, Outcome::Undecided);
+}
+
+#[test]
+fn compaction_strategies_that_never_ran_are_said_to_be_equal() {
+    let mut trials = trials(3, [1.0, 1.0, 1.0]);
+    for trial in &mut trials {
+        trial.cell.labels.insert("strategies.compaction".into(), trial.cell.r.to_string());
+        trial.counters.insert("quorate_engine_writes_total".into(), 9.0);
+    }
+    let answer = asked(FRESH, &trials);
+    assert!(answer.sure.contains("No compaction ran"), "{answer:?}");
+    trials[0].counters.insert("quorate_engine_compactions_total".into(), 1.0);
+    assert!(!asked(FRESH, &trials).sure.contains("No compaction ran"));
+}
+
+#[test]
+fn decisions_that_change_together_explain_nothing() {
+    let mut trials = trials(3, [1.0, 2.0, 4.0]);
+    for trial in &mut trials {
+        trial.cell.labels.insert("target".into(), trial.cell.r.to_string());
+    }
+    assert_eq!(asked(FRESH, &trials).effects, []);
+}
+
+#[test]
+fn a_choice_that_always_has_some_is_not_tied_with_one_that_has_none() {
+    let mut trials = trials(3, [1.0, 1.0, 1.0]);
+    for trial in trials.iter_mut().filter(|it| it.cell.r == 1) {
+        trial.measures = vec![STALE_READS_SHARE.of(0.07, 100)];
+    }
+    let sentence = asked("{lowest: stale_reads}", &trials).sentence;
+    assert!(sentence.starts_with("No verdict") && !sentence.contains("R=1"), "{sentence}");
 }
 
 #[test]

@@ -37,13 +37,18 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
         return chance_decides(found, &first.judged, &out.judged);
     }
     let rivals = &found.rows[1..found.passing];
-    let is_tied = |row: &&Row| !row.judged.ratio.is_some_and(|ratio| ratio.is_real);
+    let is_tied = |row: &&Row| {
+        let has_more = always(first, true) && always(row, false);
+        !has_more && !row.judged.ratio.is_some_and(|ratio| ratio.is_real)
+    };
     let tied: Vec<&Judged> = rivals.iter().filter(is_tied).map(|row| &row.judged).collect();
     if tied.is_empty() {
-        depends_on_load(found, first, rivals).unwrap_or_else(|| best(found, first, rivals))
-    } else {
         alone_at_zero(found, first, rivals)
-            .or_else(|| depends_on_load(found, first, rivals).filter(|_| found.repeats >= 3))
+            .or_else(|| depends_on_load(found, first, rivals))
+            .unwrap_or_else(|| best(found, first, rivals))
+    } else {
+        depends_on_load(found, first, rivals)
+            .filter(|_| found.repeats >= 3)
             .unwrap_or_else(|| undecided(found, first, &tied))
     }
 }
@@ -73,11 +78,12 @@ fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<
 }
 
 /// There is no ratio to 0. But chance puts three trials below three others only once in 20 runs.
+fn always(row: &Row, is_zero: bool) -> bool {
+    let mut values = row.cells.iter().flatten();
+    values.clone().count() >= 3 && values.all(|value| (*value == 0.0) == is_zero)
+}
+
 fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
-    let always = |row: &Row, is_zero: bool| {
-        let mut values = row.cells.iter().flatten();
-        values.clone().count() >= 3 && values.all(|value| (*value == 0.0) == is_zero)
-    };
     let next = rivals.first()?;
     (always(first, true) && rivals.iter().all(|row| always(row, false))).then(|| {
         let (name, other) = (&first.judged.name, &next.judged.name);
@@ -265,10 +271,19 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
         None if !missing.is_empty() => {
             format!("No trial of {} had any {}.", list(&missing), found.goal.figure.title())
         }
+        None if is_too_busy(found) => {
+            format!("Too few trials were calm: {} were disturbed.", found.disturbed)
+        }
         None if found.repeats > 1 => "Some values are 0 or missing: there is no ratio.".to_string(),
         None => "With a single trial of a choice, chance is unknown.".to_string(),
     };
     (Outcome::Undecided, sentence, sure, Some(advice(found, tied)))
+}
+
+/// Whether disturbed trials are why there is no ratio.
+fn is_too_busy(found: &Findings<'_>) -> bool {
+    let mut cells = found.rows[..found.passing].iter().flat_map(|row| &row.cells);
+    found.disturbed > 0 && cells.all(|it| !it.is_empty() && it.iter().all(|value| *value > 0.0))
 }
 
 /// What would bring a verdict.
@@ -290,6 +305,9 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
         disturbed => format!(", and so would a calmer machine: {disturbed} trials were disturbed"),
     };
     match most {
+        None if is_too_busy(found) => {
+            "Find a calmer machine, or raise `retry_disturbed` and `repeats`.".to_string()
+        }
         None if found.repeats > 1 => {
             "Make it a condition in `where`, and compare by another figure.".to_string()
         }

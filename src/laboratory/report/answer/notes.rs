@@ -1,0 +1,57 @@
+//! What a reader must know of a run before he trusts its answer.
+
+use super::choices::Table;
+use super::wanted::Condition;
+use super::{Answer, Outcome, words};
+use crate::report::capacity::is_kept;
+use crate::report::group::{distinct, is_disturbed};
+use crate::report::trial::{RunInfo, Trial};
+
+/// How sure the answer is, with all that limits it.
+pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> String {
+    let is_best = answer.outcome == Outcome::Best;
+    let durability =
+        || format!("The choices differ in durability: {}.", info.provenance.durability);
+    let notes = [
+        Some(answer.sure.clone()),
+        (is_best && info.provenance.syncs_differ()).then(durability),
+        answer.choices.first().filter(|_| is_best).and_then(|it| targets(&it.name, info, trials)),
+        info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
+        without_compactions(trials),
+        without_calm_trials(trials),
+    ];
+    notes.into_iter().flatten().collect::<Vec<_>>().join(" ").trim().to_string()
+}
+
+/// A `where` of its own takes the place of the targets.
+fn targets(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let goal = info.answer.as_ref()?.goal().ok().filter(|it| !super::decide::is_of_rates(it))?;
+    let is_asked = goal.conditions.iter().any(|it| matches!(it, Condition::Targets));
+    let limits = Condition::Targets.limits(&info.targets);
+    let choice = Table::of(trials, false).choices.into_iter().find(|it| it.name == best)?;
+    let holds = |trial: &Trial| limits.iter().all(|limit| limit.holds(trial));
+    let misses = choice.at.iter().any(|trials| !trials.is_empty() && !is_kept(trials, holds));
+    (misses && !is_asked).then(|| format!("{best} missed a target, and `where` lacks `targets`."))
+}
+
+fn without_compactions(trials: &[Trial]) -> Option<String> {
+    let labels = trials.iter().flat_map(|trial| &trial.cell.labels);
+    let strategies = distinct(labels.filter(|(name, _)| name.contains("compaction")));
+    let has = |counter| trials.iter().any(|it| it.counters.get(counter).is_some_and(|n| *n > 0.0));
+    let is_idle = has("quorate_engine_writes_total") && !has("quorate_engine_compactions_total");
+    let note = "No compaction ran, so its strategy made no difference: write more, or lower \
+                `cluster.engine.lsm.memtable_mib`.";
+    (strategies.len() > 1 && is_idle).then(|| note.to_string())
+}
+
+/// Names the choices that a busy machine may have made look worse.
+fn without_calm_trials(trials: &[Trial]) -> Option<String> {
+    let all = Table::of(trials, true).choices;
+    let some = all.iter().filter(|choice| choice.at.iter().any(|trials| is_disturbed(trials)));
+    let names = match some.map(|choice| choice.name.as_str()).collect::<Vec<_>>() {
+        names if names.is_empty() => return None,
+        names if names.len() == all.len().max(2) => "every choice".to_string(),
+        names => words::list(&names),
+    };
+    Some(format!("Mind that disturbed trials count for {names}, where none was calm."))
+}
