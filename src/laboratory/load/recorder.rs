@@ -354,7 +354,7 @@ fn complete(rows: Vec<Interval>, steps: &Steps, measured_ns: u64) -> Vec<Interva
     let mut found: BTreeMap<(u64, usize), Interval> =
         rows.into_iter().map(|row| (place(&row), row)).collect();
     let mut all = Vec::new();
-    let tenths = steps.all(measured_ns.div_ceil(NS_PER_S)).into_iter();
+    let tenths = steps.all(measured_ns.div_ceil(NS_PER_S));
     for tenth in tenths.filter(|tenth| tenth * (NS_PER_S / 10) < measured_ns) {
         // The last one ends with the phase.
         let left_s = (measured_ns - tenth * (NS_PER_S / 10)) as f64 / NS_PER_S as f64;
