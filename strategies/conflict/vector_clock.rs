@@ -152,9 +152,9 @@ impl Resolver for VectorClock {
         let before = last_of(&seen, stamp.actor);
         let counter = highest(&seen).saturating_add(1).max(stamp.time);
         let context = join(&seen, &range(stamp.actor, before, counter));
-        // Each sibling leaves a range, and expired ones have no limit. The record knows the rest.
+        // Each sibling leaves a range, and expired ones have no limit.
         let token = match siblings.len() > limit {
-            true => range(stamp.actor, before, counter).to_vec(),
+            true => join(given, &range(stamp.actor, before, counter)),
             false => without(&context, siblings.iter().map(|sibling| &sibling.version)),
         };
         let version = version(stamp.actor, counter, stamp.attempt);
@@ -322,12 +322,11 @@ mod tests {
             assert!(issued.token.len() <= 24 * 101, "{} bytes", issued.token.len());
             (record, token) = (issued.record, issued.token);
         }
+        let (before, first) = (record.siblings.len(), record.siblings.last().unwrap().clone());
         for time in (3_000..4_000).step_by(10) {
-            let between = CLOCK.apply(Some(&record), &brief, None, Stamp::new(1, time - 5));
-            record = between.unwrap().record;
-            let before = record.siblings.len();
             Issued { record, token } = issue(Some(&record), "eggs", &token, (1, time));
             assert_eq!((token.len(), record.siblings.len()), (24, before));
+            assert!(covers(&token, &first.version), "what the writer has replaced");
         }
         assert_eq!(shown(&record), ["milk", "eggs"]);
     }
