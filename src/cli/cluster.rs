@@ -193,9 +193,12 @@ fn not_compared(status: &StatusReply, running: &[StatusReply]) -> Option<String>
     if !status.problem.is_empty() {
         return Some(format!("{id} {}", status.problem));
     }
-    if let Some(other) = running.iter().find(|it| it.repair != status.repair) {
-        let (own, peer, theirs) = (&status.repair, NodeId(other.id), &other.repair);
-        return Some(format!("`repair` must be equal, but {id} has {own} and {peer} {theirs}"));
+    let depth = |it: &StatusReply| {
+        let repair: serde_json::Value = serde_json::from_str(&it.repair).unwrap_or_default();
+        repair.pointer("/merkle/depth").cloned()
+    };
+    if let Some(other) = running.iter().find(|it| depth(it) != depth(status)) {
+        return Some(format!("{id} and {} have another `depth` of `merkle`", NodeId(other.id)));
     }
     if status.members.iter().any(|member| !member.change.is_empty()) {
         return Some("records are not compared while nodes join or leave; try again later".into());

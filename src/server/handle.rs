@@ -99,7 +99,8 @@ fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
     let down = status.members.iter().find(|it| status.has_empty_disk && it.health.is_down())?.id;
     Some(format!(
         "has an empty disk or a restored one, and may need the data of {down}, which is down. If \
-         that is lost, too, start {down} with an empty folder. If enough nodes remain, it can \
+         that is lost, too, start {down} with an empty folder; after a change of the members, with \
+         `quorate cluster join {down}`. If enough nodes have their data, it can \
          also leave: `quorate cluster leave --force {down}`"
     ))
 }

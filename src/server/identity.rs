@@ -105,7 +105,8 @@ pub enum IdentityError {
     OtherMembers { path: String, was: String, is: String },
     #[error(
         "{path}: the cluster of this data knows {id} at {was}, but `members` says {is}. To change \
-         addresses, name all of {all} under `members`, without `join`, in the file of every node"
+         addresses, name all of {all} under `members`, without `join`, in the file of every node. \
+         A restored copy must name no address of a cluster that runs: it would take that node out"
     )]
     OtherAddress { path: String, id: NodeId, was: String, is: String, all: String },
     #[error(
@@ -170,8 +171,7 @@ impl Identity {
         let (fingerprint, members) =
             earlier.as_ref().map_or((None, None), |it| (it.fingerprint, it.members.clone()));
         // The members of the first configuration stay allowed, whatever was accepted since.
-        let kept = earlier.as_ref().filter(|_| has_data).map(|it| it.layout.clone());
-        let layout = kept.map(|it| it.keeping_copies(layout.keeps_copies)).unwrap_or(layout);
+        let layout = earlier.as_ref().filter(|_| has_data).map_or(layout, |it| it.layout.clone());
         let checkpoint = earlier.as_ref().map_or(0, |it| it.checkpoint);
         let before = earlier.map(|it| Boot { incarnation: it.incarnation, actor: it.actor });
         let Boot { incarnation, actor } = Boot::after(before, random(&folder.join(FILE))?, wall_s);
@@ -314,9 +314,7 @@ impl Stored {
         if self.members.as_ref().is_some_and(|state| !state.has(id)) {
             return Err(IdentityError::HasLeft { path, id });
         }
-        // Nodes may begin to keep copies: none is left over from before.
-        let keeps_copies = self.layout.keeps_copies || layout.keeps_copies;
-        match layout.changes_since(&self.layout.clone().keeping_copies(keeps_copies)) {
+        match layout.changes_since(&self.layout) {
             Some(changes) => Err(IdentityError::OtherLayout { path, changes }),
             None => Ok(()),
         }
@@ -438,18 +436,6 @@ mod tests {
         assert!(refused.to_string().contains(said), "{refused}");
         assert_eq!(fs::read(folder.path().join(FILE)).unwrap(), before);
         start(folder.path(), 2_000);
-    }
-
-    #[test]
-    fn nodes_may_begin_to_keep_copies_but_not_stop() {
-        let folder = tempfile::tempdir().unwrap();
-        let claim = |keeps| {
-            Identity::claim(folder.path(), NodeId(1), layout(3).keeping_copies(keeps), 1_000)
-        };
-        claim(false).unwrap();
-        fs::create_dir(folder.path().join(ENGINE)).unwrap();
-        claim(true).unwrap();
-        assert!(claim(false).unwrap_err().to_string().contains("was on and is off"));
     }
 
     #[test]

@@ -26,7 +26,7 @@ pub struct Layout {
     linearizable: Vec<String>,
     /// Whether nodes keep records for each other. Then a tombstone must wait for all nodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub keeps_copies: bool,
+    keeps_copies: bool,
     /// Ascending by id, whatever the order in the file.
     pub members: Vec<Member>,
 }
@@ -43,10 +43,6 @@ impl Layout {
             keeps_copies: keeps_copies(&cluster.replication, &cluster.strategies.handoff),
             members: Topology::new(1, members).members,
         }
-    }
-
-    pub fn keeping_copies(self, keeps_copies: bool) -> Layout {
-        Layout { keeps_copies, ..self }
     }
 
     pub fn describe_members(&self) -> String {
