@@ -209,7 +209,7 @@ fn a_rate_that_is_refused_is_not_kept() {
         "matrix: {rate: [20, 2000]}",
         "answer: {highest: rate}",
     ];
-    ends(0, "answer R=2 W=2: 20 operations", &lines);
+    ends(0, "below 1 %: 20 operations", &lines);
 }
 
 #[test]
@@ -233,4 +233,23 @@ fn quorums_that_do_not_overlap_are_not_linearizable_by_luck() {
 fn a_winner_that_misses_a_target_says_so() {
     let target = "targets: [{kind: read, percentile: 50, below_ms: 0.001}]";
     ends(0, "missed a target", &[OPEN, target, "answer: {lowest: read.p50, where: fresh}"]);
+}
+
+#[test]
+fn paxos_for_one_choice_makes_no_other_linearizable() {
+    let asked = "matrix: {quorum: [[1, 1]], replication.linearizable: [[lock], [user]]}\n\
+                 answer: {lowest: read.p50, where: linearizable}";
+    ends(0, "[user] is the only one", &[OPEN, "measure: [promises]", asked]);
+}
+
+#[test]
+fn no_rate_is_kept_while_one_kind_of_operation_fails() {
+    let full = "faults: [{kill: {node: 1, at_s: 0}}]\ncluster: {replication: {r: 1, w: 3}}";
+    ends(1, "does not do what was asked", &[OPEN, full, "answer: {highest: rate}"]);
+}
+
+#[test]
+fn a_slow_choice_does_not_win_by_breaking_fewer_promises() {
+    let closed = "load: {mode: closed, outstanding: 4}\nmeasure: [promises]";
+    ends(2, "a slow choice breaks fewer", &[closed, "answer: {lowest: lost_writes}"]);
 }

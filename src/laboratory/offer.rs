@@ -59,6 +59,13 @@ impl Default for Load {
     }
 }
 
+impl crate::matrix::Planned {
+    /// Whether all keys of the load are linearizable.
+    pub fn is_by_paxos(&self) -> bool {
+        self.cluster.replication.is_linearizable(self.workload.key_prefix.as_bytes())
+    }
+}
+
 impl Load {
     /// What is offered in a measured phase of this length. With a shape, that is the mean rate.
     pub fn offered(&self, measure_s: f64) -> Mode {

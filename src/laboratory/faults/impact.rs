@@ -84,7 +84,8 @@ pub fn judge(
             p99_us: before.response_p99_us,
             own_s,
         };
-        let (longest_outage_s, outage_goes_on) = longest(&outages, (from_s, to_s), measured_s);
+        let (longest_outage_s, outage_goes_on) =
+            longest(&outages, [own_s, from_s, to_s, measured_s]);
         fault.impact = Some(Impact {
             recovered_s: baseline.recovery_time(&ended, (from_s, to_s), next_s),
             // What fails at its deadline was hit by the fault that was there before that.
@@ -240,9 +241,14 @@ fn outages(
 }
 
 /// The longest of those that touch a fault, and whether it lasts until the end of the trial.
-fn longest(outages: &[(f64, f64)], (from_s, to_s): (f64, f64), measured_s: f64) -> (f64, bool) {
+fn longest(outages: &[(f64, f64)], [own_s, from_s, to_s, measured_s]: [f64; 4]) -> (f64, bool) {
     let touching = outages.iter().filter(|outage| outage.1 > from_s && outage.0 < to_s);
-    let each = touching.map(|outage| (outage.1 - outage.0, outage.1 >= measured_s));
+    let each = touching.map(|&(begin_s, end_s)| {
+        // The part that an earlier fault has caused is that one's.
+        let length_s = end_s - if begin_s < own_s { from_s } else { begin_s };
+        // It ends with its last failure, which is a little before the end of the trial.
+        (length_s, length_s > INTERVAL_S && end_s > measured_s - INTERVAL_S)
+    });
     each.max_by(|a, b| a.0.total_cmp(&b.0)).unwrap_or_default()
 }
 
@@ -328,6 +334,16 @@ mod tests {
             assert_eq!(errors, [(0, 0), (1_000, 0), (0, 0)]);
             assert_eq!(impacts[1].before.acknowledged, 0, "there is no time before it");
         }
+    }
+
+    #[test]
+    fn an_outage_is_marked_if_it_never_ends_and_belongs_to_its_own_fault() {
+        let all = ended(20, |at_s, _| if at_s < 5.0 { WELL } else { Some((100, false)) });
+        let mut faults = [window(5.0, 10.0), window(15.0, 16.0)];
+        judge_all(&mut faults, all, 20.0);
+        let outages = faults.map(|it| it.impact.unwrap());
+        let outages = outages.map(|it| (it.longest_outage_s.round(), it.outage_goes_on));
+        assert_eq!(outages, [(15.0, true), (5.0, true)]);
     }
 
     #[test]

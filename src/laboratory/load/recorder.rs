@@ -262,7 +262,7 @@ impl Recorder {
         let is_steady = rises && is_clearly_above(early);
         let is_level = wait_ns[2].abs_diff(wait_ns[3]) < step_ns;
         // A burst at the end leaves more in flight, too, but nothing waits longer.
-        let is_burst = wait_ns[3] > 0 && wait_ns[3] <= wait_ns[2] + wait_ns[2] / 10;
+        let is_burst = wait_ns[3] > 0 && 10 * wait_ns[3] <= 11 * wait_ns[1].min(wait_ns[2]);
         let is_late = is_clearly_above(late) && !is_burst;
         let grows = is_steady || is_late || missing > due / 10 + 3 && !is_level;
         missing > due / KEPT_UP && (grows || errors.sum::<u64>() > due / KEPT_UP)

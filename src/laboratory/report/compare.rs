@@ -4,7 +4,7 @@
 //! cells, so a run with more of the slow ones does not look slower. The rules are those of an
 //! answer: the trial is the unit, and what chance may have made is no difference.
 
-use super::answer::{Comparison, Figure, compare, holm};
+use super::answer::{ALPHA, Comparison, Figure, compare, holm};
 use super::capacity::Capacity;
 use super::group::{Group, distinct, groups, kinds_of};
 use super::number;
@@ -39,6 +39,9 @@ pub struct Line {
     pub ratio: Option<f64>,
     pub low: f64,
     pub high: f64,
+    /// The interval for one who asks for this figure alone, at 95 %.
+    #[serde(skip)]
+    alone: [f64; 2],
     /// More than chance.
     pub is_real: bool,
     /// Some cell had none at all before, and has some now.
@@ -108,8 +111,7 @@ impl Guard {
             return Err(format!("{name} is not in both runs; there are: {}", all.join(", ")));
         };
         let beyond = |ratio| if self.is_more { ratio > self.ratio } else { ratio < self.ratio };
-        let ([before, after], worst) =
-            (&line.shown, if self.is_more { line.high } else { line.low });
+        let ([before, after], worst) = (&line.shown, line.alone[usize::from(self.is_more)]);
         let fails = match line.ratio {
             _ if self.is_more && line.is_new => true,
             _ if line.by_cell.iter().any(|ratio| *ratio != 1.0 && beyond(*ratio)) => true,
@@ -151,7 +153,8 @@ impl Guard {
             Some(Line { shown: [before, after], .. }) => Err(format!(
                 "{name} cannot be compared: failed operations went from {before} to {after}"
             )),
-            None if fails || !is_timed => Ok(fails),
+            // Counts that are often 0 have no interval.
+            None if fails || !is_timed && line.ratio.is_none() => Ok(fails),
             None => line.rules_out(worst, beyond(worst)).map(|()| false),
         }
     }
@@ -202,6 +205,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             ratio,
             low,
             high,
+            alone: it.as_ref().map_or((low, high), |it| it.interval(ALPHA)).into(),
             is_real,
             is_new,
             is_missing,
@@ -255,6 +259,7 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         ratio: (before > 0.0).then_some(after / before),
         low,
         high,
+        alone: [low, high],
         is_capacity: true,
         is_real: !(low..=high).contains(&1.0),
         is_new: false,
@@ -451,7 +456,7 @@ impl Difference {
 }
 
 impl Line {
-    /// A time is not shown to be good by being noisy. `worst` is one end of the interval.
+    /// A figure is not shown to be good by being noisy. `worst` is one end of the interval.
     fn rules_out(&self, worst: f64, is_beyond: bool) -> Result<(), String> {
         let doubt = match self.ratio {
             Some(_) if is_beyond => format!("the ratio may be {}", ratio(worst)),

@@ -36,7 +36,6 @@ pub(super) fn info() -> RunInfo {
         interrupted: false,
         searched: false,
         shaped: false,
-        has_linearizable_keys: false,
         provenance: Provenance {
             command: "quorate experiment experiments/quorum.yaml".into(),
             started_utc: "2026-03-01T12:00:00Z".into(),
@@ -114,6 +113,7 @@ fn trial(number: usize, cell: Cell, seconds: u32) -> Trial {
     let processes = ["n1", "n2", "n3", "n4", "n5", "load"].map(|name| node(name, &mut random));
     let by_node = BTreeMap::from([("n1".to_string(), operations[0].response.clone())]);
     Trial {
+        by_paxos: false,
         id: format!("{number:03}"),
         cell,
         seed: 42 + number as u64,

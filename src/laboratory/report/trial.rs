@@ -225,6 +225,9 @@ pub struct Trial {
     /// The run was interrupted in the middle of it: shorter than it was meant to be.
     #[serde(default)]
     pub cut: bool,
+    /// The keys of its load are linearizable, whatever R and W are.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub by_paxos: bool,
     /// What held it up from outside; empty for a calm trial.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disturbed: Vec<String>,
@@ -401,9 +404,6 @@ pub struct RunInfo {
     /// Some load had a shape, so its rate is a mean.
     #[serde(default)]
     pub shaped: bool,
-    /// In some trial owners agreed by Paxos, whatever R and W were.
-    #[serde(default)]
-    pub has_linearizable_keys: bool,
     pub provenance: Provenance,
     /// The other builds that ran trials, by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

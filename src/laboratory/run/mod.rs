@@ -157,8 +157,6 @@ impl<'a> Runner<'a> {
             skipped: BTreeMap::new(),
             interrupted: true,
             searched: spec.searches_rate(),
-            has_linearizable_keys: (plan.trials.iter())
-                .any(|it| !it.cluster.replication.linearizable.is_empty()),
             shaped: plan.trials.iter().any(|it| !it.load.shape.is_empty()),
             provenance: provenance::collect(
                 &options.build,

@@ -96,6 +96,7 @@ impl TrialRunner<'_> {
         let LoadResult { operations, by_node, series, schedule, .. } = measured;
         let mode = planned.cell.mode;
         Ok(Some(Trial {
+            by_paxos: planned.is_by_paxos(),
             id: id.to_string(),
             cell: planned.cell.clone(),
             seed: planned.seed,

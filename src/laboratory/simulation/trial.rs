@@ -98,6 +98,7 @@ impl<'a> Bench<'a> {
         let LoadResult { measured_s, operations, by_node, series, schedule, saturated, .. } =
             measured;
         Ok(Trial {
+            by_paxos: planned.is_by_paxos(),
             id: id.to_string(),
             cell: planned.cell.clone(),
             seed: planned.seed,

@@ -20,6 +20,15 @@ pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), Sp
         let goal = goal.map_err(|refused| source.error(&place(refused.field), refused.message))?;
         freshness(source, spec, &place("where"), &goal.conditions)?;
         rare_mistakes(source, spec, &place("where"), &goal.conditions)?;
+        let found = "a count of broken promises in a closed loop, where a slow choice breaks fewer";
+        let is_fair = !goal.figure.counts_violations() || spec.load.mode != LoadMode::Closed;
+        require(
+            source,
+            "answer",
+            &found,
+            is_fair,
+            "in an open loop, or as a condition in `where`",
+        )?;
         for (field, figure) in goal.figures() {
             is_measured(source, spec, workload, (&place(field), figure))?;
         }

@@ -32,7 +32,7 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         let seen = trials.iter().map(|trial| figure::stale_reads(trial)).fold(0.0, f64::max);
         let seen =
             if seen > 0.0 { format!("; up to {} were", percent(seen)) } else { String::new() };
-        let sums = trials.iter().all(|trial| trial.cell.r + trial.cell.w <= trial.cell.n);
+        let sums = trials.iter().all(|trial| !trial.overlaps());
         let why = if sums { ", since R + W is not above N" } else { "" };
         return format!("reads can be stale{why}{seen}");
     }

@@ -7,15 +7,14 @@ use super::expect;
 use super::figure::Figure;
 use super::implied::{self, MOST_FAILED};
 use super::notes;
+use super::rates::counted;
 use super::statistics::{Comparison, compare, holm};
 use super::wanted::{Goal, Limit, Order};
 use super::words;
-use crate::report::capacity::{Capacity, is_kept};
 use crate::report::group::{deciding, distinct, is_disturbed};
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
 use serde::{Deserialize, Serialize};
-use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 /// What a run says to its question.
@@ -116,7 +115,9 @@ pub(super) struct Row {
     pub cells: Vec<Vec<f64>>,
     /// The same of all trials, calm or not, and whether some load had no calm one.
     all_cells: Vec<Vec<f64>>,
-    is_disturbed: bool,
+    pub is_disturbed: bool,
+    /// At some load, most of all its trials missed a condition.
+    pub needs_calm: bool,
     score: f64,
     /// The highest share of failed operations at those loads.
     failed: f64,
@@ -167,7 +168,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         Some(goal) if !table.loads.is_empty() => goal,
         found => return words::nothing(info, trials, found.is_some()),
     };
-    goal.conditions.extend(implied::conditions(info, &goal, &table, trials));
+    goal.conditions.extend(implied::conditions(&goal, &table, trials));
     let limits: Vec<Limit> =
         goal.conditions.iter().flat_map(|condition| condition.limits(&info.targets)).collect();
     let columns = columns(&table, &goal);
@@ -246,9 +247,7 @@ fn caveats(row: &Row, goal: &Goal) -> String {
         let most = words::percent(row.failed);
         text += &format!(" But up to {most} of the operations of {name} failed.");
     }
-    if is_of_rates(goal) && !row.kept_up && row.saturated == 0 {
-        text += " So no rate counts as kept, unless `where` allows it, as in `failed < 10%`.";
-    } else if is_of_rates(goal) && !row.kept_up {
+    if is_of_rates(goal) && !row.kept_up {
         text += &format!(" {name} served that only under overload: offer lower rates, too.");
     } else if !is_of_rates(goal) && row.saturated > 0 {
         let (some, all) = (row.saturated, row.judged.trials);
@@ -313,40 +312,12 @@ fn judge(
     limits: &[Limit],
     columns: &[Vec<usize>],
 ) -> Row {
-    let values = |load: usize| -> Vec<f64> {
-        let value = |trial: &&Trial| table.value(&goal.figure, trial);
-        deciding(&choice.at[load]).iter().filter_map(value).collect()
-    };
-    let middle = |load: usize| number::median(&values(load)).unwrap_or(f64::NAN);
-    // An overloaded trial may serve more, but nobody can rely on that.
-    let kept_up = |load: usize| is_kept(&choice.at[load], |trial| goal.keeps_up(trial));
-    let mut failures = Vec::new();
-    // Rates that were only tried on the way to the highest one do not count.
-    let (mut counted, mut headroom) = (Vec::new(), 1.0);
-    for column in columns {
-        let tried = column.iter().filter(|load| !choice.at[**load].is_empty());
-        let judged = tried.map(|load| (*load, failures_at(table, choice, limits, *load)));
-        let judged: Vec<(usize, Vec<(usize, Failure)>)> = judged.collect();
-        let passing = judged.iter().filter(|(_, failures)| failures.is_empty());
-        let merit = |load: usize| (kept_up(load), middle(load));
-        match passing.max_by(|a, b| merit(a.0).partial_cmp(&merit(b.0)).unwrap_or(Ordering::Equal))
-        {
-            Some((load, _)) => {
-                counted.push(*load);
-                if let (true, Mode::Open { rate }) = (is_of_rates(goal), table.loads[*load].mode) {
-                    let trials = column.iter().flat_map(|load| &choice.at[*load]).copied();
-                    let Capacity { kept, missed } = Capacity::above(rate, trials);
-                    headroom *= (missed / kept).powf(1.0 / columns.len() as f64);
-                }
-            }
-            None => {
-                let least = judged.into_iter().min_by_key(|(_, failures)| failures.len());
-                let Some((load, found)) = least else { continue };
-                counted.push(load);
-                failures.extend(found);
-            }
-        }
-    }
+    let values = |load: usize| table.values(&goal.figure, &choice.at[load]);
+    let (counted, failures, headroom) = counted(table, choice, goal, limits, columns);
+    let needs_calm = counted.iter().map(|load| &choice.at[*load]).any(|trials| {
+        let missed = trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial)));
+        2 * missed.count() > trials.len()
+    });
     let cells: Vec<_> = counted.iter().map(|load| values(*load)).collect();
     let trials = counted.iter().flat_map(|load| deciding(&choice.at[*load]));
     let missed = trials.clone().filter(|trial| !limits.iter().all(|it| it.holds(trial))).count();
@@ -362,8 +333,19 @@ fn judge(
     };
     let all_cells = counted.iter().map(|load| all_values(table, goal, &choice.at[*load])).collect();
     let is_disturbed = counted.iter().any(|load| is_disturbed(&choice.at[*load]));
-    let (kept_up, score) = (counted.into_iter().all(kept_up), score(&cells));
-    Row { score, judged, cells, all_cells, is_disturbed, failed, kept_up, saturated, headroom }
+    let (kept_up, score) = (counted.into_iter().all(|load| choice.kept_up(load)), score(&cells));
+    Row {
+        score,
+        judged,
+        cells,
+        all_cells,
+        is_disturbed,
+        needs_calm,
+        failed,
+        kept_up,
+        saturated,
+        headroom,
+    }
 }
 
 fn all_values(table: &Table<'_>, goal: &Goal, trials: &[&Trial]) -> Vec<f64> {
@@ -395,8 +377,7 @@ pub(super) fn failures_at(
             load: table.load_name(&table.loads[load]),
             missed,
             trials: trials.len(),
-            is_certain: limit.figure == Figure::Overlap
-                && trials.iter().all(|it| it.cell.r + it.cell.w <= it.cell.n),
+            is_certain: limit.figure == Figure::Overlap && trials.iter().all(|it| !it.overlaps()),
             varies: !limit.is_promise() && missed < trials.len(),
             distance: limit.figure.middle(&values).map_or(f64::MAX, |middle| {
                 (middle - limit.value).abs() / if limit.value > 0.0 { limit.value } else { 1.0 }

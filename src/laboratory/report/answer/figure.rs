@@ -102,6 +102,7 @@ impl Figure {
                 counts.map(|(lost, done)| lost / (lost + done)).reduce(f64::max)?
             }
             Figure::Overlap if stale_reads(trial) > 0.0 => 0.0,
+            Figure::Overlap if trial.by_paxos => 1.0,
             Figure::Overlap => {
                 let cell = &trial.cell;
                 f64::from((cell.r + cell.w).saturating_sub(cell.n))

@@ -5,31 +5,53 @@ use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
 use crate::report::measure::{BROKEN_LINEARIZABILITY, UNDETECTED_DEATHS};
-use crate::report::trial::{Mode, RunInfo, Trial};
+use crate::report::trial::{Mode, Trial};
 
 /// The share of operations that may fail, where the experiment does not say.
 pub(super) const MOST_FAILED: f64 = 0.01;
 
-pub(super) fn conditions(
-    info: &RunInfo,
-    goal: &Goal,
-    table: &Table<'_>,
-    trials: &[Trial],
-) -> Vec<Condition> {
+impl Trial {
+    /// Whether each read asks an owner that has the last write.
+    pub(super) fn overlaps(&self) -> bool {
+        self.by_paxos || self.cell.r + self.cell.w > self.cell.n
+    }
+}
+
+impl Goal {
+    /// Whether a trial kept up with its load.
+    pub fn keeps_up(&self, trial: &Trial) -> bool {
+        !trial.saturated && !self.is_refused(trial)
+    }
+
+    /// A rate that is refused is not kept, unless a condition says how much may fail.
+    fn is_refused(&self, trial: &Trial) -> bool {
+        let is_failed = |figure: &Figure| matches!(figure, Figure::Failed | Figure::FailedOfKind);
+        super::decide::is_of_rates(self)
+            && matches!(trial.cell.mode, Mode::Open { .. })
+            && !self.figures().any(|(_, figure)| is_failed(figure))
+            && Figure::FailedOfKind.of(trial).is_some_and(|share| share >= MOST_FAILED)
+    }
+}
+
+pub(super) fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
     let mut all = Vec::from_iter(rewards_failures(goal, trials).then(|| serves(table)).flatten());
     if trials.iter().any(|trial| goal.figure.lacks_deaths(trial)) {
         let (figure, relation) = (Figure::Measure(UNDETECTED_DEATHS), Relation::Equal);
         all.push(Condition::Limit(Limit { figure, relation, value: 0.0 }));
     }
+    if trials.iter().any(|trial| goal.is_refused(trial)) {
+        let (figure, relation) = (Figure::FailedOfKind, Relation::Below);
+        all.push(Condition::Limit(Limit { figure, relation, value: MOST_FAILED }));
+    }
     // A run with few operations may not break it, but only overlapping quorums can keep it.
     let linearizable = Figure::Measure(BROKEN_LINEARIZABILITY);
     let is_lucky = |choice: &Choice<'_>| {
         let mut trials = choice.at.iter().flatten();
-        trials.all(|it| it.cell.r + it.cell.w <= it.cell.n && linearizable.of(it) == Some(0.0))
+        trials.all(|it| !it.overlaps() && linearizable.of(it) == Some(0.0))
     };
     let is_asked = goal.figures().any(|it| it == ("where", &linearizable))
         && !goal.conditions.iter().any(|it| matches!(it, Condition::Fresh));
-    if is_asked && !info.has_linearizable_keys && table.choices.iter().any(is_lucky) {
+    if is_asked && table.choices.iter().any(is_lucky) {
         all.push(Condition::Fresh);
     }
     all

@@ -38,6 +38,7 @@ mod expect;
 mod figure;
 mod implied;
 mod notes;
+mod rates;
 mod statistics;
 #[cfg(test)]
 mod tests;
@@ -49,5 +50,5 @@ pub(super) use choices::{Choice, Table};
 pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer};
 pub use effects::Effect;
 pub use figure::{Figure, KINDS};
-pub use statistics::{Comparison, compare, holm};
+pub use statistics::{ALPHA, Comparison, compare, holm};
 pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};

@@ -16,7 +16,7 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 const SEED: u64 = 0x0A05_0E57;
 const RESAMPLES: usize = 2_000;
 /// The share of equal pairs that may be called different.
-pub(super) const ALPHA: f64 = 0.05;
+pub const ALPHA: f64 = 0.05;
 /// Standard errors that a true difference must lie beyond the limit to be found in 80 % of runs.
 const POWER: f64 = 0.84;
 
@@ -71,11 +71,15 @@ type Cell = Vec<f64>;
 
 /// Compares two choices: for each load, in the same order, the values of their trials.
 ///
-/// None where chance cannot be told: a value that is not above 0, a load without trials, or fewer
-/// than two repeats in all.
+/// None where chance cannot be told: a value that is not above 0, a load without trials, a choice
+/// without a repeat, or fewer than two repeats in all.
 pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     let positive = |values: &Vec<f64>| !values.is_empty() && values.iter().all(|it| *it > 0.0);
     if a.is_empty() || a.len() != b.len() || !a.iter().chain(b).all(positive) {
+        return None;
+    }
+    // One choice's spread says little of another's.
+    if [a, b].iter().any(|cells| cells.iter().all(|values| values.len() < 2)) {
         return None;
     }
     let logs = |cells: &[Vec<f64>]| -> Vec<Cell> {

@@ -204,6 +204,20 @@ fn the_luck_of_calm_trials_does_not_win() {
 }
 
 #[test]
+fn the_luck_of_calm_trials_keeps_no_limit() {
+    let mut trials = trials(5, [1.0, 1.0, 1.0]);
+    for trial in &mut trials {
+        if trial.cell.r == 1 && trial.cell.repeat <= 2 {
+            trial.processes[0].resident_peak_mib = 5.0;
+        } else {
+            trial.disturbed = vec!["another program".into()];
+        }
+    }
+    let answer = asked("{where: 'memory_mib < 8'}", &trials);
+    assert!(answer.sentence.contains("only in calm trials"), "{answer:?}");
+}
+
+#[test]
 fn compaction_strategies_that_never_ran_are_said_to_be_equal() {
     let mut trials = trials(3, [1.0, 1.0, 1.0]);
     for trial in &mut trials {

@@ -1,11 +1,8 @@
 //! What an experiment wants to know, as its YAML says it: `answer: {cheapest: cpu_us_per_op, where:
 //! [targets, "stale_reads = 0"]}`.
 
-use super::decide::is_of_rates;
 use super::figure::{Figure, did_you_mean};
-use super::implied::MOST_FAILED;
 use crate::report::measure::PROMISES;
-use crate::report::trial::Mode;
 use crate::report::trial::{Target, Trial};
 use crate::report::verdict;
 use schemars::JsonSchema;
@@ -170,17 +167,6 @@ impl Conditions {
 }
 
 impl Goal {
-    /// Whether a trial kept up with its load. A rate that is refused is not kept, unless a
-    /// condition says how much may fail.
-    pub fn keeps_up(&self, trial: &Trial) -> bool {
-        let is_failed = |figure: &Figure| matches!(figure, Figure::Failed | Figure::FailedOfKind);
-        let refuses = is_of_rates(self)
-            && matches!(trial.cell.mode, Mode::Open { .. })
-            && !self.figures().any(|(_, figure)| is_failed(figure))
-            && Figure::Failed.of(trial).is_some_and(|share| share >= MOST_FAILED);
-        !trial.saturated && !refuses
-    }
-
     /// Whether a trial meets every condition.
     pub fn is_met_by(&self, trial: &Trial, targets: &[Target]) -> bool {
         let mut limits = self.conditions.iter().flat_map(|condition| condition.limits(targets));

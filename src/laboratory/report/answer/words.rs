@@ -22,6 +22,8 @@ const MANY_REPEATS: f64 = 200.0;
 const BETWEEN_RATES: &str =
     "Each limit lies between a rate that was kept and the next one offered.";
 
+const CALMER: &str = "Find a calmer machine, or raise `retry_disturbed` and `repeats`.";
+
 type Said = (Outcome, String, String, Option<String>);
 
 pub(super) fn say(found: &Findings<'_>) -> Said {
@@ -35,6 +37,18 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     let by_chance = found.rows[found.passing..].iter().filter(|row| row.judged.is_by_chance());
     if let Some(out) = by_chance.min_by_key(missed).filter(|_| first.judged.missed > 0) {
         return chance_decides(found, &first.judged, &out.judged);
+    }
+    let is_unlucky =
+        |row: &&Row| row.is_disturbed && !row.judged.failures.iter().any(|it| it.is_certain);
+    if let Some(out) =
+        found.rows[found.passing..].iter().find(is_unlucky).filter(|_| first.needs_calm)
+    {
+        let (best, out) = (&first.judged.name, &out.judged.name);
+        let sentence = format!(
+            "No verdict between {best} and {out}: the first kept what was asked only in calm \
+             trials, and the second had none."
+        );
+        return (Outcome::Undecided, sentence, String::new(), Some(CALMER.to_string()));
     }
     let rivals = &found.rows[1..found.passing];
     let is_tied = |row: &&Row| {
@@ -274,6 +288,15 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
         None if is_too_busy(found) => {
             format!("Too few trials were calm: {} were disturbed.", found.disturbed)
         }
+        None if tied
+            .iter()
+            .flat_map(|it| &it.values)
+            .chain(&first.judged.values)
+            .all(|it| *it == 0.0) =>
+        {
+            let others = if names.len() < found.passing { " All others had some." } else { "" };
+            format!("Each of these had none in most trials.{others}")
+        }
         None if found.repeats > 1 => "Some values are 0 or missing: there is no ratio.".to_string(),
         None => "With a single trial of a choice, chance is unknown.".to_string(),
     };
@@ -305,9 +328,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
         disturbed => format!(", and so would a calmer machine: {disturbed} trials were disturbed"),
     };
     match most {
-        None if is_too_busy(found) => {
-            "Find a calmer machine, or raise `retry_disturbed` and `repeats`.".to_string()
-        }
+        None if is_too_busy(found) => CALMER.to_string(),
         None if found.repeats > 1 => {
             "Make it a condition in `where`, and compare by another figure.".to_string()
         }
