@@ -62,7 +62,8 @@ impl Default for Load {
 impl crate::matrix::Planned {
     /// Whether all keys of the load are linearizable.
     pub fn is_by_paxos(&self) -> bool {
-        self.cluster.replication.is_linearizable(self.workload.key_prefix.as_bytes())
+        let begins = |digit| format!("{}{digit}", self.workload.key_prefix);
+        (0..10).all(|digit| self.cluster.replication.is_linearizable(begins(digit).as_bytes()))
     }
 }
 

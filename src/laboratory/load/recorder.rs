@@ -262,7 +262,9 @@ impl Recorder {
         let is_steady = rises && is_clearly_above(early);
         let is_level = wait_ns[2].abs_diff(wait_ns[3]) < step_ns;
         // A burst at the end leaves more in flight, too, but nothing waits longer.
-        let is_burst = wait_ns[3] > 0 && 10 * wait_ns[3] <= 11 * wait_ns[1].min(wait_ns[2]);
+        // An earlier stall is no measure of what is usual.
+        let usual_ns = if wait_ns[2] > 2 * wait_ns[1] { wait_ns[1] } else { wait_ns[2] };
+        let is_burst = wait_ns[3] > 0 && 10 * wait_ns[3] <= 11 * usual_ns;
         let is_late = is_clearly_above(late) && !is_burst;
         let grows = is_steady || is_late || missing > due / 10 + 3 && !is_level;
         missing > due / KEPT_UP && (grows || errors.sum::<u64>() > due / KEPT_UP)
@@ -661,7 +663,8 @@ mod tests {
     fn a_burst_at_the_end_is_no_backlog() {
         let mut recorder = Recorder::new(0);
         for due in (0..900).map(|ms| ms * MS).chain((0..500).map(|it| 900 * MS + it * MS / 5)) {
-            recorder.record(&done(Kind::Read, due, due, due + 20 * MS), ACKNOWLEDGED, NS_PER_S);
+            let delay = if due < 500 * MS { 16 * MS } else { 20 * MS };
+            recorder.record(&done(Kind::Read, due, due, due + delay), ACKNOWLEDGED, NS_PER_S);
         }
         let paced = PacerStats { due: 1_400, ..PacerStats::default() };
         assert!(!recorder.measured(NS_PER_S, paced, true).saturated);

@@ -27,6 +27,9 @@ const APART: f64 = 1.1;
 /// How often equal runs may seem to differ in some cell.
 const CELL_ALPHA: f64 = 0.01;
 
+/// The earlier run alone, the later one alone, and both.
+const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
+
 /// A figure of both runs.
 #[derive(Clone, Debug, Serialize)]
 pub struct Line {
@@ -42,6 +45,8 @@ pub struct Line {
     /// The interval for one who asks for this figure alone, at 95 %.
     #[serde(skip)]
     alone: [f64; 2],
+    #[serde(skip)]
+    has_zeros: bool,
     /// More than chance.
     pub is_real: bool,
     /// Some cell had none at all before, and has some now.
@@ -154,7 +159,7 @@ impl Guard {
                 "{name} cannot be compared: failed operations went from {before} to {after}"
             )),
             // Counts that are often 0 have no interval.
-            None if fails || !is_timed && line.ratio.is_none() => Ok(fails),
+            None if fails || !is_timed && line.has_zeros => Ok(fails),
             None => line.rules_out(worst, beyond(worst)).map(|()| false),
         }
     }
@@ -206,6 +211,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             low,
             high,
             alone: it.as_ref().map_or((low, high), |it| it.interval(ALPHA)).into(),
+            has_zeros: sides.before.iter().chain(&sides.after).flatten().any(|it| *it == 0.0),
             is_real,
             is_new,
             is_missing,
@@ -214,9 +220,8 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             shown,
         }
     });
-    let each = pairs.iter().map(|(old, new)| (old.is_disturbed(), new.is_disturbed()));
-    let disturbed = [(true, false), (false, true), (true, true)]
-        .map(|which| each.clone().filter(|it| *it == which).count());
+    let each = || pairs.iter().map(|(old, new)| (old.is_disturbed(), new.is_disturbed()));
+    let disturbed = SIDES.map(|which| each().filter(|it| *it == which).count());
     let mut notes = notes(before, after);
     if pairs.len() > 1 {
         let cells = pairs.len();
@@ -260,6 +265,7 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         low,
         high,
         alone: [low, high],
+        has_zeros: false,
         is_capacity: true,
         is_real: !(low..=high).contains(&1.0),
         is_new: false,
