@@ -318,8 +318,8 @@ impl Peers {
                  {own:016x}); these settings must be equal: `members`, \
                  `cluster.replication.n`, `cluster.replication.linearizable`, \
                  `cluster.strategies.partitioning`, `cluster.strategies.conflict`, and whether \
-                 `sloppy` or `handoff: neighbour` is on. To add a \
-                 node, leave `members` as it was, and run `quorate cluster join` on an empty folder"
+                 `sloppy` or `handoff: neighbour` is on. To add a node, leave `members` as it was, \
+                 and run `quorate cluster join` on an empty folder"
             ));
         }
         let Some(known) = self.known.get_mut(&from) else {

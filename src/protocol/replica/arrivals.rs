@@ -16,12 +16,12 @@ const MOST: usize = 1 << 16;
 
 /// The timestamp and the hash of a version.
 #[derive(Clone, Copy)]
-pub struct Age(u64, u64);
+pub struct VersionId(u64, u64);
 
-impl Age {
-    pub fn of(resolver: &dyn Resolver, record: &Record) -> Option<Age> {
+impl VersionId {
+    pub fn of(resolver: &dyn Resolver, record: &Record) -> Option<VersionId> {
         let version = &record.siblings.first()?.version.0;
-        Some(Age(resolver.latest(version), hash(version)))
+        Some(VersionId(resolver.latest(version), hash(version)))
     }
 }
 
@@ -30,7 +30,7 @@ struct Arrival {
     at_us: u64,
     /// The hash of the key.
     key: u64,
-    replaced: Option<Age>,
+    replaced: Option<VersionId>,
 }
 
 /// Oldest first. Every write adds one, but few look for one, so this is a log and no map.
@@ -38,7 +38,7 @@ struct Arrival {
 pub struct Arrivals(VecDeque<Arrival>);
 
 impl Arrivals {
-    pub fn note(&mut self, key: &[u8], at_us: u64, replaced: Option<Age>) {
+    pub fn note(&mut self, key: &[u8], at_us: u64, replaced: Option<VersionId>) {
         if self.0.len() == MOST {
             self.0.pop_front();
         }
@@ -46,7 +46,7 @@ impl Arrivals {
     }
 
     /// Whether all that is newer than `written` has come after it was sent.
-    pub fn are_concurrent(&self, key: &[u8], sent_us: u64, written: Option<Age>) -> bool {
+    pub fn are_concurrent(&self, key: &[u8], sent_us: u64, written: Option<VersionId>) -> bool {
         let key = hash(key);
         let later = self.0.iter().rev().take_while(|it| it.at_us > sent_us);
         later.filter(|it| it.key == key).last().is_some_and(|first| {

@@ -1,6 +1,6 @@
 //! One change to the record of a key: a new version, a merge, or a step of Paxos.
 
-use super::arrivals::Age;
+use super::arrivals::VersionId;
 use super::latch::{Job, Latch, Work};
 use super::{
     Change, Confirmation, RESTORED, Save, Saves, acceptor, is_expired, refuse, tombstones,
@@ -31,7 +31,7 @@ pub(super) fn make_change(
         return refuse(ctx, from, id, Refused::Overloaded);
     }
     let (held, resolver) = (latch.record.as_ref(), ctx.resolver);
-    let age = |record: &Record| Age::of(resolver, record);
+    let version = |record: &Record| VersionId::of(resolver, record);
     let is_linearizable = ctx.is_linearizable(&storage::client_key(key));
     let (mut token, mut newer_version, mut promises) = (None, None, false);
     // What replaces a lost disk or a damaged copy was written long before it comes.
@@ -56,7 +56,7 @@ pub(super) fn make_change(
             Some(held) if is_linearizable => acceptor::merge(held, &record),
             Some(held) => {
                 newer_version = ctx.resolver.newer_version(&record, held);
-                newer_version.take_if(|_| arrivals.are_concurrent(key, sent_us, age(&record)));
+                newer_version.take_if(|_| arrivals.are_concurrent(key, sent_us, version(&record)));
                 ctx.resolver.merge(held, &record)
             }
         }),
@@ -78,7 +78,7 @@ pub(super) fn make_change(
         return confirm_unchanged(ctx, latch, saves, change);
     }
     if !resolver.needs_record() && !is_old {
-        arrivals.note(key, ctx.now.mono_us, held.and_then(age));
+        arrivals.note(key, ctx.now.mono_us, held.and_then(version));
     }
     let (bytes, also) = (record.encoded_len(), Vec::new());
     *unsaved += bytes;

@@ -17,20 +17,19 @@ fn a_silent_owner_delays_a_handoff_once() {
         cluster.boot(NodeId(3), 101);
         cluster.run(6_000 * MS);
         let routing = Arc::clone(&cluster.node(1).routing);
-        let lacking = |cluster: &Cluster, without: NodeId| {
+        let lacking = |cluster: &Cluster| {
             let lacks = |key: &[u8]| {
                 let owners = routing.owners(key);
                 let has_it = cluster.disks[&NodeId(3)].contains_key(&routing.storage_key(key));
-                owners.contains(&NodeId(3)) && !owners.contains(&without) && !has_it
+                owners.contains(&NodeId(3)) && !has_it
             };
             writes.iter().filter(|write| lacks(&write.key)).count()
         };
-        assert_eq!(lacking(&cluster, NodeId(5)), 0, "{w}");
-        assert_eq!(lacking(&cluster, NodeId(0)), 0, "{w}");
+        assert_eq!(lacking(&cluster), 0, "{w}");
         assert_eq!(cluster.node(1).status().behind.len(), 1, "n5 alone may have a write");
         cluster.heal();
         cluster.run(30_000 * MS);
-        assert_eq!(lacking(&cluster, NodeId(0)), 0, "{w}");
+        assert_eq!(lacking(&cluster), 0, "{w}");
         assert_eq!(cluster.node(1).status().behind, []);
     }
 }
