@@ -18,6 +18,7 @@
 //! The reply to a write has a token, which clients give back as context. It covers all that the
 //! replica had seen, except the siblings that the writer was not shown. So a writer never replaces
 //! a value that it does not know of. Each of those siblings adds at most one range to the token.
+//! Beside more than `max_siblings`, the token is only the writer's context and his own write.
 //!
 //! In a merge a sibling that only one side holds stays, unless the other side's context covers its
 //! dot: then that side has seen the write and replaced it.

@@ -31,8 +31,8 @@
 //!   all know the same epoch, and sends the same version to the owners of that epoch.
 //! * Under `lww`: some owners had a newer version already, and fewer than W took this one. The next
 //!   attempt uses a timestamp above the newer version. This is done only once. If there is a newer
-//!   version even then, it was written after this write began. After `write_timeout_ms` it is not
-//!   done at all, and the outcome is unknown.
+//!   version even then, it was written after this write began. A write that is older than
+//!   `write_timeout_ms` gets no new timestamp. Its outcome is then unknown.
 
 mod attempt;
 

@@ -22,7 +22,7 @@
 //! * Where chance could have made the difference, the answer is "no verdict", with what would bring
 //!   one.
 //! * A disturbed trial decides nothing while a calm one of the same cell exists. It can still break
-//!   a promise.
+//!   a promise. And if a rival has no calm one, the best choice must win with all its trials, too.
 //!
 //! # Caveats: what is left out, and what it would take
 //!
