@@ -308,6 +308,9 @@ pub struct Limits {
     /// How fast a node reads data from the others when it gains ranges or has lost its disk.
     #[schemars(range(min = 1, max = 100_000_000))]
     pub stream_kib_per_s: u64,
+    /// [`RECORD_BYTES`]. Only scenarios lower it, so that their short values reach it.
+    #[serde(skip)]
+    pub record_bytes: usize,
 }
 
 impl Default for Limits {
@@ -320,6 +323,7 @@ impl Default for Limits {
             disk_reserve_mib: 256,
             hints_mib: 1_024,
             stream_kib_per_s: 50 << 10,
+            record_bytes: RECORD_BYTES,
         }
     }
 }

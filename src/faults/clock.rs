@@ -10,6 +10,8 @@ pub struct Clock {
     /// When the drift last changed: in true time, and on this clock.
     since_us: u64,
     since_mono_us: u64,
+    /// How long the monotonic clock has stood still while the wall clock went on.
+    stood_us: u64,
 }
 
 impl Clock {
@@ -30,8 +32,15 @@ impl Clock {
     /// has gained.
     pub fn set_fault(&mut self, now_us: u64, fault: ClockFault) {
         self.set_drift(now_us, fault.drift_ppm);
-        let gained_us = self.since_mono_us as i64 - now_us as i64;
+        let gained_us = (self.since_mono_us + self.stood_us) as i64 - now_us as i64;
         self.offset_us = fault.ahead_ms * 1_000 - gained_us;
+    }
+
+    /// The machine was suspended from `from_us` until now: only its wall clock has gone on.
+    pub fn wake(&mut self, from_us: u64, now_us: u64) {
+        let mono_us = self.mono_us(from_us);
+        self.stood_us += self.mono_us(now_us) - mono_us;
+        (self.since_us, self.since_mono_us) = (now_us, mono_us);
     }
 
     /// What the monotonic clock shows at an instant of true time.
@@ -46,7 +55,7 @@ impl Clock {
 
     /// What the wall clock shows when a correct one shows `true_wall_us`.
     pub fn wall_us(&self, now_us: u64, true_wall_us: u64) -> u64 {
-        let gained_us = self.mono_us(now_us) as i64 - now_us as i64;
+        let gained_us = (self.mono_us(now_us) + self.stood_us) as i64 - now_us as i64;
         true_wall_us.saturating_add_signed(gained_us + self.offset_us)
     }
 
@@ -80,6 +89,14 @@ mod tests {
         assert_eq!(clock.mono_us(3_000_000), 3_000_000);
         clock.set_offset(-5_000_000);
         assert_eq!(clock.wall_us(3_000_000, WALL_US), WALL_US - 5_000_000);
+    }
+
+    #[test]
+    fn a_suspended_machine_wakes_with_the_right_wall_clock() {
+        let mut clock = Clock::default();
+        clock.wake(1_000, 5_000);
+        assert_eq!((clock.mono_us(6_000), clock.true_us(2_000)), (2_000, 6_000));
+        assert_eq!(clock.wall_us(6_000, WALL_US), WALL_US);
     }
 
     #[test]

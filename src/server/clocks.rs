@@ -3,13 +3,14 @@
 use parking_lot::Mutex;
 use quorate_faults::{Clock, ClockFault};
 use quorate_protocol::Now;
+use rustix::time::{ClockId, clock_gettime};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 /// Reads both clocks. Monotonic time counts from the start of the process.
 #[derive(Clone, Copy, Debug)]
 pub struct Clocks {
-    start: Instant,
+    start_us: u64,
     /// Only of a node that allows faults.
     skew: Option<&'static Skew>,
 }
@@ -23,7 +24,7 @@ struct Skew {
 
 impl Clocks {
     pub fn start() -> Self {
-        Clocks { start: Instant::now(), skew: None }
+        Clocks { start_us: since_boot_us(), skew: None }
     }
 
     /// Clocks that can be made wrong.
@@ -53,9 +54,9 @@ impl Clocks {
         }
     }
 
-    /// The instant of a monotonic time in microseconds, for the runtime's timer.
-    pub fn instant(&self, mono_us: u64) -> Instant {
-        self.true_instant(self.clock().map_or(mono_us, |clock| clock.true_us(mono_us)))
+    /// The true time at which the monotonic clock shows this.
+    pub fn true_us_of(&self, mono_us: u64) -> u64 {
+        self.clock().map_or(mono_us, |clock| clock.true_us(mono_us))
     }
 
     fn clock(&self) -> Option<Clock> {
@@ -65,12 +66,23 @@ impl Clocks {
 
     /// Microseconds since the start that no fault changes.
     pub fn true_us(&self) -> u64 {
-        self.start.elapsed().as_micros() as u64
+        since_boot_us() - self.start_us
     }
 
-    pub fn true_instant(&self, true_us: u64) -> Instant {
-        self.start + Duration::from_micros(true_us)
+    /// How long it is until a true time.
+    pub fn until(&self, true_us: u64) -> Duration {
+        Duration::from_micros(true_us.saturating_sub(self.true_us()))
     }
+}
+
+/// Unlike `Instant`, it goes on while the machine sleeps. Otherwise a write could wake up long
+/// after its client has given up, and still be within its deadline.
+fn since_boot_us() -> u64 {
+    #[cfg(target_os = "linux")]
+    let now = clock_gettime(ClockId::Boottime);
+    #[cfg(not(target_os = "linux"))]
+    let now = clock_gettime(ClockId::Monotonic);
+    now.tv_sec as u64 * 1_000_000 + now.tv_nsec as u64 / 1_000
 }
 
 /// Microseconds since 1970; 0 if the machine's clock stands before that.

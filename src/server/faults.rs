@@ -70,10 +70,9 @@ impl Faults {
                 self.renewed.notified().await;
                 continue;
             };
-            let end = self.clocks.true_instant(until_us);
             tokio::select! {
                 () = self.renewed.notified() => {}
-                () = tokio::time::sleep_until(end.into()) => {
+                () = tokio::time::sleep(self.clocks.until(until_us)) => {
                     *self.until_us.lock() = None;
                     if let Err(error) = self.set(Conditions::default()).await {
                         tracing::error!("cannot end the faults of the disk: {error}");

@@ -33,7 +33,7 @@ use slab::Slab;
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::net::TcpStream;
 use tokio::sync::{Notify, oneshot};
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -240,7 +240,7 @@ impl Peers {
     }
 
     /// When the next frame must be sent that an injected fault delays.
-    pub fn next_delayed_send(&self) -> Option<Instant> {
+    pub fn next_delayed_send(&self) -> Option<u64> {
         self.links.iter().filter_map(|link| link.faulty.as_ref()?.next()).min()
     }
 

@@ -37,6 +37,8 @@ pub(super) struct Process {
     pub syncs: bool,
     /// Set while the process is paused: the events that it has missed.
     pub paused: Option<Vec<SimEvent>>,
+    /// Since when the monotonic clock stands still, too.
+    pub suspended_us: Option<u64>,
 }
 
 /// Records that wait for their commit.
@@ -55,6 +57,7 @@ impl Process {
             committing: None,
             syncs: false,
             paused: None,
+            suspended_us: None,
         }
     }
 

@@ -190,20 +190,24 @@ impl Membership {
     pub fn new(settings: &Settings, boot: Boot, now: Now) -> Self {
         let timing = &settings.timing;
         let heartbeat_interval_us = u64::from(timing.heartbeat_interval_ms) * 1_000;
+        // Of members that it does not watch, a node learns by gossip.
+        let watches_all = settings.topology.members.len() <= timing.heartbeat_peers + 1;
+        let gossip_interval_us = u64::from(timing.gossip_interval_ms) * 1_000;
+        let learns_us = if watches_all { 0 } else { 3 * gossip_interval_us };
         let mut membership = Membership {
             id: settings.id,
             incarnation: boot.incarnation,
             members: Vec::new(),
             detection: settings.detection.clone(),
             heartbeat_interval_us,
-            gossip_interval_us: u64::from(timing.gossip_interval_ms) * 1_000,
+            gossip_interval_us,
             judge_interval_us: u64::from(timing.judged_every_ms()) * 1_000,
             heartbeat_peers: timing.heartbeat_peers,
             failed_after_us: u64::from(timing.failed_after_ms) * 1_000,
             has_news: false,
             pause_guard_us: heartbeat_interval_us * u64::from(timing.pause_guard_intervals),
             judge_due_us: now.mono_us,
-            started_until_us: now.mono_us + heartbeat_interval_us,
+            started_until_us: now.mono_us + heartbeat_interval_us + learns_us,
             starting: true,
             random: Xoshiro256PlusPlus::seed_from_u64(settings.seed),
         };

@@ -10,7 +10,6 @@ use crate::table::Table;
 use crate::{Effect, storage, summary};
 use bytes::Bytes;
 use quorate_api::{Message, Refused};
-use quorate_config::RECORD_BYTES;
 use quorate_strategies::conflict::{Record, Stamp};
 
 /// The most that may wait for the disk. A small change to a large record saves all of it again.
@@ -43,7 +42,7 @@ pub(super) fn make_change(
             let issued = issued.map_err(|refusal| Refused::Resolver(refusal.to_string()));
             issued.and_then(|issued| {
                 token = Some(issued.token);
-                bounded(issued.record, RECORD_BYTES / ctx.settings.replication.n)
+                bounded(ctx, issued.record, ctx.settings.replication.n)
             })
         }
         Job::Prepare { ballot } => {
@@ -62,7 +61,7 @@ pub(super) fn make_change(
         }),
         Job::Collect { hash } => return tombstones::collect(ctx, latch, key, hash),
     };
-    let record = match made.and_then(|record| bounded(record, RECORD_BYTES)) {
+    let record = match made.and_then(|record| bounded(ctx, record, 1)) {
         // Answers with an unchanged record share its memory.
         Ok(record) => held.filter(|held| **held == record).cloned().unwrap_or(record),
         Err(reason) => return refuse(ctx, from, id, reason),
@@ -110,11 +109,12 @@ fn save(
     latch.record = Some(record);
 }
 
-/// Refuses a record that is too large.
-fn bounded(record: Record, most: usize) -> Result<Record, Refused> {
+/// Refuses a record that is too large to be merged from so many `parts`.
+fn bounded(ctx: &StepContext, record: Record, parts: usize) -> Result<Record, Refused> {
     let bytes = record.encoded_len();
     // A record with a single value is always allowed, since the value has its own limit.
-    let most = if record.siblings.len() == 1 { RECORD_BYTES } else { most };
+    let parts = if record.siblings.len() == 1 { 1 } else { parts };
+    let most = ctx.settings.limits.record_bytes / parts;
     if bytes <= most {
         return Ok(record);
     }

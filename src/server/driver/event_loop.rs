@@ -128,14 +128,12 @@ impl Driver {
     /// Waits for sockets, for the inbox or for a timer, and notes whose sockets can be read.
     /// Returns whether anything has arrived.
     fn sleep(&mut self, events: &mut Events) -> bool {
-        let timer = self.clocks.instant(self.state.timers.next());
+        let timer = self.clocks.true_us_of(self.state.timers.next());
         let next = self.peers.next_delayed_send().map_or(timer, |delayed| delayed.min(timer));
-        let now = self.clocks.true_instant(self.clocks.true_us());
         let at_once = std::mem::take(&mut self.state.at_once)
             || !(self.state.ready.is_empty() && self.state.saves.is_empty());
         let is_empty = self.inbox.sleep();
-        let limit =
-            if is_empty && !at_once { next.saturating_duration_since(now) } else { Duration::ZERO };
+        let limit = if is_empty && !at_once { self.clocks.until(next) } else { Duration::ZERO };
         let woken = self.poll.poll(events, Some(limit));
         self.inbox.wake();
         if let Err(error) = woken

@@ -11,7 +11,6 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
-use std::time::Instant;
 
 /// What may be under way. What is sent above that is lost.
 const UNDER_WAY_BYTES: usize = 32 << 20;
@@ -119,9 +118,8 @@ impl FaultyLink {
     }
 
     /// When the next frame arrives.
-    pub fn next(&self) -> Option<Instant> {
-        let ((at_us, _), _) = self.under_way.first_key_value()?;
-        Some(self.faults.clocks.true_instant(*at_us))
+    pub fn next(&self) -> Option<u64> {
+        self.under_way.first_key_value().map(|((at_us, _), _)| *at_us)
     }
 }
 

@@ -68,6 +68,7 @@ impl ActiveFaults {
             Statement::Crash { node, .. }
             | Statement::Start { node, .. }
             | Statement::Pause { node }
+            | Statement::Suspend { node }
             | Statement::ClockOffset { node, .. }
             | Statement::ClockDrift { node, .. }
             | Statement::Disk { node, .. }
@@ -82,7 +83,9 @@ impl ActiveFaults {
             Statement::Start { node, options } => {
                 self.down.contains(node) && (options.empty || !self.corrupted.contains(node))
             }
-            Statement::Pause { node } => !self.down.contains(node) && !self.paused.contains(node),
+            Statement::Pause { node } | Statement::Suspend { node } => {
+                !self.down.contains(node) && !self.paused.contains(node)
+            }
             Statement::Resume { node } => self.paused.contains(node),
             Statement::Release { from, to } => self.holds.contains(&(*from, *to)),
             _ => true,
@@ -102,7 +105,9 @@ impl ActiveFaults {
                 self.paused.remove(&node);
             }
             Statement::Start { node, options } => self.started(node, options),
-            Statement::Pause { node } => drop(self.paused.insert(node)),
+            Statement::Pause { node } | Statement::Suspend { node } => {
+                drop(self.paused.insert(node))
+            }
             Statement::Resume { node } => drop(self.paused.remove(&node)),
             Statement::ClockOffset { node, us } => {
                 let skew = self.clocks.entry(node).or_default();

@@ -45,7 +45,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use version_order::VersionOrder;
 
 /// How long after a fault it may still make requests fail.
-const RECOVERY_US: u64 = 1_500_000;
+pub(super) const RECOVERY_US: u64 = 1_500_000;
 /// A node notices a pause of this length.
 const LONG_PAUSE_US: u64 = 1_000_000;
 /// When a write ends whose coordinator is paused.
@@ -71,6 +71,8 @@ pub struct Checker {
     members_change: bool,
     /// A clock was wrong at some time.
     skewed: bool,
+    /// Nodes whose monotonic clocks stand still, so that they cannot notice their pause.
+    frozen: BTreeSet<NodeId>,
     keys: BTreeMap<Bytes, History>,
     linearizable: Histories,
     deadlines: Deadlines,
@@ -105,6 +107,7 @@ impl Checker {
             fault_free_since_us: active_faults.is_empty().then_some(0),
             active_faults,
             skewed: false,
+            frozen: BTreeSet::new(),
             keys: BTreeMap::new(),
             linearizable: Histories::default(),
             deadlines: Deadlines::default(),
@@ -406,8 +409,17 @@ impl Checker {
         self.incarnations.apply(&self.data_loss, statement);
         match *statement {
             Statement::Pause { node } => self.paused(now_us, node),
+            Statement::Suspend { node } => {
+                self.paused(now_us, node);
+                self.frozen.insert(node);
+                self.skewed = true;
+                self.open_writes(node).for_each(|write| write.ends_us = NEVER_US);
+            }
             Statement::Resume { node } => self.resumed(now_us, node),
-            Statement::Crash { node, .. } => self.deadlines.resumed(now_us, node),
+            Statement::Crash { node, .. } => {
+                self.frozen.remove(&node);
+                self.deadlines.resumed(now_us, node);
+            }
             Statement::Join { .. } | Statement::Leave { .. } => self.members_change = true,
             Statement::ClockOffset { .. } => self.skewed = true,
             Statement::ClockDrift { .. } => {
@@ -433,9 +445,8 @@ impl Checker {
     /// A node that was resumed at this very instant has handled nothing, so its requests wait on.
     fn paused(&mut self, now_us: u64, node: NodeId) {
         self.deadlines.paused(node);
-        let writes = self.keys.values_mut().flat_map(|history| &mut history.writes);
-        for write in writes.filter(|write| write.state == State::Open) {
-            if write.node == node && write.ends_us == now_us + write.timeout_us {
+        for write in self.open_writes(node) {
+            if write.ends_us == now_us + write.timeout_us {
                 write.ends_us = NEVER_US;
             }
         }
@@ -445,13 +456,16 @@ impl Checker {
     /// a long pause: then a write keeps the deadline that its client has in mind.
     fn resumed(&mut self, now_us: u64, node: NodeId) {
         self.deadlines.resumed(now_us, node);
-        let writes = self.keys.values_mut().flat_map(|history| &mut history.writes);
-        for write in writes.filter(|write| write.state == State::Open) {
-            if write.node == node && write.ends_us == NEVER_US {
-                let is_old = now_us > write.sent_us + LONG_PAUSE_US;
-                write.ends_us = write.timeout_us + if is_old { write.sent_us } else { now_us };
-            }
+        let can_notice = !self.frozen.remove(&node);
+        for write in self.open_writes(node).filter(|write| write.ends_us == NEVER_US) {
+            let is_old = can_notice && now_us > write.sent_us + LONG_PAUSE_US;
+            write.ends_us = write.timeout_us + if is_old { write.sent_us } else { now_us };
         }
+    }
+
+    fn open_writes(&mut self, coordinator: NodeId) -> impl Iterator<Item = &mut history::Write> {
+        let writes = self.keys.values_mut().flat_map(|history| &mut history.writes);
+        writes.filter(move |write| write.state == State::Open && write.node == coordinator)
     }
 }
 

@@ -23,6 +23,8 @@ pub enum Fault {
     Hold,
     /// A process is paused.
     Pause,
+    /// A machine is paused, and its monotonic clock stands still.
+    Suspend,
     /// Wall clocks jump, and clocks are too fast or too slow.
     Clock,
     /// A disk is full for a while.
@@ -37,7 +39,7 @@ pub enum Fault {
     Reorder,
 }
 
-pub const FAULTS: [(&str, Fault); 14] = [
+pub const FAULTS: [(&str, Fault); 15] = [
     ("crash", Fault::Crash),
     ("power_cut", Fault::PowerCut),
     ("empty", Fault::Empty),
@@ -46,6 +48,7 @@ pub const FAULTS: [(&str, Fault); 14] = [
     ("cut", Fault::Cut),
     ("hold", Fault::Hold),
     ("pause", Fault::Pause),
+    ("suspend", Fault::Suspend),
     ("clock", Fault::Clock),
     ("full", Fault::Full),
     ("slow", Fault::Slow),

@@ -104,11 +104,14 @@ struct Generator {
     /// In percent: what a round does, and what a request is.
     fault_share: u32,
     heal_share: u32,
+    /// In percent: the faults after which the cluster has time to recover.
+    calm_share: u32,
     get_share: u32,
     delete_share: u32,
     ttl_share: u32,
     context_share: u32,
     level_share: u32,
+    retry_share: u32,
     /// The longest time between two rounds, in microseconds.
     round_us: u64,
     requests: u32,
@@ -121,12 +124,15 @@ impl Generator {
         let (keys, clients) = (share(&[1, 1, 2, 4]), share(&[1, 2, 4]));
         let (fault_share, heal_share) = (share(&[10, 25, 50]), share(&[10, 30, 60]));
         let (get_share, delete_share) = (share(&[10, 30, 60]), share(&[0, 0, 5, 20]));
-        let ttl_share = share(&[0, 0, 0, 20]);
+        let ttl_share = share(&[0, 0, 0, 20, 60]);
+        let (calm_share, retry_share) = (share(&[0, 0, 20]), share(&[0, 0, 50]));
         let (context_share, level_share) = (share(&[0, 30, 70]), share(&[0, 0, 20]));
         let round_us = [2_000, 20_000, 100_000, 500_000][share(&[0, 1, 2, 3]) as usize];
-        let chance = share(&[15, 30, 60]);
-        let faults = shape.faults.0.iter().copied();
-        let faults = faults.filter(|_| random.random_range(0..100) < chance).collect();
+        let chance = share(&[0, 15, 30, 60]);
+        let only = random.random_range(0..shape.faults.0.len().max(1));
+        let faults = shape.faults.0.iter().copied().enumerate();
+        let faults = faults.filter(|(at, _)| *at == only || random.random_range(0..100) < chance);
+        let faults = faults.map(|(_, fault)| fault).collect();
         Generator {
             random,
             nodes: shape.nodes,
@@ -142,11 +148,13 @@ impl Generator {
             clients,
             fault_share,
             heal_share,
+            calm_share,
             get_share,
             delete_share,
             ttl_share,
             context_share,
             level_share,
+            retry_share,
             round_us,
             requests: 0,
         }
@@ -260,6 +268,7 @@ mod tests {
             "cut n",
             "hold ",
             "pause ",
+            "suspend ",
             "offset=",
             " full",
             " slow=",

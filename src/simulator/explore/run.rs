@@ -138,6 +138,7 @@ fn fault(statement: &Statement) -> Option<&'static str> {
         Statement::Leave { .. } => "leave",
         Statement::CancelChange => "cancel",
         Statement::Pause { .. } => "pause",
+        Statement::Suspend { .. } => "suspend",
         Statement::ClockOffset { .. } | Statement::ClockDrift { .. } => "clock",
         Statement::Disk { fault: DiskFault::Full, .. } => "full",
         Statement::Disk { fault: DiskFault::Rot, .. } => "rot",

@@ -35,6 +35,7 @@ impl Display for Statement {
             Statement::Leave { node, force: true } => write!(f, "force_leave {node}"),
             Statement::CancelChange => f.write_str("cancel"),
             Statement::Pause { node } => write!(f, "pause {node}"),
+            Statement::Suspend { node } => write!(f, "suspend {node}"),
             Statement::Resume { node } => write!(f, "resume {node}"),
             Statement::ClockOffset { node, us } => {
                 let sign = if *us < 0 { "-" } else { "+" };
@@ -135,6 +136,9 @@ impl Display for ClientRequest {
         }
         if let Some(timeout_ms) = self.timeout_ms {
             write!(f, " timeout={}", format_duration(f64::from(timeout_ms) * 1e3))?;
+        }
+        if self.retries > 0 {
+            write!(f, " retries={}", self.retries)?;
         }
         f.write_str(if self.background { " &" } else { "" })
     }

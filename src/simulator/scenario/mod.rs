@@ -92,6 +92,10 @@ pub enum Statement {
     Pause {
         node: NodeId,
     },
+    /// A pause of the whole machine: its monotonic clock stands still.
+    Suspend {
+        node: NodeId,
+    },
     Resume {
         node: NodeId,
     },
@@ -124,6 +128,8 @@ pub struct ClientRequest {
     /// The name of an earlier reply: what this writer had seen. With a `?` behind it the request
     /// goes without a context where that reply failed or has not come yet.
     pub context: Option<String>,
+    /// How often the next node is asked after a failure that the client library would retry.
+    pub retries: u8,
     /// The scenario goes on at once; the reply is shown when it comes.
     pub background: bool,
 }
@@ -139,6 +145,7 @@ impl ClientRequest {
             timeout_ms: None,
             name: None,
             context: None,
+            retries: 0,
             background: false,
         }
     }

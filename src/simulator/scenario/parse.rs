@@ -42,10 +42,10 @@ impl SyntaxError {
 /// All verbs, each with the syntax of its statement.
 pub(super) const VERBS: &[(&str, &str)] = &[
     ("cluster", "cluster NAME=VALUE …"),
-    ("put", "put NODE KEY VALUE [level= as= context= ttl= timeout=] [&]"),
-    ("get", "get NODE KEY [level= as= timeout=] [&]"),
-    ("delete", "delete NODE KEY [level= as= context= timeout=] [&]"),
-    ("add", "add NODE KEY NUMBER [level= as= context= timeout=] [&]"),
+    ("put", "put NODE KEY VALUE [level= as= context= ttl= timeout= retries=] [&]"),
+    ("get", "get NODE KEY [level= as= timeout= retries=] [&]"),
+    ("delete", "delete NODE KEY [level= as= context= timeout= retries=] [&]"),
+    ("add", "add NODE KEY NUMBER [level= as= context= timeout= retries=] [&]"),
     ("tick", "tick DURATION"),
     ("settle", "settle [DURATION]"),
     ("network", "network [delay= loss= duplicate= reorder= ordered= bytes_per_s=]"),
@@ -63,6 +63,7 @@ pub(super) const VERBS: &[(&str, &str)] = &[
     ("force_leave", "force_leave NODE"),
     ("cancel", "cancel"),
     ("pause", "pause NODE"),
+    ("suspend", "suspend NODE"),
     ("resume", "resume NODE"),
     ("clock", "clock NODE offset=±DURATION, or clock NODE drift=±NUMBERppm"),
     ("disk", "disk NODE slow=DURATION, or disk NODE full, free or rot"),
@@ -146,6 +147,7 @@ impl Parser<'_> {
             "force_leave" => Statement::Leave { node: self.node()?, force: true },
             "cancel" => Statement::CancelChange,
             "pause" => Statement::Pause { node: self.node()? },
+            "suspend" => Statement::Suspend { node: self.node()? },
             "resume" => Statement::Resume { node: self.node()? },
             "clock" => self.clock()?,
             "disk" => Statement::Disk { node: self.node()?, fault: self.disk()? },
@@ -283,10 +285,16 @@ impl Parser<'_> {
     fn request(&mut self, verb: &str) -> Result<ClientRequest, SyntaxError> {
         let (node, key) = (self.node()?, self.bytes("a key")?);
         let (operation, options): (_, &[&str]) = match verb {
-            "get" => (Operation::Get, &["level", "as", "timeout"]),
-            "put" => (put(self.bytes("a value")?), &["level", "as", "context", "ttl", "timeout"]),
-            "delete" => (Operation::Delete, &["level", "as", "context", "timeout"]),
-            _ => (Operation::Increment(self.amount()?), &["level", "as", "context", "timeout"]),
+            "get" => (Operation::Get, &["level", "as", "timeout", "retries"]),
+            "put" => (
+                put(self.bytes("a value")?),
+                &["level", "as", "context", "ttl", "timeout", "retries"],
+            ),
+            "delete" => (Operation::Delete, &["level", "as", "context", "timeout", "retries"]),
+            _ => (
+                Operation::Increment(self.amount()?),
+                &["level", "as", "context", "timeout", "retries"],
+            ),
         };
         let mut request = ClientRequest::new(node, key, operation);
         while let Some((name, token)) = self.pair(options)? {
@@ -314,6 +322,9 @@ impl Parser<'_> {
             }
             "as" => request.name = Some(text),
             "context" => request.context = Some(text),
+            "retries" => {
+                request.retries = text.parse().map_err(|_| self.wrong(token, "0 to 255"))?;
+            }
             "ttl" => {
                 let ttl = Some(millis().ok_or_else(whole)?);
                 if let Operation::Put { ttl_ms, .. } = &mut request.operation {

@@ -203,8 +203,10 @@ impl<O: Observer> Player<O> {
                 ) => {
                     self.remember(&request, &reply);
                     let took_us = at_us - sent_us;
+                    let retry = self.retry(&request, &reply);
                     let request = Box::new(request);
                     self.history.push(HistoryEntry::Reply { request, at_us, took_us, reply });
+                    retry.map_or(Ok(()), |retry| self.send(&retry))?;
                 }
                 (SimOutput::Reply { .. }, None) => {}
                 (SimOutput::Event { event: Event::Reached(_), .. }, _) => {}
@@ -214,6 +216,17 @@ impl<O: Observer> Player<O> {
             }
         }
         Ok(())
+    }
+
+    /// The same request for the next node, if its client would try again.
+    fn retry(&self, request: &ClientRequest, reply: &Reply) -> Option<ClientRequest> {
+        let retries = request.retries.checked_sub(1)?;
+        let node = NodeId(request.node.0 % u64::from(self.world.config().nodes) + 1);
+        matches!(reply, Reply::Failed(failure) if failure.may_be_retried()).then(|| ClientRequest {
+            node,
+            retries,
+            ..request.clone()
+        })
     }
 
     fn remember(&mut self, request: &ClientRequest, reply: &Reply) {
@@ -348,6 +361,7 @@ fn inject(world: &mut World, fault: &Statement) -> Result<(), InvalidAction> {
         Statement::Leave { node, force } => world.leave(node, force)?,
         Statement::CancelChange => world.cancel_change(),
         Statement::Pause { node } => world.pause(node)?,
+        Statement::Suspend { node } => world.suspend(node)?,
         Statement::Resume { node } => world.resume(node)?,
         Statement::ClockOffset { node, us } => world.set_clock_offset(node, us)?,
         Statement::ClockDrift { node, ppm } => world.set_clock_drift(node, ppm)?,

@@ -130,6 +130,7 @@ fn on_nodes() -> impl Strategy<Value = Statement> {
             options: StartOptions { empty, epoch }
         }),
         any_node().prop_map(|node| Statement::Pause { node }),
+        any_node().prop_map(|node| Statement::Suspend { node }),
         any_node().prop_map(|node| Statement::Join { node }),
         (any_node(), any::<bool>()).prop_map(|(node, force)| Statement::Leave { node, force }),
         Just(Statement::CancelChange),

@@ -108,12 +108,25 @@ impl World {
         Ok(())
     }
 
+    /// Pauses a process together with the monotonic clock of its machine.
+    ///
+    /// # Errors
+    /// It is not running.
+    pub fn suspend(&mut self, id: NodeId) -> Result<(), InvalidAction> {
+        let now_us = self.now_us;
+        self.process_mut(id)?.suspended_us.get_or_insert(now_us);
+        self.pause(id)
+    }
+
     /// Lets a process go on. It first handles the events that it missed, in order.
     ///
     /// # Errors
     /// It is not running.
     pub fn resume(&mut self, id: NodeId) -> Result<(), InvalidAction> {
         self.log.note(self.now_us, format_args!("{id} resumes"));
+        if let Some(from_us) = self.process_mut(id)?.suspended_us.take() {
+            self.machines[index(id)].clock.wake(from_us, self.now_us);
+        }
         for event in self.process_mut(id)?.paused.take().unwrap_or_default() {
             self.queue.push(self.now_us, event);
         }

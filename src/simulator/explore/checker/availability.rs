@@ -1,6 +1,6 @@
 //! Which requests must succeed.
 
-use super::{Checker, RECOVERY_US};
+use super::{Checker, RECOVERY_US, VersionOrder};
 use crate::explore::active_faults::ActiveFaults;
 use crate::scenario::SentRequest;
 use crate::world::World;
@@ -21,6 +21,7 @@ pub enum Part {
     Network,
     Clocks,
     Node(NodeId),
+    Pause(NodeId),
 }
 
 /// When the last fault of each part has ended. `u64::MAX`: it has not.
@@ -40,6 +41,7 @@ impl Faulty {
         let is_cut = faults.cuts || faults.links || !faults.holds.is_empty();
         let nodes = [down, paused, slow, read_only, corrupted].into_iter().flatten();
         let parts = (nodes.copied().map(Part::Node))
+            .chain(paused.iter().copied().map(Part::Pause))
             .chain(is_cut.then_some(Part::Network))
             .chain(is_skewed.then_some(Part::Clocks));
         self.until_us.extend(parts.map(|part| (part, u64::MAX)));
@@ -56,17 +58,17 @@ impl Faulty {
 
 impl Checker {
     /// Whether a request had no reason to fail: since well before it was sent, the network, its
-    /// coordinator and enough owners were healthy. Other nodes may do what they like.
+    /// coordinator and enough owners were healthy. Other nodes may do what they like. Even a
+    /// coordinator that has just started must not take healthy owners for dead.
     pub(super) fn had_a_quorum(&self, world: &World, sent: &SentRequest, why: &Failure) -> bool {
         let (request, cluster) = (&sent.request, &self.config.cluster);
         let had_recovered = |part| self.faulty.had_recovered(part, sent.at_us);
         let is_healthy =
             |&id: &NodeId| had_recovered(Part::Node(id)) && !self.data_loss.since(id, 0);
-        let owners = world.owners(&request.key);
+        let (owners, writes) = (world.owners(&request.key), request.operation != Operation::Get);
         let needed = match request.operation {
-            // One owner counts it, and is never replaced. While ranges move, both groups count.
-            Operation::Increment(_) => None,
-            _ if self.members_change => None,
+            // One owner changes a counter, and is never replaced. While ranges move, both groups count.
+            _ if self.members_change || self.order == VersionOrder::Counter && writes => None,
             // It may have to read first.
             Operation::Delete => {
                 Some(self.needed(sent).max(cluster.replication.r.needed(owners.len())))
@@ -77,8 +79,10 @@ impl Checker {
             Some(needed) => owners.iter().filter(|it| is_healthy(it)).count() >= needed,
             None => world.ids().all(|node| is_healthy(&node)),
         };
+        let gave_up_at_once = matches!(why, Failure::TooFewReplicas { .. })
+            && had_recovered(Part::Pause(request.node));
         is_enough
-            && is_healthy(&request.node)
+            && (is_healthy(&request.node) || gave_up_at_once)
             && is_member(world, request.node)
             && [Part::Network, Part::Clocks].into_iter().all(had_recovered)
             && !self.incarnations.repeated

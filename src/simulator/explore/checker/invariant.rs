@@ -50,7 +50,7 @@ pub enum Invariant {
     /// All nodes in one epoch have the same members. This is not checked after a disk was lost.
     OneTopology,
     /// A request succeeds while the network, its coordinator and as many owners as its level needs
-    /// are healthy. An increment needs all nodes, and so does any request once members have
+    /// are healthy. A write to a counter needs all nodes, and so does any request once members have
     /// changed. This is not checked while a clock is wrong, nor with a timeout below a second.
     ///
     /// In a healed cluster, reads at level ALL succeed. A clock that was too fast may still be

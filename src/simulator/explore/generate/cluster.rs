@@ -62,6 +62,10 @@ impl Generator {
         set("conflict", &conflict);
         if conflict == "vector_clock" {
             set("conflict.prune_above", "0");
+            if self.chance(25) {
+                // Short values are then as large as the largest ones of a real cluster.
+                set("record_bytes", &(n * 400).to_string());
+            }
         }
         if conflict == "crdt" {
             let kind = self.pick(&["pn_counter", "pn_counter", "g_counter", "lww_register"]);

@@ -1,5 +1,6 @@
 //! The faults of random scenarios, and their ends.
 
+use super::super::checker::RECOVERY_US;
 use super::super::fault::Fault;
 use super::Generator;
 use crate::scenario::{DiskFault, Statement};
@@ -23,7 +24,8 @@ impl Generator {
                 self.add(Statement::Cut { from: node, to });
             }
             Fault::Hold => self.hold(node),
-            Fault::Pause => self.pause(node),
+            Fault::Pause => self.pause(node, Statement::Pause { node }),
+            Fault::Suspend => self.pause(node, Statement::Suspend { node }),
             Fault::Clock => self.clock(node),
             Fault::Full => self.fill_disk(node),
             Fault::Slow => {
@@ -33,6 +35,12 @@ impl Generator {
             Fault::Loss | Fault::Duplicate | Fault::Reorder => self.change_links(),
         }
         if self.chance(20) {
+            self.probe(node);
+        }
+        if self.chance(self.calm_share) {
+            // Most promises hold only some time after a fault, and random faults leave none.
+            self.heal_one();
+            self.tick(RECOVERY_US);
             self.probe(node);
         }
     }
@@ -107,21 +115,21 @@ impl Generator {
         }
     }
 
-    fn pause(&mut self, node: NodeId) {
+    fn pause(&mut self, node: NodeId, how: Statement) {
         if self.chance(30) {
             self.request(node);
             self.wait(50, 5_000);
         }
-        self.add(Statement::Pause { node });
+        self.add(how);
         if self.chance(50) {
             self.request_anywhere();
-            self.wait(10_000, 3_000_000);
+            self.wait(10_000, 5_000_000);
             self.add(Statement::Resume { node });
         }
     }
 
     fn clock(&mut self, node: NodeId) {
-        let magnitude = self.log_uniform(100, 20_000_000) as i64;
+        let magnitude = self.log_uniform(100, 600_000_000) as i64;
         let sign = self.pick(&[1, -1]);
         if self.chance(70) {
             self.add(Statement::ClockOffset { node, us: sign * magnitude });

@@ -31,6 +31,7 @@ impl Generator {
         }
         request.name = names.then(|| token.clone());
         request.context = gives_context.then(|| format!("{token}?"));
+        request.retries = if self.chance(self.retry_share) { 2 } else { 0 };
         request.background = true;
         self.add(Statement::Request(request));
     }
