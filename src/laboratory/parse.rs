@@ -95,6 +95,7 @@ impl Source {
         steps.extend(rest.split(['.', '[', ']']).filter(|step| !step.is_empty()));
         self.spell_out_workload(spec, &steps).map_err(refused)?;
         self.give_way(spec, &steps);
+        within_lists(spec, &steps).map_err(refused)?;
         set(spec, &steps, new.clone());
         self.complete(spec.clone(), "").map(|_| ()).map_err(|error| {
             let about = if path.starts_with(&error.field) { "" } else { error.field.as_str() };
@@ -246,6 +247,20 @@ fn within_values(spec: &Spec, axis: &str, field: &str, value: &str) -> Option<St
     (each.len() < values.len()).then(|| each.join(" --set matrix."))
 }
 
+/// Refuses a path that names a place behind the end of a list.
+fn within_lists(mut value: &Value, steps: &[&str]) -> Result<(), String> {
+    for step in steps {
+        value = match (value.as_array(), step.parse::<usize>()) {
+            (Some(list), Ok(place)) => list.get(place).ok_or_else(|| {
+                let items = list.len();
+                format!("found place {place}; allowed: below {items}, since places count from 0")
+            })?,
+            _ => &value[step],
+        };
+    }
+    Ok(())
+}
+
 /// Puts `new` at the end of a path of map keys and places in lists; creates maps that are missing
 /// on the way.
 pub fn set(target: &mut Value, steps: &[&str], new: Value) {
@@ -267,6 +282,14 @@ pub fn set(target: &mut Value, steps: &[&str], new: Value) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_place_behind_the_end_of_a_list_is_refused() {
+        let spec = json!({"faults": [{"at_s": 1}]});
+        assert_eq!(within_lists(&spec, &["faults", "0", "for_s"]), Ok(()));
+        let refused = within_lists(&spec, &["faults", "1", "at_s"]);
+        assert!(refused.is_err_and(|why| why.contains("found place 1; allowed: below 1")));
+    }
 
     #[test]
     fn a_field_is_found_in_its_block() {

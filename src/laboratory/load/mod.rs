@@ -22,7 +22,8 @@
 //! measure the backlog, not the store. It is saturated if one of these holds:
 //!
 //! * fewer than 99 % of the operations that were due got an answer during the measured phase, and
-//!   the backlog still grew, or operations failed
+//!   the backlog still grew, or operations failed. With a fault just before the end, this is judged
+//!   where the fault begins
 //! * an operation that was due was never sent
 //! * 1 % of the operations were sent more than [`LATE_US`] late
 //!
@@ -43,6 +44,7 @@
 //! * The pacer sleeps at least [`PACE`], so the schedule lag of an idle machine is up to that long.
 //!   The response times include it.
 
+mod backlog;
 pub mod batch;
 mod clock;
 pub mod connection;

@@ -1,6 +1,7 @@
 //! Counts outcomes and records latencies.
 
 use super::LATE_US;
+use super::backlog::Backlog;
 use super::history::Kept;
 use super::pacer::PacerStats;
 use crate::faults::impact::Completed;
@@ -24,8 +25,6 @@ const NO_ANSWER: &str = "no answer before the trial ended";
 const NS_PER_S: u64 = 1_000_000_000;
 /// A trial that has more is too long to keep each answer.
 const KEPT_ANSWERS: usize = 10_000_000;
-/// An open loop has kept up if at most one in so many operations has no answer at the end.
-const KEPT_UP: u64 = 100;
 
 /// An operation that was answered, on the clock of its trial.
 #[derive(Clone, Copy, Debug)]
@@ -84,18 +83,11 @@ pub struct Recorder {
     steps: Steps,
     /// The present interval: when it began.
     tenth: u64,
-    /// Answers during the measured phase, also to what was asked before it.
-    answered: u64,
-    /// Those of them that acknowledged.
+    /// Acknowledgements during the measured phase, also of what was asked before it.
     served: u64,
     /// None: they are not kept.
     ended: Option<Vec<Completed>>,
-    /// Operations in flight when each quarter of the measured phase began.
-    in_flight: [u64; 4],
-    /// For how long operations were in flight during each quarter, all together.
-    waited_ns: [u64; 4],
-    /// Operations that were due in each quarter.
-    due: [u64; 4],
+    backlog: Backlog,
 }
 
 struct KindRecord {
@@ -123,12 +115,9 @@ impl Recorder {
             current: BTreeMap::new(),
             steps: Steps::default(),
             tenth: 0,
-            answered: 0,
             served: 0,
             ended: None,
-            in_flight: [0; 4],
-            waited_ns: [0; 4],
-            due: [0; 4],
+            backlog: Backlog::new(warm_up_ns),
         }
     }
 
@@ -139,7 +128,8 @@ impl Recorder {
         // Where the trial begins or ends, there is no change to look at closely.
         let within: Vec<f64> =
             edges_s.iter().copied().filter(|s| 0.0 < *s && *s < measure_s).collect();
-        Recorder { ended, steps: Steps::around(&within), ..self }
+        let backlog = self.backlog.before_late_faults(&within, measure_s);
+        Recorder { ended, steps: Steps::around(&within), backlog, ..self }
     }
 
     fn keep(&mut self, done: &Done, outcome: Outcome<'_>, response_us: u64) {
@@ -160,19 +150,9 @@ impl Recorder {
 
     pub fn record(&mut self, done: &Done, outcome: Outcome<'_>, end_ns: u64) {
         let meanwhile = u64::from((self.warm_up_ns..end_ns).contains(&done.answered_ns));
-        self.answered += meanwhile;
-        let quarter_ns = end_ns.saturating_sub(self.warm_up_ns) / 4;
-        for quarter in 0..4 {
-            let at_ns = self.warm_up_ns + quarter as u64 * quarter_ns;
-            let (from_ns, until_ns) = (done.intended_ns, done.answered_ns);
-            self.in_flight[quarter] += u64::from(from_ns < at_ns && at_ns <= until_ns);
-            self.due[quarter] += u64::from((at_ns..at_ns + quarter_ns).contains(&from_ns));
-            self.waited_ns[quarter] +=
-                until_ns.min(at_ns + quarter_ns).saturating_sub(from_ns.max(at_ns));
-        }
-        if let Outcome::Acknowledged { .. } = outcome {
-            self.served += meanwhile;
-        }
+        let is_served = matches!(outcome, Outcome::Acknowledged { .. });
+        self.served += meanwhile * u64::from(is_served);
+        self.backlog.answered(done.intended_ns..done.answered_ns, is_served, end_ns);
         let is_measured = self.is_measured(done.intended_ns, end_ns);
         if !is_measured && meanwhile == 0 {
             return;
@@ -225,6 +205,7 @@ impl Recorder {
                 _ => record.outcomes.unknown += 1,
             }
             record.count_message(NO_ANSWER.to_string());
+            self.backlog.unanswered(intended_ns);
         }
     }
 
@@ -245,37 +226,12 @@ impl Recorder {
         Some((row.clone(), self.kinds.values().map(lost).sum()))
     }
 
-    /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
-    /// grow, and nothing fails.
-    fn is_behind(&self, due: u64, measured_ns: u64) -> bool {
-        let errors = self.kinds.values().map(|it| it.outcomes.failed + it.outcomes.unknown);
-        let missing = due.saturating_sub(self.answered);
-        let [first, early, _, late] = self.in_flight;
-        let last = first + missing;
-        let is_clearly_above = |before: u64| last > before + 3 * before.isqrt() + 3;
-        // Group commits make a sawtooth of single instants, and a rising load has more in flight.
-        // So what counts is the mean wait of an operation in each quarter.
-        let wait_ns = [0, 1, 2, 3].map(|at| self.waited_ns[at] / self.due[at].max(1));
-        // Half of what a steady backlog of that size would add in each.
-        let step_ns = (measured_ns / 8 / due.max(1)) * missing;
-        let rises = wait_ns.windows(2).all(|it| it[0] + step_ns < it[1]);
-        let is_steady = rises && is_clearly_above(early);
-        let is_level = wait_ns[2].abs_diff(wait_ns[3]) < step_ns;
-        // A burst at the end leaves more in flight, too, but nothing waits longer.
-        // An earlier stall is no measure of what is usual.
-        let usual_ns = if wait_ns[2] > 2 * wait_ns[1] { wait_ns[1] } else { wait_ns[2] };
-        let is_burst = wait_ns[3] > 0 && 10 * wait_ns[3] <= 11 * usual_ns;
-        let is_late = is_clearly_above(late) && !is_burst;
-        let grows = is_steady || is_late || missing > due / 10 + 3 && !is_level;
-        missing > due / KEPT_UP && (grows || errors.sum::<u64>() > due / KEPT_UP)
-    }
-
     /// `end_ns` as the trial really ended; `open` when operations had a schedule to keep.
     pub fn measured(mut self, end_ns: u64, paced: PacerStats, open: bool) -> LoadResult {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
-        let behind = self.is_behind(paced.due, measured_ns);
+        let behind = self.backlog.has_built_up(paced.due, end_ns);
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
             kind: kind.name().to_string(),
             outcomes: record.outcomes,
@@ -668,6 +624,21 @@ mod tests {
         }
         let paced = PacerStats { due: 1_400, ..PacerStats::default() };
         assert!(!recorder.measured(NS_PER_S, paced, true).saturated);
+    }
+
+    #[test]
+    fn a_fault_just_before_the_end_neither_makes_a_backlog_nor_hides_one() {
+        let saturated = |slower: u64| {
+            let mut recorder = Recorder::new(0).beside_faults(&[9.5], 10.0);
+            for due in (0..10_000).map(|ms| ms * MS) {
+                let at = due + MS + due * slower / 100;
+                let at = if at < 9_500 * MS { at } else { at.max(11_000 * MS) };
+                recorder.record(&done(Kind::Read, due, due, at), ACKNOWLEDGED, 10 * NS_PER_S);
+            }
+            let paced = PacerStats { due: 10_000, ..PacerStats::default() };
+            recorder.measured(10 * NS_PER_S, paced, true).saturated
+        };
+        assert_eq!([saturated(0), saturated(4)], [false, true]);
     }
 
     #[test]

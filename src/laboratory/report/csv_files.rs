@@ -56,9 +56,9 @@ pub(super) fn write(dir: &Path, run: &Run) -> Result<(), ReportError> {
         .with("node", |it| it.node.clone())
         .with("from_s", |it| float(it.from_s))
         .with("to_s", |it| float(it.to_s))
-        .with("p99_before_us", |it| seen(it, |of| Some(of.before.response_p99_us as f64)))
-        .with("p99_during_us", |it| seen(it, |of| Some(of.during.response_p99_us as f64)))
-        .with("p99_after_us", |it| seen(it, |of| Some(of.after.response_p99_us as f64)))
+        .with("p99_before_us", |it| seen(it, |of| served(of.before.response_p99_us)))
+        .with("p99_during_us", |it| seen(it, |of| served(of.during.response_p99_us)))
+        .with("p99_after_us", |it| seen(it, |of| served(of.after.response_p99_us)))
         .with("lost_during", |it| seen(it, |of| Some(of.during.lost as f64)))
         .with("longest_outage_s", |it| seen(it, |of| Some(of.longest_outage_s)))
         .with("noticed_s", |it| seen(it, |of| of.noticed_s))
@@ -238,6 +238,11 @@ fn second_columns<'a>() -> Columns<&'a Interval> {
         .with("response_p99_us", |it| latency(it, it.response_p99_us))
         .with("response_max_us", |it| latency(it, it.response_max_us))
         .with("service_p99_us", |it| latency(it, it.service_p99_us))
+}
+
+/// Without an acknowledgement there is no latency.
+fn served(us: u64) -> Option<f64> {
+    (us > 0).then_some(us as f64)
 }
 
 /// A second without an acknowledgement has no latency.

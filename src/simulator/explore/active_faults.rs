@@ -106,7 +106,7 @@ impl ActiveFaults {
             }
             Statement::Start { node, options } => self.started(node, options),
             Statement::Pause { node } | Statement::Suspend { node } => {
-                drop(self.paused.insert(node))
+                self.paused.insert(node);
             }
             Statement::Resume { node } => drop(self.paused.remove(&node)),
             Statement::ClockOffset { node, us } => {

@@ -350,6 +350,7 @@ impl Checker {
             n: owners.len(),
             sequence: self.sent_at.get(&sent.tag).copied().unwrap_or(u64::MAX),
             skewed: self.skewed,
+            sloppy: self.config.cluster.replication.sloppy,
             clocks_right_us: self.faulty.until_us(Part::Clocks).unwrap_or(0),
             drift_us: u64::from(self.config.cluster.timing.max_clock_drift_ms) * 1_000,
             grace_us: u64::from(self.config.cluster.timing.grace_ms()) * 1_000,

@@ -6,6 +6,7 @@ use super::figure::Figure;
 use super::wanted::Limit;
 use super::words::percent;
 use crate::report::capacity::is_kept;
+use crate::report::measure::BROKEN_LINEARIZABILITY;
 use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
@@ -18,12 +19,17 @@ impl Answer {
         let missed = trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial)));
         let mut faults = trials.iter().flat_map(|trial| &trial.faults);
         let failed = trials.iter().filter_map(|it| Figure::Failed.of(it)).fold(0.0, f64::max);
+        let is_linearizable =
+            limits.iter().any(|it| it.figure == Figure::Measure(BROKEN_LINEARIZABILITY));
         is_kept.then(|| match missed.count() {
             0 if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) => {
                 "so far, but a join or leave had not ended; raise `phases.measure_s`".to_string()
             }
             0 if failed > 0.1 => {
                 format!("so it was, but up to {} of the operations failed", percent(failed))
+            }
+            0 if is_linearizable && trials.iter().any(|trial| !trial.overlaps()) => {
+                "so it was, but by luck: R + W ≤ N cannot keep a key linearizable".to_string()
             }
             0 => "so it was, for every choice".to_string(),
             some => {

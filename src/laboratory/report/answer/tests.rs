@@ -88,6 +88,9 @@ fn an_expectation_holds_for_every_choice_or_names_those_that_broke_it() {
     for all_hold in ["{linearizable: true, lost_writes: 0}", "[linearizable, 'lost_writes = 0']"] {
         assert_eq!(unmet(all_hold, &trials), Vec::<String>::new());
     }
+    let info = RunInfo { expect: serde_yaml::from_str("linearizable").unwrap(), ..sample::info() };
+    let said = answer(&info, &trials).expected_sentence(&info, &trials).unwrap();
+    assert!(said.contains("by luck"), "R=1 W=1 is among them: {said}");
     trials[0].measures = vec![LOST_WRITES.of(3.0, 100)];
     let name = &asked("{}", &trials[..1]).choices[0].name;
     let lost = format!("{name}: lost 3 writes, wanted none (1 of 2 trials)");

@@ -1,6 +1,6 @@
 //! What the page says in tables: the decision, what was equal for all, and every cell.
 
-use crate::report::answer::{Answer, Failure, Judged, Outcome, Table};
+use crate::report::answer::{Answer, Failure, Figure, Judged, Outcome, Table};
 use crate::report::group::{self, Group, Names, deciding, distinct};
 use crate::report::reader::Run;
 use crate::report::stores::{self, Promises};
@@ -103,6 +103,8 @@ impl<'a> Columns<'a> {
 pub struct Decision {
     /// The load that latencies and cost are of.
     load: String,
+    /// What was asked for, unless another column has it.
+    figure: Option<String>,
     kinds: Vec<String>,
     has_cpu: bool,
     rows: Vec<Row>,
@@ -114,6 +116,8 @@ struct Row {
     verdict: String,
     is_best: bool,
     is_out: bool,
+    /// From the least to the greatest over the loads.
+    figure: String,
     /// Median p50 and p99 of each kind, in milliseconds.
     latencies: Vec<[String; 2]>,
     cpu: String,
@@ -124,6 +128,11 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
     let workload = columns.workloads.last().copied().unwrap_or_default();
     let busiest = columns.busiest(workload);
     let kinds = columns.kinds(workload);
+    let asked = columns.run.info.answer.as_ref().and_then(|it| Some(it.goal().ok()?.figure));
+    let asked = asked.filter(|figure| match figure {
+        Figure::Latency { percentile, .. } => ![50.0, 99.0].contains(percentile),
+        other => *other != Figure::Cpu,
+    });
     let row = |(place, judged): (usize, &Judged)| {
         let column = columns.shown.iter().find(|column| column.name == judged.name);
         let mut trials = column.map(|column| column.of(workload)).unwrap_or_default();
@@ -144,6 +153,7 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
             verdict: verdict(answer, place, judged),
             is_best: place == 0 && answer.outcome == Outcome::Best,
             is_out: !judged.failures.is_empty(),
+            figure: asked.as_ref().map(|it| range(it, &judged.values)).unwrap_or_default(),
             latencies: kinds.iter().map(|kind| [at(kind, 50.0), at(kind, 99.0)]).collect(),
             cpu: cpu.map(|us| format!("{us:.0} µs")).unwrap_or_default(),
             met: format!("{} of {}", judged.trials - judged.missed, judged.trials),
@@ -156,7 +166,17 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
         (_, Some((_, load))) => format!("{workload} {load}"),
     };
     let kinds = kinds.iter().map(|kind| kind.replace('_', " ")).collect();
-    Decision { load, kinds, has_cpu: rows.iter().any(|row| !row.cpu.is_empty()), rows }
+    let has_cpu = rows.iter().any(|row| !row.cpu.is_empty());
+    Decision { load, figure: asked.map(|it| it.title()), kinds, has_cpu, rows }
+}
+
+fn range(figure: &Figure, values: &[f64]) -> String {
+    let values: Vec<f64> = values.iter().copied().filter(|value| value.is_finite()).collect();
+    match number::spread(&values).map(|(low, high)| (figure.show(low), figure.show(high))) {
+        Some((low, high)) if low == high => low,
+        Some((low, high)) => format!("{low} to {high}"),
+        None => number::NONE.to_string(),
+    }
 }
 
 /// In words: the best one, how much worse, or what it did not do.
@@ -232,7 +252,8 @@ pub fn fairness(run: &Run) -> Vec<Fact> {
         let text = format!(
             "Took {middle:.0} % of the processors in the median trial, {most:.0} % in the worst"
         );
-        facts.push(fact("Other programs", text, "Above 10 % a trial is measured again"));
+        let mind = "Above 10 % a trial is measured again. Their use of the disk is not seen";
+        facts.push(fact("Other programs", text, mind));
     }
     facts
 }

@@ -32,7 +32,8 @@ pub enum Invariant {
     /// A value is shown until it expires, and no longer. After a wrong clock this is checked for
     /// later writes, and may be off by `max_clock_drift`.
     Expiry,
-    /// A sibling that an acknowledged write has replaced does not come back.
+    /// A sibling that an acknowledged write has replaced does not come back. With sloppy quorums,
+    /// a delete without a context may miss an earlier write.
     NoResurrection,
     /// The history of a linearizable key is linearizable. For such keys, this is the only check. It
     /// is done at the end of a scenario, unless a majority of the owners may have lost data.

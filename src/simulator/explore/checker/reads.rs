@@ -24,6 +24,8 @@ pub struct CheckedRead<'a> {
     pub sequence: u64,
     /// Whether a clock was wrong at some time.
     pub skewed: bool,
+    /// Whether stand-ins count. Then a delete may not learn of an earlier write.
+    pub sloppy: bool,
     /// Since when all clocks have been right, and how far a node follows one that is ahead.
     pub clocks_right_us: u64,
     pub drift_us: u64,
@@ -244,7 +246,8 @@ fn replaced_siblings_stay_gone(
         let is_replaced = VersionOrder::has_seen(context, &shown.version.0);
         let ended_before = returned.ended_us.is_some_and(|ended_us| ended_us <= write.sent_us);
         let copies = lost(returned.sent_us).left(returned.copies, read.n);
-        let is_deleted = write.removes_all() && ended_before && copies + bound.copies > read.n;
+        let overlaps = !read.sloppy && copies + bound.copies > read.n;
+        let is_deleted = write.removes_all() && ended_before && overlaps;
         if returned.tag != write.tag && (is_replaced || is_deleted) {
             let text = format!(
                 "returned the value of #{}, which #{} had read and replaced",
