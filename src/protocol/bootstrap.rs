@@ -29,6 +29,8 @@
 //!
 //! * A node waits for as long as another owner cannot read all that it has, because some of that is
 //!   damaged, and too few others are left.
+//! * It also waits while the copies of a key are together too large for one record. It logs the
+//!   key, which must then be deleted.
 //! * A node that leaves counts as lost when most of the others have not heard it for 30 s. Writes
 //!   that only it has, as with W = 1, are lost with it.
 //! * Peers read all their records and send those that match. Reading by token range would be less
@@ -48,6 +50,9 @@ const PATIENCE_MAX_US: u64 = 1_000_000;
 
 /// A node that leaves, and was down for as long, is not waited for.
 const LOST_US: u64 = 30_000_000;
+
+/// The pause after a record that could not be stored.
+const AGAIN_US: u64 = 5_000_000;
 
 /// The ticket with which the progress of an earlier incarnation is loaded.
 pub(super) const PROGRESS: Ticket = 4;
@@ -172,6 +177,14 @@ impl Bootstrap {
     /// The disk takes nothing. True for the first time.
     pub fn fails(&mut self) -> bool {
         !std::mem::replace(&mut self.has_failed, true)
+    }
+
+    /// A record could not be stored. All is read again, until a client has made it smaller.
+    pub fn start_over(&mut self, now: Now) {
+        for source in &mut self.sources {
+            (source.after, source.open, source.is_read) = (storage::all_records().0, None, false);
+        }
+        (self.next_us, self.has_news) = (now.mono_us + AGAIN_US, true);
     }
 
     /// Notes which sources are down and leave the cluster.

@@ -198,6 +198,10 @@ pub enum Event {
     /// This node has received all data that it owns from the other owners: its disk was empty, or
     /// it has gained ranges.
     Bootstrapped,
+    /// It cannot finish that, because the copies of a key are together too large for one record.
+    TooLarge {
+        key: Bytes,
+    },
     /// A peer knows a later incarnation of this node. Either the disk was restored from a backup,
     /// or two nodes have the same id.
     NewerSelfSeen {

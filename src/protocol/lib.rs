@@ -74,6 +74,7 @@ mod status;
 mod step_context;
 pub mod storage;
 mod summary;
+mod suspension;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -143,18 +144,14 @@ pub struct Node {
     is_superseded: bool,
     /// The time of the latest step.
     stepped_us: u64,
+    /// The wall clock minus the monotonic one, in that step.
+    wall_offset_us: i64,
     /// When the `Sweep` timer fires, if it is set.
     sweep_at_us: Option<u64>,
     /// Set after the process was suspended. The first number is the time until which old requests
     /// may still arrive, in microseconds. The second is the length of the pause in milliseconds.
     suspended: Option<(u64, u64)>,
 }
-
-/// If a timer is later than this, the process was suspended.
-const SUSPENDED_US: u64 = 500_000;
-
-/// After a pause, requests that have arrived in the meantime are handled within this time.
-const CATCH_UP_US: u64 = 100_000;
 
 impl Node {
     /// Creates a node. Adds its first effects to `out`: heartbeats to all peers, and the timers.
@@ -208,6 +205,7 @@ impl Node {
             epoch_of_strangers: 0,
             is_superseded: false,
             stepped_us: now.mono_us,
+            wall_offset_us: now.wall_us.wrapping_sub(now.mono_us) as i64,
             sweep_at_us: None,
             suspended: None,
             settings,
@@ -224,6 +222,7 @@ impl Node {
     pub fn step(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
         self.stepped_us = now.mono_us;
         self.notice_suspension(now);
+        self.notice_freeze(now, out);
         match input {
             Input::Client { tag, request } => self.client(now, tag, request, out),
             Input::Change { tag, change } => self.change(now, tag, change, out),
@@ -298,18 +297,6 @@ impl Node {
             return coordinator.client(&mut ctx, tag, request);
         };
         out.push(Effect::Reply { tag, reply: Reply::Failed(failure) });
-    }
-
-    /// Notices that the process was suspended. Writes that have waited since then must be refused.
-    /// Their clients may have given up and written something else, which an old write could
-    /// replace.
-    fn notice_suspension(&mut self, now: Now) {
-        let late_us = now.mono_us.saturating_sub(self.membership.judge_due_us());
-        if late_us > SUSPENDED_US {
-            self.suspended = Some((now.mono_us + CATCH_UP_US, late_us / 1_000));
-        } else if self.suspended.is_some_and(|(until_us, _)| now.mono_us >= until_us) {
-            self.suspended = None;
-        }
     }
 
     /// How long a client waits for its reply.

@@ -4,7 +4,7 @@ use crate::clock::Drift;
 use crate::membership::{self, Beat};
 use crate::peer_clocks::Sender;
 use crate::{Effect, Event, Node, Now, replica};
-use quorate_api::{Header, Message};
+use quorate_api::{Header, Message, Refused};
 use quorate_strategies::NodeId;
 
 impl Node {
@@ -71,6 +71,10 @@ impl Node {
                 let (coordinator, replica, mut ctx) = self.split(now, out);
                 let copies_bytes = coordinator.stand_ins.bytes(ctx.counters);
                 replica.request(&mut ctx, (from, sender), message, copies_bytes);
+            }
+            Message::Refused { id: replica::RESTORED, reason: Refused::Resolver(_) } => {
+                self.restoring = self.restoring.saturating_sub(1);
+                self.bootstrap.iter_mut().for_each(|bootstrap| bootstrap.start_over(now));
             }
             Message::Stored { id: replica::RESTORED, .. }
             | Message::Refused { id: replica::RESTORED, .. } => {

@@ -376,6 +376,12 @@ impl Driver {
             Event::Paused { late_ms } => tracing::warn!(late_ms, "this node had paused"),
             Event::Reached(branch) => tracing::debug!("{}", branch.name()),
             Event::TopologyChanged { epoch } => tracing::info!(epoch, "the topology has changed"),
+            Event::TooLarge { key } => {
+                tracing::error!(
+                    ?key,
+                    "cannot take over a key: its siblings are too large; delete it"
+                )
+            }
             Event::Bootstrapped => {
                 tracing::info!("received all data that this node owns from the others")
             }

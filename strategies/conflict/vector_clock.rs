@@ -53,7 +53,8 @@
 //!
 //! # Caveats
 //!
-//! * Nothing is pruned that is newer than the oldest sibling.
+//! * Nothing is pruned that is newer than the oldest sibling. After some 2,700 second attempts on
+//!   one key without pruning, its token is too long for a request.
 //! * If a client repeats a put that had succeeded, there are two siblings with the same value,
 //!   which readers see once.
 //! * The limit on siblings refuses writes at one replica only: merging never drops a value, so
@@ -77,6 +78,8 @@ const NAME: &str = "vector_clock";
 
 /// Tokens do not make a context longer than this: the writes of about 850 incarnations.
 const CONTEXT_BYTES: usize = 20 << 10;
+/// But there is always room for the ranges of a write's own earlier attempts.
+const ATTEMPTS_BYTES: usize = 256;
 
 pub(super) const ENTRY: Entry<dyn Resolver> = Entry {
     name: NAME,
@@ -147,7 +150,7 @@ impl Resolver for VectorClock {
         // No replica gave out such a token. It would cover future writes, or make the next token
         // too long to be sent back.
         let is_ahead = horizon(given) > horizon(held).max(stamp.time);
-        if is_ahead || seen.len() > held.len().max(CONTEXT_BYTES) {
+        if is_ahead || seen.len() > (held.len() + ATTEMPTS_BYTES).max(CONTEXT_BYTES) {
             return Err(Refusal::BadContext { strategy: NAME });
         }
         let before = last_of(&seen, stamp.actor);

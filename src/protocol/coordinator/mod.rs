@@ -179,7 +179,7 @@ impl Coordinator {
     /// Begins an operation on a linearizable key. Writes to the same key run one after the other,
     /// since concurrent proposals would only delay each other.
     fn propose(&mut self, ctx: &mut StepContext, proposal: Proposal) {
-        let (key, deadline_us) = (proposal.key().clone(), proposal.deadline_us());
+        let (key, deadline_us) = (proposal.key().clone(), proposal.deadline_us);
         let is_write = proposal.is_write();
         let id = self.insert(Pending::Proposal(proposal));
         if is_write {
@@ -243,6 +243,19 @@ impl Coordinator {
         }
         self.due = due;
         self.wheel.drop_ended(|id| self.pending.contains(id));
+    }
+
+    /// Makes all requests older, and ends those whose deadline has passed then.
+    pub fn age(&mut self, ctx: &mut StepContext, by_us: u64) {
+        let mut ids = self.pending.ids();
+        // All at first: one that ends may start the next one.
+        ids.retain(|id| {
+            self.pending.get_mut(*id).is_some_and(|it| it.age(by_us) <= ctx.now.mono_us)
+        });
+        for id in ids {
+            self.touch(ctx, id, |pending, ctx| _ = pending.sweep(ctx, id));
+            self.remove(ctx, id);
+        }
     }
 
     /// When to call `sweep` next. None while no request is pending.

@@ -162,6 +162,18 @@ impl Pending {
         }
     }
 
+    /// Brings the ends of the request and of its attempt forward. Returns the new deadline.
+    pub fn age(&mut self, by_us: u64) -> u64 {
+        let (deadline_us, ends_us) = match self {
+            Pending::Read(read) => (&mut read.deadline_us, None),
+            Pending::Write(write) => (&mut write.deadline_us, Some(&mut write.ends_us)),
+            Pending::Proposal(it) => (&mut it.deadline_us, Some(&mut it.ends_us)),
+        };
+        ends_us.into_iter().for_each(|us| *us = us.saturating_sub(by_us));
+        *deadline_us = deadline_us.saturating_sub(by_us);
+        *deadline_us
+    }
+
     pub fn take_follow_up(&mut self) -> Option<FollowUp> {
         match self {
             Pending::Read(read) => read.follow_up.take(),

@@ -67,9 +67,9 @@ pub(super) struct Proposal {
     epoch: u64,
     owners: Owners,
     quorum: Quorum,
-    deadline_us: u64,
+    pub deadline_us: u64,
     /// When the current attempt ends.
-    ends_us: u64,
+    pub ends_us: u64,
     /// When `sweep` has to begin the next attempt.
     next_attempt_us: u64,
     /// How long an attempt waits for answers. This doubles each time it was not long enough.
@@ -173,10 +173,6 @@ impl Proposal {
 
     pub fn is_waiting(&self) -> bool {
         self.is_waiting
-    }
-
-    pub fn deadline_us(&self) -> u64 {
-        self.deadline_us
     }
 
     /// Begins an attempt. Returns when `sweep` must be called.

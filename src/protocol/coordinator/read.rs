@@ -54,7 +54,7 @@ pub(super) struct Read {
     quorum: Quorum,
     /// When to ask further owners if some that were asked are still silent.
     hedge_at_us: u64,
-    deadline_us: u64,
+    pub deadline_us: u64,
     /// Owners that were asked for their record.
     asked: Set,
     answered: Set,
@@ -399,6 +399,10 @@ impl Read {
 
     pub fn refused(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, reason: Refused) {
         let Some(position) = self.owners.position(from) else { return };
+        // The copies are too large together. A delete must be able to end that.
+        if matches!(reason, Refused::Resolver(_)) && self.purpose == Purpose::Delete {
+            return self.repaired(ctx, from, false);
+        }
         self.repairing.remove(position);
         self.refused.insert(position);
         if matches!(reason, Refused::Unreadable(_)) {

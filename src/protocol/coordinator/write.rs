@@ -61,9 +61,9 @@ pub(super) struct Write {
     owners: Owners,
     quorum: Quorum,
     /// When the client gets a failure if there is no other reply until then.
-    deadline_us: u64,
+    pub deadline_us: u64,
     /// When the current attempt ends.
-    ends_us: u64,
+    pub ends_us: u64,
     /// When to ask another owner if the one that should create the version is still silent.
     hedge_at_us: u64,
     /// The time from the start of an attempt to `hedge_at_us`. It doubles with each silent owner.
@@ -169,7 +169,7 @@ impl Write {
         } else {
             self.issue(ctx, id);
         }
-        self.hedge_at_us = ctx.now.mono_us + self.hedge_after_us;
+        self.hedge_at_us = self.patient_until_us(ctx);
         self.hedge_at_us.min(self.ends_us)
     }
 
@@ -212,6 +212,7 @@ impl Write {
         let attempt = Attempt { actor, time };
         (self.current.issuer, self.current.name) = (Some(issuer), attempt);
         self.current.asked.insert(issuer);
+        self.current.asked_us = ctx.now.mono_us;
         let (change, context) = (self.change.clone(), self.context.clone());
         let request = self.request(ctx, id, issuer);
         ctx.send(self.owners.at(issuer), Message::Apply { request, change, context, attempt });
@@ -249,6 +250,9 @@ impl Write {
     /// while the first owner still writes it to its disk.
     pub fn applied(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, issued: Issued) {
         if self.current.issued.is_none() && self.is_issuer(from) {
+            if from != ctx.settings.id {
+                ctx.membership.issued_after_us = ctx.now.mono_us - self.current.asked_us;
+            }
             self.send_to_owners(ctx, id, issued);
         }
     }

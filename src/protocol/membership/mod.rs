@@ -51,6 +51,7 @@
 //!   a new disk, if the clock was ahead earlier. The node learns of it by gossip and logs it. It
 //!   works again when it is restarted after its clock has passed the old incarnation.
 
+mod choice;
 mod gossip;
 mod liveness;
 mod watchers;
@@ -99,6 +100,8 @@ pub(super) struct Membership {
     started_until_us: u64,
     /// Whether the node is still in its start phase.
     starting: bool,
+    /// How long it last took to get a version from another member.
+    pub issued_after_us: u64,
     random: Xoshiro256PlusPlus,
 }
 
@@ -190,25 +193,22 @@ impl Membership {
     pub fn new(settings: &Settings, boot: Boot, now: Now) -> Self {
         let timing = &settings.timing;
         let heartbeat_interval_us = u64::from(timing.heartbeat_interval_ms) * 1_000;
-        // Of members that it does not watch, a node learns by gossip.
-        let watches_all = settings.topology.members.len() <= timing.heartbeat_peers + 1;
-        let gossip_interval_us = u64::from(timing.gossip_interval_ms) * 1_000;
-        let learns_us = if watches_all { 0 } else { 3 * gossip_interval_us };
         let mut membership = Membership {
             id: settings.id,
             incarnation: boot.incarnation,
             members: Vec::new(),
             detection: settings.detection.clone(),
             heartbeat_interval_us,
-            gossip_interval_us,
+            gossip_interval_us: u64::from(timing.gossip_interval_ms) * 1_000,
             judge_interval_us: u64::from(timing.judged_every_ms()) * 1_000,
             heartbeat_peers: timing.heartbeat_peers,
             failed_after_us: u64::from(timing.failed_after_ms) * 1_000,
             has_news: false,
             pause_guard_us: heartbeat_interval_us * u64::from(timing.pause_guard_intervals),
             judge_due_us: now.mono_us,
-            started_until_us: now.mono_us + heartbeat_interval_us + learns_us,
+            started_until_us: now.mono_us + heartbeat_interval_us,
             starting: true,
+            issued_after_us: 0,
             random: Xoshiro256PlusPlus::seed_from_u64(settings.seed),
         };
         membership.follow(settings, now);
@@ -407,53 +407,6 @@ impl Membership {
     /// When the `Judge` timer should fire next.
     pub fn judge_due_us(&self) -> u64 {
         self.judge_due_us
-    }
-
-    /// A member did not answer a request in time.
-    pub fn found_slow(&mut self, id: NodeId, now_us: u64) {
-        if let Some(index) = self.index(id) {
-            let member = &mut self.members[index];
-            member.slow_until_us = now_us + SLOW_US;
-            if !member.is_watched && id != self.id {
-                member.probe(now_us, &self.detection);
-            }
-        }
-    }
-
-    /// Whether a member goes down again and again. It then gets no hints for a while.
-    pub fn is_flapping(&self, id: NodeId, now_us: u64) -> bool {
-        self.index(id).is_some_and(|index| self.members[index].damped_until_us > now_us)
-    }
-
-    /// For how long a member has been down, in the eyes of those that watch it.
-    pub fn down_for_us(&self, id: NodeId, now_us: u64) -> u64 {
-        let since_us = self.index(id).and_then(|index| self.members[index].down_since_us);
-        since_us.map_or(0, |since_us| now_us - since_us)
-    }
-
-    /// The owners that have recently not answered in time.
-    pub fn slow(&self, owners: &Owners, now_us: u64) -> Set {
-        let mut slow = Set::default();
-        for (position, owner) in owners.as_slice().iter().enumerate() {
-            if self.is_slow(*owner, now_us) {
-                slow.insert(position);
-            }
-        }
-        slow
-    }
-
-    fn is_slow(&self, id: NodeId, now_us: u64) -> bool {
-        self.is_flapping(id, now_us)
-            || self.index(id).is_some_and(|index| self.members[index].slow_until_us > now_us)
-    }
-
-    /// Chooses the owner to ask first. Owners that were not slow recently come first. Among equals,
-    /// this node itself comes first, and then nodes that are up.
-    pub fn first_choice(&self, owners: &Owners, among: Set, now_us: u64) -> Option<usize> {
-        among.positions().min_by_key(|position| {
-            let id = owners.at(*position);
-            (self.is_slow(id, now_us), id != self.id, self.health(id) != Health::Up)
-        })
     }
 
     /// The (incarnation, version) of the newest state of a member that this node has received.

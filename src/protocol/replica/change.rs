@@ -7,7 +7,7 @@ use super::{
 };
 use crate::step_context::StepContext;
 use crate::table::Table;
-use crate::{Effect, storage, summary};
+use crate::{Effect, Event, storage, summary};
 use bytes::Bytes;
 use quorate_api::{Message, Refused};
 use quorate_strategies::conflict::{Record, Stamp};
@@ -64,7 +64,12 @@ pub(super) fn make_change(
     let record = match made.and_then(|record| bounded(ctx, record, 1)) {
         // Answers with an unchanged record share its memory.
         Ok(record) => held.filter(|held| **held == record).cloned().unwrap_or(record),
-        Err(reason) => return refuse(ctx, from, id, reason),
+        Err(reason) => {
+            if id == RESTORED {
+                ctx.out.push(Effect::Event(Event::TooLarge { key: storage::client_key(key) }));
+            }
+            return refuse(ctx, from, id, reason);
+        }
     };
     let promise = promises.then(|| Confirmation::Promised(record.clone()));
     let answer = promise.unwrap_or(Confirmation::Stored { newer_version });

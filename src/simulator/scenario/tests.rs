@@ -53,10 +53,20 @@ fn any_request() -> impl Strategy<Value = ClientRequest> {
     ];
     let names = (any::<Option<String>>(), any::<Option<String>>());
     let options = (prop::option::of(any_level()), prop::option::of(1..u32::MAX), any::<bool>());
-    (any_node(), any_bytes(), operation, names, options).prop_map(
-        |(node, key, operation, (name, context), (level, timeout_ms, background))| {
+    (any_node(), any_bytes(), operation, names, options, any::<u8>()).prop_map(
+        |(node, key, operation, (name, context), (level, timeout_ms, background), retries)| {
             let context = context.filter(|_| operation != Operation::Get);
-            ClientRequest { node, key, operation, level, timeout_ms, name, context, background }
+            ClientRequest {
+                node,
+                key,
+                operation,
+                level,
+                timeout_ms,
+                name,
+                context,
+                retries,
+                background,
+            }
         },
     )
 }

@@ -14,6 +14,8 @@ pub(super) struct CurrentAttempt {
     pub name: Attempt,
     /// The owner that creates the version. None: the coordinator creates it.
     pub issuer: Option<usize>,
+    /// When it was asked.
+    pub asked_us: u64,
     /// The new version, once it exists.
     pub issued: Option<Issued>,
     /// Owners that were sent a request.
@@ -39,6 +41,14 @@ impl Write {
     /// Whether the client was told that the write is done.
     pub fn is_done(&self) -> bool {
         matches!(self.state, State::Written { .. })
+    }
+
+    /// When to give up on the owners that are silent. Each second attempt lengthens the context of
+    /// the key, so an owner that is merely far away gets the time that it needs.
+    pub(super) fn patient_until_us(&self, ctx: &StepContext) -> u64 {
+        let usual_us = self.current.issuer.map_or(0, |_| ctx.membership.issued_after_us);
+        let most_us = self.ends_us.saturating_sub(ctx.now.mono_us) / 3;
+        ctx.now.mono_us + self.hedge_after_us.max(most_us.min(2 * usual_us))
     }
 
     /// The owners that were asked, and have not answered.

@@ -67,7 +67,7 @@ impl Checker {
             |&id: &NodeId| had_recovered(Part::Node(id)) && !self.data_loss.since(id, 0);
         let (owners, writes) = (world.owners(&request.key), request.operation != Operation::Get);
         let needed = match request.operation {
-            // One owner changes a counter, and is never replaced. While ranges move, both groups count.
+            // A counter's owner is never replaced. While ranges move, both groups count.
             _ if self.members_change || self.order == VersionOrder::Counter && writes => None,
             // It may have to read first.
             Operation::Delete => {
@@ -79,7 +79,9 @@ impl Checker {
             Some(needed) => owners.iter().filter(|it| is_healthy(it)).count() >= needed,
             None => world.ids().all(|node| is_healthy(&node)),
         };
+        // Members that it does not watch, a node cannot ask before gossip has named them.
         let gave_up_at_once = matches!(why, Failure::TooFewReplicas { .. })
+            && usize::from(self.config.nodes) <= cluster.timing.heartbeat_peers + 1
             && had_recovered(Part::Pause(request.node));
         is_enough
             && (is_healthy(&request.node) || gave_up_at_once)

@@ -16,6 +16,7 @@ fn mark(output: &SimOutput) -> Option<&'static str> {
             Event::PeerDeaf { .. } => "a peer did not hear another one",
             Event::ClockDrift { .. } => "a clock was too far ahead",
             Event::Paused { .. } => "a node had paused",
+            Event::TooLarge { .. } => "the copies of a key were too large to be merged",
             Event::Bootstrapped => "a node read its data from the others",
             Event::NewerSelfSeen { .. } => "a node heard of a later incarnation of itself",
             _ => return None,

@@ -58,20 +58,7 @@ impl Generator {
             }
             drawn = drawn.saturating_sub(weight);
         }
-        let conflict = self.conflict(shape);
-        set("conflict", &conflict);
-        if conflict == "vector_clock" {
-            set("conflict.prune_above", "0");
-            if self.chance(25) {
-                // Short values are then as large as the largest ones of a real cluster.
-                set("record_bytes", &(n * 400).to_string());
-            }
-        }
-        if conflict == "crdt" {
-            let kind = self.pick(&["pn_counter", "pn_counter", "g_counter", "lww_register"]);
-            self.grows_only = kind == "g_counter";
-            set("conflict.type", kind);
-        }
+        self.conflict(shape, n, &mut set);
         let sync = if self.chance(30) { self.pick(&["interval", "never", "memory"]) } else { "" };
         if !sync.is_empty() && !shape.linearizable {
             set("sync", sync);
@@ -108,9 +95,22 @@ impl Generator {
         Setup(pairs)
     }
 
-    fn conflict(&mut self, shape: &ScenarioOptions) -> String {
+    fn conflict(&mut self, shape: &ScenarioOptions, n: usize, set: &mut impl FnMut(&str, &str)) {
         let drawn = self.pick(&["lww", "lww", "vector_clock", "vector_clock", "crdt"]);
-        shape.conflict.clone().unwrap_or_else(|| drawn.to_string())
+        let conflict = shape.conflict.as_deref().unwrap_or(drawn);
+        set("conflict", conflict);
+        if conflict == "vector_clock" {
+            set("conflict.prune_above", "0");
+            if self.chance(25) {
+                // Short values are then as large as the largest ones of a real cluster.
+                set("record_bytes", &(n * 400).to_string());
+            }
+        }
+        if conflict == "crdt" {
+            let kind = self.pick(&["pn_counter", "pn_counter", "g_counter", "lww_register"]);
+            self.grows_only = kind == "g_counter";
+            set("conflict.type", kind);
+        }
     }
 
     fn times(&mut self, set: &mut impl FnMut(&str, &str)) {

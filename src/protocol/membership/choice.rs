@@ -1,0 +1,55 @@
+//! Which members are slow, and whom to ask first.
+
+use super::{Membership, SLOW_US};
+use crate::Health;
+use crate::routing::{Owners, Set};
+use quorate_strategies::NodeId;
+
+impl Membership {
+    /// A member did not answer a request in time.
+    pub fn found_slow(&mut self, id: NodeId, now_us: u64) {
+        if let Some(index) = self.index(id) {
+            let member = &mut self.members[index];
+            member.slow_until_us = now_us + SLOW_US;
+            if !member.is_watched && id != self.id {
+                member.probe(now_us, &self.detection);
+            }
+        }
+    }
+
+    /// Whether a member goes down again and again. It then gets no hints for a while.
+    pub fn is_flapping(&self, id: NodeId, now_us: u64) -> bool {
+        self.index(id).is_some_and(|index| self.members[index].damped_until_us > now_us)
+    }
+
+    /// For how long a member has been down, in the eyes of those that watch it.
+    pub fn down_for_us(&self, id: NodeId, now_us: u64) -> u64 {
+        let since_us = self.index(id).and_then(|index| self.members[index].down_since_us);
+        since_us.map_or(0, |since_us| now_us - since_us)
+    }
+
+    /// The owners that have recently not answered in time.
+    pub fn slow(&self, owners: &Owners, now_us: u64) -> Set {
+        let mut slow = Set::default();
+        for (position, owner) in owners.as_slice().iter().enumerate() {
+            if self.is_slow(*owner, now_us) {
+                slow.insert(position);
+            }
+        }
+        slow
+    }
+
+    fn is_slow(&self, id: NodeId, now_us: u64) -> bool {
+        self.is_flapping(id, now_us)
+            || self.index(id).is_some_and(|index| self.members[index].slow_until_us > now_us)
+    }
+
+    /// Chooses the owner to ask first. Owners that were not slow recently come first. Among equals,
+    /// this node itself comes first, and then nodes that are up.
+    pub fn first_choice(&self, owners: &Owners, among: Set, now_us: u64) -> Option<usize> {
+        among.positions().min_by_key(|position| {
+            let id = owners.at(*position);
+            (self.is_slow(id, now_us), id != self.id, self.health(id) != Health::Up)
+        })
+    }
+}

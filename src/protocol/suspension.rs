@@ -1,0 +1,38 @@
+//! How a node notices that it has stood still.
+
+use crate::{Effect, Node, Now};
+
+/// If a timer is later than this, the process was suspended.
+const SUSPENDED_US: u64 = 500_000;
+
+/// After a pause, requests that have arrived in the meantime are handled within this time.
+const CATCH_UP_US: u64 = 100_000;
+
+/// A smaller jump of the wall clock against the monotonic one is noise.
+const FROZEN_US: i64 = 10_000;
+
+impl Node {
+    /// Notices that the process was suspended. Writes that have waited since then must be refused.
+    /// Their clients may have given up and written something else, which an old write could
+    /// replace.
+    pub(super) fn notice_suspension(&mut self, now: Now) {
+        let late_us = now.mono_us.saturating_sub(self.membership.judge_due_us());
+        if late_us > SUSPENDED_US {
+            self.suspended = Some((now.mono_us + CATCH_UP_US, late_us / 1_000));
+        } else if self.suspended.is_some_and(|(until_us, _)| now.mono_us >= until_us) {
+            self.suspended = None;
+        }
+    }
+
+    /// A hypervisor can freeze a machine together with its monotonic clock. Then only the wall
+    /// clock shows how old the open requests are, and whether their answers still count.
+    pub(super) fn notice_freeze(&mut self, now: Now, out: &mut Vec<Effect>) {
+        let offset_us = now.wall_us.wrapping_sub(now.mono_us) as i64;
+        let jump_us =
+            offset_us.wrapping_sub(std::mem::replace(&mut self.wall_offset_us, offset_us));
+        if jump_us > FROZEN_US {
+            let (coordinator, _, mut ctx) = self.split(now, out);
+            coordinator.age(&mut ctx, jump_us as u64);
+        }
+    }
+}
