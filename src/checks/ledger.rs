@@ -321,12 +321,15 @@ impl<'a> Key<'a> {
 
     /// Whether the key shows another write at the end that had not ended before this one began.
     fn has_rival(&self, place: usize) -> bool {
-        let began_us = self.operations[place].invoked_us;
+        let Operation { invoked_us: began_us, client, .. } = self.operations[place];
         let last = self.answers[self.last..].iter().cloned();
         let shown = last.flat_map(|answer| &self.contents.found[answer]);
         let mut writers = shown.filter(|it| **it != NONE).flat_map(|it| self.contents.writers(*it));
         // A write without an answer may take effect at any later time.
-        let is_open = |it: &Operation| it.ended_us > began_us || it.outcome == Outcome::Unknown;
+        let is_open = |it: &Operation| {
+            let touches = it.ended_us == began_us && it.client != client;
+            it.ended_us > began_us || touches || it.outcome == Outcome::Unknown
+        };
         writers.any(|it| *it != NONE && is_open(&self.operations[*it as usize]))
     }
 

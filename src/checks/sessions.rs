@@ -126,10 +126,13 @@ fn judge(
         reads.binary_search_by_key(&place, |read| read.place).ok().map(|index| &reads[index])
     };
     let mut by_end: Vec<usize> = (0..operations.len()).collect();
-    by_end.sort_unstable_by_key(|place| operations[*place].ended_us);
+    let span = |place: &usize| (operations[*place].ended_us, operations[*place].invoked_us);
+    by_end.sort_unstable_by_key(span);
     let mut by_end = by_end.into_iter().peekable();
     for read in &reads {
-        let has_ended = |place: &usize| operations[*place].precedes(read.operation);
+        // A client may begin at the very instant at which its last operation has ended.
+        let has_ended =
+            |place: &usize| span(place) < (read.operation.invoked_us, read.operation.invoked_us);
         while let Some(place) = by_end.next_if(has_ended) {
             known.learn(place, read_at(place));
         }
@@ -216,5 +219,29 @@ impl Session {
 fn keep_later(old: &mut Option<Mark>, new: Mark) {
     if old.is_none_or(|old| old.at_us < new.at_us) {
         *old = Some(new);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+
+    #[test]
+    fn a_read_follows_the_write_of_its_client_that_ended_at_that_instant() {
+        let text = "client,key,operation,value,invoked_us,ended_us,outcome\n\
+                    1,1,write,5,10,20,done\n1,1,write,6,21,30,done\n1,1,read,5,30,40,done\n";
+        let operations = crate::import::import(text).unwrap().operations;
+        assert_eq!(read_your_writes(&operations, &Settings::default()).broken, 1);
+    }
+
+    #[test]
+    fn writes_of_two_clients_that_touch_break_no_promise() {
+        let text = "client,key,operation,value,invoked_us,ended_us,outcome\n\
+                    1,1,write,5,10,20,done\n2,1,write,6,20,30,done\n1,1,read,5,40,50,done\n";
+        let history = crate::History::new(crate::import::import(text).unwrap().operations).unwrap();
+        for check in crate::CHECKS {
+            assert_eq!(check.judge(&history, &Settings::default()).broken, 0, "{}", check.name);
+        }
     }
 }
