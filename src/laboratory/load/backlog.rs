@@ -5,20 +5,14 @@ use std::ops::Range;
 /// An open loop has kept up if at most one in so many operations has no answer at the end.
 const KEPT_UP: u64 = 100;
 
-/// What a fault has held up may take this long to be answered.
-const LATE_FAULT_S: f64 = 3.0;
-
 #[derive(Default)]
 pub struct Backlog {
-    /// The measured phase is judged from its beginning until its end, or until this time.
+    /// When the measured phase begins.
     from_ns: u64,
-    until_ns: u64,
-    /// Answers in that time, also to what was asked before it.
+    /// Answers during it, also to what was asked before it.
     answered: u64,
-    /// Operations of that time that were not acknowledged.
+    /// Its operations that were not acknowledged.
     errors: u64,
-    /// Operations of the measured phase that were due after that time.
-    due_later: u64,
     /// Operations in flight when each quarter began.
     in_flight: [u64; 4],
     /// For how long operations were in flight during each quarter, all together.
@@ -29,23 +23,14 @@ pub struct Backlog {
 
 impl Backlog {
     pub fn new(from_ns: u64) -> Backlog {
-        Backlog { from_ns, until_ns: u64::MAX, ..Backlog::default() }
-    }
-
-    /// What waits for a fault at the very end says nothing about the load.
-    pub fn before_late_faults(self, edges_s: &[f64], measure_s: f64) -> Backlog {
-        let late_s = (measure_s - LATE_FAULT_S).max(0.75 * measure_s);
-        let late = edges_s.iter().filter(|s| **s >= late_s);
-        let until_ns = late.map(|s| self.from_ns + (s * 1e9) as u64).fold(u64::MAX, u64::min);
-        Backlog { until_ns, ..self }
+        Backlog { from_ns, ..Backlog::default() }
     }
 
     /// `waited`: from the intended start until the answer.
     pub fn answered(&mut self, waited: Range<u64>, is_served: bool, end_ns: u64) {
-        let judged = self.from_ns..end_ns.min(self.until_ns);
+        let judged = self.from_ns..end_ns;
         self.answered += u64::from(judged.contains(&waited.end));
         self.errors += u64::from(!is_served && judged.contains(&waited.start));
-        self.due_later += u64::from((judged.end..end_ns).contains(&waited.start));
         let quarter_ns = judged.end.saturating_sub(judged.start) / 4;
         for quarter in 0..4 {
             let at_ns = judged.start + quarter as u64 * quarter_ns;
@@ -57,15 +42,14 @@ impl Backlog {
     }
 
     /// An operation of the measured phase got no answer at all.
-    pub fn unanswered(&mut self, intended_ns: u64) {
-        *if intended_ns < self.until_ns { &mut self.errors } else { &mut self.due_later } += 1;
+    pub fn unanswered(&mut self) {
+        self.errors += 1;
     }
 
     /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
     /// grow, and nothing fails.
     pub fn has_built_up(&self, due: u64, end_ns: u64) -> bool {
-        let measured_ns = end_ns.min(self.until_ns).saturating_sub(self.from_ns);
-        let due = due.saturating_sub(self.due_later);
+        let measured_ns = end_ns.saturating_sub(self.from_ns);
         let missing = due.saturating_sub(self.answered);
         let [first, early, _, late] = self.in_flight;
         let last = first + missing;

@@ -22,8 +22,7 @@
 //! measure the backlog, not the store. It is saturated if one of these holds:
 //!
 //! * fewer than 99 % of the operations that were due got an answer during the measured phase, and
-//!   the backlog still grew, or operations failed. With a fault just before the end, this is judged
-//!   where the fault begins
+//!   the backlog still grew, or operations failed
 //! * an operation that was due was never sent
 //! * 1 % of the operations were sent more than [`LATE_US`] late
 //!

@@ -128,8 +128,7 @@ impl Recorder {
         // Where the trial begins or ends, there is no change to look at closely.
         let within: Vec<f64> =
             edges_s.iter().copied().filter(|s| 0.0 < *s && *s < measure_s).collect();
-        let backlog = self.backlog.before_late_faults(&within, measure_s);
-        Recorder { ended, steps: Steps::around(&within), backlog, ..self }
+        Recorder { ended, steps: Steps::around(&within), ..self }
     }
 
     fn keep(&mut self, done: &Done, outcome: Outcome<'_>, response_us: u64) {
@@ -205,7 +204,7 @@ impl Recorder {
                 _ => record.outcomes.unknown += 1,
             }
             record.count_message(NO_ANSWER.to_string());
-            self.backlog.unanswered(intended_ns);
+            self.backlog.unanswered();
         }
     }
 
@@ -624,21 +623,6 @@ mod tests {
         }
         let paced = PacerStats { due: 1_400, ..PacerStats::default() };
         assert!(!recorder.measured(NS_PER_S, paced, true).saturated);
-    }
-
-    #[test]
-    fn a_fault_just_before_the_end_neither_makes_a_backlog_nor_hides_one() {
-        let saturated = |slower: u64| {
-            let mut recorder = Recorder::new(0).beside_faults(&[9.5], 10.0);
-            for due in (0..10_000).map(|ms| ms * MS) {
-                let at = due + MS + due * slower / 100;
-                let at = if at < 9_500 * MS { at } else { at.max(11_000 * MS) };
-                recorder.record(&done(Kind::Read, due, due, at), ACKNOWLEDGED, 10 * NS_PER_S);
-            }
-            let paced = PacerStats { due: 10_000, ..PacerStats::default() };
-            recorder.measured(10 * NS_PER_S, paced, true).saturated
-        };
-        assert_eq!([saturated(0), saturated(4)], [false, true]);
     }
 
     #[test]

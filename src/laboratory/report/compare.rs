@@ -4,9 +4,11 @@
 //! cells, so a run with more of the slow ones does not look slower. The rules are those of an
 //! answer: the trial is the unit, and what chance may have made is no difference.
 
+mod sides;
+
 use super::answer::{ALPHA, Comparison, Figure, compare, holm};
 use super::capacity::Capacity;
-use super::group::{Group, distinct, groups, kinds_of};
+use super::group::{Group, Names, distinct, groups, kinds_of};
 use super::number;
 use super::reader::Run;
 use super::text::{Align, Column, TextTable, wrap};
@@ -14,6 +16,7 @@ use super::trial::{Cell, Mode, Trial};
 use super::{ReportError, files};
 use serde::Serialize;
 use serde_json::Value;
+use sides::{Sides, sides};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
@@ -55,6 +58,8 @@ pub struct Line {
     pub is_missing: bool,
     /// The lowest and the highest ratio that is sure for one cell, of three trials at least.
     pub by_cell: [f64; 2],
+    /// The names of these two cells, where they are known.
+    pub cell_names: [Option<String>; 2],
     /// Of the highest rates. Its interval comes from the rates that were offered, not from chance.
     pub is_capacity: bool,
     #[serde(skip)]
@@ -181,9 +186,10 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     let highest = highest_rate([(before, &old), (after, &new)]);
     let guarded = guards.iter().map(|guard| guard.figure.clone());
     let guarded = guarded.filter(|figure| *figure != Figure::Rate || highest.is_none());
+    let names = Names::of(&after.trials);
     let compared: Vec<(Figure, Sides)> = distinct(figures.into_iter().chain(guarded))
         .into_iter()
-        .filter_map(|figure| Some((figure.clone(), sides(&pairs, &figure)?)))
+        .filter_map(|figure| Some((figure.clone(), sides(&pairs, &names, &figure)?)))
         .collect();
     let comparisons: Vec<Option<Comparison>> =
         compared.iter().map(|(_, sides)| compare(&sides.after, &sides.before)).collect();
@@ -195,16 +201,9 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         let [before, after] = [&sides.before, &sides.after].map(|cells| middle(cells));
         let shown = [before, after].map(|value| figure.show(value));
         let ratio = it.as_ref().map(Comparison::ratio);
-        let has_some = |cell: &Vec<f64>| cell.iter().any(|value| *value > 0.0);
-        let mut cells = sides.before.iter().zip(&sides.after);
-        let is_new = cells.any(|(old, new)| {
-            // One violation is enough. Anything else may be chance, unless every trial has it.
-            let always = new.len() >= 3 && new.iter().all(|value| *value > 0.0);
-            !has_some(old) && has_some(new) && (always || figure.counts_violations())
-        });
-        let (figure, is_missing, by_cell) = (figure.title(), sides.is_missing, sides.by_cell());
+        let (by_cell, cell_names) = sides.by_cell();
         Line {
-            figure,
+            figure: figure.title(),
             before,
             after,
             ratio,
@@ -213,9 +212,10 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             alone: it.as_ref().map_or((low, high), |it| it.interval(ALPHA)).into(),
             has_zeros: sides.before.iter().chain(&sides.after).flatten().any(|it| *it == 0.0),
             is_real,
-            is_new,
-            is_missing,
+            is_new: sides.is_new(figure),
+            is_missing: sides.is_missing,
             by_cell,
+            cell_names,
             is_capacity: false,
             shown,
         }
@@ -271,6 +271,7 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         is_new: false,
         is_missing: false,
         by_cell,
+        cell_names: [None, None],
         shown: [before, after].map(|rate| Figure::Rate.show(rate)),
     })
 }
@@ -288,36 +289,6 @@ fn middle(cells: &[Vec<f64>]) -> f64 {
         return mean(&cells.iter().map(of_cell).collect::<Vec<_>>()).exp();
     }
     mean(&cells.iter().map(|cell| mean(cell)).collect::<Vec<_>>())
-}
-
-/// Values of the trials, cell by cell.
-struct Sides {
-    before: Vec<Vec<f64>>,
-    after: Vec<Vec<f64>>,
-    is_missing: bool,
-}
-
-impl Sides {
-    fn by_cell(&self) -> [f64; 2] {
-        // Every cell is one more chance to be wrong.
-        let alpha = CELL_ALPHA / self.before.len() as f64;
-        let cells = self.before.chunks(1).zip(self.after.chunks(1));
-        let cells = cells.filter(|(old, new)| old[0].len().min(new[0].len()) >= 3);
-        extremes(cells.filter_map(|(old, new)| Some(compare(new, old)?.interval(alpha))))
-    }
-}
-
-fn sides(pairs: &[(&Group<'_>, &Group<'_>)], figure: &Figure) -> Option<Sides> {
-    let values = |group: &Group<'_>| -> Vec<f64> {
-        let trials = if figure.counts_violations() { &group.all } else { &group.trials };
-        trials.iter().filter_map(|trial| figure.of(trial)).collect()
-    };
-    let both = pairs.iter().map(|(old, new)| (values(old), values(new)));
-    let is_missing = both.clone().any(|(old, new)| !old.is_empty() && new.is_empty())
-        || pairs.iter().flat_map(|(_, new)| &new.trials).any(|it| figure.lacks_deaths(it));
-    let (before, after): (Vec<_>, Vec<_>) =
-        both.filter(|(old, new)| !old.is_empty() && !new.is_empty()).unzip();
-    (!before.is_empty()).then_some(Sides { before, after, is_missing })
 }
 
 fn is_same(a: &Cell, b: &Cell) -> bool {
@@ -436,6 +407,7 @@ impl Difference {
             Column::headed("interval", Align::Left),
             Column::headed("", Align::Left),
         ]);
+        let mut cells = Vec::new();
         for line in &self.lines {
             let ratio = line.ratio.map_or(number::NONE.to_string(), |it| format!("{it:.2}"));
             let interval = match line.ratio {
@@ -447,14 +419,18 @@ impl Difference {
             let apart =
                 [(low, low * APART < line.low.min(1.0)), (high, high > line.high.max(1.0) * APART)];
             let mut verdict = line.verdict();
-            for (ratio, _) in apart.into_iter().filter(|it| it.1) {
-                verdict += &format!("; at least {} in one cell", number::difference(ratio - 1.0));
+            for ((ratio, _), name) in apart.iter().zip(&line.cell_names).filter(|it| it.0.1) {
+                let by = number::difference(ratio - 1.0);
+                verdict += &format!("; at least {by} in one cell");
+                cells.extend(
+                    name.as_ref().map(|name| format!("{} at least {by}: {name}", line.figure)),
+                );
             }
             table.row(vec![line.figure.clone(), before, after, ratio, interval, verdict]);
         }
         let mut text = table.render(width);
         text.push('\n');
-        for note in &self.notes {
+        for note in cells.iter().chain(&self.notes) {
             text.push_str(&wrap(note, 0, 2, width));
         }
         text

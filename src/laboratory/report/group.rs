@@ -193,6 +193,14 @@ pub(super) fn labelled(label: &str, value: &str) -> String {
     if is_bare { format!("{name} {value}") } else { value.to_string() }
 }
 
+/// The workload of a cell, with all that may change which keys it asks for.
+pub(super) fn keys_name(cell: &Cell) -> String {
+    let labels = cell.labels.iter().filter(|(name, _)| {
+        name.contains("distribution") || ["records", "workload.record_count"].contains(&&name[..])
+    });
+    labels.fold(cell.workload.clone(), |all, (name, it)| format!("{all}, {}", labelled(name, it)))
+}
+
 /// The offered load: `2,000/s offered` or `closed, 64 outstanding`.
 pub(super) fn load_name(mode: Mode) -> String {
     match mode {

@@ -168,13 +168,13 @@ impl Summary {
     }
 
     fn skew(&self) -> Vec<(String, String)> {
-        let mut by_workload: BTreeMap<&str, [f64; 4]> = BTreeMap::new();
+        let mut by_workload: BTreeMap<String, [f64; 4]> = BTreeMap::new();
         for trial in &self.run.trials {
             if let Some(skew) = trial.realised_skew {
-                by_workload.entry(&trial.cell.workload).or_insert(skew);
+                by_workload.entry(group::keys_name(&trial.cell)).or_insert(skew);
             }
         }
-        let line = |(workload, skew): (&str, [f64; 4])| {
+        let line = |(workload, skew): (String, [f64; 4])| {
             let [top, one, ten, twenty] = skew.map(|share| format!("{:.1} %", share * 100.0));
             let text = format!(
                 "{workload}: top key {top} of requests, top 1 % of keys {one}, 10 % {ten}, \

@@ -12,7 +12,6 @@ use super::statistics::{Comparison, compare, holm};
 use super::wanted::{Goal, Limit, Order};
 use super::words;
 use crate::report::group::{deciding, distinct, is_disturbed};
-use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -328,7 +327,7 @@ fn judge(
         failures: worst_of_each(failures),
         missed,
         trials: trials.count(),
-        values: cells.iter().filter_map(|values| number::median(values)).collect(),
+        values: cells.iter().filter_map(|values| goal.figure.middle(values)).collect(),
         ratio: None,
     };
     let all_cells = counted.iter().map(|load| all_values(table, goal, &choice.at[*load])).collect();

@@ -13,6 +13,7 @@ impl Answer {
     /// None: the experiment expects nothing, or the answer says already what did not hold.
     pub fn expected_sentence(&self, info: &RunInfo, trials: &[Trial]) -> Option<String> {
         let is_kept = info.expect.is_some() && self.unmet.is_empty();
+        let outage = super::notes::outage_in_a_closed_loop(self, trials);
         let trials = trials.iter().filter(|trial| !info.searched || info.is_met_by(trial));
         let trials: Vec<_> = trials.collect();
         let (limits, all) = (limits(info), trials.len());
@@ -31,6 +32,7 @@ impl Answer {
             0 if is_linearizable && trials.iter().any(|trial| !trial.overlaps()) => {
                 "so it was, but by luck: R + W ≤ N cannot keep a key linearizable".to_string()
             }
+            0 if let Some(what) = outage => format!("so it was, but {what}"),
             0 => "so it was, for every choice".to_string(),
             some => {
                 format!("so it was in the median of each choice, but not in {some} of {all} trials")

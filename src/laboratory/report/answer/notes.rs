@@ -1,11 +1,11 @@
 //! What a reader must know of a run before he trusts its answer.
 
-use super::choices::Table;
+use super::choices::{Choice, Table};
 use super::wanted::Condition;
 use super::{Answer, Outcome, words};
 use crate::report::capacity::is_kept;
 use crate::report::group::{distinct, is_disturbed};
-use crate::report::trial::{RunInfo, Trial};
+use crate::report::trial::{Mode, RunInfo, Trial};
 
 /// How sure the answer is, with all that limits it.
 pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> String {
@@ -17,6 +17,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         (is_best && info.provenance.syncs_differ()).then(durability),
         answer.choices.first().filter(|_| is_best).and_then(|it| targets(&it.name, info, trials)),
         info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
+        outage_in_a_closed_loop(answer, trials).map(|what| format!("Mind that {what}.")),
         without_compactions(trials),
         without_calm_trials(trials),
     ];
@@ -32,6 +33,24 @@ fn targets(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
     let holds = |trial: &Trial| limits.iter().all(|limit| limit.holds(trial));
     let misses = choice.at.iter().any(|trials| !trials.is_empty() && !is_kept(trials, holds));
     (misses && !is_asked).then(|| format!("{best} missed a target, and `where` lacks `targets`."))
+}
+
+/// Clients that wait send nothing, so an outage hardly shows in shares and percentiles.
+pub(super) fn outage_in_a_closed_loop(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let is_out = |name| answer.choices.iter().any(|it| it.name == name && !it.failures.is_empty());
+    let longest = |choice: Choice<'_>| {
+        let closed = choice.at.iter().flatten();
+        let closed = closed.filter(|trial| matches!(trial.cell.mode, Mode::Closed { .. }));
+        let impacts = closed.flat_map(|trial| &trial.faults).filter_map(|it| it.impact.as_ref());
+        (impacts.map(|impact| impact.longest_outage_s).fold(0.0, f64::max), choice.name)
+    };
+    let all = Table::of(trials, true).choices.into_iter().map(longest);
+    let hidden = all.filter(|(s, name)| *s >= 0.5 && !is_out(name.clone()));
+    let (longest_s, name) = hidden.max_by(|a, b| a.0.total_cmp(&b.0))?;
+    Some(format!(
+        "{name} had an outage of {longest_s:.1} s, which hardly shows in the failures and \
+         percentiles of a closed loop; an open loop would count it"
+    ))
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {

@@ -133,10 +133,11 @@ fn limits(columns: &Columns<'_>, kind: &str, percentile: f64) -> Vec<f64> {
 }
 
 fn title(columns: &Columns<'_>, text: &str, workload: &str) -> String {
-    match columns.workloads.len() {
+    let title = match columns.workloads.len() {
         1 => text.to_string(),
         _ => format!("{text}: {workload}"),
-    }
+    };
+    title + columns.world(workload)
 }
 
 fn by_rate(columns: &Columns<'_>, workload: &str) -> Option<Chart> {

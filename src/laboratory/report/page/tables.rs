@@ -4,10 +4,11 @@ use crate::report::answer::{Answer, Failure, Figure, Judged, Outcome, Table};
 use crate::report::group::{self, Group, Names, deciding, distinct};
 use crate::report::reader::Run;
 use crate::report::stores::{self, Promises};
-use crate::report::trial::{Mode, SIMULATION, Trial};
+use crate::report::trial::{BACKEND_LABEL, Mode, SIMULATION, Trial};
 use crate::report::{fault_table, measured, number};
 use serde::Serialize;
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 
 /// Charts have room for so many choices.
 const SHOWN: usize = 8;
@@ -18,6 +19,8 @@ pub struct Columns<'a> {
     pub shown: Vec<Column<'a>>,
     pub workloads: Vec<&'a str>,
     has_best: bool,
+    /// By workload: which of several networks or sizes is shown.
+    worlds: BTreeMap<&'a str, String>,
 }
 
 pub struct Column<'a> {
@@ -35,9 +38,10 @@ impl<'a> Columns<'a> {
     pub fn of(run: &'a Run, answer: &Answer) -> Columns<'a> {
         let table = Table::of(&run.trials, true);
         let place = |name: &str| answer.choices.iter().position(|judged| judged.name == name);
-        let column = |choice: crate::report::answer::Choice<'a>| Column {
-            name: choice.name,
-            trials: choice.at.into_iter().flatten().collect(),
+        let (is_shown, worlds) = worlds(&table);
+        let column = |choice: crate::report::answer::Choice<'a>| {
+            let at = choice.at.into_iter().zip(&is_shown).filter(|(_, is_shown)| **is_shown);
+            Column { name: choice.name, trials: at.flat_map(|(trials, _)| trials).collect() }
         };
         let mut shown: Vec<Column<'a>> = table.choices.into_iter().map(column).collect();
         shown.sort_by_key(|column| place(&column.name));
@@ -46,7 +50,7 @@ impl<'a> Columns<'a> {
         let loaded = trials.filter(|trial| trial.cell.mode != Mode::Idle);
         let mut workloads = distinct(loaded.map(|trial| trial.cell.workload.as_str()));
         workloads.sort_unstable();
-        Columns { run, shown, workloads, has_best: answer.outcome == Outcome::Best }
+        Columns { run, shown, workloads, worlds, has_best: answer.outcome == Outcome::Best }
     }
 
     pub fn trials(&self, workload: &str) -> Vec<&'a Trial> {
@@ -61,6 +65,11 @@ impl<'a> Columns<'a> {
     pub fn reference(&self, column: &Column<'_>) -> Option<&Column<'a>> {
         let best = self.shown.first().filter(|_| self.has_best)?;
         (best.name != column.name).then_some(best)
+    }
+
+    /// After a comma. Empty if there is only one.
+    pub fn world(&self, workload: &str) -> &str {
+        self.worlds.get(workload).map_or("", String::as_str)
     }
 
     pub fn legend(&self) -> String {
@@ -97,6 +106,25 @@ impl<'a> Columns<'a> {
         };
         Some((most, load))
     }
+}
+
+/// Trials of different networks or sizes have no common median, so one of them is shown for each
+/// workload. Returns which loads that are, and their names.
+fn worlds<'a>(table: &Table<'a>) -> (Vec<bool>, BTreeMap<&'a str, String>) {
+    let (mut shown, mut names) = (Vec::new(), BTreeMap::new());
+    for workload in distinct(table.loads.iter().map(|load| load.workload)) {
+        let loads = table.loads.iter().filter(|load| load.workload == workload);
+        let all = distinct(loads.map(|load| load.without_rate().1));
+        let is_real = |it: &&&BTreeMap<_, _>| it.get(BACKEND_LABEL) != Some(&SIMULATION);
+        let Some(world) = all.iter().rfind(is_real).or(all.last()) else { continue };
+        shown.push((workload, *world));
+        if all.len() > 1 {
+            let varying = world.iter().filter(|it| all.iter().any(|of| of.get(it.0) != Some(it.1)));
+            let labels: String = varying.map(|(name, value)| format!(", {name} {value}")).collect();
+            names.insert(workload, format!("{labels} (1 of {}; the tables have all)", all.len()));
+        }
+    }
+    (table.loads.iter().map(|load| shown.contains(&load.without_rate())).collect(), names)
 }
 
 #[derive(Serialize)]
@@ -165,9 +193,12 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
         (1, Some((_, load))) => load.clone(),
         (_, Some((_, load))) => format!("{workload} {load}"),
     };
+    let load = load + columns.world(workload);
     let kinds = kinds.iter().map(|kind| kind.replace('_', " ")).collect();
+    let is_range = answer.choices.iter().any(|judged| judged.values.len() > 1);
+    let figure = asked.map(|it| it.title() + if is_range { ", all loads" } else { "" });
     let has_cpu = rows.iter().any(|row| !row.cpu.is_empty());
-    Decision { load, figure: asked.map(|it| it.title()), kinds, has_cpu, rows }
+    Decision { load, figure, kinds, has_cpu, rows }
 }
 
 fn range(figure: &Figure, values: &[f64]) -> String {
@@ -240,11 +271,13 @@ pub fn fairness(run: &Run) -> Vec<Fact> {
     let times = if repeats == 1 { "once".into() } else { format!("{repeats} repeats in turn") };
     let text = format!("{} s a trial, {times}", number::count(length_s));
     facts.push(fact("Length", text, mind));
-    if let Some(skew) = run.trials.iter().find_map(|trial| trial.realised_skew) {
+    for name in distinct(run.trials.iter().map(|trial| group::keys_name(&trial.cell))) {
+        let mut trials = run.trials.iter().filter(|trial| group::keys_name(&trial.cell) == name);
+        let Some(skew) = trials.find_map(|trial| trial.realised_skew) else { continue };
         let [top, one, _, twenty] = skew.map(|share| format!("{:.1} %", share * 100.0));
         let text =
             format!("{top} for the top key, {one} for the top 1 % of keys, {twenty} for 20 %");
-        facts.push(fact("Requests by key", text, ""));
+        facts.push(fact("Requests by key", text, name));
     }
     let others = run.trials.iter().filter_map(|trial| Some(trial.machine.as_ref()?.others * 100.0));
     let others: Vec<f64> = others.collect();

@@ -1,0 +1,64 @@
+//! The values of one figure in two runs, cell by cell.
+
+use super::{CELL_ALPHA, extremes};
+use crate::report::answer::{Figure, compare};
+use crate::report::group::{Group, Names};
+
+#[derive(Default)]
+pub(super) struct Sides {
+    pub before: Vec<Vec<f64>>,
+    pub after: Vec<Vec<f64>>,
+    names: Vec<String>,
+    pub is_missing: bool,
+}
+
+impl Sides {
+    /// Whether some cell had none at all before, and has some now.
+    pub fn is_new(&self, figure: &Figure) -> bool {
+        let has_some = |cell: &Vec<f64>| cell.iter().any(|value| *value > 0.0);
+        let mut cells = self.before.iter().zip(&self.after);
+        cells.any(|(old, new)| {
+            // One violation is enough. Anything else may be chance, unless every trial has it.
+            let always = new.len() >= 3 && new.iter().all(|value| *value > 0.0);
+            !has_some(old) && has_some(new) && (always || figure.counts_violations())
+        })
+    }
+
+    /// The lowest and the highest ratio that is sure for one cell, and the names of these cells.
+    pub fn by_cell(&self) -> ([f64; 2], [Option<String>; 2]) {
+        // Every cell is one more chance to be wrong.
+        let alpha = CELL_ALPHA / self.before.len() as f64;
+        let cells = self.before.chunks(1).zip(self.after.chunks(1)).zip(&self.names);
+        let cells = cells.filter(|((old, new), _)| old[0].len().min(new[0].len()) >= 3);
+        let intervals: Vec<_> = cells
+            .filter_map(|((old, new), name)| Some((compare(new, old)?.interval(alpha), name)))
+            .collect();
+        let [low, high] = extremes(intervals.iter().map(|(interval, _)| *interval));
+        let lowest = intervals.iter().find(|(interval, _)| interval.1 == low);
+        let highest = intervals.iter().find(|(interval, _)| interval.0 == high);
+        ([low, high], [lowest, highest].map(|found| found.map(|(_, name)| name.to_string())))
+    }
+}
+
+pub(super) fn sides(
+    pairs: &[(&Group<'_>, &Group<'_>)],
+    names: &Names,
+    figure: &Figure,
+) -> Option<Sides> {
+    let values = |group: &Group<'_>| -> Vec<f64> {
+        let trials = if figure.counts_violations() { &group.all } else { &group.trials };
+        trials.iter().filter_map(|trial| figure.of(trial)).collect()
+    };
+    let mut sides = Sides::default();
+    for (old, new) in pairs {
+        let (before, after) = (values(old), values(new));
+        sides.is_missing |= !before.is_empty() && after.is_empty()
+            || new.trials.iter().any(|trial| figure.lacks_deaths(trial));
+        if !before.is_empty() && !after.is_empty() {
+            sides.names.push(format!("{}, {}", names.line(new.cell), names.load(new.cell)));
+            sides.before.push(before);
+            sides.after.push(after);
+        }
+    }
+    (!sides.before.is_empty()).then_some(sides)
+}
