@@ -27,7 +27,7 @@ pub enum Invariant {
     NoAbortedReads,
     /// No write takes effect after its deadline, and no write wins over one that began after it had
     /// ended. So after an unknown outcome, a client can try again. This is not checked after a
-    /// clock was wrong.
+    /// clock was wrong, or stood still in a suspended machine.
     Deadlines,
     /// A value is shown until it expires, and no longer. After a wrong clock this is checked for
     /// later writes, and may be off by `max_clock_drift`.
