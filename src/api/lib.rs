@@ -107,7 +107,7 @@ pub enum Message {
     /// Asks one replica of the key to create a version for this change, to store the record, and to
     /// send it back. If the replica does not answer, the coordinator may ask another one with
     /// another `attempt`.
-    Apply { request: KeyRequest, change: Change, context: Option<Bytes>, attempt: Attempt },
+    Apply { request: KeyRequest, change: Box<Change>, context: Option<Bytes>, attempt: Attempt },
     /// Answer to Apply: the new record, which is not durable yet. The coordinator sends it to the
     /// other replicas while this one still writes to its disk. `token` is the context token for the
     /// client.

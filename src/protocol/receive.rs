@@ -97,7 +97,7 @@ impl Node {
                 if let Some(bootstrap) = &mut self.bootstrap
                     && bootstrap.answered((from, id), next, is_new)
                 {
-                    let bytes = records.iter().map(|(key, it)| key.len() + it.encoded_len()).sum();
+                    let bytes = records.iter().map(|(key, it)| key.len() + it.bytes().len()).sum();
                     bootstrap.received(now, bytes, &self.settings);
                     self.counters.streamed_bytes += bytes as u64;
                     self.restoring += records.len();

@@ -62,12 +62,13 @@ pub(super) fn all_copies() -> (Bytes, Bytes) {
 /// The client's key that belongs to a storage key. Returns the storage key itself if it is not that
 /// of a record or a copy.
 pub fn client_key(storage_key: &Bytes) -> Bytes {
+    storage_key.slice(prefix_bytes(storage_key)..)
+}
+
+/// Where the client's key begins.
+pub(super) fn prefix_bytes(storage_key: &[u8]) -> usize {
     let is_record = storage_key.first() == Some(&RECORDS) || is_copy(storage_key);
-    if is_record && storage_key.len() > PREFIX_BYTES {
-        storage_key.slice(PREFIX_BYTES..)
-    } else {
-        storage_key.clone()
-    }
+    if is_record && storage_key.len() > PREFIX_BYTES { PREFIX_BYTES } else { 0 }
 }
 
 /// Two storage keys: one before all records, and one after them.

@@ -186,7 +186,7 @@ impl Codec for String {
 /// A record travels in the encoding in which it is stored.
 impl Codec for Record {
     fn put(&self, out: &mut Vec<u8>) {
-        put_with_length(out, |out| self.encode_into(out));
+        put_bytes(self.bytes(), out);
     }
     fn take(input: &mut Input) -> Result<Self, Malformed> {
         Record::decode(Bytes::take(input)?).map_err(|error| input.malformed(error))
@@ -229,6 +229,15 @@ impl<T: Codec> Codec for Option<T> {
     }
     fn take(input: &mut Input) -> Result<Self, Malformed> {
         if bool::take(input)? { T::take(input).map(Some) } else { Ok(None) }
+    }
+}
+
+impl<T: Codec> Codec for Box<T> {
+    fn put(&self, out: &mut Vec<u8>) {
+        T::put(self, out);
+    }
+    fn take(input: &mut Input) -> Result<Self, Malformed> {
+        T::take(input).map(Box::new)
     }
 }
 

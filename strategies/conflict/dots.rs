@@ -17,8 +17,8 @@
 //! A context may begin with a **horizon**: a range of the actor 0. It stands for the writes of all
 //! actors up to its counter, so their own ranges below it are left out.
 
-use super::{Attempt, Version};
-use bytes::{BufMut, BytesMut};
+use super::Attempt;
+use bytes::BufMut;
 use std::cmp::Ordering;
 
 /// An actor and its counter, both big-endian, so that comparing bytes compares dots.
@@ -45,15 +45,15 @@ pub(super) fn ranges_up_to(context: &[u8], counter: u64) -> usize {
 }
 
 /// The version of a write: its dot, and a second dot for the attempt that it belongs to.
-pub(super) fn version(actor: u64, counter: u64, attempt: Attempt) -> Version {
-    let mut dots = BytesMut::with_capacity(32);
+pub(super) fn version(actor: u64, counter: u64, attempt: Attempt) -> Vec<u8> {
+    let mut dots = Vec::with_capacity(32);
     dots.put_u64(actor);
     dots.put_u64(counter);
     if attempt != Attempt::default() {
         dots.put_u64(actor_of(attempt));
         dots.put_u64(attempt.time);
     }
-    Version(dots.freeze())
+    dots
 }
 
 /// The actor id in the dots of attempts. It differs from the one in the dots of writes.
@@ -78,8 +78,8 @@ fn halves(dot: &Dot) -> (u64, u64) {
 }
 
 /// The actor and the counter of a write. None: the version belongs to another strategy.
-pub(super) fn first_dot(version: &Version) -> Option<(u64, u64)> {
-    version.0.first_chunk().map(halves)
+pub(super) fn first_dot(version: &[u8]) -> Option<(u64, u64)> {
+    version.first_chunk().map(halves)
 }
 
 /// The range of counters above `after`, up to `last`.
@@ -131,8 +131,8 @@ pub(super) fn last_of(context: &[u8], actor: u64) -> u64 {
 
 /// Whether the context contains the dot of the write, or that of its attempt. Returns true for
 /// versions of other strategies.
-pub(super) fn covers(context: &[u8], version: &Version) -> bool {
-    let (dots, rest) = version.0.as_chunks();
+pub(super) fn covers(context: &[u8], version: &[u8]) -> bool {
+    let (dots, rest) = version.as_chunks();
     dots.is_empty()
         || !rest.is_empty()
         || halves(&dots[0]).1 <= horizon(context)
@@ -181,7 +181,7 @@ pub(super) fn join(left: &[u8], right: &[u8]) -> Vec<u8> {
 }
 
 /// Removes some writes from a context. `versions` must be in ascending order.
-pub(super) fn without<'a>(context: &[u8], versions: impl Iterator<Item = &'a Version>) -> Vec<u8> {
+pub(super) fn without<'a>(context: &[u8], versions: impl Iterator<Item = &'a [u8]>) -> Vec<u8> {
     let mut left = Vec::with_capacity(context.len());
     let mut dots = versions.filter_map(first_dot).peekable();
     for (actor, mut after, last) in ranges(context).iter().map(parts) {
@@ -209,7 +209,7 @@ mod tests {
     use proptest::collection::{btree_set, vec};
     use proptest::prelude::*;
 
-    fn version(actor: u64, counter: u64) -> Version {
+    fn version(actor: u64, counter: u64) -> Vec<u8> {
         super::version(actor, counter, Attempt::default())
     }
 
@@ -245,7 +245,7 @@ mod tests {
             context in any_context(), out in btree_set((1..4u64, 1..15u64), 0..6),
         ) {
             let versions = out.iter().map(|dot| version(dot.0, dot.1)).collect::<Vec<_>>();
-            let left = without(&context, versions.iter());
+            let left = without(&context, versions.iter().map(Vec::as_slice));
             prop_assert!(is_context(&left));
             for dot in (1..4).flat_map(|actor| (1..15).map(move |at| (actor, at))) {
                 let covered = covers_dot(&context, dot) && !out.contains(&dot);

@@ -181,12 +181,12 @@ proptest! {
             for triple in picks.chunks(3) {
                 let [a, b, c] = [0, 1, 2].map(|at| triple[at].get(&world.reached));
                 let ab = merge(a, b);
-                prop_assert_eq!(ab.encode(), merge(b, a).encode(), "{} commutes", name);
-                prop_assert_eq!(merge(a, a).encode(), a.encode(), "{} is idempotent", name);
-                prop_assert_eq!(merge(&ab, a).encode(), ab.encode(), "{} absorbs", name);
+                prop_assert_eq!(&ab, &merge(b, a), "{} commutes", name);
+                prop_assert_eq!(merge(a, a), a.clone(), "{} is idempotent", name);
+                prop_assert_eq!(merge(&ab, a), ab.clone(), "{} absorbs", name);
                 let (left, right) = (merge(&ab, c), merge(a, &merge(b, c)));
-                prop_assert_eq!(left.encode(), right.encode(), "{} associates", name);
-                prop_assert_eq!(Record::decode(ab.encode()).unwrap(), ab, "{} encodes", name);
+                prop_assert_eq!(left, right.clone(), "{} associates", name);
+                prop_assert_eq!(Record::decode(ab.bytes().clone()), Ok(ab), "{} encodes", name);
             }
         }
     }

@@ -19,12 +19,9 @@
 //! * Clocks may show any time, but they must run equally fast, to one part in a thousand. Real ones
 //!   do. If one does not, a write through its node may lose to one that ended just before.
 
-use super::{
-    Answer, Change, Content, Issued, Payload, Record, Refusal, Resolver, Shown, Sibling, Stamp,
-    Version,
-};
+use super::{Answer, Change, Issued, Payload, Record, Refusal, Resolver, Sibling, Stamp};
 use crate::Entry;
-use bytes::{BufMut, Bytes, BytesMut};
+use bytes::Bytes;
 use quorate_schema::of;
 use std::cmp::Ordering;
 
@@ -49,9 +46,9 @@ impl Resolver for LastWriteWins {
         context: Option<&[u8]>,
         stamp: Stamp,
     ) -> Result<Issued, Refusal> {
-        let content = match change {
-            Change::Put(payload) => Content::Live(payload.clone()),
-            Change::Delete => Content::Tombstone,
+        let payload = match change {
+            Change::Put(payload) => Some(payload.borrowed()),
+            Change::Delete => None,
             Change::Increment(_) => return Err(self.no_counter()),
         };
         let seen = match context {
@@ -61,34 +58,30 @@ impl Resolver for LastWriteWins {
                 Some(time_of(token).ok_or(bad_context)?)
             }
         };
-        let held = local.and_then(|record| time_of(&record.siblings.first()?.version.0));
+        let held = local.and_then(|record| time_of(record.first()?.version));
         let floor = held.max(seen).map_or(0, |time| time.saturating_add(1));
-        let version = version(stamp.time.max(floor), stamp);
-        let token = version.0.clone();
-        let siblings = vec![Sibling { version, content }];
-        Ok(Issued { record: Record { context: Bytes::new(), siblings }, token })
+        let token = version(stamp.time.max(floor), stamp);
+        Ok(Issued { record: Record::new(&[], &[Sibling { version: &token, payload }]), token })
     }
 
     fn merge(&self, left: &Record, right: &Record) -> Record {
-        let siblings = left.siblings.iter().chain(&right.siblings);
-        let winner = siblings.max_by(|a, b| order(a, b));
-        Record { context: Bytes::new(), siblings: winner.cloned().into_iter().collect() }
+        let Some(winner) = left.siblings().chain(right.siblings()).max_by(order) else {
+            return Record::default();
+        };
+        // Records of other strategies have more in them.
+        let same = [right, left].into_iter().find(|record| record.is_only(winner));
+        same.cloned().unwrap_or_else(|| Record::new(&[], &[winner]))
     }
 
     fn answer(&self, record: &Record, now_ms: u64) -> Answer {
-        let Some(sibling) = record.siblings.first() else {
-            return Answer::default();
-        };
-        let payload = sibling.content.live_at(now_ms).cloned();
-        let version = sibling.version.clone();
-        let context = version.0.clone();
-        let values = payload.map(|payload| Shown { payload, version }).into_iter().collect();
-        Answer { values, context }
+        let Some(sibling) = record.first() else { return Answer::default() };
+        let values = record.show(sibling, now_ms).map_or_else(Vec::new, |shown| vec![shown]);
+        Answer { values, context: record.share(sibling.version) }
     }
 
-    fn origin(&self, version: &Version) -> Option<Stamp> {
-        let time = time_of(&version.0)?;
-        let actor = version.0.get(8..)?.first_chunk::<8>()?;
+    fn origin(&self, version: &[u8]) -> Option<Stamp> {
+        let time = time_of(version)?;
+        let actor = version.get(8..)?.first_chunk::<8>()?;
         Some(Stamp::new(u64::from_be_bytes(*actor), time))
     }
 
@@ -105,8 +98,8 @@ impl Resolver for LastWriteWins {
     }
 
     fn newer_version(&self, written: &Record, local: &Record) -> Option<Bytes> {
-        let (written, local) = (written.siblings.first()?, local.siblings.first()?);
-        order(local, written).is_gt().then(|| local.version.0.clone())
+        let (written, local) = (written.first()?, local.first()?);
+        order(&local, &written).is_gt().then(|| Bytes::copy_from_slice(local.version))
     }
 
     fn keeps_concurrent(&self) -> bool {
@@ -127,14 +120,9 @@ impl LastWriteWins {
 /// Encodes timestamp and actor id as big-endian bytes, so that versions can be compared as bytes.
 /// If `time` is higher than the stamp's own time, another write may get the same `time`. So the
 /// stamp's own time is added, which is unique.
-fn version(time: u64, stamp: Stamp) -> Version {
-    let mut bytes = BytesMut::with_capacity(24);
-    bytes.put_u64(time);
-    bytes.put_u64(stamp.actor);
-    if time != stamp.time {
-        bytes.put_u64(stamp.time);
-    }
-    Version(bytes.freeze())
+fn version(time: u64, stamp: Stamp) -> Bytes {
+    let numbers = [time, stamp.actor, stamp.time].map(u64::to_be_bytes);
+    Bytes::copy_from_slice(numbers[..if time == stamp.time { 2 } else { 3 }].as_flattened())
 }
 
 /// The timestamp of a version. Returns None if the bytes are not a version of this strategy.
@@ -146,22 +134,23 @@ fn time_of(version: &[u8]) -> Option<u64> {
 /// Compares two values of a key. The greater one wins. Versions of other strategies are older than
 /// all versions of this one.
 fn order(left: &Sibling, right: &Sibling) -> Ordering {
-    let time = |sibling: &Sibling| time_of(&sibling.version.0);
-    time(left).cmp(&time(right)).then_with(|| match (&left.content, &right.content) {
-        (Content::Tombstone, Content::Tombstone) => left.version.cmp(&right.version),
-        (Content::Tombstone, Content::Live(_)) => Ordering::Greater,
-        (Content::Live(_), Content::Tombstone) => Ordering::Less,
-        (Content::Live(a), Content::Live(b)) => expiry(a)
-            .cmp(&expiry(b))
-            .then_with(|| left.version.cmp(&right.version))
-            .then_with(|| a.value.cmp(&b.value))
-            .then_with(|| a.content_type.cmp(&b.content_type))
-            .then_with(|| a.flags.cmp(&b.flags)),
+    let time = |sibling: &Sibling| time_of(sibling.version);
+    time(left).cmp(&time(right)).then_with(|| match (&left.payload, &right.payload) {
+        (None, None) => left.version.cmp(right.version),
+        (None, Some(_)) => Ordering::Greater,
+        (Some(_), None) => Ordering::Less,
+        (Some(a), Some(b)) => (expiry(a), left.version, a.value, a.content_type, a.flags).cmp(&(
+            expiry(b),
+            right.version,
+            b.value,
+            b.content_type,
+            b.flags,
+        )),
     })
 }
 
 /// Orders values by expiry. Values that never expire come last.
-fn expiry(payload: &Payload) -> (bool, Option<u64>) {
+fn expiry(payload: &Payload<&[u8]>) -> (bool, Option<u64>) {
     (payload.expires_at_ms.is_none(), payload.expires_at_ms)
 }
 
@@ -211,7 +200,20 @@ mod tests {
             LWW.apply(None, &put(value), Some(&token), stamp(2, time)).unwrap()
         });
         assert_ne!(writes[0].token, writes[1].token);
-        assert_eq!(LWW.origin(&Version(writes[0].token.clone())), Some(stamp(2, 1_001)));
+        assert_eq!(LWW.origin(&writes[0].token), Some(stamp(2, 1_001)));
+    }
+
+    #[test]
+    fn a_merge_keeps_one_version_and_no_context() {
+        let [old, new] = [5, 6].map(|time| LWW.apply(None, &put("x"), None, stamp(1, time)));
+        let (old, new) = (old.unwrap().record, new.unwrap().record);
+        let both = Record::new(&[], &[old.first().unwrap(), new.first().unwrap()]);
+        for other in [&both, &new.with_context(b"seen"), &new] {
+            assert_eq!(
+                [LWW.merge(&old, other), LWW.merge(other, &old)],
+                [new.clone(), new.clone()]
+            );
+        }
     }
 
     #[test]

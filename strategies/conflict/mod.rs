@@ -35,7 +35,7 @@ mod lww;
 mod record;
 mod vector_clock;
 
-pub use record::{Content, Malformed, Payload, Record, Sibling, Version};
+pub use record::{Malformed, Payload, Record, Sibling, Version};
 
 use crate::{Entry, Family};
 use bytes::Bytes;
@@ -179,7 +179,7 @@ pub trait Resolver: Send + Sync {
 
     /// The stamp with which a version was created, for tools that show records. Returns None if the
     /// version has no stamp, or belongs to another strategy.
-    fn origin(&self, _version: &Version) -> Option<Stamp> {
+    fn origin(&self, _version: &[u8]) -> Option<Stamp> {
         None
     }
 

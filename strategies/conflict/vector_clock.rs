@@ -64,10 +64,7 @@ use super::dots::{
     ALL_ACTORS, attempt_range, covers, covers_attempt, first_dot, highest, horizon, is_context,
     join, last_of, range, ranges_up_to, version, without,
 };
-use super::{
-    Answer, Attempt, Change, Content, Issued, Record, Refusal, Resolver, Shown, Sibling, Stamp,
-    Version,
-};
+use super::{Answer, Attempt, Change, Issued, Record, Refusal, Resolver, Shown, Sibling, Stamp};
 use crate::{Entry, read};
 use bytes::Bytes;
 use quorate_schema::of;
@@ -115,33 +112,29 @@ impl Resolver for VectorClock {
         context: Option<&[u8]>,
         stamp: Stamp,
     ) -> Result<Issued, Refusal> {
-        let content = match change {
-            Change::Put(payload) => Content::Live(payload.clone()),
-            Change::Delete => Content::Tombstone,
+        let payload = match change {
+            Change::Put(payload) => Some(payload.borrowed()),
+            Change::Delete => None,
             Change::Increment(_) => return Err(no_counter()),
         };
         let given = context.unwrap_or_default();
         if !is_context(given) {
             return Err(Refusal::BadContext { strategy: NAME });
         }
-        let held = local.map_or(&[][..], |record| &record.context);
+        let held = local.map_or(&[][..], Record::context);
         if covers_attempt(held, stamp.attempt) {
             return Err(Refusal::AttemptedAgain);
         }
-        let deletes = content == Content::Tombstone;
+        let deletes = payload.is_none();
         let shown = if deletes && context.is_none() { held } else { given };
-        let replaced = |sibling: &&Sibling| {
-            covers(shown, &sibling.version) || (deletes && sibling.content == Content::Tombstone)
-        };
-        let old = local.map_or(&[][..], |record| &record.siblings);
-        let mut siblings = Vec::with_capacity(old.len() + 1);
-        siblings.extend(old.iter().filter(|sibling| !replaced(sibling)).cloned());
+        let replaced =
+            |it: &Sibling| covers(shown, it.version) || (deletes && it.payload.is_none());
+        let old = local.into_iter().flat_map(Record::siblings);
+        let mut siblings: Vec<Sibling> = old.filter(|sibling| !replaced(sibling)).collect();
         // No reader is shown what has expired, so nobody would reconcile it. But it stays, since
         // this clock may be wrong.
         let now_ms = (stamp.time >> super::LOGICAL_BITS) / 1_000;
-        let counts = |it: &&Sibling| {
-            it.content == Content::Tombstone || it.content.live_at(now_ms).is_some()
-        };
+        let counts = |it: &&Sibling| it.payload.is_none() || it.live_at(now_ms).is_some();
         let (found, limit) = (siblings.iter().filter(counts).count(), self.max_siblings);
         if found >= limit {
             return Err(Refusal::TooManySiblings { found, limit });
@@ -159,55 +152,44 @@ impl Resolver for VectorClock {
         // Each sibling leaves a range, and expired ones have no limit.
         let token = match siblings.len() > limit {
             true => join(given, &range(stamp.actor, before, counter)),
-            false => without(&context, siblings.iter().map(|sibling| &sibling.version)),
+            false => without(&context, siblings.iter().map(|sibling| sibling.version)),
         };
-        let version = version(stamp.actor, counter, stamp.attempt);
+        let version = &version(stamp.actor, counter, stamp.attempt)[..];
         let place = siblings.partition_point(|sibling| sibling.version < version);
-        siblings.insert(place, Sibling { version, content });
-        Ok(Issued { record: Record { context: context.into(), siblings }, token: token.into() })
+        siblings.insert(place, Sibling { version, payload });
+        Ok(Issued { record: Record::new(&context, &siblings), token: token.into() })
     }
 
     fn merge(&self, left: &Record, right: &Record) -> Record {
         if left == right {
             return left.clone();
         }
-        let mut siblings = Vec::with_capacity(left.siblings.len() + right.siblings.len());
-        let mut rights = right.siblings.iter();
-        let mut next_right = rights.next();
-        for sibling in &left.siblings {
-            while let Some(other) = next_right.filter(|other| other.version < sibling.version) {
-                keep_unless_covered(&mut siblings, other, &left.context);
-                next_right = rights.next();
+        let (of_left, of_right) = (left.context(), right.context());
+        let (mut siblings, mut rights) = (Vec::new(), right.siblings().peekable());
+        for sibling in left.siblings() {
+            while let Some(other) = rights.next_if(|other| other.version < sibling.version) {
+                siblings.extend((!covers(of_left, other.version)).then_some(other));
             }
-            if next_right.is_some_and(|other| other.version == sibling.version) {
-                siblings.push(sibling.clone());
-                next_right = rights.next();
-            } else {
-                keep_unless_covered(&mut siblings, sibling, &right.context);
+            let is_in_both = rights.next_if(|other| other.version == sibling.version).is_some();
+            if is_in_both || !covers(of_right, sibling.version) {
+                siblings.push(sibling);
             }
         }
-        for other in next_right.into_iter().chain(rights) {
-            keep_unless_covered(&mut siblings, other, &left.context);
-        }
-        Record { context: join(&left.context, &right.context).into(), siblings }
+        siblings.extend(rights.filter(|other| !covers(of_left, other.version)));
+        Record::new(&join(of_left, of_right), &siblings)
     }
 
     fn answer(&self, record: &Record, now_ms: u64) -> Answer {
         let mut values = Vec::<Shown>::new();
-        for sibling in record.siblings.iter().rev() {
-            let Some(payload) = sibling.content.live_at(now_ms) else {
-                continue;
-            };
-            if values.iter().all(|shown| shown.payload != *payload) {
-                let (payload, version) = (payload.clone(), sibling.version.clone());
-                values.push(Shown { payload, version });
-            }
+        for shown in record.siblings().filter_map(|sibling| record.show(sibling, now_ms)) {
+            // Of equal values the last one is shown.
+            values.retain(|earlier| earlier.payload != shown.payload);
+            values.push(shown);
         }
-        values.reverse();
-        Answer { values, context: record.context.clone() }
+        Answer { values, context: record.share(record.context()) }
     }
 
-    fn origin(&self, version: &Version) -> Option<Stamp> {
+    fn origin(&self, version: &[u8]) -> Option<Stamp> {
         let (actor, time) = first_dot(version)?;
         Some(Stamp::new(actor, time))
     }
@@ -225,15 +207,15 @@ impl Resolver for VectorClock {
     }
 
     fn wants_pruning(&self, record: &Record) -> bool {
-        ranges_up_to(&record.context, below_siblings(record)) > self.prune_above
+        let more_up_to = |counter| ranges_up_to(record.context(), counter) > self.prune_above;
+        more_up_to(u64::MAX) && more_up_to(below_siblings(record))
     }
 
     fn pruned(&self, record: &Record, up_to: u64) -> Record {
-        let context = match up_to.min(below_siblings(record)) {
-            0 => record.context.clone(),
-            horizon => join(&record.context, &range(ALL_ACTORS, 0, horizon)).into(),
-        };
-        Record { context, siblings: record.siblings.clone() }
+        match up_to.min(below_siblings(record)) {
+            0 => record.clone(),
+            horizon => record.with_context(&join(record.context(), &range(ALL_ACTORS, 0, horizon))),
+        }
     }
 
     fn keeps_concurrent(&self) -> bool {
@@ -243,19 +225,13 @@ impl Resolver for VectorClock {
 
 /// The highest counter below those of all siblings.
 fn below_siblings(record: &Record) -> u64 {
-    let dots = record.siblings.iter().filter_map(|sibling| first_dot(&sibling.version));
+    let dots = record.siblings().filter_map(|sibling| first_dot(sibling.version));
     dots.map(|(_, counter)| counter.saturating_sub(1)).min().unwrap_or(0)
 }
 
 fn no_counter() -> Refusal {
     let instead = "put a value, or choose crdt with a counter type";
     Refusal::WrongChange { strategy: NAME, change: "increment", instead }
-}
-
-fn keep_unless_covered(siblings: &mut Vec<Sibling>, sibling: &Sibling, context: &[u8]) {
-    if !covers(context, &sibling.version) {
-        siblings.push(sibling.clone());
-    }
 }
 
 #[cfg(test)]
@@ -296,7 +272,7 @@ mod tests {
         let silent = CLOCK.attempted(attempt(5)).unwrap();
         let second = CLOCK.apply(None, &put("red"), Some(&silent), stamp(2, 6)).unwrap();
         let both = CLOCK.merge(&first.record, &second.record);
-        assert_eq!(both.siblings, second.record.siblings);
+        assert!(both.siblings().eq(second.record.siblings()));
         let gone =
             CLOCK.apply(Some(&second.record), &Change::Delete, Some(&second.token), stamp(2, 7));
         let gone = gone.unwrap().record;
@@ -311,7 +287,7 @@ mod tests {
         for round in 0..100 {
             let token = &mut tokens[round % 2];
             let issued = issue(record.as_ref(), &round.to_string(), token, (1, round as u64 + 1));
-            assert_eq!(issued.record.siblings.len(), 2.min(round + 1));
+            assert_eq!(issued.record.siblings().count(), 2.min(round + 1));
             assert!(issued.token.len() <= 48, "{} bytes", issued.token.len());
             (*token, record) = (issued.token, Some(issued.record));
         }
@@ -326,11 +302,12 @@ mod tests {
             assert!(issued.token.len() <= 24 * 101, "{} bytes", issued.token.len());
             (record, token) = (issued.record, issued.token);
         }
-        let (before, first) = (record.siblings.len(), record.siblings.last().unwrap().clone());
+        let before = record.siblings().count();
+        let first = record.siblings().last().unwrap().version.to_vec();
         for time in (3_000..4_000).step_by(10) {
             Issued { record, token } = issue(Some(&record), "eggs", &token, (1, time));
-            assert_eq!((token.len(), record.siblings.len()), (24, before));
-            assert!(covers(&token, &first.version), "what the writer has replaced");
+            assert_eq!((token.len(), record.siblings().count()), (24, before));
+            assert!(covers(&token, &first), "what the writer has replaced");
         }
         assert_eq!(shown(&record), ["milk", "eggs"]);
     }
@@ -341,7 +318,7 @@ mod tests {
         let eggs = issue(Some(&milk), "eggs", b"", (1, 2));
         let bread = issue(Some(&eggs.record), "bread", &eggs.token, (1, 3));
         assert_eq!(shown(&bread.record), ["milk", "bread"]);
-        let both = eggs.record.context.clone();
+        let both = Bytes::copy_from_slice(eggs.record.context());
         assert_eq!(shown(&write(Some(&eggs.record), "all", &both, (1, 3))), ["all"]);
     }
 
@@ -389,14 +366,14 @@ mod tests {
     fn dynamo_figure_3() {
         let (x, y, z) = (1, 2, 3);
         let d1 = write(None, "D1", b"", (x, 1));
-        let d2 = write(Some(&d1), "D2", &d1.context, (x, 2));
-        let d3 = write(Some(&d2), "D3", &d2.context, (y, 3));
-        let d4 = write(Some(&d2), "D4", &d2.context, (z, 3));
+        let d2 = write(Some(&d1), "D2", d1.context(), (x, 2));
+        let d3 = write(Some(&d2), "D3", d2.context(), (y, 3));
+        let d4 = write(Some(&d2), "D4", d2.context(), (z, 3));
         let both = CLOCK.merge(&d3, &d4);
         assert_eq!(shown(&both), ["D3", "D4"]);
-        let d5 = write(Some(&both), "D5", &both.context, (x, 4));
+        let d5 = write(Some(&both), "D5", both.context(), (x, 4));
         assert_eq!(shown(&d5), ["D5"]);
-        assert_eq!(d5.context, [range(x, 0, 4), range(y, 0, 3), range(z, 0, 3)].concat());
+        assert_eq!(d5.context(), [range(x, 0, 4), range(y, 0, 3), range(z, 0, 3)].concat());
         for old in [&d1, &d2, &d3, &d4, &both] {
             assert_eq!(CLOCK.merge(&d5, old), d5);
         }
@@ -405,7 +382,7 @@ mod tests {
     #[test]
     fn a_replica_that_forgot_the_key_does_not_stamp_an_old_dot() {
         let before = write(None, "before", b"", (1, 1_000));
-        let before = write(Some(&before), "before", &before.context, (1, 1_001));
+        let before = write(Some(&before), "before", before.context(), (1, 1_001));
         let after = write(None, "after", b"", (1, 2_000));
         assert_eq!(shown(&CLOCK.merge(&before, &after)), ["after"]);
     }
@@ -413,27 +390,27 @@ mod tests {
     #[test]
     fn a_delete_removes_what_it_saw_and_a_concurrent_value_stays() {
         let first = write(None, "first", b"", (1, 1));
-        let other = write(Some(&first), "other", &first.context, (2, 2));
+        let other = write(Some(&first), "other", first.context(), (2, 2));
         let stamp = Stamp::new(1, 3);
         let gone = CLOCK.apply(Some(&first), &Change::Delete, None, stamp).unwrap().record;
         assert!(gone.is_deleted());
         let both = CLOCK.merge(&gone, &other);
-        assert_eq!((shown(&both), both.siblings.len()), (vec![Bytes::from("other")], 2));
-        let seen_both = write(Some(&both), "later", &both.context, (1, 4));
-        assert_eq!(seen_both.siblings.len(), 1);
+        assert_eq!((shown(&both), both.siblings().count()), (vec![Bytes::from("other")], 2));
+        let seen_both = write(Some(&both), "later", both.context(), (1, 4));
+        assert_eq!(seen_both.siblings().count(), 1);
     }
 
     #[test]
     fn deletes_with_an_old_context_do_not_pile_up() {
         let first = write(None, "first", b"", (1, 1));
-        let token = first.context.clone();
+        let token = Bytes::copy_from_slice(first.context());
         let mut record = write(Some(&first), "second", b"", (1, 2));
         for time in 3..10 {
             let stamp = Stamp::new(1, time);
             let gone = CLOCK.apply(Some(&record), &Change::Delete, Some(&token), stamp);
             record = gone.unwrap().record;
         }
-        assert_eq!((shown(&record), record.siblings.len()), (vec![Bytes::from("second")], 2));
+        assert_eq!((shown(&record), record.siblings().count()), (vec![Bytes::from("second")], 2));
     }
 
     #[test]
@@ -449,7 +426,7 @@ mod tests {
         let stamp = Stamp::new(1, 9);
         let refused = clock.apply(record.as_ref(), &put("x"), None, stamp).unwrap_err();
         assert_eq!(refused, Refusal::TooManySiblings { found: 3, limit: 3 });
-        let token = record.as_ref().unwrap().context.clone();
+        let token = Bytes::copy_from_slice(record.as_ref().unwrap().context());
         assert!(clock.apply(record.as_ref(), &put("x"), Some(&token), stamp).is_ok());
     }
 
@@ -474,18 +451,21 @@ mod tests {
         let mut all = vec![Record::default()];
         for actor in 1..=12 {
             let held = &all[all.len() - 1];
-            all.push(write(held, &held.context, actor, 100 * actor));
+            all.push(write(held, held.context(), actor, 100 * actor));
         }
         let pruned = clock.pruned(&all[12], 1_200);
         assert!(clock.wants_pruning(&all[12]) && !clock.wants_pruning(&pruned));
-        assert_eq!((all[12].context.len(), pruned.context.len()), (12 * 24, 2 * 24));
+        assert_eq!((all[12].context().len(), pruned.context().len()), (12 * 24, 2 * 24));
         for old in &all {
             assert!(clock.merge(old, &pruned) == pruned && clock.merge(&pruned, old) == pruned);
         }
         // An owner that has not pruned yet, and whose clock is far behind.
         let concurrent = write(&all[12], &[], 13, 5);
-        assert_eq!(clock.merge(&pruned, &concurrent).siblings.len(), 2);
-        let with_old_token = write(&pruned, &all[12].context, 12, 2_000);
-        assert_eq!((with_old_token.siblings.len(), with_old_token.context.len()), (1, 2 * 24));
+        assert_eq!(clock.merge(&pruned, &concurrent).siblings().count(), 2);
+        let with_old_token = write(&pruned, all[12].context(), 12, 2_000);
+        assert_eq!(
+            (with_old_token.siblings().count(), with_old_token.context().len()),
+            (1, 2 * 24)
+        );
     }
 }

@@ -112,7 +112,7 @@ impl Admission {
     pub fn hold(&mut self, id: RequestId, answer: Message) -> Option<Message> {
         let bytes = match &answer {
             Message::Found { record: Some(record), .. } | Message::Applied { record, .. } => {
-                record.encoded_len()
+                record.bytes().len()
             }
             _ => 0,
         };

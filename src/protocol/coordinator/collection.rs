@@ -81,7 +81,7 @@ impl Note {
         let grace_ms = u64::from(ctx.settings.timing.grace_ms());
         let due_ms = at_ms.max(ctx.wall_ms()).saturating_add(grace_ms);
         let expires_s = (due_ms / 1_000).max(*ctx.expiry_floor_s + 1);
-        Note { due_ms, expires_s, bytes: record.encoded_len() as u64, found: Found::Nothing }
+        Note { due_ms, expires_s, bytes: record.bytes().len() as u64, found: Found::Nothing }
     }
 
     pub(crate) fn save(self, ctx: &mut StepContext, place: &[u8]) {
@@ -188,7 +188,7 @@ impl Collection {
         if let Some(record) = record.filter(|record| ctx.resolver.wants_pruning(record)) {
             return prune(ctx, key, record, note).save(ctx, &place);
         }
-        let hash = record.map_or(0, |record| summary::hash(&place, &record.encode()));
+        let hash = record.map_or(0, |record| summary::hash(&place, record.bytes()));
         let Some(ended_ms) = record.and_then(|record| ended_ms(ctx, record)) else {
             // The key has a value again, or nothing. Only the note must go.
             return collect(ctx, ctx.settings.id, key, hash);
@@ -233,7 +233,7 @@ fn prune(ctx: &mut StepContext, key: &Bytes, record: &Record, note: Note) -> Not
     }
     // An owner that loses the record has only its clock to go by.
     let past_ms = ctx.wall_ms().saturating_sub(ctx.settings.timing.max_clock_drift_ms.into());
-    let time = ctx.resolver.latest(&record.context).min((past_ms * 1_000) << LOGICAL_BITS);
+    let time = ctx.resolver.latest(record.context()).min((past_ms * 1_000) << LOGICAL_BITS);
     let found = Found::Reached { epoch: ctx.routing.epoch(), time };
     Note { due_ms: Note::after(ctx, 0, record).due_ms, found, ..note }
 }

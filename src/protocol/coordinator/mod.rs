@@ -40,7 +40,7 @@ use super::{ClientTag, InFlight};
 use bytes::Bytes;
 use quorate_api::{Failure, Message, Refused, Reply, Request, RequestId};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{Change, Record};
+use quorate_strategies::conflict::Change;
 use quorate_strategies::handoff::Kept;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -296,7 +296,7 @@ impl Coordinator {
         {
             match (read.purpose(), read.result()) {
                 (Purpose::Handoff { to }, (key, found)) => {
-                    self.handoff.saw(found.flatten().map_or(0, Record::encoded_len));
+                    self.handoff.saw(found.flatten().map_or(0, |it| it.bytes().len()));
                     self.handoff.leave_out(read.silent_sources(to));
                     match read.has_left_out(ctx, to) {
                         true => self.handoff.skipped(ctx, to, &key),

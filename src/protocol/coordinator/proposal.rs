@@ -48,9 +48,7 @@ use crate::step_context::StepContext;
 use bytes::{BufMut, Bytes, BytesMut};
 use quorate_api::{Ballot, Failure, KeyRequest, Level, Message, Refused, Reply, RequestId};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{
-    Answer, Change, Content, Payload, Record, Shown, Sibling, Version,
-};
+use quorate_strategies::conflict::{Answer, Change, Payload, Record, Shown, Sibling};
 use xxhash_rust::xxh3::xxh3_64;
 
 /// How often a get reads before it uses Prepare and Accept. It reads again if a write is in
@@ -266,7 +264,6 @@ impl Proposal {
     /// A majority has promised. Computes the new value from the current one, and asks the owners to
     /// accept it.
     fn decide(&mut self, ctx: &mut StepContext, id: RequestId) {
-        let value = self.current.latest.as_ref().and_then(|record| record.siblings.first());
         let done = |version: &Bytes| Reply::Written { context: version.clone(), stand_ins: 0 };
         let versions = self.current.latest.as_ref().map(acceptor::versions).unwrap_or_default();
         let has = |version: &[u8]| versions.chunks(VERSION_BYTES).any(|one| one == version);
@@ -277,7 +274,7 @@ impl Proposal {
         let next = match (&self.versions_before, own) {
             (_, Some(own)) => {
                 ctx.reached(Branch::FinishedByOther);
-                Ok((value.cloned(), done(own)))
+                Ok((None, done(own)))
             }
             (Some(before), None) if has_forgotten && !before.chunks(VERSION_BYTES).any(has) => {
                 let (acks, needed) = self.quorum.progress(Set::default());
@@ -286,48 +283,35 @@ impl Proposal {
                 let failure = Failure::Refused { acks, needed, reason, maybe_done: true };
                 return self.conclude(ctx, Reply::Failed(failure));
             }
-            _ => self.next_value(value, &new_version),
+            _ => self.next_record(&new_version),
         };
-        let (value, reply) = match next {
-            Ok((value, reply)) => (value, reply),
-            // The failure describes the current value, so a quorum must accept that value first.
-            // Otherwise another client could still read an older one.
-            Err(failure) => (value.cloned(), Reply::Failed(failure)),
-        };
-        if value.as_ref().is_some_and(|value| value.version.0 == new_version) {
+        // A failure describes the current value, so a quorum must accept that value first.
+        // Otherwise another client could still read an older one.
+        let (changed, reply) = next.unwrap_or_else(|failure| (None, Reply::Failed(failure)));
+        if changed.is_some() {
             self.versions_before = Some(versions_now);
             self.versions.push(new_version);
         }
-        let is_unchanged =
-            value.as_ref() == self.current.latest.as_ref().and_then(|it| it.siblings.first());
         // An owner that has not answered may hold the value of an earlier attempt. Before the
         // client hears that nothing was done, a quorum must accept the present value with this
         // ballot.
         let is_settled = self.versions.is_empty() || !matches!(reply, Reply::Failed(_));
-        if is_unchanged && is_settled && self.quorum.is_met(self.current.holders) {
+        if changed.is_none() && is_settled && self.quorum.is_met(self.current.holders) {
             return self.conclude(ctx, reply);
         }
-        let latest = self.current.latest.as_ref();
-        let record = match value {
-            Some(value) if !is_unchanged => acceptor::next(latest, value),
-            _ => latest.cloned().unwrap_or_default(),
-        };
+        let record = changed.or_else(|| self.current.latest.clone()).unwrap_or_default();
         let ballot = self.current.ballot;
         (self.current.phase, self.current.reply) = (Phase::Accepting, Some(reply));
         self.ask(ctx, id, |request| Message::Accept { request, ballot, record: record.clone() });
     }
 
-    /// The value after this operation, and the reply to the client.
-    fn next_value(
-        &self,
-        held: Option<&Sibling>,
-        new_version: &Bytes,
-    ) -> Result<(Option<Sibling>, Reply), Failure> {
-        let live = held.and_then(|value| value.content.live_at(0));
-        let version = held.map_or(&b""[..], |value| &value.version.0);
-        let Some(change) = &self.change else {
-            return Ok((held.cloned(), Reply::Read(shown(held))));
-        };
+    /// The record after this operation if it changes the value, and the reply to the client.
+    fn next_record(&self, new_version: &Bytes) -> Result<(Option<Record>, Reply), Failure> {
+        let latest = self.current.latest.as_ref();
+        let Some(change) = &self.change else { return Ok((None, Reply::Read(answer(latest)))) };
+        let held = latest.and_then(Record::first);
+        let live = held.and_then(|value| value.live_at(0));
+        let version = held.map_or(&b""[..], |value| value.version);
         let is_expected = self.expected.as_ref().is_none_or(|expected| {
             if expected.is_empty() { live.is_none() } else { **expected == *version }
         });
@@ -335,13 +319,17 @@ impl Proposal {
             let context = Bytes::copy_from_slice(version);
             return Err(Failure::OtherVersion { context });
         }
-        let content = match change {
-            Change::Put(payload) => Content::Live(payload.clone()),
-            Change::Delete => Content::Tombstone,
-            Change::Increment(by) => Content::Live(add(live, *by)?),
+        let sum;
+        let payload = match change {
+            Change::Put(payload) => Some(payload.borrowed()),
+            Change::Delete => None,
+            Change::Increment(by) => {
+                sum = add(live.map(|payload| payload.value), *by)?;
+                Some(Payload { value: sum.as_bytes(), ..live.unwrap_or_default() })
+            }
         };
-        let value = Sibling { version: Version(new_version.clone()), content };
-        Ok((Some(value), Reply::Written { context: new_version.clone(), stand_ins: 0 }))
+        let next = acceptor::next(latest, Sibling { version: new_version, payload });
+        Ok((Some(next), Reply::Written { context: new_version.clone(), stand_ins: 0 }))
     }
 
     /// An owner has accepted the value and stored it durably.
@@ -435,23 +423,17 @@ fn new_version(ctx: &mut StepContext) -> Bytes {
     version.freeze()
 }
 
-fn answer(record: Option<&Record>) -> Answer {
-    shown(record.and_then(|record| record.siblings.first()))
-}
-
 /// The answer for a reader. If the key has no value, the context is empty. A later write with this
 /// context succeeds only if the key still has no value.
-fn shown(value: Option<&Sibling>) -> Answer {
-    let live = value.and_then(|value| Some((value, value.content.live_at(0)?)));
-    let Some((value, payload)) = live else { return Answer::default() };
-    let (payload, version) = (payload.clone(), value.version.clone());
-    let context = version.0.clone();
-    Answer { values: vec![Shown { payload, version }], context }
+fn answer(record: Option<&Record>) -> Answer {
+    let shown = record.and_then(|record| record.show(record.first()?, 0));
+    let answer = |it: Shown| Answer { context: it.version.0.clone(), values: vec![it] };
+    shown.map(answer).unwrap_or_default()
 }
 
 /// Adds to a number that is stored as text. A missing value counts as 0.
-fn add(held: Option<&Payload>, by: i64) -> Result<Payload, Failure> {
-    let value = held.map_or(Ok("0"), |payload| std::str::from_utf8(&payload.value));
+fn add(held: Option<&[u8]>, by: i64) -> Result<String, Failure> {
+    let value = held.map_or(Ok("0"), std::str::from_utf8);
     let number = value.ok().and_then(|text| text.parse::<i64>().ok());
     let number = number.ok_or_else(|| {
         Failure::RejectedByResolver("only a value that is a number can be incremented".to_string())
@@ -459,5 +441,5 @@ fn add(held: Option<&Payload>, by: i64) -> Result<Payload, Failure> {
     let sum = number
         .checked_add(by)
         .ok_or_else(|| Failure::RejectedByResolver("the number would overflow".to_string()))?;
-    Ok(Payload { value: sum.to_string().into(), ..held.cloned().unwrap_or_default() })
+    Ok(sum.to_string())
 }

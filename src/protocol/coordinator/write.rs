@@ -213,7 +213,7 @@ impl Write {
         (self.current.issuer, self.current.name) = (Some(issuer), attempt);
         self.current.asked.insert(issuer);
         self.current.asked_us = ctx.now.mono_us;
-        let (change, context) = (self.change.clone(), self.context.clone());
+        let (change, context) = (self.change.clone().into(), self.context.clone());
         let request = self.request(ctx, id, issuer);
         ctx.send(self.owners.at(issuer), Message::Apply { request, change, context, attempt });
     }

@@ -26,7 +26,7 @@ const HEAD: usize = 32;
 pub fn ballots(record: &Record) -> (Ballot, Ballot) {
     let read = |at: usize| {
         let number = |at: usize| {
-            let bytes = record.context.get(at..at + 8).and_then(|bytes| bytes.first_chunk::<8>());
+            let bytes = record.context().get(at..at + 8).and_then(|bytes| bytes.first_chunk::<8>());
             bytes.map_or(0, |bytes| u64::from_be_bytes(*bytes))
         };
         Ballot { number: number(at), actor: number(at + 8) }
@@ -36,7 +36,7 @@ pub fn ballots(record: &Record) -> (Ballot, Ballot) {
 
 /// The latest versions of the key, newest first.
 pub fn versions(record: &Record) -> &[u8] {
-    record.context.get(HEAD..).unwrap_or_default()
+    record.context().get(HEAD..).unwrap_or_default()
 }
 
 /// Whether the key may have had more versions than the record has.
@@ -46,10 +46,10 @@ pub fn has_forgotten(record: &Record) -> bool {
 
 /// The record that a coordinator sends with an Accept: a new value, and the versions of the key.
 pub fn next(held: Option<&Record>, value: Sibling) -> Record {
-    let mut all = value.version.0.to_vec();
+    let mut all = value.version.to_vec();
     all.extend_from_slice(held.map(versions).unwrap_or_default());
     all.truncate(VERSIONS * VERSION_BYTES);
-    Record { context: [&[0; HEAD][..], &all].concat().into(), siblings: vec![value] }
+    Record::new(&[&[0; HEAD][..], &all].concat(), &[value])
 }
 
 /// A record with the same value and other ballots.
@@ -57,7 +57,7 @@ fn with_ballots(promised: Ballot, accepted: Ballot, record: Record) -> Record {
     let numbers = [promised.number, promised.actor, accepted.number, accepted.actor];
     let mut context = numbers.iter().flat_map(|number| number.to_be_bytes()).collect::<Vec<_>>();
     context.extend_from_slice(versions(&record));
-    Record { context: context.into(), siblings: record.siblings }
+    record.with_context(&context)
 }
 
 /// Promises a ballot.
@@ -97,22 +97,20 @@ pub fn merge(left: &Record, right: &Record) -> Record {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use quorate_strategies::conflict::{Content, Version};
 
     fn ballot(number: u64, actor: u64) -> Ballot {
         Ballot { number, actor }
     }
 
     fn value(number: u8) -> Record {
-        let version = Version(vec![number; VERSION_BYTES].into());
-        next(None, Sibling { version, content: Content::Tombstone })
+        next(None, Sibling { version: &[number; VERSION_BYTES], payload: None })
     }
 
     #[test]
     fn a_value_knows_the_versions_before_it() {
         let mut held = value(0);
         for number in 1..20 {
-            held = next(Some(&held), value(number).siblings.remove(0));
+            held = next(Some(&held), value(number).first().unwrap());
         }
         let newest = versions(&held).chunks(VERSION_BYTES).map(|version| version[0]);
         assert_eq!(newest.collect::<Vec<_>>(), [19, 18, 17, 16, 15, 14, 13, 12]);
@@ -127,7 +125,7 @@ mod tests {
         let accepted = accept(Some(&promised), ballot(5, 1), value(1)).unwrap();
         let later = prepare(Some(&accepted), ballot(6, 1)).unwrap();
         assert_eq!(ballots(&later), (ballot(6, 1), ballot(5, 1)));
-        assert_eq!(later.siblings, value(1).siblings);
+        assert_eq!(later.first(), value(1).first());
     }
 
     #[test]
@@ -137,7 +135,7 @@ mod tests {
         let new = accept(None, ballot(5, 1), value(3)).unwrap();
         for merged in [merge(&old, &new), merge(&new, &old)] {
             assert_eq!(ballots(&merged), (ballot(9, 1), ballot(5, 1)));
-            assert_eq!(merged.siblings, value(3).siblings);
+            assert_eq!(merged.first(), value(3).first());
         }
     }
 }

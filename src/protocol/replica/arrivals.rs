@@ -20,7 +20,7 @@ pub struct VersionId(u64, u64);
 
 impl VersionId {
     pub fn of(resolver: &dyn Resolver, record: &Record) -> Option<VersionId> {
-        let version = &record.siblings.first()?.version.0;
+        let version = record.first()?.version;
         Some(VersionId(resolver.latest(version), hash(version)))
     }
 }

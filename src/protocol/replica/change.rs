@@ -31,7 +31,7 @@ pub(super) fn make_change(
     }
     let (held, resolver) = (latch.record.as_ref(), ctx.resolver);
     let version = |record: &Record| VersionId::of(resolver, record);
-    let is_linearizable = ctx.is_linearizable(&storage::client_key(key));
+    let is_linearizable = ctx.is_linearizable(&key[storage::prefix_bytes(key)..]);
     let (mut token, mut newer_version, mut promises) = (None, None, false);
     // What replaces a lost disk or a damaged copy was written long before it comes.
     let is_old = id == RESTORED || matches!(job, Job::Merge { complete: true, .. });
@@ -84,7 +84,7 @@ pub(super) fn make_change(
     if !resolver.needs_record() && !is_old {
         arrivals.note(key, ctx.now.mono_us, held.and_then(version));
     }
-    let (bytes, also) = (record.encoded_len(), Vec::new());
+    let (bytes, also) = (record.bytes().len(), Vec::new());
     *unsaved += bytes;
     latch.last_save = saves.insert(Save { key: key.clone(), bytes, request: change, also });
     latch.saves += 1;
@@ -99,7 +99,7 @@ fn save(
     record: Record,
     is_linearizable: bool,
 ) {
-    let (encoded, mut expires_s) = (record.encode(), 0);
+    let (encoded, mut expires_s) = (record.bytes().clone(), 0);
     if !is_linearizable {
         let before = std::mem::replace(&mut latch.hash, summary::hash(key, &encoded));
         if storage::is_copy(key) {
@@ -116,9 +116,9 @@ fn save(
 
 /// Refuses a record that is too large to be merged from so many `parts`.
 fn bounded(ctx: &StepContext, record: Record, parts: usize) -> Result<Record, Refused> {
-    let bytes = record.encoded_len();
+    let bytes = record.bytes().len();
     // A record with a single value is always allowed, since the value has its own limit.
-    let parts = if record.siblings.len() == 1 { 1 } else { parts };
+    let parts = if parts > 1 && record.siblings().count() == 1 { 1 } else { parts };
     let most = ctx.settings.limits.record_bytes / parts;
     if bytes <= most {
         return Ok(record);

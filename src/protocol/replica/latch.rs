@@ -19,7 +19,7 @@ pub(super) struct Work {
 
 pub(super) enum Job {
     /// Create a version for a client's change.
-    Apply { change: Change, context: Option<Bytes>, attempt: Attempt },
+    Apply { change: Box<Change>, context: Option<Bytes>, attempt: Attempt },
     /// Merge a record that another node has sent. `complete`: the record contains every
     /// acknowledged write to the key, so it may replace a damaged copy.
     Merge { record: Record, complete: bool },
@@ -35,7 +35,7 @@ impl Job {
     /// Whether it may store a value.
     pub fn adds_data(&self) -> bool {
         match self {
-            Job::Apply { change, .. } => *change != Change::Delete,
+            Job::Apply { change, .. } => **change != Change::Delete,
             Job::Merge { record, .. } | Job::Accept { record, .. } => !record.is_deleted(),
             Job::Prepare { .. } | Job::Collect { .. } => false,
         }

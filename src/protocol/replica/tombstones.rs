@@ -14,7 +14,7 @@ pub fn note(ctx: &mut StepContext, place: &Bytes, before: Option<&Record>, recor
     let long_before = before.filter(|it| ctx.resolver.wants_pruning(it));
     if ctx.resolver.wants_pruning(record) {
         // If each write began the note anew, a busy key would never be pruned.
-        let size = |record: &Record| record.context.len().checked_ilog2();
+        let size = |record: &Record| record.context().len().checked_ilog2();
         if long_before.is_none_or(|before| size(before) < size(record)) {
             Note::after(ctx, 0, record).save(ctx, place);
         }

@@ -32,7 +32,7 @@ fn tokens_stop_growing_with_restarts_but_not_while_an_owner_is_down() {
     cluster.settle();
     for node in 1..=3 {
         let record = cluster.stored(node, "k").unwrap();
-        assert_eq!((record.context.len() / 24, record.siblings.len()), (2, 1));
+        assert_eq!((record.context().len() / 24, record.siblings().count()), (2, 1));
     }
 }
 

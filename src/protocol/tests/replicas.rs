@@ -89,7 +89,7 @@ fn apply(id: RequestId, value: &'static str) -> Message {
 }
 
 fn apply_to(request: KeyRequest, change: Change) -> Message {
-    Message::Apply { request, change, context: None, attempt: Attempt::default() }
+    Message::Apply { request, change: change.into(), context: None, attempt: Attempt::default() }
 }
 
 /// The save among some effects: ticket and bytes.
@@ -158,10 +158,10 @@ fn a_merge_that_changes_nothing_is_confirmed_only_when_what_it_equals_is_durable
     assert!(solo.tell(merge(2, record(10, "red"))).is_empty());
     assert!(solo.tell(merge(3, record(5, "older"))).is_empty());
     let answer = sent(&solo.step(Input::Saved { ticket, result: Ok(()) }));
-    let latest = || Some(record(10, "red").siblings[0].version.0.clone());
+    let latest = || Some(record(10, "red").first().unwrap().version.to_vec().into());
     assert_eq!(answer, [stored(1, None), stored(2, None), stored(3, latest())]);
     let ticket = solo.tell_and_load(merge(4, record(5, "older")));
-    let held = Ok(Some(record(10, "red").encode()));
+    let held = Ok(Some(record(10, "red").bytes().clone()));
     let effects = solo.step(Input::Loaded { ticket, result: held });
     assert_eq!(sent(&effects), [stored(4, latest())]);
     assert_eq!(effects.len(), 1, "nothing is saved: {effects:?}");

@@ -2,7 +2,6 @@
 
 use super::*;
 use quorate_api::Outcome;
-use quorate_strategies::conflict::Content;
 
 #[test]
 fn a_write_at_quorum_is_read_back_through_every_node() {
@@ -219,11 +218,10 @@ fn a_time_to_live_becomes_one_instant_on_all_replicas() {
     let operation = Operation::Put { value, content_type, flags: 0, ttl_ms };
     token(cluster.call(1, request("apple", operation)));
     cluster.run(100 * MS);
-    let instants =
-        (1..=3).map(|id| match &cluster.stored(id, "apple").unwrap().siblings[0].content {
-            Content::Live(payload) => payload.expires_at_ms.unwrap(),
-            Content::Tombstone => panic!("a put leaves no tombstone"),
-        });
+    let instants = (1..=3).map(|id| {
+        let record = cluster.stored(id, "apple").unwrap();
+        record.first().unwrap().payload.unwrap().expires_at_ms.unwrap()
+    });
     let instants = instants.collect::<Vec<_>>();
     assert_eq!(instants[0], instants[1]);
     assert_eq!(instants[1], instants[2]);
@@ -272,7 +270,7 @@ fn a_put_whose_owner_falls_silent_is_issued_by_another_and_is_one_value() {
     let records = cluster.node(1).routing.owners(b"apple").to_vec();
     let records = records.iter().map(|owner| cluster.stored(owner.0, "apple").unwrap());
     for record in records {
-        assert_eq!(record.siblings.len(), 1, "one write is one value: {record:?}");
+        assert_eq!(record.siblings().count(), 1, "one write is one value: {record:?}");
     }
 }
 

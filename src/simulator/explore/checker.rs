@@ -311,8 +311,8 @@ impl Checker {
         write.copies = needed.saturating_sub(stand_ins);
         if let Operation::Put { value, .. } = &write.operation {
             for version in records.iter().flatten().flat_map(|record| versions_of(record, value)) {
-                if !write.versions.contains(version) {
-                    write.versions.push(version.clone());
+                if !write.versions.contains(&version) {
+                    write.versions.push(version);
                 }
             }
         }
@@ -484,9 +484,7 @@ fn stored(world: &World, node: NodeId, key: &[u8]) -> Option<Record> {
 }
 
 /// The versions under which a record holds a value: two, where a second owner issued one, too.
-fn versions_of<'a>(record: &'a Record, value: &'a Bytes) -> impl Iterator<Item = &'a Bytes> {
-    let has_value = |sibling: &&Sibling| {
-        sibling.content.live_at(0).is_some_and(|payload| payload.value == *value)
-    };
-    record.siblings.iter().filter(has_value).map(|sibling| &sibling.version.0)
+fn versions_of<'a>(record: &'a Record, value: &'a Bytes) -> impl Iterator<Item = Bytes> {
+    let has_value = move |it: &Sibling| it.live_at(0).is_some_and(|payload| payload.value == value);
+    record.siblings().filter(has_value).map(|sibling| record.share(sibling.version))
 }

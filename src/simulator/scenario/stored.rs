@@ -7,7 +7,7 @@ use crate::world::{InvalidAction, World};
 use bytes::Bytes;
 use quorate_protocol::next_actor;
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{Content, LOGICAL_BITS, Record, Resolver, Sibling, Stamp};
+use quorate_strategies::conflict::{LOGICAL_BITS, Record, Resolver, Sibling, Stamp};
 use std::iter::successors;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -46,7 +46,7 @@ impl Stored {
         };
         let resolver = world.config().cluster.strategies.conflict.build();
         let one = |sibling| version(world, &*resolver, sibling);
-        let versions: Vec<String> = record.siblings.iter().map(one).collect();
+        let versions: Vec<String> = record.siblings().map(one).collect();
         let versions =
             if versions.is_empty() { "no version".to_string() } else { versions.join(", ") };
         format!("{versions}; record {:04x}", checksum >> 48)
@@ -82,15 +82,13 @@ impl Stored {
     }
 }
 
-fn version(world: &World, resolver: &dyn Resolver, sibling: &Sibling) -> String {
-    let value = match &sibling.content {
-        Content::Tombstone => "a tombstone".to_string(),
-        live => match live.live_at(wall_ms(world)) {
-            Some(payload) => Quoted(&payload.value).to_string(),
-            None => "an expired value".to_string(),
-        },
+fn version(world: &World, resolver: &dyn Resolver, sibling: Sibling) -> String {
+    let value = match sibling.live_at(wall_ms(world)) {
+        Some(payload) => Quoted(payload.value).to_string(),
+        None if sibling.payload.is_some() => "an expired value".to_string(),
+        None => "a tombstone".to_string(),
     };
-    let origin = resolver.origin(&sibling.version);
+    let origin = resolver.origin(sibling.version);
     origin.map_or(value.clone(), |stamp| format!("{value} ({})", issued(world, stamp)))
 }
 

@@ -4,9 +4,7 @@ use bytes::Bytes;
 use proptest::collection::{btree_set, vec};
 use proptest::prelude::*;
 use quorate_api::{Header, LastHeard, Level, Message, Operation};
-use quorate_strategies::conflict::{
-    self, Attempt, Change, Content, Payload, Record, Sibling, Version,
-};
+use quorate_strategies::conflict::{self, Attempt, Change, Payload, Record, Sibling, Version};
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::{NodeId, Token};
 
@@ -112,12 +110,9 @@ fn payload() -> impl Strategy<Value = Payload> {
 fn record() -> impl Strategy<Value = Record> {
     let versions = btree_set(vec(any::<u8>(), 1..9), 0..4);
     (bytes(), versions, payload(), any::<bool>()).prop_map(|(context, versions, payload, live)| {
-        let content = if live { Content::Live(payload) } else { Content::Tombstone };
-        let sibling = |version: Vec<u8>| Sibling {
-            version: Version(version.into()),
-            content: content.clone(),
-        };
-        Record { context, siblings: versions.into_iter().map(sibling).collect() }
+        let payload = live.then_some(payload.borrowed());
+        let siblings = versions.iter().map(|version| Sibling { version, payload });
+        Record::new(&context, &siblings.collect::<Vec<_>>())
     })
 }
 
@@ -171,7 +166,7 @@ fn about_keys() -> impl Strategy<Value = Message> {
         (request(), change(), context(), attempt).prop_map(
             |(request, change, context, attempt)| Message::Apply {
                 request,
-                change,
+                change: change.into(),
                 context,
                 attempt
             }

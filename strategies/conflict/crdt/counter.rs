@@ -27,9 +27,7 @@
 //! * If a client adds 0 to a deleted counter, it stays deleted.
 //! * Counters have no content type, and do not expire.
 
-use super::super::{
-    Answer, Change, Content, Issued, Payload, Record, Shown, Sibling, Stamp, Version,
-};
+use super::super::{Answer, Change, Issued, Payload, Record, Sibling, Stamp};
 use super::{NAME, Refusal, Resolver};
 use bytes::{BufMut, Bytes, BytesMut};
 use std::cmp::Ordering;
@@ -80,11 +78,8 @@ impl Resolver for Counter {
     }
 
     fn answer(&self, record: &Record, now_ms: u64) -> Answer {
-        let values = record.siblings.iter().filter_map(|sibling| {
-            let payload = sibling.content.live_at(now_ms)?.clone();
-            Some(Shown { payload, version: sibling.version.clone() })
-        });
-        Answer { values: values.collect(), context: record.context.clone() }
+        let values = record.siblings().filter_map(|sibling| record.show(sibling, now_ms));
+        Answer { values: values.collect(), context: record.share(record.context()) }
     }
 
     fn latest(&self, token: &[u8]) -> u64 {
@@ -180,7 +175,7 @@ fn read(state: &[u8]) -> Option<Vec<Row>> {
 
 /// The rows in the context of a record. If the record is not a counter, there are none.
 fn rows_of(record: &Record) -> Vec<Row> {
-    read(&record.context).unwrap_or_default()
+    read(record.context()).unwrap_or_default()
 }
 
 fn join(left: &[Row], right: &[Row]) -> Vec<Row> {
@@ -266,15 +261,10 @@ fn state(rows: &[Row]) -> Bytes {
 /// rows.
 fn record(rows: &[Row]) -> Record {
     let context = state(rows);
-    let content = match rows.iter().all(Row::is_removed) {
-        true => Content::Tombstone,
-        false => {
-            let value = rows.iter().map(Row::value).sum::<i128>().to_string();
-            Content::Live(Payload { value: value.into(), ..Payload::default() })
-        }
-    };
-    let version = Version(Bytes::copy_from_slice(&xxh3_64(&context).to_be_bytes()));
-    Record { context, siblings: vec![Sibling { version, content }] }
+    let value = rows.iter().map(Row::value).sum::<i128>().to_string();
+    let payload = Payload { value: value.as_bytes(), ..Payload::default() };
+    let payload = (!rows.iter().all(Row::is_removed)).then_some(payload);
+    Record::new(&context, &[Sibling { version: &xxh3_64(&context).to_be_bytes(), payload }])
 }
 
 #[cfg(test)]
@@ -317,7 +307,7 @@ mod tests {
     fn a_delete_removes_what_it_saw_and_spares_what_it_did_not() {
         let seen = add(None, 5, at(1, 1));
         let later = add(Some(&seen), 3, at(1, 2));
-        let gone = PN.apply(None, &Change::Delete, Some(&seen.context), at(2, 3)).unwrap().record;
+        let gone = PN.apply(None, &Change::Delete, Some(seen.context()), at(2, 3)).unwrap().record;
         assert!(gone.is_deleted());
         assert_eq!(value(&PN.merge(&gone, &later)).unwrap(), "3");
         let all = PN.apply(Some(&later), &Change::Delete, None, at(1, 4)).unwrap().record;

@@ -32,9 +32,9 @@ impl VersionOrder {
     pub fn token(self, record: &Record) -> Bytes {
         match self {
             VersionOrder::Register => {
-                record.siblings.first().map_or(Bytes::new(), |sibling| sibling.version.0.clone())
+                record.first().map_or(Bytes::new(), |sibling| record.share(sibling.version))
             }
-            VersionOrder::Siblings | VersionOrder::Counter => record.context.clone(),
+            VersionOrder::Siblings | VersionOrder::Counter => record.share(record.context()),
         }
     }
 
