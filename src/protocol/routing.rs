@@ -181,6 +181,8 @@ pub struct Routing {
     committee: Vec<NodeId>,
     /// The owners of all ranges, without duplicates.
     groups: BTreeSet<Group>,
+    /// The owners of all ranges, if there are no other members. They need no look-up.
+    everywhere: Vec<NodeId>,
     /// Computed for the first status.
     shares: OnceLock<BTreeMap<NodeId, Share>>,
 }
@@ -223,6 +225,8 @@ impl Routing {
         let group = |(before, after)| Group { before: set(before), after: set(after) };
         let groups = lists.into_iter().map(group).collect();
         let committee = topology.members.iter().map(|member| member.id).take(COMMITTEE).collect();
+        let is_full = placement.width() == topology.members.len();
+        let everywhere = topology.members.iter().filter(|_| is_full).map(|it| it.id).collect();
         Routing {
             partitioner,
             placement,
@@ -230,6 +234,7 @@ impl Routing {
             epoch: topology.epoch,
             committee,
             groups,
+            everywhere,
             shares: OnceLock::new(),
         }
     }
@@ -259,7 +264,9 @@ impl Routing {
 
     /// Whether a node is among the [`Self::write_owners`] of a key.
     pub(super) fn stores(&self, id: NodeId, key: &[u8]) -> bool {
-        self.owners(key).contains(&id) || self.write_owners(key).position(id).is_some()
+        (self.everywhere.contains(&id) && !key.starts_with(SYSTEM_PREFIX))
+            || self.owners(key).contains(&id)
+            || self.write_owners(key).position(id).is_some()
     }
 
     /// The key under which the storage engine has the record of `key`.

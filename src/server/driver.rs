@@ -79,6 +79,7 @@ pub struct State {
     hot_keys: HotKeys,
     /// Sockets that may have more to read, and whether that ends.
     ready: Vec<(Owner, bool)>,
+    spare_ready: Vec<(Owner, bool)>,
     draining: Option<oneshot::Sender<()>>,
     /// The next round must not wait.
     at_once: bool,
@@ -299,11 +300,8 @@ impl Driver {
             Effect::Scan { ticket, after, until, limit, bytes } => {
                 self.storage.scan(ticket, Range { after, until, limit, bytes });
             }
-            Effect::Save { ticket, key, record, expires_s: 0 } => {
-                self.state.saves.push(ticket, Write::Put { key, value: record });
-            }
             Effect::Save { ticket, key, record, expires_s } => {
-                self.state.saves.push(ticket, Write::PutUntil { key, value: record, expires_s });
+                self.state.saves.put(ticket, key, record, expires_s);
             }
             Effect::Expire { up_to_s } => self.storage.engine().expire(up_to_s),
             Effect::Remove { key } => self.state.saves.push(0, Write::Remove { key }),

@@ -11,7 +11,7 @@
 
 use super::clocks::Clocks;
 use super::inbox::{Inbound, Sender};
-use bytes::Bytes;
+use bytes::{Bytes, BytesMut};
 use parking_lot::{Condvar, Mutex};
 use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Peek, Write, wal};
@@ -37,6 +37,9 @@ const SLOW_US: u64 = 5_000;
 const QUICK_COMMITS: u32 = 64;
 const SMALL_BYTES: usize = 64 << 10;
 const SMALL_SAVES: usize = 4;
+
+/// Small saves share pieces of memory of this size.
+const ROOM_BYTES: usize = 8 << 10;
 
 /// What the engine adds to a key and its value in a batch, at most.
 const ENTRY_BYTES: usize = 15;
@@ -134,9 +137,33 @@ pub struct Saves {
     tickets: Vec<Ticket>,
     writes: Vec<Write>,
     bytes: usize,
+    /// Room for the copies of small keys and records.
+    room: BytesMut,
 }
 
 impl Saves {
+    /// Saves a record. `expires_s` is 0 if it never expires.
+    pub fn put(&mut self, ticket: Ticket, key: Bytes, value: Bytes, expires_s: u64) {
+        let (key, value) = (self.copy(key), self.copy(value));
+        match expires_s {
+            0 => self.push(ticket, Write::Put { key, value }),
+            _ => self.push(ticket, Write::PutUntil { key, value, expires_s }),
+        }
+    }
+
+    /// The writer gets copies, side by side. Memory that one core frees and the other one uses
+    /// again costs more than that.
+    fn copy(&mut self, bytes: Bytes) -> Bytes {
+        if bytes.len() > ROOM_BYTES / 8 {
+            return bytes;
+        }
+        if self.room.capacity() < bytes.len() {
+            self.room.reserve(ROOM_BYTES);
+        }
+        self.room.extend_from_slice(&bytes);
+        self.room.split().freeze()
+    }
+
     pub fn push(&mut self, ticket: Ticket, write: Write) {
         self.bytes += size(&write);
         self.tickets.push(ticket);
@@ -170,6 +197,7 @@ impl Saves {
             tickets: self.tickets.split_off(count),
             writes: self.writes.split_off(count),
             bytes: self.bytes - bytes,
+            room: BytesMut::new(),
         };
         self.bytes = bytes;
         Some(std::mem::replace(self, later))

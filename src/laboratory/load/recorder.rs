@@ -79,7 +79,9 @@ pub struct Recorder {
     kinds: BTreeMap<Kind, KindRecord>,
     by_node: Vec<(NodeId, Latencies)>,
     series: Vec<Interval>,
-    current: BTreeMap<Option<Kind>, IntervalRecord>,
+    current: BTreeMap<Kind, IntervalRecord>,
+    /// Their sum, while the interval is closed.
+    all: IntervalRecord,
     steps: Steps,
     /// The present interval: when it began.
     tenth: u64,
@@ -113,6 +115,7 @@ impl Recorder {
             by_node: Vec::new(),
             series: Vec::new(),
             current: BTreeMap::new(),
+            all: IntervalRecord::new(),
             steps: Steps::default(),
             tenth: 0,
             served: 0,
@@ -174,10 +177,8 @@ impl Recorder {
             self.close_interval();
             self.tenth = tenth;
         }
-        for key in [None, Some(done.kind)] {
-            let current = self.current.entry(key).or_insert_with(IntervalRecord::new);
-            current.record(outcome, response_us, service_us);
-        }
+        let current = self.current.entry(done.kind).or_insert_with(IntervalRecord::new);
+        current.record(outcome, response_us, service_us);
     }
 
     fn of_node(&mut self, node: NodeId) -> &mut Latencies {
@@ -210,10 +211,11 @@ impl Recorder {
 
     fn close_interval(&mut self) {
         let (tenth, length) = (self.tenth, self.steps.length(self.tenth));
-        for (kind, record) in &mut self.current {
+        self.current.values().for_each(|record| self.all.add(record));
+        let kinds = self.current.iter_mut().map(|(kind, record)| (kind.name(), record));
+        for (kind, record) in [(ALL, &mut self.all)].into_iter().chain(kinds) {
             if record.acknowledged + record.failed + record.unknown > 0 {
-                let kind = kind.map_or(ALL, Kind::name).to_string();
-                self.series.push(record.close(tenth, length, kind));
+                self.series.push(record.close(tenth, length, kind.to_string()));
             }
         }
     }
@@ -380,6 +382,14 @@ impl IntervalRecord {
             Outcome::Failed(_) => self.failed += 1,
             Outcome::Unknown(_) => self.unknown += 1,
         }
+    }
+
+    fn add(&mut self, other: &IntervalRecord) {
+        self.acknowledged += other.acknowledged;
+        self.failed += other.failed;
+        self.unknown += other.unknown;
+        // All have the same bounds, so this cannot fail.
+        let _ = (self.response.add(&other.response), self.service.add(&other.service));
     }
 
     /// The row of the interval that ends; clears itself for the next one.

@@ -101,8 +101,9 @@ impl Driver {
 
     /// Steps the node through what the ready sockets and the inbox have.
     fn take_inputs(&mut self, began_us: u64, buffer: &mut [u8]) {
-        let mut put_off = 0;
-        for (owner, is_closed) in std::mem::take(&mut self.state.ready) {
+        let (mut put_off, mut ready) = (0, std::mem::take(&mut self.state.spare_ready));
+        std::mem::swap(&mut ready, &mut self.state.ready);
+        for (owner, is_closed) in ready.drain(..) {
             if matches!(owner, Owner::Session(_)) && self.now.mono_us > began_us + ROUND_US {
                 self.state.ready.insert(put_off, (owner, is_closed));
                 put_off += 1;
@@ -117,6 +118,7 @@ impl Driver {
                 self.carry_out();
             }
         }
+        self.state.spare_ready = ready;
         for _ in 0..ROUND {
             let Ok(inbound) = self.inbox.try_recv() else { break };
             self.now = self.clocks.now();
