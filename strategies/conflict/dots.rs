@@ -180,6 +180,17 @@ pub(super) fn join(left: &[u8], right: &[u8]) -> Vec<u8> {
     joined
 }
 
+/// The ranges of a context that have one of these writes. `versions` must be in ascending order.
+pub(super) fn only<'a>(context: &[u8], versions: impl Iterator<Item = &'a [u8]>) -> Vec<u8> {
+    let mut dots = versions.filter_map(first_dot).peekable();
+    let has_one = |range: &&Range| {
+        let (actor, after, last) = parts(range);
+        while dots.next_if(|dot| *dot <= (actor, after)).is_some() {}
+        actor == ALL_ACTORS || dots.peek().is_some_and(|dot| *dot <= (actor, last))
+    };
+    ranges(context).iter().filter(has_one).flatten().copied().collect()
+}
+
 /// Removes some writes from a context. `versions` must be in ascending order.
 pub(super) fn without<'a>(context: &[u8], versions: impl Iterator<Item = &'a [u8]>) -> Vec<u8> {
     let mut left = Vec::with_capacity(context.len());

@@ -36,6 +36,7 @@ mod record;
 mod vector_clock;
 
 pub use record::{Malformed, Payload, Record, Sibling, Version};
+pub use vector_clock::TOKEN_BYTES;
 
 use crate::{Entry, Family};
 use bytes::Bytes;

@@ -20,6 +20,10 @@
 //! a value that it does not know of. Each of those siblings adds at most one range to the token.
 //! Beside more than `max_siblings`, the token is only the writer's context and his own write.
 //!
+//! A token that would be longer than 4 KiB names only the versions that its client was shown, or
+//! has written. That is enough: every record with one of them knows what that one has replaced. A
+//! replica that has missed them keeps its older value as a sibling until the next merge.
+//!
 //! In a merge a sibling that only one side holds stays, unless the other side's context covers its
 //! dot: then that side has seen the write and replaced it.
 //!
@@ -53,8 +57,8 @@
 //!
 //! # Caveats
 //!
-//! * Nothing is pruned that is newer than the oldest sibling. After some 2,700 second attempts on
-//!   one key without pruning, its token is too long for a request.
+//! * Nothing is pruned that is newer than the oldest sibling. After some 40,000 second attempts on
+//!   one key without pruning, further ones are refused.
 //! * If a client repeats a put that had succeeded, there are two siblings with the same value,
 //!   which readers see once.
 //! * The limit on siblings refuses writes at one replica only: merging never drops a value, so
@@ -62,7 +66,7 @@
 
 use super::dots::{
     ALL_ACTORS, attempt_range, covers, covers_attempt, first_dot, highest, horizon, is_context,
-    join, last_of, range, ranges_up_to, version, without,
+    join, last_of, only, range, ranges_up_to, version, without,
 };
 use super::{Answer, Attempt, Change, Issued, Record, Refusal, Resolver, Shown, Sibling, Stamp};
 use crate::{Entry, read};
@@ -73,10 +77,10 @@ use serde::{Deserialize, Serialize};
 
 const NAME: &str = "vector_clock";
 
-/// Tokens do not make a context longer than this: the writes of about 850 incarnations.
-const CONTEXT_BYTES: usize = 20 << 10;
-/// But there is always room for the ranges of a write's own earlier attempts.
-const ATTEMPTS_BYTES: usize = 256;
+/// Tokens do not make a context longer than this.
+const CONTEXT_BYTES: usize = 1 << 20;
+/// A longer token leaves out what it need not name.
+pub const TOKEN_BYTES: usize = 4 << 10;
 
 pub(super) const ENTRY: Entry<dyn Resolver> = Entry {
     name: NAME,
@@ -140,20 +144,21 @@ impl Resolver for VectorClock {
             return Err(Refusal::TooManySiblings { found, limit });
         }
         let seen = join(held, given);
-        // No replica gave out such a token. It would cover future writes, or make the next token
-        // too long to be sent back.
+        // No replica gave out such a token: it would cover future writes.
         let is_ahead = horizon(given) > horizon(held).max(stamp.time);
-        if is_ahead || seen.len() > (held.len() + ATTEMPTS_BYTES).max(CONTEXT_BYTES) {
+        if is_ahead || seen.len() > held.len().max(CONTEXT_BYTES) {
             return Err(Refusal::BadContext { strategy: NAME });
         }
         let before = last_of(&seen, stamp.actor);
         let counter = highest(&seen).saturating_add(1).max(stamp.time);
-        let context = join(&seen, &range(stamp.actor, before, counter));
+        let own = range(stamp.actor, before, counter);
+        let context = join(&seen, &own);
         // Each sibling leaves a range, and expired ones have no limit.
         let token = match siblings.len() > limit {
-            true => join(given, &range(stamp.actor, before, counter)),
+            true => join(given, &own),
             false => without(&context, siblings.iter().map(|sibling| sibling.version)),
         };
+        let token = if token.len() > TOKEN_BYTES { own.to_vec() } else { token };
         let version = &version(stamp.actor, counter, stamp.attempt)[..];
         let place = siblings.partition_point(|sibling| sibling.version < version);
         siblings.insert(place, Sibling { version, payload });
@@ -186,7 +191,11 @@ impl Resolver for VectorClock {
             values.retain(|earlier| earlier.payload != shown.payload);
             values.push(shown);
         }
-        Answer { values, context: record.share(record.context()) }
+        let context = match record.context() {
+            short if short.len() <= TOKEN_BYTES => record.share(short),
+            long => only(long, record.siblings().map(|sibling| sibling.version)).into(),
+        };
+        Answer { values, context }
     }
 
     fn origin(&self, version: &[u8]) -> Option<Stamp> {
@@ -259,7 +268,7 @@ mod tests {
     #[test]
     fn a_token_that_covers_the_future_or_bloats_the_context_is_refused() {
         let apply = |token: &[u8]| CLOCK.apply(None, &put("a"), Some(token), Stamp::new(1, 50));
-        let long: Vec<u8> = (1..1_000).flat_map(|actor| range(actor, 0, 1)).collect();
+        let long: Vec<u8> = (1..50_000).flat_map(|actor| range(actor, 0, 1)).collect();
         assert!(apply(&range(ALL_ACTORS, 0, 40)).is_ok());
         assert!(apply(&range(ALL_ACTORS, 0, 60)).is_err() && apply(&long).is_err());
     }
@@ -439,6 +448,35 @@ mod tests {
             let refused = CLOCK.apply(None, &put("x"), Some(token), stamp).unwrap_err();
             assert_eq!(refused, Refusal::BadContext { strategy: NAME });
         }
+    }
+
+    /// The ranges that so many second attempts leave.
+    fn attempts(count: u64) -> Vec<u8> {
+        (1..=count).flat_map(|time| range(u64::MAX, 2 * time, 2 * time + 1)).collect()
+    }
+
+    #[test]
+    fn a_long_context_gives_short_tokens_that_replace_what_was_shown() {
+        let old = write(None, "old", b"", (1, 1));
+        let milk = issue(Some(&old), "milk", &join(old.context(), &attempts(5_000)), (2, 2));
+        let both = write(Some(&milk.record), "eggs", b"", (3, 3));
+        let read = CLOCK.answer(&both, 0).context;
+        assert_eq!((milk.token.len(), read.len()), (24, 2 * 24));
+        assert_eq!(shown(&write(Some(&both), "new", &milk.token, (2, 4))), ["new", "eggs"]);
+        assert_eq!(shown(&write(Some(&both), "new", &read, (2, 4))), ["new"]);
+        // A replica that has missed all that takes the token, too.
+        let behind = write(Some(&old), "new", &read, (1, 4));
+        assert_eq!(shown(&CLOCK.merge(&behind, &both)), ["new"]);
+    }
+
+    #[test]
+    fn made_up_tokens_do_not_grow_a_context_for_ever_or_block_its_key() {
+        let most = (CONTEXT_BYTES / 24) as u64;
+        let full = write(None, "milk", &attempts(most), (1, 1));
+        let more = CLOCK.apply(Some(&full), &put("x"), Some(&range(9, 0, 1)), Stamp::new(1, 2));
+        assert_eq!(more.unwrap_err(), Refusal::BadContext { strategy: NAME });
+        let read = CLOCK.answer(&full, 0).context;
+        assert_eq!(shown(&write(Some(&full), "eggs", &read, (2, 2))), ["eggs"]);
     }
 
     #[test]

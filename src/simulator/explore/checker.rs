@@ -39,7 +39,7 @@ use linearizability::Histories;
 use quorate_api::{Failure, Operation, Outcome, Reply};
 use quorate_protocol::{ClientTag, InFlight};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{Answer, Record, Sibling};
+use quorate_strategies::conflict::{Answer, Record, Sibling, TOKEN_BYTES};
 use reads::CheckedRead;
 use std::collections::{BTreeMap, BTreeSet};
 use version_order::VersionOrder;
@@ -343,7 +343,9 @@ impl Checker {
         let replicas = if is_settled { self.needed(sent) } else { 0 };
         let owners = world.owners(&sent.request.key);
         let history = self.keys.entry(sent.request.key.clone()).or_default();
+        let records = || world.ids().filter_map(|id| stored(world, id, &sent.request.key));
         let read = CheckedRead {
+            is_trimmed: &|| records().map(|it| it.context().len()).any(|it| it > TOKEN_BYTES),
             tag: sent.tag,
             answer,
             replicas,

@@ -18,6 +18,8 @@ pub struct CheckedRead<'a> {
     pub tag: ClientTag,
     pub answer: &'a Answer,
     pub replicas: usize,
+    /// Whether its token may name only the versions that it shows.
+    pub is_trimmed: &'a dyn Fn() -> bool,
     /// Copies of each key.
     pub n: usize,
     /// The number of requests and replies before this read.
@@ -92,9 +94,9 @@ impl VersionOrder {
                     .all(|it| it.ended_us.is_some_and(|us| us <= earlier.sent_us)),
                 _ => false,
             };
-            if !self.covers(&read.answer.context, &bound.token)
-                && !history.may_be_collected(bound, before_us, may_win)
-            {
+            let is_covered = self.covers(&read.answer.context, &bound.token)
+                || (self == VersionOrder::Siblings && (read.is_trimmed)());
+            if !is_covered && !history.may_be_collected(bound, before_us, may_win) {
                 let text = format!("is behind the reply to #{}", bound.tag);
                 return Err(read.violation(Invariant::Durability, text));
             }
