@@ -49,6 +49,8 @@ const OVERTAKEN: usize = 1024;
 pub(super) struct PeerClocks {
     clocks: BTreeMap<NodeId, PeerClock>,
     starts_until_us: u64,
+    /// When it was last noticed that this node's clock had stood still.
+    woken_us: u64,
 }
 
 struct PeerClock {
@@ -57,6 +59,8 @@ struct PeerClock {
     most: Bound,
     /// The lower bound of the offset.
     least: Option<Bound>,
+    /// The same, less what this node's clock is known to have missed.
+    floor: Option<Bound>,
     /// When the peer has sent its latest batch, on the clock of the peer, and when it came here.
     sent_us: u64,
     received_us: u64,
@@ -74,6 +78,11 @@ impl Bound {
     /// How far the clocks may have drifted apart since the bound was found.
     fn drift_us(self, now_us: u64) -> i64 {
         (now_us.saturating_sub(self.found_us) / DRIFT_ONE_IN) as i64
+    }
+
+    /// What is left of a lower bound by now.
+    fn lower_us(self, now_us: u64) -> i64 {
+        self.offset_us - self.drift_us(now_us)
     }
 }
 
@@ -143,7 +152,7 @@ impl Sender {
 impl PeerClocks {
     /// `starts_until_us`: when all peers should have heard of this node.
     pub fn new(starts_until_us: u64) -> Self {
-        PeerClocks { clocks: BTreeMap::new(), starts_until_us }
+        PeerClocks { clocks: BTreeMap::new(), starts_until_us, woken_us: 0 }
     }
 
     /// Handles the header of a batch. Returns None if the batch is a duplicate. `own` is the
@@ -163,7 +172,7 @@ impl PeerClocks {
             return None;
         }
         if knows_us {
-            peer_clock.sent_after(header, mono_us);
+            peer_clock.sent_after(header, mono_us, self.woken_us);
         }
         if difference < peer_clock.most_us(mono_us) || peer_clock.has_stood_still(mono_us) {
             peer_clock.most = fresh;
@@ -177,6 +186,22 @@ impl PeerClocks {
         let is_known = knows_us || peer_clock.least.is_some() || mono_us < self.starts_until_us;
         let offset_us = is_known.then_some(offset_us);
         Some(Sender { newest, knows_us, sent_us, offset_us })
+    }
+
+    /// How long before it was sent a batch seems to have arrived. For that long, this node's clock
+    /// has stood still.
+    pub fn missed_us(&self, header: &Header, mono_us: u64) -> Option<i64> {
+        let clock = self.clocks.get(&header.from).filter(|it| it.incarnation == header.incarnation);
+        let difference = mono_us.wrapping_sub(header.sent_us) as i64;
+        Some(clock?.floor?.lower_us(mono_us).saturating_sub(difference))
+    }
+
+    /// This node's clock has stood still, so the offset to every peer is less.
+    pub fn stood_still(&mut self, for_us: i64, mono_us: u64) {
+        self.woken_us = mono_us;
+        for floor in self.clocks.values_mut().filter_map(|clock| clock.floor.as_mut()) {
+            floor.offset_us = floor.offset_us.saturating_sub(for_us);
+        }
     }
 
     /// The newest batch that was received from a peer, for the headers of messages to it.
@@ -193,24 +218,28 @@ impl PeerClocks {
 impl PeerClock {
     fn new(incarnation: u64, most: Bound) -> Self {
         let (least, sent_us, received_us, received) = (None, 0, 0, Received::default());
-        PeerClock { incarnation, most, least, sent_us, received_us, received }
+        PeerClock { incarnation, most, least, floor: None, sent_us, received_us, received }
     }
 
     /// Updates the lower bound of the offset.
-    fn sent_after(&mut self, header: Header, mono_us: u64) {
+    fn sent_after(&mut self, header: Header, mono_us: u64, woken_us: u64) {
         let LastHeard { sent_us, held_us, .. } = header.heard;
         let offset_us = sent_us.wrapping_add(held_us).wrapping_sub(header.sent_us) as i64;
         // Clocks may also have drifted apart while the peer had the batch.
         let bound = Bound { offset_us, found_us: mono_us.saturating_sub(held_us) };
-        let fresh_us = offset_us - bound.drift_us(mono_us);
-        if self.least_us(mono_us).is_none_or(|known_us| fresh_us >= known_us) {
+        let is_better = |known: Bound| bound.lower_us(mono_us) >= known.lower_us(mono_us);
+        if self.least.is_none_or(is_better) {
             self.least = Some(bound);
+        }
+        // What the peer has heard before a freeze would show that freeze again.
+        if sent_us > woken_us && self.floor.is_none_or(is_better) {
+            self.floor = Some(bound);
         }
     }
 
     /// The lower bound of the offset.
     fn least_us(&self, mono_us: u64) -> Option<i64> {
-        self.least.map(|bound| bound.offset_us - bound.drift_us(mono_us))
+        self.least.map(|bound| bound.lower_us(mono_us))
     }
 
     /// The upper bound of the offset.

@@ -35,6 +35,7 @@ impl Node {
         }
         self.is_superseded |= header.heard.incarnation > self.boot.incarnation;
         self.newest_epoch = self.newest_epoch.max(header.epoch);
+        self.notice_missed_time(now, &header, out);
         let Some(sender) = self.peer_clocks.observe(header, self.boot.incarnation, now.mono_us)
         else {
             self.counters.copies_dropped += 1;

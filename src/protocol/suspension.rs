@@ -1,6 +1,7 @@
 //! How a node notices that it has stood still.
 
 use crate::{Effect, Node, Now};
+use quorate_api::Header;
 
 /// If a timer is later than this, the process was suspended.
 const SUSPENDED_US: u64 = 500_000;
@@ -10,6 +11,9 @@ const CATCH_UP_US: u64 = 100_000;
 
 /// A smaller jump of the wall clock against the monotonic one is noise.
 const FROZEN_US: i64 = 10_000;
+
+/// If the clock of a peer has gained less on this one, nothing is made of it yet.
+const MISSED_US: i64 = 100_000;
 
 impl Node {
     /// Notices that the process was suspended. Writes that have waited since then must be refused.
@@ -24,15 +28,28 @@ impl Node {
         }
     }
 
-    /// A hypervisor can freeze a machine together with its monotonic clock. Then only the wall
-    /// clock shows how old the open requests are, and whether their answers still count.
+    /// A hypervisor can freeze a machine together with its monotonic clock. Then only other
+    /// clocks show how old the open requests are, and whether their answers still count.
     pub(super) fn notice_freeze(&mut self, now: Now, out: &mut Vec<Effect>) {
         let offset_us = now.wall_us.wrapping_sub(now.mono_us) as i64;
         let jump_us =
             offset_us.wrapping_sub(std::mem::replace(&mut self.wall_offset_us, offset_us));
         if jump_us > FROZEN_US {
-            let (coordinator, _, mut ctx) = self.split(now, out);
-            coordinator.age(&mut ctx, jump_us as u64);
+            self.age(now, jump_us, out);
         }
+    }
+
+    /// The wall clock is put right later, or never. A batch of a peer shows the freeze at once.
+    pub(super) fn notice_missed_time(&mut self, now: Now, header: &Header, out: &mut Vec<Effect>) {
+        let missed_us = self.peer_clocks.missed_us(header, now.mono_us);
+        if let Some(missed_us) = missed_us.filter(|us| *us > MISSED_US) {
+            self.age(now, missed_us, out);
+        }
+    }
+
+    fn age(&mut self, now: Now, frozen_us: i64, out: &mut Vec<Effect>) {
+        self.peer_clocks.stood_still(frozen_us, now.mono_us);
+        let (coordinator, _, mut ctx) = self.split(now, out);
+        coordinator.age(&mut ctx, frozen_us as u64);
     }
 }

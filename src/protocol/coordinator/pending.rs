@@ -166,7 +166,7 @@ impl Pending {
     pub fn age(&mut self, by_us: u64) -> u64 {
         let (deadline_us, ends_us) = match self {
             Pending::Read(read) => (&mut read.deadline_us, None),
-            Pending::Write(write) => (&mut write.deadline_us, Some(&mut write.ends_us)),
+            Pending::Write(write) => return write.age(by_us),
             Pending::Proposal(it) => (&mut it.deadline_us, Some(&mut it.ends_us)),
         };
         ends_us.into_iter().for_each(|us| *us = us.saturating_sub(by_us));

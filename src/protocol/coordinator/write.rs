@@ -61,9 +61,11 @@ pub(super) struct Write {
     owners: Owners,
     quorum: Quorum,
     /// When the client gets a failure if there is no other reply until then.
-    pub deadline_us: u64,
+    deadline_us: u64,
     /// When the current attempt ends.
-    pub ends_us: u64,
+    ends_us: u64,
+    /// `lww`: until when the write may get a new timestamp.
+    young_until_us: u64,
     /// When to ask another owner if the one that should create the version is still silent.
     hedge_at_us: u64,
     /// The time from the start of an attempt to `hedge_at_us`. It doubles with each silent owner.
@@ -135,6 +137,7 @@ impl Write {
             quorum,
             deadline_us: ctx.now.mono_us + u64::from(timeout_ms) * 1_000,
             ends_us: 0,
+            young_until_us: ctx.now.mono_us + ctx.attempt_us(),
             hedge_at_us: 0,
             hedge_after_us: u64::from(timing.hedge_ms) * 1_000,
             resume_at_us: u64::MAX,
@@ -251,7 +254,9 @@ impl Write {
     pub fn applied(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, issued: Issued) {
         if self.current.issued.is_none() && self.is_issuer(from) {
             if from != ctx.settings.id {
-                ctx.membership.issued_after_us = ctx.now.mono_us - self.current.asked_us;
+                let (took_us, usual_us) =
+                    (ctx.now.mono_us - self.current.asked_us, &mut ctx.membership.issued_after_us);
+                *usual_us = took_us.max(*usual_us - *usual_us / 64);
             }
             self.send_to_owners(ctx, id, issued);
         }
@@ -325,7 +330,7 @@ impl Write {
     /// Creates the version again, with a timestamp above the newer version that an owner holds.
     fn reissue(&mut self, ctx: &mut StepContext) {
         // Others may have read the value long ago, and replaced it. It must not come back.
-        if ctx.now.mono_us >= self.admitted.at_us + ctx.attempt_us() {
+        if ctx.now.mono_us >= self.young_until_us {
             self.maybe_done = true;
             let why = "an owner has a newer version, which may have replaced this write";
             return self.fail(ctx, self.too_many_refused(why.to_string()));

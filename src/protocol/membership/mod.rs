@@ -100,7 +100,7 @@ pub(super) struct Membership {
     started_until_us: u64,
     /// Whether the node is still in its start phase.
     starting: bool,
-    /// How long it last took to get a version from another member.
+    /// The longest time that it has lately taken to get a version from another member.
     pub issued_after_us: u64,
     random: Xoshiro256PlusPlus,
 }

@@ -47,8 +47,17 @@ impl Write {
     /// the key, so an owner that is merely far away gets the time that it needs.
     pub(super) fn patient_until_us(&self, ctx: &StepContext) -> u64 {
         let usual_us = self.current.issuer.map_or(0, |_| ctx.membership.issued_after_us);
-        let most_us = self.ends_us.saturating_sub(ctx.now.mono_us) / 3;
+        // The other half is needed to send the version to the other owners.
+        let most_us = self.ends_us.saturating_sub(ctx.now.mono_us) / 2;
         ctx.now.mono_us + self.hedge_after_us.max(most_us.min(2 * usual_us))
+    }
+
+    /// Brings its times forward. Returns the new deadline.
+    pub fn age(&mut self, by_us: u64) -> u64 {
+        for us in [&mut self.deadline_us, &mut self.ends_us, &mut self.young_until_us] {
+            *us = us.saturating_sub(by_us);
+        }
+        self.deadline_us
     }
 
     /// The owners that were asked, and have not answered.
