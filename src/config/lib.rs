@@ -29,6 +29,7 @@ pub use limits::Limits;
 use quorate_api::Level;
 use quorate_schema::yaml::{self, Malformed};
 use quorate_schema::{OutOfRange, check};
+use quorate_strategies::detection::Verdict;
 use quorate_strategies::{
     Choice, Compaction, Conflict, Detection, Handoff, Member, NodeId, Partitioning, Repair,
 };
@@ -427,6 +428,15 @@ impl ClusterConfig {
                 "none, or `sync: always` of the engine: a promise must outlast a power cut";
             return Err(OutOfRange::new("cluster.replication.linearizable", prefix, allowed));
         }
+        let (mut detector, found) =
+            (self.strategies.detection.build(), self.timing.heartbeat_interval_ms);
+        let interval_us = u64::from(found) * 1_000;
+        (0..20).for_each(|beat| detector.heard(beat * interval_us));
+        if nodes > 1 && detector.verdict(20 * interval_us - 1) == Verdict::Down {
+            let allowed = "less, or a `strategies.detection` that waits longer: it would take \
+                           every node for down between two heartbeats";
+            return Err(OutOfRange::new("cluster.timing.heartbeat_interval_ms", found, allowed));
+        }
         // A context takes the rest.
         let (n, found) = (self.replication.n, self.limits.value_bytes);
         let most = RECORD_BYTES / n - (64 << 10);
@@ -516,6 +526,7 @@ members:
             (with("{replication: {n: 4}}"), "allowed: 1 to 3"),
             (with("{replication: {n: 2, w: 3}}"), "`cluster.replication.w` is 3"),
             (with("{timing: {hedge_ms: 0}}"), "hedge_ms"),
+            (with("{timing: {heartbeat_interval_ms: 5000}}"), "between two heartbeats"),
             (with("{timing: {judge_interval_ms: 0}}"), "judge_interval_ms"),
             (with("{limits: {key_bytes: 0}}"), "key_bytes"),
             (

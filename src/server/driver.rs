@@ -377,7 +377,8 @@ impl Driver {
             Event::TooLarge { key } => {
                 tracing::error!(
                     ?key,
-                    "cannot take over a key: its siblings are too large; delete it"
+                    "cannot take over a key: its siblings are too large together; read it at level \
+                     `one` and write it with that version, or delete it"
                 )
             }
             Event::Bootstrapped => {
@@ -419,6 +420,7 @@ impl Driver {
         stats.sessions = self.state.sessions.len() as u64;
         stats.waiting = self.state.waiting.len() as u64;
         stats.hot_keys = self.state.hot_keys.top();
+        stats.is_damaged = self.storage.problem().is_some();
         stats.saves_bytes = self.storage.waiting_bytes() as u64;
         stats
     }

@@ -38,6 +38,8 @@ pub struct DriverStats {
     pub coalesced: u64,
     /// Bytes that wait for the disk.
     pub saves_bytes: u64,
+    /// Whether some records cannot be read.
+    pub is_damaged: bool,
     /// Messages of peers that could not be decoded.
     pub malformed: u64,
     /// Batches dropped because of their sender's clock.
@@ -89,12 +91,13 @@ impl Snapshot {
         engine(&mut registry, &self.engine);
         process(&mut registry, &self.process);
         let full = f64::from(u8::from(self.report.node.lacks_space));
-        let ready = f64::from(u8::from(self.ready));
+        let [ready, damaged] = [self.ready, self.report.driver.is_damaged].map(f64::from);
         gauges(
             &mut registry,
             [
                 ("ready", "1 while this node can serve every key", ready),
                 ("disk_nearly_full", "1 while this node stores no new values", full),
+                ("disk_damaged", "1 while this node cannot read all its records", damaged),
             ],
         );
         let mut text = String::with_capacity(16 << 10);

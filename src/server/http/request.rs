@@ -148,6 +148,11 @@ async fn put_request(
 ) -> Result<Request, Problem> {
     let query = Query::parse(uri, &["w", "sloppy", "ttl"])?;
     let level = level(headers, query.w)?;
+    if headers.get(header::CONTENT_ENCODING).is_some_and(|it| it != "identity") {
+        let why = "`Content-Encoding` is not stored, so readers could not decode the value; send \
+                   it plain, or with a type such as `Content-Type: application/gzip`";
+        return Err(Problem::bad_request(why));
+    }
     let limit = node.config.cluster.limits.value_bytes;
     let content_type = headers.get(header::CONTENT_TYPE);
     let is_json = content_type.is_some_and(|it| is_media_type(it.as_bytes(), JSON));
