@@ -25,10 +25,20 @@ use std::collections::{BTreeMap, BTreeSet};
 /// A read shows the session's own earlier writes, or newer ones.
 pub fn read_your_writes(operations: &[Operation], _: &Settings) -> Finding {
     let has_written = |session: &Session| session.written.is_some();
-    judge(operations, "the session had written something newer", has_written, |session, _, read| {
-        let newer = session.written.filter(|mark| Some(mark.at_us) > read.span.ended)?;
-        Some(vec![newer.place])
-    })
+    judge(
+        operations,
+        "the session had written something newer",
+        has_written,
+        |session, known, read| {
+            let newer = session.written?;
+            let shown = known.register.source(read).map(|place| &known.operations()[place]);
+            let own = shown
+                .filter(|it| it.client == read.operation.client && it.outcome == Outcome::Done);
+            let is_newer =
+                Some(newer.at_us) > read.span.ended || own.is_some_and(|it| newer.follows(it));
+            is_newer.then(|| vec![newer.place])
+        },
+    )
 }
 
 /// A read shows nothing older than an earlier read of the session.
@@ -51,7 +61,7 @@ pub fn monotonic_writes(operations: &[Operation], _: &Settings) -> Finding {
     judge(operations, reason, writes_after(operations, true), |session, known, read| {
         let write = &known.operations()[known.register.source(read)?];
         let later = session.seen.get(&write.client)?;
-        let follows = write.outcome == Outcome::Done && later.at_us > write.ended_us;
+        let follows = write.outcome == Outcome::Done && later.follows(write);
         follows.then(|| vec![later.place])
     })
 }
@@ -63,7 +73,7 @@ pub fn writes_follow_reads(operations: &[Operation], _: &Settings) -> Finding {
         known.register.source(read)?;
         known.readers.get(&read.content)?.iter().find_map(|(client, first)| {
             let later = session.seen.get(client)?;
-            (later.at_us > first.at_us).then(|| vec![first.place, later.place])
+            later.follows(&known.operations()[first.place]).then(|| vec![first.place, later.place])
         })
     })
 }
@@ -73,6 +83,14 @@ pub fn writes_follow_reads(operations: &[Operation], _: &Settings) -> Finding {
 struct Mark {
     at_us: u64,
     place: usize,
+}
+
+impl Mark {
+    /// Whether what began then came after an operation of the same client. A client may begin at
+    /// the very instant at which its last operation has ended.
+    fn follows(self, earlier: &Operation) -> bool {
+        self.at_us >= earlier.ended_us && self.at_us > earlier.invoked_us
+    }
 }
 
 /// What a client has met, by operations that have ended.
@@ -190,7 +208,8 @@ impl Known<'_> {
         }
         let first = self.readers.get(&read.content)?.get(&read.operation.client)?;
         let others = session.latest.iter().flatten().filter(|(other, _)| *other != read.content);
-        let between = others.map(|(_, mark)| mark).find(|mark| mark.at_us > first.at_us)?;
+        let earlier = &self.operations()[first.place];
+        let between = others.map(|(_, mark)| mark).find(|mark| mark.follows(earlier))?;
         Some(vec![first.place, between.place])
     }
 }
@@ -230,7 +249,7 @@ mod tests {
     #[test]
     fn a_read_follows_the_write_of_its_client_that_ended_at_that_instant() {
         let text = "client,key,operation,value,invoked_us,ended_us,outcome\n\
-                    1,1,write,5,10,20,done\n1,1,write,6,21,30,done\n1,1,read,5,30,40,done\n";
+                    1,1,write,5,10,20,done\n1,1,write,6,20,30,done\n1,1,read,5,30,40,done\n";
         let operations = crate::import::import(text).unwrap().operations;
         assert_eq!(read_your_writes(&operations, &Settings::default()).broken, 1);
     }

@@ -13,6 +13,13 @@ pub enum Clock {
 }
 
 impl Clock {
+    /// When an operation has ended whose answer comes now. In virtual time the next one begins at
+    /// this very instant, and judges would take the two for concurrent. The answer was on its way
+    /// for much longer than the microsecond that is taken off.
+    pub fn ended_ns(&self) -> u64 {
+        self.now_ns().saturating_sub(if matches!(self, Clock::Virtual(_)) { 1_000 } else { 0 })
+    }
+
     pub fn now_ns(&self) -> u64 {
         match self {
             // 584 years fit.

@@ -190,7 +190,7 @@ impl InFlight {
     /// Adds an answer to the history.
     fn keep(&self, slot: u32, pending: &Pending, reply: &Reply) {
         let Some(history) = &self.history else { return };
-        let now_ns = self.now_ns();
+        let now_ns = self.clock.ended_ns();
         match (pending.write, reply) {
             (Some(write), _) => {
                 history.wrote((slot, pending.number), write, now_ns, Some(reply));

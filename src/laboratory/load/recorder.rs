@@ -171,6 +171,9 @@ impl Recorder {
                 self.of_node(done.node).saturating_record(response_us);
             }
         }
+        if meanwhile == 0 {
+            return;
+        }
         // Answers come in the order of time, so an interval is over when the next one has begun.
         let tenth = self.steps.at(done.answered_ns.saturating_sub(self.warm_up_ns));
         if tenth > self.tenth {

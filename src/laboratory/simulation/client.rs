@@ -1,7 +1,8 @@
 //! The load's client in virtual time.
 //!
 //! It does what [`quorate_client`] does for real nodes, with the settings of a load: it sends to
-//! the live replicas in turn, never retries, and gives up a little after the node's own deadline.
+//! the live replicas in turn, avoids one that is silent, never retries, and gives up a little after
+//! the node's own deadline. It sends no pings, so it does not give up sooner on a paused node.
 
 use crate::load::Store;
 use parking_lot::Mutex;
@@ -17,6 +18,8 @@ use std::sync::Arc;
 pub const ONE_WAY_US: u64 = 50;
 /// The client waits this much longer than the node, as the real one does.
 const GRACE_US: u64 = 250_000;
+/// If requests wait and a node has not replied for this long, others are preferred.
+const QUIET_US: u64 = 200_000;
 
 /// Where the load puts its requests. They leave at the same instant.
 #[derive(Default)]
@@ -63,6 +66,8 @@ pub struct Client {
     expiries: BTreeSet<(u64, u64)>,
     /// Nodes that let a request expire and have not replied since.
     unresponsive: BTreeSet<NodeId>,
+    /// For each node how many requests wait, and since when none was answered.
+    waiting: BTreeMap<NodeId, (usize, u64)>,
     last_tag: u64,
     turn: usize,
 }
@@ -77,6 +82,7 @@ impl Client {
             pending: BTreeMap::new(),
             expiries: BTreeSet::new(),
             unresponsive: BTreeSet::new(),
+            waiting: BTreeMap::new(),
             last_tag: 0,
             turn: 0,
         }
@@ -103,6 +109,8 @@ impl Client {
             let expires_us = now_us + timeout_us.unwrap_or(self.timeout_us) + GRACE_US;
             let writes = request.operation != Operation::Get;
             self.last_tag += 1;
+            let (count, since_us) = self.waiting.entry(node).or_default();
+            (*count, *since_us) = (*count + 1, if *count == 0 { now_us } else { *since_us });
             let pending = PendingRequest { tag, sink, node, writes, expires_us };
             self.pending.insert(self.last_tag, pending);
             self.expiries.insert((expires_us, self.last_tag));
@@ -125,7 +133,9 @@ impl Client {
                 Some((_, InTransit::Request(node, tag, request))) => {
                     world.submit(node, tag, request).expect("owners and members are in the world");
                 }
-                Some((_, InTransit::Reply(node, tag, reply))) => self.complete(node, tag, reply),
+                Some((_, InTransit::Reply(node, tag, reply))) => {
+                    self.complete(now_us, node, tag, reply)
+                }
                 None => {}
             }
         }
@@ -134,11 +144,12 @@ impl Client {
         }
     }
 
-    fn complete(&mut self, node: NodeId, tag: u64, reply: Reply) {
+    fn complete(&mut self, now_us: u64, node: NodeId, tag: u64, reply: Reply) {
         // The request has expired.
         let Some(pending) = self.pending.remove(&tag) else { return };
         self.expiries.remove(&(pending.expires_us, tag));
         self.unresponsive.remove(&node);
+        self.waiting.entry(node).and_modify(|it| *it = (it.0 - 1, now_us));
         pending.sink.complete(pending.tag, node, reply);
     }
 
@@ -146,6 +157,7 @@ impl Client {
         let Some(pending) = self.pending.remove(&tag) else { return };
         self.expiries.remove(&(pending.expires_us, tag));
         self.unresponsive.insert(pending.node);
+        self.waiting.entry(pending.node).and_modify(|it| it.0 -= 1);
         let failure = Failure::TimedOut { acks: 0, needed: 0, maybe_done: pending.writes };
         pending.sink.complete(pending.tag, pending.node, Reply::Failed(failure));
     }
@@ -168,7 +180,10 @@ impl Client {
         let owners = if others.is_empty() { replicas } else { &others };
         let runs = |id: &NodeId| world.node(*id).is_some();
         let running: Vec<NodeId> = owners.iter().copied().filter(runs).collect();
-        let answers = |id: &NodeId| !self.unresponsive.contains(id);
+        let is_quiet = |it: &(usize, u64)| it.0 > 0 && world.now_us() > it.1 + QUIET_US;
+        let answers = |id: &NodeId| {
+            !self.unresponsive.contains(id) && !self.waiting.get(id).is_some_and(is_quiet)
+        };
         let answering: Vec<NodeId> = running.iter().copied().filter(answers).collect();
         let candidates = if answering.is_empty() { &running } else { &answering };
         match candidates.len() {
