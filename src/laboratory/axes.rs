@@ -77,6 +77,9 @@ pub fn known_axis(source: &Source, axis: &str) -> Result<(), SpecError> {
     }
     let whole = path_of(&first).map(|path| inside(&path));
     let message = match whole.filter(|path| AXES.contains(&root(path).as_str())) {
+        _ if first == "seed" => "found the axis `seed`; allowed: `repeats`, each of which has a \
+                                 seed of its own"
+            .to_string(),
         Some(path) => format!("found the axis `{first}`; allowed: its whole path, `{path}`"),
         None => unknown("axis", &first, &AXES),
     };
@@ -188,7 +191,11 @@ fn telling(value: &Value, values: &[Value]) -> Value {
     // Beside the same strategy with its defaults, every setting tells.
     let has_defaults = values.iter().any(|other| other.as_str() == Some(name));
     let tells = |(key, value): &(&String, &Value)| {
-        has_defaults || others.iter().any(|(_, settings)| settings.get(*key) != Some(*value))
+        // A word may say what kind of strategy it is.
+        let is_kind = others.len() == 1 && value.is_string();
+        has_defaults
+            || is_kind
+            || others.iter().any(|(_, settings)| settings.get(*key) != Some(*value))
     };
     let told: serde_json::Map<String, Value> =
         settings.iter().filter(tells).map(|(key, value)| (key.clone(), value.clone())).collect();

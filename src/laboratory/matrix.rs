@@ -234,8 +234,8 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
         let (name, other_name) = (title(one), title(other));
         let message = match other.cell == one.cell {
             true => format!(
-                "two trials are both {name}; allowed: values that differ, and a `name` of its own \
-                 for each workload"
+                "two trials are both {name}; allowed: values that differ, a `name` of its own for \
+                 each workload, and no axis that the `target` lacks"
             ),
             false => format!(
                 "{other_name} and {name} would run the same; allowed: axes that change something, \
@@ -308,7 +308,9 @@ fn pair(value: &Value) -> Option<(Value, Value)> {
 /// The copies of a key, and the fewest that any kind of read and of write waits for.
 fn waits(spec: &Spec, workload: &Workload) -> (u8, u8, u8) {
     let Replication { n, r, w, .. } = spec.cluster.replication;
-    let parts = workload.proportions.named().into_iter().zip(Kind::ALL);
+    let later = workload.later.iter().filter_map(|later| later.proportions.as_ref());
+    let mixes = later.chain([&workload.proportions]);
+    let parts = mixes.flat_map(|mix| mix.named().into_iter().zip(Kind::ALL));
     let kinds: Vec<Kind> = parts.filter(|((_, part), _)| *part > 0.0).map(|(_, it)| it).collect();
     let least = |silent: Level, is_asked: fn(Kind) -> bool| {
         let asked = kinds.iter().filter(|kind| is_asked(**kind));

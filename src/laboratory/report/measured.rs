@@ -42,7 +42,11 @@ pub(super) fn of<'a>(group: &Group<'a>, name: &str) -> Option<Measured<'a>> {
         _ => number::spread(&values),
     };
     let expected = all.iter().find_map(|measure| measure.expected.as_ref());
-    Some(Measured { value: number::median(&values)?, spread, expected })
+    // Mistakes are rare: the median trial may have none.
+    let mean = values.iter().sum::<f64>() / values.len() as f64;
+    let median = number::median(&values)?;
+    let value = if name == measure::MISTAKES_PER_PEER_HOUR.name { mean } else { median };
+    Some(Measured { value, spread, expected })
 }
 
 /// A cell that ran on two backends.

@@ -21,9 +21,6 @@ const WIDTH: usize = 120;
 /// Notes begin behind their names.
 const NOTE_INDENT: usize = 11;
 
-/// So many trials and operations with invalid data are named; the rest are counted.
-const PLACES: usize = 5;
-
 /// What a run came to. Displays as text, 120 columns wide; [`Summary::text`] fits other widths.
 #[derive(Clone, Debug)]
 pub struct Summary {
@@ -66,10 +63,9 @@ impl Summary {
 
     /// The question and its answer, for the first lines of a file and the last ones of a terminal.
     pub fn answer_text(&self, width: usize) -> String {
-        let Answer { sentence, sure, next, .. } = &self.answer;
+        let Answer { sentence, sure, next, expected, .. } = &self.answer;
         let effects = self.answer.effects_sentence();
         let out = self.answer.ruled_out_sentence();
-        let expected = self.answer.expected_sentence(&self.run.info, &self.run.trials);
         let lines = [
             ("question", Some(&self.run.info.question)),
             ("expected", expected.as_ref()),
@@ -141,30 +137,10 @@ impl Summary {
             let cut = if finished < trials.len() { "; the last one was CUT short" } else { "" };
             text.push_str(&format!("INTERRUPTED after {finished} finished trial{plural}{cut}\n"));
         }
-        if self.invalid > 0 {
-            text.push_str(&wrap(&self.invalid_data_warning(), 0, 0, width));
+        if let Some(warning) = &self.answer.invalid {
+            text.push_str(&wrap(warning, 0, 0, width));
         }
         text
-    }
-
-    /// What must not be overlooked: data that nobody wrote, and where.
-    fn invalid_data_warning(&self) -> String {
-        let mut places = Vec::new();
-        for trial in &self.run.trials {
-            for operation in trial.operations.iter().filter(|all| all.outcomes.invalid > 0) {
-                let count = number::grouped(operation.outcomes.invalid as f64);
-                places.push(format!("trial {} {} {count}", trial.id, operation.kind));
-            }
-        }
-        let more = places.len().saturating_sub(PLACES);
-        places.truncate(PLACES);
-        let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-        format!(
-            "INVALID DATA: {} acknowledged reads returned a value that nobody wrote for that key \
-             ({}{more}). Do not trust anything below.",
-            number::grouped(self.invalid as f64),
-            places.join(", ")
-        )
     }
 
     fn skew(&self) -> Vec<(String, String)> {
@@ -198,7 +174,10 @@ impl Summary {
         let line = |(message, count): &(&str, u64)| {
             ("errors".to_string(), format!("{} × {message}", number::grouped(*count as f64)))
         };
-        counts.iter().take(5).map(line).collect()
+        let others = counts.iter().skip(5).map(|(_, count)| count).sum();
+        counts.truncate(5);
+        counts.extend((others > 0).then_some(("other messages", others)));
+        counts.iter().map(line).collect()
     }
 
     fn reading_help(&self) -> Vec<(String, String)> {

@@ -170,10 +170,10 @@ fn the_page_marks_what_rests_on_disturbed_trials() {
     of_one.for_each(|trial| trial.disturbed = vec!["a busy core".into()]);
     write(folder.path(), &trials, false);
     let page = fs::read_to_string(folder.path().join("report.html")).unwrap();
-    for part in ["R=3 W=3 (disturbed)", "offered, DISTURBED", "<circle class=\"faint"] {
+    for part in ["R=3 W=3 (disturbed", "offered, DISTURBED", "<circle class=\"faint"] {
         assert!(page.contains(part), "{part}");
     }
-    assert!(!page.contains("R=1 W=1 (disturbed)"));
+    assert!(!page.contains("R=1 W=1 (disturbed"));
 }
 
 #[test]

@@ -301,12 +301,12 @@ impl<'a> Runner<'a> {
     }
 
     /// Puts a disturbed trial at the end of the work, where the disturbance may be over. A machine
-    /// that is never calm makes the run a third longer at most, or by `retry_disturbed` trials if
-    /// that is more.
+    /// that is never calm makes the run a sixth longer for each of `retry_disturbed`, or by so many
+    /// trials if that is more.
     fn repeat_disturbed(&mut self, trial: &Trial, planned: &Planned) {
         let (all, retries) = (self.plan.trials.len(), self.plan.spec.retry_disturbed as usize);
         let runs = self.work.iter().filter(|other| other.cell == planned.cell).count();
-        let most = all + retries.max(all / 3);
+        let most = all + retries.max(all * retries / 6);
         if !trial.disturbed.is_empty() && runs <= retries && self.work.len() < most {
             self.work.push(planned.clone());
         }

@@ -36,7 +36,7 @@ pub struct Choice<'a> {
 }
 
 pub struct Table<'a> {
-    /// Only those at which every choice was measured.
+    /// Only those at which every choice was measured, unless the table is [`Table::whole`].
     pub loads: Vec<Load<'a>>,
     pub choices: Vec<Choice<'a>>,
     /// The same as the first choice, run beside it to see what chance does.
@@ -96,6 +96,15 @@ impl<'a> Table<'a> {
 
     /// With `any_rate` a choice needs no trial at the rates of the others.
     pub fn of(trials: &'a [Trial], any_rate: bool) -> Table<'a> {
+        Table::new(trials, Some(any_rate))
+    }
+
+    /// With all loads, also those that only some choices have. Not for comparisons.
+    pub fn whole(trials: &'a [Trial]) -> Table<'a> {
+        Table::new(trials, None)
+    }
+
+    fn new(trials: &'a [Trial], any_rate: Option<bool>) -> Table<'a> {
         let is_twin = |trial: &Trial| trial.cell.labels.contains_key(TWIN_LABEL);
         let (twins, trials): (Vec<&Trial>, Vec<&Trial>) = trials.iter().partition(|it| is_twin(it));
         let decisions = distinct(trials.iter().map(|trial| decision(&trial.cell)));
@@ -109,8 +118,9 @@ impl<'a> Table<'a> {
             trials.iter().filter(same).copied().collect::<Vec<_>>()
         };
         let is_tried = |at: &Load<'_>, choice| match any_rate {
-            true => loads_of(choice).iter().any(|it| it.without_rate() == at.without_rate()),
-            false => !of(choice, at).is_empty(),
+            None => true,
+            Some(true) => loads_of(choice).iter().any(|it| it.without_rate() == at.without_rate()),
+            Some(false) => !of(choice, at).is_empty(),
         };
         loads.retain(|at| decisions.iter().all(|choice| is_tried(at, choice)));
         let choice = |name: String, it: &Decision<'_>| Choice {

@@ -27,6 +27,12 @@ pub struct Answer {
     /// What would bring a verdict, where there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
+    /// Reads returned values that nobody wrote. Then nothing else here can be trusted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub invalid: Option<String>,
+    /// That what `expect` asks has held, and with which reservations.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expected: Option<String>,
     /// What `expect` asks and did not hold.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unmet: Vec<String>,
@@ -157,6 +163,8 @@ pub const RATE_PRECISION: f64 = 1.1;
 pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     let mut answer = best_choice(info, trials).held_against(expect::unmet(info, trials));
     answer.sure = notes::beside(&answer, info, trials);
+    answer.invalid = notes::invalid_data(trials);
+    answer.expected = answer.expected_sentence(info, trials);
     if info.interrupted { answer.so_far() } else { answer }
 }
 
@@ -213,14 +221,14 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     if let ([only], false) = (&rows[..], is_of_rates(&goal)) {
         sure = (sure + &by_load(&table, &only.judged, &goal.figure)).trim().to_string();
     }
-    if let Some(first) = rows.first().filter(|_| goal.figure != Figure::Failed && passing > 0) {
-        sure = (sure + &caveats(first, &goal)).trim().to_string();
+    if goal.figure != Figure::Failed {
+        sure = (sure + &caveats(&rows[..passing], &goal)).trim().to_string();
     }
     let choices = rows.into_iter().map(|row| row.judged).collect();
     let effects = effects(&table, &goal.figure);
     let figure = goal.figure.words();
-    let unmet = Vec::new();
-    Answer { outcome, sentence, sure, next, unmet, figure, choices, effects }
+    let (invalid, expected, unmet) = Default::default();
+    Answer { outcome, sentence, sure, next, invalid, expected, unmet, figure, choices, effects }
 }
 
 fn kept_every_rate(info: &RunInfo, table: &Table<'_>, judged: &Judged) -> bool {
@@ -239,8 +247,9 @@ fn by_load(table: &Table<'_>, only: &Judged, figure: &Figure) -> String {
     format!(" One choice at several loads; {}.", each.collect::<Vec<_>>().join(", "))
 }
 
-/// Warnings about the first choice.
-fn caveats(row: &Row, goal: &Goal) -> String {
+/// Warnings about the first choice, and about those that it is compared with.
+fn caveats(rows: &[Row], goal: &Goal) -> String {
+    let Some((row, others)) = rows.split_first() else { return String::new() };
     let (mut text, name) = (String::new(), &row.judged.name);
     if row.failed >= MOST_FAILED {
         let most = words::percent(row.failed);
@@ -251,6 +260,12 @@ fn caveats(row: &Row, goal: &Goal) -> String {
     } else if !is_of_rates(goal) && row.saturated > 0 {
         let (some, all) = (row.saturated, row.judged.trials);
         text += &format!(" But {name} did not reach the offered rate in {some} of {all} trials.");
+    }
+    let behind = others.iter().filter(|other| other.saturated > 0 && !is_of_rates(goal));
+    let behind: Vec<&str> = behind.map(|other| other.judged.name.as_str()).collect();
+    if !behind.is_empty() && matches!(goal.figure, Figure::Latency { .. }) {
+        let names = words::list(&behind);
+        text += &format!(" The latency of {names} is that of a backlog in saturated trials.");
     }
     text
 }

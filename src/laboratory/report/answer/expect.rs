@@ -11,7 +11,7 @@ use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
     /// None: the experiment expects nothing, or the answer says already what did not hold.
-    pub fn expected_sentence(&self, info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    pub(super) fn expected_sentence(&self, info: &RunInfo, trials: &[Trial]) -> Option<String> {
         let is_kept = info.expect.is_some() && self.unmet.is_empty();
         let outage = super::notes::outage_in_a_closed_loop(self, trials);
         let trials = trials.iter().filter(|trial| !info.searched || info.is_met_by(trial));
@@ -59,9 +59,9 @@ fn limits(info: &RunInfo) -> Vec<Limit> {
 /// What did not hold, a sentence for each choice and condition.
 pub(super) fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<String> {
     let limits = limits(info);
-    let table = Table::of(trials, true);
+    let table = Table::whole(trials);
     let of_choice = |choice: &Choice<'_>| {
-        let loads = 0..table.loads.len();
+        let loads = (0..table.loads.len()).filter(|load| !choice.at[*load].is_empty());
         let is_met = |load: usize| is_kept(&choice.at[load], |trial| info.is_met_by(trial));
         // A search overloads on purpose. What it must not break there are the promises.
         let has_found = info.searched && loads.clone().any(is_met);

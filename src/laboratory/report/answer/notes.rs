@@ -5,7 +5,8 @@ use super::wanted::Condition;
 use super::{Answer, Outcome, words};
 use crate::report::capacity::is_kept;
 use crate::report::group::{distinct, is_disturbed};
-use crate::report::trial::{Mode, RunInfo, Trial};
+use crate::report::number;
+use crate::report::trial::{Impact, Mode, RunInfo, Trial};
 
 /// How sure the answer is, with all that limits it.
 pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> String {
@@ -22,6 +23,32 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         without_calm_trials(trials),
     ];
     notes.into_iter().flatten().collect::<Vec<_>>().join(" ").trim().to_string()
+}
+
+/// So many trials and operations with invalid data are named; the rest are counted.
+const PLACES: usize = 5;
+
+/// What must not be overlooked: data that nobody wrote, and where.
+pub(super) fn invalid_data(trials: &[Trial]) -> Option<String> {
+    let (mut places, mut all) = (Vec::new(), 0);
+    for trial in trials {
+        for operation in trial.operations.iter().filter(|all| all.outcomes.invalid > 0) {
+            let count = number::grouped(operation.outcomes.invalid as f64);
+            places.push(format!("trial {} {} {count}", trial.id, operation.kind));
+            all += operation.outcomes.invalid;
+        }
+    }
+    let more = places.len().saturating_sub(PLACES);
+    places.truncate(PLACES);
+    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+    (all > 0).then(|| {
+        format!(
+            "INVALID DATA: {} acknowledged reads returned a value that nobody wrote for that key \
+             ({}{more}). Do not trust anything below.",
+            number::grouped(all as f64),
+            places.join(", ")
+        )
+    })
 }
 
 /// A `where` of its own takes the place of the targets.
@@ -42,7 +69,13 @@ pub(super) fn outage_in_a_closed_loop(answer: &Answer, trials: &[Trial]) -> Opti
         let closed = choice.at.iter().flatten();
         let closed = closed.filter(|trial| matches!(trial.cell.mode, Mode::Closed { .. }));
         let impacts = closed.flat_map(|trial| &trial.faults).filter_map(|it| it.impact.as_ref());
-        (impacts.map(|impact| impact.longest_outage_s).fold(0.0, f64::max), choice.name)
+        // On a slow network, everybody waits that long all the time.
+        let is_unusual =
+            |it: &&Impact| it.longest_outage_s * 1e6 > 2.0 * it.before.response_p99_us as f64;
+        (
+            impacts.filter(is_unusual).map(|impact| impact.longest_outage_s).fold(0.0, f64::max),
+            choice.name,
+        )
     };
     let all = Table::of(trials, true).choices.into_iter().map(longest);
     let hidden = all.filter(|(s, name)| *s >= 0.5 && !is_out(name.clone()));

@@ -8,8 +8,13 @@
 //! drawn again. The draws come from the residuals of all loads together, because three trials alone
 //! have too few different samples: two groups of three equal trials do not even overlap in one case
 //! of ten.
+//!
+//! Where one load is much noisier than the others, their residuals say little about it. So the
+//! interval is never narrower than Student's t allows, with the degrees of freedom that the loads
+//! really give (Welch, Biometrika 34, 1947).
 
 use rand::{RngExt, SeedableRng};
+use rand_distr::StudentT;
 use rand_xoshiro::Xoshiro256PlusPlus;
 
 /// Fixed, so that a report that is made again says the same.
@@ -99,7 +104,24 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     };
     let mut chance: Vec<f64> = (0..RESAMPLES).filter_map(|_| resample()).collect();
     chance.sort_by(f64::total_cmp);
+    if let Some(student) = freedom(&cells).and_then(|freedom| StudentT::new(freedom).ok()) {
+        let mut least: Vec<f64> = chance.iter().map(|_| random.sample(student).abs()).collect();
+        least.sort_by(f64::total_cmp);
+        chance.iter_mut().zip(least).for_each(|(off, least)| *off = off.max(least));
+    }
     Some(Comparison { difference, error, chance })
+}
+
+/// The degrees of freedom, if each load has a variance of its own. None for a single load.
+fn freedom(cells: &[Cell]) -> Option<f64> {
+    let (first, second) = cells.split_at(cells.len() / 2);
+    let (mut sum, mut squares) = (0.0, 0.0);
+    for (a, b) in first.iter().zip(second) {
+        let spread = |cell: &Cell| cell.iter().map(|it| (it - mean(cell)).powi(2)).sum::<f64>();
+        let (part, freedom) = (spread(a) + spread(b), (a.len() + b.len() - 2) as f64);
+        (sum, squares) = (sum + part, squares + part * part / (freedom + 2.0));
+    }
+    (first.len() > 1 && squares > 0.0).then(|| sum * sum / squares - 2.0)
 }
 
 /// What is left of each value without its cell's mean. They are as wide as the trials themselves,
@@ -221,6 +243,14 @@ mod tests {
             let called = found(1_000, loads, repeats, 0.3, stalls, 1.0);
             assert!(called <= 70, "{called} of 1,000 with {loads} loads, {repeats} repeats");
         }
+    }
+
+    #[test]
+    fn quiet_loads_do_not_vouch_for_a_noisy_one() {
+        let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
+        let mut side = || [0.3, 0.01, 0.01, 0.01].map(|it| trials(&mut random, 2, it, false));
+        let called = (0..200).filter(|_| compare(&side(), &side()).unwrap().p() <= ALPHA).count();
+        assert!(called <= 16, "{called} of 200");
     }
 
     /// How far the trials of each cell of a real run lie from their mean, for a column of the row

@@ -89,7 +89,7 @@ fn an_expectation_holds_for_every_choice_or_names_those_that_broke_it() {
         assert_eq!(unmet(all_hold, &trials), Vec::<String>::new());
     }
     let info = RunInfo { expect: serde_yaml::from_str("linearizable").unwrap(), ..sample::info() };
-    let said = answer(&info, &trials).expected_sentence(&info, &trials).unwrap();
+    let said = answer(&info, &trials).expected.unwrap();
     assert!(said.contains("by luck"), "R=1 W=1 is among them: {said}");
     trials[0].measures = vec![LOST_WRITES.of(3.0, 100)];
     let name = &asked("{}", &trials[..1]).choices[0].name;
@@ -97,6 +97,9 @@ fn an_expectation_holds_for_every_choice_or_names_those_that_broke_it() {
     let why = "not judged, or no operation put it to the test";
     let unjudged = format!("{name}: broken linearizability: {why} (1 of 2 trials)");
     assert_eq!(unmet("{lost_writes: 0}", &trials), [lost]);
+    let mut alone = trials.clone();
+    alone[0].cell.workload = "only for one choice".into();
+    assert_eq!(unmet("{lost_writes: 0}", &alone).len(), 1, "every load is judged");
     assert_eq!(unmet("linearizable", &trials), [unjudged], "what was not judged was not kept");
 }
 

@@ -132,6 +132,8 @@ pub(super) fn nothing(info: &RunInfo, trials: &[Trial], has_goal: bool) -> Answe
         sentence: format!("No verdict: {why}."),
         sure: String::new(),
         next: Some(next.to_string()),
+        invalid: None,
+        expected: None,
         unmet: Vec::new(),
         figure: String::new(),
         choices: Vec::new(),

@@ -169,11 +169,13 @@ fn by_rate(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
             [99.0, 50.0].map(|percentile| line(column, kind, percentile, &scale)).into()
         };
         let panel = |column: &Column<'_>| {
-            let dots = column.of(workload).into_iter().flat_map(|trial| {
-                let place = rates.iter().position(|it| rate(&trial) == Some(*it)).unwrap_or(0);
-                [50.0, 99.0]
-                    .map(|percentile| dot(columns, trial, kind, percentile, x[place], &scale))
-            });
+            let place =
+                |trial| Some((trial, rates.iter().position(|it| rate(&trial) == Some(*it))?));
+            let dots =
+                column.of(workload).into_iter().filter_map(place).flat_map(|(trial, place)| {
+                    [50.0, 99.0]
+                        .map(|percentile| dot(columns, trial, kind, percentile, x[place], &scale))
+                });
             let reference = columns.reference(column).map(both).unwrap_or_default();
             let limits = limits(columns, kind, 99.0).into_iter().filter(|ms| scale.has(*ms));
             Panel {
@@ -191,8 +193,11 @@ fn by_rate(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
         title: title(columns, "Latency against offered rate", workload),
         lead: format!(
             "Operations a second to the right, response time upward. A dot is a trial, a line \
-             joins the medians: the p99 above, the p50 below. Dashed: what the p99 must stay \
-             below.{}",
+             joins the medians: the p99 above, the p50 below.{}{}",
+            match columns.run.info.targets.iter().any(|target| target.percentile == 99.0) {
+                true => " Dashed: what the p99 must stay below.",
+                false => "",
+            },
             columns.legend()
         ),
         rows: columns.kinds(workload).iter().map(row).collect(),
@@ -276,10 +281,13 @@ fn by_percentile<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
     })
 }
 
-/// The first trial of each choice, second by second, where faults were injected.
+/// One trial of each choice at the busiest load, second by second, where faults were injected.
 fn by_time<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
+    let (mode, load) = columns.busiest(workload)?;
     let first = |column: &Column<'a>| -> Option<&'a Trial> {
-        column.of(workload).into_iter().find(|trial| !trial.faults.is_empty())
+        let mut trials = column.of(workload);
+        trials.retain(|trial| trial.cell.mode == mode && !trial.faults.is_empty());
+        deciding(&trials).first().copied()
     };
     let trials: Vec<Option<&Trial>> = columns.shown.iter().map(first).collect();
     let length_s = trials.iter().flatten().map(|trial| trial.measured_s).reduce(f64::max)?;
@@ -319,9 +327,10 @@ fn by_time<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
     };
     Some(Chart {
         title: title(columns, "What users saw while a fault lasted", workload),
-        lead: "Seconds to the right; shaded: the fault. Above, acknowledged operations a second; \
-               below, their p99. A line that ends is a second without an answer."
-            .to_string(),
+        lead: format!(
+            "One trial {load}. Seconds to the right; shaded: the fault. Above, acknowledged \
+             operations a second; below, their p99. A line that ends is a second without an answer."
+        ),
         rows: vec![
             row("served", "1/s", |it| it.per_s(it.acknowledged), false),
             row("p99", "ms", p99, true),

@@ -122,6 +122,34 @@ mod tests {
     }
 
     #[test]
+    fn the_page_has_the_warnings_of_the_terminal() {
+        let words = ["INVALID DATA: 7", "(saturated)", "SATURATED", "Expected:", "a backlog"];
+        let plain = page(|_| {});
+        assert_eq!(words.map(|word| plain.contains(word)), [false; 5]);
+        let text = page(|run| {
+            run.trials[0].operations[0].outcomes.invalid = 7;
+            run.trials.iter_mut().for_each(|trial| trial.saturated = trial.cell.r == 3);
+            run.info.expect = serde_yaml::from_str("'read.p99 < 100s'").unwrap();
+            run.info.answer = serde_yaml::from_str("{lowest: read.p50}").unwrap();
+        });
+        assert_eq!(words.map(|word| text.contains(word)), [true; 5]);
+    }
+
+    #[test]
+    fn several_networks_are_not_pooled() {
+        let text = page(|run| {
+            let near = run.trials.clone();
+            run.trials.extend(near);
+            let half = run.trials.len() / 2;
+            for (place, trial) in run.trials.iter_mut().enumerate() {
+                let delay = if place < half { "1ms" } else { "9ms" };
+                trial.cell.labels.insert("network.delay".into(), delay.into());
+            }
+        });
+        assert!(text.contains("network.delay 9ms (1 of 2;"));
+    }
+
+    #[test]
     fn the_answer_stands_before_everything_else() {
         let text = page(|_| {});
         let at = |what: &str| text.find(what).unwrap_or_else(|| panic!("{what} is missing"));

@@ -135,6 +135,7 @@ pub struct Decision {
     figure: Option<String>,
     kinds: Vec<String>,
     has_cpu: bool,
+    has_loads: bool,
     rows: Vec<Row>,
 }
 
@@ -175,9 +176,10 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
         };
         let cpu = trials.iter().map(|trial| group::server_cpu_per_operation_us(trial));
         let cpu = middle(cpu.filter(|us| *us > 0.0).collect());
-        let disturbed = if group::is_disturbed(&trials) { " (disturbed)" } else { "" };
+        let marks = marks(&trials).join(", ").to_lowercase();
+        let marks = if marks.is_empty() { marks } else { format!(" ({marks})") };
         Row {
-            name: format!("{}{disturbed}", judged.name),
+            name: format!("{}{marks}", judged.name),
             verdict: verdict(answer, place, judged),
             is_best: place == 0 && answer.outcome == Outcome::Best,
             is_out: !judged.failures.is_empty(),
@@ -198,7 +200,7 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
     let is_range = answer.choices.iter().any(|judged| judged.values.len() > 1);
     let figure = asked.map(|it| it.title() + if is_range { ", all loads" } else { "" });
     let has_cpu = rows.iter().any(|row| !row.cpu.is_empty());
-    Decision { load, figure, kinds, has_cpu, rows }
+    Decision { load, figure, kinds, has_cpu, has_loads: is_range, rows }
 }
 
 fn range(figure: &Figure, values: &[f64]) -> String {
@@ -217,8 +219,7 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     }
     let clear = answer.outcome == Outcome::Best;
     let Some(ratio) = judged.ratio else {
-        let text = if clear { "The answer" } else { "Does what was asked" };
-        return if place == 0 { text.to_string() } else { "Cannot tell".to_string() };
+        return if clear && place == 0 { "The answer" } else { "Does what was asked" }.to_string();
     };
     let change = number::difference(ratio.ratio - 1.0);
     let (low, high) = (number::difference(ratio.low - 1.0), number::difference(ratio.high - 1.0));
@@ -317,7 +318,14 @@ pub fn promises(run: &Run) -> Sheet {
 }
 
 fn load_name(group: &Group<'_>) -> String {
-    group::load_name(group.cell.mode) + if group.is_disturbed() { ", DISTURBED" } else { "" }
+    let marks = marks(&deciding(&group.trials));
+    marks.iter().fold(group::load_name(group.cell.mode), |name, mark| name + ", " + mark)
+}
+
+/// What a reader must know of trials before he takes their latencies.
+fn marks(trials: &[&Trial]) -> Vec<&'static str> {
+    let troubles = trials.iter().filter_map(|trial| trial.trouble());
+    distinct(group::is_disturbed(trials).then_some("DISTURBED").into_iter().chain(troubles))
 }
 
 /// Medians of every cell, with the smallest and the largest repeat.

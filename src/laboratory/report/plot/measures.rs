@@ -40,7 +40,10 @@ fn figure(run: &Run, kind: &Measure, sweeps: &[Sweep<'_, '_>]) -> Figure {
         legend.push(("expected, see below".into(), Sample::Expected));
     }
     let by = distinct(sweeps.iter().map(|sweep| sweep.x.as_str())).join(" and by ");
-    let title = format!("{} · by {by}", capital(&kind.words()));
+    // `lost_writes` without its unit would be `lost`.
+    let is_counted = kind.name.ends_with(&format!("_{}", kind.unit)) && kind.unit.len() > 2;
+    let words = if is_counted { kind.name.replace('_', " ") } else { kind.words() };
+    let title = format!("{} · by {by}", capital(&words));
     let name = format!("measure-{}", file_name(&kind.name));
     let notes = sources.iter().map(|source| format!("expected: {source}")).collect();
     let figure = Figure::new(&run.info, name, &title, panels);
