@@ -217,7 +217,7 @@ pub struct Timing {
     pub write_timeout_ms: u32,
     /// After this time without enough answers, a read asks the replicas that it had left out, and a
     /// write asks another replica to issue its version. Where that usually takes longer, a write
-    /// waits twice the usual time.
+    /// waits twice as long as the slowest of the last few dozen took.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub hedge_ms: u32,
     /// Between two heartbeats to a peer. The timeouts under `strategies.detection` do not follow
@@ -431,8 +431,8 @@ impl ClusterConfig {
         let (mut detector, found) =
             (self.strategies.detection.build(), self.timing.heartbeat_interval_ms);
         let interval_us = u64::from(found) * 1_000;
-        (0..20).for_each(|beat| detector.heard(beat * interval_us));
-        if nodes > 1 && detector.verdict(20 * interval_us - 1) == Verdict::Down {
+        (0..1_100).for_each(|beat| detector.heard(beat * interval_us));
+        if nodes > 1 && detector.verdict(1_100 * interval_us - 1) == Verdict::Down {
             let allowed = "less, or a `strategies.detection` that waits longer: it would take \
                            every node for down between two heartbeats";
             return Err(OutOfRange::new("cluster.timing.heartbeat_interval_ms", found, allowed));

@@ -117,6 +117,8 @@ pub enum Refusal {
     /// Another replica has already created a version for a later attempt of the same write.
     #[error("the write was attempted again elsewhere")]
     AttemptedAgain,
+    #[error("the key's history is full, and this replica lacks a part of the token: read at `all`")]
+    ContextFull,
     #[error("the counter would overflow")]
     Overflow,
 }

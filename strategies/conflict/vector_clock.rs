@@ -145,9 +145,10 @@ impl Resolver for VectorClock {
         }
         let seen = join(held, given);
         // No replica gave out such a token: it would cover future writes.
-        let is_ahead = horizon(given) > horizon(held).max(stamp.time);
-        if is_ahead || seen.len() > held.len().max(CONTEXT_BYTES) {
+        if horizon(given) > horizon(held).max(stamp.time) {
             return Err(Refusal::BadContext { strategy: NAME });
+        } else if seen.len() > held.len().max(CONTEXT_BYTES) {
+            return Err(Refusal::ContextFull);
         }
         let before = last_of(&seen, stamp.actor);
         let counter = highest(&seen).saturating_add(1).max(stamp.time);
@@ -474,7 +475,7 @@ mod tests {
         let most = (CONTEXT_BYTES / 24) as u64;
         let full = write(None, "milk", &attempts(most), (1, 1));
         let more = CLOCK.apply(Some(&full), &put("x"), Some(&range(9, 0, 1)), Stamp::new(1, 2));
-        assert_eq!(more.unwrap_err(), Refusal::BadContext { strategy: NAME });
+        assert_eq!(more.unwrap_err(), Refusal::ContextFull);
         let read = CLOCK.answer(&full, 0).context;
         assert_eq!(shown(&write(Some(&full), "eggs", &read, (2, 2))), ["eggs"]);
     }
