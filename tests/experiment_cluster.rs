@@ -288,6 +288,18 @@ fn the_first_interrupt_ends_the_trial_and_keeps_what_was_measured() {
 }
 
 #[test]
+fn a_trial_is_cut_if_its_last_reads_are() {
+    let bench = Bench::new(&format!("{SHORT}measure: [promises]\nexpect: durability\n"));
+    let started = bench.start();
+    until("the load is over", || started.said.lock().unwrap().contains("reading every copy"));
+    started.signal(Signal::INT);
+    let (code, said) = started.end();
+    assert_eq!(code, Some(130), "{said}");
+    let text = fs::read_to_string(bench.run_folder().join("summary.txt")).unwrap();
+    assert!(text.contains("the last one was CUT"), "{text}");
+}
+
+#[test]
 fn a_second_interrupt_ends_at_once_and_leaves_no_files_of_the_nodes() {
     let bench = Bench::new(&SHORT.replace("measure_s: 1", "measure_s: 60"));
     let started = bench.start();

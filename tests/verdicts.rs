@@ -253,3 +253,22 @@ fn a_slow_choice_does_not_win_by_breaking_fewer_promises() {
     let closed = "load: {mode: closed, outstanding: 4}\nmeasure: [promises]";
     ends(2, "a slow choice breaks fewer", &[closed, "answer: {lowest: lost_writes}"]);
 }
+
+#[test]
+fn a_node_that_was_paused_gets_requests_again() {
+    let lines = [
+        "load: {rate: 50}\nphases: {warm_up_s: 0, measure_s: 16}\nexpect: read.p90 < 50ms",
+        "faults:\n- pause: {node: 1, first_at_s: 0.5, every_s: 100, for_s: 6}",
+        "- link: {node: 1, delay: constant(50ms), at_s: 8}",
+    ];
+    ends(1, "wanted below 50.0 ms", &lines);
+}
+
+#[test]
+fn a_single_simulated_client_sees_its_stale_reads() {
+    let lines = [
+        "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 0.5}",
+        "matrix: {quorum: [[1, 1]]}\nmeasure: [staleness]\nexpect: stale_reads = 0",
+    ];
+    ends(1, "Not as expected", &lines);
+}

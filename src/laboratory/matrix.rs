@@ -308,7 +308,8 @@ fn pair(value: &Value) -> Option<(Value, Value)> {
 /// The copies of a key, and the fewest that any kind of read and of write waits for.
 fn waits(spec: &Spec, workload: &Workload) -> (u8, u8, u8) {
     let Replication { n, r, w, .. } = spec.cluster.replication;
-    let later = workload.later.iter().filter_map(|later| later.proportions.as_ref());
+    let later = workload.later.iter().filter(|later| later.from_s < spec.phases.measure_s);
+    let later = later.filter_map(|later| later.proportions.as_ref());
     let mixes = later.chain([&workload.proportions]);
     let parts = mixes.flat_map(|mix| mix.named().into_iter().zip(Kind::ALL));
     let kinds: Vec<Kind> = parts.filter(|((_, part), _)| *part > 0.0).map(|(_, it)| it).collect();

@@ -85,6 +85,10 @@ impl TrialRunner<'_> {
         let LoadResult { measured_s, .. } = measured;
         if planned.measure.contains(&MeasureKind::Promises) && !seen.cut {
             self.read_copies(planned, &mut measured, clock)?;
+            if self.interrupt.is_set() {
+                // A part of the copies tells nothing. A resumed run measures the trial again.
+                (seen.cut, measured.last_reads) = (true, Vec::new());
+            }
         }
         seen.delays.client_us = client_us(&measured, &seen.counters);
         let judgement = judge(planned, &mut measured, &seen.delays);

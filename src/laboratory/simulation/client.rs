@@ -145,10 +145,10 @@ impl Client {
     }
 
     fn complete(&mut self, now_us: u64, node: NodeId, tag: u64, reply: Reply) {
+        self.unresponsive.remove(&node);
         // The request has expired.
         let Some(pending) = self.pending.remove(&tag) else { return };
         self.expiries.remove(&(pending.expires_us, tag));
-        self.unresponsive.remove(&node);
         self.waiting.entry(node).and_modify(|it| *it = (it.0 - 1, now_us));
         pending.sink.complete(pending.tag, node, reply);
     }
@@ -168,6 +168,8 @@ impl Client {
     fn pick(&mut self, world: &World, key: &[u8], route: Route) -> NodeId {
         let turn = self.turn;
         self.turn += 1;
+        // A node that has died gets a new connection.
+        self.unresponsive.retain(|id| world.node(*id).is_some());
         let replicas = world.owners(key);
         let others: Vec<NodeId> = match route {
             Route::Node(id) => return id,

@@ -22,21 +22,22 @@ impl Answer {
         let failed = trials.iter().filter_map(|it| Figure::Failed.of(it)).fold(0.0, f64::max);
         let is_linearizable =
             limits.iter().any(|it| it.figure == Figure::Measure(BROKEN_LINEARIZABILITY));
-        is_kept.then(|| match missed.count() {
-            0 if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) => {
-                "so far, but a join or leave had not ended; raise `phases.measure_s`".to_string()
-            }
-            0 if failed > 0.1 => {
-                format!("so it was, but up to {} of the operations failed", percent(failed))
-            }
-            0 if is_linearizable && trials.iter().any(|trial| !trial.overlaps()) => {
-                "so it was, but by luck: R + W ≤ N cannot keep a key linearizable".to_string()
-            }
-            0 if let Some(what) = outage => format!("so it was, but {what}"),
-            0 => "so it was, for every choice".to_string(),
-            some => {
-                format!("so it was in the median of each choice, but not in {some} of {all} trials")
-            }
+        let reservation = if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) {
+            Some("a join or leave had not ended; raise `phases.measure_s`".to_string())
+        } else if failed > 0.1 {
+            Some(format!("up to {} of the operations failed", percent(failed)))
+        } else if is_linearizable && trials.iter().any(|trial| !trial.overlaps()) {
+            Some("by luck: R + W ≤ N cannot keep a key linearizable".to_string())
+        } else {
+            outage
+        };
+        is_kept.then(|| match (missed.count(), reservation) {
+            (0, None) => "so it was, for every choice".to_string(),
+            (0, Some(what)) => format!("so it was, but {what}"),
+            (some, what) => format!(
+                "so it was in the median of each choice, but not in {some} of {all} trials{}",
+                what.map_or(String::new(), |what| format!("; and {what}"))
+            ),
         })
     }
 
@@ -59,7 +60,9 @@ fn limits(info: &RunInfo) -> Vec<Limit> {
 /// What did not hold, a sentence for each choice and condition.
 pub(super) fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<String> {
     let limits = limits(info);
-    let table = Table::whole(trials);
+    // What was cut short was not judged to its end.
+    let table =
+        Table::whole(&trials[..trials.len() - usize::from(trials.last().is_some_and(|it| it.cut))]);
     let of_choice = |choice: &Choice<'_>| {
         let loads = (0..table.loads.len()).filter(|load| !choice.at[*load].is_empty());
         let is_met = |load: usize| is_kept(&choice.at[load], |trial| info.is_met_by(trial));

@@ -77,7 +77,7 @@ pub(super) fn outage_in_a_closed_loop(answer: &Answer, trials: &[Trial]) -> Opti
             choice.name,
         )
     };
-    let all = Table::of(trials, true).choices.into_iter().map(longest);
+    let all = Table::whole(trials).choices.into_iter().map(longest);
     let hidden = all.filter(|(s, name)| *s >= 0.5 && !is_out(name.clone()));
     let (longest_s, name) = hidden.max_by(|a, b| a.0.total_cmp(&b.0))?;
     Some(format!(
@@ -98,7 +98,7 @@ fn without_compactions(trials: &[Trial]) -> Option<String> {
 
 /// Names the choices that a busy machine may have made look worse.
 fn without_calm_trials(trials: &[Trial]) -> Option<String> {
-    let all = Table::of(trials, true).choices;
+    let all = Table::whole(trials).choices;
     let some = all.iter().filter(|choice| choice.at.iter().any(|trials| is_disturbed(trials)));
     let names = match some.map(|choice| choice.name.as_str()).collect::<Vec<_>>() {
         names if names.is_empty() => return None,

@@ -112,16 +112,33 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     Some(Comparison { difference, error, chance })
 }
 
-/// The degrees of freedom, if each load has a variance of its own. None for a single load.
-fn freedom(cells: &[Cell]) -> Option<f64> {
+/// What each load adds to the variance of the sum of the differences, and from how many degrees of
+/// freedom that is known. A load without repeats is taken to vary like the others. None with fewer
+/// than two repeats: a pair of trials that happen to be near each other would make any difference
+/// sure.
+fn variances(cells: &[Cell]) -> Option<Vec<(f64, f64)>> {
+    let squares = |cell: &Cell| {
+        let mean = mean(cell);
+        cell.iter().map(|value| (value - mean).powi(2)).sum::<f64>()
+    };
+    let all = cells.iter().map(|cell| cell.len() - 1).sum::<usize>() as f64;
     let (first, second) = cells.split_at(cells.len() / 2);
-    let (mut sum, mut squares) = (0.0, 0.0);
-    for (a, b) in first.iter().zip(second) {
-        let spread = |cell: &Cell| cell.iter().map(|it| (it - mean(cell)).powi(2)).sum::<f64>();
-        let (part, freedom) = (spread(a) + spread(b), (a.len() + b.len() - 2) as f64);
-        (sum, squares) = (sum + part, squares + part * part / (freedom + 2.0));
-    }
-    (first.len() > 1 && squares > 0.0).then(|| sum * sum / squares - 2.0)
+    let of_load = |(a, b): (&Cell, &Cell)| {
+        let (squares, freedom) = match a.len() + b.len() - 2 {
+            0 => (cells.iter().map(squares).sum(), all),
+            freedom => (squares(a) + squares(b), freedom as f64),
+        };
+        (squares / freedom * (1.0 / a.len() as f64 + 1.0 / b.len() as f64), freedom)
+    };
+    (all >= 2.0).then(|| first.iter().zip(second).map(of_load).collect())
+}
+
+/// The degrees of freedom of their sum. None for a single load.
+fn freedom(cells: &[Cell]) -> Option<f64> {
+    let parts = variances(cells).filter(|parts| parts.len() > 1)?;
+    let sum: f64 = parts.iter().map(|(part, _)| part).sum();
+    let squares: f64 = parts.iter().map(|(part, freedom)| part * part / (freedom + 2.0)).sum();
+    (squares > 0.0).then(|| sum * sum / squares - 2.0)
 }
 
 /// What is left of each value without its cell's mean. They are as wide as the trials themselves,
@@ -134,24 +151,12 @@ fn residuals(cell: &Cell) -> Vec<f64> {
     cell.iter().map(|value| (value - mean) * (n / (n - 1.0)).sqrt()).collect()
 }
 
-/// The difference between the first half of the cells and the second, and its standard error with
-/// one variance for all. None with fewer than two repeats: a pair of trials that happen to be near
-/// each other would make any difference sure.
+/// The difference between the first half of the cells and the second, and its standard error.
 fn estimate(cells: &[Cell]) -> Option<(f64, f64)> {
-    let loads = (cells.len() / 2) as f64;
-    let freedom: usize = cells.iter().map(|cell| cell.len() - 1).sum();
-    if freedom < 2 {
-        return None;
-    }
-    let means: Vec<f64> = cells.iter().map(mean).collect();
-    let (first, second) = means.split_at(cells.len() / 2);
-    let difference = (first.iter().sum::<f64>() - second.iter().sum::<f64>()) / loads;
-    let squares = |(cell, mean): (&Cell, &f64)| -> f64 {
-        cell.iter().map(|value| (value - mean).powi(2)).sum()
-    };
-    let variance = cells.iter().zip(&means).map(squares).sum::<f64>() / freedom as f64;
-    let shares: f64 = cells.iter().map(|cell| 1.0 / cell.len() as f64).sum();
-    Some((difference, (variance * shares).sqrt() / loads))
+    let (first, second) = cells.split_at(cells.len() / 2);
+    let difference = first.iter().map(mean).sum::<f64>() - second.iter().map(mean).sum::<f64>();
+    let variance: f64 = variances(cells)?.iter().map(|(part, _)| part).sum();
+    Some((difference / first.len() as f64, variance.sqrt() / first.len() as f64))
 }
 
 fn mean(values: &Cell) -> f64 {
@@ -248,9 +253,13 @@ mod tests {
     #[test]
     fn quiet_loads_do_not_vouch_for_a_noisy_one() {
         let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
-        let mut side = || [0.3, 0.01, 0.01, 0.01].map(|it| trials(&mut random, 2, it, false));
-        let called = (0..200).filter(|_| compare(&side(), &side()).unwrap().p() <= ALPHA).count();
-        assert!(called <= 16, "{called} of 200");
+        for quiet in [2, 5] {
+            let loads = [(2, 0.3), (quiet, 0.01), (quiet, 0.01), (quiet, 0.01)];
+            let mut side =
+                || loads.map(|(count, spread)| trials(&mut random, count, spread, false));
+            let called = (0..100).filter(|_| compare(&side(), &side()).unwrap().p() <= ALPHA);
+            assert!(called.count() <= 11, "with {quiet} trials at each quiet load");
+        }
     }
 
     /// How far the trials of each cell of a real run lie from their mean, for a column of the row

@@ -97,6 +97,9 @@ fn an_expectation_holds_for_every_choice_or_names_those_that_broke_it() {
     let why = "not judged, or no operation put it to the test";
     let unjudged = format!("{name}: broken linearizability: {why} (1 of 2 trials)");
     assert_eq!(unmet("{lost_writes: 0}", &trials), [lost]);
+    let mut cut = trials.clone();
+    cut.iter_mut().rev().take(1).for_each(|it| (it.cut, it.measures) = (true, Vec::new()));
+    assert_eq!(unmet("{lost_writes: 0}", &cut).len(), 1, "a trial that was cut broke nothing");
     let mut alone = trials.clone();
     alone[0].cell.workload = "only for one choice".into();
     assert_eq!(unmet("{lost_writes: 0}", &alone).len(), 1, "every load is judged");
