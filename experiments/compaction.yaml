@@ -19,6 +19,7 @@
 # --operations 300000 --key-bytes 24 --value-bytes 1029 --memtable-mib 1 --distribution uniform`.
 name: compaction
 question: What does each compaction strategy write, read and hold?
+answer: {lowest: write_amplification}
 seed: 11
 cluster:
   nodes: 3

@@ -17,6 +17,7 @@
 # counts tables, which only the LSM tree has.
 name: engines
 question: What do an LSM tree, a B-tree and a hash index make of the same load?
+answer: {highest: rate}
 seed: 19
 cluster:
   nodes: 3

@@ -27,4 +27,4 @@ repeats: 3
 matrix:
   strategies.detection:
     - heartbeat: {interval_ms: 100, suspect_after_ms: 500, down_after_ms: 1000}
-    - phi_accrual: {threshold: 8, min_interval_ms: 20}
+    - phi_accrual: {threshold: 8, min_interval_ms: 20, first_interval_ms: 100}

@@ -4,12 +4,13 @@
 # back 100 records. Meanwhile one of five nodes is killed every seven seconds, and the cluster is cut twice.
 #
 # Expected: one order explains every answer, and no update is lost. Clients pay with refusals: of two changes
-# at a time one is told that it came too late. Run it again with `replication.linearizable=[]` to see what a
-# quorum of plain copies makes of the same load.
+# at a time one is told that it came too late. To see what a quorum of plain copies makes of the same load,
+# run it again with `--set 'cluster.replication.linearizable=[]'`.
 #
 # `--set backend=simulation --set cluster.engine=memory` does the same in virtual time.
 name: registers
 question: Do linearizable keys stay linearizable while nodes die and links are cut?
+answer: {lowest: read.p50, where: linearizable}
 expect: {linearizable: true, lost_writes: 0, lost_updates: 0}
 seed: 5
 cluster:

@@ -1,6 +1,6 @@
 # Question: two of five nodes die: does a sloppy quorum keep all keys writable, and what does it cost?
 #
-# Three keys in ten have two of their three copies on the dead nodes. A strict quorum refuses them until a
+# Three or four keys in ten have two of their three copies on the dead nodes. A strict quorum refuses them until a
 # node is back. A sloppy quorum lets other nodes take the place of the dead ones, and they hand back what
 # they took. At the end every copy is read.
 #

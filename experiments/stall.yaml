@@ -9,6 +9,7 @@
 # about a millisecond. This is coordinated omission.
 name: stall
 question: Does the load see that a server stood still?
+answer: {lowest: read.p99}
 seed: 5
 cluster:
   nodes: 1

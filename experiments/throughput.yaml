@@ -8,6 +8,7 @@
 # third of it, the open loop has a p99 below 10 ms.
 name: throughput
 question: How many durable operations a second, and how soon at a third of that?
+answer: {highest: rate, where: "failed < 0.1%"}
 seed: 3
 cluster:
   nodes: 3
