@@ -4,8 +4,8 @@
 # Every write is on the disks of two nodes before it is acknowledged (`sync: always`). Values have 100
 # bytes; half of the operations write (YCSB A).
 #
-# Expected: the closed loop with 64 operations in flight finds the maximum of two cores. At about a
-# third of it, the open loop has a p99 below 10 ms.
+# Expected: the closed loop with 64 operations in flight finds the maximum of two cores. The open loop
+# offers a third of what a calm machine does, and then has a p99 below 10 ms. A busy one misses that.
 name: throughput
 question: How many durable operations a second, and how soon at a third of that?
 answer: {highest: rate, where: "failed < 0.1%"}

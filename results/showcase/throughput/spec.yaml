@@ -1,5 +1,8 @@
 name: throughput
 question: How many durable operations a second, and how soon at a third of that?
+answer:
+  highest: rate
+  where: failed < 0.1%
 seed: 3
 backend: processes
 cluster:
@@ -105,7 +108,7 @@ matrix:
   - mode: open
     rate: 14000
 repeats: 3
-retry_disturbed: 0
+retry_disturbed: 2
 targets:
 - kind: read
   percentile: 99.0
