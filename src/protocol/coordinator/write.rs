@@ -254,8 +254,9 @@ impl Write {
     pub fn applied(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, issued: Issued) {
         if self.current.issued.is_none() && self.is_issuer(from) {
             if from != ctx.settings.id {
-                let (took_us, usual_us) =
-                    (ctx.now.mono_us - self.current.asked_us, &mut ctx.membership.issued_after_us);
+                // An answer comes after the hedge only if this node itself has stood still.
+                let took_us = ctx.now.mono_us.min(self.hedge_at_us) - self.current.asked_us;
+                let usual_us = &mut ctx.membership.issued_after_us;
                 *usual_us = took_us.max(*usual_us - *usual_us / 64);
             }
             self.send_to_owners(ctx, id, issued);

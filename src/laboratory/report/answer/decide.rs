@@ -374,10 +374,12 @@ pub(super) fn failures_at(
     load: usize,
 ) -> Vec<(usize, Failure)> {
     let failure = |(place, limit): (usize, &Limit)| {
-        let trials = match limit.is_promise() {
+        let mut trials = match limit.is_promise() {
             true => table.with_twins(&choice.at[load], load),
             false => deciding(&choice.at[load]),
         };
+        // A trial that was cut short is not judged to its end.
+        trials.retain(|trial| !trial.cut || limit.seen(trial).is_some());
         let missed = trials.iter().filter(|trial| !limit.holds(trial)).count();
         let values: Vec<f64> = trials.iter().filter_map(|trial| limit.seen(trial)).collect();
         let fails = match limit.figure.middle(&values) {

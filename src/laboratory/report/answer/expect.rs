@@ -10,9 +10,9 @@ use crate::report::measure::BROKEN_LINEARIZABILITY;
 use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
-    /// None: the experiment expects nothing, or the answer says already what did not hold.
+    /// None: the experiment expects nothing or has not ended, or the answer says what did not hold.
     pub(super) fn expected_sentence(&self, info: &RunInfo, trials: &[Trial]) -> Option<String> {
-        let is_kept = info.expect.is_some() && self.unmet.is_empty();
+        let is_kept = info.expect.is_some() && self.unmet.is_empty() && !info.interrupted;
         let outage = super::notes::outage_in_a_closed_loop(self, trials);
         let trials = trials.iter().filter(|trial| !info.searched || info.is_met_by(trial));
         let trials: Vec<_> = trials.collect();
@@ -60,9 +60,7 @@ fn limits(info: &RunInfo) -> Vec<Limit> {
 /// What did not hold, a sentence for each choice and condition.
 pub(super) fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<String> {
     let limits = limits(info);
-    // What was cut short was not judged to its end.
-    let table =
-        Table::whole(&trials[..trials.len() - usize::from(trials.last().is_some_and(|it| it.cut))]);
+    let table = Table::whole(trials);
     let of_choice = |choice: &Choice<'_>| {
         let loads = (0..table.loads.len()).filter(|load| !choice.at[*load].is_empty());
         let is_met = |load: usize| is_kept(&choice.at[load], |trial| info.is_met_by(trial));

@@ -100,6 +100,8 @@ fn an_expectation_holds_for_every_choice_or_names_those_that_broke_it() {
     let mut cut = trials.clone();
     cut.iter_mut().rev().take(1).for_each(|it| (it.cut, it.measures) = (true, Vec::new()));
     assert_eq!(unmet("{lost_writes: 0}", &cut).len(), 1, "a trial that was cut broke nothing");
+    cut.iter_mut().rev().take(1).for_each(|it| it.measures = vec![LOST_WRITES.of(1.0, 100)]);
+    assert_eq!(unmet("{lost_writes: 0}", &cut).len(), 2, "unless that was seen");
     let mut alone = trials.clone();
     alone[0].cell.workload = "only for one choice".into();
     assert_eq!(unmet("{lost_writes: 0}", &alone).len(), 1, "every load is judged");
