@@ -431,6 +431,7 @@ impl ClusterConfig {
         let (mut detector, found) =
             (self.strategies.detection.build(), self.timing.heartbeat_interval_ms);
         let interval_us = u64::from(found) * 1_000;
+        // More than the default window of `phi_accrual`, which begins with a made-up interval.
         (0..1_100).for_each(|beat| detector.heard(beat * interval_us));
         if nodes > 1 && detector.verdict(1_100 * interval_us - 1) == Verdict::Down {
             let allowed = "less, or a `strategies.detection` that waits longer: it would take \

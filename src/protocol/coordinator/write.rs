@@ -23,7 +23,7 @@
 //! * The owner does not answer within `hedge_ms`. It may have created a version anyway. So the next
 //!   attempt names that possible version in its context. If a replica gets both versions, it keeps
 //!   only the one of the later attempt. Counters do not support this: the increment is not retried,
-//!   and its outcome is unknown. On a slow network, the owner gets twice the usual time.
+//!   and its outcome is unknown. The owner gets twice as long as the slowest one took of late.
 //! * The attempt takes longer than `write_timeout_ms`, and the client waits for longer than that.
 //!   The coordinator then needs new acknowledgements, because an owner may have lost its disk since
 //!   it sent the first one.
