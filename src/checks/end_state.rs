@@ -66,6 +66,11 @@ pub fn convergence(operations: &[Operation], settings: &Settings) -> Finding {
     let Some(first) = last.next() else { return finding };
     let expected = values(first);
     let other = last.find(|answer| values(answer) != expected);
+    // Unless somebody has waited for it, a write without an answer may land between two reads.
+    let is_open = |it: &Operation| it.writes() && it.outcome == Outcome::Unknown;
+    if other.is_some() && settings.settled_us == 0 && operations.iter().any(is_open) {
+        return Finding { undecided: 1, ..finding };
+    }
     finding.judge(other.is_none(), || Violation {
         reason: "replicas disagree at the end",
         window: [first, other.unwrap_or_default()].concat(),

@@ -142,6 +142,17 @@ fn a_write_is_lost_if_all_last_reads_show_older_ones() {
 }
 
 #[test]
+fn a_write_without_an_answer_may_land_between_the_last_reads() {
+    let writes = [write(1, 1, 2), write(2, 3, 4).with(Outcome::Unknown)];
+    let by = |client| {
+        let reads = [read(1, 5, 6).by(client), read(2, 7, 8).by(client)];
+        counts("convergence", &[writes, reads].concat())
+    };
+    assert_eq!(by(1), (0, 0, 1));
+    assert_eq!(by(crate::LAST_READER), (0, 1, 0), "these reads begin when all has settled");
+}
+
+#[test]
 fn a_counter_ends_between_what_was_acknowledged_and_what_may_have_been_done() {
     let add = |amount, at_us| done(Action::Increment(amount), at_us, at_us + 1);
     let adds = [add(5, 1), add(3, 3).with(Outcome::Unknown), add(1, 5).with(Outcome::NotDone)];
