@@ -56,6 +56,14 @@ fn a_record_at_its_limit_leaves_the_node_writable() {
     assert_eq!(read.json()["siblings"].as_array().unwrap().len(), 2);
 }
 
+/// The counts of messages that the three nodes did not send.
+fn dropped(cluster: &Cluster) -> Vec<String> {
+    let metrics = |node| cluster.request(node, "GET", "/metrics", &[], b"").text().to_string();
+    let all: String = (1..=3).map(metrics).collect();
+    let counts = all.lines().filter(|line| line.starts_with("quorate_peer_messages_dropped"));
+    counts.map(str::to_string).collect()
+}
+
 /// Each node takes as much as it can while it is alone. All of that together is one record.
 #[test]
 fn what_replicas_took_while_they_were_apart_can_be_read_and_replaced() {
@@ -71,8 +79,12 @@ fn what_replicas_took_while_they_were_apart_can_be_read_and_replaced() {
     }
     cluster.start_all();
     // Hints may fill an outbox with the same record. What does not fit in then is dropped.
-    let mut reads = (0..3).map(|_| cluster.request(1, "GET", "/v1/kv/cart?r=3", &[], b""));
-    let read = reads.find(|read| read.status != 504).unwrap();
+    let attempt = |_| {
+        let before = dropped(&cluster);
+        let read = cluster.request(1, "GET", "/v1/kv/cart?r=3", &[], b"");
+        (read.status != 504 || dropped(&cluster) == before).then_some(read)
+    };
+    let read = (0..3).find_map(attempt).unwrap();
     assert_eq!(read.status, 300, "{:.300}", read.text());
     assert_eq!(read.json()["siblings"].as_array().unwrap().len(), siblings);
 

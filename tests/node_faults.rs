@@ -85,6 +85,26 @@ fn a_put_that_its_client_gave_up_does_not_come_back() {
     }
 }
 
+#[test]
+fn a_put_whose_body_ends_long_after_a_suspension_is_refused() {
+    use std::io::{Read, Write};
+    let cluster = Cluster::start(1, "engine: memory\n  replication: {n: 1}");
+    let mut stream = std::net::TcpStream::connect(cluster.http(1)).unwrap();
+    let head = "PUT /v1/kv/k HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 3";
+    stream.write_all(format!("{head}\r\n\r\n").as_bytes()).unwrap();
+    stream.read_exact(&mut [0; "HTTP/1.1 100 Continue\r\n\r\n".len()]).unwrap();
+    cluster.signal(1, Signal::STOP);
+    std::thread::sleep(Duration::from_secs(2));
+    cluster.signal(1, Signal::CONT);
+    let put = || cluster.request(1, "PUT", "/v1/kv/k", &[], b"new");
+    common::until("it takes writes again", || put().status == 200);
+    stream.write_all(b"old").unwrap();
+    let mut status = [0; 12];
+    stream.read_exact(&mut status).unwrap();
+    assert_eq!(&status, b"HTTP/1.1 429");
+    assert_eq!(cluster.request(1, "GET", "/v1/kv/k", &[], b"").text(), "new");
+}
+
 /// Its peers stand still, so the new process cannot hear them.
 #[test]
 fn a_restarted_node_takes_no_requests_before_it_hears_its_peers() {

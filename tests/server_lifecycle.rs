@@ -213,6 +213,25 @@ fn connections_leave_file_descriptors_for_the_engine() {
     cluster.wait_ready(1);
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn idle_connections_do_not_shut_the_http_port() {
+    use rustix::process::{Pid, Resource, Rlimit, prlimit};
+    let mut cluster = Cluster::start(1, "replication: {n: 1}");
+    let limit = Rlimit { current: Some(200), maximum: Some(200) };
+    prlimit(Pid::from_raw(cluster.child(1).id() as i32), Resource::Nofile, limit).unwrap();
+    for port in [cluster.http(1), cluster.grpc(1)] {
+        let ping = |_| {
+            let mut stream = std::net::TcpStream::connect(port).ok()?;
+            std::io::Write::write_all(&mut stream, b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n").ok()?;
+            Some(stream)
+        };
+        let _idle: Vec<_> = (0..300).map(ping).collect();
+        common::until("some are refused", || cluster.log(1).contains("too many connections"));
+        cluster.wait_for(1, "/health/live", 200);
+    }
+}
+
 #[test]
 fn a_node_that_waits_for_its_peers_tells_its_status() {
     let mut cluster = Cluster::prepare(3, QUICK);
@@ -223,20 +242,51 @@ fn a_node_that_waits_for_its_peers_tells_its_status() {
     assert!(told.status.success(), "{told:?}");
 }
 
+/// Its clock was two hours ahead at one start, and later its disk was lost.
+#[test]
+fn a_restart_helps_a_node_of_which_the_others_know_a_later_start() {
+    let mut cluster = Cluster::start(3, QUICK);
+    cluster.kill(1);
+    let path = cluster.data_path(1).join("identity.json");
+    let mut identity: serde_json::Value =
+        serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
+    identity["incarnation"] = (identity["incarnation"].as_u64().unwrap() + 7_200).into();
+    fs::write(path, identity.to_string()).unwrap();
+    cluster.spawn(1);
+    cluster.wait_ready(1);
+    cluster.wait_complete(1);
+    cluster.kill(1);
+    fs::remove_dir_all(cluster.data_path(1)).unwrap();
+    cluster.spawn(1);
+    cluster.wait_for(1, "/health/live", 200);
+    let ready = |cluster: &Cluster| cluster.request(1, "GET", "/health/ready", &[], b"");
+    common::until("it says why", || ready(&cluster).text().contains("a later start"));
+    cluster.restart(1);
+    assert_eq!(ready(&cluster).status, 200);
+}
+
 #[test]
 fn a_node_that_has_lost_the_end_of_its_log_does_not_vote() {
+    loses_the_end_of_its_log(|cluster| terminate(cluster, 1), |bytes, at| bytes[at..].fill(0));
+}
+
+#[test]
+fn a_node_whose_log_was_cut_after_a_crash_does_not_vote() {
+    loses_the_end_of_its_log(|cluster| cluster.kill(1), Vec::truncate);
+}
+
+fn loses_the_end_of_its_log<T>(stop: fn(&mut Cluster) -> T, damage: fn(&mut Vec<u8>, usize)) {
     let mut cluster = Cluster::start(3, QUICK);
     assert_eq!(put(&cluster, 1, "/v1/kv/first?w=3", "v").status, 200);
     terminate(&mut cluster, 3);
     assert_eq!(put(&cluster, 2, "/v1/kv/k", "on two disks").status, 200);
-    for node in [1, 2] {
-        terminate(&mut cluster, node);
-    }
+    stop(&mut cluster);
+    terminate(&mut cluster, 2);
     for file in fs::read_dir(cluster.data_path(1).join("engine")).unwrap() {
         let path = file.unwrap().path();
         let mut bytes = fs::read(&path).unwrap();
         if let Some(at) = bytes.windows(12).take(1 << 16).position(|it| it == b"on two disks") {
-            bytes[at..].fill(0);
+            damage(&mut bytes, at);
             fs::write(path, bytes).unwrap();
         }
     }

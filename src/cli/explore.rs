@@ -124,6 +124,7 @@ fn guided(args: &Args, first: u64, most: Duration) -> anyhow::Result<ExitCode> {
     }
     for (number, plan, found) in guided.violations.values() {
         print(format!("\nScenario {number}: {}\n", describe(found)))?;
+        print(format!("The same command with `--first-seed {first}` finds it again.\n"))?;
         print(smallest(plan, found, None))?;
     }
     let (count, broken) = (guided.scenarios, guided.violations.len());
@@ -193,6 +194,8 @@ fn describe(found: &FoundViolation) -> String {
 
 /// The shrunk scenario, as a script that can be kept. `replay`: the command that plays the whole.
 fn smallest(plan: &Plan, found: &FoundViolation, replay: Option<&str>) -> String {
+    let again = replay.map_or(String::new(), |replay| format!(" `{replay}` plays it again."));
+    say(format!("Shrinking the scenario, which can take minutes.{again}"));
     let Some(shrunk) = shrink(plan, found.violation.invariant, SHRINK_PLAYS) else {
         return format!("It did not happen again. {}\n", replay.unwrap_or_default());
     };

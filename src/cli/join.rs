@@ -71,7 +71,9 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
             matches!(error.downcast_ref(), Some(ServeError::Bind { .. } | ServeError::Join(_)));
         if is_new && is_refused {
             // It would only be in the way of the corrected command.
-            let _ = fs::remove_file(&file);
+            if fs::remove_file(&file).is_ok() {
+                say(format!("removed {file} again"));
+            }
         }
     })
 }

@@ -18,7 +18,8 @@ pub struct Args {
     /// The scenario, such as tests/scripts/quorum/write_and_read.qs; `-` is standard input
     #[arg(long, value_name = "FILE")]
     script: Option<PathBuf>,
-    /// Play it under the invariants of random exploration
+    /// Play it under the invariants of random exploration. They tell writes apart by their values,
+    /// so no two writes of a key may have the same
     #[arg(long, requires = "script")]
     check: bool,
     /// Print the trace of all inputs, effects and faults after the output

@@ -129,7 +129,7 @@ pub enum ClientError {
     NoSeed { tried: String },
     #[error("the status of {node} is not valid for this client: {what}")]
     BadStatus { node: NodeId, what: String },
-    #[error("none of the cluster's nodes takes requests: {tried}")]
+    #[error("none of the cluster's nodes takes requests: {tried}; `quorate status` says why")]
     NoMember { tried: String },
     #[error("{node} is no member; members: {known}")]
     NotAMember { node: NodeId, known: String },

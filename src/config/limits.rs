@@ -35,6 +35,10 @@ pub struct Limits {
     /// [`RECORD_BYTES`]. Only scenarios lower it, so that their short values reach it.
     #[serde(skip)]
     pub record_bytes: usize,
+    /// A node refuses writes if it sees that its clock is far ahead. Only scenarios turn that off,
+    /// to reach what otherwise needs a long partition.
+    #[serde(skip)]
+    pub clock_check: bool,
 }
 
 impl Default for Limits {
@@ -48,6 +52,7 @@ impl Default for Limits {
             hints_mib: 1_024,
             stream_kib_per_s: 50 << 10,
             record_bytes: RECORD_BYTES,
+            clock_check: true,
         }
     }
 }

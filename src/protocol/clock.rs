@@ -32,7 +32,7 @@ const WINDOW_US: u64 = 30_000_000;
 pub(super) struct Clock {
     actor: u64,
     last: u64,
-    drift_max_us: u64,
+    pub drift_max_us: u64,
     /// How far the fastest wall clock in the cluster is ahead of this node's own. The two values
     /// are those of the current window and of the one before.
     lead_us: [u64; 2],

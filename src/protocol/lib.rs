@@ -140,8 +140,9 @@ pub struct Node {
     peer_clocks: PeerClocks,
     newest_epoch: u64,
     epoch_of_strangers: u64,
-    /// Whether a peer has heard a later incarnation of this node, and so ignores this one.
-    is_superseded: bool,
+    /// The latest incarnation of this node that a peer has heard. If that is a later one, the peer
+    /// ignores this one.
+    heard_incarnation: u64,
     /// The time of the latest step.
     stepped_us: u64,
     /// The wall clock minus the monotonic one, in that step.
@@ -151,6 +152,10 @@ pub struct Node {
     /// Set after the process was suspended. The first number is the time until which old requests
     /// may still arrive, in microseconds. The second is the length of the pause in milliseconds.
     suspended: Option<(u64, u64)>,
+    /// A request that has begun to arrive before this may have waited through a suspension.
+    may_be_old_us: u64,
+    /// Whether this node's wall clock is too far ahead of those of most others.
+    is_ahead: bool,
 }
 
 impl Node {
@@ -203,11 +208,13 @@ impl Node {
             peer_clocks: PeerClocks::new(now.mono_us + heartbeat_us),
             newest_epoch: settings.topology.epoch,
             epoch_of_strangers: 0,
-            is_superseded: false,
+            heard_incarnation: 0,
             stepped_us: now.mono_us,
             wall_offset_us: now.wall_us.wrapping_sub(now.mono_us) as i64,
             sweep_at_us: None,
             suspended: None,
+            may_be_old_us: 0,
+            is_ahead: false,
             settings,
             boot,
         };
@@ -407,6 +414,7 @@ impl Node {
             decided: &mut self.decided,
             bootstrap: self.bootstrap.as_ref(),
             suspended_ms: self.suspended.map(|(_, paused_ms)| paused_ms),
+            is_ahead: self.is_ahead,
             local: &mut self.local,
             out,
         };

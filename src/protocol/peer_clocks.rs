@@ -41,6 +41,9 @@ const SLACK_US: i64 = 5_000;
 /// Two clocks may drift apart by 1 µs in this many microseconds.
 const DRIFT_ONE_IN: u64 = 1_000;
 
+/// What a peer's wall clock showed counts for this long.
+const RECENT_US: u64 = 10_000_000;
+
 /// How many batch numbers are remembered.
 const OVERTAKEN: usize = 1024;
 
@@ -64,6 +67,8 @@ struct PeerClock {
     /// When the peer has sent its latest batch, on the clock of the peer, and when it came here.
     sent_us: u64,
     received_us: u64,
+    /// What its wall clock showed then.
+    wall_us: u64,
     received: Received,
 }
 
@@ -179,6 +184,7 @@ impl PeerClocks {
         }
         if header.sent_us >= peer_clock.sent_us {
             (peer_clock.sent_us, peer_clock.received_us) = (header.sent_us, mono_us);
+            peer_clock.wall_us = header.wall_us;
         }
         let newest = peer_clock.received.highest == header.sequence;
         let offset_us = peer_clock.offset_us(mono_us);
@@ -204,6 +210,20 @@ impl PeerClocks {
         }
     }
 
+    /// Whether the wall clocks of most nodes are more than `by_us` behind this node's. It and the
+    /// peers that it has heard of late count.
+    pub fn are_most_behind(&self, now: crate::Now, by_us: u64) -> bool {
+        let age_us = |peer: &PeerClock| now.mono_us.saturating_sub(peer.received_us);
+        let recent = self.clocks.values().filter(|peer| age_us(peer) <= RECENT_US);
+        let is_behind = |peer: &&PeerClock| {
+            // A batch that was late says nothing of the clock.
+            let sent_us = peer.sent_us.saturating_add_signed(peer.offset_us(now.mono_us));
+            let shows_us = peer.wall_us.saturating_add(now.mono_us.saturating_sub(sent_us));
+            shows_us.saturating_add(by_us) < now.wall_us
+        };
+        2 * recent.clone().filter(is_behind).count() > recent.count() + 1
+    }
+
     /// The newest batch that was received from a peer, for the headers of messages to it.
     pub fn heard(&self, peer: NodeId, mono_us: u64) -> LastHeard {
         let heard = |peer_clock: &PeerClock| LastHeard {
@@ -218,7 +238,16 @@ impl PeerClocks {
 impl PeerClock {
     fn new(incarnation: u64, most: Bound) -> Self {
         let (least, sent_us, received_us, received) = (None, 0, 0, Received::default());
-        PeerClock { incarnation, most, least, floor: None, sent_us, received_us, received }
+        PeerClock {
+            incarnation,
+            most,
+            least,
+            floor: None,
+            sent_us,
+            received_us,
+            wall_us: 0,
+            received,
+        }
     }
 
     /// Updates the lower bound of the offset.

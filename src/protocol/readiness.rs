@@ -6,6 +6,8 @@ use quorate_api::READ_ONLY;
 const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
 const SUPERSEDED: &str = "the others have heard a later start of this node, and ignore this one; \
     stop any other process with its id, check its clock, and restart it";
+pub(super) const CLOCK_AHEAD: &str = "the wall clock of this node is more than \
+    `timing.max_clock_drift_ms` ahead of those of most others, so it takes no writes";
 const OUTDATED: &str = "nodes of a later epoch of this cluster run, and this one does not know \
     them. After lost disks, start ONE such node on an empty folder, with itself alone under \
     `members` and a running node under `join`; the others keep their folders, and learn from it. \
@@ -33,7 +35,9 @@ impl Node {
             Some(OUTDATED)
         } else if self.replica.is_read_only() {
             Some(READ_ONLY)
-        } else if !has_quorum && self.is_superseded {
+        } else if self.is_ahead {
+            Some(CLOCK_AHEAD)
+        } else if !has_quorum && self.superseded_by().is_some() {
             Some(SUPERSEDED)
         } else if !has_quorum {
             Some("too few replicas of some range are alive")
@@ -41,6 +45,11 @@ impl Node {
             let reads = self.bootstrap.as_ref().is_some_and(|it| it.is_new || !is_member());
             reads.then_some("this node still reads its data from the others")
         }
+    }
+
+    /// A later incarnation of this node that a peer has heard. The next one must be above it.
+    pub fn superseded_by(&self) -> Option<u64> {
+        Some(self.heard_incarnation).filter(|heard| *heard > self.boot.incarnation)
     }
 
     /// A whole change of the members has passed this node by. If all that it knows of are as empty

@@ -33,7 +33,9 @@ impl Node {
             out.push(Effect::Event(Event::ClockDrift { peer: header.from, ahead_ms }));
             return;
         }
-        self.is_superseded |= header.heard.incarnation > self.boot.incarnation;
+        if membership::is_plausible(header.heard.incarnation, now) {
+            self.heard_incarnation = self.heard_incarnation.max(header.heard.incarnation);
+        }
         self.newest_epoch = self.newest_epoch.max(header.epoch);
         self.notice_missed_time(now, &header, out);
         let Some(sender) = self.peer_clocks.observe(header, self.boot.incarnation, now.mono_us)
@@ -41,6 +43,9 @@ impl Node {
             self.counters.copies_dropped += 1;
             return;
         };
+        if now.wall_us.saturating_sub(header.wall_us) > self.clock.drift_max_us {
+            self.compare_wall_clocks(now);
+        }
         let is_behind = header.epoch < self.routing.epoch()
             && messages.iter().any(|message| matches!(message, Message::Heartbeat { .. }));
         if is_behind {

@@ -34,6 +34,8 @@ pub(super) struct StepContext<'a> {
     pub bootstrap: Option<&'a Bootstrap>,
     /// Set for a moment after this process was suspended: for how long it was.
     pub suspended_ms: Option<u64>,
+    /// The wall clock is too far ahead of those of most other nodes.
+    pub is_ahead: bool,
     /// Messages of this node to itself. They are handled within the same step.
     pub local: &'a mut VecDeque<Message>,
     pub out: &'a mut Vec<Effect>,

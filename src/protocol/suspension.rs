@@ -1,4 +1,4 @@
-//! How a node notices that it has stood still.
+//! How a node notices that it has stood still, or that its wall clock is wrong.
 
 use crate::{Effect, Node, Now};
 use quorate_api::Header;
@@ -8,6 +8,10 @@ const SUSPENDED_US: u64 = 500_000;
 
 /// After a pause, requests that have arrived in the meantime are handled within this time.
 const CATCH_UP_US: u64 = 100_000;
+
+/// Many large requests take longer until each has begun to be read: a quarter of the pause, up to
+/// this.
+const BACKLOG_US: u64 = 1_000_000;
 
 /// A smaller jump of the wall clock against the monotonic one is noise.
 const FROZEN_US: i64 = 10_000;
@@ -23,9 +27,23 @@ impl Node {
         let late_us = now.mono_us.saturating_sub(self.membership.judge_due_us());
         if late_us > SUSPENDED_US {
             self.suspended = Some((now.mono_us + CATCH_UP_US, late_us / 1_000));
+            self.may_be_old_us = now.mono_us + (late_us / 4).clamp(CATCH_UP_US, BACKLOG_US);
         } else if self.suspended.is_some_and(|(until_us, _)| now.mono_us >= until_us) {
             self.suspended = None;
         }
+    }
+
+    /// Whether a request without an age may have waited through a suspension. `begun_us`: when its
+    /// first bytes were read. The rest of it may have taken any time.
+    pub fn may_have_waited(&self, begun_us: u64) -> bool {
+        begun_us < self.may_be_old_us
+    }
+
+    /// The others ignore a node whose clock is far ahead. But what it stores meanwhile would
+    /// replace their newer writes once the clock is right again.
+    pub(super) fn compare_wall_clocks(&mut self, now: Now) {
+        self.is_ahead = self.settings.limits.clock_check
+            && self.peer_clocks.are_most_behind(now, self.clock.drift_max_us);
     }
 
     /// A hypervisor can freeze a machine together with its monotonic clock. Then only other
@@ -36,6 +54,9 @@ impl Node {
             offset_us.wrapping_sub(std::mem::replace(&mut self.wall_offset_us, offset_us));
         if jump_us > FROZEN_US {
             self.age(now, jump_us, out);
+        }
+        if jump_us > FROZEN_US || self.is_ahead {
+            self.compare_wall_clocks(now);
         }
     }
 

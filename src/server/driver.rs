@@ -145,7 +145,9 @@ impl Driver {
             Inbound::Loaded { ticket, result } => {
                 self.step(Input::Loaded { ticket, result });
             }
-            Inbound::Call { request, reply } => self.handle_request(Waiter::Once(reply), request),
+            Inbound::Call { request, begun_us, reply } => {
+                self.handle_call(Waiter::Once(reply), begun_us, request);
+            }
             Inbound::Change { change, reply } => {
                 let (waiter, since_us) = (Waiter::Once(reply), self.now.mono_us);
                 let pending = Pending { waiter, kind: Kind::Put, bytes: 0, since_us };
@@ -173,6 +175,14 @@ impl Driver {
 
     fn step(&mut self, input: Input) {
         self.node.step(self.now, input, &mut self.state.effects);
+    }
+
+    fn handle_call(&mut self, waiter: Waiter, begun_us: u64, request: Request) {
+        if request.operation != quorate_api::Operation::Get && self.node.may_have_waited(begun_us) {
+            let what = "this node was suspended, and the write may have waited since".to_string();
+            return self.answer(waiter, Reply::Failed(Failure::Overloaded { what }));
+        }
+        self.handle_request(waiter, request);
     }
 
     /// `age_ms`: how much longer this request was on its way than the fastest ones of its session.
@@ -411,6 +421,9 @@ impl Driver {
             tracing::info!("accepting requests of clients");
         }
         self.shared.set_ready(why_not);
+        if let Some(Err(error)) = self.node.superseded_by().map(|it| self.identity.go_above(it)) {
+            tracing::warn!("cannot note the incarnation that the others know: {error}");
+        }
     }
 
     fn stats(&self) -> DriverStats {

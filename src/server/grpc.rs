@@ -11,7 +11,7 @@ pub mod bounds;
 
 use super::budget::Budget;
 use super::grpc_port::{GrpcPort, receive};
-use super::handle::{STARTING, STOPPING};
+use super::handle::STOPPING;
 use super::inbox::Inbound;
 use super::listener::{FOR_CLIENTS, check_room};
 use super::socket::Stream;
@@ -109,13 +109,14 @@ impl Store for ClientService {
         request: Request<quorate_wire::Request>,
     ) -> Result<Response<Reply>, Status> {
         if !self.port.node.shared.is_open() {
-            return Err(Status::unavailable(STARTING));
+            return Err(Status::unavailable(self.port.node.shared.why_closed()));
         }
+        let begun = request.extensions().get().copied().unwrap_or_default();
         let request = request.into_inner();
         let tag = request.tag;
         let decoded = quorate_wire::decode_request(request)
             .map_err(|malformed| Status::invalid_argument(malformed.to_string()))?;
-        let mut reply = self.port.node.call(decoded).await;
+        let mut reply = self.port.node.call(decoded, begun).await;
         if let quorate_api::Reply::Read(answer) = &mut reply {
             let mut values = answer.values.iter_mut().map(|shown| &mut shown.payload.value);
             let bodies = &self.port.node.bodies;

@@ -14,9 +14,8 @@ use super::budget::Budget;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::join;
-use super::listener::Listener;
+use super::listener::{FOR_PEERS, Listener, check_room};
 use super::socket::Stream;
-use axum::serve::Listener as _;
 use quorate_protocol::Input;
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
 use quorate_wire::{Ask, Told};
@@ -82,7 +81,8 @@ impl GrpcPort {
         grpc: mpsc::Sender<io::Result<TcpStream>>,
     ) {
         let connections = TaskTracker::new();
-        while let Some((stream, _)) = self.closing.run_until_cancelled(listener.accept()).await {
+        let has_room = |new: &TcpStream| check_room(new, FOR_PEERS);
+        while let Some(stream) = self.closing.run_until_cancelled(listener.accept(has_room)).await {
             let serving = Arc::clone(&self).admit(stream, grpc.clone());
             let ended = self.ended.clone();
             connections.spawn(async move { ended.run_until_cancelled(serving).await });

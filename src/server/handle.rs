@@ -16,11 +16,16 @@ pub const STARTING: &str = "the node has just started and waits until it hears i
 
 pub const STOPPING: &str = "the node is stopping";
 
+/// When a request began to arrive. Its body may take much longer.
+#[derive(Clone, Copy, Default)]
+pub struct Begun(u64);
+
 /// Sends single requests to the driver, and describes the node.
 pub struct NodeHandle {
     pub inbox: Sender,
     pub shared: Arc<Shared>,
     pub config: NodeConfig,
+    pub clocks: super::clocks::Clocks,
     pub storage: Arc<super::storage::Storage>,
     pub bodies: super::budget::Budget,
     /// Open calls of gRPC and HTTP. Large bodies leave room for them.
@@ -28,14 +33,19 @@ pub struct NodeHandle {
 }
 
 impl NodeHandle {
+    /// Notes that the head of a request was read.
+    pub fn begin(&self, request: &mut axum::extract::Request) {
+        request.extensions_mut().insert(Begun(self.clocks.now().mono_us));
+    }
+
     /// Serves one request. If the inbox is full, the reply is `Overloaded` at once.
-    pub async fn call(&self, request: Request) -> Reply {
+    pub async fn call(&self, request: Request, Begun(begun_us): Begun) -> Reply {
         let write = !matches!(request.operation, Operation::Get);
         if write {
             look_at_connections().await;
         }
         let (reply, answered) = oneshot::channel();
-        match self.inbox.try_send(Inbound::Call { request, reply }) {
+        match self.inbox.try_send(Inbound::Call { request, begun_us, reply }) {
             Ok(true) => {}
             Ok(false) => return overloaded("the node's inbox is full"),
             Err(Gone) => return overloaded(STOPPING),

@@ -207,6 +207,16 @@ impl Identity {
         stored.write(&self.folder)
     }
 
+    /// Makes the next incarnation later than this one.
+    pub fn go_above(&self, incarnation: u64) -> Result<(), IdentityError> {
+        let mut stored = self.stored.lock();
+        if stored.incarnation >= incarnation {
+            return Ok(());
+        }
+        stored.incarnation = incarnation;
+        stored.write(&self.folder)
+    }
+
     pub fn fingerprint(&self) -> Option<u64> {
         self.stored.lock().fingerprint
     }

@@ -38,6 +38,8 @@ pub enum Inbound {
     /// A single request, from HTTP or a unary gRPC call.
     Call {
         request: Request,
+        /// When its head was read, on the monotonic clock.
+        begun_us: u64,
         reply: oneshot::Sender<Reply>,
     },
     Loaded {

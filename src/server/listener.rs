@@ -2,20 +2,17 @@
 //! takes no more writes.
 
 use super::grpc_port::tune;
-use axum::extract::connect_info::Connected;
-use axum::serve::IncomingStream;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::io;
 use std::os::fd::AsRawFd;
-use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
 
 /// A node raises its limit of open files to this, as far as it may.
 const OPEN_FILES: u64 = 16_384;
 
-/// Each can hold half a MiB of headers.
-const HTTP_CONNECTIONS: usize = 2_048;
+/// Connections that wait until they are accepted. Beyond it, a client tries again after a second.
+const BACKLOG: i32 = 4_096;
 
 /// After an error of the listening socket.
 const PAUSE: Duration = Duration::from_millis(100);
@@ -28,36 +25,40 @@ pub const FOR_PEERS: u64 = 75;
 
 pub struct Listener {
     socket: TcpListener,
-    percent: u64,
     refused: u64,
-    open: Arc<()>,
-}
-
-/// Counts an HTTP connection until its last clone is dropped.
-#[derive(Clone, Debug, Default)]
-#[allow(clippy::redundant_allocation)]
-pub struct Slot {
-    _open: Arc<Arc<()>>,
-}
-
-impl Connected<IncomingStream<'_, Listener>> for Slot {
-    fn connect_info(stream: IncomingStream<'_, Listener>) -> Slot {
-        stream.remote_addr().clone()
-    }
 }
 
 impl Listener {
-    pub fn new(socket: TcpListener, percent: u64) -> Listener {
-        Listener { socket, percent, refused: 0, open: Arc::default() }
+    pub fn new(socket: TcpListener) -> Listener {
+        if let Err(error) = socket2::SockRef::from(&socket).listen(BACKLOG) {
+            tracing::debug!("cannot raise the backlog of connections: {error}");
+        }
+        Listener { socket, refused: 0 }
     }
 
-    fn admit(&self, stream: TcpStream) -> io::Result<(TcpStream, Slot)> {
-        if Arc::strong_count(&self.open) > HTTP_CONNECTIONS {
-            return Err(io::Error::other(format!("{HTTP_CONNECTIONS} are open over HTTP")));
+    /// The next connection for which `admit` has room.
+    pub async fn accept(
+        &mut self,
+        mut admit: impl FnMut(&TcpStream) -> io::Result<()>,
+    ) -> TcpStream {
+        loop {
+            let accepted = self.socket.accept().await;
+            if accepted.is_err() {
+                tokio::time::sleep(PAUSE).await;
+            }
+            match accepted.and_then(|(stream, _)| admit(&stream).map(|()| stream)) {
+                Ok(stream) => {
+                    tune(&stream);
+                    return stream;
+                }
+                Err(error) => {
+                    self.refused += 1;
+                    if self.refused.is_power_of_two() {
+                        tracing::warn!(in_all = self.refused, "refused a connection: {error}");
+                    }
+                }
+            }
         }
-        check_room(&stream, self.percent)?;
-        tune(&stream);
-        Ok((stream, Slot { _open: Arc::new(Arc::clone(&self.open)) }))
     }
 }
 
@@ -76,32 +77,5 @@ pub fn check_room(new: &impl AsRawFd, percent: u64) -> io::Result<()> {
             io::Error::other(format!("too many connections for {limit} open files (ulimit -n)")),
         ),
         _ => Ok(()),
-    }
-}
-
-impl axum::serve::Listener for Listener {
-    type Io = TcpStream;
-    type Addr = Slot;
-
-    async fn accept(&mut self) -> (TcpStream, Slot) {
-        loop {
-            let accepted = self.socket.accept().await;
-            if accepted.is_err() {
-                tokio::time::sleep(PAUSE).await;
-            }
-            match accepted.and_then(|(stream, _)| self.admit(stream)) {
-                Ok(admitted) => return admitted,
-                Err(error) => {
-                    self.refused += 1;
-                    if self.refused.is_power_of_two() {
-                        tracing::warn!(in_all = self.refused, "refused a connection: {error}");
-                    }
-                }
-            }
-        }
-    }
-
-    fn local_addr(&self) -> io::Result<Slot> {
-        Ok(Slot::default())
     }
 }

@@ -47,6 +47,14 @@ impl Shared {
         self.open.initialized()
     }
 
+    /// Why it takes no requests yet.
+    pub fn why_closed(&self) -> String {
+        match self.why_not_ready() {
+            None | Some(STARTING) => STARTING.to_string(),
+            Some(why) => format!("{STARTING} and has its data ({why}); see `quorate status`"),
+        }
+    }
+
     /// Waits until the node takes requests of clients.
     pub async fn opened(&self) {
         self.open.wait().await;

@@ -10,7 +10,7 @@ use super::identity::{ENGINE, Identity, IdentityError};
 use super::inbox::{self, Inbound, Sender};
 use super::join::join;
 use super::layout::{Layout, fingerprint};
-use super::listener::{self, FOR_CLIENTS, FOR_PEERS, Listener};
+use super::listener::{self, Listener};
 use super::peers::{LinkContext, Peers};
 use super::shared::Shared;
 use super::space::watch_space;
@@ -132,16 +132,13 @@ struct Listeners {
 impl Listeners {
     async fn bind(config: &NodeConfig) -> Result<Listeners, ServeError> {
         let (grpc, http) = config.listens_at().ok_or(BadSettings::NotAMember(config.id))?;
-        let bind = async |address: &Address, what: &'static str, percent| {
+        let bind = async |address: &Address, what: &'static str| {
             let listener = TcpListener::bind(address.to_string()).await;
-            let listener = listener.map(|socket| Listener::new(socket, percent));
+            let listener = listener.map(Listener::new);
             let address = address.clone();
             listener.map_err(|source| ServeError::Bind { address, what, source })
         };
-        Ok(Listeners {
-            grpc: bind(grpc, "`grpc`", FOR_PEERS).await?,
-            http: bind(http, "`http`", FOR_CLIENTS).await?,
-        })
+        Ok(Listeners { grpc: bind(grpc, "`grpc`").await?, http: bind(http, "`http`").await? })
     }
 }
 
@@ -172,10 +169,8 @@ impl Running {
         let boot = identity.boot();
         let mut settings = Settings::from_config(&config, boot.actor ^ boot.incarnation);
         identity.apply(&mut settings)?;
-        let picker = config.cluster.strategies.compaction.build();
         let (clocks, disk, faults) = faults::start(allow_faults, config.id.0);
-        let engine =
-            quorate_engine::open_on(disk, engine_config, &config.data.join(ENGINE), picker)?;
+        let engine = checkpoint::open(&config, &identity, disk)?;
         let (poll, inbox, receiver) = inbox::channel().map_err(ServeError::Threads)?;
         let storage = Storage::start(engine, Commits::of(engine_config), clocks, &inbox);
         let storage = storage.map_err(ServeError::Threads)?;
@@ -219,6 +214,7 @@ impl Running {
             inbox: inbox.clone(),
             shared: Arc::clone(&shared),
             config,
+            clocks,
             storage: Arc::clone(&storage),
             bodies: Default::default(),
             calls: Default::default(),
@@ -326,7 +322,7 @@ fn serve_http(
     closing: &CancellationToken,
 ) -> JoinHandle<io::Result<()>> {
     let until = closing.clone().cancelled_owned();
-    let routes = http::router(node).into_make_service_with_connect_info::<listener::Slot>();
-    let server = axum::serve(listener, routes).with_graceful_shutdown(until);
+    let server = axum::serve(http::Connections::new(listener), http::router(node));
+    let server = server.with_graceful_shutdown(until);
     tokio::spawn(server.into_future())
 }

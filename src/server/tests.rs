@@ -204,7 +204,7 @@ async fn put(inbox: &inbox::Sender, key: usize, value: &Bytes) -> oneshot::Recei
     let request =
         Request { key, operation, level: None, context: None, timeout_ms: None, sloppy: None };
     let (reply, answered) = oneshot::channel();
-    assert!(inbox.send(Inbound::Call { request, reply }).await.is_ok());
+    assert!(inbox.send(Inbound::Call { request, begun_us: u64::MAX, reply }).await.is_ok());
     answered
 }
 

@@ -135,6 +135,9 @@ impl Coordinator {
             );
             return Err(Failure::Overloaded { what });
         }
+        if change.is_some() && ctx.is_ahead {
+            return Err(Failure::Overloaded { what: crate::readiness::CLOCK_AHEAD.to_string() });
+        }
         if ctx.is_linearizable(&asked.key) {
             let proposal = Proposal::new(ctx, asked, change, context)?;
             self.propose(ctx, proposal);

@@ -279,11 +279,27 @@ fn a_write_is_issued_again_above_a_version_from_a_clock_that_was_wrong() {
     let mut cluster = Cluster::three();
     cluster.wall_offset_us.insert(NodeId(2), 600_000_000);
     cluster.isolate(2);
+    cluster.run(11_000 * MS);
     token(cluster.call(2, at(Level::One, put("apple", "early"))));
     cluster.heal();
     cluster.wall_offset_us.clear();
+    cluster.run(5_000 * MS);
     token(cluster.call(1, at(Level::All, put("apple", "late"))));
     assert_eq!(values(cluster.call(3, at(Level::All, get("apple")))), ["late"]);
+}
+
+#[test]
+fn a_node_whose_clock_is_far_ahead_takes_no_writes() {
+    let mut cluster = Cluster::three();
+    cluster.wall_offset_us.insert(NodeId(1), 600_000_000);
+    for _ in 0..2 {
+        let refused = failure(cluster.call(1, at(Level::One, put("apple", "old"))));
+        assert!(refused.to_string().contains("wall clock"), "{refused}");
+        assert_eq!(refused.outcome(), Outcome::NotDone);
+        cluster.run(20_000 * MS);
+    }
+    cluster.wall_offset_us.clear();
+    token(cluster.call(1, at(Level::One, put("apple", "new"))));
 }
 
 #[test]

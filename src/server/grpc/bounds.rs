@@ -53,7 +53,12 @@ pub fn exhausted(failure: Failure) -> Status {
 }
 
 /// Counts a call, its requests and its replies for as long as they are in memory.
-pub async fn count(State(node): State<Arc<NodeHandle>>, request: Request, next: Next) -> Response {
+pub async fn count(
+    State(node): State<Arc<NodeHandle>>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    node.begin(&mut request);
     let Ok(call) = node.calls.take(HTTP2_STREAM_BYTES as usize) else {
         return Status::resource_exhausted("too many gRPC calls and sessions are open").into_http();
     };

@@ -42,13 +42,14 @@
 //! An HTTP request costs several times the CPU of one in a batched gRPC session. Values are not
 //! streamed, and there are no range requests.
 
+mod connections;
 mod error;
 mod request;
 mod response;
 
 use super::budget::{SMALL_BYTES, tie};
 use super::faults;
-use super::handle::{NodeHandle, STARTING};
+use super::handle::NodeHandle;
 use super::metrics::Snapshot;
 use super::process::Process;
 use axum::Router;
@@ -57,6 +58,7 @@ use axum::http::{StatusCode, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post, put};
+pub use connections::Connections;
 pub use error::Problem;
 use std::sync::Arc;
 
@@ -98,10 +100,15 @@ async fn count(State(node): State<Arc<NodeHandle>>, request: Request, next: Next
 }
 
 /// Passes requests on once the node takes them.
-async fn when_open(State(node): State<Arc<NodeHandle>>, request: Request, next: Next) -> Response {
+async fn when_open(
+    State(node): State<Arc<NodeHandle>>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    node.begin(&mut request);
     match node.shared.is_open() {
         true => next.run(request).await,
-        false => Problem::unavailable(STARTING).into_response(),
+        false => Problem::unavailable(node.shared.why_closed()).into_response(),
     }
 }
 

@@ -2,9 +2,9 @@
 
 use super::error::Problem;
 use super::response::{self, Form};
-use crate::handle::NodeHandle;
+use crate::handle::{Begun, NodeHandle};
 use axum::body::Body;
-use axum::extract::State;
+use axum::extract::{Extension, State};
 use axum::http::{HeaderMap, Uri, header};
 use axum::response::Response;
 use bytes::Bytes;
@@ -32,6 +32,7 @@ const BODY_TIME: Duration = Duration::from_secs(60);
 
 pub async fn get(
     State(node): State<Arc<NodeHandle>>,
+    Extension(begun): Extension<Begun>,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -39,7 +40,7 @@ pub async fn get(
     let form = form(&query, &headers);
     let request =
         request(&node, &uri, &headers, Operation::Get, (level(&headers, query.r)?, query.sloppy))?;
-    let answer = match node.call(request).await {
+    let answer = match node.call(request, begun).await {
         Reply::Read(answer) => answer,
         other => return Err(unexpected(other)),
     };
@@ -73,17 +74,19 @@ fn form(query: &Query, headers: &HeaderMap) -> Form {
 
 pub async fn put(
     State(node): State<Arc<NodeHandle>>,
+    Extension(begun): Extension<Begun>,
     uri: Uri,
     headers: HeaderMap,
     body: Body,
 ) -> Result<Response, Problem> {
     let request = put_request(&node, &uri, &headers, body).await?;
-    let (version, stand_ins) = write(&node, request).await?;
+    let (version, stand_ins) = write(&node, request, begun).await?;
     Ok(response::written(&version, stand_ins))
 }
 
 pub async fn delete(
     State(node): State<Arc<NodeHandle>>,
+    Extension(begun): Extension<Begun>,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -95,23 +98,24 @@ pub async fn delete(
         Operation::Delete,
         (level(&headers, query.w)?, query.sloppy),
     )?;
-    Ok(response::deleted(&write(&node, request).await?.0))
+    Ok(response::deleted(&write(&node, request, begun).await?.0))
 }
 
 pub async fn increment(
     State(node): State<Arc<NodeHandle>>,
+    Extension(begun): Extension<Begun>,
     uri: Uri,
     headers: HeaderMap,
     body: Body,
 ) -> Result<Response, Problem> {
     let request = increment_request(&node, &uri, &headers, body).await?;
-    let (version, stand_ins) = write(&node, request).await?;
+    let (version, stand_ins) = write(&node, request, begun).await?;
     Ok(response::written(&version, stand_ins))
 }
 
 /// Returns the version that was written, and how many nodes took it for owners that are down.
-async fn write(node: &NodeHandle, request: Request) -> Result<(Bytes, u32), Problem> {
-    match node.call(request).await {
+async fn write(node: &NodeHandle, request: Request, begun: Begun) -> Result<(Bytes, u32), Problem> {
+    match node.call(request, begun).await {
         Reply::Written { context, stand_ins } => Ok((context, stand_ins)),
         other => Err(unexpected(other)),
     }
@@ -198,6 +202,9 @@ fn request(
     {
         if given != "*" || !node.config.cluster.replication.is_linearizable(&key) {
             return Err(Problem::bad_request(NO_CONDITIONS));
+        }
+        if context.is_some() {
+            return Err(Problem::bad_request("found `If-Match` and `If-None-Match`; allowed: one"));
         }
         // The token of a key that has no value.
         context = Some(Bytes::new());

@@ -148,14 +148,6 @@ impl Checker {
         self.active_faults.corrupted.contains(&node)
     }
 
-    fn stop(&mut self, checked: Result<(), Violation>) -> Result<(), String> {
-        checked.map_err(|violation| {
-            let text = violation.to_string();
-            self.violation.get_or_insert(violation);
-            text
-        })
-    }
-
     fn check_state(&mut self, world: &World) -> Result<(), Violation> {
         self.check_deadlines(world)?;
         self.check_queues(world)?;
@@ -288,8 +280,12 @@ impl Checker {
         let owners = world.owners(key);
         let records: Vec<Option<Record>> =
             owners.iter().map(|it| stored(world, *it, key)).collect();
+        // To delete a counter again changes nothing, and its tombstone may go before the reply.
+        let may_be_gone =
+            self.order == VersionOrder::Counter && sent.request.operation == Operation::Delete;
         let has_copy = |(owner, record): (&NodeId, &Option<Record>)| {
             self.data_loss.since(*owner, sent.at_us)
+                || may_be_gone && record.is_none()
                 || record
                     .as_ref()
                     .is_some_and(|record| self.order.covers(&self.order.token(record), token))

@@ -115,6 +115,8 @@ pub struct World {
     packets: Vec<(NodeId, Vec<Message>)>,
     log: Log,
     stats: SimStats,
+    /// When the last packet arrives that the tail of a distribution has delayed for very long.
+    pub(crate) late_until_us: u64,
 }
 
 impl World {
@@ -157,6 +159,7 @@ impl World {
             packets: Vec::new(),
             log,
             stats: SimStats::default(),
+            late_until_us: 0,
             config,
         })
     }

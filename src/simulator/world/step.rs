@@ -18,6 +18,9 @@ use std::ops::Bound;
 /// What a read or a write of a failing disk says.
 const IO_ERROR: &str = "input/output error";
 
+/// A link on which a packet takes longer is not healthy.
+const LATE_US: u64 = 400_000;
+
 impl World {
     /// Hands an event to the running process of a node. A paused one gets it when it is resumed.
     pub(super) fn dispatch(&mut self, node: NodeId, event: ProcessEvent) {
@@ -147,7 +150,12 @@ impl World {
             let packet = Packet { header, messages };
             self.stats.sent(&packet);
             match self.network.send(self.now_us, packet, Packet::bytes) {
-                Delivery::At(at_us, packet) => self.queue.push(at_us, SimEvent::Deliver(packet)),
+                Delivery::At(at_us, packet) => {
+                    if at_us > self.now_us + LATE_US {
+                        self.late_until_us = self.late_until_us.max(at_us);
+                    }
+                    self.queue.push(at_us, SimEvent::Deliver(packet));
+                }
                 Delivery::Copies(all_us, packet) => {
                     for (copy, at_us) in all_us.into_iter().enumerate() {
                         let mut packet = packet.clone();

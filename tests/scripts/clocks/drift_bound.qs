@@ -1,6 +1,6 @@
 # A clock that is ahead by more than the bound is not followed: its node is ignored, whatever it
 # sends, and told nothing, so that it does not count on the others either.
-cluster nodes=3 n=3 seed=1 max_clock_drift=500ms judge=10ms handoff=none \
+cluster nodes=3 n=3 clock_check=off seed=1 max_clock_drift=500ms judge=10ms handoff=none \
   detection=heartbeat detection.interval_ms=100 \
   detection.suspect_after_ms=250 detection.down_after_ms=400
 tick 10ms

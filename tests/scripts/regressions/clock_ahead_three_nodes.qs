@@ -1,5 +1,5 @@
 # The same with three nodes, where a write at ALL needs n1.
-cluster nodes=3 n=3 seed=1
+cluster nodes=3 n=3 clock_check=off seed=1
 tick 10ms
 clock n1 offset=+600s
 put n1 color red level=one

@@ -1,6 +1,6 @@
 # n1's clock was ten minutes ahead and is corrected while n1 runs. Its hybrid clock stayed ahead, so
 # its writes hid every later write of the other nodes. Now that clock starts again, under a new actor.
-cluster nodes=3 n=3 seed=1
+cluster nodes=3 n=3 clock_check=off seed=1
 tick 10ms
 clock n1 offset=+600s
 put n1 color red level=one

@@ -1,6 +1,6 @@
 # n1's clock was ahead when it wrote the key. Its next write was hidden by the first one and was
 # acknowledged all the same.
-cluster nodes=3 n=3 seed=1
+cluster nodes=3 n=3 clock_check=off seed=1
 tick 10ms
 clock n1 offset=+600s
 put n1 color early level=one

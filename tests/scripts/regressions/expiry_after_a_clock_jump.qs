@@ -1,5 +1,5 @@
 # After its clock had jumped ahead and back, n1 took live values for expired and expired ones for live.
-cluster nodes=3 n=3 seed=1
+cluster nodes=3 n=3 clock_check=off seed=1
 tick 10ms
 clock n1 offset=+600s
 put n1 x y level=one

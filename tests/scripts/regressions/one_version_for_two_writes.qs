@@ -1,6 +1,6 @@
 # Two writes had seen the same version, whose time was ahead of their coordinator's clock. Both were given
 # the time just above it, and so the same version.
-cluster nodes=3 n=3 seed=1
+cluster nodes=3 n=3 clock_check=off seed=1
 tick 10ms
 clock n1 offset=+600s
 put n1 color early level=one as=seen

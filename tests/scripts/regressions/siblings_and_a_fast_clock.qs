@@ -1,5 +1,5 @@
 # For n1 alone a and b have expired. They must still be there.
-cluster nodes=3 n=3 conflict=vector_clock conflict.max_siblings=2
+cluster nodes=3 n=3 clock_check=off conflict=vector_clock conflict.max_siblings=2
 tick 500ms
 put n2 s a ttl=30min level=all
 put n2 s b ttl=30min level=all

@@ -1,5 +1,5 @@
 # Two of five clocks are wrong for two seconds. A value that has expired only for them must stay.
-cluster nodes=5 n=5 conflict=vector_clock
+cluster nodes=5 n=5 clock_check=off conflict=vector_clock
 tick 1s
 put n3 k precious ttl=30min level=all
 clock n1 offset=+60min

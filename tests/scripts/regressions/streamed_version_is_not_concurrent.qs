@@ -1,6 +1,6 @@
 # `first` has a timestamp from a wrong clock. n2 loses its disk, and reads `first` from n1 while
 # `second` is on its way. It must still say that it has a newer version.
-cluster nodes=3 n=3
+cluster nodes=3 n=3 clock_check=off
 tick 1s
 clock n1 offset=+600s
 put n1 k early level=one

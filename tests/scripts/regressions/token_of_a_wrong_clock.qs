@@ -1,6 +1,6 @@
 # n1's clock is two days ahead when it writes. The version that a reader was shown was refused when
 # it was given back.
-cluster nodes=3 n=3 conflict=vector_clock handoff=none
+cluster nodes=3 n=3 clock_check=off conflict=vector_clock handoff=none
 tick 10ms
 clock n1 offset=+2880min
 put n1 k old

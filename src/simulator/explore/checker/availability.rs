@@ -87,6 +87,7 @@ impl Checker {
             && (is_healthy(&request.node) || gave_up_at_once)
             && is_member(world, request.node)
             && [Part::Network, Part::Clocks].into_iter().all(had_recovered)
+            && was_quick(world, sent)
             && !self.incarnations.repeated
             && self.timeouts.of(sent) >= TIMEOUT_US
             && cluster.limits.in_flight >= IN_FLIGHT
@@ -122,11 +123,17 @@ impl Checker {
             && request.level == Some(Level::All)
             && !request.background
             && quiet
+            && was_quick(world, sent)
             && self.is_healed()
             && self.deadlines.are_none()
             && is_member(world, request.node)
             && state.is_some_and(|state| state.next.is_none())
     }
+}
+
+/// Whether no packet was very late since well before the request.
+fn was_quick(world: &World, sent: &SentRequest) -> bool {
+    world.late_until_us == 0 || world.late_until_us + RECOVERY_US <= sent.at_us
 }
 
 /// Whether a node runs, and takes itself for a member.

@@ -110,6 +110,11 @@ pub struct LowerBound {
 }
 
 impl History {
+    pub fn has_equal_values(&self) -> bool {
+        let puts = self.writes.iter().filter(|it| matches!(it.operation, Operation::Put { .. }));
+        puts.count() > self.by_value.len()
+    }
+
     pub fn note_owners(&mut self, owners: &[NodeId]) {
         let new = owners.iter().filter(|owner| !self.owners.contains(owner));
         let new: Vec<NodeId> = new.copied().collect();

@@ -1,6 +1,6 @@
 //! When the checker looks at the world, and what it marks as reached.
 
-use super::Checker;
+use super::{Checker, Violation};
 use crate::scenario::{Expect, Observer, SentRequest, Statement};
 use crate::world::{SimOutput, World};
 use quorate_api::{Failure, Reply};
@@ -34,6 +34,20 @@ fn mark(output: &SimOutput) -> Option<&'static str> {
         }
         SimOutput::Reply { .. } => return None,
     })
+}
+
+impl Checker {
+    fn stop(&mut self, checked: Result<(), Violation>) -> Result<(), String> {
+        checked.map_err(|violation| {
+            let mut text = violation.to_string();
+            if self.keys.values().any(|history| history.has_equal_values()) {
+                text += ". This may be a false alarm: two writes of a key have the same value, so \
+                         the checker cannot tell them apart";
+            }
+            self.violation.get_or_insert(violation);
+            text
+        })
+    }
 }
 
 impl Observer for Checker {

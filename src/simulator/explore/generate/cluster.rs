@@ -49,6 +49,9 @@ impl Generator {
         }
         set("n", &n.to_string());
         set("seed", &seed.to_string());
+        if seed % 2 == 1 {
+            set("clock_check", "off");
+        }
         let total: u32 = LEVELS.iter().map(|(.., weight)| weight).sum();
         let mut drawn = self.range(1..=u64::from(total)) as u32;
         for (r, w, weight) in LEVELS {

@@ -1,0 +1,148 @@
+//! Bounds the connections of HTTP. A new one takes the place of the one that has been idle longest,
+//! so that a pool that leaks does not lock out health checks and other clients.
+
+use crate::clocks::Clocks;
+use crate::listener::{FOR_CLIENTS, FOR_PEERS, Listener, check_room};
+use futures_util::task::AtomicWaker;
+use std::io::{self, IoSlice};
+use std::pin::Pin;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
+use std::sync::{Arc, Weak};
+use std::task::{Context, Poll};
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::net::TcpStream;
+
+/// Each can hold half a MiB of headers.
+const MOST: usize = 2_048;
+
+/// So many are taken even if gRPC has used up the open files of clients.
+const LEAST: usize = 4;
+
+/// A connection that has sent or received within this time keeps its place.
+const IDLE_US: u64 = 1_000_000;
+
+pub struct Connections {
+    listener: Listener,
+    clocks: Clocks,
+    open: Vec<Weak<Activity>>,
+}
+
+pub struct Connection {
+    stream: TcpStream,
+    clocks: Clocks,
+    activity: Arc<Activity>,
+}
+
+#[derive(Default)]
+struct Activity {
+    latest_us: AtomicU64,
+    is_evicted: AtomicBool,
+    task: AtomicWaker,
+}
+
+impl Connections {
+    pub fn new(listener: Listener) -> Connections {
+        Connections { listener, clocks: Clocks::start(), open: Vec::new() }
+    }
+}
+
+fn make_room(open: &mut Vec<Weak<Activity>>, new: &TcpStream, now_us: u64) -> io::Result<()> {
+    open.retain(|activity| activity.strong_count() > 0);
+    let full = match open.len() {
+        MOST.. => io::Error::other(format!("{MOST} are open over HTTP")),
+        _ => match check_room(new, FOR_CLIENTS) {
+            Ok(()) => return Ok(()),
+            Err(error) => error,
+        },
+    };
+    check_room(new, FOR_PEERS + 5)?;
+    let latest_us = |it: &Weak<Activity>| it.upgrade().map_or(0, |it| it.latest_us.load(SeqCst));
+    let idlest = open.iter().map(latest_us).zip(0..).min();
+    match idlest.filter(|(latest_us, _)| latest_us + IDLE_US <= now_us) {
+        _ if open.len() < LEAST => {}
+        None => return Err(full),
+        Some((_, place)) => {
+            if let Some(idle) = open.swap_remove(place).upgrade() {
+                idle.is_evicted.store(true, SeqCst);
+                idle.task.wake();
+            }
+        }
+    }
+    Ok(())
+}
+
+impl axum::serve::Listener for Connections {
+    type Io = Connection;
+    type Addr = ();
+
+    async fn accept(&mut self) -> (Connection, ()) {
+        let (open, clocks) = (&mut self.open, self.clocks);
+        let stream = self.listener.accept(|new| make_room(open, new, clocks.true_us())).await;
+        let activity =
+            Arc::new(Activity { latest_us: clocks.true_us().into(), ..Activity::default() });
+        open.push(Arc::downgrade(&activity));
+        (Connection { stream, clocks, activity }, ())
+    }
+
+    fn local_addr(&self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+impl Connection {
+    fn poll<T>(
+        &mut self,
+        context: &mut Context<'_>,
+        io: impl FnOnce(Pin<&mut TcpStream>, &mut Context<'_>) -> Poll<io::Result<T>>,
+    ) -> Poll<io::Result<T>> {
+        self.activity.task.register(context.waker());
+        if self.activity.is_evicted.load(SeqCst) {
+            return Poll::Ready(Err(io::ErrorKind::ConnectionAborted.into()));
+        }
+        let result = io(Pin::new(&mut self.stream), context);
+        if result.is_ready() {
+            self.activity.latest_us.store(self.clocks.true_us(), SeqCst);
+        }
+        result
+    }
+}
+
+impl AsyncRead for Connection {
+    fn poll_read(
+        self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        to: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        self.get_mut().poll(context, |stream, context| stream.poll_read(context, to))
+    }
+}
+
+impl AsyncWrite for Connection {
+    fn poll_write(
+        self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
+        self.poll_write_vectored(context, &[IoSlice::new(bytes)])
+    }
+
+    fn poll_write_vectored(
+        self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        parts: &[IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        self.get_mut().poll(context, |stream, context| stream.poll_write_vectored(context, parts))
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        true
+    }
+
+    fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.get_mut().stream).poll_flush(context)
+    }
+
+    fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.get_mut().stream).poll_shutdown(context)
+    }
+}
