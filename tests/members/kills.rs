@@ -67,6 +67,10 @@ fn prepare(change: Change) -> Cluster {
         cluster.kill(3);
     }
     (0..KEYS).for_each(|key| until("a write", || write(cluster.http(1), "PUT", key)));
+    if change == Change::Drain {
+        // If n3 came back sooner, it would get the writes themselves.
+        until("hints are kept", || metric(&cluster, 1, "quorate_hints_total") >= 100);
+    }
     if change == Change::Replace {
         cluster.kill(3);
         change_file(&cluster, 4, |file| format!("replaces: 3\n{file}"));
