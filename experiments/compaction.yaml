@@ -13,7 +13,7 @@
 # Each node needs about 200 memtables of records. With fewer there are too few levels, and the tables
 # on level 0 and in running jobs are too large a share of the space. The trial lasts 42 s because
 # size-tiered compaction now and then merges everything, and one such merge more or less decides the
-# result of a shorter trial.
+# result of a shorter trial. The run takes a quarter of an hour; `--only workload=uniform` halves that.
 #
 # To compare with a model in which compaction takes no time, run `quorate compaction --records 200000
 # --operations 300000 --key-bytes 24 --value-bytes 1029 --memtable-mib 1 --distribution uniform`.
@@ -32,12 +32,13 @@ records: 200000
 load: {mode: closed, outstanding: 64}
 phases: {settle_s: 1, warm_up_s: 3, measure_s: 42}
 measure: [storage]
+repeats: 2
 matrix:
-  strategies:
-    - {compaction: {leveled: {base_mib: 4, table_mib: 1, level_ratio: 10}}}
-    - {compaction: {size_tiered: {table_mib: 1, min_run_mib: 0}}}
-    - {compaction: {lazy_leveled: {table_mib: 1}}}
-    - {compaction: {unified: {base_mib: 1, table_mib: 1}}}
+  strategies.compaction:
+    - {leveled: {base_mib: 4, table_mib: 1, level_ratio: 10}}
+    - {size_tiered: {table_mib: 1, min_run_mib: 0}}
+    - {lazy_leveled: {table_mib: 1}}
+    - {unified: {base_mib: 1, table_mib: 1}}
   workload:
     - {name: uniform, base: a, request_distribution: uniform, field_count: 1, field_length: 1000}
     - {name: zipfian, base: a, field_count: 1, field_length: 1000}

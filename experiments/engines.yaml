@@ -26,7 +26,8 @@ cluster:
 workload: {base: a, field_count: 1, field_length: 100}
 records: 100000
 load: {mode: closed, outstanding: 64}
-phases: {settle_s: 1, warm_up_s: 3, measure_s: 12}
+phases: {settle_s: 0.5, warm_up_s: 2, measure_s: 6}
+repeats: 2
 matrix:
   engine:
     - {lsm: {sync: always, memtable_mib: 1, cache_mib: 8}}

@@ -25,6 +25,6 @@ expect: {lost_writes: 0}
 faults:
   - join: {at_s: 10}
   - leave: {node: 2, at_s: 86}
-repeats: 1
+repeats: 3
 matrix:
   strategies.partitioning: [vnodes, hash_slots]

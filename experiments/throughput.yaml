@@ -1,13 +1,13 @@
-# Question: how many durable operations a second do three nodes handle, and what is the latency at a
-# third of that?
+# Question: how many durable operations a second do three nodes handle, and what is the latency at
+# 14,000 of them?
 #
 # Every write is on the disks of two nodes before it is acknowledged (`sync: always`). Values have 100
 # bytes; half of the operations write (YCSB A).
 #
 # Expected: the closed loop with 64 operations in flight finds the maximum of two cores. The open loop
-# offers a third of what a calm machine does, and then has a p99 below 10 ms. A busy one misses that.
+# offers far less, and then has a p99 below 10 ms. A busy machine misses that.
 name: throughput
-question: How many durable operations a second, and how soon at a third of that?
+question: How many durable operations a second, and how soon at 14,000 of them?
 answer: {highest: rate, where: "failed < 0.1%"}
 seed: 3
 cluster:

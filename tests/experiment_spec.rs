@@ -4,6 +4,7 @@
 use quorate_laboratory::error::SpecError;
 use quorate_laboratory::matrix::{Plan, plan};
 use quorate_laboratory::parse::Source;
+use quorate_laboratory::report::answer::same_choice;
 use quorate_laboratory::report::trial::Mode;
 use quorate_laboratory::run::expected;
 use quorate_workloads::Workload;
@@ -583,6 +584,16 @@ fn a_path_is_relative_to_the_file_that_names_it() {
 }
 
 #[test]
+fn filters_of_one_name_are_alternatives_and_the_plan_runs_the_same_again() {
+    let file = with("matrix: {rate: [1, 2, 3, 4]}\nonly: [rate=1, rate=2, rate=3]");
+    let plan = planned(&file, &[], &["rate=1", "rate=3"]).unwrap();
+    assert_eq!(plan.trials.len(), 2);
+    assert_eq!(plan.spec.only, ["rate=1", "rate=3"]);
+    let message = planned(&file, &[], &["rate=1", "rate=4"]).unwrap_err().to_string();
+    assert!(message.starts_with("--only rate=4"), "{message}");
+}
+
+#[test]
 fn a_filter_of_the_file_is_named_when_nothing_agrees() {
     let message = refused(&with("only: [workload=b]"));
     assert!(message.starts_with("only: workload=b: x.yaml: no trial has it"), "{message}");
@@ -707,10 +718,16 @@ fn every_experiment_of_the_repository_is_valid_and_says_what_it_asks() {
         let limit_s = match plan.spec.name.as_str() {
             "smoke" => 60,
             // Merges of everything are rare: see the comment in the file.
-            "compaction" => 480,
+            "compaction" => 960,
+            // Nodes join and leave in their own time.
+            "rebalance" => 840,
             _ => 280,
         };
         assert!(expected(&plan).as_secs() < limit_s, "{}", path.display());
+        let cells = || plan.trials.iter().map(|trial| &trial.cell);
+        let has_choices = cells().any(|cell| !same_choice(cell, &plan.trials[0].cell));
+        let can_tell = !has_choices || plan.spec.answer.is_none() || plan.spec.repeats > 1;
+        assert!(can_tell, "{}: one repeat never brings a verdict", path.display());
         seen += 1;
     }
     assert!(seen >= 4);

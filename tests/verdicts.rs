@@ -108,7 +108,7 @@ fn a_full_disk_and_heavy_loss_are_judged() {
         "network: {loss: 0.4}\nmeasure: [promises]\nexpect: durability",
         "faults: [{disk: {node: 1, full: true, at_s: 2}}]",
     ];
-    ends(0, "so it was", &lines);
+    ends(0, "Every choice had no lost writes", &lines);
 }
 
 #[test]

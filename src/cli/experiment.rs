@@ -40,7 +40,8 @@ pub struct Args {
     /// Change a field of the file, such as `phases.measure_s=5` or `matrix.rate=[500]`; repeatable
     #[arg(long = "set", value_name = "PATH=VALUE")]
     settings: Vec<String>,
-    /// Run only the trials with this coordinate, such as workload=a or quorum=2,2; repeatable
+    /// Run only the trials with this coordinate, such as workload=a or quorum=2,2. Repeat it
+    /// for another name, or for another value of the same one
     #[arg(long, value_name = "NAME=VALUE")]
     only: Vec<String>,
     /// Folder of all results

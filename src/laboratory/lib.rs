@@ -40,6 +40,7 @@
 pub mod axes;
 pub mod matrix;
 pub mod offer;
+mod only;
 pub mod parse;
 pub mod spec;
 mod validate;

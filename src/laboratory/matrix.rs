@@ -2,13 +2,14 @@
 
 use super::axes::{Matrix, check_nothing_is_lost, coordinates, known_axis, path};
 use super::error::SpecError;
-use super::parse::{Source, set, unknown};
+use super::only::{keep, parts};
+use super::parse::{Source, set};
 use super::spec::{Backend, ClusterSpec, Load, MeasureKind, Order, Spec, WorkloadRef};
 use super::validate;
 use crate::faults;
 use crate::load::records::TIMEOUT_MS;
 use crate::report::answer::same_choice;
-use crate::report::trial::{BACKEND_LABEL, Cell, Mode, TWIN_LABEL};
+use crate::report::trial::{Cell, Mode, TWIN_LABEL};
 use crate::run::other_build::{self, OtherBuild};
 use crate::run::search;
 use crate::target::TargetChoice;
@@ -103,7 +104,7 @@ pub struct Plan {
     pub drawn: String,
 }
 
-/// Multiplies, checks each cell, repeats and orders. `only` are `name=value` of [`labels`].
+/// Multiplies, checks each cell, repeats and orders. `only` are filters, each `name=value`.
 ///
 /// The plan's own specification runs exactly this again, wherever it is written to: it holds the
 /// workloads that were files, and `only`.
@@ -124,6 +125,8 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     validate::commits(source, &cells, &spec.matrix)?;
     let cells = keep(source, cells, &spec.only, "only:")?;
     let cells = keep(source, cells, only, "--only")?;
+    let name = |filter: &String| parts(filter).map(|it| it.0);
+    spec.only.retain(|filter| only.iter().all(|it| name(it) != name(filter)));
     spec.only.extend_from_slice(only);
     let repeats = if spec.searches_rate() { 1 } else { spec.repeats };
     let cells = if spec.noise_floor { with_twins(cells) } else { cells };
@@ -419,74 +422,4 @@ fn inline(map: &serde_json::Map<String, Value>) -> Result<Workload, String> {
         let Malformed { field, message, .. } = Malformed::new(&text, &error);
         if field.is_empty() { message } else { format!("{field}: {message}") }
     })
-}
-
-/// A trial's coordinates by name, for `--only` and for people.
-pub fn labels(planned: &Planned) -> BTreeMap<String, String> {
-    let cell = &planned.cell;
-    let mut all = cell.labels.clone();
-    all.insert("workload".to_string(), cell.workload.clone());
-    all.insert("quorum".to_string(), format!("{},{}", cell.r, cell.w));
-    all.insert("n".to_string(), cell.n.to_string());
-    all.insert("r".to_string(), cell.r.to_string());
-    all.insert("w".to_string(), cell.w.to_string());
-    all.insert("records".to_string(), planned.records.to_string());
-    match cell.mode {
-        Mode::Closed { outstanding } => {
-            all.insert("mode".to_string(), "closed".to_string());
-            all.insert("outstanding".to_string(), outstanding.to_string());
-        }
-        Mode::Open { .. } => {
-            all.insert("mode".to_string(), "open".to_string());
-            all.insert("rate".to_string(), planned.load.rate.unwrap_or_default().to_string());
-        }
-        Mode::Idle => {
-            all.insert("mode".to_string(), "none".to_string());
-        }
-    }
-    all.insert(BACKEND_LABEL.to_string(), planned.backend.name().to_string());
-    all
-}
-
-/// The trials that agree with every `name=value`.
-/// `origin` is where the filters come from.
-fn keep(
-    source: &Source,
-    cells: Vec<Planned>,
-    only: &[String],
-    origin: &str,
-) -> Result<Vec<Planned>, SpecError> {
-    let mut kept = cells;
-    for filter in only {
-        let refused = |message: String| SpecError {
-            file: format!("{origin} {filter}"),
-            line: None,
-            field: source.file.clone(),
-            message,
-        };
-        let Some((name, value)) = filter.split_once('=') else {
-            return Err(refused("a filter is name=value, such as workload=ycsb_a".to_string()));
-        };
-        // The tables show R, W and N in capitals.
-        let small = name.to_ascii_lowercase();
-        let name = if matches!(name, "R" | "W" | "N") { small.as_str() } else { name };
-        let known: Vec<BTreeMap<String, String>> = kept.iter().map(labels).collect();
-        let names: Vec<&str> =
-            known.first().into_iter().flat_map(|map| map.keys().map(String::as_str)).collect();
-        if !known.iter().any(|map| map.contains_key(name)) {
-            return Err(refused(unknown("name", name, &names)));
-        }
-        let matches = |planned: &Planned| {
-            let found = labels(planned).get(name).cloned().unwrap_or_default();
-            found == value || name == "workload" && found.strip_prefix("ycsb_") == Some(value)
-        };
-        kept.retain(matches);
-        if kept.is_empty() {
-            let mut values: Vec<String> =
-                known.iter().filter_map(|map| map.get(name).cloned()).collect();
-            values.dedup();
-            return Err(refused(format!("no trial has it; there are: {}", values.join(", "))));
-        }
-    }
-    Ok(kept)
 }

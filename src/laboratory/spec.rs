@@ -95,8 +95,8 @@ pub struct Spec {
     /// What is done to the nodes during each measured phase.
     #[serde(default)]
     pub faults: Vec<Fault>,
-    /// Run only the trials that match every `name=value`, as with `--only`. Those of the command
-    /// line are added to the copy of the file in the results.
+    /// Run only the trials that match each `name=value`, or one of several with the same name, as
+    /// with `--only`. Those of the command line are added to the copy of the file in the results.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub only: Vec<String>,
     /// What is measured besides latencies.

@@ -215,6 +215,10 @@ impl Cluster {
         self.nodes.iter().map(of).chain(self.named.iter().filter_map(named)).collect()
     }
 
+    pub fn named_processes(&self) -> impl Iterator<Item = u32> {
+        self.named.iter().filter_map(|(_, pid)| *pid)
+    }
+
     /// Every server that requests can go to.
     pub fn ids(&self) -> Vec<NodeId> {
         let named = self.named.iter().map(|(id, _)| *id);

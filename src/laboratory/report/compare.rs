@@ -21,9 +21,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
 
-/// If this share more of the operations fails, other figures say nothing.
-const MORE_FAILED: f64 = 0.01;
-
 /// A cell so far outside the interval of the mean is shown.
 const APART: f64 = 1.1;
 
@@ -158,7 +155,9 @@ impl Guard {
         let failed =
             difference.lines.iter().find(|line| line.figure == Figure::FailedOfKind.title());
         match failed.filter(|it| {
-            !fails && it.after > it.before + MORE_FAILED && self.figure != Figure::Failed
+            !fails
+                && it.after > it.before + self.figure.most_failed()
+                && self.figure != Figure::Failed
         }) {
             Some(Line { shown: [before, after], .. }) => Err(format!(
                 "{name} cannot be compared: failed operations went from {before} to {after}"
@@ -596,6 +595,14 @@ mod tests {
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("more `repeats`"));
         runs[1].trials[0].operations[0].outcomes.failed = 500;
         assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed operations went"));
+    }
+
+    #[test]
+    fn a_guard_does_not_pass_a_tail_that_fails_instead() {
+        let mut runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
+        runs[1].trials.iter_mut().for_each(|it| it.operations[0].outcomes.failed = 1);
+        assert!(fails("read.p99.9 > 3x", &runs).unwrap_err().contains("failed operations went"));
+        assert_eq!(fails("read.p50 > 3x", &runs), Ok(false));
     }
 
     #[test]

@@ -30,7 +30,10 @@ pub(super) fn promises(run: &Run) -> Promises {
     let headings = all("", &|store, _| store.store.clone());
     let rows = vec![
         all("version", &|store, _| store.version.clone()),
-        all("copies written at the answer", &|_, trials| {
+        all("copies written at the answer", &|store, trials| {
+            if store.write == Promise::UNKNOWN {
+                return Promise::UNKNOWN.to_string();
+            }
             let copies = trials.iter().map(|it| format!("{} of {}", it.cell.w, it.cell.n));
             distinct(copies).join(", ")
         }),
@@ -43,10 +46,11 @@ pub(super) fn promises(run: &Run) -> Promises {
             let shares: Vec<f64> = skews.map(|[_, one, ..]| one * 100.0).collect();
             number::median(&shares).map_or(NONE.into(), |share| format!("{share:.1} %"))
         }),
-        all("CPU per operation, all servers", &|_, trials| {
+        all("CPU per operation, all servers", &|store, trials| {
+            let whose = if store.write == Promise::UNKNOWN { " (only `servers`)" } else { "" };
             let costs = trials.iter().map(|trial| group::server_cpu_per_operation_us(trial));
             let cost = number::median(&costs.collect::<Vec<_>>());
-            cost.map_or(NONE.into(), |us| format!("{us:.1} µs"))
+            cost.map_or(NONE.into(), |us| format!("{us:.1} µs{whose}"))
         }),
     ];
     let rows = if measured.is_empty() { Vec::new() } else { rows };

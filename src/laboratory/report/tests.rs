@@ -313,7 +313,9 @@ fn every_figure_is_there_twice_and_names_its_axes() {
     assert!(
         fs::read_to_string(plots.join("timeline-ycsb_a-r1-w1.svg")).unwrap().contains("stop n2")
     );
-    assert_eq!(fs::read_dir(&plots).unwrap().count(), 2 * figures.len());
+    let cpu = fs::read_to_string(plots.join("cpu-by-rate.svg")).unwrap();
+    assert!(cpu.contains("CPU of all nodes per operation (µs)"));
+    assert_eq!(fs::read_dir(&plots).unwrap().count(), 2 * (figures.len() + 1));
 }
 
 #[test]

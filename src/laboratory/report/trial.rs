@@ -135,6 +135,9 @@ pub struct MachineUse {
     pub stolen: f64,
     /// The share of the time in which some task was ready and had no processor, ours included.
     pub waiting: f64,
+    /// What other programs read from disks and wrote to them, as far as this user may know.
+    #[serde(default)]
+    pub others_disk_mib_per_s: f64,
     /// Processor time of a round trip between two threads over a socket: how dear the kernel was.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub round_trip_us: Option<f64>,
@@ -424,6 +427,11 @@ pub struct Promise {
     pub memory: String,
     /// Sizes of what is written.
     pub payload: String,
+}
+
+impl Promise {
+    /// Stands for what is unknown of servers that the experiment has not started.
+    pub const UNKNOWN: &str = "as configured there";
 }
 
 /// The backend of real processes.

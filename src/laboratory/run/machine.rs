@@ -1,7 +1,8 @@
 //! What else the machine did during a trial: time that other programs and other virtual machines
-//! took, and waiting for a processor.
+//! took, their use of disks, and waiting for a processor.
 
 use crate::report::trial::{MachineUse, Mode, ScheduleLag, Target};
+use std::collections::BTreeMap;
 use std::fs;
 use std::time::Instant;
 
@@ -10,6 +11,10 @@ use std::time::Instant;
 const OTHERS: f64 = 0.10;
 /// The same for what the hypervisor took: for other machines, or for the disk of this one.
 const STOLEN: f64 = 0.03;
+/// The same for what other programs read from disks and wrote to them.
+const DISK_MIB_PER_S: f64 = 2.0;
+/// The parent of the kernel's threads. What they write is everybody's.
+const KERNEL: u32 = 2;
 /// A load that is sent this much later than a target allows in all has made the latencies itself.
 const LATE: f64 = 0.1;
 /// The same where no target says what matters, in milliseconds.
@@ -24,16 +29,28 @@ struct Ticks {
 }
 
 /// The state of the machine when a measured phase began.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Watch {
     begin: Instant,
     ticks: Option<Ticks>,
     waited_s: f64,
+    /// The processes of this run, without their children.
+    ours: Vec<u32>,
+    disk_bytes: u64,
 }
 
 impl Watch {
-    pub fn begin() -> Watch {
-        Watch { begin: Instant::now(), ticks: ticks(&stat()), waited_s: waited_s() }
+    /// `servers`: processes under load that this one has not started.
+    pub fn begin(servers: impl Iterator<Item = u32>) -> Watch {
+        let ours: Vec<u32> = servers.chain([std::process::id(), KERNEL]).collect();
+        let disk_bytes = others_bytes(&processes(), &ours);
+        Watch {
+            begin: Instant::now(),
+            ticks: ticks(&stat()),
+            waited_s: waited_s(),
+            ours,
+            disk_bytes,
+        }
     }
 
     /// `ours_s`: the processor time that the nodes and the load have used since. None where the
@@ -44,13 +61,40 @@ impl Watch {
         let (busy, stolen) = (end.busy - begin.busy, end.stolen - begin.stolen);
         let all = busy + stolen + end.idle - begin.idle;
         let waited_s = waited_s() - self.waited_s;
+        let lasted_s = self.begin.elapsed().as_secs_f64();
+        let disk_bytes = others_bytes(&processes(), &self.ours).saturating_sub(self.disk_bytes);
         (all > 0.0).then(|| MachineUse {
             others: ((busy - ours_s * per_second) / all).clamp(0.0, 1.0),
             stolen: (stolen / all).clamp(0.0, 1.0),
-            waiting: (waited_s / self.begin.elapsed().as_secs_f64()).clamp(0.0, 1.0),
+            waiting: (waited_s / lasted_s).clamp(0.0, 1.0),
+            others_disk_mib_per_s: disk_bytes as f64 / f64::from(1 << 20) / lasted_s,
             round_trip_us,
         })
     }
+}
+
+/// By its id, the parent of each process and the bytes that it has moved to and from disks. These
+/// include what its children that have ended did (proc(5), io).
+fn processes() -> BTreeMap<u32, (u32, u64)> {
+    let process = |entry: fs::DirEntry| {
+        let id = entry.file_name().to_str()?.parse().ok()?;
+        let stat = fs::read_to_string(entry.path().join("stat")).ok()?;
+        let parent = stat.rsplit_once(')')?.1.split_whitespace().nth(1)?.parse().ok()?;
+        let io = fs::read_to_string(entry.path().join("io")).unwrap_or_default();
+        let counts = io.lines().filter_map(|line| line.split_once("_bytes: "));
+        let moved = counts.filter(|(name, _)| matches!(*name, "read" | "write"));
+        Some((id, (parent, moved.filter_map(|(_, bytes)| bytes.parse::<u64>().ok()).sum())))
+    };
+    fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(process).collect()
+}
+
+/// Of all processes that are none of `ours` and descend from none.
+fn others_bytes(processes: &BTreeMap<u32, (u32, u64)>, ours: &[u32]) -> u64 {
+    let is_ours = |id: u32| {
+        let line = std::iter::successors(Some(id), |id| Some(processes.get(id)?.0));
+        line.take(processes.len()).any(|id| ours.contains(&id))
+    };
+    processes.iter().filter(|(id, _)| !is_ours(**id)).map(|(_, (_, bytes))| bytes).sum()
 }
 
 fn stat() -> String {
@@ -88,9 +132,12 @@ pub fn disturbances(
     targets: &[Target],
 ) -> Vec<String> {
     let mut found = Vec::new();
-    if let Some(MachineUse { others, stolen, .. }) = machine {
+    if let Some(MachineUse { others, stolen, others_disk_mib_per_s: disk, .. }) = machine {
         if *others > OTHERS {
             found.push(format!("other programs took {:.0} % of the processors", others * 100.0));
+        }
+        if *disk > DISK_MIB_PER_S {
+            found.push(format!("other programs moved {disk:.0} MiB/s to or from disks"));
         }
         if *stolen > STOLEN {
             found.push(format!("the hypervisor took {:.0} % of the processors", stolen * 100.0));
@@ -121,8 +168,17 @@ mod tests {
     }
 
     #[test]
+    fn the_disk_of_others_is_that_of_all_who_do_not_descend_from_us() {
+        let all =
+            [(1, (0, 1)), (10, (1, 20)), (11, (10, 300)), (12, (11, 4_000)), (20, (1, 50_000))];
+        assert_eq!(others_bytes(&all.into(), &[10]), 50_001);
+        let parent = std::os::unix::process::parent_id();
+        assert_eq!(processes()[&std::process::id()].0, parent);
+    }
+
+    #[test]
     fn work_that_is_not_ours_is_seen() {
-        let watch = Watch::begin();
+        let watch = Watch::begin(std::iter::empty());
         let begin = ticks(&stat()).unwrap();
         // Burns until the kernel has counted some of it.
         while ticks(&stat()).unwrap().busy - begin.busy < 20.0 {
@@ -134,8 +190,13 @@ mod tests {
 
     #[test]
     fn a_trial_is_disturbed_by_others_or_by_a_load_that_was_late() {
-        let machine =
-            |others, stolen| MachineUse { others, stolen, waiting: 0.2, round_trip_us: None };
+        let machine = |others, stolen| MachineUse {
+            others,
+            stolen,
+            waiting: 0.2,
+            others_disk_mib_per_s: 0.1,
+            round_trip_us: None,
+        };
         let lag = |us| {
             let mut lag = latencies();
             lag.record_n(us, 100).unwrap();
@@ -148,6 +209,8 @@ mod tests {
         };
         assert_eq!(found(machine(0.05, 0.0), 300, open, &[]), "");
         assert!(found(machine(0.5, 0.0), 300, open, &[]).contains("took 50 %"));
+        let writing = MachineUse { others_disk_mib_per_s: 40.0, ..machine(0.0, 0.0) };
+        assert!(found(writing, 300, open, &[]).contains("40 MiB/s"));
         assert!(found(machine(0.0, 0.1), 300, open, &[]).contains("the hypervisor"));
         assert!(found(machine(0.0, 0.0), 3_000, open, &[]).contains("3.0 ms late"));
         assert_eq!(found(machine(0.0, 0.0), 3_000, open, std::slice::from_ref(&target)), "");

@@ -161,7 +161,7 @@ impl<'a> Runner<'a> {
             provenance: provenance::collect(
                 &options.build,
                 spec.seed,
-                plan.trials.iter().map(|planned| &planned.cluster.engine),
+                plan.trials.iter().filter(provenance::is_started).map(|it| &it.cluster.engine),
                 scratch.path(),
             ),
             builds: BTreeMap::new(),

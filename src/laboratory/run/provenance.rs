@@ -44,8 +44,16 @@ pub fn collect<'a>(
         memory_gib: memory_gib().unwrap_or_default(),
         file_system: file_system(data).unwrap_or_else(unknown),
         seed,
-        durability: Vec::from_iter(durabilities).join(" or "),
+        durability: match durabilities.is_empty() {
+            true => unknown(),
+            false => Vec::from_iter(durabilities).join(" or "),
+        },
     }
+}
+
+/// Whether the experiment starts the servers of a trial, and so knows their settings.
+pub(super) fn is_started(planned: &&crate::matrix::Planned) -> bool {
+    planned.target.build().running().is_empty()
 }
 
 fn unknown() -> String {

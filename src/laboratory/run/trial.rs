@@ -197,7 +197,8 @@ impl TrialRunner<'_> {
         }
         self.cluster.forget_peaks();
         forget_peak(std::process::id());
-        let (begin, watch, reference) = (self.usage(), Watch::begin(), Reference::begin());
+        let watch = Watch::begin(self.cluster.named_processes());
+        let (begin, reference) = (self.usage(), Reference::begin());
         let before = self.cluster.counters();
         let predicts = planned.measure.contains(&MeasureKind::Prediction);
         let delays =

@@ -149,7 +149,11 @@ fn promise(store: String, planned: &Planned) -> Promise {
         update if update < bytes => format!("{bytes} B, updates {update} B"),
         _ => format!("{bytes} B"),
     };
-    Promise { store, version, payload, ..target.promise(&planned.cluster) }
+    if target.running().is_empty() {
+        return Promise { store, version, payload, ..target.promise(&planned.cluster) };
+    }
+    let [write, read, memory] = [Promise::UNKNOWN; 3].map(str::to_string);
+    Promise { store, version, payload, write, read, memory }
 }
 
 /// The first number with a dot that a program says of itself.

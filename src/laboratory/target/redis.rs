@@ -62,11 +62,10 @@ impl Settings {
     }
 
     pub fn promise(&self) -> Promise {
-        let write = match (self.servers.is_empty(), self.sync) {
-            (false, _) => "as that server is configured",
-            (_, SyncPolicy::Always) => "on disk, synchronised",
-            (_, SyncPolicy::Interval) => "disk synchronised: every second",
-            (_, SyncPolicy::Never) => "disk synchronised: never",
+        let write = match self.sync {
+            SyncPolicy::Always => "on disk, synchronised",
+            SyncPolicy::Interval => "disk synchronised: every second",
+            SyncPolicy::Never => "disk synchronised: never",
         };
         let read = "all acknowledged writes".to_string();
         Promise {

@@ -74,8 +74,12 @@ fn bound(limit: &Limit) -> String {
 
 /// What the conditions ask, as what a choice did: `met all targets and never read stale data`.
 pub(super) fn clauses(found: &Findings<'_>) -> String {
+    clauses_of(&found.goal.conditions, found.has_targets)
+}
+
+pub(super) fn clauses_of(conditions: &[Condition], has_targets: bool) -> String {
     let clause = |condition: &Condition| match condition {
-        Condition::Targets => found.has_targets.then(|| "met all targets".to_string()),
+        Condition::Targets => has_targets.then(|| "met all targets".to_string()),
         Condition::Fresh => Some("kept every read fresh".to_string()),
         Condition::Limit(limit) => {
             Some(match (&limit.figure, limit.is_promise() && limit.value == 0.0) {
@@ -91,6 +95,6 @@ pub(super) fn clauses(found: &Findings<'_>) -> String {
             })
         }
     };
-    let all: Vec<String> = found.goal.conditions.iter().filter_map(clause).collect();
+    let all: Vec<String> = conditions.iter().filter_map(clause).collect();
     list(&all.iter().map(String::as_str).collect::<Vec<_>>())
 }

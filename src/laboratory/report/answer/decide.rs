@@ -5,7 +5,7 @@ use super::conditions;
 use super::effects::{Effect, effects};
 use super::expect;
 use super::figure::Figure;
-use super::implied::{self, MOST_FAILED};
+use super::implied;
 use super::notes;
 use super::rates::counted;
 use super::statistics::{Comparison, compare, holm};
@@ -251,7 +251,7 @@ fn by_load(table: &Table<'_>, only: &Judged, figure: &Figure) -> String {
 fn caveats(rows: &[Row], goal: &Goal) -> String {
     let Some((row, others)) = rows.split_first() else { return String::new() };
     let (mut text, name) = (String::new(), &row.judged.name);
-    if row.failed >= MOST_FAILED {
+    if row.failed >= goal.figure.most_failed() {
         let most = words::percent(row.failed);
         text += &format!(" But up to {most} of the operations of {name} failed.");
     }

@@ -1,9 +1,10 @@
 //! What `expect:` asks of every choice. It makes an experiment a test.
 
 use super::choices::{Choice, Table};
+use super::conditions::clauses_of;
 use super::decide::{Answer, Outcome, failures_at, worst_of_each};
 use super::figure::Figure;
-use super::wanted::Limit;
+use super::wanted::{Condition, Limit};
 use super::words::percent;
 use crate::report::capacity::is_kept;
 use crate::report::measure::BROKEN_LINEARIZABILITY;
@@ -31,11 +32,12 @@ impl Answer {
         } else {
             outage
         };
+        let did = clauses_of(&conditions(info), !info.targets.is_empty());
         is_kept.then(|| match (missed.count(), reservation) {
-            (0, None) => "so it was, for every choice".to_string(),
-            (0, Some(what)) => format!("so it was, but {what}"),
+            (0, None) => format!("Every choice {did}"),
+            (0, Some(what)) => format!("Every choice {did}, but {what}"),
             (some, what) => format!(
-                "so it was in the median of each choice, but not in {some} of {all} trials{}",
+                "In the median every choice {did}, but not in {some} of {all} trials{}",
                 what.map_or(String::new(), |what| format!("; and {what}"))
             ),
         })
@@ -52,9 +54,12 @@ impl Answer {
     }
 }
 
+fn conditions(info: &RunInfo) -> Vec<Condition> {
+    info.expect.as_ref().and_then(|expected| expected.parse().ok()).unwrap_or_default()
+}
+
 fn limits(info: &RunInfo) -> Vec<Limit> {
-    let conditions = info.expect.as_ref().and_then(|expected| expected.parse().ok());
-    conditions.iter().flatten().flat_map(|condition| condition.limits(&info.targets)).collect()
+    conditions(info).iter().flat_map(|condition| condition.limits(&info.targets)).collect()
 }
 
 /// What did not hold, a sentence for each choice and condition.

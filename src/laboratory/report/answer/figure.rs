@@ -1,11 +1,22 @@
 //! The figures that an answer may be about, by the names that the YAML has for them.
 
+use super::implied::MOST_FAILED;
 use crate::report::measure::{
     DETECTED_BY_ALL_S, DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR, QUANTITIES, Quantity,
     STALE_READS_SHARE, UNDETECTED_DEATHS,
 };
-use crate::report::trial::{Mode, OperationResult, Trial};
+use crate::report::trial::{Impact, Mode, OperationResult, Trial};
 use crate::report::{group, number, verdict};
+
+/// The fault that has kept a closed loop waiting longest.
+pub(super) fn hidden_outage(trial: &Trial) -> Option<&Impact> {
+    let impacts = trial.faults.iter().filter_map(|fault| fault.impact.as_ref());
+    // On a slow network, everybody waits that long all the time.
+    let unusual =
+        impacts.filter(|it| it.longest_outage_s * 1e6 > 2.0 * it.before.response_p99_us as f64);
+    let longest = unusual.max_by(|a, b| a.longest_outage_s.total_cmp(&b.longest_outage_s));
+    longest.filter(|_| matches!(trial.cell.mode, Mode::Closed { .. }))
+}
 
 /// One number of a trial.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,6 +34,9 @@ pub enum Figure {
     Failed,
     /// The same of the kind that fails most. Rare writes can all fail beside many reads.
     FailedOfKind,
+    /// The longest outage of a closed loop, as a share of the time. Its clients wait, so few of
+    /// their operations fail.
+    Outage,
     /// How many copies a read has in common with the last write before it: R + W − N. None where a
     /// stale read was seen all the same.
     Overlap,
@@ -101,6 +115,9 @@ impl Figure {
                     outcomes.map(|it| ((it.failed + it.unknown) as f64, it.acknowledged as f64));
                 counts.map(|(lost, done)| lost / (lost + done)).reduce(f64::max)?
             }
+            Figure::Outage => {
+                hidden_outage(trial).map_or(0.0, |it| it.longest_outage_s) / trial.measured_s
+            }
             Figure::Overlap if stale_reads(trial) > 0.0 => 0.0,
             Figure::Overlap if trial.by_paxos => 1.0,
             Figure::Overlap => {
@@ -113,6 +130,17 @@ impl Figure {
             }
         };
         value.is_finite().then_some(value)
+    }
+
+    /// The share of operations that may fail before it says nothing. Those that fail may be the
+    /// slow ones, so it is at most half of the tail above a percentile.
+    pub fn most_failed(&self) -> f64 {
+        match self {
+            Figure::Latency { percentile, .. } if *percentile < 100.0 => {
+                MOST_FAILED.min((100.0 - percentile) / 200.0)
+            }
+            _ => MOST_FAILED,
+        }
     }
 
     /// What several trials had together. The median would hide events that most of them lack.
@@ -143,6 +171,7 @@ impl Figure {
             Figure::Memory => "memory".to_string(),
             Figure::Failed => "failed operations".to_string(),
             Figure::FailedOfKind => "failed operations of one kind".to_string(),
+            Figure::Outage => "time in an outage".to_string(),
             Figure::Overlap => "fresh copies".to_string(),
             Figure::Measure(quantity) => quantity.of(0.0, 0).words(),
         }
@@ -153,6 +182,7 @@ impl Figure {
     pub fn title(&self) -> String {
         match self {
             Figure::Measure(it) if self.counts_violations() => it.name.replace('_', " "),
+            Figure::Failed => "share of failed operations".to_string(),
             _ => self.words(),
         }
     }
@@ -179,7 +209,7 @@ impl Figure {
             Figure::Cpu => format!("{} µs", number::significant(round(value, 3))),
             Figure::Memory => format!("{} MiB", number::grouped(value)),
             Figure::Overlap => number::grouped(value),
-            Figure::Failed | Figure::FailedOfKind => share(value),
+            Figure::Failed | Figure::FailedOfKind | Figure::Outage => share(value),
             Figure::Measure(quantity) if quantity.unit == "share" => share(value),
             Figure::Measure(quantity) => {
                 let (value, unit) = (number::significant(round(value, 3)), quantity.unit);

@@ -9,6 +9,8 @@ use crate::report::trial::{Mode, Trial};
 
 /// The share of operations that may fail, where the experiment does not say.
 pub(super) const MOST_FAILED: f64 = 0.01;
+/// The same for the share of the time that a closed loop stands still.
+const MOST_OUTAGE: f64 = 0.1;
 
 impl Trial {
     /// Whether each read asks an owner that has the last write.
@@ -34,7 +36,12 @@ impl Goal {
 }
 
 pub(super) fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
-    let mut all = Vec::from_iter(rewards_failures(goal, trials).then(|| serves(table)).flatten());
+    let mut all = Vec::new();
+    if rewards_failures(goal, trials) {
+        let failed = [Figure::FailedOfKind, Figure::Failed];
+        all.extend(serves(table, &failed, goal.figure.most_failed()));
+        all.extend(serves(table, &[Figure::Outage], MOST_OUTAGE));
+    }
     if trials.iter().any(|trial| goal.figure.lacks_deaths(trial)) {
         let (figure, relation) = (Figure::Measure(UNDETECTED_DEATHS), Relation::Equal);
         all.push(Condition::Limit(Limit { figure, relation, value: 0.0 }));
@@ -68,13 +75,13 @@ fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
                 || it.name.ends_with("_per_operation")
                 || it.unit == "ms"
         }
-        Figure::Failed | Figure::FailedOfKind | Figure::Overlap => false,
+        Figure::Failed | Figure::FailedOfKind | Figure::Outage | Figure::Overlap => false,
     };
     rewards && goal.figures().all(|(_, figure)| *figure != Figure::Failed)
 }
 
 /// What is quick because it fails is no answer, if some other choice fails clearly less.
-fn serves(table: &Table<'_>) -> Option<Condition> {
+fn serves(table: &Table<'_>, figures: &[Figure], most: f64) -> Option<Condition> {
     let ruling_out = |figure: Figure| {
         let worst = |choice: &Choice<'_>| {
             let trials = choice.at.iter().flat_map(|trials| deciding(trials));
@@ -82,11 +89,10 @@ fn serves(table: &Table<'_>) -> Option<Condition> {
         };
         let shares: Vec<f64> = table.choices.iter().map(worst).collect();
         let least = shares.iter().copied().fold(1.0, f64::min);
-        let value = MOST_FAILED + if least < MOST_FAILED { 0.0 } else { 1.5 * least };
+        let value = most + if least < most { 0.0 } else { 1.5 * least };
         let out = shares.iter().filter(|share| **share >= value).count();
         (out, Limit { figure, relation: Relation::Below, value })
     };
-    let limits = [Figure::FailedOfKind, Figure::Failed].map(ruling_out);
-    let (out, limit) = limits.into_iter().max_by_key(|(out, _)| *out)?;
+    let (out, limit) = figures.iter().cloned().map(ruling_out).max_by_key(|(out, _)| *out)?;
     (out > 0).then_some(Condition::Limit(limit))
 }

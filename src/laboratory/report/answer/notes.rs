@@ -1,12 +1,21 @@
 //! What a reader must know of a run before he trusts its answer.
 
-use super::choices::{Choice, Table};
+use super::choices::Table;
+use super::figure::hidden_outage;
 use super::wanted::Condition;
-use super::{Answer, Outcome, words};
+use super::{Answer, Figure, Outcome, words};
 use crate::report::capacity::is_kept;
-use crate::report::group::{distinct, is_disturbed};
+use crate::report::group::{
+    distinct, is_disturbed, kinds_of, load_cpu_per_operation_us, load_cpu_s,
+    server_cpu_per_operation_us,
+};
 use crate::report::number;
-use crate::report::trial::{Impact, Mode, RunInfo, Trial};
+use crate::report::trial::{Mode, RunInfo, Trial};
+
+/// A cheaper choice whose median is so many times that of the next one has paid with time.
+const MUCH_SLOWER: f64 = 1.5;
+/// A load that needs this share of a core may be what limits a closed loop.
+const BUSY_LOAD: f64 = 0.4;
 
 /// How sure the answer is, with all that limits it.
 pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> String {
@@ -19,6 +28,9 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         answer.choices.first().filter(|_| is_best).and_then(|it| targets(&it.name, info, trials)),
         info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
         outage_in_a_closed_loop(answer, trials).map(|what| format!("Mind that {what}.")),
+        cheap_but_slow(answer, trials).filter(|_| is_best),
+        limited_by_the_load(trials),
+        full_of_siblings(trials),
         without_compactions(trials),
         without_calm_trials(trials),
     ];
@@ -65,25 +77,69 @@ fn targets(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
 /// Clients that wait send nothing, so an outage hardly shows in shares and percentiles.
 pub(super) fn outage_in_a_closed_loop(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let is_out = |name| answer.choices.iter().any(|it| it.name == name && !it.failures.is_empty());
-    let longest = |choice: Choice<'_>| {
-        let closed = choice.at.iter().flatten();
-        let closed = closed.filter(|trial| matches!(trial.cell.mode, Mode::Closed { .. }));
-        let impacts = closed.flat_map(|trial| &trial.faults).filter_map(|it| it.impact.as_ref());
-        // On a slow network, everybody waits that long all the time.
-        let is_unusual =
-            |it: &&Impact| it.longest_outage_s * 1e6 > 2.0 * it.before.response_p99_us as f64;
-        (
-            impacts.filter(is_unusual).map(|impact| impact.longest_outage_s).fold(0.0, f64::max),
-            choice.name,
+    let all = Table::whole(trials).choices;
+    let left = all.iter().filter(|choice| !is_out(choice.name.clone()));
+    let outages = left.flat_map(|choice| {
+        choice.at.iter().flatten().filter_map(|trial| Some((hidden_outage(trial)?, &choice.name)))
+    });
+    let (outage, name) =
+        outages.max_by(|a, b| a.0.longest_outage_s.total_cmp(&b.0.longest_outage_s))?;
+    let rest = if outage.outage_goes_on { " that had not ended with the trial" } else { "" };
+    (outage.longest_outage_s >= 0.5).then(|| {
+        format!(
+            "{name} had an outage of {:.1} s{rest}, which hardly shows in the failures and \
+         percentiles of a closed loop; an open loop would count it",
+            outage.longest_outage_s
         )
+    })
+}
+
+/// Requests that wait share their work, so a slower store needs less CPU for each.
+fn cheap_but_slow(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let [best, next, ..] = &answer.choices[..] else { return None };
+    let table = Table::of(trials, false);
+    let [best, next] = [best, Some(next).filter(|it| it.failures.is_empty())?]
+        .map(|judged| table.choices.iter().find(|it| it.name == judged.name));
+    let (best, next) = best.zip(next).filter(|_| answer.figure == Figure::Cpu.words())?;
+    let times = |kind: &String| {
+        let figure = Figure::Latency { kind: kind.clone(), percentile: 50.0 };
+        let median = |trials: &Vec<&Trial>| number::median(&table.values(&figure, trials));
+        let loads = best.at.iter().zip(&next.at);
+        let ratios: Vec<f64> = loads.filter_map(|(a, b)| Some(median(a)? / median(b)?)).collect();
+        Some((number::median(&ratios)?, figure.words()))
     };
-    let all = Table::whole(trials).choices.into_iter().map(longest);
-    let hidden = all.filter(|(s, name)| *s >= 0.5 && !is_out(name.clone()));
-    let (longest_s, name) = hidden.max_by(|a, b| a.0.total_cmp(&b.0))?;
-    Some(format!(
-        "{name} had an outage of {longest_s:.1} s, which hardly shows in the failures and \
-         percentiles of a closed loop; an open loop would count it"
-    ))
+    let kinds = kinds_of(&trials.iter().collect::<Vec<_>>());
+    let (times, figure) = kinds.iter().filter_map(times).max_by(|a, b| a.0.total_cmp(&b.0))?;
+    (times >= MUCH_SLOWER).then(|| {
+        format!(
+            "Its {figure} is {times:.1} times that of {}, though; requests that wait share work.",
+            next.name
+        )
+    })
+}
+
+/// A closed loop goes as fast as the slower of store and load.
+fn limited_by_the_load(trials: &[Trial]) -> Option<String> {
+    let is_limited = |trial: &Trial| {
+        matches!(trial.cell.mode, Mode::Closed { .. })
+            && load_cpu_s(trial) > BUSY_LOAD * trial.measured_s
+            && load_cpu_per_operation_us(trial) > server_cpu_per_operation_us(trial)
+    };
+    let is_mostly = |trials: &Vec<&Trial>| !trials.is_empty() && is_kept(trials, is_limited);
+    let all = Table::whole(trials).choices;
+    let some = all.iter().filter(|choice| choice.at.iter().any(is_mostly));
+    let names = words::list(&some.map(|choice| choice.name.as_str()).collect::<Vec<_>>());
+    (!names.is_empty()).then(|| {
+        format!("The load took more CPU than the servers of {names}: these can probably do more.")
+    })
+}
+
+fn full_of_siblings(trials: &[Trial]) -> Option<String> {
+    let operations = trials.iter().flat_map(|trial| &trial.operations);
+    let mut errors = operations.flat_map(|operation| operation.errors.keys());
+    let note = "Writes were refused because a key had too many siblings. That comes from the load: \
+                blind updates never replace one. See `load.context: last_seen`.";
+    errors.any(|error| error.contains("siblings of one key")).then(|| note.to_string())
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {

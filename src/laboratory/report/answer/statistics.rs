@@ -9,9 +9,9 @@
 //! have too few different samples: two groups of three equal trials do not even overlap in one case
 //! of ten.
 //!
-//! Where one load is much noisier than the others, their residuals say little about it. So the
-//! interval is never narrower than Student's t allows, with the degrees of freedom that the loads
-//! really give (Welch, Biometrika 34, 1947).
+//! Where one load or choice is much noisier than the others, their residuals say little about it.
+//! So the interval is never narrower than Student's t allows, with the degrees of freedom that the
+//! cells really give (Welch, Biometrika 34, 1947).
 
 use rand::{RngExt, SeedableRng};
 use rand_distr::StudentT;
@@ -113,29 +113,39 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
 }
 
 /// What each load adds to the variance of the sum of the differences, and from how many degrees of
-/// freedom that is known. A load without repeats is taken to vary like the others. None with fewer
-/// than two repeats: a pair of trials that happen to be near each other would make any difference
-/// sure.
+/// freedom that is known. None with fewer than two repeats: a pair of trials that happen to be near
+/// each other would make any difference sure.
 fn variances(cells: &[Cell]) -> Option<Vec<(f64, f64)>> {
-    let squares = |cell: &Cell| {
-        let mean = mean(cell);
-        cell.iter().map(|value| (value - mean).powi(2)).sum::<f64>()
-    };
-    let all = cells.iter().map(|cell| cell.len() - 1).sum::<usize>() as f64;
     let (first, second) = cells.split_at(cells.len() / 2);
-    let of_load = |(a, b): (&Cell, &Cell)| {
-        let (squares, freedom) = match a.len() + b.len() - 2 {
-            0 => (cells.iter().map(squares).sum(), all),
-            freedom => (squares(a) + squares(b), freedom as f64),
-        };
-        (squares / freedom * (1.0 / a.len() as f64 + 1.0 / b.len() as f64), freedom)
+    let of_cell = |cell: &Cell, other: &Cell, choice: &[Cell]| {
+        // A single trial is taken to vary like those of its choice at other loads.
+        let (own, freedom) = if cell.len() > 1 { pooled([cell]) } else { pooled(choice) };
+        // Fewer trials may lie close together by luck.
+        let least = if cell.len() < other.len() { pooled([cell, other]).0 } else { 0.0 };
+        (own.max(least) / cell.len() as f64, freedom)
     };
-    (all >= 2.0).then(|| first.iter().zip(second).map(of_load).collect())
+    let of_load = |(a, b)| {
+        let [(a, of_a), (b, of_b)] = [of_cell(a, b, first), of_cell(b, a, second)];
+        let squares = a * a / of_a + b * b / of_b;
+        (a + b, if squares > 0.0 { (a + b).powi(2) / squares } else { of_a + of_b })
+    };
+    (pooled(cells).1 >= 2.0).then(|| first.iter().zip(second).map(of_load).collect())
 }
 
-/// The degrees of freedom of their sum. None for a single load.
+/// The variance within some cells, and its degrees of freedom.
+fn pooled<'a>(cells: impl IntoIterator<Item = &'a Cell>) -> (f64, f64) {
+    let (mut squares, mut freedom) = (0.0, 0.0);
+    for cell in cells {
+        let mean = mean(cell);
+        squares += cell.iter().map(|value| (value - mean).powi(2)).sum::<f64>();
+        freedom += (cell.len() - 1) as f64;
+    }
+    (squares / freedom, freedom)
+}
+
+/// The degrees of freedom of the sum of the variances.
 fn freedom(cells: &[Cell]) -> Option<f64> {
-    let parts = variances(cells).filter(|parts| parts.len() > 1)?;
+    let parts = variances(cells)?;
     let sum: f64 = parts.iter().map(|(part, _)| part).sum();
     let squares: f64 = parts.iter().map(|(part, freedom)| part * part / (freedom + 2.0)).sum();
     (squares > 0.0).then(|| sum * sum / squares - 2.0)
@@ -259,6 +269,20 @@ mod tests {
                 || loads.map(|(count, spread)| trials(&mut random, count, spread, false));
             let called = (0..100).filter(|_| compare(&side(), &side()).unwrap().p() <= ALPHA);
             assert!(called.count() <= 11, "with {quiet} trials at each quiet load");
+        }
+    }
+
+    #[test]
+    fn a_quiet_choice_does_not_vouch_for_a_noisy_one_with_fewer_trials() {
+        let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
+        for sides in [[(2, 0.3), (6, 0.03)], [(2, 0.15), (5, 0.05)]] {
+            let mut is_called = || {
+                let [a, b] = sides.map(|(count, spread)| trials(&mut random, count, spread, false));
+                compare(&[a], &[b]).unwrap().p() <= ALPHA
+            };
+            let called = (0..400).filter(|_| is_called()).count();
+            // With one variance for both, it is about 160 and 90.
+            assert!(called <= 44, "{called} of 400 with {sides:?}");
         }
     }
 

@@ -141,6 +141,22 @@ fn a_condition_that_chance_decides_is_no_verdict() {
 }
 
 #[test]
+fn chance_decides_nothing_about_a_choice_that_costs_far_more() {
+    let outcome = |cpu| {
+        let mut trials = trials(4, [1.0, cpu, 3.0]);
+        for trial in &mut trials {
+            let is_large = trial.cell.repeat <= [1, 3, 4][trial.cell.r as usize - 1];
+            trial.processes[0].resident_peak_mib = if is_large { 20.0 } else { 10.0 };
+        }
+        asked("{cheapest: cpu_us_per_op, where: 'memory_mib < 15'}", &trials)
+    };
+    let found = outcome(2.0);
+    assert_eq!(found.outcome, Outcome::Best, "{found:?}");
+    assert!(found.sure.contains("Chance may have ruled out R=2 W=2"), "{found:?}");
+    assert_eq!([1.001, 0.5].map(|cpu| outcome(cpu).outcome), [Outcome::Undecided; 2]);
+}
+
+#[test]
 fn one_repeat_brings_no_verdict_but_the_way_to_one() {
     let found = asked(FRESH, &trials(1, [1.0, 2.0, 3.0]));
     assert_eq!(found.outcome, Outcome::Undecided);
@@ -434,4 +450,70 @@ fn a_lucky_load_does_not_make_it_depend_on_the_load() {
     noisy[0].processes[0].cpu_user_s *= 2.0;
     let found = asked(FRESH, &[noisy, other].concat());
     assert!(found.sentence.starts_with("No verdict between"), "{found:?}");
+}
+
+#[test]
+fn a_tail_is_not_won_by_failing_it() {
+    let mut trials = trials(4, [1.0; 3]);
+    let quick = trials.iter_mut().filter(|trial| trial.cell.r == 1);
+    quick.for_each(|trial| trial.operations[0].outcomes.failed = 1);
+    let is_out = |figure: &str| {
+        let found = asked(&format!("{{lowest: {figure}, where: []}}"), &trials);
+        found.choices.iter().any(|it| it.name == "R=1 W=1" && !it.failures.is_empty())
+    };
+    assert_eq!(["read.p50", "read.p99.9"].map(is_out), [false, true]);
+}
+
+#[test]
+fn a_winner_that_pays_with_time_says_so() {
+    let said = |cpu| {
+        let mut trials = trials(4, cpu);
+        let slow = trials.iter_mut().filter(|trial| trial.cell.r == 3);
+        slow.for_each(|trial| trial.operations[1].response.record_n(9_000, 5_000).unwrap());
+        asked("{where: []}", &trials).sure
+    };
+    assert!(said([1.5, 2.0, 1.0]).contains("times that of R=1 W=1"), "{}", said([1.5, 2.0, 1.0]));
+    assert!(!said([1.0, 2.0, 1.5]).contains("times that of"));
+}
+
+#[test]
+fn a_closed_loop_that_the_load_limits_says_so() {
+    let mut trials = trials(3, [1.0, 20.0, 20.0]);
+    for trial in &mut trials {
+        trial.cell.mode = Mode::Closed { outstanding: 32 };
+        let load = ProcessUse { name: "load".into(), cpu_user_s: 0.7, ..trial.processes[0] };
+        trial.processes.push(load);
+    }
+    let sure = asked("{highest: rate}", &trials).sure;
+    assert!(sure.contains("more CPU than the servers of R=1 W=1: "), "{sure}");
+}
+
+#[test]
+fn a_closed_loop_that_stands_still_is_no_answer() {
+    use crate::report::trial::{FaultWindow, Impact};
+    let mut trials = trials(3, [1.0, 1.5, 2.0]);
+    for trial in &mut trials {
+        trial.cell.mode = Mode::Closed { outstanding: 4 };
+        let longest_outage_s = if trial.cell.r == 1 { 0.5 } else { 0.01 };
+        let impact = Some(Impact { longest_outage_s, outage_goes_on: true, ..Impact::default() });
+        trial.faults = vec![FaultWindow {
+            what: "kill".into(),
+            node: "n1".into(),
+            from_s: 0.5,
+            to_s: 1.0,
+            impact,
+        }];
+    }
+    let found = asked("{where: []}", &trials);
+    assert!(found.ruled_out()[0].starts_with("R=1 W=1: time in an outage 50 %"), "{found:?}");
+    let found = asked("{where: 'failed < 1 %'}", &trials);
+    assert!(found.sure.contains("0.5 s that had not ended"), "{found:?}");
+}
+
+#[test]
+fn siblings_of_blind_updates_are_blamed_on_the_load() {
+    let mut trials = trials(3, [1.0, 1.5, 2.0]);
+    let error = quorate_strategies::conflict::Refusal::TooManySiblings { found: 100, limit: 100 };
+    trials[0].operations[0].errors.insert(error.to_string(), 9);
+    assert!(asked(FRESH, &trials).sure.contains("`load.context: last_seen`"));
 }

@@ -34,8 +34,8 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
         return none_meets(found, first);
     }
     let missed = |row: &&Row| 1_000 * row.judged.missed / row.judged.trials.max(1);
-    let by_chance = found.rows[found.passing..].iter().filter(|row| row.judged.is_by_chance());
-    if let Some(out) = by_chance.min_by_key(missed).filter(|_| first.judged.missed > 0) {
+    let contenders = out_by_chance(found).filter(|row| !is_behind(found, first, row));
+    if let Some(out) = contenders.min_by_key(missed).filter(|_| first.judged.missed > 0) {
         return chance_decides(found, &first.judged, &out.judged);
     }
     let is_unlucky =
@@ -67,6 +67,21 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     }
 }
 
+fn out_by_chance<'a>(found: &Findings<'a>) -> impl Iterator<Item = &'a Row> {
+    found.rows[found.passing..].iter().filter(|row| row.judged.is_by_chance())
+}
+
+/// Whether a choice would lose to the first one at every load, even if it met the conditions.
+fn is_behind(found: &Findings<'_>, first: &Row, row: &Row) -> bool {
+    let sign = if found.goal.order == Order::Highest { -1.0 } else { 1.0 };
+    let level = ALPHA / (found.rows.len() - 1) as f64;
+    let mut by_load = row.judged.values.iter().zip(&first.judged.values);
+    !super::decide::is_of_rates(found.goal)
+        && by_load.all(|(own, best)| sign * (own - best) > 0.0)
+        && compare(&row.cells, &first.cells)
+            .is_some_and(|it| sign * it.difference > 0.0 && it.p() <= level)
+}
+
 /// At some load another choice is clearly better than the first one, and by more than chance.
 fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
     let level = ALPHA / (rivals.len() * found.loads) as f64;
@@ -77,8 +92,8 @@ fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<
                 .map_or(low.len().min(high.len()) >= 3, |it| it.p() <= level)
     };
     let wins = |a: &Row, b: &Row| a.cells.iter().zip(&b.cells).filter(is_better).count();
-    let is_behind = |row: &Row| row.judged.ratio.is_some_and(|it| it.is_real);
-    let loses_too = |rival: &Row| is_behind(rival) || wins(first, rival) > 0;
+    let loses = |row: &Row| row.judged.ratio.is_some_and(|it| it.is_real);
+    let loses_too = |rival: &Row| loses(rival) || wins(first, rival) > 0;
     let rival = rivals.iter().find(|rival| wins(rival, first) > 0 && loses_too(rival))?;
     let sentence = format!(
         "It depends on the load: {} is better at {} of {} loads, and {} elsewhere.",
@@ -187,10 +202,9 @@ impl Answer {
         (!out.is_empty()).then(|| out.join(". "))
     }
 
-    /// `Of the differences in CPU per operation, engine makes 62 %, conflict 11 %.`
+    /// `Of the differences in CPU per operation, engine explains 62 % and conflict explains 11 %.`
     pub fn effects_sentence(&self) -> Option<String> {
-        let part =
-            |effect: &super::Effect| format!("{} makes {}", effect.decision, percent(effect.share));
+        let part = |it: &super::Effect| format!("{} explains {}", it.decision, percent(it.share));
         let parts: Vec<String> = self.effects.iter().take(4).map(part).collect();
         let parts = list(&parts.iter().map(String::as_str).collect::<Vec<_>>());
         let figure = &self.figure;
@@ -388,7 +402,8 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
         };
         let (low, high, trials) = (percent(low), percent(high), trials(found));
         let low = low.trim_end_matches(" %");
-        text = format!("Sure: the difference is {low} to {high}{trials}.");
+        let range = if high == format!("{low} %") { high } else { format!("{low} to {high}") };
+        text = format!("Sure: the difference is {range}{trials}.");
         let by_load = first.judged.values.iter().zip(&rivals[0].judged.values);
         let by_load: Vec<f64> = by_load.map(|(own, other)| own / other - 1.0).collect();
         if let Some((least, most)) = number::spread(&by_load).filter(|_| found.loads > 1) {
@@ -401,6 +416,11 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
     let Judged { missed, trials, .. } = first.judged;
     if missed > 0 {
         text.push_str(&format!(" {missed} of its {trials} trials missed a condition."));
+        let out: Vec<&str> = out_by_chance(found).map(|row| row.judged.name.as_str()).collect();
+        if !out.is_empty() {
+            let (out, figure) = (list(&out), found.goal.figure.title());
+            text.push_str(&format!(" Chance may have ruled out {out}, but {figure} does so, too."));
+        }
     }
     text.trim().to_string()
 }
@@ -411,7 +431,8 @@ fn trials(found: &Findings<'_>) -> String {
     let floor = found.floor.map_or(String::new(), |floor| {
         format!("; two equal clusters differed by {}", percent(floor - 1.0))
     });
-    let steadied = if found.is_steadied { "; as if the machine were equally quick" } else { "" };
+    let steadied =
+        if found.is_steadied { "; corrected for changes in the speed of the machine" } else { "" };
     let sure = (1.0 - ALPHA) * 100.0;
     let repeats = found.repeats;
     let plural = if repeats == 1 { "" } else { "s" };

@@ -226,6 +226,9 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     match ratio.is_real {
         true if !ratio.is_bounded() => format!("{} {change} at the rates offered", answer.figure),
         false if !ratio.is_bounded() => "Cannot tell".to_string(),
+        true if judged.values.len() > 1 => {
+            format!("{} {change} on average over all loads ({low} to {high})", answer.figure)
+        }
         true => format!("{} {change} ({low} to {high})", answer.figure),
         false => format!("No difference seen: {} {low} to {high}", answer.figure),
     }
@@ -286,7 +289,7 @@ pub fn fairness(run: &Run) -> Vec<Fact> {
         let text = format!(
             "Took {middle:.0} % of the processors in the median trial, {most:.0} % in the worst"
         );
-        let mind = "Above 10 % a trial is measured again. Their use of the disk is not seen";
+        let mind = "Above 10 %, or above 2 MiB/s to or from disks, a trial is measured again";
         facts.push(fact("Other programs", text, mind));
     }
     facts

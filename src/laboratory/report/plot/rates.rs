@@ -1,15 +1,15 @@
-//! Latency against offered rate: at which rate do queues form?
+//! Latency against offered rate: at which rate do queues form? And what does each rate cost?
 
 use super::axis::Axis;
 use super::figure::Figure;
-use super::panel::{DataPoint, Limit, Panel, Series, share_latency_axis};
+use super::panel::{DataPoint, Limit, Panel, Series, share_latency_axis, share_y};
 use super::percentiles::{capital, latency, legend};
 use super::style;
 use crate::report::files::file_name;
 use crate::report::group::{self, Group, Lines};
 use crate::report::reader::Run;
 use crate::report::trial::{Mode, Target};
-use crate::report::{number, verdict};
+use crate::report::{answer, number, verdict};
 
 const PERCENTILES: [f64; 2] = [50.0, 99.0];
 /// Between neighbouring lines at one rate, as a part of the highest rate: some two pixels, so that
@@ -21,7 +21,7 @@ const DODGE: f64 = 0.007;
 pub(super) fn figures(run: &Run) -> Vec<Figure> {
     let groups = group::groups(&run.trials);
     let lines = Lines::of(&run.trials);
-    let mut figures = Vec::new();
+    let (mut figures, mut all) = (Vec::new(), Vec::new());
     for workload in group::workloads(&groups) {
         let open: Vec<&Group<'_>> = groups
             .iter()
@@ -29,9 +29,59 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
             .collect();
         if group::modes(&open).len() > 1 {
             figures.push(figure(run, &open, &lines, workload));
+            all.extend(open);
         }
     }
+    let goal = run.info.answer.clone().unwrap_or_default().goal();
+    let is_asked = goal.is_ok_and(|goal| goal.figure == answer::Figure::Cpu);
+    if is_asked && all.iter().any(|group| cpu(group).is_some()) {
+        figures.insert(0, costs(run, &all, &lines));
+    }
     figures
+}
+
+fn cpu(group: &Group<'_>) -> Option<DataPoint> {
+    let us: Vec<f64> = group.trials.iter().filter_map(|it| answer::Figure::Cpu.of(it)).collect();
+    let spread = number::spread(&us).filter(|_| us.len() > 1);
+    let (hollow, disturbed) = (group.saturated() > 0, group.is_disturbed());
+    let (x, y) = (rate(group)?, number::median(&us)?);
+    Some(DataPoint { x, y, spread, marker: true, hollow, disturbed })
+}
+
+/// What the experiment asks for: the processor time, with a panel for each workload.
+fn costs(run: &Run, groups: &[&Group<'_>], lines: &Lines<'_>) -> Figure {
+    let panel = |workload: &str| {
+        let mut groups = groups.to_vec();
+        groups.retain(|group| group.cell.workload == workload);
+        panel(format!("Workload {workload}"), &groups, lines, cpu)
+    };
+    let workloads = group::distinct(groups.iter().map(|group| group.cell.workload.as_str()));
+    let mut panels: Vec<Panel> = workloads.into_iter().map(panel).collect();
+    let most = |values: &[f64]| values.iter().copied().fold(0.0, f64::max);
+    share_y(&mut panels, |us| Axis::linear("CPU of all nodes per operation (µs)", most(us), 5));
+    let (columns, legend) = (panels.len().min(2), legend(groups, lines, false));
+    let figure = Figure::new(&run.info, "cpu-by-rate".into(), "CPU against offered rate", panels);
+    Figure { columns, panel_height: 340.0, legend, ..figure }
+}
+
+/// A line for each choice, through the point of each of its rates.
+fn panel(
+    heading: String,
+    groups: &[&Group<'_>],
+    lines: &Lines<'_>,
+    point: impl Fn(&Group<'_>) -> Option<DataPoint>,
+) -> Panel {
+    let highest = groups.iter().filter_map(|group| rate(group)).fold(0.0, f64::max);
+    let x = Axis::linear_to("offered rate (operations/s)", highest * 1.06, 5);
+    let used = lines.used_by(groups);
+    let series = used.iter().enumerate().map(|(place, (index, _))| {
+        let of_line = groups.iter().filter(|group| lines.index(group.cell) == *index);
+        let mut points: Vec<DataPoint> = of_line.filter_map(|group| point(group)).collect();
+        points.sort_by(|a, b| a.x.total_cmp(&b.x));
+        points.iter_mut().for_each(|point| point.x += dodge(place, used.len()) * highest);
+        Series::new(style::line(*index), points, 1.8)
+    });
+    Panel::new(heading, x, series.collect())
 }
 
 fn rate(group: &Group<'_>) -> Option<f64> {
@@ -42,28 +92,17 @@ fn rate(group: &Group<'_>) -> Option<f64> {
 }
 
 fn figure(run: &Run, groups: &[&Group<'_>], lines: &Lines<'_>, workload: &str) -> Figure {
-    let highest = groups.iter().filter_map(|group| rate(group)).fold(0.0, f64::max);
-    let x = Axis::linear_to("offered rate (operations/s)", highest * 1.06, 5);
     let kinds = group::kinds(groups);
-    let used = lines.used_by(groups);
     let mut panels = Vec::new();
     for (row, kind) in kinds.iter().enumerate() {
         for percentile in PERCENTILES {
-            let series = used.iter().enumerate().map(|(place, (index, _))| {
-                let of_line = groups.iter().filter(|group| lines.index(group.cell) == *index);
-                let aside = dodge(place, used.len()) * highest;
-                let point = |group: &&Group<'_>| latency(group, kind, percentile, rate(group)?);
-                let mut points: Vec<DataPoint> = of_line.filter_map(point).collect();
-                points.sort_by(|a, b| a.x.total_cmp(&b.x));
-                points.iter_mut().for_each(|point| point.x += aside);
-                Series::new(style::line(*index), points, 1.8)
-            });
+            let point = |group: &Group<'_>| latency(group, kind, percentile, rate(group)?);
             let heading = format!("{} {}", capital(kind), number::percentile(percentile));
             let mut panel = Panel {
                 limits: limits(run, kind, percentile),
                 empty: "no acknowledged operation".into(),
                 show_x: row + 1 == kinds.len(),
-                ..Panel::new(heading, x.clone(), series.collect())
+                ..panel(heading, groups, lines, point)
             };
             share_latency_axis(std::slice::from_mut(&mut panel));
             panels.push(panel);
