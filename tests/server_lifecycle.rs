@@ -267,26 +267,18 @@ fn a_restart_helps_a_node_of_which_the_others_know_a_later_start() {
 
 #[test]
 fn a_node_that_has_lost_the_end_of_its_log_does_not_vote() {
-    loses_the_end_of_its_log(|cluster| terminate(cluster, 1), |bytes, at| bytes[at..].fill(0));
-}
-
-#[test]
-fn a_node_whose_log_was_cut_after_a_crash_does_not_vote() {
-    loses_the_end_of_its_log(|cluster| cluster.kill(1), Vec::truncate);
-}
-
-fn loses_the_end_of_its_log<T>(stop: fn(&mut Cluster) -> T, damage: fn(&mut Vec<u8>, usize)) {
     let mut cluster = Cluster::start(3, QUICK);
     assert_eq!(put(&cluster, 1, "/v1/kv/first?w=3", "v").status, 200);
     terminate(&mut cluster, 3);
     assert_eq!(put(&cluster, 2, "/v1/kv/k", "on two disks").status, 200);
-    stop(&mut cluster);
-    terminate(&mut cluster, 2);
+    for node in [1, 2] {
+        terminate(&mut cluster, node);
+    }
     for file in fs::read_dir(cluster.data_path(1).join("engine")).unwrap() {
         let path = file.unwrap().path();
         let mut bytes = fs::read(&path).unwrap();
         if let Some(at) = bytes.windows(12).take(1 << 16).position(|it| it == b"on two disks") {
-            damage(&mut bytes, at);
+            bytes[at..].fill(0);
             fs::write(path, bytes).unwrap();
         }
     }

@@ -142,6 +142,17 @@ impl Listeners {
     }
 }
 
+/// Locks the data folder. A node that is no member yet asks to become one.
+async fn claim(config: &NodeConfig) -> Result<Arc<Identity>, ServeError> {
+    let (layout, wall_s) = (Layout::of(config), wall_us() / 1_000_000);
+    let identity = Identity::claim(&config.data, config.id, layout, wall_s)?;
+    if identity.members().is_none() && !config.join.is_empty() {
+        let (fingerprint, members) = join(config).await.map_err(ServeError::Join)?;
+        identity.keep(fingerprint, members)?;
+    }
+    Ok(Arc::new(identity))
+}
+
 /// The engine `memory` opens no folder, so it does not notice the data of another one.
 fn refuse_files(config: &NodeConfig) -> Result<(), ServeError> {
     let files = config.data.join(ENGINE);
@@ -159,18 +170,14 @@ impl Running {
         }
         let listeners = Listeners::bind(&config).await?;
         refuse_files(&config)?;
-        let engine_config = &config.cluster.engine;
-        let (layout, wall_s) = (Layout::of(&config), wall_us() / 1_000_000);
-        let identity = Arc::new(Identity::claim(&config.data, config.id, layout, wall_s)?);
-        if identity.members().is_none() && !config.join.is_empty() {
-            let (fingerprint, members) = join(&config).await.map_err(ServeError::Join)?;
-            identity.keep(fingerprint, members)?;
-        }
+        let (engine_config, identity) = (&config.cluster.engine, claim(&config).await?);
         let boot = identity.boot();
         let mut settings = Settings::from_config(&config, boot.actor ^ boot.incarnation);
         identity.apply(&mut settings)?;
+        let picker = config.cluster.strategies.compaction.build();
         let (clocks, disk, faults) = faults::start(allow_faults, config.id.0);
-        let engine = checkpoint::open(&config, &identity, disk)?;
+        let engine =
+            quorate_engine::open_on(disk, engine_config, &config.data.join(ENGINE), picker)?;
         let (poll, inbox, receiver) = inbox::channel().map_err(ServeError::Threads)?;
         let storage = Storage::start(engine, Commits::of(engine_config), clocks, &inbox);
         let storage = storage.map_err(ServeError::Threads)?;
@@ -322,7 +329,7 @@ fn serve_http(
     closing: &CancellationToken,
 ) -> JoinHandle<io::Result<()>> {
     let until = closing.clone().cancelled_owned();
-    let server = axum::serve(http::Connections::new(listener), http::router(node));
-    let server = server.with_graceful_shutdown(until);
+    let connections = http::Connections::new(listener, &node.config.cluster.timing);
+    let server = axum::serve(connections, http::router(node)).with_graceful_shutdown(until);
     tokio::spawn(server.into_future())
 }

@@ -274,8 +274,7 @@ fn log_end(dir: &Path) -> Result<Option<(PathBuf, u64)>, String> {
 }
 
 /// Half a record behind the log's end, as a write that was cut short leaves it: garbage, a piece of
-/// the log's own, or zeros; in a file that may be shorter than it was made. Whether there was a
-/// log.
+/// the log's own, or zeros. Whether there was a log.
 fn damage_tail(dir: &Path, random: &mut Xoshiro256PlusPlus) -> Result<bool, String> {
     let Some((path, end)) = log_end(dir)? else { return Ok(false) };
     let bytes = random.random_range(1..2_000);
@@ -291,9 +290,6 @@ fn damage_tail(dir: &Path, random: &mut Xoshiro256PlusPlus) -> Result<bool, Stri
         _ => {}
     }
     file.write_all_at(&garbage, end).unwrap();
-    if random.random_bool(0.3) {
-        file.set_len(end + random.random_range(0..=garbage.len() as u64)).unwrap();
-    }
     Ok(true)
 }
 

@@ -14,6 +14,8 @@ pub(super) struct Reader {
     handle: Handle,
     seed: ChecksumSeed,
     pub file_bytes: u64,
+    /// If the file is shorter than this, somebody has cut it.
+    pub made_bytes: u64,
     /// The part of the file that is in memory.
     chunk: Vec<u8>,
     /// The offset of `chunk` in the file.
@@ -36,7 +38,8 @@ impl Reader {
             return Err(EngineError::corrupt(handle.path(), 16, &expected, found));
         }
         let (seed, at) = (header.checksum_seed(), HEADER_BYTES);
-        Ok(Reader { header, seed, handle, file_bytes, chunk, chunk_at: u64::MAX, at })
+        let made_bytes = segment::Header::made_bytes(&head);
+        Ok(Reader { header, seed, handle, file_bytes, made_bytes, chunk, chunk_at: u64::MAX, at })
     }
 
     pub fn path(&self) -> &Path {

@@ -9,7 +9,8 @@
 //!
 //! The rest of the log shows whether there is a hole. Each record header has the sequence number up
 //! to which the log was durable at that time. So the replay searches the rest of the log for
-//! headers. If one of them says that the missing record was durable, there is a hole.
+//! headers. If one of them says that the missing record was durable, there is a hole. So
+//! there is if a segment is shorter than it was made.
 //!
 //! The replay does not change any file. [`Log::start`](super::Log::start) does that afterwards.
 
@@ -297,6 +298,8 @@ impl<'a> Replay<'a> {
             let by_segment = index > end.index && durable >= lost;
             let proof = if by_segment {
                 Some(format!("the record of sequence number {durable} was durable"))
+            } else if reader.file_bytes < reader.made_bytes {
+                Some(format!("it had {} bytes, not {}", reader.made_bytes, reader.file_bytes))
             } else {
                 search(&mut reader, lost, count, &mut self.replayed)?
             };

@@ -1,12 +1,13 @@
 //! The file of a segment: its names, its header, and how it is made.
 //!
 //! ```text
-//!   magic "QWAL" │ version u32 │ log id u64 │ number u64 │ previous u64 │ durable u64 │ check u64
+//!   "QWAL" │ version u8 │ pages u24 │ log id │ number │ previous │ durable │ check    (u64 each)
 //! ```
 //!
 //! The header is written before the segment is needed, so it does not know its first sequence
 //! number. It names the segment before it, so that a missing one is noticed. It also says up to
-//! where the log was durable, which proves that those records existed.
+//! where the log was durable, which proves that those records existed. And it has the length that
+//! the file was made with, in pages of 4 KiB. No crash makes a file shorter than that.
 
 use super::record::ChecksumSeed;
 use crate::disk::{Folder, Handle, Mode};
@@ -16,10 +17,11 @@ use std::time::Duration;
 use xxhash_rust::xxh3::xxh3_64;
 
 /// The version of the segment format. Segments with another version cannot be read.
-pub const FORMAT_VERSION: u32 = 3;
+pub const FORMAT_VERSION: u8 = 3;
 /// The size of the header. The records begin after it.
 pub const HEADER_BYTES: u64 = 48;
 const MAGIC: &[u8; 4] = b"QWAL";
+const PAGE_BYTES: u64 = 4 << 10;
 
 /// The name of a segment.
 pub fn segment_name(number: u64) -> String {
@@ -68,10 +70,22 @@ impl Header {
         [0; HEADER_BYTES as usize]
     }
 
+    /// For a file whose length is not known.
     pub fn encode(&self) -> [u8; HEADER_BYTES as usize] {
+        self.encode_for(0)
+    }
+
+    /// How long the file with this encoded header was made, at least.
+    pub(super) fn made_bytes(encoded: &[u8]) -> u64 {
+        let [_, _, _, _, _, low, middle, high, ..] = *encoded else { return 0 };
+        u64::from(u32::from_le_bytes([low, middle, high, 0])) * PAGE_BYTES
+    }
+
+    fn encode_for(&self, file_bytes: u64) -> [u8; HEADER_BYTES as usize] {
         let mut bytes = Header::buffer();
         bytes[..4].copy_from_slice(MAGIC);
-        bytes[4..8].copy_from_slice(&FORMAT_VERSION.to_le_bytes());
+        bytes[4] = FORMAT_VERSION;
+        bytes[5..8].copy_from_slice(&(file_bytes / PAGE_BYTES).to_le_bytes()[..3]);
         let fields = [self.log_id, self.number, self.previous, self.durable_sequence];
         for (place, field) in bytes[8..40].chunks_exact_mut(8).zip(fields) {
             place.copy_from_slice(&field.to_le_bytes());
@@ -88,8 +102,7 @@ impl Header {
         if magic != MAGIC {
             return Err(corrupt("another file's magic"));
         }
-        let version = rest.first_chunk().ok_or_else(|| corrupt("a shorter file"))?;
-        let version = u32::from_le_bytes(*version);
+        let version = *rest.first().ok_or_else(|| corrupt("a shorter file"))?;
         if version != FORMAT_VERSION {
             let what = format!("format {version}; this build reads format {FORMAT_VERSION}");
             return Err(EngineError::refused(path, what));
@@ -216,7 +229,7 @@ impl Spare {
 
     /// Writes the header of the next segment, and synchronises the file.
     pub fn write_header(&self, header: &Header) -> Result<(), EngineError> {
-        self.handle.write(&header.encode(), 0)?;
+        self.handle.write(&header.encode_for(self.handle.bytes()?), 0)?;
         self.handle.sync()
     }
 

@@ -14,9 +14,10 @@
 
 use super::log::{Log, Next, Settings};
 use super::pool::{Pool, highest_number};
+use super::reader::Reader;
 use super::replay::{Replayed, Salvaged};
 use super::segment::{self, Spare, salvaged_name, segment_name};
-use crate::disk::{Folder, Mode};
+use crate::disk::{Folder, Handle, Mode};
 use quorate_storage::EngineError;
 
 const COPY_BYTES: u64 = 1 << 20;
@@ -95,14 +96,26 @@ fn tell(replayed: &Replayed) {
 }
 
 /// Renames the segments after a hole. The segment that contains the hole is copied, and then
-/// truncated at the hole.
+/// has zeros from the hole on.
 fn set_aside(folder: &Folder, salvaged: &Salvaged) -> Result<(), EngineError> {
     for number in salvaged.segments.iter().rev() {
         folder.rename(&segment_name(*number), &salvaged_name(*number))?;
         folder.sync()?;
     }
     let Some((number, offset)) = salvaged.cut else { return Ok(()) };
+    let made_bytes = Reader::open(folder, number, Vec::new())?.made_bytes;
     let segment = folder.open(&segment_name(number), Mode::Write)?;
+    // After an interrupted salvage, the first copy is the whole one.
+    if !folder.list()?.contains(&salvaged_name(number)) {
+        copy_aside(folder, &segment, number)?;
+    }
+    segment.set_bytes(offset)?;
+    segment.sync()?;
+    segment.set_bytes(made_bytes.max(offset))?;
+    segment.sync()
+}
+
+fn copy_aside(folder: &Folder, segment: &Handle, number: u64) -> Result<(), EngineError> {
     let copy = folder.open("salvaged.tmp", Mode::Create)?;
     let bytes = segment.bytes()?;
     let mut chunk = Vec::new();
@@ -113,7 +126,5 @@ fn set_aside(folder: &Folder, salvaged: &Salvaged) -> Result<(), EngineError> {
     }
     copy.sync()?;
     folder.rename("salvaged.tmp", &salvaged_name(number))?;
-    folder.sync()?;
-    segment.set_bytes(offset)?;
-    segment.sync()
+    folder.sync()
 }

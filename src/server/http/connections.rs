@@ -18,13 +18,12 @@ const MOST: usize = 2_048;
 /// So many are taken even if gRPC has used up the open files of clients.
 const LEAST: usize = 4;
 
-/// A connection that has sent or received within this time keeps its place.
-const IDLE_US: u64 = 1_000_000;
-
 pub struct Connections {
     listener: Listener,
     clocks: Clocks,
     open: Vec<Weak<Activity>>,
+    /// A connection that has sent or received within this time may wait for an answer.
+    idle_us: u64,
 }
 
 pub struct Connection {
@@ -41,12 +40,19 @@ struct Activity {
 }
 
 impl Connections {
-    pub fn new(listener: Listener) -> Connections {
-        Connections { listener, clocks: Clocks::start(), open: Vec::new() }
+    pub fn new(listener: Listener, timing: &quorate_config::Timing) -> Connections {
+        let idle_us =
+            1_000 * (u64::from(timing.read_timeout_ms) + u64::from(timing.write_timeout_ms));
+        Connections { listener, clocks: Clocks::start(), open: Vec::new(), idle_us }
     }
 }
 
-fn make_room(open: &mut Vec<Weak<Activity>>, new: &TcpStream, now_us: u64) -> io::Result<()> {
+/// A connection may go if it has been idle since `idle_since_us`.
+fn make_room(
+    open: &mut Vec<Weak<Activity>>,
+    new: &TcpStream,
+    idle_since_us: u64,
+) -> io::Result<()> {
     open.retain(|activity| activity.strong_count() > 0);
     let full = match open.len() {
         MOST.. => io::Error::other(format!("{MOST} are open over HTTP")),
@@ -58,7 +64,7 @@ fn make_room(open: &mut Vec<Weak<Activity>>, new: &TcpStream, now_us: u64) -> io
     check_room(new, FOR_PEERS + 5)?;
     let latest_us = |it: &Weak<Activity>| it.upgrade().map_or(0, |it| it.latest_us.load(SeqCst));
     let idlest = open.iter().map(latest_us).zip(0..).min();
-    match idlest.filter(|(latest_us, _)| latest_us + IDLE_US <= now_us) {
+    match idlest.filter(|(latest_us, _)| *latest_us < idle_since_us) {
         _ if open.len() < LEAST => {}
         None => return Err(full),
         Some((_, place)) => {
@@ -77,7 +83,8 @@ impl axum::serve::Listener for Connections {
 
     async fn accept(&mut self) -> (Connection, ()) {
         let (open, clocks) = (&mut self.open, self.clocks);
-        let stream = self.listener.accept(|new| make_room(open, new, clocks.true_us())).await;
+        let idle_since_us = || clocks.true_us().saturating_sub(self.idle_us);
+        let stream = self.listener.accept(|new| make_room(open, new, idle_since_us())).await;
         let activity =
             Arc::new(Activity { latest_us: clocks.true_us().into(), ..Activity::default() });
         open.push(Arc::downgrade(&activity));

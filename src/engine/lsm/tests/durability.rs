@@ -30,13 +30,10 @@ fn a_torn_tail_is_cut() {
     let end = written(&bytes);
     assert!(end > start + 60);
     for cut in start..end {
-        for garbage in [None, Some(0_u8), Some(0xa5)] {
+        for garbage in [0, 0xa5] {
             let crashed = copy(dir.path());
             let mut torn = bytes.clone();
-            match garbage {
-                None => torn.truncate(cut),
-                Some(garbage) => torn[cut..end].fill(garbage),
-            }
+            torn[cut..end].fill(garbage);
             fs::write(crashed.path().join(path.file_name().unwrap()), torn).unwrap();
             for _ in 0..2 {
                 let found = open_idle(crashed.path()).unwrap();

@@ -69,20 +69,24 @@ fn every_cut_is_noticed_or_harmless() {
         let bytes = disk.read_raw(&segment).unwrap();
         for cut in (0..bytes.len()).filter(|cut| cut % 11 == 0 || *cut < 150) {
             disk.write_raw(&segment, &bytes[..cut]);
-            // The last segment may end anywhere without a proof that it went on.
             let what = format!("{segment:?} cut at {cut}");
-            match super::replayed(&folder(&disk), flushed, Salvage::No) {
-                Err(error) => assert!(error.to_string().contains(".wal"), "{what}: {error}"),
-                Ok((found, all)) => {
-                    let found = found.last_sequence;
-                    assert!(found <= replayed.last_sequence, "{what}");
-                    assert!(all.into_iter().eq((flushed + 1..=found).map(nth)), "{what}");
-                    assert!(segment.ends_with("000000000007.wal") || found > flushed, "{what}");
-                }
-            }
+            check(&disk, flushed, replayed.last_sequence, &what);
         }
         disk.write_raw(&segment, &bytes);
     }
+}
+
+#[test]
+fn a_log_that_was_cut_is_refused_until_it_is_salvaged() {
+    let (disk, flushed) = history();
+    let name = "000000000007.wal";
+    let (offset, lost) = record_at(&disk, name, 2);
+    disk.write_raw(&path(name), &disk.read_raw(&path(name)).unwrap()[..offset as usize]);
+    let error = replayed(&folder(&disk), flushed, Salvage::No).unwrap_err().to_string();
+    assert!(error.contains("it had 8192 bytes"), "{error}");
+    let (found, _) = replayed(&folder(&disk), flushed, Salvage::Yes).unwrap();
+    Log::start(&folder(&disk), SETTINGS, &found).unwrap();
+    assert_eq!(open(&folder(&disk.kill()), flushed).unwrap().lock().last_sequence(), lost - 1);
 }
 
 /// Where the n-th last record of a segment begins, and its first sequence number.
