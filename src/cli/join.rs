@@ -58,8 +58,8 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
     match fs::read(&file) {
         Ok(found) => anyhow::ensure!(
             found == text.as_bytes(),
-            "{file} exists and has other settings. If {id} is a member, give the new node another \
-             id; otherwise remove the file"
+            "{file} exists and has other settings. If {id} runs, give the new node another id. If \
+             it has lost its disk or has never joined, remove the file"
         ),
         Err(_) => {
             fs::write(&file, text).with_context(|| format!("cannot write {file}"))?;

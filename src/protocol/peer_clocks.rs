@@ -210,8 +210,8 @@ impl PeerClocks {
         }
     }
 
-    /// Whether the wall clocks of most nodes are more than `by_us` behind this node's. It and the
-    /// peers that it has heard of late count.
+    /// Whether the wall clocks of most peers that were heard of late are more than `by_us` behind
+    /// this node's. A single one may as well be wrong itself.
     pub fn are_most_behind(&self, now: crate::Now, by_us: u64) -> bool {
         let age_us = |peer: &PeerClock| now.mono_us.saturating_sub(peer.received_us);
         let recent = self.clocks.values().filter(|peer| age_us(peer) <= RECENT_US);
@@ -221,7 +221,8 @@ impl PeerClocks {
             let shows_us = peer.wall_us.saturating_add(now.mono_us.saturating_sub(sent_us));
             shows_us.saturating_add(by_us) < now.wall_us
         };
-        2 * recent.clone().filter(is_behind).count() > recent.count() + 1
+        let behind = recent.clone().filter(is_behind).count();
+        behind >= 2 && 2 * behind > recent.count()
     }
 
     /// The newest batch that was received from a peer, for the headers of messages to it.

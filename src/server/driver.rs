@@ -98,6 +98,15 @@ impl State {
     }
 }
 
+fn kind_of(request: &Request) -> Kind {
+    match request.operation {
+        Operation::Get => Kind::Get,
+        Operation::Put { .. } => Kind::Put,
+        Operation::Delete => Kind::Delete,
+        Operation::Increment(_) => Kind::Increment,
+    }
+}
+
 impl Driver {
     fn fire_timers(&mut self, until_us: u64) {
         while let Some(timer) = self.state.timers.due(until_us) {
@@ -178,7 +187,9 @@ impl Driver {
     }
 
     fn handle_call(&mut self, waiter: Waiter, begun_us: u64, request: Request) {
-        if request.operation != quorate_api::Operation::Get && self.node.may_have_waited(begun_us) {
+        let kind = kind_of(&request);
+        if kind != Kind::Get && self.node.may_have_waited(begun_us) {
+            self.state.stats.writes_refused[kind as usize] += 1;
             let what = "this node was suspended, and the write may have waited since".to_string();
             return self.answer(waiter, Reply::Failed(Failure::Overloaded { what }));
         }
@@ -216,12 +227,7 @@ impl Driver {
             let failure = Failure::Refused { acks: 0, needed: 0, reason, maybe_done: false };
             return self.answer(waiter, Reply::Failed(failure));
         }
-        let kind = match request.operation {
-            Operation::Get => Kind::Get,
-            Operation::Put { .. } => Kind::Put,
-            Operation::Delete => Kind::Delete,
-            Operation::Increment(_) => Kind::Increment,
-        };
+        let kind = kind_of(&request);
         let bytes = fields(&mut request).map(|field| field.len()).sum();
         let pending = Pending { waiter, kind, bytes, since_us: self.now.mono_us };
         let tag = self.state.waiting.insert(pending);

@@ -108,8 +108,9 @@ fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
     }
     let down = status.members.iter().find(|it| status.has_empty_disk && it.health.is_down())?.id;
     Some(format!(
-        "has an empty disk or a restored one, and may need the data of {down}, which is down. If \
-         that is lost, too, start {down} with an empty folder; after a change of the members, with \
+        "has an empty disk or a restored one, and may need the data of {down}, which it does not \
+         hear. If {down} runs, the logs of both say why. If its data is lost, too, start {down} \
+         with an empty folder; after a change of the members, with \
          `quorate cluster join {down}`. If enough nodes have their data, it can \
          also leave: `quorate cluster leave --force {down}`"
     ))

@@ -319,7 +319,8 @@ impl Peers {
                  `cluster.replication.n`, `cluster.replication.linearizable`, \
                  `cluster.strategies.partitioning`, `cluster.strategies.conflict`, and whether \
                  `sloppy` or `handoff: neighbour` is on. To add a node, leave `members` as it was, \
-                 and run `quorate cluster join` on an empty folder"
+                 and run `quorate cluster join` on an empty folder. Once the members have changed, \
+                 a node that has lost its disk needs that command, too, with its old id"
             ));
         }
         let Some(known) = self.known.get_mut(&from) else {

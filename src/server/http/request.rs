@@ -264,7 +264,8 @@ fn context(headers: &HeaderMap) -> Result<Option<Bytes>, Problem> {
     let Some(given) = headers.get(header::IF_MATCH) else {
         return Ok(None);
     };
-    let text = given.as_bytes();
+    // A proxy that compresses responses makes their tags weak.
+    let text = given.as_bytes().strip_prefix(b"W/").unwrap_or(given.as_bytes());
     let text = text.strip_prefix(b"\"").and_then(|it| it.strip_suffix(b"\"")).unwrap_or(text);
     let text = String::from_utf8_lossy(text);
     let decoded = token::decode(&text)
