@@ -63,12 +63,19 @@ pub fn convergence(operations: &[Operation], settings: &Settings) -> Finding {
         values.sort_unstable();
         values
     };
+    // Unless somebody has waited for it, a write without an answer may land between two reads.
+    let is_shown = |value| last.clone().flatten().filter_map(shows).any(|it| it.0 == value);
+    let may_have_landed = |write: &Operation| match write.action {
+        _ if write.outcome != Outcome::Unknown || settings.settled_us > 0 => false,
+        Action::Write(value) | Action::CompareAndSet { new: value, .. } => is_shown(value),
+        Action::Delete => is_shown(Value::NOTHING),
+        _ => write.writes(),
+    };
+    let is_open = operations.iter().any(may_have_landed);
     let Some(first) = last.next() else { return finding };
     let expected = values(first);
     let other = last.find(|answer| values(answer) != expected);
-    // Unless somebody has waited for it, a write without an answer may land between two reads.
-    let is_open = |it: &Operation| it.writes() && it.outcome == Outcome::Unknown;
-    if other.is_some() && settings.settled_us == 0 && operations.iter().any(is_open) {
+    if other.is_some() && is_open {
         return Finding { undecided: 1, ..finding };
     }
     finding.judge(other.is_none(), || Violation {

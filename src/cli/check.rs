@@ -70,7 +70,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     // A key without last reads is no failure of the search.
     let mut promises = judged.promises.iter();
     if let Some((check, it)) =
-        promises.find(|(check, it)| check.counts == "keys" && it.undecided > 0)
+        promises.find(|(check, it)| check.counts == "keys" && !check.is_of_end && it.undecided > 0)
     {
         say(format!(
             "quorate: {shown}: {} keys are too hard for `{}`; try a larger --budget than {}",

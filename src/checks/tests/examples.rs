@@ -150,6 +150,8 @@ fn a_write_without_an_answer_may_land_between_the_last_reads() {
     };
     assert_eq!(by(1), (0, 0, 1));
     assert_eq!(by(crate::LAST_READER), (0, 1, 0), "these reads begin when all has settled");
+    let others = [write(3, 5, 6), read(1, 7, 8), read(3, 9, 10)];
+    assert_eq!(counts("convergence", &[&writes[..], &others].concat()), (0, 1, 0), "none shows it");
 }
 
 #[test]
