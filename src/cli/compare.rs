@@ -9,8 +9,10 @@ use std::process::ExitCode;
 
 /// Compare two runs of the same experiment: what differs by more than chance?
 #[derive(Debug, clap::Args)]
-#[command(after_help = "Exit codes: 0 compared; 1 a difference that --fail-if names; 2 the runs \
-                        cannot be compared, or cannot tell.")]
+#[command(
+    after_help = "Exit codes: 0 compared; 1 the ratio is beyond --fail-if, and the difference \
+                        more than chance; 2 the runs cannot be compared, or cannot tell."
+)]
 pub struct Args {
     /// The folder of the earlier run, such as results/quorum/20260301T120000Z-0123456789ab
     before: PathBuf,

@@ -54,6 +54,7 @@ pub(crate) fn keep(
     only: &[String],
     origin: &str,
 ) -> Result<Vec<Planned>, SpecError> {
+    let known: Vec<BTreeMap<String, String>> = cells.iter().map(labels).collect();
     for filter in only {
         let refused = |message: String| SpecError {
             file: format!("{origin} {filter}"),
@@ -64,7 +65,6 @@ pub(crate) fn keep(
         let Some((name, value)) = parts(filter) else {
             return Err(refused("a filter is name=value, such as workload=ycsb_a".to_string()));
         };
-        let known: Vec<BTreeMap<String, String>> = cells.iter().map(labels).collect();
         if !known.iter().any(|map| map.contains_key(&name)) {
             let names = known.first().into_iter().flat_map(|map| map.keys().map(String::as_str));
             return Err(refused(unknown("name", &name, &names.collect::<Vec<_>>())));
@@ -78,6 +78,9 @@ pub(crate) fn keep(
         }
         let wanted = only.iter().filter_map(|it| parts(it)).filter(|it| it.0 == name);
         cells.retain(|cell| wanted.clone().any(|it| matches(&labels(cell), &name, it.1)));
+        if cells.is_empty() {
+            return Err(refused("no trial has it together with the filters before it".into()));
+        }
     }
     Ok(cells)
 }

@@ -17,6 +17,12 @@ pub const SLOW_POLL: Duration = Duration::from_millis(50);
 /// A node that does not answer for so long is asked again.
 const ANSWER_LIMIT: Duration = Duration::from_millis(500);
 
+/// Whether a death that nobody had noticed at the end of a trial counts as missed. One that has
+/// just happened does not.
+pub fn had_time(dead_s: f64, measured_s: f64) -> bool {
+    dead_s >= (measured_s / 10.0).min(5.0)
+}
+
 /// When one observer noticed one death, or the first of those that it lost by a cut.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Detection {

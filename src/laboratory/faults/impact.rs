@@ -76,9 +76,13 @@ pub fn judge(
             ..stage(between(&ended, from_s, f64::INFINITY).iter().filter(|it| part(it)))
         };
         let has_baseline = from_s - since_s >= 2.0 * INTERVAL_S;
-        let before = stage(since_s, from_s, &|it| {
+        let mut before = stage(since_s, from_s, &|it| {
             has_baseline && it.begin_s() >= own_s && it.end_s() < from_s
         });
+        if earlier().next().is_none() {
+            // It can also take what was written while the records were loaded, or in the warm-up.
+            before.lost_writes = count(&broken.lost_writes_s, f64::NEG_INFINITY, from_s);
+        }
         let baseline = Baseline {
             per_s: before.acknowledged as f64 / (from_s - since_s),
             p99_us: before.response_p99_us,

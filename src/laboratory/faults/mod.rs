@@ -233,12 +233,13 @@ impl<'a> Timeline<'a> {
             let fault = &self.faults[fault];
             let noticed = watch.finish();
             let is_its = |it: &&mut FaultWindow| it.from_s == from_s && it.is_of(fault);
+            let mut counts = is_over || noticed.iter().any(|it| it.after.is_some());
             if let Some(window) = faults.windows.iter_mut().find(is_its) {
+                counts |= detection::had_time(window.to_s - from_s, window.to_s);
                 let after_s = noticed.iter().map(|one| Some(one.after?.as_secs_f64()));
                 let noticed_s = typical(after_s.collect());
                 window.impact = Some(Impact { noticed_s, ..Impact::default() });
             }
-            let counts = is_over || noticed.iter().any(|it| it.after.is_some());
             // Nobody died of a partition.
             if counts && !matches!(fault, Fault::Partition(_)) {
                 faults.noticed.extend(noticed);

@@ -6,7 +6,7 @@
 
 mod sides;
 
-use super::answer::{ALPHA, Comparison, Figure, compare, holm};
+use super::answer::{ALPHA, Comparison, Figure, MOST_OUTAGE, compare, holm};
 use super::capacity::Capacity;
 use super::group::{Group, Names, distinct, groups, kinds_of};
 use super::number;
@@ -87,7 +87,12 @@ pub struct Guard {
 impl fmt::Display for Guard {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let relation = if self.is_more { "more" } else { "less" };
-        write!(f, "{} is {relation} than {} times what it was", self.figure.title(), self.ratio)
+        write!(
+            f,
+            "{} was measured at {relation} than {} times what it was",
+            self.figure.title(),
+            self.ratio
+        )
     }
 }
 
@@ -151,17 +156,22 @@ impl Guard {
         if !fails && (difference.missing > 0 || line.is_missing) {
             return Err(format!("{name} cannot be compared: the later run lacks some cells"));
         }
-        // What fails has no latency.
-        let failed =
-            difference.lines.iter().find(|line| line.figure == Figure::FailedOfKind.title());
-        match failed.filter(|it| {
-            !fails
-                && it.after > it.before + self.figure.most_failed()
-                && self.figure != Figure::Failed
-        }) {
-            Some(Line { shown: [before, after], .. }) => Err(format!(
-                "{name} cannot be compared: failed operations went from {before} to {after}"
-            )),
+        // What fails has no latency, nor what a closed loop has never asked.
+        let most =
+            [(Figure::FailedOfKind, self.figure.most_failed()), (Figure::Outage, MOST_OUTAGE)];
+        let has_grown = |(figure, most): (Figure, f64)| {
+            let line = difference.lines.iter().find(|line| line.figure == figure.title())?;
+            let what = if figure == Figure::Outage { figure } else { Figure::Failed };
+            (line.after > line.before + most).then(|| (what.words(), &line.shown))
+        };
+        match most
+            .into_iter()
+            .find_map(has_grown)
+            .filter(|_| !fails && self.figure != Figure::Failed)
+        {
+            Some((what, [before, after])) => {
+                Err(format!("{name} cannot be compared: {what} went from {before} to {after}"))
+            }
             // Counts that are often 0 have no interval.
             None if fails || !is_timed && line.has_zeros => Ok(fails),
             None => line.rules_out(worst, beyond(worst)).map(|()| false),
@@ -327,6 +337,8 @@ fn figures(before: &[Trial], after: &[Trial]) -> Vec<Figure> {
         figures.push(Figure::Rate);
     }
     figures.extend([Figure::Cpu, Figure::Memory, Figure::Failed, Figure::FailedOfKind]);
+    figures
+        .extend(Some(Figure::Outage).filter(|it| all.iter().any(|trial| it.of(trial) > Some(0.0))));
     let measures = all.iter().flat_map(|trial| &trial.measures);
     let measures = distinct(measures.map(|measure| measure.name.as_str()));
     figures.extend(measures.into_iter().filter_map(|name| Figure::parse(name).ok()));

@@ -36,7 +36,7 @@ pub struct Watch {
     waited_s: f64,
     /// The processes of this run, without their children.
     ours: Vec<u32>,
-    disk_bytes: u64,
+    disk_bytes: i64,
 }
 
 impl Watch {
@@ -62,7 +62,7 @@ impl Watch {
         let all = busy + stolen + end.idle - begin.idle;
         let waited_s = waited_s() - self.waited_s;
         let lasted_s = self.begin.elapsed().as_secs_f64();
-        let disk_bytes = others_bytes(&processes(), &self.ours).saturating_sub(self.disk_bytes);
+        let disk_bytes = (others_bytes(&processes(), &self.ours) - self.disk_bytes).max(0);
         (all > 0.0).then(|| MachineUse {
             others: ((busy - ours_s * per_second) / all).clamp(0.0, 1.0),
             stolen: (stolen / all).clamp(0.0, 1.0),
@@ -75,21 +75,25 @@ impl Watch {
 
 /// By its id, the parent of each process and the bytes that it has moved to and from disks. These
 /// include what its children that have ended did (proc(5), io).
-fn processes() -> BTreeMap<u32, (u32, u64)> {
+fn processes() -> BTreeMap<u32, (u32, i64)> {
     let process = |entry: fs::DirEntry| {
         let id = entry.file_name().to_str()?.parse().ok()?;
         let stat = fs::read_to_string(entry.path().join("stat")).ok()?;
         let parent = stat.rsplit_once(')')?.1.split_whitespace().nth(1)?.parse().ok()?;
         let io = fs::read_to_string(entry.path().join("io")).unwrap_or_default();
-        let counts = io.lines().filter_map(|line| line.split_once("_bytes: "));
-        let moved = counts.filter(|(name, _)| matches!(*name, "read" | "write"));
-        Some((id, (parent, moved.filter_map(|(_, bytes)| bytes.parse::<u64>().ok()).sum())))
+        let bytes = |name: &str| {
+            let count =
+                |line: &str| line.strip_prefix(name)?.strip_prefix("_bytes: ")?.parse().ok();
+            io.lines().find_map(count).unwrap_or(0_i64)
+        };
+        // A file that is soon removed never gets there.
+        Some((id, (parent, bytes("read") + bytes("write") - bytes("cancelled_write"))))
     };
     fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(process).collect()
 }
 
 /// Of all processes that are none of `ours` and descend from none.
-fn others_bytes(processes: &BTreeMap<u32, (u32, u64)>, ours: &[u32]) -> u64 {
+fn others_bytes(processes: &BTreeMap<u32, (u32, i64)>, ours: &[u32]) -> i64 {
     let is_ours = |id: u32| {
         let line = std::iter::successors(Some(id), |id| Some(processes.get(id)?.0));
         line.take(processes.len()).any(|id| ours.contains(&id))

@@ -76,14 +76,18 @@ impl DetectionMonitor {
         self.results = DetectionResults::default();
     }
 
-    /// Ends the count. Crashes that nobody has detected yet are left out.
+    /// Ends the count. Crashes that have just happened, and that nobody has detected, are left out.
     pub fn end(&mut self, now_us: u64) -> DetectionResults {
         self.advance(now_us);
         self.counting = false;
         for victim in 0..self.states.len() {
             let before = self.results.detections_s.len();
             let undetected = self.conclude(victim);
-            if self.results.detections_s.len() > before {
+            let [dead_s, all_s] =
+                [self.crashed_us[victim], self.began_us].map(|us| seconds(now_us - us));
+            if self.results.detections_s.len() > before
+                || crate::faults::detection::had_time(dead_s, all_s)
+            {
                 self.results.undetected += undetected;
             }
         }
@@ -284,6 +288,16 @@ mod tests {
         monitor.started(20 * S, ONE);
         let results = monitor.end(21 * S);
         assert_eq!((results.detections_s, results.undetected, results.mistakes), (vec![6.0], 1, 0));
+    }
+
+    #[test]
+    fn a_death_that_nobody_notices_is_missed_unless_it_has_just_happened() {
+        let missed = |at_s| {
+            let mut monitor = monitor();
+            monitor.crashed(at_s * S, ONE);
+            monitor.end(61 * S).undetected
+        };
+        assert_eq!([45, 60].map(missed), [2, 0]);
     }
 
     #[test]

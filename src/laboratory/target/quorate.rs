@@ -59,6 +59,7 @@ pub(super) fn promise(cluster: &ClusterSpec) -> Promise {
     };
     let write = match durability(&cluster.engine).as_str() {
         "always" => "on disk, synchronised".to_string(),
+        _ if cluster.engine == EngineConfig::Memory => "in memory only".to_string(),
         other => format!("disk synchronised: {other}"),
     };
     let n = cluster.replication.n;

@@ -165,6 +165,9 @@ pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     answer.sure = notes::beside(&answer, info, trials);
     answer.invalid = notes::invalid_data(trials);
     answer.expected = answer.expected_sentence(info, trials);
+    if answer.expected.is_some() && answer.sentence.contains(words::NO_QUESTION) {
+        (answer.sentence, answer.next) = ("As expected. Nothing else was asked.".into(), None);
+    }
     if info.interrupted { answer.so_far() } else { answer }
 }
 
@@ -328,13 +331,15 @@ fn judge(
 ) -> Row {
     let values = |load: usize| table.values(&goal.figure, &choice.at[load]);
     let (counted, failures, headroom) = counted(table, choice, goal, limits, columns);
-    let needs_calm = counted.iter().map(|load| &choice.at[*load]).any(|trials| {
-        let missed = trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial)));
-        2 * missed.count() > trials.len()
-    });
+    let missed = |load: usize, trials: &[&Trial]| {
+        let limits: Vec<Limit> = limits.iter().map(|limit| limit.at(table, load)).collect();
+        trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial))).count()
+    };
+    let is_mostly_missed = |it: &usize| 2 * missed(*it, &choice.at[*it]) > choice.at[*it].len();
+    let needs_calm = counted.iter().any(is_mostly_missed);
     let cells: Vec<_> = counted.iter().map(|load| values(*load)).collect();
     let trials = counted.iter().flat_map(|load| deciding(&choice.at[*load]));
-    let missed = trials.clone().filter(|trial| !limits.iter().all(|it| it.holds(trial))).count();
+    let missed = counted.iter().map(|load| missed(*load, &deciding(&choice.at[*load]))).sum();
     let failed = trials.clone().filter_map(|trial| Figure::Failed.of(trial)).fold(0.0, f64::max);
     let saturated = trials.clone().filter(|trial| trial.saturated).count();
     let judged = Judged {
@@ -374,6 +379,7 @@ pub(super) fn failures_at(
     load: usize,
 ) -> Vec<(usize, Failure)> {
     let failure = |(place, limit): (usize, &Limit)| {
+        let limit = &limit.at(table, load);
         let mut trials = match limit.is_promise() {
             true => table.with_twins(&choice.at[load], load),
             false => deciding(&choice.at[load]),

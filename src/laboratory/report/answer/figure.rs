@@ -5,17 +5,30 @@ use crate::report::measure::{
     DETECTED_BY_ALL_S, DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR, QUANTITIES, Quantity,
     STALE_READS_SHARE, UNDETECTED_DEATHS,
 };
-use crate::report::trial::{Impact, Mode, OperationResult, Trial};
+use crate::report::trial::{Mode, OperationResult, Trial};
 use crate::report::{group, number, verdict};
 
-/// The fault that has kept a closed loop waiting longest.
-pub(super) fn hidden_outage(trial: &Trial) -> Option<&Impact> {
-    let impacts = trial.faults.iter().filter_map(|fault| fault.impact.as_ref());
+/// For how many seconds faults have kept a closed loop waiting, and whether that went on to the
+/// end. Faults that overlap share their outage.
+pub(super) fn hidden_outages(trial: &Trial) -> (f64, bool) {
+    let is_closed = matches!(trial.cell.mode, Mode::Closed { .. });
+    let faults = trial.faults.iter().filter(|_| is_closed);
+    let mut faults: Vec<_> =
+        faults.filter_map(|it| Some((it.from_s, it.impact.as_ref()?))).collect();
     // On a slow network, everybody waits that long all the time.
-    let unusual =
-        impacts.filter(|it| it.longest_outage_s * 1e6 > 2.0 * it.before.response_p99_us as f64);
-    let longest = unusual.max_by(|a, b| a.longest_outage_s.total_cmp(&b.longest_outage_s));
-    longest.filter(|_| matches!(trial.cell.mode, Mode::Closed { .. }))
+    faults.retain(|(_, it)| it.longest_outage_s * 1e6 > 2.0 * it.before.response_p99_us as f64);
+    faults.sort_by(|a, b| a.0.total_cmp(&b.0));
+    let (mut all_s, mut until_s) = (0.0_f64, 0.0_f64);
+    for (from_s, impact) in &faults {
+        let to_s = until_s.max(from_s + impact.longest_outage_s);
+        (all_s, until_s) = (all_s + to_s - until_s.max(*from_s), to_s);
+    }
+    (all_s.min(trial.measured_s), faults.iter().any(|(_, it)| it.outage_goes_on))
+}
+
+fn failed(all: &OperationResult) -> f64 {
+    let lost = (all.outcomes.failed + all.outcomes.unknown) as f64;
+    lost / (lost + all.outcomes.acknowledged as f64)
 }
 
 /// One number of a trial.
@@ -34,7 +47,9 @@ pub enum Figure {
     Failed,
     /// The same of the kind that fails most. Rare writes can all fail beside many reads.
     FailedOfKind,
-    /// The longest outage of a closed loop, as a share of the time. Its clients wait, so few of
+    /// The same of one kind, or of the worst one that `write` stands for.
+    FailedOf(String),
+    /// The outages of a closed loop, as a share of the time. Its clients wait, so few of
     /// their operations fail.
     Outage,
     /// How many copies a read has in common with the last write before it: R + W − N. None where a
@@ -109,15 +124,12 @@ impl Figure {
                 let lost = count(|all| all.outcomes.failed + all.outcomes.unknown);
                 lost / (lost + count(|all| all.outcomes.acknowledged))
             }
-            Figure::FailedOfKind => {
-                let outcomes = trial.operations.iter().map(|all| &all.outcomes);
-                let counts =
-                    outcomes.map(|it| ((it.failed + it.unknown) as f64, it.acknowledged as f64));
-                counts.map(|(lost, done)| lost / (lost + done)).reduce(f64::max)?
+            Figure::FailedOfKind => trial.operations.iter().map(failed).reduce(f64::max)?,
+            Figure::FailedOf(kind) => {
+                let kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
+                kinds.map(failed).fold(0.0, f64::max)
             }
-            Figure::Outage => {
-                hidden_outage(trial).map_or(0.0, |it| it.longest_outage_s) / trial.measured_s
-            }
+            Figure::Outage => hidden_outages(trial).0 / trial.measured_s,
             Figure::Overlap if stale_reads(trial) > 0.0 => 0.0,
             Figure::Overlap if trial.by_paxos => 1.0,
             Figure::Overlap => {
@@ -136,8 +148,8 @@ impl Figure {
     /// slow ones, so it is at most half of the tail above a percentile.
     pub fn most_failed(&self) -> f64 {
         match self {
-            Figure::Latency { percentile, .. } if *percentile < 100.0 => {
-                MOST_FAILED.min((100.0 - percentile) / 200.0)
+            Figure::Latency { percentile, .. } => {
+                ((100.0 - percentile) / 200.0).clamp(1e-6, MOST_FAILED)
             }
             _ => MOST_FAILED,
         }
@@ -171,6 +183,7 @@ impl Figure {
             Figure::Memory => "memory".to_string(),
             Figure::Failed => "failed operations".to_string(),
             Figure::FailedOfKind => "failed operations of one kind".to_string(),
+            Figure::FailedOf(kind) => format!("failed {}s", kind.replace('_', " ")),
             Figure::Outage => "time in an outage".to_string(),
             Figure::Overlap => "fresh copies".to_string(),
             Figure::Measure(quantity) => quantity.of(0.0, 0).words(),
@@ -209,7 +222,9 @@ impl Figure {
             Figure::Cpu => format!("{} µs", number::significant(round(value, 3))),
             Figure::Memory => format!("{} MiB", number::grouped(value)),
             Figure::Overlap => number::grouped(value),
-            Figure::Failed | Figure::FailedOfKind | Figure::Outage => share(value),
+            Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) | Figure::Outage => {
+                share(value)
+            }
             Figure::Measure(quantity) if quantity.unit == "share" => share(value),
             Figure::Measure(quantity) => {
                 let (value, unit) = (number::significant(round(value, 3)), quantity.unit);

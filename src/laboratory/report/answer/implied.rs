@@ -6,11 +6,13 @@ use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
 use crate::report::measure::{BROKEN_LINEARIZABILITY, UNDETECTED_DEATHS};
 use crate::report::trial::{Mode, Trial};
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// The share of operations that may fail, where the experiment does not say.
 pub(super) const MOST_FAILED: f64 = 0.01;
 /// The same for the share of the time that a closed loop stands still.
-const MOST_OUTAGE: f64 = 0.1;
+pub const MOST_OUTAGE: f64 = 0.1;
 
 impl Trial {
     /// Whether each read asks an owner that has the last write.
@@ -36,12 +38,7 @@ impl Goal {
 }
 
 pub(super) fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
-    let mut all = Vec::new();
-    if rewards_failures(goal, trials) {
-        let failed = [Figure::FailedOfKind, Figure::Failed];
-        all.extend(serves(table, &failed, goal.figure.most_failed()));
-        all.extend(serves(table, &[Figure::Outage], MOST_OUTAGE));
-    }
+    let mut all = if rewards_failures(goal, trials) { serves(goal, table) } else { Vec::new() };
     if trials.iter().any(|trial| goal.figure.lacks_deaths(trial)) {
         let (figure, relation) = (Figure::Measure(UNDETECTED_DEATHS), Relation::Equal);
         all.push(Condition::Limit(Limit { figure, relation, value: 0.0 }));
@@ -75,24 +72,52 @@ fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
                 || it.name.ends_with("_per_operation")
                 || it.unit == "ms"
         }
-        Figure::Failed | Figure::FailedOfKind | Figure::Outage | Figure::Overlap => false,
+        Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) => false,
+        Figure::Outage | Figure::Overlap => false,
     };
     rewards && goal.figures().all(|(_, figure)| *figure != Figure::Failed)
 }
 
-/// What is quick because it fails is no answer, if some other choice fails clearly less.
-fn serves(table: &Table<'_>, figures: &[Figure], most: f64) -> Option<Condition> {
-    let ruling_out = |figure: Figure| {
-        let worst = |choice: &Choice<'_>| {
-            let trials = choice.at.iter().flat_map(|trials| deciding(trials));
-            trials.filter_map(|trial| figure.of(trial)).fold(0.0, f64::max)
+/// What is quick because it fails is no answer, if some other choice fails clearly less. Each rule
+/// is a condition only if it adds to those that are out.
+fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
+    let rule = |figure: Figure, value: f64| {
+        let limit = Limit { figure, relation: Relation::NearBest, value };
+        let at: Vec<Limit> = (0..table.loads.len()).map(|load| limit.at(table, load)).collect();
+        let misses = |choice: &Choice<'_>| {
+            let is_over =
+                |limit: &Limit, it| limit.figure.of(it).is_some_and(|it| it >= limit.value);
+            let mut loads = choice.at.iter().zip(&at);
+            loads.any(|(trials, limit)| deciding(trials).into_iter().any(|it| is_over(limit, it)))
         };
-        let shares: Vec<f64> = table.choices.iter().map(worst).collect();
-        let least = shares.iter().copied().fold(1.0, f64::min);
-        let value = most + if least < most { 0.0 } else { 1.5 * least };
-        let out = shares.iter().filter(|share| **share >= value).count();
-        (out, Limit { figure, relation: Relation::Below, value })
+        let out = (0..table.choices.len()).filter(|place| misses(&table.choices[*place]));
+        let is_plain = at.iter().all(|it| it.value == value);
+        let relation = if is_plain { Relation::Below } else { Relation::NearBest };
+        (out.collect::<Vec<_>>(), Limit { relation, ..limit })
     };
-    let (out, limit) = figures.iter().cloned().map(ruling_out).max_by_key(|(out, _)| *out)?;
-    (out > 0).then_some(Condition::Limit(limit))
+    let mut rules =
+        vec![rule(Figure::Failed, MOST_FAILED), rule(Figure::FailedOfKind, MOST_FAILED)];
+    rules.sort_by_key(|(out, _)| Reverse(out.len()));
+    if let Figure::Latency { kind, .. } = &goal.figure {
+        rules.push(rule(Figure::FailedOf(kind.clone()), goal.figure.most_failed()));
+    }
+    rules.push(rule(Figure::Outage, MOST_OUTAGE));
+    let mut out = BTreeSet::new();
+    rules.retain(|(more, _)| more.iter().filter(|choice| out.insert(**choice)).count() > 0);
+    rules.into_iter().map(|(_, limit)| Condition::Limit(limit)).collect()
+}
+
+impl Limit {
+    /// What it asks at one load. Where every choice is above a limit that is near the best, half as
+    /// much again as the best has is allowed besides, but only half of the way to 100 %.
+    pub(super) fn at(&self, table: &Table<'_>, load: usize) -> Limit {
+        if self.relation != Relation::NearBest {
+            return self.clone();
+        }
+        let middle =
+            |it: &Choice<'_>| self.figure.middle(&table.values(&self.figure, &it.at[load]));
+        let least = table.choices.iter().filter_map(middle).reduce(f64::min).unwrap_or(0.0);
+        let more = if least < self.value { 0.0 } else { (1.5 * least).min(least.midpoint(1.0)) };
+        Limit { relation: Relation::Below, value: self.value + more, ..self.clone() }
+    }
 }

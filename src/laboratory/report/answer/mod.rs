@@ -50,5 +50,6 @@ pub(super) use choices::{Choice, Table};
 pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer};
 pub use effects::Effect;
 pub use figure::{Figure, KINDS};
+pub(super) use implied::MOST_OUTAGE;
 pub use statistics::{ALPHA, Comparison, compare, holm};
 pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};

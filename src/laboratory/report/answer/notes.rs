@@ -1,7 +1,7 @@
 //! What a reader must know of a run before he trusts its answer.
 
 use super::choices::Table;
-use super::figure::hidden_outage;
+use super::figure::hidden_outages;
 use super::wanted::Condition;
 use super::{Answer, Figure, Outcome, words};
 use crate::report::capacity::is_kept;
@@ -80,18 +80,14 @@ pub(super) fn outage_in_a_closed_loop(answer: &Answer, trials: &[Trial]) -> Opti
     let all = Table::whole(trials).choices;
     let left = all.iter().filter(|choice| !is_out(choice.name.clone()));
     let outages = left.flat_map(|choice| {
-        choice.at.iter().flatten().filter_map(|trial| Some((hidden_outage(trial)?, &choice.name)))
+        choice.at.iter().flatten().map(|trial| (hidden_outages(trial), &choice.name))
     });
-    let (outage, name) =
-        outages.max_by(|a, b| a.0.longest_outage_s.total_cmp(&b.0.longest_outage_s))?;
-    let rest = if outage.outage_goes_on { " that had not ended with the trial" } else { "" };
-    (outage.longest_outage_s >= 0.5).then(|| {
-        format!(
-            "{name} had an outage of {:.1} s{rest}, which hardly shows in the failures and \
-         percentiles of a closed loop; an open loop would count it",
-            outage.longest_outage_s
-        )
-    })
+    let ((all_s, goes_on), name) = outages.max_by(|a, b| a.0.0.total_cmp(&b.0.0))?;
+    let rest = if goes_on { " that had not ended with the trial" } else { "" };
+    (all_s >= 0.5).then(|| format!(
+        "{name} had an outage of {all_s:.1} s in all{rest}, which hardly shows in the failures and \
+         percentiles of a closed loop; an open loop would count it"
+    ))
 }
 
 /// Requests that wait share their work, so a slower store needs less CPU for each.

@@ -461,7 +461,8 @@ fn a_tail_is_not_won_by_failing_it() {
         let found = asked(&format!("{{lowest: {figure}, where: []}}"), &trials);
         found.choices.iter().any(|it| it.name == "R=1 W=1" && !it.failures.is_empty())
     };
-    assert_eq!(["read.p50", "read.p99.9"].map(is_out), [false, true]);
+    assert_eq!(["read.p99.9", "read.p100"].map(is_out), [true; 2]);
+    assert_eq!(["read.p50", "update.p99.9"].map(is_out), [false; 2]);
 }
 
 #[test]
@@ -507,7 +508,7 @@ fn a_closed_loop_that_stands_still_is_no_answer() {
     let found = asked("{where: []}", &trials);
     assert!(found.ruled_out()[0].starts_with("R=1 W=1: time in an outage 50 %"), "{found:?}");
     let found = asked("{where: 'failed < 1 %'}", &trials);
-    assert!(found.sure.contains("0.5 s that had not ended"), "{found:?}");
+    assert!(found.sure.contains("0.5 s in all that had not ended"), "{found:?}");
 }
 
 #[test]
@@ -516,4 +517,36 @@ fn siblings_of_blind_updates_are_blamed_on_the_load() {
     let error = quorate_strategies::conflict::Refusal::TooManySiblings { found: 100, limit: 100 };
     trials[0].operations[0].errors.insert(error.to_string(), 9);
     assert!(asked(FRESH, &trials).sure.contains("`load.context: last_seen`"));
+}
+
+#[test]
+fn short_outages_add_up_unless_they_are_the_same() {
+    use crate::report::trial::{FaultWindow, Impact};
+    let mut trial = trials(1, [1.0; 3]).remove(0);
+    trial.cell.mode = Mode::Closed { outstanding: 4 };
+    let impact = Some(Impact { longest_outage_s: 0.125, ..Impact::default() });
+    let fault = |from_s| FaultWindow {
+        what: "pause".into(),
+        node: "n1".into(),
+        from_s,
+        to_s: 1.0,
+        impact: impact.clone(),
+    };
+    trial.faults = [0.0, 0.25, 0.25, 0.5].map(fault).into();
+    assert_eq!(super::Figure::Outage.of(&trial), Some(0.375));
+}
+
+#[test]
+fn a_load_that_all_fail_excuses_no_failures_at_another() {
+    let mut trials = trials(3, [1.0, 1.5, 2.0]);
+    let mut overload = trials.clone();
+    for trial in &mut overload {
+        trial.cell.workload = "too much".into();
+        trial.operations.iter_mut().for_each(|it| it.outcomes.failed = 9_000);
+    }
+    let quick = trials.iter_mut().filter(|trial| trial.cell.r == 1);
+    quick.for_each(|trial| trial.operations[1].outcomes.failed = 30);
+    let found = asked("{where: []}", &[trials, overload].concat());
+    assert_eq!(found.ruled_out().len(), 1, "{found:?}");
+    assert!(found.sentence.starts_with("R=2 W=2 is the cheapest"), "{found:?}");
 }

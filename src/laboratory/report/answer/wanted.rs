@@ -105,6 +105,8 @@ pub struct Limit {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relation {
     Below,
+    /// Below, or not much above the best choice at the same load. No file can ask for it.
+    NearBest,
     AtMost,
     Equal,
     AtLeast,
@@ -308,7 +310,7 @@ impl Limit {
 
     pub(super) fn allows(&self, value: f64) -> bool {
         match self.relation {
-            Relation::Below => value < self.value,
+            Relation::Below | Relation::NearBest => value < self.value,
             Relation::AtMost => value <= self.value,
             Relation::Equal => value == self.value,
             Relation::AtLeast => value >= self.value,

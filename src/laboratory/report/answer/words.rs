@@ -24,6 +24,8 @@ const BETWEEN_RATES: &str =
 
 const CALMER: &str = "Find a calmer machine, or raise `retry_disturbed` and `repeats`.";
 
+pub(super) const NO_QUESTION: &str = "the experiment does not say what it wants to know";
+
 type Said = (Outcome, String, String, Option<String>);
 
 pub(super) fn say(found: &Findings<'_>) -> Said {
@@ -138,7 +140,7 @@ pub(super) fn nothing(info: &RunInfo, trials: &[Trial], has_goal: bool) -> Answe
             "See measures.csv for what was measured.",
         ),
         false => (
-            "the experiment does not say what it wants to know",
+            NO_QUESTION,
             "Name a figure of measures.csv, such as `answer: {lowest: detection_time_s}`.",
         ),
     };
@@ -409,7 +411,7 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
         if let Some((least, most)) = number::spread(&by_load).filter(|_| found.loads > 1) {
             let (least, most) = (number::difference(least), number::difference(most));
             text.push_str(&format!(
-                " That is the average; by load it goes from {least} to {most}."
+                " That is the average; by load, its figure differs by {least} to {most}."
             ));
         }
     }

@@ -1,5 +1,6 @@
 //! Small charts, one beside the other: a column for each choice, a row for each kind of operation.
 
+mod cost;
 mod visibility;
 
 use super::scale::{Scale, Tick, round};
@@ -76,6 +77,7 @@ struct Band {
 /// Only those that have something to say about this run.
 pub fn charts(columns: &Columns<'_>) -> Vec<Chart> {
     let mut charts = Vec::new();
+    charts.extend(columns.workloads.iter().filter_map(|workload| cost::chart(columns, workload)));
     for workload in &columns.workloads {
         charts.extend(by_rate(columns, workload).or_else(|| by_percentile(columns, workload)));
         charts.extend(visibility::chart(columns, workload));
@@ -140,16 +142,22 @@ fn title(columns: &Columns<'_>, text: &str, workload: &str) -> String {
     title + columns.world(workload)
 }
 
-fn by_rate(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
-    let rate = |trial: &&Trial| match trial.cell.mode {
+fn rate(trial: &&Trial) -> Option<f64> {
+    match trial.cell.mode {
         Mode::Open { rate } => Some(rate),
         _ => None,
-    };
+    }
+}
+
+/// The offered rates in ascending order, if there are several.
+fn rates(columns: &Columns<'_>, workload: &str) -> Option<Vec<f64>> {
     let mut rates = distinct(columns.trials(workload).iter().filter_map(rate));
     rates.sort_by(f64::total_cmp);
-    if rates.len() < 2 {
-        return None;
-    }
+    (rates.len() > 1).then_some(rates)
+}
+
+fn by_rate(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
+    let rates = rates(columns, workload)?;
     let x = places(rates.len());
 
     let line = |column: &Column<'_>, kind: &str, percentile: f64, scale: &Scale| {
@@ -195,7 +203,7 @@ fn by_rate(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
             "Operations a second to the right, response time upward. A dot is a trial, a line \
              joins the medians: the p99 above, the p50 below.{}{}",
             match columns.run.info.targets.iter().any(|target| target.percentile == 99.0) {
-                true => " Dashed: what the p99 must stay below.",
+                true => " Dashed, where trials come near it: what the p99 must stay below.",
                 false => "",
             },
             columns.legend()
