@@ -242,6 +242,26 @@ fn a_node_that_waits_for_its_peers_tells_its_status() {
     assert!(told.status.success(), "{told:?}");
 }
 
+/// The identity knows of the loss before the log is changed, since a salvage may be interrupted.
+#[test]
+fn a_node_with_a_cut_log_starts_only_after_a_salvage_which_it_remembers() {
+    let mut cluster = Cluster::start(1, "replication: {n: 1}");
+    assert_eq!(put(&cluster, 1, "/v1/kv/k", "v").status, 200);
+    cluster.kill(1);
+    let data = cluster.data_path(1);
+    let log = fs::File::options().write(true).open(data.join("engine/000000000001.wal"));
+    log.unwrap().set_len(3_000).unwrap();
+    let run = |arguments: [&str; 2], path| {
+        Command::new(env!("CARGO_BIN_EXE_quorate")).args(arguments).arg(path).output().unwrap()
+    };
+    let said =
+        String::from_utf8(run(["serve", "--config"], cluster.config_path(1)).stderr).unwrap();
+    assert!(said.contains("a hole") && said.contains("move the data folder away"), "{said}");
+    assert!(run(["engine", "salvage"], data).status.success());
+    cluster.start_all();
+    assert!(cluster.log(1).contains("has lost its latest writes"), "{}", cluster.log(1));
+}
+
 /// Its clock was two hours ahead at one start, and later its disk was lost.
 #[test]
 fn a_restart_helps_a_node_of_which_the_others_know_a_later_start() {

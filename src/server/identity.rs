@@ -285,6 +285,18 @@ pub fn copy_identity(from: &Path, to: &Path) -> Result<bool, IdentityError> {
     Ok(true)
 }
 
+/// Notes in a data folder that its engine is about to lose writes. Its node then reads its data
+/// from the others, however far that has got.
+///
+/// # Errors
+/// If the folder has an identity that cannot be changed.
+pub fn distrust(folder: &Path) -> Result<(), IdentityError> {
+    let wall_s = super::clocks::wall_us() / 1_000_000;
+    let Some(stored) = read(&folder.join(FILE), wall_s)? else { return Ok(()) };
+    // The checkpoint of the engine may be one ahead.
+    Stored { checkpoint: stored.checkpoint.saturating_add(2), ..stored }.write(folder)
+}
+
 impl Stored {
     /// Replaces the file atomically: writes and synchronises a new one, then renames it.
     fn write(&self, folder: &Path) -> Result<(), IdentityError> {

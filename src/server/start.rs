@@ -56,7 +56,7 @@ pub enum ServeError {
     HasFiles { path: String },
     #[error("cannot join the cluster: {0}")]
     Join(String),
-    #[error("engine: {0}")]
+    #[error("engine: {0}{advice}", advice = way_out(.0))]
     Engine(#[from] EngineError),
     #[error("cannot start: {0}")]
     Threads(io::Error),
@@ -139,6 +139,15 @@ impl Listeners {
             listener.map_err(|source| ServeError::Bind { address, what, source })
         };
         Ok(Listeners { grpc: bind(grpc, "`grpc`").await?, http: bind(http, "`http`").await? })
+    }
+}
+
+fn way_out(error: &EngineError) -> &'static str {
+    match error {
+        EngineError::Corrupt { .. } => {
+            ". If other nodes have the data, move the data folder away, and start again"
+        }
+        _ => "",
     }
 }
 

@@ -6,13 +6,13 @@ use crate::cli::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
 use quorate_engine::{Engine, Lsm, Write};
-use quorate_server::{BOOTSTRAPPED, ENGINE, STREAMED, copy_identity};
+use quorate_server::{BOOTSTRAPPED, ENGINE, STREAMED, copy_identity, distrust};
 use quorate_strategies::compaction::{Job, Picker, View};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// Make a copy by hard links, which takes no space, in an empty or new folder of the same disk
+/// Make a copy in an empty or new folder; on the same disk by hard links, which take no space
 #[derive(Debug, clap::Args)]
 pub(super) struct Snapshot {
     #[command(flatten)]
@@ -22,7 +22,7 @@ pub(super) struct Snapshot {
     target: PathBuf,
 }
 
-/// Verify a snapshot, and link it into a data folder that is new or has no engine
+/// Verify a snapshot, and link or copy it into a data folder that is new or has no engine
 #[derive(Debug, clap::Args)]
 pub(super) struct Restore {
     /// The snapshot, which stays
@@ -116,6 +116,10 @@ pub(super) fn salvage(args: &Salvage) -> anyhow::Result<ExitCode> {
         let text = || "the log has no hole: nothing was changed\n".to_string();
         print_result(args.place.json, || json!({"salvaged": false}), text)?;
         return Ok(ExitCode::SUCCESS);
+    }
+    if dir.ends_with(ENGINE) {
+        // Once the hole is gone, nothing else would show the loss if this is interrupted.
+        distrust(&dir.join(".."))?;
     }
     let (engine, replayed) = Lsm::salvage(&LsmConfig::default(), &dir, Box::new(NoCompaction))?;
     close_as_incomplete(engine)?;

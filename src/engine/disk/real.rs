@@ -45,7 +45,14 @@ impl Disk for Real {
     }
 
     fn link(&self, from: &Path, to: &Path) -> io::Result<()> {
-        fs::hard_link(from, to)
+        match fs::hard_link(from, to) {
+            Err(error) if error.kind() == io::ErrorKind::CrossesDevices => {
+                let mut copy = fs::File::create_new(to)?;
+                io::copy(&mut fs::File::open(from)?, &mut copy)?;
+                copy.sync_all()
+            }
+            linked => linked,
+        }
     }
 
     fn create_dir(&self, dir: &Path) -> io::Result<()> {

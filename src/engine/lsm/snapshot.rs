@@ -1,4 +1,4 @@
-//! Snapshots: a copy of the engine in another folder of the same file system, made of hard links.
+//! Snapshots: a copy of the engine in another folder; on the same disk it is made of hard links.
 
 use super::files;
 use super::manifest::Manifest;
@@ -14,7 +14,7 @@ impl Lsm {
     /// of it where the store was.
     ///
     /// # Errors
-    /// The folder is not empty; it is on another file system; an I/O error. The part of the copy
+    /// The folder is not empty; an I/O error. The part of the copy
     /// that was made then stays, without a `CURRENT`, and no engine opens it.
     pub fn snapshot(&self, dir: &Path) -> Result<(), EngineError> {
         let shared = &self.tree.shared;
