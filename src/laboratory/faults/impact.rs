@@ -10,6 +10,8 @@ use crate::run::judge::Broken;
 const CALM_S: f64 = 1.0;
 /// That is judged in intervals. The shortest ones have this length.
 const INTERVAL_S: f64 = 0.1;
+/// A quicker request has not stalled.
+const STALL_US: u32 = 100_000;
 /// An interval is long enough for so many operations, since the number of a few is chance.
 const OPERATIONS: f64 = 20.0;
 
@@ -54,7 +56,8 @@ pub fn judge(
     ended.sort_unstable_by_key(|one| one.at_us);
     let outages = outages(&ended, &mut range_of, measured_s);
     let windows: Vec<(f64, f64)> = faults.iter().map(|fault| (fault.from_s, fault.to_s)).collect();
-    for fault in faults {
+    let stalls_s = stalls_s(&ended, &windows, measured_s);
+    for (fault, stalled_s) in faults.iter_mut().zip(stalls_s) {
         let (from_s, to_s) = (fault.from_s, fault.to_s);
         let earlier = || windows.iter().filter(|it| it.0 < from_s);
         // What was asked before an earlier fault had ended counts for that one.
@@ -101,9 +104,25 @@ pub fn judge(
             },
             longest_outage_s,
             outage_goes_on,
+            stalled_s,
             noticed_s: fault.impact.take().and_then(|impact| impact.noticed_s),
         });
     }
+}
+
+/// For each fault, how long requests have stalled, all added up. A request stalls if it takes long,
+/// and the percentiles do not show that: it fails, or takes twice as long as the p99.
+fn stalls_s(ended: &[Completed], windows: &[(f64, f64)], measured_s: f64) -> Vec<f64> {
+    let usual_us = 2 * stage(ended.iter()).response_p99_us;
+    let is_hidden = |it: &&Completed| !it.acknowledged || u64::from(it.response_us) > usual_us;
+    let mut all = vec![0.0; windows.len()];
+    for one in ended.iter().filter(|it| it.response_us >= STALL_US).filter(is_hidden) {
+        let begun = all.iter_mut().zip(windows).filter(|(_, it)| it.0 <= one.end_s());
+        if let Some((sum_s, _)) = begun.max_by(|a, b| a.1.0.total_cmp(&b.1.0)) {
+            *sum_s += (one.end_s().min(measured_s) - one.begin_s().max(0.0)).max(0.0);
+        }
+    }
+    all
 }
 
 fn between(ended: &[Completed], from_s: f64, to_s: f64) -> &[Completed] {
@@ -309,6 +328,19 @@ mod tests {
         assert_eq!(stages.map(|stage| stage.stale_reads), [Some(1), Some(2), Some(1)]);
         assert_eq!(stages.map(|stage| stage.lost_writes), [Some(1), Some(0), Some(0)]);
         assert_eq!(faults[1].impact.as_ref().unwrap().recovered_s, Some(0.0));
+    }
+
+    #[test]
+    fn all_stalls_add_up_and_each_counts_once() {
+        let all = ended(20, |at_s, _| match (at_s * 1e3).round() as u32 {
+            7_000 | 11_000 => Some((2_000_000, false)),
+            13_000 => Some((500_000, true)),
+            14_000 => Some((1_000, false)),
+            _ => WELL,
+        });
+        let mut faults = [window(4.0, 15.0), window(4.0, 15.0), window(12.0, 13.0)];
+        judge_all(&mut faults, all, 20.0);
+        assert_eq!(faults.map(|it| it.impact.unwrap().stalled_s), [0.0, 4.0, 0.5]);
     }
 
     #[test]

@@ -229,13 +229,15 @@ impl<'a> Timeline<'a> {
     pub fn finish(self) -> InjectedFaults {
         let (windows, noticed, moved_s) = (self.ended, Vec::new(), self.moved_s);
         let mut faults = InjectedFaults { windows, noticed, moved_s };
+        let is_death = |it: &&Watched| !matches!(self.faults[it.fault], Fault::Partition(_));
+        let came_back = self.watches.iter().filter(is_death).any(|it| it.is_over);
         for Watched { fault, from_s, watch, is_over } in self.watches {
             let fault = &self.faults[fault];
             let noticed = watch.finish();
             let is_its = |it: &&mut FaultWindow| it.from_s == from_s && it.is_of(fault);
             let mut counts = is_over || noticed.iter().any(|it| it.after.is_some());
             if let Some(window) = faults.windows.iter_mut().find(is_its) {
-                counts |= detection::had_time(window.to_s - from_s, window.to_s);
+                counts |= !came_back && detection::had_time(window.to_s - from_s, window.to_s);
                 let after_s = noticed.iter().map(|one| Some(one.after?.as_secs_f64()));
                 let noticed_s = typical(after_s.collect());
                 window.impact = Some(Impact { noticed_s, ..Impact::default() });

@@ -128,8 +128,8 @@ quantities! {
          observer";
     UNDETECTED_DEATHS: "undetected_deaths", "deaths",
         "deaths that an observer had not noticed when the node was back, or the trial over \
-         (unless just begun: in its last 5 s and its last tenth); the detection time leaves them \
-         out, so it is too low and decides nothing";
+         (a last one that nobody noticed is left out if it had just begun, or if nodes came back \
+         before); the detection time leaves them out, so it is too low and decides nothing";
     DETECTED_BY_ALL_S: "detected_by_all_s", "s",
         "from the death of a node until every other one has marked it as down";
     MOVING_TIME_S: "moving_time_s", "s",

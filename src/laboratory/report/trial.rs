@@ -184,6 +184,9 @@ pub struct Impact {
     /// The longest time in which requests for keys with the same owners waited or failed, and none
     /// was acknowledged. Counts if it touches the fault.
     pub longest_outage_s: f64,
+    /// The times of all stalled requests that ended between its begin and that of the next fault.
+    #[serde(default)]
+    pub stalled_s: f64,
     /// The trial has ended before that outage did.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub outage_goes_on: bool,

@@ -30,6 +30,8 @@ pub struct DetectionMonitor {
     /// The detection time of each observer of a crash, in seconds. None: not detected yet.
     crashes: BTreeMap<Pair, Option<f64>>,
     counting: bool,
+    /// Nodes die and come back, so the end of the count may cut a crash short.
+    came_back: bool,
     /// Until when `watched_us` is counted.
     now_us: u64,
     results: DetectionResults,
@@ -63,6 +65,7 @@ impl DetectionMonitor {
             began_us: 0,
             crashes: BTreeMap::new(),
             counting: false,
+            came_back: false,
             now_us: 0,
             results: DetectionResults::default(),
         }
@@ -86,7 +89,7 @@ impl DetectionMonitor {
             let [dead_s, all_s] =
                 [self.crashed_us[victim], self.began_us].map(|us| seconds(now_us - us));
             if self.results.detections_s.len() > before
-                || crate::faults::detection::had_time(dead_s, all_s)
+                || !self.came_back && crate::faults::detection::had_time(dead_s, all_s)
             {
                 self.results.undetected += undetected;
             }
@@ -163,6 +166,7 @@ impl DetectionMonitor {
             return;
         }
         self.states[started] = State::Up;
+        self.came_back |= self.crashes.keys().any(|(_, peer)| *peer == started);
         self.results.undetected += self.conclude(started);
     }
 
@@ -298,6 +302,13 @@ mod tests {
             monitor.end(61 * S).undetected
         };
         assert_eq!([45, 60].map(missed), [2, 0]);
+        let mut monitor = monitor();
+        monitor.crashed(2 * S, ONE);
+        [TWO, THREE].into_iter().for_each(|node| down(&mut monitor, 22, node, ONE));
+        monitor.started(30 * S, ONE);
+        [TWO, THREE].into_iter().for_each(|node| up(&mut monitor, 31, node, ONE));
+        monitor.crashed(45 * S, ONE);
+        assert_eq!(monitor.end(61 * S).undetected, 0, "the end has cut the last one short");
     }
 
     #[test]

@@ -1,10 +1,11 @@
 //! The trials of a run as a table: a row for each choice, a column for each load.
 
 use super::figure::Figure;
-use super::statistics::slope;
+use super::statistics::{compare, slope};
 use crate::report::group::{deciding, distinct, labelled};
 use crate::report::number;
 use crate::report::trial::{BACKEND_LABEL, Cell, Mode, TWIN_LABEL, Trial};
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Labels that say what the world is like, not what was decided. Also as `network.loss`.
@@ -13,6 +14,9 @@ const WORLD: [&str; 9] =
 
 /// What a client decides, though it is a part of `load` or `workload`.
 const CLIENT: [&str; 5] = ["connections", "route", "context", "levels", "update"];
+
+/// A difference that chance makes at most so often is enough to leave processor time as it is.
+const SUSPECT: f64 = 0.2;
 
 /// What a choice has to cope with.
 #[derive(Clone, Debug, PartialEq)]
@@ -43,7 +47,7 @@ pub struct Table<'a> {
     pub twin: Option<Choice<'a>>,
     /// How much the processor time per operation follows what a round trip costs on this machine,
     /// and the usual logarithm of that.
-    steadying: Option<(f64, f64)>,
+    steadying: OnceCell<Option<(f64, f64)>>,
 }
 
 impl<'a> Load<'a> {
@@ -133,19 +137,19 @@ impl<'a> Table<'a> {
         };
         let twin = (!twins.is_empty())
             .then(|| Choice { name: String::new(), at: loads.iter().map(twin_at).collect() });
-        let mut table = Table { loads, choices, twin, steadying: None };
-        table.steadying = steadying(&table);
-        table
+        Table { loads, choices, twin, steadying: OnceCell::new() }
+    }
+
+    fn steadying(&self, figure: &Figure) -> Option<(f64, f64)> {
+        (*figure == Figure::Cpu).then(|| *self.steadying.get_or_init(|| steadying(self)))?
     }
 
     /// What a trial had of a figure. Processor time is as it would be if the machine were as quick
     /// in every trial.
     pub fn value(&self, figure: &Figure, trial: &Trial) -> Option<f64> {
         let value = figure.of(trial)?;
-        match (figure, self.steadying, round_trip(trial)) {
-            (Figure::Cpu, Some((slope, usual)), Some(cost)) => {
-                Some(value * (slope * (usual - cost)).exp())
-            }
+        match (self.steadying(figure), round_trip(trial)) {
+            (Some((slope, usual)), Some(cost)) => Some(value * (slope * (usual - cost)).exp()),
             _ => Some(value),
         }
     }
@@ -155,7 +159,7 @@ impl<'a> Table<'a> {
     }
 
     pub fn is_steadied(&self, figure: &Figure) -> bool {
-        *figure == Figure::Cpu && self.steadying.is_some()
+        self.steadying(figure).is_some()
     }
 
     /// A load in words, without what all loads share: `ycsb_a at 8,000/s`. Empty where there is
@@ -187,6 +191,17 @@ fn round_trip(trial: &Trial) -> Option<f64> {
     Some(trial.machine?.round_trip_us?.ln()).filter(|cost| cost.is_finite())
 }
 
+/// Whether round trips may be dearer under one choice than under another. Then their cost says
+/// something of the choice, and must not be taken out.
+fn follows_the_choice(table: &Table<'_>) -> bool {
+    let costs = |choice: &Choice<'_>| -> Vec<Vec<f64>> {
+        let cost = |trial: &&Trial| trial.machine?.round_trip_us;
+        choice.at.iter().map(|trials| trials.iter().filter_map(cost).collect()).collect()
+    };
+    let all: Vec<_> = table.choices.iter().map(costs).collect();
+    all.iter().skip(1).any(|other| compare(&all[0], other).is_none_or(|it| it.p() <= SUSPECT))
+}
+
 fn steadying(table: &Table<'_>) -> Option<(f64, f64)> {
     let cells = table.choices.iter().chain(&table.twin).flat_map(|choice| &choice.at);
     let point = |trial: &&Trial| Some((round_trip(trial)?, Figure::Cpu.of(trial)?.ln()));
@@ -194,7 +209,7 @@ fn steadying(table: &Table<'_>) -> Option<(f64, f64)> {
         cells.map(|cell| deciding(cell).iter().filter_map(point).collect()).collect();
     let all = cells.iter().flatten();
     let usual = all.clone().map(|(cost, _)| cost).sum::<f64>() / all.count().max(1) as f64;
-    Some((slope(&cells)?, usual))
+    Some((slope(&cells)?, usual)).filter(|_| !follows_the_choice(table))
 }
 
 /// Only what tells the choices apart: `R=2 W=2`, `lww`, `N=5 R=3 W=3 leveled`.

@@ -151,8 +151,6 @@ pub(super) struct Findings<'a> {
     /// How far two equal clusters were apart, as a ratio above 1.
     pub floor: Option<f64>,
     pub disturbed: usize,
-    /// What the machine's own changes made of the figure was taken out.
-    pub is_steadied: bool,
 }
 
 /// The search for the highest rate ends when the next higher one that was missed is not this much
@@ -210,7 +208,6 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
-        is_steadied: table.is_steadied(&goal.figure),
         rows: &rows,
     };
     let (outcome, sentence, mut sure, mut next) = words::say(&findings);
@@ -226,6 +223,9 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     }
     if goal.figure != Figure::Failed {
         sure = (sure + &caveats(&rows[..passing], &goal)).trim().to_string();
+    }
+    if table.is_steadied(&goal.figure) {
+        sure += " CPU is corrected for changes in the speed of the machine; the tables are not.";
     }
     let choices = rows.into_iter().map(|row| row.judged).collect();
     let effects = effects(&table, &goal.figure);
@@ -450,6 +450,11 @@ fn compare_to_first(
     let others = &mut others[..passing.saturating_sub(1)];
     let fairly = |row: &Row| {
         let calm = compare(&row.cells, &first.cells);
+        if calm.is_none() && row.score.is_finite() {
+            // Single calm trials show no spread. Then all count, if they say the same.
+            let all = compare(&row.all_cells, &first.all_cells);
+            return all.filter(|all| all.difference * (row.score - first.score) > 0.0);
+        }
         // The luck of having calm trials must not win.
         let all = compare(&row.all_cells, &first.all_cells).filter(|_| row.is_disturbed);
         match (calm, all) {

@@ -8,22 +8,13 @@ use crate::report::measure::{
 use crate::report::trial::{Mode, OperationResult, Trial};
 use crate::report::{group, number, verdict};
 
-/// For how many seconds faults have kept a closed loop waiting, and whether that went on to the
-/// end. Faults that overlap share their outage.
+/// For how many seconds faults have kept the average client of a closed loop waiting, and whether
+/// an outage went on to the end.
 pub(super) fn hidden_outages(trial: &Trial) -> (f64, bool) {
-    let is_closed = matches!(trial.cell.mode, Mode::Closed { .. });
-    let faults = trial.faults.iter().filter(|_| is_closed);
-    let mut faults: Vec<_> =
-        faults.filter_map(|it| Some((it.from_s, it.impact.as_ref()?))).collect();
-    // On a slow network, everybody waits that long all the time.
-    faults.retain(|(_, it)| it.longest_outage_s * 1e6 > 2.0 * it.before.response_p99_us as f64);
-    faults.sort_by(|a, b| a.0.total_cmp(&b.0));
-    let (mut all_s, mut until_s) = (0.0_f64, 0.0_f64);
-    for (from_s, impact) in &faults {
-        let to_s = until_s.max(from_s + impact.longest_outage_s);
-        (all_s, until_s) = (all_s + to_s - until_s.max(*from_s), to_s);
-    }
-    (all_s.min(trial.measured_s), faults.iter().any(|(_, it)| it.outage_goes_on))
+    let Mode::Closed { outstanding } = trial.cell.mode else { return (0.0, false) };
+    let mut impacts = trial.faults.iter().filter_map(|fault| fault.impact.as_ref());
+    let stalled_s = impacts.clone().fold(0.0, |sum, it| sum + it.stalled_s);
+    (stalled_s / f64::from(outstanding), impacts.any(|it| it.outage_goes_on))
 }
 
 fn failed(all: &OperationResult) -> f64 {

@@ -63,7 +63,7 @@ pub(super) fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Ve
 
 /// Whether a choice can win by refusing operations. A closed loop runs faster then, too.
 fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
-    let rewards = match &goal.figure {
+    match &goal.figure {
         Figure::Latency { .. } | Figure::Cpu | Figure::Memory => true,
         Figure::Rate => trials.iter().all(|it| matches!(it.cell.mode, Mode::Closed { .. })),
         Figure::Measure(it) => {
@@ -74,8 +74,7 @@ fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
         }
         Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) => false,
         Figure::Outage | Figure::Overlap => false,
-    };
-    rewards && goal.figures().all(|(_, figure)| *figure != Figure::Failed)
+    }
 }
 
 /// What is quick because it fails is no answer, if some other choice fails clearly less. Each rule
@@ -101,7 +100,16 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
     if let Figure::Latency { kind, .. } = &goal.figure {
         rules.push(rule(Figure::FailedOf(kind.clone()), goal.figure.most_failed()));
     }
-    rules.push(rule(Figure::Outage, MOST_OUTAGE));
+    // A limit of the experiment takes the place of these. It does not see a loop that stands still.
+    let allowed = goal.conditions.iter().find_map(|condition| match condition {
+        Condition::Limit(limit) if limit.figure == Figure::Failed => Some(limit.value),
+        _ => None,
+    });
+    rules.retain(|_| allowed.is_none());
+    // The rate has paid for that already.
+    if goal.figure != Figure::Rate {
+        rules.push(rule(Figure::Outage, MOST_OUTAGE.max(allowed.unwrap_or_default())));
+    }
     let mut out = BTreeSet::new();
     rules.retain(|(more, _)| more.iter().filter(|choice| out.insert(**choice)).count() > 0);
     rules.into_iter().map(|(_, limit)| Condition::Limit(limit)).collect()

@@ -157,5 +157,5 @@ fn without_calm_trials(trials: &[Trial]) -> Option<String> {
         names if names.len() == all.len().max(2) => "every choice".to_string(),
         names => words::list(&names),
     };
-    Some(format!("Mind that disturbed trials count for {names}, where none was calm."))
+    Some(format!("Mind that disturbed trials count for {names}, at the loads without a calm one."))
 }

@@ -495,8 +495,8 @@ fn a_closed_loop_that_stands_still_is_no_answer() {
     let mut trials = trials(3, [1.0, 1.5, 2.0]);
     for trial in &mut trials {
         trial.cell.mode = Mode::Closed { outstanding: 4 };
-        let longest_outage_s = if trial.cell.r == 1 { 0.5 } else { 0.01 };
-        let impact = Some(Impact { longest_outage_s, outage_goes_on: true, ..Impact::default() });
+        let stalled_s = if trial.cell.r == 1 { 2.0 } else { 0.04 };
+        let impact = Some(Impact { stalled_s, outage_goes_on: true, ..Impact::default() });
         trial.faults = vec![FaultWindow {
             what: "kill".into(),
             node: "n1".into(),
@@ -507,7 +507,9 @@ fn a_closed_loop_that_stands_still_is_no_answer() {
     }
     let found = asked("{where: []}", &trials);
     assert!(found.ruled_out()[0].starts_with("R=1 W=1: time in an outage 50 %"), "{found:?}");
-    let found = asked("{where: 'failed < 1 %'}", &trials);
+    assert_eq!(asked("{where: 'failed < 1 %'}", &trials).ruled_out().len(), 1);
+    assert!(asked("{highest: rate, where: []}", &trials).ruled_out().is_empty());
+    let found = asked("{where: 'failed < 60 %'}", &trials);
     assert!(found.sure.contains("0.5 s in all that had not ended"), "{found:?}");
 }
 
@@ -517,23 +519,6 @@ fn siblings_of_blind_updates_are_blamed_on_the_load() {
     let error = quorate_strategies::conflict::Refusal::TooManySiblings { found: 100, limit: 100 };
     trials[0].operations[0].errors.insert(error.to_string(), 9);
     assert!(asked(FRESH, &trials).sure.contains("`load.context: last_seen`"));
-}
-
-#[test]
-fn short_outages_add_up_unless_they_are_the_same() {
-    use crate::report::trial::{FaultWindow, Impact};
-    let mut trial = trials(1, [1.0; 3]).remove(0);
-    trial.cell.mode = Mode::Closed { outstanding: 4 };
-    let impact = Some(Impact { longest_outage_s: 0.125, ..Impact::default() });
-    let fault = |from_s| FaultWindow {
-        what: "pause".into(),
-        node: "n1".into(),
-        from_s,
-        to_s: 1.0,
-        impact: impact.clone(),
-    };
-    trial.faults = [0.0, 0.25, 0.25, 0.5].map(fault).into();
-    assert_eq!(super::Figure::Outage.of(&trial), Some(0.375));
 }
 
 #[test]
@@ -549,4 +534,28 @@ fn a_load_that_all_fail_excuses_no_failures_at_another() {
     let found = asked("{where: []}", &[trials, overload].concat());
     assert_eq!(found.ruled_out().len(), 1, "{found:?}");
     assert!(found.sentence.starts_with("R=2 W=2 is the cheapest"), "{found:?}");
+}
+
+#[test]
+fn a_single_calm_trial_does_not_displace_all_that_agree_with_it() {
+    let mut trials = trials(4, [1.0, 1.5, 2.0]);
+    let most = trials.iter_mut().filter(|trial| trial.cell.r == 2 && trial.cell.repeat > 1);
+    most.for_each(|trial| trial.disturbed = vec!["another program".into()]);
+    let found = asked(FRESH, &trials);
+    assert_eq!(found.outcome, Outcome::Best, "{found:?}");
+    assert!(found.sure.contains("with disturbed trials"), "{found:?}");
+}
+
+#[test]
+fn cpu_is_not_corrected_by_a_probe_that_follows_the_choice() {
+    let is_corrected = |by_choice: f64| {
+        let mut trials = trials(6, [1.0, 1.5, 2.0]);
+        for trial in &mut trials {
+            let us = 20.0 + f64::from(trial.cell.repeat % 3) - by_choice * f64::from(trial.cell.r);
+            let machine = format!("{{others: 0, stolen: 0, waiting: 0, round_trip_us: {us}}}");
+            trial.machine = serde_yaml::from_str(&machine).unwrap();
+        }
+        asked(FRESH, &trials).sure.contains("corrected")
+    };
+    assert_eq!([0.0, 2.0].map(is_corrected), [true, false]);
 }

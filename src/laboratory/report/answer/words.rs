@@ -433,12 +433,14 @@ fn trials(found: &Findings<'_>) -> String {
     let floor = found.floor.map_or(String::new(), |floor| {
         format!("; two equal clusters differed by {}", percent(floor - 1.0))
     });
-    let steadied =
-        if found.is_steadied { "; corrected for changes in the speed of the machine" } else { "" };
     let sure = (1.0 - ALPHA) * 100.0;
-    let repeats = found.repeats;
-    let plural = if repeats == 1 { "" } else { "s" };
-    format!(" ({sure:.0} % interval, {repeats} repeat{plural}{loads}{floor}{steadied})")
+    let repeats = match found.repeats {
+        1 if found.disturbed > 0 => "with disturbed trials where too few were calm,".to_string(),
+        1 => "1 repeat".to_string(),
+        repeats => format!("{repeats} repeats"),
+    };
+    let repeats = if loads.is_empty() { repeats.trim_end_matches(',') } else { &repeats };
+    format!(" ({sure:.0} % interval, {repeats}{loads}{floor})")
 }
 
 fn is_the_best(found: &Findings<'_>) -> String {

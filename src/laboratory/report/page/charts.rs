@@ -86,7 +86,9 @@ pub fn charts(columns: &Columns<'_>) -> Vec<Chart> {
     let is_faint = |it: &Panel| !it.faint.is_empty() || it.dots.iter().any(|dot| dot.is_faint);
     for chart in &mut charts {
         if chart.rows.iter().flat_map(|row| &row.panels).any(is_faint) {
-            chart.lead.push_str(" Faint lines and dots are of disturbed trials.");
+            chart
+                .lead
+                .push_str(" Faint: disturbed trials. Medians are of these where none was calm.");
         }
     }
     charts.retain(|chart| !chart.rows.is_empty());
