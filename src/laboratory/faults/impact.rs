@@ -111,12 +111,18 @@ pub fn judge(
 }
 
 /// For each fault, how long requests have stalled, all added up. A request stalls if it takes long,
-/// and the percentiles do not show that: it fails, or takes twice as long as the p99.
+/// and fails or takes twice the p99 that its kind had before the first fault.
 fn stalls_s(ended: &[Completed], windows: &[(f64, f64)], measured_s: f64) -> Vec<f64> {
-    let usual_us = 2 * stage(ended.iter()).response_p99_us;
-    let is_hidden = |it: &&Completed| !it.acknowledged || u64::from(it.response_us) > usual_us;
+    let before = between(ended, 0.0, windows.iter().map(|it| it.0).fold(measured_s, f64::min));
+    let usual_us = [false, true].map(|writes| {
+        let before = stage(before.iter().filter(|it| it.writes == writes));
+        if before.acknowledged > 0 { 2 * before.response_p99_us } else { u64::MAX }
+    });
+    let is_unusual = |it: &&Completed| {
+        !it.acknowledged || u64::from(it.response_us) > usual_us[usize::from(it.writes)]
+    };
     let mut all = vec![0.0; windows.len()];
-    for one in ended.iter().filter(|it| it.response_us >= STALL_US).filter(is_hidden) {
+    for one in ended.iter().filter(|it| it.response_us >= STALL_US).filter(is_unusual) {
         let begun = all.iter_mut().zip(windows).filter(|(_, it)| it.0 <= one.end_s());
         if let Some((sum_s, _)) = begun.max_by(|a, b| a.1.0.total_cmp(&b.1.0)) {
             *sum_s += (one.end_s().min(measured_s) - one.begin_s().max(0.0)).max(0.0);
@@ -341,6 +347,10 @@ mod tests {
         let mut faults = [window(4.0, 15.0), window(4.0, 15.0), window(12.0, 13.0)];
         judge_all(&mut faults, all, 20.0);
         assert_eq!(faults.map(|it| it.impact.unwrap().stalled_s), [0.0, 4.0, 0.5]);
+        let often = ended(20, |at_s, _| if at_s < 10.0 { WELL } else { Some((250_000, true)) });
+        let mut faults = [window(9.0, 20.0)];
+        judge_all(&mut faults, often, 20.0);
+        assert!(faults[0].impact.as_ref().unwrap().stalled_s > 2_499.0, "stalls are its p99");
     }
 
     #[test]

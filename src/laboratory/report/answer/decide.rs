@@ -256,7 +256,7 @@ fn caveats(rows: &[Row], goal: &Goal) -> String {
     let (mut text, name) = (String::new(), &row.judged.name);
     if row.failed >= goal.figure.most_failed() {
         let most = words::percent(row.failed);
-        text += &format!(" But up to {most} of the operations of {name} failed.");
+        text += &format!(" But of one kind, up to {most} of the operations of {name} failed.");
     }
     if is_of_rates(goal) && !row.kept_up {
         text += &format!(" {name} served that only under overload: offer lower rates, too.");
@@ -340,8 +340,10 @@ fn judge(
     let cells: Vec<_> = counted.iter().map(|load| values(*load)).collect();
     let trials = counted.iter().flat_map(|load| deciding(&choice.at[*load]));
     let missed = counted.iter().map(|load| missed(*load, &deciding(&choice.at[*load]))).sum();
-    let failed = trials.clone().filter_map(|trial| Figure::Failed.of(trial)).fold(0.0, f64::max);
-    let saturated = trials.clone().filter(|trial| trial.saturated).count();
+    let failed = trials.clone().filter_map(|it| Figure::FailedOfKind.of(it)).fold(0.0, f64::max);
+    // Such a trial misses its rate without any backlog.
+    let is_failing = |trial: &Trial| Figure::Failed.of(trial) > Some(0.1);
+    let saturated = trials.clone().filter(|it| it.saturated && !is_failing(it)).count();
     let judged = Judged {
         name: choice.name.clone(),
         failures: worst_of_each(failures),
@@ -450,11 +452,6 @@ fn compare_to_first(
     let others = &mut others[..passing.saturating_sub(1)];
     let fairly = |row: &Row| {
         let calm = compare(&row.cells, &first.cells);
-        if calm.is_none() && row.score.is_finite() {
-            // Single calm trials show no spread. Then all count, if they say the same.
-            let all = compare(&row.all_cells, &first.all_cells);
-            return all.filter(|all| all.difference * (row.score - first.score) > 0.0);
-        }
         // The luck of having calm trials must not win.
         let all = compare(&row.all_cells, &first.all_cells).filter(|_| row.is_disturbed);
         match (calm, all) {

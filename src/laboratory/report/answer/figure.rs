@@ -2,7 +2,7 @@
 
 use super::implied::MOST_FAILED;
 use crate::report::measure::{
-    DETECTED_BY_ALL_S, DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR, QUANTITIES, Quantity,
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES, MISTAKES_PER_PEER_HOUR, QUANTITIES, Quantity,
     STALE_READS_SHARE, UNDETECTED_DEATHS,
 };
 use crate::report::trial::{Mode, OperationResult, Trial};
@@ -15,6 +15,11 @@ pub(super) fn hidden_outages(trial: &Trial) -> (f64, bool) {
     let mut impacts = trial.faults.iter().filter_map(|fault| fault.impact.as_ref());
     let stalled_s = impacts.clone().fold(0.0, |sum, it| sum + it.stalled_s);
     (stalled_s / f64::from(outstanding), impacts.any(|it| it.outage_goes_on))
+}
+
+fn no_write_succeeded(trial: &Trial) -> bool {
+    let writes = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, "write"));
+    writes.map(failed).reduce(f64::min) == Some(1.0)
 }
 
 fn failed(all: &OperationResult) -> f64 {
@@ -129,7 +134,10 @@ impl Figure {
             }
             Figure::Measure(_) if self.lacks_deaths(trial) => return None,
             Figure::Measure(quantity) => {
-                trial.measures.iter().find(|measure| measure.name == quantity.name)?.value
+                let value = trial.measures.iter().find(|it| it.name == quantity.name)?.value;
+                // The records that were loaded before say nothing of writes that all failed.
+                let is_untested = *quantity == LOST_WRITES && no_write_succeeded(trial);
+                Some(value).filter(|value| *value > 0.0 || !is_untested)?
             }
         };
         value.is_finite().then_some(value)

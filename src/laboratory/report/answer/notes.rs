@@ -29,6 +29,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
         outage_in_a_closed_loop(answer, trials).map(|what| format!("Mind that {what}.")),
         cheap_but_slow(answer, trials).filter(|_| is_best),
+        cpu_at_other_rates(answer, trials),
         limited_by_the_load(trials),
         full_of_siblings(trials),
         without_compactions(trials),
@@ -112,6 +113,13 @@ fn cheap_but_slow(answer: &Answer, trials: &[Trial]) -> Option<String> {
             next.name
         )
     })
+}
+
+fn cpu_at_other_rates(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let is_closed = trials.iter().any(|trial| matches!(trial.cell.mode, Mode::Closed { .. }));
+    let is_compared = answer.figure == Figure::Cpu.words() && answer.choices.len() > 1;
+    let note = "In a closed loop each choice has its own rate, and its CPU is that at this rate.";
+    (is_closed && is_compared).then(|| note.to_string())
 }
 
 /// A closed loop goes as fast as the slower of store and load.

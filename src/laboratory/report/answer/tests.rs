@@ -537,13 +537,13 @@ fn a_load_that_all_fail_excuses_no_failures_at_another() {
 }
 
 #[test]
-fn a_single_calm_trial_does_not_displace_all_that_agree_with_it() {
-    let mut trials = trials(4, [1.0, 1.5, 2.0]);
-    let most = trials.iter_mut().filter(|trial| trial.cell.r == 2 && trial.cell.repeat > 1);
-    most.for_each(|trial| trial.disturbed = vec!["another program".into()]);
-    let found = asked(FRESH, &trials);
-    assert_eq!(found.outcome, Outcome::Best, "{found:?}");
-    assert!(found.sure.contains("with disturbed trials"), "{found:?}");
+fn disturbed_trials_create_no_verdict() {
+    let mut trials = trials(6, [1.0, 1.05, 9.0]);
+    for trial in trials.iter_mut().filter(|trial| trial.cell.r == 2 && trial.cell.repeat > 1) {
+        trial.disturbed = vec!["another program".into()];
+        trial.processes[0].cpu_user_s *= 4.0;
+    }
+    assert_eq!(asked(FRESH, &trials).outcome, Outcome::Undecided);
 }
 
 #[test]
@@ -558,4 +558,17 @@ fn cpu_is_not_corrected_by_a_probe_that_follows_the_choice() {
         asked(FRESH, &trials).sure.contains("corrected")
     };
     assert_eq!([0.0, 2.0].map(is_corrected), [true, false]);
+}
+
+#[test]
+fn writes_that_all_fail_keep_no_promise_and_make_no_backlog() {
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in &mut trials {
+        let writes = &mut trial.operations[1].outcomes;
+        (writes.unknown, writes.acknowledged) = (writes.acknowledged, 0);
+        (trial.measures, trial.saturated) = (vec![LOST_WRITES.of(0.0, 100)], true);
+    }
+    assert_eq!(asked("{where: durability}", &trials).outcome, Outcome::NoData);
+    let sure = asked("{lowest: read.p50, where: []}", &trials).sure;
+    assert!(sure.contains("up to 100 %") && !sure.contains("backlog"), "{sure}");
 }

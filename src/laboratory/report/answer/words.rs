@@ -434,13 +434,9 @@ fn trials(found: &Findings<'_>) -> String {
         format!("; two equal clusters differed by {}", percent(floor - 1.0))
     });
     let sure = (1.0 - ALPHA) * 100.0;
-    let repeats = match found.repeats {
-        1 if found.disturbed > 0 => "with disturbed trials where too few were calm,".to_string(),
-        1 => "1 repeat".to_string(),
-        repeats => format!("{repeats} repeats"),
-    };
-    let repeats = if loads.is_empty() { repeats.trim_end_matches(',') } else { &repeats };
-    format!(" ({sure:.0} % interval, {repeats}{loads}{floor})")
+    let repeats = found.repeats;
+    let plural = if repeats == 1 { "" } else { "s" };
+    format!(" ({sure:.0} % interval, {repeats} repeat{plural}{loads}{floor})")
 }
 
 fn is_the_best(found: &Findings<'_>) -> String {
