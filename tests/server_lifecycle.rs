@@ -215,7 +215,7 @@ fn connections_leave_file_descriptors_for_the_engine() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn idle_connections_do_not_shut_the_http_port() {
+fn idle_connections_shut_out_neither_health_checks_nor_peers() {
     use rustix::process::{Pid, Resource, Rlimit, prlimit};
     let mut cluster = Cluster::start(1, "replication: {n: 1}");
     let limit = Rlimit { current: Some(200), maximum: Some(200) };
@@ -229,6 +229,10 @@ fn idle_connections_do_not_shut_the_http_port() {
         let _idle: Vec<_> = (0..300).map(ping).collect();
         common::until("some are refused", || cluster.log(1).contains("too many connections"));
         cluster.wait_for(1, "/health/live", 200);
+        // It comes in as a peer does.
+        let mut status = Command::new(env!("CARGO_BIN_EXE_quorate"));
+        status.args(["status", "--cluster", &cluster.grpc(1).to_string()]);
+        common::until("there is room for peers", || status.output().unwrap().status.success());
     }
 }
 

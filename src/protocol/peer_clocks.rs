@@ -210,9 +210,9 @@ impl PeerClocks {
         }
     }
 
-    /// Whether the wall clocks of most peers that were heard of late are more than `by_us` behind
-    /// this node's. A single one may as well be wrong itself.
-    pub fn are_most_behind(&self, now: crate::Now, by_us: u64) -> bool {
+    /// Of the peers that were heard of late, how many have a wall clock that is more than `by_us`
+    /// behind this node's, and how many there are.
+    pub fn behind(&self, now: crate::Now, by_us: u64) -> (usize, usize) {
         let age_us = |peer: &PeerClock| now.mono_us.saturating_sub(peer.received_us);
         let recent = self.clocks.values().filter(|peer| age_us(peer) <= RECENT_US);
         let is_behind = |peer: &&PeerClock| {
@@ -221,8 +221,7 @@ impl PeerClocks {
             let shows_us = peer.wall_us.saturating_add(now.mono_us.saturating_sub(sent_us));
             shows_us.saturating_add(by_us) < now.wall_us
         };
-        let behind = recent.clone().filter(is_behind).count();
-        behind >= 2 && 2 * behind > recent.count()
+        (recent.clone().filter(is_behind).count(), recent.count())
     }
 
     /// The newest batch that was received from a peer, for the headers of messages to it.

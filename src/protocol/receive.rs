@@ -43,7 +43,7 @@ impl Node {
             self.counters.copies_dropped += 1;
             return;
         };
-        if now.wall_us.saturating_sub(header.wall_us) > self.clock.drift_max_us {
+        if self.is_ahead || now.wall_us.saturating_sub(header.wall_us) > self.clock.drift_max_us {
             self.compare_wall_clocks(now);
         }
         let is_behind = header.epoch < self.routing.epoch()

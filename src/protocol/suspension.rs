@@ -42,8 +42,10 @@ impl Node {
     /// The others ignore a node whose clock is far ahead. But what it stores meanwhile would
     /// replace their newer writes once the clock is right again.
     pub(super) fn compare_wall_clocks(&mut self, now: Now) {
-        self.is_ahead = self.settings.limits.clock_check
-            && self.peer_clocks.are_most_behind(now, self.clock.drift_max_us);
+        let (behind, heard) = self.peer_clocks.behind(now, self.clock.drift_max_us);
+        // A single peer may as well be wrong itself.
+        let is_sure = self.is_ahead || behind >= 2;
+        self.is_ahead = self.settings.limits.clock_check && is_sure && 2 * behind > heard;
     }
 
     /// A hypervisor can freeze a machine together with its monotonic clock. Then only other
@@ -55,7 +57,9 @@ impl Node {
         if jump_us > FROZEN_US {
             self.age(now, jump_us, out);
         }
-        if jump_us > FROZEN_US || self.is_ahead {
+        // Silence does not put a clock right.
+        let change_us = if self.is_ahead { jump_us.saturating_neg() } else { jump_us };
+        if change_us > FROZEN_US {
             self.compare_wall_clocks(now);
         }
     }

@@ -14,7 +14,7 @@ use super::budget::Budget;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::join;
-use super::listener::{FOR_PEERS, Listener, check_room};
+use super::listener::{FOR_CLIENTS, FOR_PEERS, Listener, check_room, note_refusal};
 use super::socket::Stream;
 use quorate_protocol::Input;
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
@@ -96,6 +96,9 @@ impl GrpcPort {
         match tokio::time::timeout(FIRST_BYTE, stream.peek(&mut first)).await {
             Ok(Ok(1)) if first[0] == MAGIC[0] => {}
             Ok(Ok(1)) => {
+                if let Err(error) = check_room(&stream, FOR_CLIENTS) {
+                    return note_refusal(&error);
+                }
                 // The node stops if nobody takes it.
                 let _ = grpc.send(Ok(stream)).await;
                 return;
@@ -124,6 +127,7 @@ impl GrpcPort {
                 stream.write_all(&single(Kind::Told, &told)).await?;
             }
             Kind::Ping => {
+                check_room(&stream, FOR_CLIENTS).inspect_err(note_refusal)?;
                 // A client counts a node as connected when its first ping is answered.
                 let open = self.closing.run_until_cancelled(self.node.shared.opened());
                 if open.await.is_some() {

@@ -5,6 +5,7 @@ use super::grpc_port::tune;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::io;
 use std::os::fd::AsRawFd;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
 
@@ -17,15 +18,14 @@ const BACKLOG: i32 = 4_096;
 /// After an error of the listening socket.
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// Percent of the open files up to which HTTP and gRPC sessions get one.
+/// Percent of the open files up to which clients get one.
 pub const FOR_CLIENTS: u64 = 65;
 
-/// The same for the port that peers use.
+/// The same for peers, and for connections that have not yet said what they are.
 pub const FOR_PEERS: u64 = 75;
 
 pub struct Listener {
     socket: TcpListener,
-    refused: u64,
 }
 
 impl Listener {
@@ -33,7 +33,7 @@ impl Listener {
         if let Err(error) = socket2::SockRef::from(&socket).listen(BACKLOG) {
             tracing::debug!("cannot raise the backlog of connections: {error}");
         }
-        Listener { socket, refused: 0 }
+        Listener { socket }
     }
 
     /// The next connection for which `admit` has room.
@@ -51,14 +51,18 @@ impl Listener {
                     tune(&stream);
                     return stream;
                 }
-                Err(error) => {
-                    self.refused += 1;
-                    if self.refused.is_power_of_two() {
-                        tracing::warn!(in_all = self.refused, "refused a connection: {error}");
-                    }
-                }
+                Err(error) => note_refusal(&error),
             }
         }
+    }
+}
+
+/// Logs ever fewer of them.
+pub fn note_refusal(error: &io::Error) {
+    static REFUSED: AtomicU64 = AtomicU64::new(0);
+    let in_all = REFUSED.fetch_add(1, Relaxed) + 1;
+    if in_all.is_power_of_two() {
+        tracing::warn!(in_all, "refused a connection: {error}");
     }
 }
 

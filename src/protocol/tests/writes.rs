@@ -292,7 +292,10 @@ fn a_write_is_issued_again_above_a_version_from_a_clock_that_was_wrong() {
 fn a_node_whose_clock_is_far_ahead_takes_no_writes() {
     let mut cluster = Cluster::three();
     cluster.wall_offset_us.insert(NodeId(1), 600_000_000);
-    for _ in 0..2 {
+    for round in 0..3 {
+        if round == 1 {
+            cluster.isolate(1);
+        }
         let refused = failure(cluster.call(1, at(Level::One, put("apple", "old"))));
         assert!(refused.to_string().contains("wall clock"), "{refused}");
         assert_eq!(refused.outcome(), Outcome::NotDone);
