@@ -1,5 +1,5 @@
 name: throughput
-question: How many durable operations a second, and how soon at a third of that?
+question: How many durable operations a second, and how soon at 14,000 of them?
 answer:
   highest: rate
   where: failed < 0.1%
