@@ -277,9 +277,10 @@ fn a_put_whose_owner_falls_silent_is_issued_by_another_and_is_one_value() {
 #[test]
 fn a_write_is_issued_again_above_a_version_from_a_clock_that_was_wrong() {
     let mut cluster = Cluster::three();
-    cluster.wall_offset_us.insert(NodeId(2), 600_000_000);
+    // Only a node that has long heard nobody cannot know.
     cluster.isolate(2);
     cluster.run(11_000 * MS);
+    cluster.wall_offset_us.insert(NodeId(2), 600_000_000);
     token(cluster.call(2, at(Level::One, put("apple", "early"))));
     cluster.heal();
     cluster.wall_offset_us.clear();
