@@ -1,0 +1,124 @@
+//! A choice must not win by failing, by stalling, or by what the machine or the load did.
+
+use super::*;
+
+#[test]
+fn a_tail_is_not_won_by_failing_it() {
+    let mut trials = trials(4, [1.0; 3]);
+    let quick = trials.iter_mut().filter(|trial| trial.cell.r == 1);
+    quick.for_each(|trial| trial.operations[0].outcomes.failed = 1);
+    let is_out = |figure: &str| {
+        let found = asked(&format!("{{lowest: {figure}, where: []}}"), &trials);
+        found.choices.iter().any(|it| it.name == "R=1 W=1" && !it.failures.is_empty())
+    };
+    assert_eq!(["read.p99.9", "read.p100"].map(is_out), [true; 2]);
+    assert_eq!(["read.p50", "update.p99.9"].map(is_out), [false; 2]);
+}
+
+#[test]
+fn a_winner_that_pays_with_time_says_so() {
+    let said = |cpu| {
+        let mut trials = trials(4, cpu);
+        let slow = trials.iter_mut().filter(|trial| trial.cell.r == 3);
+        slow.for_each(|trial| trial.operations[1].response.record_n(9_000, 5_000).unwrap());
+        asked("{where: []}", &trials).sure
+    };
+    assert!(said([1.5, 2.0, 1.0]).contains("times that of R=1 W=1"), "{}", said([1.5, 2.0, 1.0]));
+    assert!(!said([1.0, 2.0, 1.5]).contains("times that of"));
+}
+
+#[test]
+fn a_closed_loop_that_the_load_limits_says_so() {
+    let mut trials = trials(3, [1.0, 20.0, 20.0]);
+    for trial in &mut trials {
+        trial.cell.mode = Mode::Closed { outstanding: 32 };
+        let load = ProcessUse { name: "load".into(), cpu_user_s: 0.7, ..trial.processes[0] };
+        trial.processes.push(load);
+    }
+    let sure = asked("{highest: rate}", &trials).sure;
+    assert!(sure.contains("more CPU than the servers of R=1 W=1: "), "{sure}");
+}
+
+#[test]
+fn a_closed_loop_that_stands_still_is_no_answer() {
+    use crate::report::trial::{FaultWindow, Impact};
+    let mut trials = trials(3, [1.0, 1.5, 2.0]);
+    for trial in &mut trials {
+        trial.cell.mode = Mode::Closed { outstanding: 4 };
+        let stalled_s = if trial.cell.r == 1 { 2.0 } else { 0.04 };
+        let impact = Some(Impact { stalled_s, outage_goes_on: true, ..Impact::default() });
+        trial.faults = vec![FaultWindow {
+            what: "kill".into(),
+            node: "n1".into(),
+            from_s: 0.5,
+            to_s: 1.0,
+            impact,
+        }];
+    }
+    let found = asked("{where: []}", &trials);
+    assert!(found.ruled_out()[0].starts_with("R=1 W=1: time in an outage 50 %"), "{found:?}");
+    assert_eq!(asked("{where: 'failed < 1 %'}", &trials).ruled_out().len(), 1);
+    assert!(asked("{highest: rate, where: []}", &trials).ruled_out().is_empty());
+    let found = asked("{where: 'failed < 60 %'}", &trials);
+    assert!(found.sure.contains("0.5 s in all that had not ended"), "{found:?}");
+}
+
+#[test]
+fn siblings_of_blind_updates_are_blamed_on_the_load() {
+    let mut trials = trials(3, [1.0, 1.5, 2.0]);
+    let error = quorate_strategies::conflict::Refusal::TooManySiblings { found: 100, limit: 100 };
+    trials[0].operations[0].errors.insert(error.to_string(), 9);
+    assert!(asked(FRESH, &trials).sure.contains("`load.context: last_seen`"));
+}
+
+#[test]
+fn a_load_that_all_fail_excuses_no_failures_at_another() {
+    let mut trials = trials(3, [1.0, 1.5, 2.0]);
+    let mut overload = trials.clone();
+    for trial in &mut overload {
+        trial.cell.workload = "too much".into();
+        trial.operations.iter_mut().for_each(|it| it.outcomes.failed = 9_000);
+    }
+    let quick = trials.iter_mut().filter(|trial| trial.cell.r == 1);
+    quick.for_each(|trial| trial.operations[1].outcomes.failed = 30);
+    let found = asked("{where: []}", &[trials, overload].concat());
+    assert_eq!(found.ruled_out().len(), 1, "{found:?}");
+    assert!(found.sentence.starts_with("R=2 W=2 is the cheapest"), "{found:?}");
+}
+
+#[test]
+fn disturbed_trials_create_no_verdict() {
+    let mut trials = trials(6, [1.0, 1.05, 9.0]);
+    for trial in trials.iter_mut().filter(|trial| trial.cell.r == 2 && trial.cell.repeat > 1) {
+        trial.disturbed = vec!["another program".into()];
+        trial.processes[0].cpu_user_s *= 4.0;
+    }
+    assert_eq!(asked(FRESH, &trials).outcome, Outcome::Undecided);
+}
+
+#[test]
+fn cpu_is_not_corrected_by_a_probe_that_follows_the_choice() {
+    let is_corrected = |by_choice: f64| {
+        let mut trials = trials(6, [1.0, 1.5, 2.0]);
+        for trial in &mut trials {
+            let us = 20.0 + f64::from(trial.cell.repeat % 3) - by_choice * f64::from(trial.cell.r);
+            let machine = format!("{{others: 0, stolen: 0, waiting: 0, round_trip_us: {us}}}");
+            trial.machine = serde_yaml::from_str(&machine).unwrap();
+        }
+        asked(FRESH, &trials).sure.contains("corrected")
+    };
+    assert_eq!([0.0, 2.0].map(is_corrected), [true, false]);
+}
+
+#[test]
+fn writes_that_all_fail_keep_no_promise_and_make_no_backlog() {
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in &mut trials {
+        let writes = &mut trial.operations[1].outcomes;
+        (writes.unknown, writes.acknowledged) = (writes.acknowledged, 0);
+        (trial.measures, trial.saturated) = (vec![LOST_WRITES.of(0.0, 100)], true);
+    }
+    assert_eq!(asked("{where: durability}", &trials).outcome, Outcome::NoData);
+    let sure = asked("{lowest: read.p50, where: []}", &trials).sure;
+    assert!(sure.contains("up to 100 %") && !sure.contains("backlog"), "{sure}");
+}
