@@ -18,7 +18,7 @@ pub fn is_whole(storage: &Storage, identity: &Identity) -> Result<bool, ServeErr
         return Ok(storage.engine().get(&BOOTSTRAPPED)?.is_some());
     }
     tracing::error!("the engine has lost its latest writes; reading all data from the others");
-    // Also the note of how far an earlier reading had got: it may have come to light again.
+    // This also drops the progress of an earlier bootstrap, which the loss may have brought back.
     storage.unmark()?;
     Ok(false)
 }

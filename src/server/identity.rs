@@ -290,7 +290,7 @@ pub fn copy_identity(from: &Path, to: &Path) -> Result<bool, IdentityError> {
 ///
 /// # Errors
 /// If the folder has an identity that cannot be changed.
-pub fn distrust(folder: &Path) -> Result<(), IdentityError> {
+pub fn mark_incomplete(folder: &Path) -> Result<(), IdentityError> {
     let wall_s = super::clocks::wall_us() / 1_000_000;
     let Some(stored) = read(&folder.join(FILE), wall_s)? else { return Ok(()) };
     // The checkpoint of the engine may be one ahead.

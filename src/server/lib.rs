@@ -69,7 +69,7 @@ mod storage;
 mod tests;
 mod waiting;
 
-pub use identity::{ENGINE, IdentityError, copy_identity, distrust};
+pub use identity::{ENGINE, IdentityError, copy_identity, mark_incomplete};
 pub use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
 pub use start::{ServeError, run};
 

@@ -6,7 +6,7 @@ use crate::cli::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
 use quorate_engine::{Engine, Lsm, Write};
-use quorate_server::{BOOTSTRAPPED, ENGINE, STREAMED, copy_identity, distrust};
+use quorate_server::{BOOTSTRAPPED, ENGINE, STREAMED, copy_identity, mark_incomplete};
 use quorate_strategies::compaction::{Job, Picker, View};
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -119,7 +119,7 @@ pub(super) fn salvage(args: &Salvage) -> anyhow::Result<ExitCode> {
     }
     if dir.ends_with(ENGINE) {
         // Once the hole is gone, nothing else would show the loss if this is interrupted.
-        distrust(&dir.join(".."))?;
+        mark_incomplete(&dir.join(".."))?;
     }
     let (engine, replayed) = Lsm::salvage(&LsmConfig::default(), &dir, Box::new(NoCompaction))?;
     close_as_incomplete(engine)?;
