@@ -111,12 +111,14 @@ pub fn judge(
 }
 
 /// For each fault, how long requests have stalled, all added up. A request stalls if it takes long,
-/// and fails or takes twice the p99 that its kind had before the first fault.
+/// and fails or takes twice the p99 that its kind had before the first fault. If it had none, the
+/// p99 of the whole trial stands in.
 fn stalls_s(ended: &[Completed], windows: &[(f64, f64)], measured_s: f64) -> Vec<f64> {
     let before = between(ended, 0.0, windows.iter().map(|it| it.0).fold(measured_s, f64::min));
     let usual_us = [false, true].map(|writes| {
-        let before = stage(before.iter().filter(|it| it.writes == writes));
-        if before.acknowledged > 0 { 2 * before.response_p99_us } else { u64::MAX }
+        let of_kind = |all: &[Completed]| stage(all.iter().filter(|it| it.writes == writes));
+        let usual = Some(of_kind(before)).filter(|it| it.acknowledged > 0);
+        2 * usual.unwrap_or_else(|| of_kind(ended)).response_p99_us
     });
     let is_unusual = |it: &&Completed| {
         !it.acknowledged || u64::from(it.response_us) > usual_us[usize::from(it.writes)]
@@ -351,6 +353,18 @@ mod tests {
         let mut faults = [window(9.0, 20.0)];
         judge_all(&mut faults, often, 20.0);
         assert!(faults[0].impact.as_ref().unwrap().stalled_s > 2_499.0, "stalls are its p99");
+    }
+
+    #[test]
+    fn a_fault_from_the_start_has_stalls_but_a_slow_store_has_none() {
+        let stalled_s = |usual_us: u32| {
+            let all =
+                ended(20, |at_s, _| Some((if at_s == 9.0 { 500_000 } else { usual_us }, true)));
+            let mut faults = [window(0.0, 20.0)];
+            judge_all(&mut faults, all, 20.0);
+            faults[0].impact.as_ref().unwrap().stalled_s
+        };
+        assert_eq!([1_000, 300_000].map(stalled_s), [0.5, 0.0]);
     }
 
     #[test]

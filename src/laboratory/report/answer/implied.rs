@@ -116,8 +116,8 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
 }
 
 impl Limit {
-    /// What it asks at one load. Where every choice is above a limit that is near the best, half as
-    /// much again as the best has is allowed besides, but only half of the way to 100 %.
+    /// What it asks at one load. A limit that is near the best allows twice what the best choice
+    /// has, but only half of the way from there to 100 %.
     pub(super) fn at(&self, table: &Table<'_>, load: usize) -> Limit {
         if self.relation != Relation::NearBest {
             return self.clone();
@@ -125,7 +125,7 @@ impl Limit {
         let middle =
             |it: &Choice<'_>| self.figure.middle(&table.values(&self.figure, &it.at[load]));
         let least = table.choices.iter().filter_map(middle).reduce(f64::min).unwrap_or(0.0);
-        let more = if least < self.value { 0.0 } else { (1.5 * least).min(least.midpoint(1.0)) };
-        Limit { relation: Relation::Below, value: self.value + more, ..self.clone() }
+        let near = (2.0 * least).min(least.midpoint(1.0) + self.value);
+        Limit { relation: Relation::Below, value: self.value.max(near), ..self.clone() }
     }
 }

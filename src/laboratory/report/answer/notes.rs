@@ -20,8 +20,10 @@ const BUSY_LOAD: f64 = 0.4;
 /// How sure the answer is, with all that limits it.
 pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> String {
     let is_best = answer.outcome == Outcome::Best;
-    let durability =
-        || format!("The choices differ in durability: {}.", info.provenance.durability);
+    let durability = || {
+        let each = info.provenance.durability.split(" or ").filter_map(|it| it.split(':').next());
+        format!("The choices differ in durability: {}.", each.collect::<Vec<_>>().join(" or "))
+    };
     let notes = [
         Some(answer.sure.clone()),
         (is_best && info.provenance.syncs_differ()).then(durability),

@@ -13,7 +13,7 @@ const WORTH_SEEING: f64 = 1.05;
 /// A difference of this size at one load is not averaged away.
 const CLEARLY: f64 = 1.1;
 /// An interval up to such a ratio says nothing.
-const MANY_TIMES: f64 = 10.0;
+const MANY_TIMES: f64 = 3.0;
 /// So many choices that are no answer are named.
 const OUT_SHOWN: usize = 3;
 /// More repeats than this are no advice.
@@ -179,7 +179,8 @@ impl Answer {
             Outcome::Best => Outcome::Undecided,
             other => other,
         };
-        Answer { outcome, sentence, next: None, ..self }
+        let sure = self.sure.replacen("Sure: the", "So far, the", 1);
+        Answer { outcome, sentence, sure, next: None, ..self }
     }
 
     /// Why the choices that are no answer are none, each in a sentence. Empty where none is one,
@@ -435,8 +436,9 @@ fn trials(found: &Findings<'_>) -> String {
     });
     let sure = (1.0 - ALPHA) * 100.0;
     let repeats = found.repeats;
-    let plural = if repeats == 1 { "" } else { "s" };
-    format!(" ({sure:.0} % interval, {repeats} repeat{plural}{loads}{floor})")
+    let most = found.rows[..found.passing].iter().flat_map(|row| &row.cells).map(Vec::len).max();
+    let most = most.filter(|it| *it > repeats).map_or(String::new(), |it| format!(" to {it}"));
+    format!(" ({sure:.0} % interval, {repeats}{most} repeats{loads}{floor})")
 }
 
 fn is_the_best(found: &Findings<'_>) -> String {

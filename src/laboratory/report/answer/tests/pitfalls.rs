@@ -122,3 +122,18 @@ fn writes_that_all_fail_keep_no_promise_and_make_no_backlog() {
     let sure = asked("{lowest: read.p50, where: []}", &trials).sure;
     assert!(sure.contains("up to 100 %") && !sure.contains("backlog"), "{sure}");
 }
+
+#[test]
+fn failing_about_as_often_as_the_best_rules_nobody_out() {
+    let out = |failed: [u64; 3]| {
+        let mut trials = trials(3, [1.0, 1.5, 2.0]);
+        for trial in &mut trials {
+            for outcomes in trial.operations.iter_mut().map(|it| &mut it.outcomes) {
+                outcomes.failed = failed[trial.cell.r as usize - 1];
+                outcomes.acknowledged = 10_000 - outcomes.failed;
+            }
+        }
+        asked("{where: []}", &trials).ruled_out().len()
+    };
+    assert_eq!([[105, 95, 95], [105, 0, 0], [300, 95, 95]].map(out), [0, 1, 1]);
+}
