@@ -157,6 +157,9 @@ async fn put_request(
                    it plain, or with a type such as `Content-Type: application/gzip`";
         return Err(Problem::bad_request(why));
     }
+    if headers.contains_key(header::CONTENT_RANGE) {
+        return Err(Problem::bad_request("found `Content-Range`; allowed: a whole value"));
+    }
     let limit = node.config.cluster.limits.value_bytes;
     let content_type = headers.get(header::CONTENT_TYPE);
     let is_json = content_type.is_some_and(|it| is_media_type(it.as_bytes(), JSON));
