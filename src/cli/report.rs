@@ -2,19 +2,24 @@
 
 use super::{print, text};
 use quorate_laboratory::report::{self, Summary};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 /// Show a finished run again, and remake its tables and plots from its files
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The run's folder, such as results/quorum/20260301T120000Z-0123456789ab
+    /// The run's folder, such as results/quorum/20260301T120000Z-0123456789ab; results/quorum
+    /// stands for the newest run in it
     #[arg(value_name = "DIR")]
     run: PathBuf,
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
-    show(&report::render(&args.run)?)?;
+    let runs = report::listing::list(&args.run.join("..")).unwrap_or_default();
+    let name = args.run.file_name();
+    let newest = runs.iter().find(|run| run.dir.parent().and_then(Path::file_name) == name);
+    let newest = newest.and_then(|run| run.dir.file_name()).map(|run| args.run.join(run));
+    show(&report::render(&newest.unwrap_or(args.run))?)?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -167,6 +167,10 @@ pub fn coordinates(axis: &str, value: &Value, values: &[Value]) -> BTreeMap<Stri
     let every_cell_has = |name: &str| matches!(name, "mode" | "rate" | "outstanding");
     match (axis, value) {
         ("quorum" | "workload" | "rate" | "outstanding", _) => BTreeMap::new(),
+        ("replication", Value::Object(fields)) => {
+            let rest = fields.iter().filter(|(name, _)| !["n", "r", "w"].contains(&name.as_str()));
+            rest.map(|(name, value)| (format!("{axis}.{name}"), short(value))).collect()
+        }
         ("load", Value::Object(fields)) => fields
             .iter()
             .filter(|(name, _)| !every_cell_has(name))

@@ -199,6 +199,7 @@ fn operation_columns<'a>() -> Columns<OperationRow<'a>> {
         .with("stolen_cpu_share", machine(|it| it.stolen))
         .with("waiting_share", machine(|it| it.waiting))
         .with("round_trip_us", machine(|it| it.round_trip_us.unwrap_or(f64::NAN)))
+        .with("others_disk_mib_per_s", machine(|it| it.others_disk_mib_per_s))
 }
 
 /// Adds `response_p50_us` and so on.

@@ -346,7 +346,8 @@ impl<'a> Runner<'a> {
         let target = planned.target.build();
         let (nodes, name) = (target.servers(planned.cluster.nodes), planned.target.name());
         let plural = if nodes == 1 { "" } else { "s" };
-        self.progress.step(&format!("starting {nodes} node{plural} of {name}"));
+        let verb = if target.running().is_empty() { "starting" } else { "using" };
+        self.progress.step(&format!("{verb} {nodes} node{plural} of {name}"));
         let mut cluster = match target.program() {
             _ if !target.running().is_empty() => {
                 Cluster::running(&resolve(target.running()).map_err(Error::Client)?)

@@ -104,7 +104,8 @@ pub fn summary_line(trial: &Trial) -> String {
         parts.push(format!("{} p50 {:.2} p99 {:.2} ms", operation.kind, ms(0.5), ms(0.99)));
     }
     for measure in trial.measures.iter().filter(|measure| measure.value != 0.0) {
-        parts.push(format!("{} {:.4} {}", measure.name, measure.value, measure.unit));
+        let value = (measure.value * 1e4).round() / 1e4;
+        parts.push(format!("{} {value} {}", measure.name, measure.unit));
     }
     let lost: u64 =
         trial.operations.iter().map(|all| all.outcomes.failed + all.outcomes.unknown).sum();

@@ -6,9 +6,10 @@
 use super::axis::Axis;
 use super::figure::{Figure, lines_legend};
 use super::measures::axis_name;
-use super::panel::{DataPoint, Panel, Series};
+use super::panel::{DataPoint, Limit, Panel, Series};
 use super::style;
 use super::sweep::{Sweep, line_names};
+use crate::report::answer::{self, Condition};
 use crate::report::group::{self, Group};
 use crate::report::measure::{DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR};
 use crate::report::measured;
@@ -32,7 +33,8 @@ fn figure(run: &Run, sweeps: &[Sweep<'_, '_>]) -> Figure {
     let cells = sweeps.iter().flat_map(|sweep| &sweep.cells);
     let (times, rates): (Vec<f64>, Vec<f64>) =
         cells.filter_map(|(group, _)| measures(group)).unzip();
-    let y = rate_axis(&rates);
+    let limits = limits(run);
+    let y = rate_axis(&rates.into_iter().chain(limits.iter().map(|it| it.y)).collect::<Vec<_>>());
     let mut series = Vec::new();
     for sweep in sweeps {
         for line in sweep.lines() {
@@ -45,10 +47,24 @@ fn figure(run: &Run, sweeps: &[Sweep<'_, '_>]) -> Figure {
         }
     }
     let x = Axis::fitting(&axis_name(&DETECTION_TIME_S.of(0.0, 0)), &times);
-    let panel = Panel { y, ..Panel::new("to the lower left is better".into(), x, series) };
+    let panel = Panel { y, limits, ..Panel::new("to the lower left is better".into(), x, series) };
     let name = "detection-time-by-mistakes".to_string();
     let figure = Figure::new(&run.info, name, "Detection time against mistake rate", vec![panel]);
     Figure { legend: lines_legend(&names), ..figure }
+}
+
+/// What the answer allows of mistakes.
+fn limits(run: &Run) -> Vec<Limit> {
+    let mistakes = answer::Figure::Measure(MISTAKES_PER_PEER_HOUR);
+    let line = |condition| match condition {
+        Condition::Limit(it) if it.figure == mistakes && it.value > 0.0 => {
+            let label = format!("limit {}", mistakes.show(it.value));
+            Some(Limit { y: it.value, x: None, label })
+        }
+        _ => None,
+    };
+    let goal = run.info.answer.as_ref().and_then(|wanted| wanted.goal().ok());
+    goal.into_iter().flat_map(|goal| goal.conditions).filter_map(line).collect()
 }
 
 /// Logarithmic, with a floor below all rates for the cells that made no mistake.
