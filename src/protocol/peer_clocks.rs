@@ -211,10 +211,11 @@ impl PeerClocks {
     }
 
     /// Of the peers that were heard of late, how many have a wall clock that is more than `by_us`
-    /// behind this node's, and how many there are.
-    pub fn behind(&self, now: crate::Now, by_us: u64) -> (usize, usize) {
+    /// behind this node's, and how many there are. If `must_tell` and there is none, all count.
+    pub fn behind(&self, now: crate::Now, by_us: u64, must_tell: bool) -> (usize, usize) {
         let age_us = |peer: &PeerClock| now.mono_us.saturating_sub(peer.received_us);
-        let recent = self.clocks.values().filter(|peer| age_us(peer) <= RECENT_US);
+        let takes_all = must_tell && self.clocks.values().all(|peer| age_us(peer) > RECENT_US);
+        let recent = self.clocks.values().filter(|peer| takes_all || age_us(peer) <= RECENT_US);
         let is_behind = |peer: &&PeerClock| {
             // A batch that was late says nothing of the clock.
             let sent_us = peer.sent_us.saturating_add_signed(peer.offset_us(now.mono_us));

@@ -15,13 +15,16 @@
 //! The record of a key that is still being saved may be missing in what is read. So such keys count
 //! as changed when reading begins.
 //!
-//! Linearizable keys are left out. Their owners may differ by the rules of Paxos, and a repair
-//! would break them.
+//! Of a linearizable key only the value counts. Its ballots may differ by the rules of Paxos.
 
+use super::replica::acceptor;
 use super::routing::Routing;
+use super::step_context::StepContext;
+use super::topology::SYSTEM_PREFIX;
 use super::{Settings, storage};
 use bytes::Bytes;
 use quorate_strategies::NodeId;
+use quorate_strategies::conflict::Record;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::repair::{Comparison, Summary};
 use std::collections::BTreeMap;
@@ -30,6 +33,18 @@ use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 /// The hash of a record with its key. `record` is encoded.
 pub(super) fn hash(storage_key: &[u8], record: &[u8]) -> u64 {
     xxh3_64_with_seed(record, xxh3_64(storage_key))
+}
+
+/// The hash by which owners compare a record, or 0 if they do not.
+pub(super) fn compared(ctx: &StepContext, storage_key: &[u8], record: &Bytes) -> u64 {
+    let key = &storage_key[storage::prefix_bytes(storage_key)..];
+    if !ctx.is_linearizable(key) {
+        return hash(storage_key, record);
+    }
+    let record = Record::decode(record.clone()).ok().filter(|_| !key.starts_with(SYSTEM_PREFIX));
+    let version =
+        record.as_ref().and_then(|it| acceptor::versions(it).get(..acceptor::VERSION_BYTES));
+    version.map_or(0, |version| hash(storage_key, version))
 }
 
 pub(super) struct RecordSummary {

@@ -10,14 +10,14 @@
 //!
 //! Hinted handoff then reads each of these keys from all live owners, and repairs them. So there is
 //! one way to repair a record, and a key that was only being written is found to be equal by then.
+//! For a linearizable key that is a round of Paxos: a copy could break an owner's promise.
 //!
 //! # Caveats
 //!
-//! * Linearizable keys are not compared (see `summary.rs`).
 //! * A node whose disk cannot read all records does not compare them.
 
 use crate::step_context::StepContext;
-use crate::summary::hash;
+use crate::summary::compared;
 use crate::table::Table;
 use crate::{Effect, Ticket, storage};
 use bytes::{Buf, BufMut, Bytes, BytesMut};
@@ -188,11 +188,11 @@ impl AntiEntropy {
                 self.read(ctx, Task { peer, range, reason: Reason::List });
             }
         }
-        let own = found.into_iter().map(|(storage_key, record)| {
-            let hash = hash(&storage_key, &record) as u32;
-            (hash, storage::client_key(&storage_key))
+        let own = found.into_iter().filter_map(|(storage_key, record)| {
+            let hash = compared(ctx, &storage_key, &record);
+            (hash != 0).then(|| (hash as u32, storage::client_key(&storage_key)))
         });
-        let mut own: Vec<(u32, Bytes)> = own.filter(|(_, key)| !ctx.is_linearizable(key)).collect();
+        let mut own: Vec<(u32, Bytes)> = own.collect();
         let hashes: BTreeSet<u32> = own.iter().map(|(hash, _)| *hash).collect();
         match reason {
             Reason::List => {

@@ -3,8 +3,9 @@
 
 use super::collection::TOMBSTONES;
 use super::handoff::{self, HINTS};
+use super::proposal::Repair;
 use super::stand_ins::COPIES;
-use super::{ClientRequest, Coordinator, Kind, Pending, Purpose, Read};
+use super::{ClientRequest, Coordinator, Kind, Pending, Proposal, Purpose, Read};
 use crate::step_context::StepContext;
 use crate::{Counters, Ticket};
 use bytes::Bytes;
@@ -39,6 +40,16 @@ impl Coordinator {
         self.handoff.go_on(ctx);
     }
 
+    /// A round of Paxos that was to repair an owner has ended.
+    pub(super) fn repaired(&mut self, ctx: &mut StepContext, Repair { to, key, bytes }: Repair) {
+        self.handoff.saw(bytes.unwrap_or_default());
+        match bytes {
+            Some(_) => self.handoff.ended(ctx, to, &key, true),
+            None => self.handoff.skipped(ctx, to, &key),
+        }
+        self.handoff.go_on(ctx);
+    }
+
     /// Begins a read for which no client waits. If there is a copy, the owners get it. Returns
     /// false if that is not possible now.
     fn read_for(
@@ -52,6 +63,12 @@ impl Coordinator {
         let (level, timeout_ms, sloppy) = (None, None, false);
         let client = ClientRequest { tag, kind, key, level, timeout_ms, sloppy };
         let is_free = self.reads + self.writes < ctx.settings.limits.in_flight;
+        if let Purpose::Handoff { to } = purpose
+            && ctx.is_linearizable(&client.key)
+        {
+            let proposal = Proposal::new(ctx, client, None, None).ok().filter(|_| is_free);
+            return proposal.map(|it| self.propose(ctx, it.repairing(to))).is_some();
+        }
         let read = Read::new(ctx, client, purpose).ok().filter(|_| is_free);
         let read = read.and_then(|read| read.without(ctx, |owner| self.handoff.leaves_out(owner)));
         read.map(|read| self.begin(ctx, Pending::Read(read.with_copy(copy)))).is_some()

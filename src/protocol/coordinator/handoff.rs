@@ -21,7 +21,7 @@
 //! * The hints of a node that never comes back are lost, also if it has left the cluster. Then
 //!   anti-entropy finds what they named.
 //! * `limits.hints_mib` counts every missed write since this node has started, also of one key.
-//! * Linearizable keys need no hints: each operation brings a majority up to date.
+//! * A write to a linearizable key leaves no hint. Anti-entropy finds what an owner has missed.
 
 use crate::step_context::StepContext;
 use crate::{Effect, Ticket, storage};

@@ -182,7 +182,7 @@ impl Coordinator {
     /// Begins an operation on a linearizable key. Writes to the same key run one after the other,
     /// since concurrent proposals would only delay each other.
     fn propose(&mut self, ctx: &mut StepContext, proposal: Proposal) {
-        let (key, deadline_us) = (proposal.key().clone(), proposal.deadline_us);
+        let (key, deadline_us) = (proposal.key().clone(), proposal.due_us());
         let is_write = proposal.is_write();
         let id = self.insert(Pending::Proposal(proposal));
         if is_write {
@@ -281,7 +281,7 @@ impl Coordinator {
         change(pending, ctx);
         let follow_up = pending.take_follow_up();
         let settled = waited && !pending.is_waiting();
-        let mut ended = None;
+        let (mut ended, mut repair) = (None, None);
         if settled {
             let count = if pending.is_write() { &mut self.writes } else { &mut self.reads };
             *count -= 1;
@@ -289,10 +289,9 @@ impl Coordinator {
                 self.admission.ended(ctx, write.admitted, write.is_done());
                 self.admission.release(id);
             }
-            ended = match pending {
-                Pending::Proposal(it) if it.blocks_queue() => Some(it.key().clone()),
-                _ => None,
-            };
+            if let Pending::Proposal(it) = pending {
+                (ended, repair) = (it.blocks_queue().then(|| it.key().clone()), it.repair.take());
+            }
         }
         if let Pending::Read(read) = pending
             && settled
@@ -328,6 +327,9 @@ impl Coordinator {
         }
         if let Some(key) = ended {
             self.start_next_write(ctx, &key);
+        }
+        if let Some(repair) = repair {
+            self.repaired(ctx, repair);
         }
     }
 

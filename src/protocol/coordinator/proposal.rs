@@ -17,6 +17,8 @@
 //! tries again with an even higher ballot. Writes to the same key through the same coordinator run
 //! one after the other.
 //!
+//! A repair is a get that always proposes, and that also waits for the owner which is behind.
+//!
 //! # Outcomes
 //!
 //! After an Accept was sent, the new value may take effect even if no owner replies. The next
@@ -66,6 +68,10 @@ pub(super) struct Proposal {
     owners: Owners,
     quorum: Quorum,
     pub deadline_us: u64,
+    /// Until when it waits for its turn. Otherwise a client could leave work for hours.
+    turn_us: u64,
+    /// None: a client waits.
+    pub repair: Option<Repair>,
     /// When the current attempt ends.
     pub ends_us: u64,
     /// When `sweep` has to begin the next attempt.
@@ -83,6 +89,14 @@ pub(super) struct Proposal {
     current: CurrentAttempt,
     is_waiting: bool,
     pub follow_up: Option<FollowUp>,
+}
+
+/// An owner is to get the present value of a key.
+pub(super) struct Repair {
+    pub to: NodeId,
+    pub key: Bytes,
+    /// The size of the record, once the owner has it.
+    pub bytes: Option<usize>,
 }
 
 /// What the owners have answered to the current attempt.
@@ -143,6 +157,8 @@ impl Proposal {
             owners,
             quorum,
             deadline_us: ctx.now.mono_us + timeout_us,
+            turn_us: ctx.now.mono_us + u64::from(default_ms) * 1_000,
+            repair: None,
             ends_us: 0,
             next_attempt_us: 0,
             patience_us: u64::from(timing.hedge_ms) * 1_000,
@@ -154,6 +170,22 @@ impl Proposal {
             is_waiting: true,
             follow_up: None,
         })
+    }
+
+    pub fn repairing(self, to: NodeId) -> Proposal {
+        Proposal { repair: Some(Repair { to, key: self.key().clone(), bytes: None }), ..self }
+    }
+
+    /// When it fails, if nothing else happens.
+    pub fn due_us(&self) -> u64 {
+        let is_queued = self.current.phase == Phase::Queued;
+        if is_queued { self.turn_us.min(self.deadline_us) } else { self.deadline_us }
+    }
+
+    /// Whether a repair still waits for its owner.
+    fn lacks_owner(&self) -> bool {
+        let position = self.repair.as_ref().and_then(|it| self.owners.position(it.to));
+        position.is_some_and(|position| !self.current.answered.contains(position))
     }
 
     pub fn key(&self) -> &Bytes {
@@ -184,7 +216,7 @@ impl Proposal {
             let all = Quorum::all(&self.owners);
             self.quorum = Quorum::new(Level::Quorum, &self.owners).unwrap_or(all);
         }
-        if self.change.is_none() && self.attempts <= QUICK_READS {
+        if self.change.is_none() && self.repair.is_none() && self.attempts <= QUICK_READS {
             self.current.phase = Phase::Reading;
             self.ask(ctx, id, |request| Message::Read { request });
         } else {
@@ -296,6 +328,7 @@ impl Proposal {
         // client hears that nothing was done, a quorum must accept the present value with this
         // ballot.
         let is_settled = self.versions.is_empty() || !matches!(reply, Reply::Failed(_));
+        let is_settled = is_settled && self.repair.is_none();
         if changed.is_none() && is_settled && self.quorum.is_met(self.current.holders) {
             return self.conclude(ctx, reply);
         }
@@ -341,6 +374,7 @@ impl Proposal {
         if self.is_waiting
             && ctx.now.mono_us < self.ends_us
             && self.quorum.is_met(self.current.answered)
+            && !self.lacks_owner()
             && let Some(reply) = self.current.reply.take()
         {
             self.conclude(ctx, reply);
@@ -356,7 +390,8 @@ impl Proposal {
             self.highest = self.highest.max(promised);
             self.current.is_contended = true;
         }
-        if self.quorum.is_met(self.current.asked.minus(self.current.refused)) {
+        let is_needed = self.repair.as_ref().is_some_and(|it| it.to == from);
+        if !is_needed && self.quorum.is_met(self.current.asked.minus(self.current.refused)) {
             return;
         }
         if self.current.is_contended {
@@ -391,7 +426,7 @@ impl Proposal {
         if !self.is_waiting {
             return None;
         }
-        if now_us >= self.deadline_us {
+        if now_us >= self.due_us() {
             let (acks, needed) = self.quorum.progress(self.current.answered);
             let maybe_done = self.versions_before.is_some();
             self.conclude(ctx, Reply::Failed(Failure::TimedOut { acks, needed, maybe_done }));
@@ -410,7 +445,11 @@ impl Proposal {
 
     fn conclude(&mut self, ctx: &mut StepContext, reply: Reply) {
         self.is_waiting = false;
-        conclude(ctx, self.client.tag, self.client.kind, reply);
+        let Some(repair) = &mut self.repair else {
+            return conclude(ctx, self.client.tag, self.client.kind, reply);
+        };
+        let bytes = self.current.latest.as_ref().map_or(0, |record| record.bytes().len());
+        repair.bytes = matches!(reply, Reply::Read(_)).then_some(bytes);
     }
 }
 

@@ -100,12 +100,12 @@ fn save(
     is_linearizable: bool,
 ) {
     let (encoded, mut expires_s) = (record.bytes().clone(), 0);
-    if !is_linearizable {
-        let before = std::mem::replace(&mut latch.hash, summary::hash(key, &encoded));
-        if storage::is_copy(key) {
-            ctx.counters.copied_bytes += (key.len() + encoded.len()) as u64;
-        } else {
-            ctx.summary.change(key, before, latch.hash);
+    let before = std::mem::replace(&mut latch.hash, summary::compared(ctx, key, &encoded));
+    if storage::is_copy(key) {
+        ctx.counters.copied_bytes += (key.len() + encoded.len()) as u64;
+    } else {
+        ctx.summary.change(key, before, latch.hash);
+        if !is_linearizable {
             expires_s = tombstones::note(ctx, key, latch.record.as_ref(), &record);
         }
     }

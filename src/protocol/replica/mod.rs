@@ -327,7 +327,7 @@ impl Replica {
         let waiting = std::iter::once(first).chain(std::mem::take(&mut latch.waiting));
         latch.loading = false;
         if let Ok(Some(record)) = &result {
-            latch.hash = summary::hash(&key, record);
+            latch.hash = summary::compared(ctx, &key, record);
         }
         match result.and_then(decode) {
             Ok(_) if self.read_only => {

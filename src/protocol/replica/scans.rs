@@ -142,7 +142,7 @@ fn kept(ctx: &mut StepContext, place: &Bytes, record: &Bytes) -> u64 {
         }
         return 0;
     }
-    if ctx.is_linearizable(&key) { 0 } else { summary::hash(place, record) }
+    summary::compared(ctx, place, record)
 }
 
 fn is_owned(ctx: &StepContext, key: &[u8]) -> bool {

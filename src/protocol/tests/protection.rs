@@ -172,3 +172,17 @@ fn large_values_are_handed_off_a_few_at_a_time() {
     }
     assert_eq!((most, cluster.counters(1).hints_done), (8, 30));
 }
+
+#[test]
+fn writes_to_a_linearizable_key_wait_for_their_turn_no_longer_than_the_cluster_allows() {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec!["lock".into()];
+    let mut cluster = limited(settings, Limits::default());
+    (1..=3).for_each(|node| cluster.process(node).save_gap_us = 10 * MS);
+    let patient = || Request { timeout_ms: Some(3_600_000), ..put("lock", "mine") };
+    let tags: Vec<ClientTag> = (0..1_000).map(|_| cluster.send(1, patient())).collect();
+    cluster.run(3_000 * MS);
+    assert_eq!(cluster.node(1).status().in_flight.writes, 0);
+    assert_eq!(failure(cluster.wait(tags[999])).outcome(), quorate_api::Outcome::NotDone);
+    token(cluster.call(1, put("lock", "next")));
+}
