@@ -122,6 +122,8 @@ fn a_damaged_table_is_named_with_its_place() {
     let (code, _, said) = run(&["restore", text(&dir), text(&target)]);
     assert_eq!(code, Some(1), "{said}");
     assert!(said.ends_with("quorate: nothing was restored\n") && !target.exists(), "{said}");
+    let (code, _, said) = run(&["snapshot", text(&dir), text(&target)]);
+    assert!(code == Some(1) && !target.exists(), "what cannot be restored is no backup: {said}");
     let length = fs::metadata(&table).unwrap().len() as usize;
     rot(&table, length - 1);
     for arguments in [&["salvage", text(&dir)][..], &["snapshot", text(&dir), text(&target)]] {
@@ -142,13 +144,19 @@ fn a_snapshot_is_restored_where_nothing_is() {
     let engine = open(&dir);
     engine.commit(put(b"later", "than the snapshot")).unwrap();
     engine.close().unwrap();
+    let files = || {
+        let paths = fs::read_dir(&snapshot).unwrap().map(|entry| entry.unwrap().path());
+        paths.map(|it| (it.clone(), fs::read(it).ok())).collect::<std::collections::BTreeSet<_>>()
+    };
+    let kept = files();
     let (code, _, said) = run(&["restore", text(&snapshot), text(&again)]);
     assert_eq!((code, said.as_str()), (Some(0), ""));
+    assert!(kept.len() > 2 && kept == files(), "a restore only reads the snapshot");
     let (code, after, _) = run(&["dump", text(&again)]);
     assert_eq!((code, after), (Some(0), before));
     let (code, _, said) = run(&["restore", text(&snapshot), text(&again)]);
     assert_eq!(code, Some(2));
-    assert!(said.contains("a snapshot wants an empty folder; found `"), "{said}");
+    assert!(said.contains("the copy wants an empty folder; found `"), "{said}");
 }
 
 #[test]

@@ -5,14 +5,14 @@ use super::{Place, engine_folder};
 use crate::cli::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
-use quorate_engine::{Engine, Lsm, Write};
+use quorate_engine::{Engine, EngineError, Lsm, Write};
 use quorate_server::{BOOTSTRAPPED, ENGINE, STREAMED, copy_identity, mark_incomplete};
 use quorate_strategies::compaction::{Job, Picker, View};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// Make a copy in an empty or new folder; on the same disk by hard links, which take no space
+/// Verify, and make a copy in an empty or new folder; on the same disk by hard links
 #[derive(Debug, clap::Args)]
 pub(super) struct Snapshot {
     #[command(flatten)]
@@ -53,11 +53,12 @@ impl Picker for NoCompaction {
 pub(super) fn snapshot(args: &Snapshot) -> anyhow::Result<ExitCode> {
     let dir = engine_folder(&args.place.dir);
     // Opening an engine creates it if there is none, so inspect the folder first.
-    let survey = Inspection::open(&dir)?.stats();
+    let survey = Inspection::open(&dir)?.verify();
     if !survey.damage.is_empty() {
         return Ok(refuse(&survey, "nothing was copied"));
     }
-    let to = copy(&dir, &args.target)?;
+    let engine = open(&dir)?;
+    let to = copy(&dir, &args.target, |to| engine.snapshot(to).and_then(|()| engine.close()))?;
     report_done(&args.place, "snapshot", &dir, &to)
 }
 
@@ -67,15 +68,20 @@ fn refuse(survey: &Survey, what: &str) -> ExitCode {
     ExitCode::from(FAILED)
 }
 
+fn open(dir: &Path) -> Result<Lsm, EngineError> {
+    Lsm::open(&LsmConfig::default(), dir, Box::new(NoCompaction))
+}
+
 /// Copies an engine, and returns where to. That of a node becomes a data folder with its identity.
-fn copy(from: &Path, to: &Path) -> anyhow::Result<PathBuf> {
-    let open = |dir| Lsm::open(&LsmConfig::default(), dir, Box::new(NoCompaction));
+fn copy(
+    from: &Path,
+    to: &Path,
+    files: impl FnOnce(&Path) -> Result<(), EngineError>,
+) -> anyhow::Result<PathBuf> {
     let data = to.parent().filter(|_| to.ends_with(ENGINE)).unwrap_or(to);
-    let engine = open(from)?;
     let is_node = from.ends_with(ENGINE) && copy_identity(&from.join(".."), data)?;
     let to = if is_node { data.join(ENGINE) } else { engine_folder(to) };
-    engine.snapshot(&to)?;
-    engine.close()?;
+    files(&to)?;
     close_as_incomplete(open(&to)?)?;
     Ok(to)
 }
@@ -96,11 +102,12 @@ fn report_done(place: &Place, what: &str, from: &Path, to: &Path) -> anyhow::Res
 
 pub(super) fn restore(args: &Restore) -> anyhow::Result<ExitCode> {
     let from = engine_folder(&args.snapshot);
-    let survey = Inspection::open(&from)?.verify();
+    let snapshot = Inspection::open(&from)?;
+    let survey = snapshot.verify();
     if !survey.damage.is_empty() {
         return Ok(refuse(&survey, "nothing was restored"));
     }
-    let to = copy(&from, &args.place.dir)?;
+    let to = copy(&from, &args.place.dir, |to| snapshot.copy_to(to))?;
     report_done(&args.place, "restored", &from, &to)
 }
 

@@ -45,8 +45,10 @@ impl Disk for Real {
     }
 
     fn link(&self, from: &Path, to: &Path) -> io::Result<()> {
+        use io::ErrorKind::{CrossesDevices, PermissionDenied};
+        // Linux lets nobody link a file of another user that he may only read.
         match fs::hard_link(from, to) {
-            Err(error) if error.kind() == io::ErrorKind::CrossesDevices => {
+            Err(error) if matches!(error.kind(), CrossesDevices | PermissionDenied) => {
                 let mut copy = fs::File::create_new(to)?;
                 io::copy(&mut fs::File::open(from)?, &mut copy)?;
                 copy.sync_all()
@@ -76,7 +78,9 @@ impl Disk for Real {
 
     fn lock(&self, path: &Path) -> io::Result<Option<Box<dyn Any + Send + Sync>>> {
         let mut options = OpenOptions::new();
-        let file = options.create(true).truncate(false).write(true).open(path)?;
+        let file = options.create(true).truncate(false).write(true).open(path);
+        // A backup may be read-only.
+        let file = file.or_else(|error| fs::File::open(path).map_err(|_| error))?;
         Ok(Lock::take(file)?.map(|lock| Box::new(lock) as Box<dyn Any + Send + Sync>))
     }
 }

@@ -3,6 +3,7 @@
 use super::files;
 use super::manifest::Manifest;
 use super::{Lsm, recovery};
+use crate::disk::Folder;
 use crate::wal::{Log, Replayed};
 use quorate_storage::EngineError;
 use std::path::Path;
@@ -10,20 +11,14 @@ use std::path::Path;
 impl Lsm {
     /// Makes a copy of everything that was committed before the call, in a folder that is empty or
     /// not there yet. Tables are never changed, so the copy costs no space until they are compacted
-    /// here. An engine can be opened on it at once. To restore, open the copy and take a snapshot
-    /// of it where the store was.
+    /// here. An engine can be opened on it at once. `Inspection::copy_to` restores it.
     ///
     /// # Errors
     /// The folder is not empty; an I/O error. The part of the copy
     /// that was made then stays, without a `CURRENT`, and no engine opens it.
     pub fn snapshot(&self, dir: &Path) -> Result<(), EngineError> {
         let shared = &self.tree.shared;
-        let target = shared.folder.sibling(dir);
-        target.create()?;
-        if let Some(name) = target.list()?.first() {
-            let what = format!("a snapshot wants an empty folder; found `{name}`");
-            return Err(EngineError::refused(dir, what));
-        }
+        let target = empty_folder(&shared.folder, dir)?;
         self.flush()?;
         // While it is held, no table is added or deleted.
         let manifest = shared.versions.manifest.lock();
@@ -44,4 +39,15 @@ impl Lsm {
         Manifest::create(&target, 1, contents)?;
         Ok(())
     }
+}
+
+/// A folder for a copy, on the same kind of disk.
+pub(super) fn empty_folder(beside: &Folder, dir: &Path) -> Result<Folder, EngineError> {
+    let target = beside.sibling(dir);
+    target.create()?;
+    if let Some(name) = target.list()?.first() {
+        let what = format!("the copy wants an empty folder; found `{name}`");
+        return Err(EngineError::refused(dir, what));
+    }
+    Ok(target)
 }

@@ -32,7 +32,7 @@ pub use survey::{
 
 use super::files::{self, Kind};
 use super::manifest;
-use crate::disk::{Disk, Folder, Real};
+use crate::disk::{Disk, Folder, Mode, Real};
 use crate::owner::other;
 use quorate_storage::EngineError;
 use std::any::Any;
@@ -71,6 +71,24 @@ impl Inspection {
         // before.
         let files = files::list(&folder)?;
         Ok(Inspection { folder, files, _owner: owner })
+    }
+
+    /// Copies the engine to a folder that is empty or not there yet, and changes nothing here.
+    ///
+    /// # Errors
+    /// The folder is not empty; an I/O error. Then no engine opens the part that was copied.
+    pub fn copy_to(&self, dir: &Path) -> Result<(), EngineError> {
+        let target = super::snapshot::empty_folder(&self.folder, dir)?;
+        let bytes = |name: &str| self.folder.open(name, Mode::Read)?.read_all();
+        for (name, kind) in &self.files {
+            match kind {
+                Kind::Table(_) | Kind::Blob(_) => self.folder.link(name, &target)?,
+                Kind::Log | Kind::Manifest(_) => target.replace(name, &bytes(name)?)?,
+                _ => {}
+            }
+        }
+        target.sync()?;
+        target.replace(files::CURRENT, &bytes(files::CURRENT)?)
     }
 
     /// Reads the manifest, the properties of the SSTables, and the log. Does not read blocks.
