@@ -426,10 +426,11 @@ impl Driver {
             self.shared.open();
             tracing::info!("accepting requests of clients");
         }
-        self.shared.set_ready(why_not);
+        // First, since the reason may ask for a restart.
         if let Some(Err(error)) = self.node.superseded_by().map(|it| self.identity.go_above(it)) {
             tracing::warn!("cannot note the incarnation that the others know: {error}");
         }
+        self.shared.set_ready(why_not);
     }
 
     fn stats(&self) -> DriverStats {

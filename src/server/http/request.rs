@@ -157,6 +157,13 @@ async fn put_request(
                    it plain, or with a type such as `Content-Type: application/gzip`";
         return Err(Problem::bad_request(why));
     }
+    if headers
+        .get_all(header::TRANSFER_ENCODING)
+        .iter()
+        .any(|it| !it.as_bytes().eq_ignore_ascii_case(b"chunked"))
+    {
+        return Err(Problem::bad_request("found another `Transfer-Encoding`; allowed: chunked"));
+    }
     if headers.contains_key(header::CONTENT_RANGE) {
         return Err(Problem::bad_request("found `Content-Range`; allowed: a whole value"));
     }
