@@ -79,20 +79,32 @@ impl<'a> Register<'a> {
     /// left it, the span covers them all.
     fn span(&self, content: u32, until_us: u64) -> Span {
         let range = self.contents.range(content);
-        let writers = self.contents.writers(content);
-        let began = |place: u32| self.operations.get(place as usize).map(|write| write.invoked_us);
-        let candidates = writers.partition_point(|place| began(*place) <= Some(until_us));
-        match candidates.checked_sub(1) {
+        let writers = self.writers(content, until_us);
+        match writers.len().checked_sub(1) {
             Some(last) => {
-                Span { began: began(writers[0]), ended: self.latest_end[range.start + last] }
+                Span { began: self.began(writers[0]), ended: self.latest_end[range.start + last] }
             }
             None => Span { began: None, ended: None },
         }
     }
 
+    fn began(&self, place: u32) -> Option<u64> {
+        self.operations.get(place as usize).map(|write| write.invoked_us)
+    }
+
+    fn writers(&self, content: u32, until_us: u64) -> &[u32] {
+        let all = self.contents.writers(content);
+        &all[..all.partition_point(|place| self.began(*place) <= Some(until_us))]
+    }
+
+    /// The writes that a read may show.
+    pub fn candidates(&self, read: &Read) -> &[u32] {
+        self.writers(read.content, read.operation.ended_us)
+    }
+
     /// The position of the write that a read shows, if there is only one.
     pub fn source(&self, read: &Read) -> Option<usize> {
-        match self.contents.writers(read.content) {
+        match self.candidates(read) {
             [place] if *place != NONE && !read.has_siblings => Some(*place as usize),
             _ => None,
         }

@@ -15,18 +15,19 @@
 //! # Caveats
 //!
 //! * Guarantees over several keys are not judged. That needs the versions that a write depended on.
+//! * A read of nothing does not tell which delete it shows. Of siblings, only the newest is judged.
 
 use crate::finding::{Finding, Settings};
-use crate::history::{Action, Operation, Outcome};
+use crate::history::{Action, Operation, Outcome, Value};
 use crate::register::{Read, Register};
 use crate::violation::Violation;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A read shows the session's own earlier writes, or newer ones.
-pub fn read_your_writes(operations: &[Operation], _: &Settings) -> Finding {
+pub fn read_your_writes(operations: &[Operation], settings: &Settings) -> Finding {
     let has_written = |session: &Session| session.written.is_some();
     judge(
-        operations,
+        (operations, settings),
         "the session had written something newer",
         has_written,
         |session, known, read| {
@@ -42,10 +43,10 @@ pub fn read_your_writes(operations: &[Operation], _: &Settings) -> Finding {
 }
 
 /// A read shows nothing older than an earlier read of the session.
-pub fn monotonic_reads(operations: &[Operation], _: &Settings) -> Finding {
+pub fn monotonic_reads(operations: &[Operation], settings: &Settings) -> Finding {
     let changes = operations.iter().filter(|operation| operation.writes()).nth(1).is_some();
     judge(
-        operations,
+        (operations, settings),
         "the session had read something newer",
         |session| session.has_read() && changes,
         |session, known, read| {
@@ -56,9 +57,9 @@ pub fn monotonic_reads(operations: &[Operation], _: &Settings) -> Finding {
 }
 
 /// Nobody sees two writes of a session in the wrong order.
-pub fn monotonic_writes(operations: &[Operation], _: &Settings) -> Finding {
+pub fn monotonic_writes(operations: &[Operation], settings: &Settings) -> Finding {
     let reason = "the session had read a later write of the same client";
-    judge(operations, reason, writes_after(operations, true), |session, known, read| {
+    judge((operations, settings), reason, writes_after(operations, true), |session, known, read| {
         let write = &known.operations()[known.register.source(read)?];
         let later = session.seen.get(&write.client)?;
         let follows = write.outcome == Outcome::Done && later.follows(write);
@@ -67,15 +68,22 @@ pub fn monotonic_writes(operations: &[Operation], _: &Settings) -> Finding {
 }
 
 /// Nobody sees a write without what its client had read before.
-pub fn writes_follow_reads(operations: &[Operation], _: &Settings) -> Finding {
+pub fn writes_follow_reads(operations: &[Operation], settings: &Settings) -> Finding {
     let reason = "the session had read a write whose client had read this value before";
-    judge(operations, reason, writes_after(operations, false), |session, known, read| {
-        known.register.source(read)?;
-        known.readers.get(&read.content)?.iter().find_map(|(client, first)| {
-            let later = session.seen.get(client)?;
-            later.follows(&known.operations()[first.place]).then(|| vec![first.place, later.place])
-        })
-    })
+    judge(
+        (operations, settings),
+        reason,
+        writes_after(operations, false),
+        |session, known, read| {
+            known.register.source(read)?;
+            known.readers.get(&read.content)?.iter().find_map(|(client, first)| {
+                let later = session.seen.get(client)?;
+                later
+                    .follows(&known.operations()[first.place])
+                    .then(|| vec![first.place, later.place])
+            })
+        },
+    )
 }
 
 /// An operation, and an instant at which it or its write began or ended.
@@ -128,9 +136,10 @@ fn writes_after(operations: &[Operation], a_write: bool) -> impl Fn(&Session) ->
     move |session| somebody_did && session.has_read()
 }
 
-/// A read counts as kept only if its session `could_break` the rule.
+/// A read counts as kept only if its session `could_break` the rule. Where a read may show one of
+/// several writes, a violation can hide. Then only a linearization proves that there is none.
 fn judge(
-    operations: &[Operation],
+    (operations, settings): (&[Operation], &Settings),
     reason: &'static str,
     could_break: impl Fn(&Session) -> bool,
     rule: Rule,
@@ -167,6 +176,12 @@ fn judge(
             Violation::new(reason, operations, places)
         });
     }
+    let is_unclear = |read: &Read| {
+        read.operation.action != Action::Read(Value::NOTHING) && register.candidates(read).len() > 1
+    };
+    if reads.iter().any(is_unclear) && crate::linearizable::check(operations, settings).kept == 0 {
+        finding.undecided = std::mem::take(&mut finding.kept);
+    }
     finding
 }
 
@@ -202,7 +217,7 @@ impl Known<'_> {
     /// Whether the session had read this before, and then something else. A value is written once,
     /// so it cannot come back.
     fn came_back(&self, session: &Session, read: &Read) -> Option<Vec<usize>> {
-        let writes = self.register.contents.writers(read.content).len();
+        let writes = self.register.candidates(read).len();
         if writes != 1 || read.has_siblings {
             return None;
         }
@@ -252,6 +267,23 @@ mod tests {
                     1,1,write,5,10,20,done\n1,1,write,6,20,30,done\n1,1,read,5,30,40,done\n";
         let operations = crate::import::import(text).unwrap().operations;
         assert_eq!(read_your_writes(&operations, &Settings::default()).broken, 1);
+    }
+
+    #[test]
+    fn a_value_that_is_written_twice_hides_no_violation() {
+        let judged = |again_us: u64| {
+            let text = format!(
+                "client,key,operation,value,invoked_us,ended_us,outcome\n\
+                 1,1,write,5,10,20,done\n1,1,write,6,30,40,done\n2,1,read,6,50,60,done\n\
+                 2,1,read,5,70,80,done\n3,1,write,5,{again_us},{},done\n",
+                again_us + 1
+            );
+            let mut operations = crate::import::import(&text).unwrap().operations;
+            operations.sort_by_key(|it| it.invoked_us);
+            let found = monotonic_writes(&operations, &Settings::default());
+            [found.kept, found.broken, found.undecided]
+        };
+        assert_eq!([90, 65, 25].map(judged), [[0, 1, 0], [1, 0, 0], [0, 0, 1]]);
     }
 
     #[test]

@@ -48,7 +48,11 @@ pub fn check(operations: &[Operation], _: &Settings) -> Finding {
         finding.judge(writes.staleness(&read).is_none(), || {
             let newer = writes.first_after(read.span).map(|write| write.place);
             let places = register.source(&read).into_iter().chain(newer).chain([read.place]);
-            Violation::new("the value had been overwritten", operations, places)
+            let reason = match register.candidates(&read) {
+                [] => "nobody had written this value",
+                _ => "the value had been overwritten",
+            };
+            Violation::new(reason, operations, places)
         });
     }
     finding

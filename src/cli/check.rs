@@ -85,6 +85,11 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }
     let mut named = judged.promises.iter().filter(|_| !args.promise.is_empty());
+    if let Some((check, _)) = named.clone().find(|(check, it)| !check.is_of_end && it.undecided > 0)
+    {
+        say(format!("quorate: {shown}: values repeat, so `{}` is undecided", check.name));
+        return Ok(ExitCode::from(COULD_NOT_RUN));
+    }
     if let Some((check, _)) = named.find(|(_, finding)| finding.kept == 0) {
         say(format!("quorate: {shown}: no operation puts `{}` to the test", check.name));
         return Ok(ExitCode::from(COULD_NOT_RUN));
