@@ -97,6 +97,10 @@ pub fn check_nothing_is_lost(
     for (place, (axis, values)) in matrix.0.iter().enumerate().filter(|(_, it)| it.0 != "load") {
         let field = path(axis);
         for (other_place, (other, _)) in matrix.0.iter().enumerate() {
+            let level = path(other).strip_prefix(&field).map(str::to_string);
+            if axis == "quorum" && matches!(level.as_deref(), Some("r" | "w")) {
+                return refuse(other, "sets what `quorum` sets; allowed: one of the two".into());
+            }
             let Some(inner) = path(other).strip_prefix(&format!("{field}.")).map(str::to_string)
             else {
                 continue;
@@ -220,7 +224,7 @@ fn strategy(value: &Value) -> Option<(&String, &serde_json::Map<String, Value>)>
 /// stands.
 fn short(value: &Value) -> String {
     match value {
-        Value::String(text) => text.clone(),
+        Value::String(text) if !text.is_empty() => text.clone(),
         Value::Object(map) => {
             let parts: Vec<String> = map.iter().map(|(k, v)| format!("{k} {}", short(v))).collect();
             parts.join(", ")

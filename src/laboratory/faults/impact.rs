@@ -41,10 +41,18 @@ impl Completed {
     }
 }
 
+/// The operations of a trial.
+#[derive(Clone, Debug, Default)]
+pub struct Ended {
+    /// Those that ended before the measured phase. Only their response times count.
+    pub warm_up: Vec<Completed>,
+    pub measured: Vec<Completed>,
+}
+
 /// Adds to each fault what clients saw of it. `range_of` tells which records have the same owners.
 pub fn judge(
     faults: &mut [FaultWindow],
-    mut ended: Vec<Completed>,
+    Ended { warm_up, measured: mut ended }: Ended,
     mut range_of: impl FnMut(u32) -> usize,
     broken: &Broken,
     measured_s: f64,
@@ -56,7 +64,7 @@ pub fn judge(
     ended.sort_unstable_by_key(|one| one.at_us);
     let outages = outages(&ended, &mut range_of, measured_s);
     let windows: Vec<(f64, f64)> = faults.iter().map(|fault| (fault.from_s, fault.to_s)).collect();
-    let stalls_s = stalls_s(&ended, &windows, measured_s);
+    let stalls_s = stalls_s(&warm_up, &ended, &windows, measured_s);
     for (fault, stalled_s) in faults.iter_mut().zip(stalls_s) {
         let (from_s, to_s) = (fault.from_s, fault.to_s);
         let earlier = || windows.iter().filter(|it| it.0 < from_s);
@@ -111,14 +119,19 @@ pub fn judge(
 }
 
 /// For each fault, how long requests have stalled, all added up. A request stalls if it takes long,
-/// and fails or takes twice the p99 that its kind had before the first fault. If it had none, the
-/// p99 of the whole trial stands in.
-fn stalls_s(ended: &[Completed], windows: &[(f64, f64)], measured_s: f64) -> Vec<f64> {
+/// and fails or takes twice the p99 that its kind had before the first fault, or else in the
+/// warm-up, or else in the whole trial.
+fn stalls_s(
+    warm_up: &[Completed],
+    ended: &[Completed],
+    windows: &[(f64, f64)],
+    measured_s: f64,
+) -> Vec<f64> {
     let before = between(ended, 0.0, windows.iter().map(|it| it.0).fold(measured_s, f64::min));
     let usual_us = [false, true].map(|writes| {
         let of_kind = |all: &[Completed]| stage(all.iter().filter(|it| it.writes == writes));
-        let usual = Some(of_kind(before)).filter(|it| it.acknowledged > 0);
-        2 * usual.unwrap_or_else(|| of_kind(ended)).response_p99_us
+        let mut usual = [before, warm_up, ended].into_iter().map(of_kind);
+        usual.find(|it| it.acknowledged > 0).map_or(0, |it| 2 * it.response_p99_us)
     });
     let is_unusual = |it: &&Completed| {
         !it.acknowledged || u64::from(it.response_us) > usual_us[usize::from(it.writes)]
@@ -306,9 +319,13 @@ mod tests {
 
     const WELL: Option<(u32, bool)> = Some((1_000, true));
 
+    fn cold(measured: Vec<Completed>) -> Ended {
+        Ended { warm_up: Vec::new(), measured }
+    }
+
     /// All records have the same owners.
     fn judge_all(faults: &mut [FaultWindow], all: Vec<Completed>, measured_s: f64) {
-        judge(faults, all, |_| 0, &Broken::default(), measured_s);
+        judge(faults, cold(all), |_| 0, &Broken::default(), measured_s);
     }
 
     #[test]
@@ -325,7 +342,7 @@ mod tests {
             stale_reads_s: Some(vec![4.0, 6.0, 7.0, 9.0, 15.5]),
             lost_writes_s: Some(vec![4.999]),
         };
-        judge(&mut faults, all, |_| 0, &broken, 20.0);
+        judge(&mut faults, cold(all), |_| 0, &broken, 20.0);
         let impact = faults[0].impact.clone().unwrap();
         assert_eq!((impact.before.acknowledged, impact.before.response_p99_us), (5_000, 1_000));
         assert_eq!((impact.during.lost, impact.during.response_p99_us), (500, 50_000));
@@ -365,6 +382,10 @@ mod tests {
             faults[0].impact.as_ref().unwrap().stalled_s
         };
         assert_eq!([1_000, 300_000].map(stalled_s), [0.5, 0.0]);
+        let (warm_up, measured) = (ended(1, |_, _| WELL), ended(20, |_, _| Some((300_000, true))));
+        let mut faults = [window(0.0, 20.0)];
+        judge(&mut faults, Ended { warm_up, measured }, |_| 0, &Broken::default(), 20.0);
+        assert!(faults[0].impact.as_ref().unwrap().stalled_s > 5_000.0, "the warm-up was quick");
     }
 
     #[test]
@@ -429,7 +450,7 @@ mod tests {
         });
         let longest_s = |range_of: fn(u32) -> usize| {
             let mut faults = [window(5.0, 9.0)];
-            judge(&mut faults, all.clone(), range_of, &Broken::default(), 20.0);
+            judge(&mut faults, cold(all.clone()), range_of, &Broken::default(), 20.0);
             faults[0].impact.as_ref().unwrap().longest_outage_s
         };
         let alone = longest_s(|record| record as usize);

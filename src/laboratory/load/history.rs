@@ -51,9 +51,11 @@ pub struct Asked {
 }
 
 impl Asked {
-    /// Times are cut to microseconds, so that operations only seem closer than they were.
+    /// Times are cut to microseconds, so that operations only seem closer than they were. The
+    /// first one belongs to the loading, which is concurrent with nothing.
     fn row(self, action: Action, outcome: Outcome) -> Operation {
-        let (invoked_us, ended_us) = (self.span_ns.0 / 1_000, self.span_ns.1 / 1_000);
+        let us = |ns: u64| (ns / 1_000).max(u64::from(self.client != quorate_checks::LOADER));
+        let (invoked_us, ended_us) = (us(self.span_ns.0), us(self.span_ns.1));
         let (client, key) = (self.client, self.record as u32);
         let (version, is_update) = (None, false);
         Operation { client, key, action, version, is_update, invoked_us, ended_us, outcome }
@@ -193,6 +195,12 @@ mod tests {
     fn read(record: u64, at_us: u64) -> Operation {
         let asked = Asked { client: 0, record, span_ns: (at_us * 1_000, at_us * 1_000) };
         asked.row(Action::Read(Value::LOADED), Outcome::Done)
+    }
+
+    #[test]
+    fn the_first_operation_begins_after_the_loading() {
+        let first = read(0, 0);
+        assert!(loaded(&[first], 1, false)[0].ended_us < first.invoked_us);
     }
 
     #[test]

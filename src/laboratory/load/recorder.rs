@@ -4,7 +4,7 @@ use super::LATE_US;
 use super::backlog::Backlog;
 use super::history::Kept;
 use super::pacer::PacerStats;
-use crate::faults::impact::Completed;
+use crate::faults::impact::{Completed, Ended};
 use crate::report::trial::{
     Interval, Latencies, OperationResult, Outcomes, ScheduleLag, latencies,
 };
@@ -69,7 +69,7 @@ pub struct LoadResult {
     /// The measured phase, in microseconds since the warm-up began.
     pub phase_us: Range<u64>,
     /// Every operation that was answered, if they were kept.
-    pub ended: Vec<Completed>,
+    pub ended: Ended,
 }
 
 /// The record of one trial. Its totals are of the operations whose intended start lies in the
@@ -88,7 +88,7 @@ pub struct Recorder {
     /// Acknowledgements during the measured phase, also of what was asked before it.
     served: u64,
     /// None: they are not kept.
-    ended: Option<Vec<Completed>>,
+    ended: Option<Ended>,
     backlog: Backlog,
 }
 
@@ -127,7 +127,7 @@ impl Recorder {
     /// If there are faults, keeps the time of every answer, 24 bytes each. `edges_s`: when they
     /// begin and end.
     pub fn beside_faults(self, edges_s: &[f64], measure_s: f64) -> Recorder {
-        let ended = (!edges_s.is_empty()).then(Vec::new);
+        let ended = (!edges_s.is_empty()).then(Ended::default);
         // Where the trial begins or ends, there is no change to look at closely.
         let within: Vec<f64> =
             edges_s.iter().copied().filter(|s| 0.0 < *s && *s < measure_s).collect();
@@ -135,7 +135,10 @@ impl Recorder {
     }
 
     fn keep(&mut self, done: &Done, outcome: Outcome<'_>, response_us: u64) {
-        if let Some(ended) = self.ended.as_mut().filter(|ended| ended.len() < KEPT_ANSWERS) {
+        let is_early = done.answered_ns < self.warm_up_ns;
+        let ended = self.ended.as_mut();
+        let ended = ended.map(|it| if is_early { &mut it.warm_up } else { &mut it.measured });
+        if let Some(ended) = ended.filter(|ended| ended.len() < KEPT_ANSWERS) {
             let at_us = done.answered_ns.saturating_sub(self.warm_up_ns) / 1_000;
             let acknowledged = matches!(outcome, Outcome::Acknowledged { .. });
             let response_us = u32::try_from(response_us).unwrap_or(u32::MAX);
@@ -156,7 +159,7 @@ impl Recorder {
         self.served += meanwhile * u64::from(is_served);
         self.backlog.answered(done.intended_ns..done.answered_ns, is_served, end_ns);
         let is_measured = self.is_measured(done.intended_ns, end_ns);
-        if !is_measured && meanwhile == 0 {
+        if !is_measured && meanwhile == 0 && done.answered_ns >= self.warm_up_ns {
             return;
         }
         let response_us = microseconds(done.answered_ns, done.intended_ns);

@@ -236,7 +236,10 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         let cells = pairs.len();
         notes.insert(
             0,
-            format!("each figure is the geometric mean over the {cells} cells of both runs"),
+            format!(
+                "a figure is the geometric mean over those of the {cells} cells that have it; \
+                 the plain mean where some value is 0"
+            ),
         );
     }
     let [earlier, later] = [&old, &new].map(|it| it.iter().map(|it| it.disturbed).sum::<usize>());

@@ -259,7 +259,7 @@ fn columns_of_the_csv_files_are_stable() {
             targets_missed,lag_p50_us,lag_p99_us,lag_max_us,unsent,server_cpu_us_per_operation,\
             server_cpu_s,load_cpu_s,server_memory_peak_mib,share_top_key,share_top_1_percent,\
             share_top_10_percent,share_top_20_percent,cut,disturbed,\
-            others_cpu_share,stolen_cpu_share,waiting_share,round_trip_us",
+            others_cpu_share,stolen_cpu_share,waiting_share,round_trip_us,others_disk_mib_per_s",
         ),
         (
             "series.csv",

@@ -37,6 +37,8 @@ struct Decision<'a> {
 pub struct Choice<'a> {
     pub name: String,
     pub at: Vec<Vec<&'a Trial>>,
+    /// Whether the failures of the others are held against its own.
+    pub contends: bool,
 }
 
 pub struct Table<'a> {
@@ -130,13 +132,17 @@ impl<'a> Table<'a> {
         let choice = |name: String, it: &Decision<'_>| Choice {
             name,
             at: loads.iter().map(|at| of(it, at)).collect(),
+            contends: true,
         };
         let choices = decisions.iter().map(|it| choice(name(it, &decisions), it)).collect();
         let twin_at = |at: &Load<'_>| {
             twins.iter().filter(|it| load(&it.cell) == *at).copied().collect::<Vec<_>>()
         };
-        let twin = (!twins.is_empty())
-            .then(|| Choice { name: String::new(), at: loads.iter().map(twin_at).collect() });
+        let twin = (!twins.is_empty()).then(|| Choice {
+            name: String::new(),
+            at: loads.iter().map(twin_at).collect(),
+            contends: false,
+        });
         Table { loads, choices, twin, steadying: OnceCell::new() }
     }
 

@@ -151,6 +151,8 @@ pub(super) struct Findings<'a> {
     /// How far two equal clusters were apart, as a ratio above 1.
     pub floor: Option<f64>,
     pub disturbed: usize,
+    /// That the first choice fails more than a rival, where this may be why it is first.
+    pub drops_more: Option<String>,
 }
 
 /// The search for the highest rate ends when the next higher one that was missed is not this much
@@ -171,14 +173,13 @@ pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
 
 fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let goal = goal(info, trials);
-    let table = Table::of(trials, goal.as_ref().is_some_and(is_of_rates));
+    let mut table = Table::of(trials, goal.as_ref().is_some_and(is_of_rates));
     let mut goal = match goal {
         Some(goal) if !table.loads.is_empty() => goal,
         found => return words::nothing(info, trials, found.is_some()),
     };
-    goal.conditions.extend(implied::conditions(&goal, &table, trials));
-    let limits: Vec<Limit> =
-        goal.conditions.iter().flat_map(|condition| condition.limits(&info.targets)).collect();
+    let asked = goal.clone();
+    let limits = implied::complete(&mut goal, &mut table, info, trials);
     let columns = columns(&table, &goal);
     let judge = |choice| judge(&table, choice, &goal, &limits, &columns);
     let mut rows: Vec<Row> = table.choices.iter().map(judge).collect();
@@ -207,6 +208,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         repeats: compared.map(Vec::len).min().unwrap_or_default(),
         loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
+        drops_more: implied::drops_more(&asked, &table, &rows[..passing]),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
         rows: &rows,
     };

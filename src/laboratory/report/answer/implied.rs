@@ -1,13 +1,13 @@
 //! Conditions that go without saying: no choice wins by leaving work undone.
 
 use super::choices::{Choice, Table};
+use super::decide::{Row, failures_at};
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
 use crate::report::measure::{BROKEN_LINEARIZABILITY, UNDETECTED_DEATHS};
-use crate::report::trial::{Mode, Trial};
+use crate::report::trial::{Mode, RunInfo, Trial};
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 /// The share of operations that may fail, where the experiment does not say.
 pub(super) const MOST_FAILED: f64 = 0.01;
@@ -27,6 +27,13 @@ impl Goal {
         !trial.saturated && !self.is_refused(trial)
     }
 
+    fn allowed_failures(&self) -> Option<f64> {
+        self.conditions.iter().find_map(|condition| match condition {
+            Condition::Limit(limit) if limit.figure == Figure::Failed => Some(limit.value),
+            _ => None,
+        })
+    }
+
     /// A rate that is refused is not kept, unless a condition says how much may fail.
     fn is_refused(&self, trial: &Trial) -> bool {
         let is_failed = |figure: &Figure| matches!(figure, Figure::Failed | Figure::FailedOfKind);
@@ -37,7 +44,23 @@ impl Goal {
     }
 }
 
-pub(super) fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
+/// Adds them to a goal, and gives all its limits.
+pub(super) fn complete(
+    goal: &mut Goal,
+    table: &mut Table<'_>,
+    info: &RunInfo,
+    trials: &[Trial],
+) -> Vec<Limit> {
+    let limits = |goal: &Goal| -> Vec<Limit> {
+        goal.conditions.iter().flat_map(|condition| condition.limits(&info.targets)).collect()
+    };
+    table.find_contenders(&limits(goal));
+    let implied = conditions(goal, table, trials);
+    goal.conditions.extend(implied);
+    limits(goal)
+}
+
+fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
     let mut all = if rewards_failures(goal, trials) { serves(goal, table) } else { Vec::new() };
     if trials.iter().any(|trial| goal.figure.lacks_deaths(trial)) {
         let (figure, relation) = (Figure::Measure(UNDETECTED_DEATHS), Relation::Equal);
@@ -61,6 +84,32 @@ pub(super) fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Ve
     all
 }
 
+/// Where all fail, the quickest may be so because it drops more of its tail than a rival. Says
+/// that, unless the experiment has a limit of its own.
+pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<String> {
+    let Figure::Latency { kind, .. } = &asked.figure else { return None };
+    let failed = Figure::FailedOf(kind.clone());
+    let shares = |row: &Row| {
+        let choice = table.choices.iter().filter(|it| it.name == row.judged.name);
+        let each = choice.flat_map(|it| &it.at).map(|it| failed.middle(&table.values(&failed, it)));
+        each.map(Option::unwrap_or_default).collect::<Vec<f64>>()
+    };
+    let (first, rivals) = passing.split_first().filter(|_| asked.allowed_failures().is_none())?;
+    rivals.iter().find_map(|rival| {
+        let mut loads = shares(first).into_iter().zip(shares(rival));
+        let (own, other) = loads.find(|(own, other)| own - other > asked.figure.most_failed())?;
+        Some(format!(
+            "No verdict between {} and {}: the first has the lower {}, but more {}: {} against {}.",
+            first.judged.name,
+            rival.judged.name,
+            asked.figure.words(),
+            failed.words(),
+            failed.show(own),
+            failed.show(other)
+        ))
+    })
+}
+
 /// Whether a choice can win by refusing operations. A closed loop runs faster then, too.
 fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
     match &goal.figure {
@@ -78,7 +127,7 @@ fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
 }
 
 /// What is quick because it fails is no answer, if some other choice fails clearly less. Each rule
-/// is a condition only if it adds to those that are out.
+/// is a condition only if a trial misses it whose choice is not out already.
 fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
     let rule = |figure: Figure, value: f64| {
         let limit = Limit { figure, relation: Relation::NearBest, value };
@@ -101,18 +150,34 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
         rules.push(rule(Figure::FailedOf(kind.clone()), goal.figure.most_failed()));
     }
     // A limit of the experiment takes the place of these. It does not see a loop that stands still.
-    let allowed = goal.conditions.iter().find_map(|condition| match condition {
-        Condition::Limit(limit) if limit.figure == Figure::Failed => Some(limit.value),
-        _ => None,
-    });
+    let allowed = goal.allowed_failures();
     rules.retain(|_| allowed.is_none());
     // The rate has paid for that already.
     if goal.figure != Figure::Rate {
         rules.push(rule(Figure::Outage, MOST_OUTAGE.max(allowed.unwrap_or_default())));
     }
-    let mut out = BTreeSet::new();
-    rules.retain(|(more, _)| more.iter().filter(|choice| out.insert(**choice)).count() > 0);
-    rules.into_iter().map(|(_, limit)| Condition::Limit(limit)).collect()
+    let mut kept = Vec::new();
+    for (missing, limit) in rules {
+        if missing.iter().any(|place| table.meets(&table.choices[*place], &kept)) {
+            kept.push(limit);
+        }
+    }
+    kept.into_iter().map(Condition::Limit).collect()
+}
+
+impl Table<'_> {
+    /// Whether a choice keeps these limits at every load.
+    fn meets(&self, choice: &Choice<'_>, limits: &[Limit]) -> bool {
+        (0..self.loads.len()).all(|load| failures_at(self, choice, limits, load).is_empty())
+    }
+
+    /// Only a choice that does what the experiment asks sets the standard for the others.
+    fn find_contenders(&mut self, asked: &[Limit]) {
+        let meets: Vec<bool> = self.choices.iter().map(|it| self.meets(it, asked)).collect();
+        for (choice, is_in) in self.choices.iter_mut().zip(&meets) {
+            choice.contends = *is_in || !meets.contains(&true);
+        }
+    }
 }
 
 impl Limit {
@@ -124,7 +189,8 @@ impl Limit {
         }
         let middle =
             |it: &Choice<'_>| self.figure.middle(&table.values(&self.figure, &it.at[load]));
-        let least = table.choices.iter().filter_map(middle).reduce(f64::min).unwrap_or(0.0);
+        let contenders = table.choices.iter().filter(|it| it.contends);
+        let least = contenders.filter_map(middle).reduce(f64::min).unwrap_or(0.0);
         let near = (2.0 * least).min(least.midpoint(1.0) + self.value);
         Limit { relation: Relation::Below, value: self.value.max(near), ..self.clone() }
     }

@@ -31,7 +31,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
         outage_in_a_closed_loop(answer, trials).map(|what| format!("Mind that {what}.")),
         cheap_but_slow(answer, trials).filter(|_| is_best),
-        cpu_at_other_rates(answer, trials),
+        at_other_rates(answer, trials),
         limited_by_the_load(trials),
         full_of_siblings(trials),
         without_compactions(trials),
@@ -117,11 +117,24 @@ fn cheap_but_slow(answer: &Answer, trials: &[Trial]) -> Option<String> {
     })
 }
 
-fn cpu_at_other_rates(answer: &Answer, trials: &[Trial]) -> Option<String> {
-    let is_closed = trials.iter().any(|trial| matches!(trial.cell.mode, Mode::Closed { .. }));
-    let is_compared = answer.figure == Figure::Cpu.words() && answer.choices.len() > 1;
+/// In a closed loop, a slow choice has less to do.
+fn at_other_rates(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    trials.iter().find(|trial| matches!(trial.cell.mode, Mode::Closed { .. }))?;
+    let [best, next, ..] = &answer.choices[..] else { return None };
+    let table = Table::of(trials, false);
+    let rates = |name: &str| {
+        let choice = table.choices.iter().filter(|it| it.name == name).flat_map(|it| &it.at);
+        choice.map(|it| number::median(&table.values(&Figure::Rate, it))).collect::<Vec<_>>()
+    };
+    let loads = rates(&best.name).into_iter().zip(rates(&next.name));
+    let mut loads = loads.filter_map(|(own, other)| own.zip(other));
+    let has_won = answer.outcome == Outcome::Best && next.failures.is_empty();
+    if let Some((own, other)) = loads.find(|(own, other)| has_won && own * MUCH_SLOWER < *other) {
+        let (own, other) = (Figure::Rate.show(own), number::count(other));
+        return Some(format!("But in a closed loop it did {own}, and {} did {other}.", next.name));
+    }
     let note = "In a closed loop each choice has its own rate, and its CPU is that at this rate.";
-    (is_closed && is_compared).then(|| note.to_string())
+    (answer.figure == Figure::Cpu.words()).then(|| note.to_string())
 }
 
 /// A closed loop goes as fast as the slower of store and load.

@@ -8,7 +8,7 @@ use crate::report::measure::{
     BROKEN_LINEARIZABILITY, LOST_WRITES, MISTAKES_PER_PEER_HOUR, STALE_READS_SHARE,
 };
 use crate::report::sample::{self, Matrix};
-use crate::report::trial::{Mode, ProcessUse, RunInfo, TWIN_LABEL, Trial};
+use crate::report::trial::{Cell, Mode, ProcessUse, RunInfo, TWIN_LABEL, Trial};
 
 const CHOICES: [(u32, u32); 3] = [(1, 1), (2, 2), (3, 3)];
 

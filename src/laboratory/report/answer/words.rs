@@ -58,7 +58,10 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
         !has_more && !row.judged.ratio.is_some_and(|ratio| ratio.is_real)
     };
     let tied: Vec<&Judged> = rivals.iter().filter(is_tied).map(|row| &row.judged).collect();
-    if tied.is_empty() {
+    if let Some(sentence) = found.drops_more.clone().filter(|_| tied.is_empty()) {
+        let next = "What fails may be what was slow. Say in `where` how much may: `failed < 1%`.";
+        (Outcome::Undecided, sentence, String::new(), Some(next.to_string()))
+    } else if tied.is_empty() {
         alone_at_zero(found, first, rivals)
             .or_else(|| depends_on_load(found, first, rivals))
             .unwrap_or_else(|| best(found, first, rivals))
@@ -358,7 +361,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
         Some(_) if found.offers_rates => {
             "Offer rates in between; those within a tenth count as equal.".to_string()
         }
-        Some((repeats, ratio)) if repeats <= MANY_REPEATS => {
+        Some((repeats, ratio)) if repeats <= MANY_REPEATS && ratio <= MANY_TIMES => {
             let repeats = repeats.ceil().max(found.repeats as f64 + 1.0);
             format!(
                 "About {repeats} repeats would show a difference of {}{calmer}.",
@@ -414,6 +417,11 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
             text.push_str(&format!(
                 " That is the average; by load, its figure differs by {least} to {most}."
             ));
+        } else if let [medians] = by_load[..]
+            && (medians + 1.0 - 1.0 / ratio.ratio).abs() > WORTH_SEEING - 1.0
+        {
+            let medians = number::difference(medians);
+            text += &format!(" That is of geometric means; the medians differ by {medians}.");
         }
     }
     let Judged { missed, trials, .. } = first.judged;

@@ -137,3 +137,53 @@ fn failing_about_as_often_as_the_best_rules_nobody_out() {
     };
     assert_eq!([[105, 95, 95], [105, 0, 0], [300, 95, 95]].map(out), [0, 1, 1]);
 }
+
+/// Trials of which `failed` says how many of 10,000 reads fail. R=1 has the quickest ones.
+fn with_failed_reads(failed: impl Fn(&Cell) -> u64) -> Vec<Trial> {
+    let mut trials = trials(5, [1.0; 3]);
+    for trial in &mut trials {
+        let reads = &mut trial.operations[0];
+        reads.outcomes.failed = failed(&trial.cell);
+        reads.outcomes.acknowledged = 10_000 - reads.outcomes.failed;
+        let us = 2_000 * u64::from(trial.cell.r) + 20 * u64::from(trial.cell.repeat);
+        reads.response.record_n(us, 1_000_000).unwrap();
+    }
+    trials
+}
+
+#[test]
+fn one_bad_trial_switches_off_no_stricter_rule() {
+    let trials = with_failed_reads(|it| match (it.r, it.repeat) {
+        (1, 1) => 120,
+        (1, _) => 80,
+        _ => 0,
+    });
+    let found = asked("{lowest: read.p99, where: []}", &trials);
+    assert!(found.ruled_out()[0].starts_with("R=1 W=1: failed reads"), "{found:?}");
+}
+
+#[test]
+fn a_choice_that_is_out_sets_no_standard_of_failures() {
+    let trials = with_failed_reads(|it| if it.r == 1 { 0 } else { 500 });
+    let found = asked("{lowest: read.p99, where: fresh}", &trials);
+    assert!(found.sentence.starts_with("R=2 W=2 has the lowest"), "{found:?}");
+}
+
+#[test]
+fn where_all_fail_the_one_that_fails_more_does_not_win() {
+    let trials = with_failed_reads(|it| if it.r == 1 { 1_800 } else { 1_200 });
+    let found = asked("{lowest: read.p99, where: []}", &trials);
+    assert!(found.sentence.ends_with("more failed reads: 18 % against 12 %."), "{found:?}");
+    assert_eq!(asked("{lowest: read.p99, where: 'failed < 30%'}", &trials).outcome, Outcome::Best);
+}
+
+#[test]
+fn a_winner_of_a_closed_loop_that_does_less_says_so() {
+    let mut trials = with_failed_reads(|_| 0);
+    for trial in &mut trials {
+        trial.cell.mode = Mode::Closed { outstanding: 4 };
+        trial.served = Some(1_000 * u64::from(trial.cell.r));
+    }
+    let sure = asked("{lowest: read.p99, where: []}", &trials).sure;
+    assert!(sure.contains("But in a closed loop it did"), "{sure}");
+}
