@@ -10,7 +10,7 @@
 //!
 //! Hinted handoff then reads each of these keys from all live owners, and repairs them. So there is
 //! one way to repair a record, and a key that was only being written is found to be equal by then.
-//! For a linearizable key that is a round of Paxos: a copy could break an owner's promise.
+//! A linearizable key is repaired by the rules of Paxos: a copy could break an owner's promise.
 //!
 //! # Caveats
 //!

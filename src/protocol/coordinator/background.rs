@@ -40,13 +40,10 @@ impl Coordinator {
         self.handoff.go_on(ctx);
     }
 
-    /// A round of Paxos that was to repair an owner has ended.
-    pub(super) fn repaired(&mut self, ctx: &mut StepContext, Repair { to, key, bytes }: Repair) {
-        self.handoff.saw(bytes.unwrap_or_default());
-        match bytes {
-            Some(_) => self.handoff.ended(ctx, to, &key, true),
-            None => self.handoff.skipped(ctx, to, &key),
-        }
+    /// The repair of a linearizable key has ended.
+    pub(super) fn repaired(&mut self, ctx: &mut StepContext, repair: Repair) {
+        self.handoff.saw(repair.bytes);
+        self.handoff.ended(ctx, repair.to, &repair.key, repair.is_done);
         self.handoff.go_on(ctx);
     }
 
@@ -67,7 +64,8 @@ impl Coordinator {
             && ctx.is_linearizable(&client.key)
         {
             let proposal = Proposal::new(ctx, client, None, None).ok().filter(|_| is_free);
-            return proposal.map(|it| self.propose(ctx, it.repairing(to))).is_some();
+            let proposal = proposal.map(|it| it.repairing(ctx, to));
+            return proposal.map(|it| self.propose(ctx, it)).is_some();
         }
         let read = Read::new(ctx, client, purpose).ok().filter(|_| is_free);
         let read = read.and_then(|read| read.without(ctx, |owner| self.handoff.leaves_out(owner)));

@@ -29,6 +29,7 @@ mod pending;
 mod proposal;
 mod purpose;
 mod read;
+mod register;
 mod request;
 mod stand_ins;
 mod write;

@@ -17,7 +17,8 @@
 //! tries again with an even higher ballot. Writes to the same key through the same coordinator run
 //! one after the other.
 //!
-//! A repair is a get that always proposes, and that also waits for the owner which is behind.
+//! A repair begins like a get. If a majority holds the same value, the owners that are behind get
+//! its Accept once more, as if that had been delayed. Only otherwise does a repair propose.
 //!
 //! # Outcomes
 //!
@@ -41,16 +42,17 @@
 //! * An owner with a damaged copy of a linearizable key has lost its promises. It cannot vote on
 //!   this key until its disk is replaced.
 
+use super::register::{add, answer, new_version};
 use super::{ClientRequest, FollowUp, conclude, describe};
 use crate::Branch;
 use crate::quorum::Quorum;
 use crate::replica::acceptor::{self, VERSION_BYTES, ballots};
 use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
-use bytes::{BufMut, Bytes, BytesMut};
+use bytes::Bytes;
 use quorate_api::{Ballot, Failure, KeyRequest, Level, Message, Refused, Reply, RequestId};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{Answer, Change, Payload, Record, Shown, Sibling};
+use quorate_strategies::conflict::{Change, Payload, Record, Sibling};
 use xxhash_rust::xxh3::xxh3_64;
 
 /// How often a get reads before it uses Prepare and Accept. It reads again if a write is in
@@ -95,8 +97,9 @@ pub(super) struct Proposal {
 pub(super) struct Repair {
     pub to: NodeId,
     pub key: Bytes,
-    /// The size of the record, once the owner has it.
-    pub bytes: Option<usize>,
+    /// The size of the largest record that was read.
+    pub bytes: usize,
+    pub is_done: bool,
 }
 
 /// What the owners have answered to the current attempt.
@@ -172,8 +175,9 @@ impl Proposal {
         })
     }
 
-    pub fn repairing(self, to: NodeId) -> Proposal {
-        Proposal { repair: Some(Repair { to, key: self.key().clone(), bytes: None }), ..self }
+    pub fn repairing(self, ctx: &StepContext, to: NodeId) -> Proposal {
+        let repair = Some(Repair { to, key: self.key().clone(), bytes: 0, is_done: false });
+        Proposal { repair, patience_us: ctx.attempt_us(), ..self }
     }
 
     /// When it fails, if nothing else happens.
@@ -182,10 +186,11 @@ impl Proposal {
         if is_queued { self.turn_us.min(self.deadline_us) } else { self.deadline_us }
     }
 
-    /// Whether a repair still waits for its owner.
-    fn lacks_owner(&self) -> bool {
-        let position = self.repair.as_ref().and_then(|it| self.owners.position(it.to));
-        position.is_some_and(|position| !self.current.answered.contains(position))
+    /// Whether a repair still waits for one of the two owners that were found to differ.
+    fn lacks_owner(&self, ctx: &StepContext) -> bool {
+        let both = self.repair.iter().flat_map(|it| [it.to, ctx.settings.id]);
+        let mut positions = both.filter_map(|node| self.owners.position(node));
+        positions.any(|position| !self.current.answered.contains(position))
     }
 
     pub fn key(&self) -> &Bytes {
@@ -216,7 +221,7 @@ impl Proposal {
             let all = Quorum::all(&self.owners);
             self.quorum = Quorum::new(Level::Quorum, &self.owners).unwrap_or(all);
         }
-        if self.change.is_none() && self.repair.is_none() && self.attempts <= QUICK_READS {
+        if self.change.is_none() && self.attempts <= QUICK_READS {
             self.current.phase = Phase::Reading;
             self.ask(ctx, id, |request| Message::Read { request });
         } else {
@@ -239,7 +244,17 @@ impl Proposal {
     ) {
         self.current.asked = ctx.membership.alive(&self.owners);
         (self.current.answered, self.current.refused) = Default::default();
-        for position in self.current.asked.positions() {
+        self.send(ctx, id, self.current.asked, message);
+    }
+
+    fn send(
+        &self,
+        ctx: &mut StepContext,
+        id: RequestId,
+        to: Set,
+        message: impl Fn(KeyRequest) -> Message,
+    ) {
+        for position in to.positions() {
             let (key, deadline_us) = (self.client.key.clone(), self.ends_us);
             let request = KeyRequest {
                 id,
@@ -247,7 +262,7 @@ impl Proposal {
                 epoch: ctx.routing.epoch(),
                 deadline_us,
                 stand_in: false,
-                for_read: !self.is_write(),
+                for_read: !self.is_write() && self.repair.is_none(),
             };
             ctx.send(self.owners.at(position), message(request));
         }
@@ -268,14 +283,29 @@ impl Proposal {
         if !in_time || !asks || !self.current.answered.insert(position) {
             return;
         }
+        if let Some((repair, record)) = self.repair.as_mut().zip(record.as_ref()) {
+            repair.bytes = repair.bytes.max(record.bytes().len());
+        }
         self.keep_latest(position, record);
         if phase == Phase::Preparing {
             if self.quorum.is_met(self.current.answered) {
                 self.decide(ctx, id);
             }
-        } else if self.quorum.is_met(self.current.holders) {
+        } else if self.quorum.is_met(self.current.holders) && !self.lacks_owner(ctx) {
             let reply = Reply::Read(answer(self.current.latest.as_ref()));
-            self.conclude(ctx, reply);
+            let behind = self.current.answered.minus(self.current.holders);
+            self.current.answered = self.current.holders;
+            if !self.lacks_owner(ctx) {
+                return self.conclude(ctx, reply);
+            }
+            let record = self.current.latest.clone().unwrap_or_default();
+            let ballot = ballots(&record).1;
+            (self.current.phase, self.current.reply) = (Phase::Accepting, Some(reply));
+            self.send(ctx, id, behind, |request| Message::Accept {
+                request,
+                ballot,
+                record: record.clone(),
+            });
         } else if self.current.answered.union(self.current.refused) == self.current.asked {
             self.try_later(ctx, id);
         }
@@ -374,7 +404,7 @@ impl Proposal {
         if self.is_waiting
             && ctx.now.mono_us < self.ends_us
             && self.quorum.is_met(self.current.answered)
-            && !self.lacks_owner()
+            && !self.lacks_owner(ctx)
             && let Some(reply) = self.current.reply.take()
         {
             self.conclude(ctx, reply);
@@ -390,7 +420,8 @@ impl Proposal {
             self.highest = self.highest.max(promised);
             self.current.is_contended = true;
         }
-        let is_needed = self.repair.as_ref().is_some_and(|it| it.to == from);
+        let is_needed =
+            self.repair.as_ref().is_some_and(|it| [it.to, ctx.settings.id].contains(&from));
         if !is_needed && self.quorum.is_met(self.current.asked.minus(self.current.refused)) {
             return;
         }
@@ -448,37 +479,6 @@ impl Proposal {
         let Some(repair) = &mut self.repair else {
             return conclude(ctx, self.client.tag, self.client.kind, reply);
         };
-        let bytes = self.current.latest.as_ref().map_or(0, |record| record.bytes().len());
-        repair.bytes = matches!(reply, Reply::Read(_)).then_some(bytes);
+        repair.is_done = matches!(reply, Reply::Read(_));
     }
-}
-
-/// A version that no other attempt has.
-fn new_version(ctx: &mut StepContext) -> Bytes {
-    let stamp = ctx.stamp();
-    let mut version = BytesMut::with_capacity(VERSION_BYTES);
-    version.put_u64(stamp.time);
-    version.put_u64(stamp.actor);
-    version.freeze()
-}
-
-/// The answer for a reader. If the key has no value, the context is empty. A later write with this
-/// context succeeds only if the key still has no value.
-fn answer(record: Option<&Record>) -> Answer {
-    let shown = record.and_then(|record| record.show(record.first()?, 0));
-    let answer = |it: Shown| Answer { context: it.version.0.clone(), values: vec![it] };
-    shown.map(answer).unwrap_or_default()
-}
-
-/// Adds to a number that is stored as text. A missing value counts as 0.
-fn add(held: Option<&[u8]>, by: i64) -> Result<String, Failure> {
-    let value = held.map_or(Ok("0"), std::str::from_utf8);
-    let number = value.ok().and_then(|text| text.parse::<i64>().ok());
-    let number = number.ok_or_else(|| {
-        Failure::RejectedByResolver("only a value that is a number can be incremented".to_string())
-    })?;
-    let sum = number
-        .checked_add(by)
-        .ok_or_else(|| Failure::RejectedByResolver("the number would overflow".to_string()))?;
-    Ok(sum.to_string())
 }

@@ -186,3 +186,22 @@ fn writes_to_a_linearizable_key_wait_for_their_turn_no_longer_than_the_cluster_a
     assert_eq!(failure(cluster.wait(tags[999])).outcome(), quorate_api::Outcome::NotDone);
     token(cluster.call(1, put("lock", "next")));
 }
+
+#[test]
+fn the_repair_of_a_linearizable_key_keeps_the_reserve_and_spares_the_other_owners() {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec!["lock".into()];
+    settings.repair = Default::default();
+    let mut cluster = limited(settings, Limits::default());
+    cluster.step(NodeId(3), Input::LacksSpace(true));
+    token(cluster.call(1, put("lock", "mine")));
+    cluster.run(MS);
+    let (written, missed) = (cluster.stored(1, "lock"), cluster.stored(3, "lock"));
+    assert_ne!(written, missed);
+    cluster.run(150_000 * MS);
+    assert!(cluster.counters(1).hints + cluster.counters(2).hints > 0);
+    assert_eq!(cluster.stored(3, "lock"), missed);
+    cluster.step(NodeId(3), Input::LacksSpace(false));
+    cluster.run(100_000 * MS);
+    assert_eq!([1, 2, 3].map(|node| cluster.stored(node, "lock") == written), [true; 3]);
+}

@@ -1,4 +1,4 @@
-# An owner gets the linearizable writes that it has missed by a round of Paxos, though no client asks.
+# An owner gets the linearizable writes that it has missed by the rules of Paxos, though no client asks.
 cluster nodes=3 n=3 linearizable=lock/ repair=merkle repair.interval_ms=500
 tick 1s
 put n1 lock/a old
@@ -21,4 +21,4 @@ status n1
   4003.700 ms  n3 hears n1 n2
   4003.900 ms  n1 hears n3, n2 hears n3
 n1 runs, ready, epoch 1; sees n2 up, n3 up
-n1 counts hints 1, hints done 1, comparisons of records 19, keys that differed 1, late answers 2
+n1 counts hints 1, hints done 1, comparisons of records 19, keys that differed 1, late answers 1
