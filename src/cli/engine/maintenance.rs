@@ -68,6 +68,11 @@ fn refuse(survey: &Survey, what: &str) -> ExitCode {
     ExitCode::from(FAILED)
 }
 
+/// The data folder of an engine. `..` would be another one, if the engine's folder is a link.
+fn above(engine: &Path) -> &Path {
+    engine.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
 fn open(dir: &Path) -> Result<Lsm, EngineError> {
     Lsm::open(&LsmConfig::default(), dir, Box::new(NoCompaction))
 }
@@ -79,7 +84,7 @@ fn copy(
     files: impl FnOnce(&Path) -> Result<(), EngineError>,
 ) -> anyhow::Result<PathBuf> {
     let data = to.parent().filter(|_| to.ends_with(ENGINE)).unwrap_or(to);
-    let is_node = from.ends_with(ENGINE) && copy_identity(&from.join(".."), data)?;
+    let is_node = from.ends_with(ENGINE) && copy_identity(above(from), data)?;
     let to = if is_node { data.join(ENGINE) } else { engine_folder(to) };
     files(&to)?;
     close_as_incomplete(open(&to)?)?;
@@ -126,7 +131,7 @@ pub(super) fn salvage(args: &Salvage) -> anyhow::Result<ExitCode> {
     }
     if dir.ends_with(ENGINE) {
         // Once the hole is gone, nothing else would show the loss if this is interrupted.
-        mark_incomplete(&dir.join(".."))?;
+        mark_incomplete(above(&dir))?;
     }
     let (engine, replayed) = Lsm::salvage(&LsmConfig::default(), &dir, Box::new(NoCompaction))?;
     close_as_incomplete(engine)?;

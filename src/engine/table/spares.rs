@@ -136,14 +136,14 @@ impl Spares {
         let Some(spare) = self.take_nearest(bytes, leave) else {
             return self.folder.open(name, Mode::Create);
         };
-        match self.folder.rename(&spare.name, name) {
-            Ok(()) => self.folder.open(name, Mode::Write),
-            // An operator may have deleted the file. Then this creates a new one.
-            Err(error) => {
-                tracing::warn!(spare = spare.name, %error, "cannot reuse the file of an old table");
-                self.folder.open(name, Mode::Create)
-            }
-        }
+        let renamed = self.folder.rename(&spare.name, name);
+        let open =
+            |()| self.folder.open(name, Mode::Write).inspect_err(|_| self.folder.remove(name));
+        // An operator may have deleted the file, or made it read-only as a part of a backup.
+        renamed.and_then(open).or_else(|error| {
+            tracing::warn!(spare = spare.name, %error, "cannot reuse the file of an old table");
+            self.folder.open(name, Mode::Create)
+        })
     }
 }
 
