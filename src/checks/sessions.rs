@@ -287,6 +287,16 @@ mod tests {
     }
 
     #[test]
+    fn a_proof_shows_all_siblings_of_a_read() {
+        let text = "client,key,operation,value,invoked_us,ended_us,outcome\n\
+                    1,1,write,5,0,5,done\n1,1,write,6,10,20,done\n2,1,read,5,30,40,done\n\
+                    2,1,sibling,6,30,40,done\n2,1,read,5,50,60,done\n";
+        let operations = crate::import::import(text).unwrap().operations;
+        let proof = monotonic_reads(&operations, &Settings::default()).example.unwrap();
+        assert!(proof.window.contains(&operations[3]), "{proof:?}");
+    }
+
+    #[test]
     fn writes_of_two_clients_that_touch_break_no_promise() {
         let text = "client,key,operation,value,invoked_us,ended_us,outcome\n\
                     1,1,write,5,10,20,done\n2,1,write,6,20,30,done\n1,1,read,5,40,50,done\n";

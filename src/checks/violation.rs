@@ -27,7 +27,10 @@ impl Violation {
         operations: &[Operation],
         places: impl IntoIterator<Item = usize>,
     ) -> Violation {
-        let mut places: Vec<usize> = places.into_iter().collect();
+        // An answer is shown with all its values.
+        let is_sibling = |it: &&Operation| matches!(it.action, Action::Sibling(_));
+        let rows = |at: usize| at..=at + operations[at + 1..].iter().take_while(is_sibling).count();
+        let mut places: Vec<usize> = places.into_iter().flat_map(rows).collect();
         places.sort_unstable();
         places.dedup();
         Violation { reason, window: places.into_iter().map(|place| operations[place]).collect() }
@@ -92,7 +95,8 @@ fn bar(operation: &Operation, start: usize, end: usize, width: usize) -> String 
 
 fn text(operation: &Operation, name: &dyn Fn(Value) -> String) -> String {
     let text = match operation.action {
-        Action::Read(value) | Action::Sibling(value) => format!("read {}", name(value)),
+        Action::Read(value) => format!("read {}", name(value)),
+        Action::Sibling(value) => format!("and its sibling {}", name(value)),
         Action::Write(value) => format!("write {}", name(value)),
         Action::Delete => "delete".to_string(),
         Action::CompareAndSet { expected, new } => {
