@@ -108,6 +108,7 @@ fn bad_requests_say_what_is_allowed() {
         ("PUT", "/v1/kv/k", &[("if-match", "?")], b"", 400, "no version token"),
         ("PUT", "/v1/kv/k", &[("content-encoding", "gzip")], b"", 400, "is not stored"),
         ("PUT", "/v1/kv/k", &[("content-range", "bytes 0-0/9")], b"a", 400, "a whole value"),
+        ("PUT", "/v1/kv/k?w=all&w=one", &[], b"a", 400, "found `w` twice"),
         ("PUT", "/v1/kv/k", &[("if-none-match", "*")], b"", 400, "only linearizable keys"),
         ("DELETE", "/v1/kv/k", &[("if-none-match", "*")], b"", 400, "only linearizable keys"),
         ("PUT", "/v1/kv/k", &[JSON], b"[]", 400, "no object; expected {\"value\": \"text\"}"),

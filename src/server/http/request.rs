@@ -331,8 +331,11 @@ impl Query {
     fn parse(uri: &Uri, allowed: &[&str]) -> Result<Query, Problem> {
         let mut query = Query::default();
         let pairs = uri.query().unwrap_or("").split('&').filter(|pair| !pair.is_empty());
-        for pair in pairs {
-            let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
+        let pairs = pairs.map(|pair| pair.split_once('=').unwrap_or((pair, "")));
+        for (place, (name, value)) in pairs.clone().enumerate() {
+            if pairs.clone().take(place).any(|(earlier, _)| earlier == name) {
+                return Err(Problem::bad_request(format!("found `{name}` twice; allowed: once")));
+            }
             if !allowed.contains(&name) {
                 return Err(Problem::bad_request(format!(
                     "unknown query parameter `{name}`; known here: {}",
