@@ -28,10 +28,11 @@ pub struct Args {
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
-    let (before, after) = (read(&args.before)?, read(&args.after)?);
+    let [earlier, later] = [&args.before, &args.after].map(|dir| super::report::newest(dir));
+    let (before, after) = (read(&earlier)?, read(&later)?);
     let mut found =
         difference(&before, &after, &args.fail_if).map_err(|message| anyhow!(message))?;
-    found.notes.splice(0..0, settings(&args.before, &args.after)?);
+    found.notes.splice(0..0, settings(&earlier, &later)?);
     let width = text::terminal_width().unwrap_or(120).max(80);
     let document = || serde_json::to_value(&found).unwrap_or_default();
     print_result(args.json, document, || found.text(width))?;

@@ -1,7 +1,7 @@
 //! `quorate report`: shows a finished run again, and redraws its tables and plots.
 
 use super::{print, text};
-use quorate_laboratory::report::{self, Summary};
+use quorate_laboratory::report::{self, Summary, listing::Listed};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -15,12 +15,16 @@ pub struct Args {
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
-    let runs = report::listing::list(&args.run.join("..")).unwrap_or_default();
-    let name = args.run.file_name();
-    let newest = runs.iter().find(|run| run.dir.parent().and_then(Path::file_name) == name);
-    let newest = newest.and_then(|run| run.dir.file_name()).map(|run| args.run.join(run));
-    show(&report::render(&newest.unwrap_or(args.run))?)?;
+    show(&report::render(&newest(&args.run))?)?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// The newest run in the folder of an experiment. Any other folder is itself.
+pub(super) fn newest(dir: &Path) -> PathBuf {
+    let runs = report::listing::list(&dir.join("..")).unwrap_or_default();
+    let is_inside = |run: &&Listed| run.dir.parent().and_then(Path::file_name) == dir.file_name();
+    let name = runs.iter().find(is_inside).and_then(|run| run.dir.file_name());
+    name.map_or_else(|| dir.to_path_buf(), |name| dir.join(name))
 }
 
 /// Prints the evidence as wide as the terminal, where the files are, and last the answer.

@@ -119,8 +119,8 @@ pub fn judge(
 }
 
 /// For each fault, how long requests have stalled, all added up. A request stalls if it takes long,
-/// and fails or takes twice the p99 that its kind had before the first fault, or else in the
-/// warm-up, or else in the whole trial.
+/// and fails or takes twice the p99 that its kind had before the first fault. Few requests tell
+/// little of their tail, so the margin is wider then. With hardly any, the whole trial stands in.
 fn stalls_s(
     warm_up: &[Completed],
     ended: &[Completed],
@@ -129,9 +129,13 @@ fn stalls_s(
 ) -> Vec<f64> {
     let before = between(ended, 0.0, windows.iter().map(|it| it.0).fold(measured_s, f64::min));
     let usual_us = [false, true].map(|writes| {
-        let of_kind = |all: &[Completed]| stage(all.iter().filter(|it| it.writes == writes));
-        let mut usual = [before, warm_up, ended].into_iter().map(of_kind);
-        usual.find(|it| it.acknowledged > 0).map_or(0, |it| 2 * it.response_p99_us)
+        let is_of_kind = |it: &&Completed| it.writes == writes;
+        let usual = stage(warm_up.iter().chain(before).filter(is_of_kind));
+        match usual.acknowledged {
+            ..5 => 2 * stage(ended.iter().filter(is_of_kind)).response_p99_us,
+            5..100 => 10 * usual.response_p99_us,
+            100.. => 2 * usual.response_p99_us,
+        }
     });
     let is_unusual = |it: &&Completed| {
         !it.acknowledged || u64::from(it.response_us) > usual_us[usize::from(it.writes)]
@@ -386,6 +390,17 @@ mod tests {
         let mut faults = [window(0.0, 20.0)];
         judge(&mut faults, Ended { warm_up, measured }, |_| 0, &Broken::default(), 20.0);
         assert!(faults[0].impact.as_ref().unwrap().stalled_s > 5_000.0, "the warm-up was quick");
+    }
+
+    #[test]
+    fn a_few_quick_requests_before_a_fault_make_no_stalls_of_the_usual_ones() {
+        for quick_s in [0.002, 0.02] {
+            let all =
+                ended(20, |at_s, _| Some((if at_s < quick_s { 50_000 } else { 300_000 }, true)));
+            let mut faults = [window(quick_s, 20.0)];
+            judge_all(&mut faults, all, 20.0);
+            assert_eq!(faults[0].impact.as_ref().unwrap().stalled_s, 0.0);
+        }
     }
 
     #[test]

@@ -105,7 +105,9 @@ pub fn summary_line(trial: &Trial) -> String {
     }
     for measure in trial.measures.iter().filter(|measure| measure.value != 0.0) {
         let value = (measure.value * 1e4).round() / 1e4;
-        parts.push(format!("{} {value} {}", measure.name, measure.unit));
+        let unit = Some(&measure.unit).filter(|unit| !measure.name.ends_with(unit.as_str()));
+        let unit = unit.map_or(String::new(), |unit| format!(" {unit}"));
+        parts.push(format!("{} {value}{unit}", measure.name));
     }
     let lost: u64 =
         trial.operations.iter().map(|all| all.outcomes.failed + all.outcomes.unknown).sum();

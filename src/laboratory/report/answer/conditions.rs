@@ -1,6 +1,6 @@
 //! Conditions in words: what was asked, and how a choice has missed it.
 
-use super::decide::Findings;
+use super::decide::{Answer, Findings, Judged, Outcome};
 use super::figure::{self, Figure};
 use super::wanted::{Condition, Limit, Relation};
 use super::words::{list, percent};
@@ -8,6 +8,8 @@ use crate::report::number;
 use crate::report::trial::Trial;
 
 const UNTESTED: &str = "not judged, or no operation put it to the test";
+/// So many choices that are no answer are named.
+const OUT_SHOWN: usize = 3;
 
 impl super::Failure {
     /// Whether nobody knows if the promise was kept.
@@ -23,6 +25,63 @@ impl super::Failure {
         }
         let load = if self.load.is_empty() { String::new() } else { format!("{}, ", self.load) };
         format!("{} ({load}{} of {} trials)", self.what, self.missed, self.trials)
+    }
+}
+
+impl Judged {
+    /// It missed conditions, but met each of them in some trials.
+    pub(super) fn is_by_chance(&self) -> bool {
+        !self.failures.is_empty() && self.failures.iter().all(|failure| failure.varies)
+    }
+}
+
+impl Answer {
+    /// Of a run that was interrupted: nobody knows what the rest of it would have said.
+    pub(super) fn so_far(self) -> Answer {
+        let sentence = match self.outcome {
+            Outcome::NoData => {
+                "No verdict: the run ended before every choice was measured.".to_string()
+            }
+            Outcome::Undecided => format!("{} The run was interrupted.", self.sentence),
+            _ => format!("No verdict: the run was interrupted. So far: {}", self.sentence),
+        };
+        let outcome = match self.outcome {
+            Outcome::Best => Outcome::Undecided,
+            other => other,
+        };
+        let sure = self.sure.replacen("Sure: the", "So far, the", 1);
+        Answer { outcome, sentence, sure, next: None, ..self }
+    }
+
+    /// Why the choices that are no answer are none, each in a sentence. Empty where none is one,
+    /// and where chance decided about them.
+    pub fn ruled_out(&self) -> Vec<String> {
+        let is_open = |judged: &Judged| self.outcome == Outcome::Undecided && judged.is_by_chance();
+        let out = self.choices.iter().filter(|it| !it.failures.is_empty() && !is_open(it));
+        let reason = |judged: &Judged| {
+            let reasons: Vec<String> =
+                judged.failures.iter().map(super::Failure::sentence).collect();
+            format!("{}: {}", judged.name, reasons.join("; "))
+        };
+        if self.outcome == Outcome::NoneMeets { Vec::new() } else { out.map(reason).collect() }
+    }
+
+    /// The first of [`Answer::ruled_out`], and how many more there are. None where none is one.
+    pub fn ruled_out_sentence(&self) -> Option<String> {
+        let mut out = self.ruled_out();
+        let more = out.len().saturating_sub(OUT_SHOWN);
+        out.truncate(OUT_SHOWN);
+        out.extend((more > 0).then(|| format!("{more} more: see report.html")));
+        (!out.is_empty()).then(|| out.join(". "))
+    }
+
+    /// `Of the differences in CPU per operation, engine explains 62 % and conflict explains 11 %.`
+    pub fn effects_sentence(&self) -> Option<String> {
+        let part = |it: &super::Effect| format!("{} explains {}", it.decision, percent(it.share));
+        let parts: Vec<String> = self.effects.iter().take(4).map(part).collect();
+        let parts = list(&parts.iter().map(String::as_str).collect::<Vec<_>>());
+        let figure = &self.figure;
+        (!parts.is_empty()).then(|| format!("Of the differences in {figure}, {parts}."))
     }
 }
 
@@ -47,7 +106,9 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return format!("{share} of one kind failed, too many for {name} {}", bound(limit));
     }
     if limit.is_promise() && values.len() < trials.len() && values.iter().all(|it| *it == 0.0) {
-        return format!("{}: {UNTESTED}", limit.figure.title());
+        let is_idle = trials.iter().any(|trial| figure::no_write_succeeded(trial));
+        let why = if is_idle { "no write succeeded while it was measured, so " } else { "" };
+        return format!("{}: {why}{UNTESTED}", limit.figure.title());
     }
     let seen = match limit.is_promise() {
         true => number::spread(&values).map(|(_, most)| most),

@@ -153,6 +153,8 @@ pub(super) struct Findings<'a> {
     pub disturbed: usize,
     /// That the first choice fails more than a rival, where this may be why it is first.
     pub drops_more: Option<String>,
+    /// The rows that chance may have put out, by a condition that nobody has asked for.
+    pub unlucky: Vec<usize>,
 }
 
 /// The search for the highest rate ends when the next higher one that was missed is not this much
@@ -208,6 +210,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         repeats: compared.map(Vec::len).min().unwrap_or_default(),
         loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
+        unlucky: implied::unlucky(&asked, &table, &limits, &rows),
         drops_more: implied::drops_more(&asked, &table, &rows[..passing]),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
         rows: &rows,

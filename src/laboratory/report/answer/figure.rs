@@ -17,7 +17,7 @@ pub(super) fn hidden_outages(trial: &Trial) -> (f64, bool) {
     (stalled_s / f64::from(outstanding), impacts.any(|it| it.outage_goes_on))
 }
 
-fn no_write_succeeded(trial: &Trial) -> bool {
+pub(super) fn no_write_succeeded(trial: &Trial) -> bool {
     let writes = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, "write"));
     writes.map(failed).reduce(f64::min) == Some(1.0)
 }

@@ -13,6 +13,8 @@ use std::cmp::Reverse;
 pub(super) const MOST_FAILED: f64 = 0.01;
 /// The same for the share of the time that a closed loop stands still.
 pub const MOST_OUTAGE: f64 = 0.1;
+/// Fewer failed operations prove nothing, unless they are a large share.
+const FEW: u64 = 20;
 
 impl Trial {
     /// Whether each read asks an owner that has the last write.
@@ -110,6 +112,45 @@ pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Op
     })
 }
 
+/// The places of the rows that are out by luck. A search for a rate misses some anyway.
+pub(super) fn unlucky(
+    asked: &Goal,
+    table: &Table<'_>,
+    limits: &[Limit],
+    rows: &[Row],
+) -> Vec<usize> {
+    let Some(first) = rows.first().filter(|it| it.judged.failures.is_empty()) else {
+        return Vec::new();
+    };
+    let is_searched = super::decide::is_of_rates(asked) && table.is_open();
+    let out =
+        (0..rows.len()).filter(|place| !is_searched && !rows[*place].judged.failures.is_empty());
+    out.filter(|place| is_out_by_luck(table, limits, [first, &rows[*place]])).collect()
+}
+
+/// Whether only these rules put a choice out, and the luck of a few trials may have done that.
+/// Nobody has asked for their limits, so they need more proof than a median.
+fn is_out_by_luck(table: &Table<'_>, limits: &[Limit], [first, out]: [&Row; 2]) -> bool {
+    let choice = |row: &Row| table.choices.iter().find(|it| it.name == row.judged.name);
+    let Some((first, out)) = choice(first).zip(choice(out)) else { return false };
+    let is_luck = |load: usize, limit: &Limit| {
+        let [own, best] = [out, first].map(|it| table.values(&limit.figure, &it.at[load]));
+        let overlaps = own.iter().any(|own| best.iter().any(|best| own <= best));
+        let operations = deciding(&out.at[load]).into_iter().flat_map(|it| &it.operations);
+        let failed: u64 = operations.map(|it| it.outcomes.failed + it.outcomes.unknown).sum();
+        let is_few = failed < FEW && own.iter().all(|share| *share < 5.0 * MOST_FAILED);
+        match limit.figure {
+            Figure::Outage => overlaps,
+            Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) => overlaps || is_few,
+            _ => false,
+        }
+    };
+    let missed = (0..table.loads.len()).flat_map(|load| {
+        failures_at(table, out, limits, load).into_iter().map(move |(place, _)| (load, place))
+    });
+    out.contends && missed.into_iter().all(|(load, place)| is_luck(load, &limits[place]))
+}
+
 /// Whether a choice can win by refusing operations. A closed loop runs faster then, too.
 fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
     match &goal.figure {
@@ -127,7 +168,7 @@ fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
 }
 
 /// What is quick because it fails is no answer, if some other choice fails clearly less. Each rule
-/// is a condition only if a trial misses it whose choice is not out already.
+/// is a condition only if a trial misses it whose choice the others leave in.
 fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
     let rule = |figure: Figure, value: f64| {
         let limit = Limit { figure, relation: Relation::NearBest, value };
@@ -156,10 +197,11 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
     if goal.figure != Figure::Rate {
         rules.push(rule(Figure::Outage, MOST_OUTAGE.max(allowed.unwrap_or_default())));
     }
-    let mut kept = Vec::new();
-    for (missing, limit) in rules {
-        if missing.iter().any(|place| table.meets(&table.choices[*place], &kept)) {
-            kept.push(limit);
+    let (missing, mut kept): (Vec<_>, Vec<_>) = rules.into_iter().unzip();
+    for (place, missing) in missing.iter().enumerate().rev() {
+        let limit = kept.remove(place);
+        if missing.iter().any(|choice| table.meets(&table.choices[*choice], &kept)) {
+            kept.insert(place, limit);
         }
     }
     kept.into_iter().map(Condition::Limit).collect()
@@ -189,8 +231,14 @@ impl Limit {
         }
         let middle =
             |it: &Choice<'_>| self.figure.middle(&table.values(&self.figure, &it.at[load]));
-        let contenders = table.choices.iter().filter(|it| it.contends);
-        let least = contenders.filter_map(middle).reduce(f64::min).unwrap_or(0.0);
+        let mut contenders: Vec<_> = table.choices.iter().filter(|it| it.contends).collect();
+        // Who is out for what else he fails sets no standard for the tail.
+        if let Figure::FailedOf(_) = self.figure {
+            let any = Limit { figure: Figure::FailedOfKind, value: MOST_FAILED, ..*self };
+            let any = [any.at(table, load)];
+            contenders.retain(|it| failures_at(table, it, &any, load).is_empty());
+        }
+        let least = contenders.into_iter().filter_map(middle).reduce(f64::min).unwrap_or(0.0);
         let near = (2.0 * least).min(least.midpoint(1.0) + self.value);
         Limit { relation: Relation::Below, value: self.value.max(near), ..self.clone() }
     }

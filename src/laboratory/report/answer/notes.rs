@@ -83,7 +83,10 @@ pub(super) fn outage_in_a_closed_loop(answer: &Answer, trials: &[Trial]) -> Opti
     let all = Table::whole(trials).choices;
     let left = all.iter().filter(|choice| !is_out(choice.name.clone()));
     let outages = left.flat_map(|choice| {
-        choice.at.iter().flatten().map(|trial| (hidden_outages(trial), &choice.name))
+        let is_hidden =
+            |it: &&&Trial| Figure::Failed.of(it) < Figure::Outage.of(it).map(|it| it / 2.0);
+        let hiding = choice.at.iter().flatten().filter(is_hidden);
+        hiding.map(|trial| (hidden_outages(trial), &choice.name))
     });
     let ((all_s, goes_on), name) = outages.max_by(|a, b| a.0.0.total_cmp(&b.0.0))?;
     let rest = if goes_on { " that had not ended with the trial" } else { "" };

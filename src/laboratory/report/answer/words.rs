@@ -14,8 +14,6 @@ const WORTH_SEEING: f64 = 1.05;
 const CLEARLY: f64 = 1.1;
 /// An interval up to such a ratio says nothing.
 const MANY_TIMES: f64 = 3.0;
-/// So many choices that are no answer are named.
-const OUT_SHOWN: usize = 3;
 /// More repeats than this are no advice.
 const MANY_REPEATS: f64 = 200.0;
 
@@ -40,6 +38,10 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     if let Some(out) = contenders.min_by_key(missed).filter(|_| first.judged.missed > 0) {
         return chance_decides(found, &first.judged, &out.judged);
     }
+    let mut unlucky = found.unlucky.iter().map(|place| &found.rows[*place]);
+    if let Some(out) = unlucky.find(|row| !is_behind(found, first, row)) {
+        return chance_decides(found, &first.judged, &out.judged);
+    }
     let is_unlucky =
         |row: &&Row| row.is_disturbed && !row.judged.failures.iter().any(|it| it.is_certain);
     if let Some(out) =
@@ -53,9 +55,9 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
         return (Outcome::Undecided, sentence, String::new(), Some(CALMER.to_string()));
     }
     let rivals = &found.rows[1..found.passing];
-    let is_tied = |row: &&Row| {
-        let has_more = always(first, true) && always(row, false);
-        !has_more && !row.judged.ratio.is_some_and(|ratio| ratio.is_real)
+    let is_tied = |row: &&Row| match row.judged.ratio {
+        Some(ratio) => !ratio.is_real,
+        None => !is_far_behind(found, first, row),
     };
     let tied: Vec<&Judged> = rivals.iter().filter(is_tied).map(|row| &row.judged).collect();
     if let Some(sentence) = found.drops_more.clone().filter(|_| tied.is_empty()) {
@@ -111,20 +113,29 @@ fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<
     Some((Outcome::Undecided, sentence, String::new(), Some(next)))
 }
 
-/// There is no ratio to 0. But chance puts three trials below three others only once in 20 runs.
-fn always(row: &Row, is_zero: bool) -> bool {
-    let mut values = row.cells.iter().flatten();
-    values.clone().count() >= 3 && values.all(|value| (*value == 0.0) == is_zero)
+/// There is no ratio to 0. But chance puts three trials below three others only once in 20 runs,
+/// and more seldom below half of them.
+fn is_far_behind(found: &Findings<'_>, first: &Row, row: &Row) -> bool {
+    let (low, high) = if found.goal.order == Order::Highest { (row, first) } else { (first, row) };
+    let is_below = |(low, high): (&Vec<f64>, &Vec<f64>)| {
+        let ends = number::spread(low).zip(number::spread(high));
+        ends.is_some_and(|((_, most), (least, _))| 2.0 * most < least)
+    };
+    let has_three = |row: &Row| row.cells.iter().flatten().count() >= 3;
+    let has_zero = low.cells.iter().flatten().any(|value| *value == 0.0);
+    has_zero && has_three(low) && has_three(high) && low.cells.iter().zip(&high.cells).all(is_below)
 }
 
 fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
-    let next = rivals.first()?;
-    (always(first, true) && rivals.iter().all(|row| always(row, false))).then(|| {
-        let (name, other) = (&first.judged.name, &next.judged.name);
-        let (best, had) = (is_the_best(found), value(&found.goal.figure, next));
-        let sure = "None in each of its trials, and some in each of all others.".to_string();
-        (Outcome::Best, format!("{name} {best}: none. {other}: {had}."), sure, None)
-    })
+    let next = rivals.first().filter(|row| row.judged.ratio.is_none())?;
+    let (name, other, figure) = (&first.judged.name, &next.judged.name, &found.goal.figure);
+    let (own, sure) = match first.cells.iter().flatten().all(|value| *value == 0.0) {
+        true => ("none".to_string(), "None in each of its trials, and some in each of all others."),
+        false => (value(figure, first), "Each of its trials was over twice as good as any other."),
+    };
+    let sentence =
+        format!("{name} {}: {own}. {other}: {}.", is_the_best(found), value(figure, next));
+    Some((Outcome::Best, sentence, sure.to_string(), None))
 }
 
 /// A run without a choice to judge.
@@ -158,63 +169,6 @@ pub(super) fn nothing(info: &RunInfo, trials: &[Trial], has_goal: bool) -> Answe
         figure: String::new(),
         choices: Vec::new(),
         effects: Vec::new(),
-    }
-}
-
-impl Judged {
-    /// It missed conditions, but met each of them in some trials.
-    fn is_by_chance(&self) -> bool {
-        !self.failures.is_empty() && self.failures.iter().all(|failure| failure.varies)
-    }
-}
-
-impl Answer {
-    /// Of a run that was interrupted: nobody knows what the rest of it would have said.
-    pub(super) fn so_far(self) -> Answer {
-        let sentence = match self.outcome {
-            Outcome::NoData => {
-                "No verdict: the run ended before every choice was measured.".to_string()
-            }
-            Outcome::Undecided => format!("{} The run was interrupted.", self.sentence),
-            _ => format!("No verdict: the run was interrupted. So far: {}", self.sentence),
-        };
-        let outcome = match self.outcome {
-            Outcome::Best => Outcome::Undecided,
-            other => other,
-        };
-        let sure = self.sure.replacen("Sure: the", "So far, the", 1);
-        Answer { outcome, sentence, sure, next: None, ..self }
-    }
-
-    /// Why the choices that are no answer are none, each in a sentence. Empty where none is one,
-    /// and where chance decided about them.
-    pub fn ruled_out(&self) -> Vec<String> {
-        let is_open = |judged: &Judged| self.outcome == Outcome::Undecided && judged.is_by_chance();
-        let out = self.choices.iter().filter(|it| !it.failures.is_empty() && !is_open(it));
-        let reason = |judged: &Judged| {
-            let reasons: Vec<String> =
-                judged.failures.iter().map(super::Failure::sentence).collect();
-            format!("{}: {}", judged.name, reasons.join("; "))
-        };
-        if self.outcome == Outcome::NoneMeets { Vec::new() } else { out.map(reason).collect() }
-    }
-
-    /// The first of [`Answer::ruled_out`], and how many more there are. None where none is one.
-    pub fn ruled_out_sentence(&self) -> Option<String> {
-        let mut out = self.ruled_out();
-        let more = out.len().saturating_sub(OUT_SHOWN);
-        out.truncate(OUT_SHOWN);
-        out.extend((more > 0).then(|| format!("{more} more: see report.html")));
-        (!out.is_empty()).then(|| out.join(". "))
-    }
-
-    /// `Of the differences in CPU per operation, engine explains 62 % and conflict explains 11 %.`
-    pub fn effects_sentence(&self) -> Option<String> {
-        let part = |it: &super::Effect| format!("{} explains {}", it.decision, percent(it.share));
-        let parts: Vec<String> = self.effects.iter().take(4).map(part).collect();
-        let parts = list(&parts.iter().map(String::as_str).collect::<Vec<_>>());
-        let figure = &self.figure;
-        (!parts.is_empty()).then(|| format!("Of the differences in {figure}, {parts}."))
     }
 }
 
@@ -264,7 +218,7 @@ fn chance_decides(found: &Findings<'_>, first: &Judged, out: &Judged) -> Said {
     );
     let calm = match found.disturbed {
         0 => String::new(),
-        disturbed => format!(" Or find a calmer machine: {disturbed} trials were disturbed."),
+        _ => format!(" Or find a calmer machine: {}.", disturbed(found)),
     };
     let next = format!("Longer trials or more repeats would tell; so would other limits.{calm}");
     (Outcome::Undecided, sentence, sure, Some(next))
@@ -308,7 +262,7 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             format!("No trial of {} had any {}.", list(&missing), found.goal.figure.title())
         }
         None if is_too_busy(found) => {
-            format!("Too few trials were calm: {} were disturbed.", found.disturbed)
+            format!("Too few trials were calm: {}.", disturbed(found))
         }
         None if tied
             .iter()
@@ -323,6 +277,13 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
         None => "With a single trial of a choice, chance is unknown.".to_string(),
     };
     (Outcome::Undecided, sentence, sure, Some(advice(found, tied)))
+}
+
+fn disturbed(found: &Findings<'_>) -> String {
+    match found.disturbed {
+        1 => "1 trial was disturbed".to_string(),
+        count => format!("{count} trials were disturbed"),
+    }
 }
 
 /// Whether disturbed trials are why there is no ratio.
@@ -347,7 +308,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
     let most = each.into_iter().flatten().max_by(|a, b| a.0.total_cmp(&b.0));
     let calmer = match found.disturbed {
         0 => String::new(),
-        disturbed => format!(", and so would a calmer machine: {disturbed} trials were disturbed"),
+        _ => format!(", and so would a calmer machine: {}", disturbed(found)),
     };
     match most {
         None if is_too_busy(found) => CALMER.to_string(),

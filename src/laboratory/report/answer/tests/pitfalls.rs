@@ -187,3 +187,32 @@ fn a_winner_of_a_closed_loop_that_does_less_says_so() {
     let sure = asked("{lowest: read.p99, where: []}", &trials).sure;
     assert!(sure.contains("But in a closed loop it did"), "{sure}");
 }
+
+#[test]
+fn a_few_failures_decide_nothing_by_a_limit_that_nobody_asked_for() {
+    let outcome = |failed: [u64; 5]| {
+        let of = |it: &Cell| if it.r == 1 { failed[it.repeat as usize % 5] } else { 0 };
+        asked("{lowest: read.p99.99, where: []}", &with_failed_reads(of)).outcome
+    };
+    let outcomes = [[1; 5], [0, 0, 90, 90, 90], [90; 5]].map(outcome);
+    assert_eq!(outcomes, [Outcome::Undecided, Outcome::Undecided, Outcome::Best]);
+}
+
+#[test]
+fn a_choice_that_fails_its_writes_sets_no_standard_for_reads() {
+    let mut trials = with_failed_reads(|it| if it.r == 1 { 0 } else { 52 });
+    let hopeless = trials.iter_mut().filter(|trial| trial.cell.r == 1);
+    hopeless.for_each(|trial| trial.operations[1].outcomes.failed = 500);
+    let found = asked("{lowest: read.p99, where: []}", &trials);
+    assert!(found.sentence.starts_with("R=2 W=2 has the lowest"), "{found:?}");
+}
+
+#[test]
+fn zeros_do_not_keep_a_far_worse_choice_in_a_tie() {
+    let sentence = |second: u64| {
+        let of = |it: &Cell| [u64::from(it.repeat % 2), second, 5_000][it.r as usize - 1];
+        asked("{lowest: failed, where: []}", &with_failed_reads(of)).sentence
+    };
+    assert!(sentence(1).starts_with("No verdict between R=1 W=1 and R=2 W=2:"), "{}", sentence(1));
+    assert!(sentence(900).starts_with("R=1 W=1 has the lowest"), "{}", sentence(900));
+}
