@@ -90,7 +90,8 @@ pub struct KeyRequest {
     pub deadline_us: u64,
     /// The receiver does not own the key, and takes the request for an owner that is down.
     pub stand_in: bool,
-    /// A client waits for a read. What that must repair is stored even on a nearly full disk.
+    /// A client waits for a read. What that must repair is stored even on a nearly full disk, and
+    /// so is the promise to a delete.
     pub for_read: bool,
 }
 

@@ -242,7 +242,7 @@ impl Node {
         if let Some(id) = staying.find(is_unclean).filter(|_| !is_forced) {
             let what = format!(
                 "{id} is down, cannot read its data, or still removes what it \
-                 gave away; `quorate status` says what helps"
+                 gave away; try again in a minute, or see `quorate status`"
             );
             return Err(Failure::Overloaded { what });
         }

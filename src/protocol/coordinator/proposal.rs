@@ -254,6 +254,12 @@ impl Proposal {
         to: Set,
         message: impl Fn(KeyRequest) -> Message,
     ) {
+        // These may use the reserve of a disk.
+        let for_read = match self.change {
+            None => self.repair.is_none(),
+            Some(Change::Delete) => self.current.phase == Phase::Preparing,
+            Some(_) => false,
+        };
         for position in to.positions() {
             let (key, deadline_us) = (self.client.key.clone(), self.ends_us);
             let request = KeyRequest {
@@ -262,7 +268,7 @@ impl Proposal {
                 epoch: ctx.routing.epoch(),
                 deadline_us,
                 stand_in: false,
-                for_read: !self.is_write() && self.repair.is_none(),
+                for_read,
             };
             ctx.send(self.owners.at(position), message(request));
         }
@@ -467,6 +473,13 @@ impl Proposal {
             // Without another coordinator, the cause must be that answers took too long.
             if !self.current.is_contended {
                 self.patience_us = (2 * self.patience_us).min(ctx.attempt_us());
+            }
+            // A third owner is silent, and a repair has no time to wait for it again.
+            if self.repair.is_some()
+                && self.current.phase == Phase::Reading
+                && !self.lacks_owner(ctx)
+            {
+                self.attempts = self.attempts.max(QUICK_READS);
             }
             self.next_attempt_us = u64::MAX;
             self.follow_up = Some(FollowUp::AttemptAgain);

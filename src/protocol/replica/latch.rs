@@ -37,7 +37,9 @@ impl Job {
         match self {
             Job::Apply { change, .. } => **change != Change::Delete,
             Job::Merge { record, .. } | Job::Accept { record, .. } => !record.is_deleted(),
-            Job::Prepare { .. } | Job::Collect { .. } => false,
+            // A promise saves the whole record again.
+            Job::Prepare { .. } => true,
+            Job::Collect { .. } => false,
         }
     }
 }

@@ -205,3 +205,19 @@ fn the_repair_of_a_linearizable_key_keeps_the_reserve_and_spares_the_other_owner
     cluster.run(100_000 * MS);
     assert_eq!([1, 2, 3].map(|node| cluster.stored(node, "lock") == written), [true; 3]);
 }
+
+#[test]
+fn nearly_full_disks_promise_nothing_to_a_put_but_take_the_delete_of_a_linearizable_key() {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec!["lock".into()];
+    let mut cluster = limited(settings, Limits::default());
+    token(cluster.call(1, put("lock", "mine")));
+    cluster.run(MS);
+    let before = cluster.stored(3, "lock");
+    (1..=3).for_each(|node| cluster.step(NodeId(node), Input::LacksSpace(true)));
+    let refused = failure(cluster.call(1, put("lock", "yours")));
+    assert_eq!(refused.outcome(), quorate_api::Outcome::NotDone);
+    cluster.run(MS);
+    assert_eq!(cluster.stored(3, "lock"), before);
+    token(cluster.call(1, delete("lock")));
+}
