@@ -1,11 +1,11 @@
-//! `quorate engine snapshot`, `restore` and `salvage`: they open the engine and close it again.
+//! `quorate engine snapshot`, `restore` and `salvage`.
 
 use super::inspect::damage_lines;
 use super::{Place, engine_folder};
 use crate::cli::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
-use quorate_engine::{Engine, EngineError, Lsm, Write};
+use quorate_engine::{Engine, Lsm, Write};
 use quorate_server::{BOOTSTRAPPED, ENGINE, STREAMED, copy_identity, mark_incomplete};
 use quorate_strategies::compaction::{Job, Picker, View};
 use serde_json::json;
@@ -51,15 +51,11 @@ impl Picker for NoCompaction {
 }
 
 pub(super) fn snapshot(args: &Snapshot) -> anyhow::Result<ExitCode> {
-    let dir = engine_folder(&args.place.dir);
-    // Opening an engine creates it if there is none, so inspect the folder first.
-    let survey = Inspection::open(&dir)?.verify();
-    if !survey.damage.is_empty() {
-        return Ok(refuse(&survey, "nothing was copied"));
-    }
-    let engine = open(&dir)?;
-    let to = copy(&dir, &args.target, |to| engine.snapshot(to).and_then(|()| engine.close()))?;
-    report_done(&args.place, "snapshot", &dir, &to)
+    copy(&args.place, ("snapshot", "nothing was copied"), &args.place.dir, &args.target)
+}
+
+pub(super) fn restore(args: &Restore) -> anyhow::Result<ExitCode> {
+    copy(&args.place, ("restored", "nothing was restored"), &args.snapshot, &args.place.dir)
 }
 
 /// Reports every damage.
@@ -73,22 +69,28 @@ fn above(engine: &Path) -> &Path {
     engine.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
-fn open(dir: &Path) -> Result<Lsm, EngineError> {
-    Lsm::open(&LsmConfig::default(), dir, Box::new(NoCompaction))
-}
-
-/// Copies an engine, and returns where to. That of a node becomes a data folder with its identity.
+/// Verifies and copies an engine. That of a node becomes a data folder with its identity.
 fn copy(
+    place: &Place,
+    (done, not_done): (&str, &str),
     from: &Path,
     to: &Path,
-    files: impl FnOnce(&Path) -> Result<(), EngineError>,
-) -> anyhow::Result<PathBuf> {
+) -> anyhow::Result<ExitCode> {
+    let from = engine_folder(from);
+    let source = Inspection::open(&from)?;
+    let survey = source.verify();
+    if !survey.damage.is_empty() {
+        return Ok(refuse(&survey, not_done));
+    }
     let data = to.parent().filter(|_| to.ends_with(ENGINE)).unwrap_or(to);
-    let is_node = from.ends_with(ENGINE) && copy_identity(above(from), data)?;
+    let is_node = from.ends_with(ENGINE) && copy_identity(above(&from), data)?;
     let to = if is_node { data.join(ENGINE) } else { engine_folder(to) };
-    files(&to)?;
-    close_as_incomplete(open(&to)?)?;
-    Ok(to)
+    source.copy_to(&to)?;
+    close_as_incomplete(Lsm::open(&LsmConfig::default(), &to, Box::new(NoCompaction))?)?;
+    let (from, to) = (from.display().to_string(), to.display().to_string());
+    let document = || json!({"done": done, "from": from, "to": to});
+    print_result(place.json, document, || format!("{done}: {from} to {to}\n"))?;
+    Ok(ExitCode::SUCCESS)
 }
 
 /// Acknowledged writes and promises may be missing. So a node must read its data from the others
@@ -96,24 +98,6 @@ fn copy(
 fn close_as_incomplete(engine: Lsm) -> anyhow::Result<()> {
     engine.commit([BOOTSTRAPPED, STREAMED].map(|key| Write::Remove { key }).into())?;
     Ok(engine.close()?)
-}
-
-fn report_done(place: &Place, what: &str, from: &Path, to: &Path) -> anyhow::Result<ExitCode> {
-    let (from, to) = (from.display().to_string(), to.display().to_string());
-    let document = || json!({"done": what, "from": from, "to": to});
-    print_result(place.json, document, || format!("{what}: {from} to {to}\n"))?;
-    Ok(ExitCode::SUCCESS)
-}
-
-pub(super) fn restore(args: &Restore) -> anyhow::Result<ExitCode> {
-    let from = engine_folder(&args.snapshot);
-    let snapshot = Inspection::open(&from)?;
-    let survey = snapshot.verify();
-    if !survey.damage.is_empty() {
-        return Ok(refuse(&survey, "nothing was restored"));
-    }
-    let to = copy(&from, &args.place.dir, |to| snapshot.copy_to(to))?;
-    report_done(&args.place, "restored", &from, &to)
 }
 
 pub(super) fn salvage(args: &Salvage) -> anyhow::Result<ExitCode> {

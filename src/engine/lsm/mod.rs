@@ -37,8 +37,8 @@
 //!   not settings.
 //! * Obsolete files that are kept for reuse (`spare_tables_mib`) need space. If the disk is full,
 //!   the engine becomes read-only and deletes them.
-//! * Do not copy the folder of an open engine, since files may be reused during the copy. Take a
-//!   snapshot instead.
+//! * Do not copy the folder of an open engine, since files may be reused during the copy. Close
+//!   it, and use `Inspection::copy_to`.
 //! * The threads for flushes and compactions have a low priority (`background_nice`). If other
 //!   processes use the whole CPU, commits are delayed.
 
@@ -59,7 +59,6 @@ mod read;
 mod recovery;
 mod shared;
 mod signals;
-mod snapshot;
 mod throttle;
 mod tree;
 mod version;

@@ -74,15 +74,22 @@ impl Inspection {
     }
 
     /// Copies the engine to a folder that is empty or not there yet, and changes nothing here.
+    /// Tables are never changed, so on the same disk they are hard links.
     ///
     /// # Errors
     /// The folder is not empty; an I/O error. Then no engine opens the part that was copied.
     pub fn copy_to(&self, dir: &Path) -> Result<(), EngineError> {
-        let target = super::snapshot::empty_folder(&self.folder, dir)?;
+        let target = self.folder.sibling(dir);
+        target.create()?;
+        if let Some(name) = target.list()?.first() {
+            let what = format!("the copy wants an empty folder; found `{name}`");
+            return Err(EngineError::refused(dir, what));
+        }
         let bytes = |name: &str| self.folder.open(name, Mode::Read)?.read_all();
         for (name, kind) in &self.files {
             match kind {
                 Kind::Table(_) | Kind::Blob(_) => self.folder.link(name, &target)?,
+                Kind::Log if !name.ends_with(".wal") => {}
                 Kind::Log | Kind::Manifest(_) => target.replace(name, &bytes(name)?)?,
                 _ => {}
             }

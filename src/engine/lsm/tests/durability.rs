@@ -152,7 +152,9 @@ fn files_of_merged_tables_are_reused_and_snapshots_stay() {
     };
     (0..4).for_each(|round| write_all(&lsm, round));
     assert!(lsm.stats().spare_bytes > 0);
-    lsm.snapshot(&copy).unwrap();
+    lsm.close().unwrap();
+    crate::inspect::Inspection::open(dir.path()).unwrap().copy_to(&copy).unwrap();
+    let lsm = open_eager(dir.path());
     (4..12).for_each(|round| write_all(&lsm, round));
     assert!(lsm.stats().spare_bytes > 0);
     let check = |lsm: &Lsm, round: u32| {

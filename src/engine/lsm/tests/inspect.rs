@@ -263,14 +263,14 @@ fn a_snapshot_is_looked_at_without_a_lock() {
         .parent()
         .unwrap()
         .join(format!("{}-snapshot", dir.path().file_name().unwrap().display()));
-    let lsm = open_idle(dir.path()).unwrap();
-    lsm.snapshot(&target).unwrap();
-    lsm.close().unwrap();
+    let before = contents(dir.path());
+    Inspection::open(dir.path()).unwrap().copy_to(&target).unwrap();
+    assert!(contents(dir.path()) == before, "the source is only read");
     let survey = verify(&target);
     let found = live(&target, Bound::Unbounded, Bound::Unbounded).len();
     fs::remove_dir_all(&target).unwrap();
     assert_eq!(damage(&survey), [""; 0]);
-    assert_eq!((found, survey.log.unwrap().unflushed_changes), (content.len(), 0));
+    assert_eq!(found, content.len());
 }
 
 /// One bit of every byte, or of every seventh where there are many: no damage is missed.
