@@ -45,9 +45,13 @@ pub fn durability(operations: &[Operation], settings: &Settings) -> Finding {
     finding
 }
 
-/// All last reads of a key return the same.
+/// All last reads of a key return the same; those of a counter no more than its increments.
 pub fn convergence(operations: &[Operation], settings: &Settings) -> Finding {
     let settled_us = settled_us(operations, settings);
+    let is_counter = operations.iter().any(|it| matches!(it.action, Action::Increment(_)));
+    if let Some((found, true)) = is_counter.then(|| judge_counter(operations, settled_us)) {
+        return Finding { broken: 1, example: found.example, ..Finding::default() };
+    }
     let mut finding = Finding::default();
     let answers = operations.chunk_by(|_, next| matches!(next.action, Action::Sibling(_)));
     let shows = |operation: &Operation| match operation.action {
@@ -104,14 +108,23 @@ pub fn increments(operations: &[Operation]) -> Option<Vec<(&Operation, i64)>> {
 /// Judges the increments of a counter by the last read that is nearest to their sum: other copies
 /// are only behind. As many are lost as make up what it lacks. A delete leaves all undecided.
 pub fn counter(operations: &[Operation], settled_us: u64) -> Finding {
+    match judge_counter(operations, settled_us) {
+        // What was counted twice may hide what was lost.
+        (found, true) => Finding { undecided: found.kept + found.broken, ..Finding::default() },
+        (found, false) => found,
+    }
+}
+
+/// Also whether the counter has more than its increments, which no loss explains.
+fn judge_counter(operations: &[Operation], settled_us: u64) -> (Finding, bool) {
     let mut finding = Finding::default();
     let (mut low, mut high, mut done, mut largest) = (0i64, 0i64, 0u64, 1);
     let Some(increments) = increments(operations) else {
         let adds = operations.iter().filter(|it| matches!(it.action, Action::Increment(_)));
         let undecided = adds.filter(|it| it.outcome == Outcome::Done).count() as u64;
-        return Finding { undecided, ..finding };
+        return (Finding { undecided, ..finding }, false);
     };
-    for (write, amount) in increments {
+    for &(write, amount) in &increments {
         let is_certain = write.outcome == Outcome::Done;
         low = low.saturating_add(if is_certain { amount } else { amount.min(0) });
         high = high.saturating_add(if is_certain { amount } else { amount.max(0) });
@@ -126,16 +139,20 @@ pub fn counter(operations: &[Operation], settled_us: u64) -> Finding {
         is_last.then(|| (number.abs_diff(number.clamp(low, high)), number, place))
     });
     let Some((distance, number, place)) = last.min() else {
-        return Finding { undecided: done, ..finding };
+        return (Finding { undecided: done, ..finding }, false);
     };
+    let may_be_lost = |&(write, by): &(&Operation, i64)| {
+        write.outcome == Outcome::Done && if number < low { by > 0 } else { by < 0 }
+    };
+    let has_surplus = distance > 0 && !increments.iter().any(may_be_lost);
     for write in 0..done {
         finding.judge(write >= distance.div_ceil(largest), || {
-            let reason = match number < low {
-                true => "no copy has all acknowledged increments at the end",
-                false => "there were fewer increments than that",
+            let reason = match has_surplus {
+                false => "no copy has all acknowledged increments at the end",
+                true => "there were fewer increments than that",
             };
             Violation::new(reason, operations, [place])
         });
     }
-    finding
+    (finding, has_surplus)
 }

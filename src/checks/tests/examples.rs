@@ -158,9 +158,10 @@ fn a_write_without_an_answer_may_land_between_the_last_reads() {
 fn a_counter_ends_between_what_was_acknowledged_and_what_may_have_been_done() {
     let add = |amount, at_us| done(Action::Increment(amount), at_us, at_us + 1);
     let adds = [add(5, 1), add(3, 3).with(Outcome::Unknown), add(1, 5).with(Outcome::NotDone)];
-    for (number, broken) in [(4, 1), (5, 0), (8, 0), (9, 1)] {
+    for (number, broken) in [(4, [1, 0]), (5, [0, 0]), (8, [0, 0]), (9, [0, 1])] {
         let operations = [&adds[..], &[read(number, 10, 11)]].concat();
-        assert_eq!(counts("durability", &operations).1, broken, "{number}");
+        let found = ["durability", "convergence"].map(|promise| counts(promise, &operations).1);
+        assert_eq!(found, broken, "{number}: too much is no loss");
     }
 }
 
