@@ -60,8 +60,10 @@ fn a_closed_loop_does_not_win_by_refusing_its_writes() {
         "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 4}",
         "network: {delay: constant(3ms)}\nanswer: {highest: rate}",
         "faults: [{kill: {node: 1, at_s: 0}}]\nmatrix: {quorum: [[1, 3], [2, 2]]}",
+        "repeats: 3",
     ];
     ends(0, "R=2 W=2 is the only one", &lines);
+    ends(3, "the second failed more, but these trials cannot tell", &lines[..3]);
 }
 
 #[test]
@@ -116,7 +118,7 @@ fn where_all_fail_somewhat_the_one_that_is_down_does_not_win() {
     let lines = [
         OPEN,
         "answer: {lowest: read.p99}\nmatrix: {quorum: [[2, 2], [3, 3]]}",
-        "faults: [{partition: {shape: node, at_s: 1}}]",
+        "faults: [{partition: {shape: node, at_s: 1}}]\nrepeats: 3",
     ];
     ends(0, "R=2 W=2 is the only one", &lines);
 }
@@ -138,7 +140,7 @@ fn no_choice_wins_by_failing_a_rare_kind() {
         "load: {rate: 300}\nphases: {warm_up_s: 0, measure_s: 10}",
         "answer: {lowest: read.p99}",
         "matrix: {workload: [{base: b, field_count: 1}], quorum: [[1, 3], [2, 2]]}",
-        "faults: [{disk: {node: 1, full: true, at_s: 8.8}}]",
+        "faults: [{disk: {node: 1, full: true, at_s: 8.8}}]\nrepeats: 3",
     ];
     ends(0, "R=2 W=2 is the only one", &lines);
 }

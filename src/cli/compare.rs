@@ -29,6 +29,13 @@ pub struct Args {
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let [earlier, later] = [&args.before, &args.after].map(|dir| super::report::newest(dir));
+    let is_same = earlier.canonicalize().is_ok_and(|it| later.canonicalize().ok() == Some(it));
+    if is_same && (earlier != args.before || later != args.after) {
+        return Err(anyhow!(
+            "both are the run {}; allowed: the folders of two runs",
+            later.display()
+        ));
+    }
     let (before, after) = (read(&earlier)?, read(&later)?);
     let mut found =
         difference(&before, &after, &args.fail_if).map_err(|message| anyhow!(message))?;

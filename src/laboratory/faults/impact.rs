@@ -127,11 +127,14 @@ fn stalls_s(
     windows: &[(f64, f64)],
     measured_s: f64,
 ) -> Vec<f64> {
-    let before = between(ended, 0.0, windows.iter().map(|it| it.0).fold(measured_s, f64::min));
+    let first_s = windows.iter().map(|it| it.0).fold(measured_s, f64::min);
+    let before = between(ended, 0.0, first_s);
     let usual_us = [false, true].map(|writes| {
         let is_of_kind = |it: &&Completed| it.writes == writes;
         let usual = stage(warm_up.iter().chain(before).filter(is_of_kind));
-        match usual.acknowledged {
+        // In too short a time, only the quick ones have ended.
+        let is_cut = warm_up.is_empty() && 2.0 * usual.response_p99_us as f64 > first_s * 1e6;
+        match if is_cut { 0 } else { usual.acknowledged } {
             ..5 => 2 * stage(ended.iter().filter(is_of_kind)).response_p99_us,
             5..100 => 10 * usual.response_p99_us,
             100.. => 2 * usual.response_p99_us,

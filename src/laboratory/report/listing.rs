@@ -31,7 +31,11 @@ pub fn list(results: &Path) -> Result<Vec<Listed>, ReportError> {
             }
         }
     }
-    found.sort_by(|a, b| b.info.provenance.started_utc.cmp(&a.info.provenance.started_utc));
+    // Runs of one second are numbered.
+    let age = |it: &Listed| {
+        (it.info.provenance.started_utc.clone(), it.dir.as_os_str().len(), it.dir.clone())
+    };
+    found.sort_by_key(|it| std::cmp::Reverse(age(it)));
     Ok(found)
 }
 

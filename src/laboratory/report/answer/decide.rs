@@ -2,6 +2,7 @@
 
 use super::choices::{Choice, Table};
 use super::conditions;
+use super::doubts::{self, Doubt};
 use super::effects::{Effect, effects};
 use super::expect;
 use super::figure::Figure;
@@ -151,8 +152,7 @@ pub(super) struct Findings<'a> {
     /// How far two equal clusters were apart, as a ratio above 1.
     pub floor: Option<f64>,
     pub disturbed: usize,
-    /// That the first choice fails more than a rival, where this may be why it is first.
-    pub drops_more: Option<String>,
+    pub unfair: Option<Doubt>,
     /// The rows that chance may have put out, by a condition that nobody has asked for.
     pub unlucky: Vec<usize>,
 }
@@ -210,8 +210,8 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         repeats: compared.map(Vec::len).min().unwrap_or_default(),
         loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
-        unlucky: implied::unlucky(&asked, &table, &limits, &rows),
-        drops_more: implied::drops_more(&asked, &table, &rows[..passing]),
+        unlucky: doubts::unlucky(&asked, &table, &limits, &rows),
+        unfair: doubts::unfair(&asked, &table, &rows[..passing], trials),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
         rows: &rows,
     };

@@ -183,7 +183,7 @@ impl Figure {
             Figure::Failed => "failed operations".to_string(),
             Figure::FailedOfKind => "failed operations of one kind".to_string(),
             Figure::FailedOf(kind) => format!("failed {}s", kind.replace('_', " ")),
-            Figure::Outage => "time in an outage".to_string(),
+            Figure::Outage => "time in stalls".to_string(),
             Figure::Overlap => "fresh copies".to_string(),
             Figure::Measure(quantity) => quantity.of(0.0, 0).words(),
         }

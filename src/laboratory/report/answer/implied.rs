@@ -1,7 +1,7 @@
 //! Conditions that go without saying: no choice wins by leaving work undone.
 
 use super::choices::{Choice, Table};
-use super::decide::{Row, failures_at};
+use super::decide::failures_at;
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
@@ -13,8 +13,6 @@ use std::cmp::Reverse;
 pub(super) const MOST_FAILED: f64 = 0.01;
 /// The same for the share of the time that a closed loop stands still.
 pub const MOST_OUTAGE: f64 = 0.1;
-/// Fewer failed operations prove nothing, unless they are a large share.
-const FEW: u64 = 20;
 
 impl Trial {
     /// Whether each read asks an owner that has the last write.
@@ -29,7 +27,7 @@ impl Goal {
         !trial.saturated && !self.is_refused(trial)
     }
 
-    fn allowed_failures(&self) -> Option<f64> {
+    pub(super) fn allowed_failures(&self) -> Option<f64> {
         self.conditions.iter().find_map(|condition| match condition {
             Condition::Limit(limit) if limit.figure == Figure::Failed => Some(limit.value),
             _ => None,
@@ -86,73 +84,8 @@ fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition
     all
 }
 
-/// Where all fail, the quickest may be so because it drops more of its tail than a rival. Says
-/// that, unless the experiment has a limit of its own.
-pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<String> {
-    let Figure::Latency { kind, .. } = &asked.figure else { return None };
-    let failed = Figure::FailedOf(kind.clone());
-    let shares = |row: &Row| {
-        let choice = table.choices.iter().filter(|it| it.name == row.judged.name);
-        let each = choice.flat_map(|it| &it.at).map(|it| failed.middle(&table.values(&failed, it)));
-        each.map(Option::unwrap_or_default).collect::<Vec<f64>>()
-    };
-    let (first, rivals) = passing.split_first().filter(|_| asked.allowed_failures().is_none())?;
-    rivals.iter().find_map(|rival| {
-        let mut loads = shares(first).into_iter().zip(shares(rival));
-        let (own, other) = loads.find(|(own, other)| own - other > asked.figure.most_failed())?;
-        Some(format!(
-            "No verdict between {} and {}: the first has the lower {}, but more {}: {} against {}.",
-            first.judged.name,
-            rival.judged.name,
-            asked.figure.words(),
-            failed.words(),
-            failed.show(own),
-            failed.show(other)
-        ))
-    })
-}
-
-/// The places of the rows that are out by luck. A search for a rate misses some anyway.
-pub(super) fn unlucky(
-    asked: &Goal,
-    table: &Table<'_>,
-    limits: &[Limit],
-    rows: &[Row],
-) -> Vec<usize> {
-    let Some(first) = rows.first().filter(|it| it.judged.failures.is_empty()) else {
-        return Vec::new();
-    };
-    let is_searched = super::decide::is_of_rates(asked) && table.is_open();
-    let out =
-        (0..rows.len()).filter(|place| !is_searched && !rows[*place].judged.failures.is_empty());
-    out.filter(|place| is_out_by_luck(table, limits, [first, &rows[*place]])).collect()
-}
-
-/// Whether only these rules put a choice out, and the luck of a few trials may have done that.
-/// Nobody has asked for their limits, so they need more proof than a median.
-fn is_out_by_luck(table: &Table<'_>, limits: &[Limit], [first, out]: [&Row; 2]) -> bool {
-    let choice = |row: &Row| table.choices.iter().find(|it| it.name == row.judged.name);
-    let Some((first, out)) = choice(first).zip(choice(out)) else { return false };
-    let is_luck = |load: usize, limit: &Limit| {
-        let [own, best] = [out, first].map(|it| table.values(&limit.figure, &it.at[load]));
-        let overlaps = own.iter().any(|own| best.iter().any(|best| own <= best));
-        let operations = deciding(&out.at[load]).into_iter().flat_map(|it| &it.operations);
-        let failed: u64 = operations.map(|it| it.outcomes.failed + it.outcomes.unknown).sum();
-        let is_few = failed < FEW && own.iter().all(|share| *share < 5.0 * MOST_FAILED);
-        match limit.figure {
-            Figure::Outage => overlaps,
-            Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) => overlaps || is_few,
-            _ => false,
-        }
-    };
-    let missed = (0..table.loads.len()).flat_map(|load| {
-        failures_at(table, out, limits, load).into_iter().map(move |(place, _)| (load, place))
-    });
-    out.contends && missed.into_iter().all(|(load, place)| is_luck(load, &limits[place]))
-}
-
 /// Whether a choice can win by refusing operations. A closed loop runs faster then, too.
-fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
+pub(super) fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
     match &goal.figure {
         Figure::Latency { .. } | Figure::Cpu | Figure::Memory => true,
         Figure::Rate => trials.iter().all(|it| matches!(it.cell.mode, Mode::Closed { .. })),
@@ -190,13 +123,8 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
     if let Figure::Latency { kind, .. } = &goal.figure {
         rules.push(rule(Figure::FailedOf(kind.clone()), goal.figure.most_failed()));
     }
-    // A limit of the experiment takes the place of these. It does not see a loop that stands still.
-    let allowed = goal.allowed_failures();
-    rules.retain(|_| allowed.is_none());
-    // The rate has paid for that already.
-    if goal.figure != Figure::Rate {
-        rules.push(rule(Figure::Outage, MOST_OUTAGE.max(allowed.unwrap_or_default())));
-    }
+    // A limit of the experiment takes the place of these.
+    rules.retain(|_| goal.allowed_failures().is_none());
     let (missing, mut kept): (Vec<_>, Vec<_>) = rules.into_iter().unzip();
     for (place, missing) in missing.iter().enumerate().rev() {
         let limit = kept.remove(place);

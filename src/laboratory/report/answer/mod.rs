@@ -33,6 +33,7 @@
 mod choices;
 mod conditions;
 mod decide;
+mod doubts;
 mod effects;
 mod expect;
 mod figure;

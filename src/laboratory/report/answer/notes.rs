@@ -90,10 +90,12 @@ pub(super) fn outage_in_a_closed_loop(answer: &Answer, trials: &[Trial]) -> Opti
     });
     let ((all_s, goes_on), name) = outages.max_by(|a, b| a.0.0.total_cmp(&b.0.0))?;
     let rest = if goes_on { " that had not ended with the trial" } else { "" };
-    (all_s >= 0.5).then(|| format!(
-        "{name} had an outage of {all_s:.1} s in all{rest}, which hardly shows in the failures and \
-         percentiles of a closed loop; an open loop would count it"
-    ))
+    (all_s >= 0.5).then(|| {
+        format!(
+            "{name} had stalls of at least {all_s:.1} s in all{rest}, which hardly show in the \
+         failures and percentiles of a closed loop; an open loop would count them"
+        )
+    })
 }
 
 /// Requests that wait share their work, so a slower store needs less CPU for each.

@@ -11,7 +11,8 @@
 //!
 //! Where one load or choice is much noisier than the others, their residuals say little about it.
 //! So the interval is never narrower than Student's t allows, with the degrees of freedom that the
-//! cells really give (Welch, Biometrika 34, 1947).
+//! cells really give (Welch, Biometrika 34, 1947). Nor is it more than twice as wide: among few
+//! residuals, draws that are nearly equal would make its far ends absurd.
 
 use rand::{RngExt, SeedableRng};
 use rand_distr::StudentT;
@@ -107,7 +108,7 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     if let Some(student) = freedom(&cells).and_then(|freedom| StudentT::new(freedom).ok()) {
         let mut least: Vec<f64> = chance.iter().map(|_| random.sample(student).abs()).collect();
         least.sort_by(f64::total_cmp);
-        chance.iter_mut().zip(least).for_each(|(off, least)| *off = off.max(least));
+        chance.iter_mut().zip(least).for_each(|(off, least)| *off = off.clamp(least, 2.0 * least));
     }
     Some(Comparison { difference, error, chance })
 }
@@ -191,6 +192,20 @@ pub fn slope(cells: &[Vec<(f64, f64)>]) -> Option<f64> {
     (freedom >= SLOPE_FREEDOM && squares > 0.0).then(|| (products / squares).clamp(0.0, 1.0))
 }
 
+/// How often chance alone puts so many of the events into the first of two groups: each is events
+/// and trials (Fisher's exact test, one-sided).
+pub fn fisher((events, trials): (usize, usize), (others, other_trials): (usize, usize)) -> f64 {
+    let ways = |of: usize, taken: usize| -> f64 {
+        (0..taken).map(|at| ((of - at) as f64 / (at + 1) as f64).ln()).sum()
+    };
+    let all = events + others;
+    let chance = |here: usize| {
+        let split = ways(trials, here) + ways(other_trials, all - here);
+        (split - ways(trials + other_trials, all)).exp()
+    };
+    (events..=all.min(trials)).map(chance).sum()
+}
+
 /// Which of several comparisons are more than chance, together wrong in at most 5 % of runs, and
 /// the level at which each was judged (Holm, "A Simple Sequentially Rejective Multiple Test
 /// Procedure", 1979).
@@ -198,9 +213,12 @@ pub fn holm(ps: &[f64]) -> Vec<(bool, f64)> {
     let mut order: Vec<usize> = (0..ps.len()).collect();
     order.sort_by(|a, b| ps[*a].total_cmp(&ps[*b]));
     let mut judged = vec![(false, ALPHA); ps.len()];
-    let mut open = true;
+    let (mut open, mut level) = (true, ALPHA);
     for (rank, index) in order.into_iter().enumerate() {
-        let level = ALPHA / (ps.len() - rank) as f64;
+        // After the first one that may be chance, no interval must rule chance out.
+        if open {
+            level = ALPHA / (ps.len() - rank) as f64;
+        }
         open &= ps[index] <= level;
         judged[index] = (open, level);
     }
@@ -258,6 +276,20 @@ mod tests {
             let called = found(1_000, loads, repeats, 0.3, stalls, 1.0);
             assert!(called <= 70, "{called} of 1,000 with {loads} loads, {repeats} repeats");
         }
+    }
+
+    #[test]
+    fn counts_of_trials_are_judged_exactly() {
+        let ps = [((1, 1), (0, 1)), ((3, 3), (0, 3)), ((2, 3), (1, 3))].map(|(a, b)| fisher(a, b));
+        assert_eq!(ps.map(|p| (p * 1e3).round()), [500.0, 50.0, 500.0]);
+        assert!(fisher((35, 40), (0, 40)) < 1e-9);
+    }
+
+    #[test]
+    fn a_doubling_is_seen_among_many_figures_and_no_interval_contradicts_its_verdict() {
+        let doubled = compare(&[vec![67.3, 69.9, 71.9]], &[vec![35.2, 36.4, 37.3]]).unwrap();
+        assert!(doubled.p() < ALPHA / 10.0, "{}", doubled.p());
+        assert_eq!(holm(&[0.03, 0.04]), [(false, 0.025); 2]);
     }
 
     #[test]

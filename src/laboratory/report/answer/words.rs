@@ -40,7 +40,7 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     }
     let mut unlucky = found.unlucky.iter().map(|place| &found.rows[*place]);
     if let Some(out) = unlucky.find(|row| !is_behind(found, first, row)) {
-        return chance_decides(found, &first.judged, &out.judged);
+        return too_few_trials(&first.judged, &out.judged);
     }
     let is_unlucky =
         |row: &&Row| row.is_disturbed && !row.judged.failures.iter().any(|it| it.is_certain);
@@ -60,8 +60,7 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
         None => !is_far_behind(found, first, row),
     };
     let tied: Vec<&Judged> = rivals.iter().filter(is_tied).map(|row| &row.judged).collect();
-    if let Some(sentence) = found.drops_more.clone().filter(|_| tied.is_empty()) {
-        let next = "What fails may be what was slow. Say in `where` how much may: `failed < 1%`.";
+    if let Some((sentence, next)) = found.unfair.clone().filter(|_| tied.is_empty()) {
         (Outcome::Undecided, sentence, String::new(), Some(next.to_string()))
     } else if tied.is_empty() {
         alone_at_zero(found, first, rivals)
@@ -222,6 +221,18 @@ fn chance_decides(found: &Findings<'_>, first: &Judged, out: &Judged) -> Said {
     };
     let next = format!("Longer trials or more repeats would tell; so would other limits.{calm}");
     (Outcome::Undecided, sentence, sure, Some(next))
+}
+
+/// Another choice has failed more than the first one, but chance could have done that.
+fn too_few_trials(first: &Judged, out: &Judged) -> Said {
+    let sentence = format!(
+        "No verdict between {} and {}: the second failed more, but these trials cannot tell that \
+         from chance.",
+        first.name, out.name
+    );
+    let next = "Measure longer, or with more `repeats`: it takes 3 at least. Or say in `where` how \
+                much may fail: `failed < 1%`.";
+    (Outcome::Undecided, sentence, String::new(), Some(next.to_string()))
 }
 
 fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {

@@ -300,7 +300,9 @@ fn by_time<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
         deciding(&trials).first().copied()
     };
     let trials: Vec<Option<&Trial>> = columns.shown.iter().map(first).collect();
-    let length_s = trials.iter().flatten().map(|trial| trial.measured_s).reduce(f64::max)?;
+    let length_s = trials.iter().flatten().map(|trial| trial.measured_s).reduce(f64::max);
+    // A single second makes no line.
+    let length_s = length_s.filter(|length_s| *length_s > 1.0)?;
     let x = |second: f64| round(second / length_s * 100.0);
     let seconds = |trial: &Trial, of: &dyn Fn(&crate::report::trial::Interval) -> f64| {
         let all = trial.series.iter().filter(|second| second.kind == "all");

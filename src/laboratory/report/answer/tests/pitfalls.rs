@@ -46,7 +46,9 @@ fn a_closed_loop_that_stands_still_is_no_answer() {
     for trial in &mut trials {
         trial.cell.mode = Mode::Closed { outstanding: 4 };
         let stalled_s = if trial.cell.r == 1 { 2.0 } else { 0.04 };
-        let impact = Some(Impact { stalled_s, outage_goes_on: true, ..Impact::default() });
+        let (longest_outage_s, outage_goes_on) = (stalled_s / 4.0, true);
+        let impact =
+            Some(Impact { stalled_s, longest_outage_s, outage_goes_on, ..Impact::default() });
         trial.faults = vec![FaultWindow {
             what: "kill".into(),
             node: "n1".into(),
@@ -55,12 +57,19 @@ fn a_closed_loop_that_stands_still_is_no_answer() {
             impact,
         }];
     }
-    let found = asked("{where: []}", &trials);
-    assert!(found.ruled_out()[0].starts_with("R=1 W=1: time in an outage 50 %"), "{found:?}");
-    assert_eq!(asked("{where: 'failed < 1 %'}", &trials).ruled_out().len(), 1);
-    assert!(asked("{highest: rate, where: []}", &trials).ruled_out().is_empty());
+    let is_doubted = |wanted| asked(wanted, &trials).sentence.contains("more time in stalls: 50 %");
+    assert_eq!(["{where: []}", "{where: 'failed < 1 %'}"].map(is_doubted), [true; 2]);
+    assert_eq!(asked("{where: []}", &trials).outcome, Outcome::Undecided);
+    assert!(!is_doubted("{highest: rate, where: []}"));
     let found = asked("{where: 'failed < 60 %'}", &trials);
     assert!(found.sure.contains("0.5 s in all that had not ended"), "{found:?}");
+    // The others are slow all the time, and so have no stalls.
+    for trial in trials.iter_mut().filter(|trial| trial.cell.r > 1) {
+        trial.served = Some(10);
+        trial.faults[0].impact.as_mut().unwrap().longest_outage_s = 0.6;
+    }
+    trials.iter_mut().for_each(|it| it.processes[0].cpu_user_s *= f64::from(it.cell.r));
+    assert!(asked("{where: []}", &trials).sentence.starts_with("R=1 W=1 is the cheapest"));
 }
 
 #[test]
@@ -194,7 +203,7 @@ fn a_few_failures_decide_nothing_by_a_limit_that_nobody_asked_for() {
         let of = |it: &Cell| if it.r == 1 { failed[it.repeat as usize % 5] } else { 0 };
         asked("{lowest: read.p99.99, where: []}", &with_failed_reads(of)).outcome
     };
-    let outcomes = [[1; 5], [0, 0, 90, 90, 90], [90; 5]].map(outcome);
+    let outcomes = [[1; 5], [0, 0, 90, 90, 90], [0, 90, 90, 90, 90]].map(outcome);
     assert_eq!(outcomes, [Outcome::Undecided, Outcome::Undecided, Outcome::Best]);
 }
 
