@@ -14,7 +14,8 @@
 //! progress may be on a single replica. If the repair is not done at the deadline, the read fails.
 //! This is Cassandra's blocking read repair.
 //!
-//! Tombstones are merged and repaired like any other record.
+//! Tombstones are merged and repaired like any other record. A nearly full disk takes a repair only
+//! after the read has tried in vain to do without it.
 //!
 //! # Damaged copies
 //!
@@ -78,6 +79,9 @@ pub(super) struct Read {
     pause_us: u64,
     /// How often it has started over because an owner had a newer version than the merged one.
     overtaken: u32,
+    /// An owner lacks the space for a repair; and repairs may use the reserve of its disk.
+    met_full_disk: bool,
+    uses_reserve: bool,
     pub follow_up: Option<FollowUp>,
 }
 
@@ -126,6 +130,8 @@ impl Read {
             resume_at_us: u64::MAX,
             pause_us: TICK_US,
             overtaken: 0,
+            met_full_disk: false,
+            uses_reserve: false,
             follow_up: None,
         })
     }
@@ -189,7 +195,7 @@ impl Read {
 
     fn request(&self, ctx: &StepContext, id: RequestId, position: usize) -> KeyRequest {
         let request = ctx.request(id, &self.client.key, self.deadline_us, (&self.owners, position));
-        KeyRequest { for_read: matches!(self.purpose, Purpose::Reply | Purpose::Delete), ..request }
+        KeyRequest { for_read: self.uses_reserve, ..request }
     }
 
     pub fn is_waiting(&self) -> bool {
@@ -411,6 +417,11 @@ impl Read {
                 self.follow_up = Some(FollowUp::Rebuild);
             }
         }
+        self.met_full_disk |= matches!(reason, Refused::DiskFull);
+        let is_last_chance = self.hedge_at_us == u64::MAX || !self.may_do_without(ctx);
+        if is_last_chance && self.turn_to_reserve(ctx) {
+            return;
+        }
         self.go_on_with_fewer(ctx, id);
         if self.state == State::Asking && self.is_answered(ctx) {
             return self.decide(ctx, id);
@@ -457,7 +468,7 @@ impl Read {
         if self.is_waiting() && self.resume_at_us != u64::MAX {
             return Some(self.resume_at_us.min(self.deadline_us));
         }
-        if self.is_waiting() && now_us >= self.hedge_at_us {
+        if self.is_waiting() && now_us >= self.hedge_at_us && !self.turn_to_reserve(ctx) {
             self.hedge_at_us = u64::MAX;
             for position in self.silent().positions() {
                 ctx.membership.found_slow(self.owners.at(position), now_us);

@@ -221,3 +221,16 @@ fn nearly_full_disks_promise_nothing_to_a_put_but_take_the_delete_of_a_lineariza
     assert_eq!(cluster.stored(3, "lock"), before);
     token(cluster.call(1, delete("lock")));
 }
+
+#[test]
+fn a_read_uses_the_reserve_of_a_disk_only_if_the_other_owners_do_not_suffice() {
+    let mut cluster = Cluster::three();
+    cluster.step(NodeId(3), Input::LacksSpace(true));
+    token(cluster.call(1, put("apple", "1")));
+    assert_eq!(values(cluster.call(3, get("apple"))), ["1"]);
+    cluster.run(MS);
+    assert_eq!(cluster.stored(3, "apple"), None);
+    cluster.isolate(2);
+    assert_eq!(values(cluster.call(3, get("apple"))), ["1"]);
+    assert!(cluster.stored(3, "apple").is_some());
+}

@@ -10,6 +10,24 @@ use quorate_api::{Failure, Refused, RequestId};
 use quorate_strategies::NodeId;
 
 impl Read {
+    /// Whether enough live owners have not refused.
+    pub(super) fn may_do_without(&self, ctx: &StepContext) -> bool {
+        self.quorum.is_met(ctx.membership.alive(&self.owners).minus(self.refused))
+    }
+
+    /// Starts over, so that a nearly full disk takes the repair. False: that would not help, or no
+    /// client waits for it.
+    pub(super) fn turn_to_reserve(&mut self, ctx: &mut StepContext) -> bool {
+        let is_awaited =
+            self.is_waiting() && matches!(self.purpose, Purpose::Reply | Purpose::Delete);
+        let turns = is_awaited && self.met_full_disk && !self.uses_reserve;
+        if turns {
+            self.uses_reserve = true;
+            self.start_again(ctx);
+        }
+        turns
+    }
+
     /// Whether enough have answered: for damaged copies, all owners of an intact one. Stand-ins
     /// alone cannot say that there is no record.
     pub(super) fn is_answered(&self, ctx: &StepContext) -> bool {
