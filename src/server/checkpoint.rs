@@ -17,7 +17,9 @@ pub fn is_whole(storage: &Storage, identity: &Identity) -> Result<bool, ServeErr
     if saved >= identity.checkpoint() {
         return Ok(storage.engine().get(&BOOTSTRAPPED)?.is_some());
     }
-    tracing::error!("the engine has lost its latest writes; reading all data from the others");
+    tracing::warn!(
+        "the engine was restored, or has lost its latest writes; reading all data from the others"
+    );
     // This also drops the progress of an earlier bootstrap, which the loss may have brought back.
     storage.unmark()?;
     Ok(false)

@@ -130,6 +130,8 @@ pub enum IdentityError {
          reading in the place of that number; the data is not affected"
     )]
     AheadOfTime { path: String, incarnation: u64, wall_s: u64 },
+    #[error("{path}: holds the {FILE} of an earlier start of this node; allowed: a new folder")]
+    Older { path: String },
 }
 
 /// A locked data folder. The lock ends with this value, or with the process.
@@ -266,7 +268,7 @@ impl Identity {
 /// False: there is none to give.
 ///
 /// # Errors
-/// If the folder belongs to another node, or holds other settings.
+/// If the folder belongs to another node, holds other settings, or an earlier identity.
 pub fn copy_identity(from: &Path, to: &Path) -> Result<bool, IdentityError> {
     let wall_s = super::clocks::wall_us() / 1_000_000;
     let Some(stored) = read(&from.join(FILE), wall_s)? else { return Ok(false) };
@@ -279,8 +281,13 @@ pub fn copy_identity(from: &Path, to: &Path) -> Result<bool, IdentityError> {
                 of: NodeId(stored.id),
             });
         }
+        // It would bring back the members of its time.
+        Some(there) if there.incarnation < stored.incarnation => {
+            return Err(IdentityError::Older { path: to.display().to_string() });
+        }
         Some(_) => {}
-        None => create(to).map_err(io_error(to)).and_then(|()| stored.write(to))?,
+        // Even if the copy ends early, no node takes it for all its data.
+        None => create(to).map_err(io_error(to)).and_then(|()| stored.incomplete().write(to))?,
     }
     Ok(true)
 }
@@ -293,11 +300,15 @@ pub fn copy_identity(from: &Path, to: &Path) -> Result<bool, IdentityError> {
 pub fn mark_incomplete(folder: &Path) -> Result<(), IdentityError> {
     let wall_s = super::clocks::wall_us() / 1_000_000;
     let Some(stored) = read(&folder.join(FILE), wall_s)? else { return Ok(()) };
-    // The checkpoint of the engine may be one ahead.
-    Stored { checkpoint: stored.checkpoint.saturating_add(2), ..stored }.write(folder)
+    stored.incomplete().write(folder)
 }
 
 impl Stored {
+    fn incomplete(self) -> Stored {
+        // The checkpoint of the engine may be one ahead.
+        Stored { checkpoint: self.checkpoint.saturating_add(2), ..self }
+    }
+
     /// Replaces the file atomically: writes and synchronises a new one, then renames it.
     fn write(&self, folder: &Path) -> Result<(), IdentityError> {
         let path = folder.join(FILE);
@@ -424,6 +435,21 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let boots = [1_000, 1_000, 10, 5_000].map(|at| start(folder.path(), at));
         assert_eq!(boots.map(|boot| boot.incarnation), [1_000, 1_001, 1_002, 5_000]);
+    }
+
+    #[test]
+    fn a_copy_counts_as_incomplete_and_never_keeps_an_earlier_identity() {
+        let (node, backup) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        start(node.path(), 100);
+        assert!(copy_identity(node.path(), backup.path()).unwrap());
+        assert_eq!(read(&backup.path().join(FILE), 100).unwrap().unwrap().checkpoint, 2);
+        start(node.path(), 200);
+        let again = copy_identity(node.path(), backup.path());
+        assert!(matches!(again, Err(IdentityError::Older { .. })), "{again:?}");
+        assert!(
+            copy_identity(backup.path(), node.path()).unwrap(),
+            "a restore keeps the later one"
+        );
     }
 
     #[test]
