@@ -63,7 +63,7 @@ fn a_closed_loop_does_not_win_by_refusing_its_writes() {
         "repeats: 3",
     ];
     ends(0, "R=2 W=2 is the only one", &lines);
-    ends(3, "the second failed more, but these trials cannot tell", &lines[..3]);
+    ends(3, "whether R=1 W=3 missed a limit by chance", &lines[..3]);
 }
 
 #[test]

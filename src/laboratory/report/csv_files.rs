@@ -284,6 +284,7 @@ fn float(value: f64) -> String {
     if !value.is_finite() {
         return String::new();
     }
-    let text = format!("{value:.3}");
+    // An empty sum is -0.
+    let text = format!("{:.3}", value + 0.0);
     text.trim_end_matches('0').trim_end_matches('.').to_string()
 }

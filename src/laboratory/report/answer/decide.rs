@@ -89,7 +89,7 @@ pub struct Failure {
     /// It follows from the choice itself, not from what was measured.
     #[serde(default)]
     pub is_certain: bool,
-    /// Some trials met the condition, and one broken promise would not be enough.
+    /// Some trials met the condition, or chance may be why none did. Never of a promise.
     #[serde(default)]
     pub varies: bool,
     /// How far the median was from the limit, as a share of it; from a limit of 0, the value.
@@ -152,7 +152,9 @@ pub(super) struct Findings<'a> {
     /// How far two equal clusters were apart, as a ratio above 1.
     pub floor: Option<f64>,
     pub disturbed: usize,
+    /// Why no choices can be ranked, and why the first one is not the best.
     pub unfair: Option<Doubt>,
+    pub drops_more: Option<Doubt>,
     /// The rows that chance may have put out, by a condition that nobody has asked for.
     pub unlucky: Vec<usize>,
 }
@@ -211,7 +213,11 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
         unlucky: doubts::unlucky(&asked, &table, &limits, &rows),
-        unfair: doubts::unfair(&asked, &table, &rows[..passing], trials),
+        unfair: match passing {
+            0 => doubts::all_fail(&asked, &table, &limits, trials),
+            _ => doubts::stalls(&asked, &table, &rows[..passing], trials),
+        },
+        drops_more: doubts::drops_more(&asked, &table, &rows[..passing]),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
         rows: &rows,
     };
@@ -231,6 +237,9 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     }
     if table.is_steadied(&goal.figure) {
         sure += " CPU is corrected for changes in the speed of the machine; the tables are not.";
+    }
+    for place in findings.unlucky {
+        rows[place].judged.failures.iter_mut().for_each(|failure| failure.varies = true);
     }
     let choices = rows.into_iter().map(|row| row.judged).collect();
     let effects = effects(&table, &goal.figure);

@@ -137,7 +137,7 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
 
 impl Table<'_> {
     /// Whether a choice keeps these limits at every load.
-    fn meets(&self, choice: &Choice<'_>, limits: &[Limit]) -> bool {
+    pub(super) fn meets(&self, choice: &Choice<'_>, limits: &[Limit]) -> bool {
         (0..self.loads.len()).all(|load| failures_at(self, choice, limits, load).is_empty())
     }
 

@@ -88,14 +88,16 @@ pub(super) fn outage_in_a_closed_loop(answer: &Answer, trials: &[Trial]) -> Opti
         let hiding = choice.at.iter().flatten().filter(is_hidden);
         hiding.map(|trial| (hidden_outages(trial), &choice.name))
     });
-    let ((all_s, goes_on), name) = outages.max_by(|a, b| a.0.0.total_cmp(&b.0.0))?;
+    // Those of the first choice matter most.
+    let is_first = |name: &String| answer.choices.first().is_some_and(|it| it.name == *name);
+    let outages = outages.filter(|((all_s, _), _)| *all_s >= 0.5);
+    let ((all_s, goes_on), name) =
+        outages.max_by(|a, b| is_first(a.1).cmp(&is_first(b.1)).then(a.0.0.total_cmp(&b.0.0)))?;
     let rest = if goes_on { " that had not ended with the trial" } else { "" };
-    (all_s >= 0.5).then(|| {
-        format!(
-            "{name} had stalls of at least {all_s:.1} s in all{rest}, which hardly show in the \
+    Some(format!(
+        "{name} had stalls of at least {all_s:.1} s in all{rest}, which hardly show in the \
          failures and percentiles of a closed loop; an open loop would count them"
-        )
-    })
+    ))
 }
 
 /// Requests that wait share their work, so a slower store needs less CPU for each.
@@ -161,8 +163,8 @@ fn limited_by_the_load(trials: &[Trial]) -> Option<String> {
 fn full_of_siblings(trials: &[Trial]) -> Option<String> {
     let operations = trials.iter().flat_map(|trial| &trial.operations);
     let mut errors = operations.flat_map(|operation| operation.errors.keys());
-    let note = "Writes were refused because a key had too many siblings. That comes from the load: \
-                blind updates never replace one. See `load.context: last_seen`.";
+    let note = "Writes were refused because a key had too many siblings. They come from writes \
+                that do not see each other: across a fault, or without `load.context: last_seen`.";
     errors.any(|error| error.contains("siblings of one key")).then(|| note.to_string())
 }
 

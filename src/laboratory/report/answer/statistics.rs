@@ -213,11 +213,13 @@ pub fn holm(ps: &[f64]) -> Vec<(bool, f64)> {
     let mut order: Vec<usize> = (0..ps.len()).collect();
     order.sort_by(|a, b| ps[*a].total_cmp(&ps[*b]));
     let mut judged = vec![(false, ALPHA); ps.len()];
+    // What could not be compared cannot be wrong.
+    let tested = ps.iter().filter(|p| **p < 1.0).count();
     let (mut open, mut level) = (true, ALPHA);
     for (rank, index) in order.into_iter().enumerate() {
         // After the first one that may be chance, no interval must rule chance out.
         if open {
-            level = ALPHA / (ps.len() - rank) as f64;
+            level = ALPHA / tested.saturating_sub(rank).max(1) as f64;
         }
         open &= ps[index] <= level;
         judged[index] = (open, level);

@@ -2,6 +2,7 @@
 
 use super::conditions::clauses;
 use super::decide::{Answer, Findings, Judged, Outcome, Ratio, Row};
+use super::doubts::Doubt;
 use super::figure::Figure;
 use super::statistics::{ALPHA, compare};
 use super::wanted::Order;
@@ -30,17 +31,18 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     let Some(first) = found.rows.first() else {
         return (Outcome::NoData, "No verdict: nothing was measured.".into(), String::new(), None);
     };
-    if found.passing == 0 {
+    let doubted = |(sentence, next): &Doubt| {
+        (Outcome::Undecided, sentence.clone(), String::new(), Some(next.to_string()))
+    };
+    if let Some(doubt) = &found.unfair {
+        return doubted(doubt);
+    } else if found.passing == 0 {
         return none_meets(found, first);
     }
     let missed = |row: &&Row| 1_000 * row.judged.missed / row.judged.trials.max(1);
     let contenders = out_by_chance(found).filter(|row| !is_behind(found, first, row));
     if let Some(out) = contenders.min_by_key(missed).filter(|_| first.judged.missed > 0) {
         return chance_decides(found, &first.judged, &out.judged);
-    }
-    let mut unlucky = found.unlucky.iter().map(|place| &found.rows[*place]);
-    if let Some(out) = unlucky.find(|row| !is_behind(found, first, row)) {
-        return too_few_trials(&first.judged, &out.judged);
     }
     let is_unlucky =
         |row: &&Row| row.is_disturbed && !row.judged.failures.iter().any(|it| it.is_certain);
@@ -60,8 +62,13 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
         None => !is_far_behind(found, first, row),
     };
     let tied: Vec<&Judged> = rivals.iter().filter(is_tied).map(|row| &row.judged).collect();
-    if let Some((sentence, next)) = found.unfair.clone().filter(|_| tied.is_empty()) {
-        (Outcome::Undecided, sentence, String::new(), Some(next.to_string()))
+    let unlucky = found.unlucky.iter().map(|place| &found.rows[*place]);
+    let unlucky: Vec<&Judged> =
+        unlucky.filter(|row| !is_behind(found, first, row)).map(|row| &row.judged).collect();
+    if !unlucky.is_empty() {
+        too_few_trials(&first.judged, &tied, &unlucky)
+    } else if let Some(doubt) = found.drops_more.as_ref().filter(|_| tied.is_empty()) {
+        doubted(doubt)
     } else if tied.is_empty() {
         alone_at_zero(found, first, rivals)
             .or_else(|| depends_on_load(found, first, rivals))
@@ -223,16 +230,21 @@ fn chance_decides(found: &Findings<'_>, first: &Judged, out: &Judged) -> Said {
     (Outcome::Undecided, sentence, sure, Some(next))
 }
 
-/// Another choice has failed more than the first one, but chance could have done that.
-fn too_few_trials(first: &Judged, out: &Judged) -> Said {
+/// Other choices have missed a limit, but chance could have done that.
+fn too_few_trials(first: &Judged, tied: &[&Judged], out: &[&Judged]) -> Said {
+    let names = |all: &[&Judged]| list(&all.iter().map(|it| &it.name[..]).collect::<Vec<_>>());
     let sentence = format!(
-        "No verdict between {} and {}: the second failed more, but these trials cannot tell that \
-         from chance.",
-        first.name, out.name
+        "No verdict between {}: these trials cannot tell whether {} missed a limit by chance.",
+        names(&[&[first], tied, out].concat()),
+        names(out)
     );
-    let next = "Measure longer, or with more `repeats`: it takes 3 at least. Or say in `where` how \
-                much may fail: `failed < 1%`.";
-    (Outcome::Undecided, sentence, String::new(), Some(next.to_string()))
+    let reason = |it: &&Judged| {
+        let reasons: Vec<String> = it.failures.iter().map(super::Failure::sentence).collect();
+        format!("{}: {}.", it.name, reasons.join("; "))
+    };
+    let sure = out.iter().map(reason).collect::<Vec<_>>().join(" ");
+    let next = "Measure longer, or with more `repeats`: it takes 3 at least.".to_string();
+    (Outcome::Undecided, sentence, sure, Some(next))
 }
 
 fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {

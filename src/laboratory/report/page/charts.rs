@@ -101,7 +101,9 @@ fn path(points: &[(f64, f64)]) -> String {
     let mut pen = 'M';
     for (x, y) in points {
         if y.is_finite() {
-            text.push_str(&format!("{pen}{} {}", round(*x), round(*y)));
+            // A line of no length shows a point that stays alone.
+            let dot = if pen == 'M' { "h0" } else { "" };
+            text.push_str(&format!("{pen}{} {}{dot}", round(*x), round(*y)));
             pen = 'L';
         } else {
             pen = 'M';

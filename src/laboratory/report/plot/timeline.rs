@@ -155,7 +155,10 @@ fn latency_panel(trial: &Trial, kinds: &[String]) -> Panel {
         let all: Vec<&Interval> = intervals(trial, kind).collect();
         let at = |interval: &Interval, us: u64| point(interval, us.max(1) as f64 / 1_000.0);
         for part in all.split(|second| second.acknowledged == 0).filter(|part| !part.is_empty()) {
-            let p99 = part.iter().map(|second| at(second, second.response_p99_us)).collect();
+            // A single point makes no line.
+            let marked = |point| DataPoint { marker: part.len() == 1, ..point };
+            let p99 =
+                part.iter().map(|second| marked(at(second, second.response_p99_us))).collect();
             let p50 = part.iter().map(|second| at(second, second.response_p50_us)).collect();
             series.push(Series::new(thick(index), p99, THICK));
             series.push(Series::new(thin(index), p50, THIN));

@@ -46,9 +46,7 @@ fn a_closed_loop_that_stands_still_is_no_answer() {
     for trial in &mut trials {
         trial.cell.mode = Mode::Closed { outstanding: 4 };
         let stalled_s = if trial.cell.r == 1 { 2.0 } else { 0.04 };
-        let (longest_outage_s, outage_goes_on) = (stalled_s / 4.0, true);
-        let impact =
-            Some(Impact { stalled_s, longest_outage_s, outage_goes_on, ..Impact::default() });
+        let impact = Some(Impact { stalled_s, outage_goes_on: true, ..Impact::default() });
         trial.faults = vec![FaultWindow {
             what: "kill".into(),
             node: "n1".into(),
@@ -57,23 +55,24 @@ fn a_closed_loop_that_stands_still_is_no_answer() {
             impact,
         }];
     }
-    let is_doubted = |wanted| asked(wanted, &trials).sentence.contains("more time in stalls: 50 %");
+    let is_doubted = |wanted| asked(wanted, &trials).sentence.contains("R=1 W=1 stalled for 50 %");
     assert_eq!(["{where: []}", "{where: 'failed < 1 %'}"].map(is_doubted), [true; 2]);
     assert_eq!(asked("{where: []}", &trials).outcome, Outcome::Undecided);
     assert!(!is_doubted("{highest: rate, where: []}"));
     let found = asked("{where: 'failed < 60 %'}", &trials);
     assert!(found.sure.contains("0.5 s in all that had not ended"), "{found:?}");
-    // The others are slow all the time, and so have no stalls.
-    for trial in trials.iter_mut().filter(|trial| trial.cell.r > 1) {
-        trial.served = Some(10);
-        trial.faults[0].impact.as_mut().unwrap().longest_outage_s = 0.6;
-    }
-    trials.iter_mut().for_each(|it| it.processes[0].cpu_user_s *= f64::from(it.cell.r));
-    assert!(asked("{where: []}", &trials).sentence.starts_with("R=1 W=1 is the cheapest"));
+    // Stalls that all share hide latencies, but leave the costs to be compared.
+    trials.iter_mut().for_each(|it| it.faults[0].impact.as_mut().unwrap().stalled_s = 2.0);
+    assert!(asked("{lowest: read.p99, where: []}", &trials).sentence.contains("stalled for 50 %"));
+    let found = asked("{where: []}", &trials);
+    assert!(
+        found.outcome == Outcome::Best && found.sure.contains("R=1 W=1 had stalls"),
+        "{found:?}"
+    );
 }
 
 #[test]
-fn siblings_of_blind_updates_are_blamed_on_the_load() {
+fn siblings_of_blind_updates_are_explained() {
     let mut trials = trials(3, [1.0, 1.5, 2.0]);
     let error = quorate_strategies::conflict::Refusal::TooManySiblings { found: 100, limit: 100 };
     trials[0].operations[0].errors.insert(error.to_string(), 9);
@@ -224,4 +223,29 @@ fn zeros_do_not_keep_a_far_worse_choice_in_a_tie() {
     };
     assert!(sentence(1).starts_with("No verdict between R=1 W=1 and R=2 W=2:"), "{}", sentence(1));
     assert!(sentence(900).starts_with("R=1 W=1 has the lowest"), "{}", sentence(900));
+}
+
+#[test]
+fn a_limit_between_two_near_choices_takes_repeats() {
+    let found = |repeats: u32, cpu: [f64; 3]| {
+        let trials = trials(repeats, cpu);
+        let us = |trial| super::super::Figure::Cpu.of(trial).unwrap();
+        let most = trials.iter().filter(|it| it.cell.r == 1).map(us).fold(0.0, f64::max);
+        asked(&format!("{{where: 'cpu_us_per_op > {}', lowest: memory_mib}}", most * 1.01), &trials)
+    };
+    let near = found(1, [1.0, 1.1, 0.1]);
+    assert!(near.sentence.contains("whether R=1 W=1 missed a limit"), "{near:?}");
+    assert_eq!(near.ruled_out().len(), 1, "{near:?}");
+    for sure in [found(3, [1.0, 1.1, 0.1]), found(1, [1.0, 2.0, 0.1])] {
+        assert!(sure.sentence.starts_with("R=2 W=2 is the only one"), "{sure:?}");
+    }
+}
+
+#[test]
+fn limits_that_nobody_asked_for_do_not_fail_a_run() {
+    let here = with_failed_reads(|it| if it.r == 1 { 0 } else { 500 });
+    let mut there = with_failed_reads(|it| if it.r == 1 { 500 } else { 0 });
+    there.iter_mut().for_each(|trial| trial.cell.workload = "other".into());
+    let found = asked("{lowest: read.p99, where: []}", &[here, there].concat());
+    assert_eq!((found.outcome, found.ruled_out().len()), (Outcome::Undecided, 3), "{found:?}");
 }
