@@ -21,6 +21,7 @@
 //!   condition is held against the median of the trials at each load; for rare events, the mean.
 //! * Where chance could have made the difference, the answer is "no verdict", with what would bring
 //!   one.
+//! * What a closed loop hides can withhold a verdict. It never makes another choice win.
 //! * A disturbed trial decides nothing while a calm one of the same cell exists. It can still break
 //!   a promise. And if a rival has no calm one, the best choice must win with all its trials, too.
 //!
@@ -28,7 +29,7 @@
 //!
 //! * All loads weigh the same. An experiment that cares for one of them should measure only that.
 //! * Whether a choice meets a condition has no interval; the number of trials that missed it is
-//!   said instead.
+//!   said instead. `doubts.rs` tests these numbers only for failures, and between near choices.
 
 mod choices;
 mod conditions;
