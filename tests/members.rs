@@ -322,15 +322,23 @@ fn of_two_changes_at_once_one_wins_and_the_other_is_told_why_not() {
 }
 
 #[test]
-fn a_node_whose_disk_is_nearly_full_says_so_and_takes_deletes() {
-    let settings =
-        "{replication: {n: 1}, limits: {disk_reserve_mib: 1000000000}, huge_pages: true}";
-    let cluster = Cluster::start(1, settings);
-    let refused = cluster.request(1, "PUT", "/v1/kv/key", &[], b"value").text();
-    assert!(refused.contains("disk is nearly full") && refused.contains("not_done"), "{refused}");
-    assert_eq!(cluster.request(1, "DELETE", "/v1/kv/key", &[], b"").status, 204);
-    let status = quorate(&["cluster", "status", "--cluster", &cluster.grpc(1).to_string()]);
-    assert!(String::from_utf8(status.stdout).unwrap().contains("n1 has less free space"));
+fn a_node_whose_disk_is_nearly_full_says_so_and_takes_deletes_until_half_the_reserve_is_left() {
+    let disk = rustix::fs::statvfs(std::env::temp_dir()).unwrap();
+    let free_mib = (disk.f_bavail * disk.f_frsize) >> 20;
+    for (mib, deletes, says) in
+        [(free_mib * 3 / 2, true, "only deletes"), (free_mib * 4, false, "no")]
+    {
+        let limits = format!("limits: {{disk_reserve_mib: {mib}}}, huge_pages: true");
+        let cluster = Cluster::start(1, &format!("{{replication: {{n: 1}}, {limits}}}"));
+        let put = cluster.request(1, "PUT", "/v1/kv/key", &[], b"value").text();
+        assert!(put.contains("disk is nearly full") && put.contains("not_done"), "{put}");
+        assert_eq!(cluster.request(1, "DELETE", "/v1/kv/key", &[], b"").status == 204, deletes);
+        let status = quorate(&["cluster", "status", "--cluster", &cluster.grpc(1).to_string()]);
+        let status = String::from_utf8(status.stdout).unwrap();
+        let status = status.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(status.contains("n1 has less free space"), "{status}");
+        assert!(status.contains(&format!("and takes {says}")), "{status}");
+    }
 }
 
 #[test]

@@ -191,7 +191,7 @@ pub enum Refused {
     /// This replica cannot store anything any more. It has created no version.
     #[error("this replica takes no writes since an earlier error of its disk")]
     ReadOnly,
-    #[error("its disk is nearly full (`limits.disk_reserve_mib`), so it takes only deletes")]
+    #[error("its disk is nearly full (`limits.disk_reserve_mib`)")]
     DiskFull,
     /// This replica has started with an empty disk, and is still reading its data from the other
     /// owners.

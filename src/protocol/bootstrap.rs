@@ -340,7 +340,7 @@ impl Node {
         bootstrap.give_up(now, &self.settings, &self.membership);
         if !bootstrap.is_finished() {
             // A node without space still finds out whether there is anything to read.
-            if !(self.replica.lacks_space && bootstrap.has_news) {
+            if self.replica.space == crate::Space::Enough || !bootstrap.has_news {
                 bootstrap.ask(now, self.routing.epoch(), out);
             }
             return;

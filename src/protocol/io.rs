@@ -54,8 +54,8 @@ pub enum Input {
     /// Pause or resume hinted handoff: nodes that missed writes are repaired only by reads
     /// meanwhile. Hints are still saved.
     PauseHints(bool),
-    /// Whether the disk has less free space than `limits.disk_reserve_mib`.
-    LacksSpace(bool),
+    /// The free space of the disk has changed.
+    Space(Space),
     /// A node of this cluster that is no member here has called, from this epoch.
     Stranger {
         epoch: u64,
@@ -207,4 +207,15 @@ pub enum Event {
     NewerSelfSeen {
         incarnation: u64,
     },
+}
+
+/// The free space of a disk, against `limits.disk_reserve_mib`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Space {
+    #[default]
+    Enough,
+    /// Less than the reserve. The node stores only deletes, and the repairs that reads need.
+    Low,
+    /// Less than half of it. The node stores nothing for clients: the rest is for its engine.
+    Critical,
 }

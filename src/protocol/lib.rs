@@ -84,7 +84,7 @@ mod wheel;
 pub use branch::Branch;
 pub use clock::next_actor;
 pub use delays::{DelayHistogram, Delays};
-pub use io::{ClientTag, Effect, Event, Input, Now, Ticket, Timer};
+pub use io::{ClientTag, Effect, Event, Input, Now, Space, Ticket, Timer};
 pub use routing::Routing;
 pub use settings::{Address, BadSettings, Boot, Settings, keeps_copies};
 pub use status::{
@@ -238,9 +238,9 @@ impl Node {
                 self.coordinator.compare_all(members.filter(|id| *id != self.settings.id));
             }
             Input::PauseHints(pause) => self.coordinator.handoff.is_paused = pause,
-            Input::LacksSpace(lacks) => {
-                self.replica.lacks_space = lacks;
-                self.coordinator.handoff.lacks_space = lacks;
+            Input::Space(space) => {
+                self.replica.space = space;
+                self.coordinator.handoff.lacks_space = space != Space::Enough;
             }
             Input::Stranger { epoch } => {
                 self.epoch_of_strangers = self.epoch_of_strangers.max(epoch)
@@ -354,7 +354,7 @@ impl Node {
             in_flight: self.in_flight(),
             behind: self.coordinator.handoff.behind(),
             unacknowledged: self.coordinator.unacknowledged(self.stepped_us),
-            lacks_space: self.replica.lacks_space,
+            space: self.replica.space,
             has_empty_disk: self.has_empty_disk(),
             hints_paused: self.coordinator.handoff.is_paused,
             is_comparing: self.coordinator.is_comparing(),

@@ -77,8 +77,7 @@ pub struct Status {
     /// For how many microseconds each member has owed the acknowledgement of its oldest write.
     pub unacknowledged: BTreeMap<NodeId, u64>,
     pub hints_paused: bool,
-    /// Whether the disk is nearly full.
-    pub lacks_space: bool,
+    pub space: crate::Space,
     /// Whether it still reads all its data from the others.
     pub has_empty_disk: bool,
     /// Whether it compares its records with those of others at the moment.

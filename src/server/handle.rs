@@ -2,7 +2,7 @@
 
 use super::inbox::{Gone, Inbound, Report, Sender};
 use super::shared::Shared;
-use super::space::LACKS_SPACE;
+use super::space;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_config::NodeConfig;
 use quorate_protocol::{Health, MemberChange};
@@ -93,7 +93,7 @@ impl NodeHandle {
             problem: self
                 .storage
                 .problem()
-                .or_else(|| status.lacks_space.then(|| LACKS_SPACE.to_string()))
+                .or_else(|| space::problem(status.space).map(str::to_string))
                 .or_else(|| waits_for_data(status))
                 .unwrap_or_default(),
             hot_keys: hot_keys.map(|(key, share)| HotKey { key, share }).collect(),

@@ -90,7 +90,7 @@ impl Snapshot {
         peers(&mut registry, &self.report);
         engine(&mut registry, &self.engine);
         process(&mut registry, &self.process);
-        let full = f64::from(u8::from(self.report.node.lacks_space));
+        let full = f64::from(u8::from(self.report.node.space != quorate_protocol::Space::Enough));
         let [ready, damaged] = [self.ready, self.report.driver.is_damaged].map(f64::from);
         gauges(
             &mut registry,

@@ -18,6 +18,7 @@ pub(super) struct Machine {
     pub durability: Durability,
     /// Its slowness and its errors. What is lost and what finds no space, the disk knows itself.
     pub disk_fault: DiskFault,
+    pub space: quorate_protocol::Space,
     pub process: Option<Process>,
     /// The disk holds all that this node has acknowledged: it was there when the cluster began.
     pub is_formatted: bool,
@@ -74,6 +75,7 @@ impl Machine {
             clock: Clock::default(),
             durability,
             disk_fault: DiskFault::default(),
+            space: quorate_protocol::Space::Enough,
             process: None,
             is_formatted: true,
             boot: None,

@@ -37,7 +37,7 @@ use super::peer_clocks::Sender;
 use super::step_context::StepContext;
 use super::table::Table;
 use super::topology::SYSTEM_PREFIX;
-use super::{Branch, Effect, InFlight, Ticket, storage, summary};
+use super::{Branch, Effect, InFlight, Space, Ticket, storage, summary};
 use arrivals::Arrivals;
 use bytes::Bytes;
 use change::make_change;
@@ -59,8 +59,7 @@ pub(super) struct Replica {
     /// Set after a save has failed. Other replicas may have the version that could not be saved
     /// here. A new version would not build on it, so this replica must not create any.
     read_only: bool,
-    /// Whether the disk is nearly full.
-    pub lacks_space: bool,
+    pub space: Space,
     /// Until [`storage::BOOTSTRAPPED`] is saved, what was streamed or removed may not be synced.
     pub unsaved_marks: usize,
 }
@@ -140,7 +139,7 @@ impl Replica {
             queued: 0,
             limit: in_flight_each.saturating_mul(coordinators).min(quorate_config::IN_FLIGHT_MAX),
             read_only: false,
-            lacks_space: false,
+            space: Space::Enough,
             unsaved_marks: 0,
         }
     }
@@ -205,11 +204,12 @@ impl Replica {
         if self.read_only && job.is_some() {
             return refuse(ctx, from, id, Refused::ReadOnly);
         }
-        if self.lacks_space
-            && !for_read
-            && job.as_ref().is_some_and(Job::adds_data)
-            && !key.starts_with(SYSTEM_PREFIX)
-        {
+        let lacks_space = |job: &Job| match self.space {
+            Space::Enough => false,
+            Space::Low => !for_read && job.adds_data(),
+            Space::Critical => !matches!(job, Job::Collect { .. }),
+        };
+        if job.as_ref().is_some_and(lacks_space) && !key.starts_with(SYSTEM_PREFIX) {
             return refuse(ctx, from, id, Refused::DiskFull);
         }
         if stand_in

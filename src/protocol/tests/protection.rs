@@ -1,6 +1,7 @@
 //! What a node refuses in order to go on: overload, hot keys, a full disk, too many hints.
 
 use super::*;
+use crate::Space;
 
 /// A cluster for much data, without a log.
 pub fn limited(settings: Settings, limits: Limits) -> Cluster {
@@ -59,18 +60,18 @@ fn a_hot_key_is_rate_limited_and_others_are_not() {
 fn nearly_full_disks_take_reads_and_deletes_and_catch_up_once_there_is_space() {
     let mut cluster = Cluster::three();
     token(cluster.call(1, put("old", "1")));
-    cluster.step(NodeId(3), Input::LacksSpace(true));
+    cluster.step(NodeId(3), Input::Space(Space::Low));
     for key in ["missed", "read"] {
         token(cluster.call(1, put(key, "1")));
     }
     cluster.run(MS);
-    (1..=2).for_each(|node| cluster.step(NodeId(node), Input::LacksSpace(true)));
+    (1..=2).for_each(|node| cluster.step(NodeId(node), Input::Space(Space::Low)));
     let refused = failure(cluster.call(1, put("new", "1"))).to_string();
     assert!(refused.contains("disk is nearly full"), "{refused}");
     assert_eq!(values(cluster.call(3, at(Level::All, get("read")))), ["1"]);
     token(cluster.call(1, delete("old")));
     assert_eq!((cluster.stored(3, "missed"), cluster.counters(1).hints), (None, 2));
-    (1..=3).for_each(|node| cluster.step(NodeId(node), Input::LacksSpace(false)));
+    (1..=3).for_each(|node| cluster.step(NodeId(node), Input::Space(Space::Enough)));
     cluster.settle();
     assert!(cluster.stored(3, "missed").is_some());
 }
@@ -193,7 +194,7 @@ fn the_repair_of_a_linearizable_key_keeps_the_reserve_and_spares_the_other_owner
     settings.replication.linearizable = vec!["lock".into()];
     settings.repair = Default::default();
     let mut cluster = limited(settings, Limits::default());
-    cluster.step(NodeId(3), Input::LacksSpace(true));
+    cluster.step(NodeId(3), Input::Space(Space::Low));
     token(cluster.call(1, put("lock", "mine")));
     cluster.run(MS);
     let (written, missed) = (cluster.stored(1, "lock"), cluster.stored(3, "lock"));
@@ -201,7 +202,7 @@ fn the_repair_of_a_linearizable_key_keeps_the_reserve_and_spares_the_other_owner
     cluster.run(150_000 * MS);
     assert!(cluster.counters(1).hints + cluster.counters(2).hints > 0);
     assert_eq!(cluster.stored(3, "lock"), missed);
-    cluster.step(NodeId(3), Input::LacksSpace(false));
+    cluster.step(NodeId(3), Input::Space(Space::Enough));
     cluster.run(100_000 * MS);
     assert_eq!([1, 2, 3].map(|node| cluster.stored(node, "lock") == written), [true; 3]);
 }
@@ -214,7 +215,7 @@ fn nearly_full_disks_promise_nothing_to_a_put_but_take_the_delete_of_a_lineariza
     token(cluster.call(1, put("lock", "mine")));
     cluster.run(MS);
     let before = cluster.stored(3, "lock");
-    (1..=3).for_each(|node| cluster.step(NodeId(node), Input::LacksSpace(true)));
+    (1..=3).for_each(|node| cluster.step(NodeId(node), Input::Space(Space::Low)));
     let refused = failure(cluster.call(1, put("lock", "yours")));
     assert_eq!(refused.outcome(), quorate_api::Outcome::NotDone);
     cluster.run(MS);
@@ -225,7 +226,7 @@ fn nearly_full_disks_promise_nothing_to_a_put_but_take_the_delete_of_a_lineariza
 #[test]
 fn a_read_uses_the_reserve_of_a_disk_only_if_the_other_owners_do_not_suffice() {
     let mut cluster = Cluster::three();
-    cluster.step(NodeId(3), Input::LacksSpace(true));
+    cluster.step(NodeId(3), Input::Space(Space::Low));
     token(cluster.call(1, put("apple", "1")));
     assert_eq!(values(cluster.call(3, get("apple"))), ["1"]);
     cluster.run(MS);
@@ -233,4 +234,25 @@ fn a_read_uses_the_reserve_of_a_disk_only_if_the_other_owners_do_not_suffice() {
     cluster.isolate(2);
     assert_eq!(values(cluster.call(3, get("apple"))), ["1"]);
     assert!(cluster.stored(3, "apple").is_some());
+}
+
+#[test]
+fn no_request_uses_the_second_half_of_the_reserve() {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec!["lock".into()];
+    let mut cluster = limited(settings, Limits::default());
+    for key in ["lock", "old"] {
+        token(cluster.call(1, put(key, "1")));
+    }
+    cluster.run(MS);
+    let stored = |cluster: &Cluster| ["lock", "old", "new"].map(|key| cluster.stored(3, key));
+    let before = stored(&cluster);
+    cluster.step(NodeId(3), Input::Space(Space::Critical));
+    for request in [put("new", "1"), delete("old"), delete("lock")] {
+        token(cluster.call(1, request));
+    }
+    let refused = failure(cluster.call(3, at(Level::All, get("new")))).to_string();
+    assert!(refused.contains("disk is nearly full"), "{refused}");
+    cluster.run(MS);
+    assert_eq!(stored(&cluster), before);
 }

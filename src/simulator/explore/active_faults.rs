@@ -20,6 +20,8 @@ pub struct ActiveFaults {
     pub links: bool,
     pub slow: BTreeSet<NodeId>,
     pub full: BTreeSet<NodeId>,
+    /// Disks with less free space than their reserve.
+    pub low: BTreeSet<NodeId>,
     /// Engines that may have met a full disk. They take no writes until the node restarts.
     pub read_only: BTreeSet<NodeId>,
     pub corrupted: BTreeSet<NodeId>,
@@ -53,7 +55,7 @@ impl ActiveFaults {
     }
 
     pub fn is_empty(&self) -> bool {
-        let nodes = [&self.down, &self.paused, &self.slow, &self.full, &self.read_only];
+        let nodes = [&self.down, &self.paused, &self.slow, &self.full, &self.low, &self.read_only];
         nodes.iter().all(|set| set.is_empty())
             && self.corrupted.is_empty()
             && self.holds.is_empty()
@@ -143,7 +145,11 @@ impl ActiveFaults {
                 self.full.insert(node);
                 self.read_only.insert(node);
             }
-            DiskFault::Free => drop(self.full.remove(&node)),
+            DiskFault::Low | DiskFault::Critical => drop(self.low.insert(node)),
+            DiskFault::Free => {
+                self.full.remove(&node);
+                self.low.remove(&node);
+            }
             DiskFault::Rot => drop(self.corrupted.insert(node)),
         }
     }
@@ -163,7 +169,7 @@ impl ActiveFaults {
         for &node in &self.slow {
             statements.push(Statement::Disk { node, fault: DiskFault::Slow { us: 0 } });
         }
-        for &node in &self.full {
+        for &node in self.full.union(&self.low) {
             statements.push(Statement::Disk { node, fault: DiskFault::Free });
         }
         for (&node, skew) in &self.clocks {
@@ -216,6 +222,7 @@ mod tests {
             Statement::ClockDrift { node: TWO, ppm: 5 },
             Statement::Disk { node: TWO, fault: DiskFault::Slow { us: 5 } },
             Statement::Disk { node: TWO, fault: DiskFault::Full },
+            Statement::Disk { node: ONE, fault: DiskFault::Low },
             Statement::Disk { node: ONE, fault: DiskFault::Rot },
         ];
         for count in 0..=faults.len() {

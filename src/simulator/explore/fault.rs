@@ -27,7 +27,7 @@ pub enum Fault {
     Suspend,
     /// Wall clocks jump, and clocks are too fast or too slow.
     Clock,
-    /// A disk is full for a while.
+    /// A disk is full or nearly full for a while.
     Full,
     /// A disk is slow.
     Slow,

@@ -140,7 +140,9 @@ fn fault(statement: &Statement) -> Option<&'static str> {
         Statement::Pause { .. } => "pause",
         Statement::Suspend { .. } => "suspend",
         Statement::ClockOffset { .. } | Statement::ClockDrift { .. } => "clock",
-        Statement::Disk { fault: DiskFault::Full, .. } => "full",
+        Statement::Disk {
+            fault: DiskFault::Full | DiskFault::Low | DiskFault::Critical, ..
+        } => "full",
         Statement::Disk { fault: DiskFault::Rot, .. } => "rot",
         Statement::Disk { fault: DiskFault::Slow { us: 1.. }, .. } => "slow",
         Statement::Network(_) | Statement::Direction { .. } => "link",

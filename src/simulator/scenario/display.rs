@@ -73,6 +73,8 @@ fn start(f: &mut Formatter<'_>, node: NodeId, options: &StartOptions) -> fmt::Re
 fn disk(f: &mut Formatter<'_>, node: NodeId, fault: DiskFault) -> fmt::Result {
     match fault {
         DiskFault::Slow { us } => write!(f, "disk {node} slow={}", format_duration(us as f64)),
+        DiskFault::Low => write!(f, "disk {node} low"),
+        DiskFault::Critical => write!(f, "disk {node} critical"),
         DiskFault::Full => write!(f, "disk {node} full"),
         DiskFault::Free => write!(f, "disk {node} free"),
         DiskFault::Rot => write!(f, "disk {node} rot"),

@@ -169,7 +169,10 @@ pub enum DiskFault {
         us: u64,
     },
     Full,
-    /// There is space again; the node takes writes after its next start.
+    /// Less than the reserve is free, or less than half of it.
+    Low,
+    Critical,
+    /// There is space again. A node that has met a full disk takes writes after its next start.
     Free,
     /// One bit flips.
     Rot,

@@ -417,7 +417,9 @@ impl Parser<'_> {
             let us = parse_duration(&token.text()).ok_or_else(|| self.wrong(&token, DURATION))?;
             return Ok(DiskFault::Slow { us });
         }
-        Ok(match self.one_of(&["full", "free", "rot"])? {
+        Ok(match self.one_of(&["low", "critical", "full", "free", "rot"])? {
+            "low" => DiskFault::Low,
+            "critical" => DiskFault::Critical,
             "full" => DiskFault::Full,
             "free" => DiskFault::Free,
             _ => DiskFault::Rot,

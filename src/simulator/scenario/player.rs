@@ -11,6 +11,7 @@ use crate::text::format_ms;
 use crate::world::{InvalidAction, SimOutput, World};
 use bytes::Bytes;
 use quorate_api::{Reply, Request};
+use quorate_protocol::Space;
 use quorate_protocol::{ClientTag, Event, InFlight};
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
@@ -368,7 +369,12 @@ fn inject(world: &mut World, fault: &Statement) -> Result<(), InvalidAction> {
         Statement::Disk { node, fault } => match fault {
             DiskFault::Slow { us } => world.set_disk_slow(node, us)?,
             DiskFault::Full => world.set_disk_full(node, true)?,
-            DiskFault::Free => world.set_disk_full(node, false)?,
+            DiskFault::Low => world.set_space(node, Space::Low)?,
+            DiskFault::Critical => world.set_space(node, Space::Critical)?,
+            DiskFault::Free => {
+                world.set_disk_full(node, false)?;
+                world.set_space(node, Space::Enough)?;
+            }
             DiskFault::Rot => drop(world.rot_disk(node)?),
         },
         Statement::Cluster(_)

@@ -122,6 +122,8 @@ fn on_links() -> impl Strategy<Value = Statement> {
 fn on_nodes() -> impl Strategy<Value = Statement> {
     let faults = prop_oneof![
         any_us().prop_map(|us| DiskFault::Slow { us }),
+        Just(DiskFault::Low),
+        Just(DiskFault::Critical),
         Just(DiskFault::Full),
         Just(DiskFault::Free),
         Just(DiskFault::Rot),
@@ -222,7 +224,7 @@ fn refusals_say_where_what_and_what_is_allowed() {
         ("network loss=0 loss=0", "column 16: found `loss=0`; allowed: each name once"),
         ("clock n1 offset=5", "column 10: found `offset=5`; allowed: a duration with a sign"),
         ("clock n1 drift=1e9ppm", "allowed: parts per million from -500000ppm"),
-        ("disk n1 fill", "column 9: found `fill`; did you mean `full`? allowed: full, free"),
+        ("disk n1 fill", "column 9: found `fill`; did you mean `full`? allowed: low, "),
         ("expect n1 sees n2 gone", "column 19: found `gone`; allowed: unheard, up"),
         (
             "expect n1 sees n2 dead",

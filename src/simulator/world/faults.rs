@@ -1,12 +1,12 @@
 //! Faults, and their ends: what can be done to machines and links.
 
-use super::{InvalidAction, SimEvent, World, index};
+use super::{InvalidAction, ProcessEvent, SimEvent, World, index};
 use crate::clock;
 use crate::disk::Durability;
 use crate::machine::Process;
 use quorate_faults::{Conditions, Delay, Link};
 use quorate_protocol::storage::BOOTSTRAPPED;
-use quorate_protocol::{Boot, Node};
+use quorate_protocol::{Boot, Input, Node, Space};
 use quorate_storage::Engine;
 use quorate_strategies::NodeId;
 use rand::Rng;
@@ -61,10 +61,13 @@ impl World {
         machine.pid += 1;
         machine.is_formatted |= machine.disk.get(&BOOTSTRAPPED).is_ok_and(|it| it.is_some());
         let (settings, is_formatted) = (machine.settings.clone(), machine.is_formatted);
-        let mut effects = Vec::new();
+        let (space, mut effects) = (machine.space, Vec::new());
         let routing = self.routing_for(&settings);
         let mut node = Node::sharing(routing, settings, boot, now, &mut effects)
             .map_err(|error| cannot_start(error.to_string()))?;
+        if space != Space::Enough {
+            node.step(now, Input::Space(space), &mut effects);
+        }
         if !is_formatted {
             node.bootstrap(now, &mut effects);
         }
@@ -159,6 +162,15 @@ impl World {
     pub fn set_disk_full(&mut self, id: NodeId, full: bool) -> Result<(), InvalidAction> {
         self.log.note(self.now_us, format_args!("{id} disk full {full}"));
         self.machine_mut(id)?.disk.set_full(full);
+        Ok(())
+    }
+
+    /// What the node is told of its free space, now and after each start.
+    pub fn set_space(&mut self, id: NodeId, space: Space) -> Result<(), InvalidAction> {
+        let machine = self.machine_mut(id)?;
+        if std::mem::replace(&mut machine.space, space) != space && machine.process.is_some() {
+            self.dispatch(id, ProcessEvent::Space);
+        }
         Ok(())
     }
 

@@ -58,6 +58,8 @@ pub(super) enum ProcessEvent {
     Committed,
     /// The disk is synchronised, because `sync` is `interval`.
     Synced,
+    /// The free space has changed.
+    Space,
     Timer(Timer),
 }
 

@@ -46,6 +46,7 @@ impl World {
             ProcessEvent::Scanned(_) => {
                 format!("{node} finishes reading records for another node")
             }
+            ProcessEvent::Space => format!("{node} looks at its free space"),
             ProcessEvent::Committed => format!("{node} finishes a commit"),
             ProcessEvent::Synced => format!("{node} synchronises its disk"),
             ProcessEvent::Timer(Timer::Sweep) => format!("{node} checks its deadlines"),

@@ -46,6 +46,7 @@ impl World {
             ProcessEvent::Change(change) => {
                 self.step(node, Input::Change { tag: OPERATOR, change });
             }
+            ProcessEvent::Space => self.step(node, Input::Space(self.machines[index(node)].space)),
             ProcessEvent::Committed => self.committed(node),
             ProcessEvent::Synced => self.synced(node),
             ProcessEvent::Timer(timer) => self.timer_due(node, timer),

@@ -35,11 +35,11 @@ pub struct Faulty {
 impl Faulty {
     pub fn note(&mut self, faults: &ActiveFaults, now_us: u64) {
         self.until_us.values_mut().for_each(|until_us| *until_us = now_us.min(*until_us));
-        let ActiveFaults { down, paused, slow, read_only, corrupted, clocks, .. } = faults;
+        let ActiveFaults { down, paused, slow, low, read_only, corrupted, clocks, .. } = faults;
         self.has_drifted |= clocks.values().any(|skew| skew.drift_ppm != 0);
         let is_skewed = self.has_drifted || clocks.values().any(|skew| skew.offset_us != 0);
         let is_cut = faults.cuts || faults.links || !faults.holds.is_empty();
-        let nodes = [down, paused, slow, read_only, corrupted].into_iter().flatten();
+        let nodes = [down, paused, slow, low, read_only, corrupted].into_iter().flatten();
         let parts = (nodes.copied().map(Part::Node))
             .chain(paused.iter().copied().map(Part::Pause))
             .chain(is_cut.then_some(Part::Network))

@@ -149,7 +149,8 @@ impl Generator {
 
     /// Fills a disk while requests continue.
     fn fill_disk(&mut self, node: NodeId) {
-        self.add(Statement::Disk { node, fault: DiskFault::Full });
+        let fault = self.pick(&[DiskFault::Low, DiskFault::Critical, DiskFault::Full]);
+        self.add(Statement::Disk { node, fault });
         for _ in 0..self.range(0..=3) {
             self.request(node);
             self.wait(100, 20_000);
