@@ -124,7 +124,7 @@ pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
 fn bound(limit: &Limit) -> String {
     let relation = match limit.relation {
         Relation::Below => "below ",
-        Relation::NearBest => return "near the least of all".to_string(),
+        Relation::NearBest => return "nearly as low as in the best choice".to_string(),
         Relation::AtMost => "at most ",
         Relation::Equal if limit.value == 0.0 => return "none".to_string(),
         Relation::Equal => "",

@@ -155,7 +155,7 @@ pub(super) struct Findings<'a> {
     /// Why no choices can be ranked, and why the first one is not the best.
     pub unfair: Option<Doubt>,
     pub drops_more: Option<Doubt>,
-    /// The rows that chance may have put out, by a condition that nobody has asked for.
+    /// The rows that chance may have put out.
     pub unlucky: Vec<usize>,
 }
 

@@ -103,7 +103,8 @@ fn medians(table: &Table<'_>, choice: &Choice<'_>, figure: &Figure) -> Vec<f64> 
     choice.at.iter().map(|trials| median(trials).unwrap_or_default()).collect()
 }
 
-/// The places of the rows that are out by luck. A search for a rate misses some anyway.
+/// The places of the rows that are out by luck: they and the first one keep the limits only in
+/// some trials, or there are too few trials to tell. A search for a rate misses some anyway.
 pub(super) fn unlucky(
     asked: &Goal,
     table: &Table<'_>,
@@ -111,11 +112,12 @@ pub(super) fn unlucky(
     rows: &[Row],
 ) -> Vec<usize> {
     let is_searched = is_of_rates(asked) && table.is_open();
-    let first = rows.first().filter(|it| it.judged.failures.is_empty() && !is_searched);
+    let first = rows.first().filter(|it| it.judged.failures.is_empty());
     let Some(first) = first.and_then(|row| choice(table, row)) else { return Vec::new() };
     let is_unlucky = |row: &Row| {
-        let out = choice(table, row).filter(|_| !row.judged.failures.is_empty());
-        out.is_some_and(|out| is_out_by_luck(table, limits, [out, first]))
+        let out = choice(table, row).filter(|_| !row.judged.failures.is_empty() && !is_searched);
+        rows[0].judged.missed > 0 && row.judged.is_by_chance()
+            || out.is_some_and(|out| is_out_by_luck(table, limits, [out, first]))
     };
     (0..rows.len()).filter(|place| is_unlucky(&rows[*place])).collect()
 }

@@ -203,7 +203,12 @@ impl Figure {
     pub fn with_value(&self, shown: &str) -> String {
         match self.title().strip_prefix("broken ") {
             Some(promise) => format!("{shown} broke {promise}"),
-            None => format!("{} {shown}", self.words()),
+            None => {
+                // `messages per operation 2.03`: the name has said the unit.
+                let (words, unit) = (self.words(), shown.rsplit_once(' '));
+                let plain = unit.filter(|(_, unit)| words.split(' ').next() == Some(unit));
+                format!("{words} {}", plain.map_or(shown, |(number, _)| number))
+            }
         }
     }
 

@@ -39,11 +39,6 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     } else if found.passing == 0 {
         return none_meets(found, first);
     }
-    let missed = |row: &&Row| 1_000 * row.judged.missed / row.judged.trials.max(1);
-    let contenders = out_by_chance(found).filter(|row| !is_behind(found, first, row));
-    if let Some(out) = contenders.min_by_key(missed).filter(|_| first.judged.missed > 0) {
-        return chance_decides(found, &first.judged, &out.judged);
-    }
     let is_unlucky =
         |row: &&Row| row.is_disturbed && !row.judged.failures.iter().any(|it| it.is_certain);
     if let Some(out) =
@@ -66,7 +61,7 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     let unlucky: Vec<&Judged> =
         unlucky.filter(|row| !is_behind(found, first, row)).map(|row| &row.judged).collect();
     if !unlucky.is_empty() {
-        too_few_trials(&first.judged, &tied, &unlucky)
+        too_few_trials(found, &first.judged, &tied, &unlucky)
     } else if let Some(doubt) = found.drops_more.as_ref().filter(|_| tied.is_empty()) {
         doubted(doubt)
     } else if tied.is_empty() {
@@ -78,10 +73,6 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
             .filter(|_| found.repeats >= 3)
             .unwrap_or_else(|| undecided(found, first, &tied))
     }
-}
-
-fn out_by_chance<'a>(found: &Findings<'a>) -> impl Iterator<Item = &'a Row> {
-    found.rows[found.passing..].iter().filter(|row| row.judged.is_by_chance())
 }
 
 /// Whether a choice would lose to the first one at every load, even if it met the conditions.
@@ -207,31 +198,8 @@ fn best(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Said {
     (Outcome::Best, sentence, sure(found, first, rivals), None)
 }
 
-/// The first choice met the conditions in most of its trials, and another one in few of them.
-fn chance_decides(found: &Findings<'_>, first: &Judged, out: &Judged) -> Said {
-    let sentence = format!(
-        "No verdict between {} and {}: chance decides in which trials they keep what was asked.",
-        first.name, out.name
-    );
-    let reasons: Vec<String> = out.failures.iter().map(super::Failure::sentence).collect();
-    let sure = format!(
-        "{} missed a condition in {} of {} trials. {}: {}.",
-        first.name,
-        first.missed,
-        first.trials,
-        out.name,
-        reasons.join("; ")
-    );
-    let calm = match found.disturbed {
-        0 => String::new(),
-        _ => format!(" Or find a calmer machine: {}.", disturbed(found)),
-    };
-    let next = format!("Longer trials or more repeats would tell; so would other limits.{calm}");
-    (Outcome::Undecided, sentence, sure, Some(next))
-}
-
 /// Other choices have missed a limit, but chance could have done that.
-fn too_few_trials(first: &Judged, tied: &[&Judged], out: &[&Judged]) -> Said {
+fn too_few_trials(found: &Findings<'_>, first: &Judged, tied: &[&Judged], out: &[&Judged]) -> Said {
     let names = |all: &[&Judged]| list(&all.iter().map(|it| &it.name[..]).collect::<Vec<_>>());
     let sentence = format!(
         "No verdict between {}: these trials cannot tell whether {} missed a limit by chance.",
@@ -242,8 +210,16 @@ fn too_few_trials(first: &Judged, tied: &[&Judged], out: &[&Judged]) -> Said {
         let reasons: Vec<String> = it.failures.iter().map(super::Failure::sentence).collect();
         format!("{}: {}.", it.name, reasons.join("; "))
     };
-    let sure = out.iter().map(reason).collect::<Vec<_>>().join(" ");
-    let next = "Measure longer, or with more `repeats`: it takes 3 at least.".to_string();
+    let Judged { name, missed, trials, .. } = first;
+    let own = format!("{name} missed a condition in {missed} of {trials} trials.");
+    let sure: Vec<String> =
+        (*missed > 0).then_some(own).into_iter().chain(out.iter().map(reason)).collect();
+    let sure = sure.join(" ");
+    let next = match found.disturbed {
+        _ if found.repeats < 3 => "Measure with more `repeats`: it takes 3 at least.".to_string(),
+        0 => "Longer trials or more `repeats` would tell; so would other limits.".to_string(),
+        _ => format!("More `repeats` would tell; so would a calmer machine: {}.", disturbed(found)),
+    };
     (Outcome::Undecided, sentence, sure, Some(next))
 }
 
@@ -411,7 +387,8 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
     let Judged { missed, trials, .. } = first.judged;
     if missed > 0 {
         text.push_str(&format!(" {missed} of its {trials} trials missed a condition."));
-        let out: Vec<&str> = out_by_chance(found).map(|row| row.judged.name.as_str()).collect();
+        let out: Vec<&str> =
+            found.unlucky.iter().map(|it| &found.rows[*it].judged.name[..]).collect();
         if !out.is_empty() {
             let (out, figure) = (list(&out), found.goal.figure.title());
             text.push_str(&format!(" Chance may have ruled out {out}, but {figure} does so, too."));
