@@ -351,6 +351,7 @@ fn measures_are_checked_against_what_they_need() {
 #[test]
 fn an_answer_is_about_what_is_measured() {
     check(&[
+        ("measure: [promises]\nexpect: no_lost_updates", "has no read-modify-writes to lose"),
         ("expect: targets", "allowed: where the file has `targets`"),
         ("expect: fresh\nfaults: [{kill: {node: 1, at_s: 1}}]", "with `measure: [staleness]`"),
         ("backend: simulation\nmatrix: {engine: [lsm, btree]}", "run no storage engine"),

@@ -189,7 +189,11 @@ fn a_simulated_disk_makes_only_those_wait_who_sync() {
 
 #[test]
 fn a_promise_that_nothing_tested_is_not_called_broken() {
-    let lines = [OPEN, "measure: [promises]\nanswer: {lowest: read.p50, where: no_lost_updates}"];
+    let lines = [
+        OPEN,
+        "measure: [promises]\nanswer: {lowest: read.p50, where: no_lost_updates}",
+        "matrix: {workload.proportions: [{read: 0.999999, read_modify_write: 0.000001}]}",
+    ];
     ends(3, "No verdict on R=2 W=2: lost updates: not judged", &lines);
 }
 

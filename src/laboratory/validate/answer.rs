@@ -4,7 +4,7 @@ use super::require;
 use crate::error::SpecError;
 use crate::parse::Source;
 use crate::report::answer::{Condition, Figure, figures};
-use crate::report::measure::{MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, SESSIONS};
+use crate::report::measure::{LOST_UPDATES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, SESSIONS};
 use crate::report::trial::{Mode, Target};
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
 use quorate_workloads::{Kind, Workload};
@@ -121,6 +121,10 @@ fn is_measured(
             "clients of an open loop do not come back, so nothing puts a promise to them to the \
              test; allowed: with `load: {mode: closed, outstanding: 8}`"
                 .to_string()
+        }
+        Figure::Measure(LOST_UPDATES) if !has_kind(workload, &spec.load, "read_modify_write") => {
+            let name = &workload.name;
+            format!("{name} has no read-modify-writes to lose; allowed: such as `workload: f`")
         }
         Figure::Rate | Figure::Failed if spec.load.mode == LoadMode::Idle => {
             "there is no load; allowed: figures of what is measured besides".to_string()
