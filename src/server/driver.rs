@@ -87,6 +87,8 @@ pub struct State {
     ended: bool,
     /// Until then clients wait for the first data of this node.
     fills_until_us: Option<u64>,
+    /// The later incarnation of this node that the log has told of.
+    newer_self: Option<u64>,
     /// Why this node cannot go on.
     failed: Option<ServeError>,
 }
@@ -400,7 +402,9 @@ impl Driver {
             Event::Bootstrapped => {
                 tracing::info!("received all data that this node owns from the others")
             }
+            Event::NewerSelfSeen { incarnation: it } if self.state.newer_self == Some(*it) => {}
             Event::NewerSelfSeen { incarnation } => {
+                self.state.newer_self = Some(*incarnation);
                 tracing::error!(
                     incarnation,
                     "another process uses the id of this node, or its data \
