@@ -4,6 +4,7 @@
 use super::handle::NodeHandle;
 use super::inbox::Inbound;
 use quorate_config::EngineConfig;
+use quorate_engine::disk::free_bytes;
 use quorate_protocol::{Input, Space};
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,27 +30,34 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
     if node.config.cluster.engine == EngineConfig::Memory {
         return;
     }
-    let (mut before, reserve_mib) = (Space::Enough, node.config.cluster.limits.disk_reserve_mib);
+    let mut before = Space::Enough;
     loop {
-        if let Ok(disk) = rustix::fs::statvfs(&node.config.data) {
-            let free_mib = disk.f_bavail.saturating_mul(disk.f_frsize) >> 20;
-            // Some file systems do not tell their size.
-            let space = if disk.f_blocks == 0 || free_mib >= reserve_mib {
-                Space::Enough
-            } else if free_mib >= reserve_mib.div_ceil(2) {
-                Space::Low
-            } else {
-                Space::Critical
-            };
-            if std::mem::replace(&mut before, space) != space {
-                match problem(space) {
-                    Some(problem) => tracing::error!(free_mib, "this node {problem}"),
-                    None => tracing::info!(free_mib, "the disk has space again"),
-                }
-                // The node may be stopping.
-                let _ = node.inbox.send(Inbound::Input(Input::Space(space))).await;
+        let measured = Arc::clone(&node);
+        let measured = tokio::task::spawn_blocking(move || measure(&measured)).await;
+        if let Ok(Some((space, free_mib))) = measured
+            && std::mem::replace(&mut before, space) != space
+        {
+            match problem(space) {
+                Some(problem) => tracing::error!(free_mib, "this node {problem}"),
+                None => tracing::info!(free_mib, "the disk has space again"),
             }
+            // The node may be stopping.
+            let _ = node.inbox.send(Inbound::Input(Input::Space(space))).await;
         }
         tokio::time::sleep(INTERVAL).await;
     }
+}
+
+/// With the free MiB. The files that the engine keeps for reuse go before any write is refused.
+fn measure(node: &NodeHandle) -> Option<(Space, u64)> {
+    let reserve_mib = node.config.cluster.limits.disk_reserve_mib;
+    let free_mib = || Some(free_bytes(&node.config.data)? >> 20);
+    if free_mib()? < reserve_mib {
+        node.storage.engine().release_spares();
+    }
+    Some(match free_mib()? {
+        mib if mib >= reserve_mib => (Space::Enough, mib),
+        mib if mib >= reserve_mib.div_ceil(2) => (Space::Low, mib),
+        mib => (Space::Critical, mib),
+    })
 }

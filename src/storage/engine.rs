@@ -144,6 +144,9 @@ pub trait Engine: Send + Sync {
     /// engine drops none by its own clock: an expired value may still have to reach other replicas.
     fn expire(&self, _up_to_s: u64) {}
 
+    /// Deletes the files that are only kept for reuse, because the disk lacks space.
+    fn release_spares(&self) {}
+
     /// Returns the statistics. They may be slightly inconsistent, because operations continue while
     /// the counters are read.
     fn stats(&self) -> Stats;

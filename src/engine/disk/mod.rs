@@ -28,7 +28,7 @@ pub mod simulated;
 
 pub use faulty::Faulty;
 pub use folder::{Folder, Handle};
-pub use real::Real;
+pub use real::{Real, free_bytes};
 pub use simulated::Simulated;
 
 use std::any::Any;

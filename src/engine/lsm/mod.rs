@@ -35,8 +35,8 @@
 //! * One thread flushes all memtables, one after the other.
 //! * Commits are delayed if level 0 has 12 sorted runs, and stopped if it has 36. These limits are
 //!   not settings.
-//! * Obsolete files that are kept for reuse (`spare_tables_mib`) need space. If the disk is full,
-//!   the engine becomes read-only and deletes them.
+//! * If a commit or a flush finds the disk full, the engine becomes read-only. While a compaction
+//!   does not fit on the disk, level 0 grows without a bound.
 //! * Do not copy the folder of an open engine, since files may be reused during the copy. Close
 //!   it, and use `Inspection::copy_to`.
 //! * The threads for flushes and compactions have a low priority (`background_nice`). If other
@@ -148,6 +148,7 @@ impl Lsm {
         if background == Background::Inline {
             options.inline = true;
             options.now_s = Arc::new(|| 0);
+            options.free_bytes = Arc::new(|_| u64::MAX);
             options.log_id = 0;
         }
         Self::open_with(Folder::new(disk, dir), options, picker, Salvage::No)
@@ -253,6 +254,10 @@ impl Engine for Lsm {
 
     fn expire(&self, up_to_s: u64) {
         self.tree.shared.options.expired_s.fetch_max(up_to_s, Relaxed);
+    }
+
+    fn release_spares(&self) {
+        self.tree.shared.versions.spares.release();
     }
 
     fn stats(&self) -> Stats {

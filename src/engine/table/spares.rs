@@ -78,6 +78,12 @@ impl Spares {
         self.kept.lock().iter().flatten().map(|spare| spare.bytes).sum()
     }
 
+    /// Deletes all spares.
+    pub fn release(&self) {
+        let kept = self.kept.lock().as_mut().map(std::mem::take);
+        kept.iter().flatten().for_each(|spare| self.folder.remove(&spare.name));
+    }
+
     /// Deletes all spares, and keeps none from now on.
     pub fn give_up(&self) {
         let kept = self.kept.lock().take();

@@ -53,6 +53,8 @@ pub struct RunningJobs {
     inputs: BTreeSet<u64>,
     /// Set if the strategy has found no job, and nothing has changed since.
     pub is_idle: bool,
+    /// Set after a job did not fit on the disk.
+    pub pause: Option<super::space::Pause>,
 }
 
 impl RunningJobs {
@@ -108,6 +110,11 @@ impl Compactor {
     pub fn claim(&self, shared: &SharedState) -> Option<ClaimedJob<'_>> {
         let quiet = shared.signals.lock().compactions.quiet;
         let mut running = self.running.lock();
+        running.pause.take_if(|pause| pause.is_over(shared));
+        if running.pause.is_some() {
+            running.is_idle = true;
+            return None;
+        }
         let version = Arc::clone(&shared.versions.current().version);
         let mut tables: Vec<_> = version.tables().map(|table| table.meta()).collect();
         let expired_s = shared.options.expired_s.load(Relaxed);

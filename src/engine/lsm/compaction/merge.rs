@@ -7,6 +7,7 @@
 use super::Compactor;
 use super::jobs::ClaimedJob;
 use super::slices::{self, Slice};
+use super::space::Floor;
 use crate::entry::{Cursor, Item, Kind};
 use crate::lsm::output::{LargeValues, OutputFiles, RunWriter};
 use crate::lsm::shared::SharedState;
@@ -16,8 +17,8 @@ use quorate_storage::EngineError;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
-/// After this many entries, a merge checks whether the engine is closing, and whether it must slow
-/// down because of `compaction_mib_per_s`.
+/// After this many entries at most, a merge checks whether the engine is closing, whether the disk
+/// has space, and whether it must slow down because of `compaction_mib_per_s`.
 const CHECK_ENTRIES: u64 = 4_096;
 /// The smallest subcompaction that gets its own thread.
 const LEAST_PART_BYTES: u64 = 16 << 20;
@@ -25,8 +26,8 @@ const LEAST_PART_BYTES: u64 = 16 << 20;
 const TOMBSTONE: Item<'static> = Item { kind: Kind::Tombstone, expires_s: 0, value: &[] };
 
 impl Compactor {
-    /// Merges the inputs into new SSTables. Returns false if the engine is closing. The slices that
-    /// were finished before stay.
+    /// Merges the inputs into new SSTables. Returns false if the engine is closing or the disk
+    /// lacks space. The slices that were finished before stay.
     pub fn merge(
         &self,
         shared: &SharedState,
@@ -84,6 +85,7 @@ struct SliceMerge<'a> {
     origin: Origin,
     values: LargeValues,
     expired_s: u64,
+    floor: Floor,
 }
 
 impl<'a> SliceMerge<'a> {
@@ -98,8 +100,19 @@ impl<'a> SliceMerge<'a> {
         let origin = origins.reduce(Origin::union).unwrap_or_default();
         let older = claimed.older_outside(&inputs);
         let expired_s = shared.options.expired_s.load(Relaxed);
-        let values = claimed.version.large_values();
-        SliceMerge { compactor, shared, claimed, slice, inputs, older, origin, values, expired_s }
+        let (values, floor) = (claimed.version.large_values(), Floor::now(shared));
+        SliceMerge {
+            compactor,
+            shared,
+            claimed,
+            slice,
+            inputs,
+            older,
+            origin,
+            values,
+            expired_s,
+            floor,
+        }
     }
 
     /// The keys at which the slice is divided. There are none if it is small, or if no thread is
@@ -151,7 +164,7 @@ impl<'a> SliceMerge<'a> {
     }
 
     /// Merges the keys from `start` up to `end`, without `end` itself. Returns None if the engine
-    /// is closing.
+    /// is closing or the disk lacks space.
     fn subcompaction(
         &self,
         start: &[u8],
@@ -163,16 +176,20 @@ impl<'a> SliceMerge<'a> {
         let (level, table_bytes) = (job.output_level, job.table_bytes);
         let mut output = RunWriter::new(self.shared, level, table_bytes, self.origin, &self.values);
         let mut written = 0;
-        let mut entries = 0_u64;
+        let (mut entries, mut added, step_bytes) = (0_u64, 0, self.floor.step_bytes());
         while merge.is_valid() && end.is_none_or(|end| merge.key() < end) {
             if let Some(item) = self.kept(merge.key(), merge.item()) {
+                // A large value may be copied.
+                let is_copied = item.kind == Kind::Pointer && !self.values.victims.is_empty();
+                added += if is_copied { step_bytes } else { item.value.len() as u64 };
                 output.add(merge.key(), item)?;
             }
             entries += 1;
-            if entries.is_multiple_of(CHECK_ENTRIES) {
-                if self.shared.signals.is_closing() {
+            if entries.is_multiple_of(CHECK_ENTRIES) || added >= step_bytes {
+                if self.shared.signals.is_closing() || self.floor.is_reached(self.shared) {
                     return Ok(None);
                 }
+                added = 0;
                 let open = output.open_bytes();
                 self.compactor.limiter.wrote(open.saturating_sub(written));
                 written = open;

@@ -11,11 +11,13 @@
 //! * An SSTable is the input of at most one job at a time.
 //! * A job never changes which of two entries of a key is found first (`jobs::check`).
 //! * A tombstone is dropped only if no SSTable outside the job can have an older entry of its key.
+//! * A job does not fill the disk: it gives up before, and is tried again later (`space`).
 
 mod jobs;
 mod limiter;
 mod merge;
 mod slices;
+mod space;
 
 pub use jobs::Schedule;
 #[cfg(test)]
@@ -78,7 +80,8 @@ impl Compactor {
         signals.notify(|requests| requests.compactions.due = true);
     }
 
-    /// Runs one job. None: the picker has none, or the engine is closing.
+    /// Runs one job. None: the picker has none, it does not fit on the disk, or the engine is
+    /// closing.
     pub fn compact_once(&self, shared: &SharedState) -> Result<Option<Compacted>, EngineError> {
         let Some(mut claimed) = self.claim(shared) else { return Ok(None) };
         if shared.signals.is_closing() {
@@ -91,6 +94,12 @@ impl Compactor {
         let level0 = claimed.inputs.iter().filter(|input| input.level == 0);
         let level0_bytes = level0.map(|input| input.table.bytes()).sum();
         if !self.move_tables(shared, &claimed)? && !self.merge(shared, &mut claimed)? {
+            if !shared.signals.is_closing() {
+                self.running.lock().pause = Some(space::Pause::after(shared, start.elapsed()));
+                drop(claimed);
+                // Commits that wait for level 0 learn from the next attempt that no job runs.
+                shared.signals.notify(|requests| requests.compactions.due = true);
+            }
             return Ok(None);
         }
         self.compactions.fetch_add(1, Relaxed);

@@ -225,3 +225,40 @@ fn expired_values_stay_until_they_may_go_and_then_free_their_table() {
         assert_eq!(everything(&lsm).len(), left);
     }
 }
+
+#[test]
+fn a_compaction_that_does_not_fit_on_the_disk_waits_for_space() {
+    assert!(least_free_space(true) > 0);
+    // With threads, commits must not wait for level 0 for ever.
+    least_free_space(false);
+}
+
+/// Fills most of a disk, and then makes it larger.
+fn least_free_space(inline: bool) -> u64 {
+    use std::sync::atomic::AtomicU64;
+    let dir = tempfile::tempdir().unwrap();
+    let (size, least) = (Arc::new(AtomicU64::new(400_000)), Arc::new(AtomicU64::new(u64::MAX)));
+    let (disk_size, least_free) = (Arc::clone(&size), Arc::clone(&least));
+    let free_bytes = Arc::new(move |dir: &Path| {
+        let files = std::fs::read_dir(dir).unwrap().flatten();
+        let used: u64 = files.filter_map(|file| Some(file.metadata().ok()?.len())).sum();
+        let free = disk_size.load(Relaxed).saturating_sub(used);
+        least_free.fetch_min(free, Relaxed);
+        free
+    });
+    let compression = CompressionByLevel::Each(vec![Compression::None]);
+    let options = Options { free_bytes, compression, inline, slice_bytes: u64::MAX, ..options() };
+    let lsm = open_with(options, dir.path(), Box::new(Eager { at: 3 })).unwrap();
+    let key = |n: u32| format!("{:04}", n * 7 % 1_100);
+    (0..1_100).for_each(|n| lsm.commit(vec![put(key(n), [1; 240])]).unwrap());
+    lsm.settle().unwrap();
+    assert!(lsm.stats().tables_per_level[0] >= 3, "{:?}", lsm.stats());
+    assert!((0..1_100).all(|n| lsm.get(key(n).as_bytes()).unwrap().is_some()));
+    size.store(1 << 30, Relaxed);
+    lsm.settle().unwrap();
+    assert_eq!(lsm.stats().tables_per_level[0], 0);
+    assert!(lsm.stats().spare_bytes > 0);
+    lsm.release_spares();
+    assert_eq!(lsm.stats().spare_bytes, 0);
+    least.load(Relaxed)
+}

@@ -1,0 +1,67 @@
+//! A compaction needs space for its output before its inputs can go, and nobody knows how much
+//! before it ends. So it watches the free space, and gives up before commits and flushes lack any.
+
+use crate::lsm::shared::SharedState;
+use std::time::{Duration, Instant};
+
+/// A compaction leaves room for so many flushes.
+const FLUSHES: u64 = 2;
+/// After giving up, compactions pause for so many times as long as the attempt took.
+const PAUSE_TIMES: u32 = 20;
+const LEAST_PAUSE: Duration = Duration::from_secs(60);
+
+/// Spares count, since they can go at any time.
+fn free_bytes(shared: &SharedState) -> u64 {
+    (shared.options.free_bytes)(shared.folder.path()).saturating_add(shared.versions.spares.bytes())
+}
+
+/// The free space that a compaction leaves to others.
+#[derive(Clone, Copy)]
+pub struct Floor(u64);
+
+impl Floor {
+    /// With less space than that, a small job may still run: it may be the one that makes room.
+    pub fn now(shared: &SharedState) -> Floor {
+        Floor((FLUSHES * shared.options.memtable_bytes).min(free_bytes(shared) / 2))
+    }
+
+    /// How much may be written between two looks at the disk.
+    pub fn step_bytes(self) -> u64 {
+        (self.0 / 8).min(4 << 20)
+    }
+
+    /// Deletes the spares before it says yes.
+    pub fn is_reached(self, shared: &SharedState) -> bool {
+        let is_below = || (shared.options.free_bytes)(shared.folder.path()) <= self.0;
+        is_below() && {
+            shared.versions.spares.release();
+            is_below()
+        }
+    }
+}
+
+/// No compaction starts for a while, unless the disk gets more space.
+#[derive(Debug)]
+pub struct Pause {
+    until: Instant,
+    free_bytes: u64,
+}
+
+impl Pause {
+    /// After an attempt that `took` so long, and whose output has become spares.
+    pub fn after(shared: &SharedState, took: Duration) -> Pause {
+        shared.versions.spares.release();
+        let (free_bytes, pause) = (free_bytes(shared), LEAST_PAUSE.max(took * PAUSE_TIMES));
+        tracing::warn!(
+            free_mib = free_bytes >> 20,
+            pause_s = pause.as_secs(),
+            "a compaction does not fit on the disk; reads get slower until there is more space"
+        );
+        Pause { until: Instant::now() + pause, free_bytes }
+    }
+
+    pub fn is_over(&self, shared: &SharedState) -> bool {
+        let more = free_bytes(shared).saturating_sub(self.free_bytes);
+        Instant::now() >= self.until || more > FLUSHES * shared.options.memtable_bytes
+    }
+}
