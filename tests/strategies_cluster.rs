@@ -98,6 +98,12 @@ fn vector_clock_shows_siblings_and_lww_one_value() {
     let mut values: Vec<_> = siblings.iter().filter_map(|one| one["value"].as_str()).collect();
     values.sort_unstable();
     assert_eq!(values, ["bread", "milk"]);
+    let address = clocks.grpc(1).to_string();
+    for (more, code) in [(&[][..], 1), (&["--json"], 0)] {
+        let mut get = std::process::Command::new(env!("CARGO_BIN_EXE_quorate"));
+        let read = get.args(["get", "cart", "--cluster", &address]).args(more).output().unwrap();
+        assert_eq!(read.status.code(), Some(code), "a list of siblings is no value");
+    }
 
     let token = both.header("etag").unwrap().to_string();
     put(&clocks, 1, "cart", "milk and bread", Some(&token));

@@ -9,6 +9,8 @@ use std::io::IsTerminal;
 use std::process::ExitCode;
 
 /// Read a key: the value on standard output, its version and context on standard error
+///
+/// Siblings are listed instead, and the exit code is 1. Scripts read them with `--json`.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(flatten)]
@@ -28,7 +30,8 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     } else {
         as_text(&answer)?;
     }
-    let found = !answer.values.is_empty();
+    // A script must not take a list of siblings for the value.
+    let found = answer.values.len() == 1 || key.access.json && !answer.values.is_empty();
     Ok(if found { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 

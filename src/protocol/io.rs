@@ -214,7 +214,7 @@ pub enum Event {
 pub enum Space {
     #[default]
     Enough,
-    /// Less than the reserve. The node stores only deletes, and the repairs that reads need.
+    /// Less than the reserve. The node stores only deletes, hints, and the repairs that reads need.
     Low,
     /// Less than half of it. The node stores nothing for clients: the rest is for its engine.
     Critical,

@@ -240,7 +240,7 @@ impl Node {
             Input::PauseHints(pause) => self.coordinator.handoff.is_paused = pause,
             Input::Space(space) => {
                 self.replica.space = space;
-                self.coordinator.handoff.lacks_space = space != Space::Enough;
+                self.coordinator.handoff.lacks_space = space == Space::Critical;
             }
             Input::Stranger { epoch } => {
                 self.epoch_of_strangers = self.epoch_of_strangers.max(epoch)

@@ -57,7 +57,7 @@ pub(crate) struct Handoff {
     now_us: u64,
     /// Whether no node is repaired, because somebody has asked for that.
     pub is_paused: bool,
-    /// The disk is nearly full, and takes no hints.
+    /// The disk has no space even for hints.
     pub lacks_space: bool,
     /// The node of the latest pass. Others come first, so that one that cannot be repaired delays
     /// none of them.

@@ -70,7 +70,8 @@ fn nearly_full_disks_take_reads_and_deletes_and_catch_up_once_there_is_space() {
     assert!(refused.contains("disk is nearly full"), "{refused}");
     assert_eq!(values(cluster.call(3, at(Level::All, get("read")))), ["1"]);
     token(cluster.call(1, delete("old")));
-    assert_eq!((cluster.stored(3, "missed"), cluster.counters(1).hints), (None, 2));
+    assert_eq!(cluster.stored(3, "missed"), None);
+    assert_eq!(cluster.counters(1).hints_dropped, 0);
     (1..=3).for_each(|node| cluster.step(NodeId(node), Input::Space(Space::Enough)));
     cluster.settle();
     assert!(cluster.stored(3, "missed").is_some());
@@ -255,4 +256,8 @@ fn no_request_uses_the_second_half_of_the_reserve() {
     assert!(refused.contains("disk is nearly full"), "{refused}");
     cluster.run(MS);
     assert_eq!(stored(&cluster), before);
+    cluster.isolate(2);
+    failure(cluster.call(3, put("hinted", "1")));
+    cluster.run(5_000 * MS);
+    assert_eq!(cluster.counters(3).hints, 0);
 }

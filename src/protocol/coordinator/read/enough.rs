@@ -114,8 +114,7 @@ impl Read {
             self.follow_up.get_or_insert(FollowUp::LookAt(self.resume_at_us));
             return;
         }
-        let ((acks, needed), reason) =
-            (self.quorum.progress(self.answered), describe(from, reason));
+        let ((acks, needed), reason) = (self.quorum.progress(self.done()), describe(from, reason));
         self.fail(ctx, Failure::Refused { acks, needed, reason, maybe_done: false });
     }
 
