@@ -27,6 +27,8 @@ const APART: f64 = 1.1;
 /// How often equal runs may seem to differ in some cell.
 const CELL_ALPHA: f64 = 0.01;
 
+const MORE: &str = "chance cannot be told; measure longer, so that no trial has none";
+
 /// The earlier run alone, the later one alone, and both.
 const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
 
@@ -47,6 +49,9 @@ pub struct Line {
     alone: [f64; 2],
     #[serde(skip)]
     has_zeros: bool,
+    /// The plain means of each cell, before and after, and in words.
+    #[serde(skip)]
+    cells: Vec<([f64; 2], [String; 2])>,
     /// More than chance.
     pub is_real: bool,
     /// Some cell had none at all before, and has some now.
@@ -162,7 +167,9 @@ impl Guard {
         let has_grown = |(figure, most): (Figure, f64)| {
             let line = difference.lines.iter().find(|line| line.figure == figure.title())?;
             let what = if figure == Figure::Outage { figure } else { Figure::Failed };
-            (line.after > line.before + most).then(|| (what.words(), &line.shown))
+            let (_, shown) =
+                line.cells.iter().find(|([before, after], _)| *after > before + most)?;
+            Some((what.words(), shown))
         };
         match most
             .into_iter()
@@ -172,8 +179,14 @@ impl Guard {
             Some((what, [before, after])) => {
                 Err(format!("{name} cannot be compared: {what} went from {before} to {after}"))
             }
+            None if fails => Ok(true),
             // Counts that are often 0 have no interval.
-            None if fails || !is_timed && line.has_zeros => Ok(fails),
+            None if !is_timed && line.has_zeros => {
+                let cell = line.cells.iter().find(|([before, after], _)| beyond(after / before));
+                cell.map_or(Ok(false), |(_, [before, after])| {
+                    Err(format!("{name} went from {before} to {after} in one cell; {MORE}"))
+                })
+            }
             None => line.rules_out(worst, beyond(worst)).map(|()| false),
         }
     }
@@ -207,7 +220,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     let judged = compared.iter().zip(&comparisons).zip(holm(&ps));
     let lines = judged.map(|(((figure, sides), it), (is_real, level))| {
         let (low, high) = it.as_ref().map_or((f64::NAN, f64::NAN), |it| it.interval(level));
-        let [before, after] = [&sides.before, &sides.after].map(|cells| middle(cells));
+        let [before, after] = sides.middles();
         let shown = [before, after].map(|value| figure.show(value));
         let ratio = it.as_ref().map(Comparison::ratio);
         let (by_cell, cell_names) = sides.by_cell();
@@ -219,7 +232,8 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             low,
             high,
             alone: it.as_ref().map_or((low, high), |it| it.interval(ALPHA)).into(),
-            has_zeros: sides.before.iter().chain(&sides.after).flatten().any(|it| *it == 0.0),
+            has_zeros: sides.has_zeros(),
+            cells: sides.cells().map(|cell| (cell, cell.map(|it| figure.show(it)))).collect(),
             is_real,
             is_new: sides.is_new(figure),
             is_missing: sides.is_missing,
@@ -278,6 +292,7 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         high,
         alone: [low, high],
         has_zeros: false,
+        cells: Vec::new(),
         is_capacity: true,
         is_real: !(low..=high).contains(&1.0),
         is_new: false,
@@ -291,16 +306,6 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
 /// The lowest and the highest ratio that one of these intervals makes sure.
 fn extremes(intervals: impl Iterator<Item = (f64, f64)>) -> [f64; 2] {
     intervals.fold([1.0; 2], |[low, high], it| [low.min(it.1), high.max(it.0)])
-}
-
-/// Each cell counts once, however many of its trials were calm.
-fn middle(cells: &[Vec<f64>]) -> f64 {
-    let mean = |values: &[f64]| values.iter().sum::<f64>() / values.len() as f64;
-    if cells.iter().flatten().all(|value| *value > 0.0) {
-        let of_cell = |cell: &Vec<f64>| mean(&cell.iter().map(|it| it.ln()).collect::<Vec<_>>());
-        return mean(&cells.iter().map(of_cell).collect::<Vec<_>>()).exp();
-    }
-    mean(&cells.iter().map(|cell| mean(cell)).collect::<Vec<_>>())
 }
 
 fn is_same(a: &Cell, b: &Cell) -> bool {
@@ -636,6 +641,22 @@ mod tests {
         assert_eq!(fails("lost_writes > 1.1x", &runs), Ok(true));
         runs[1].trials.retain(|trial| trial.cell.mode != first);
         assert!(fails("lost_writes > 1.1x", &runs).unwrap_err().contains("lacks some cells"));
+    }
+
+    #[test]
+    fn a_cell_that_always_fails_does_not_hide_one_that_has_begun_to() {
+        let mut runs = [run(&[500.0, 800.0], 1.0), run(&[500.0, 800.0], 1.0)];
+        for (run, failed) in runs.iter_mut().zip([[0, 1], [20, 20]]) {
+            for trial in &mut run.trials {
+                let is_low = trial.cell.mode == Mode::Open { rate: 500.0 };
+                trial.operations[0].outcomes.failed =
+                    if is_low { failed[trial.cell.repeat as usize % 2] } else { 5_000 };
+            }
+        }
+        assert!(fails("failed > 1.1x", &runs).unwrap_err().contains("in one cell"));
+        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed operations went"));
+        let found = difference(&runs[0], &runs[1], &[]).unwrap();
+        assert!(found.lines.iter().all(|line| line.after >= line.before));
     }
 
     #[test]

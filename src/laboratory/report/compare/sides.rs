@@ -12,7 +12,32 @@ pub(super) struct Sides {
     pub is_missing: bool,
 }
 
+fn mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
+    let count = values.len() as f64;
+    values.sum::<f64>() / count
+}
+
 impl Sides {
+    pub fn has_zeros(&self) -> bool {
+        self.before.iter().chain(&self.after).flatten().any(|value| *value == 0.0)
+    }
+
+    /// The plain means of each cell, before and after.
+    pub fn cells(&self) -> impl Iterator<Item = [f64; 2]> {
+        let cells = self.before.iter().zip(&self.after);
+        cells.map(|(old, new)| [old, new].map(|cell| mean(cell.iter().copied())))
+    }
+
+    /// Before and after, by the same kind of mean. Each cell counts once, however many of its
+    /// trials were calm.
+    pub fn middles(&self) -> [f64; 2] {
+        let has_zeros = self.has_zeros();
+        let scaled = |value: &f64| if has_zeros { *value } else { value.ln() };
+        [&self.before, &self.after]
+            .map(|cells| mean(cells.iter().map(|cell| mean(cell.iter().map(scaled)))))
+            .map(|middle| if has_zeros { middle } else { middle.exp() })
+    }
+
     /// Whether some cell had none at all before, and has some now.
     pub fn is_new(&self, figure: &Figure) -> bool {
         let has_some = |cell: &Vec<f64>| cell.iter().any(|value| *value > 0.0);
