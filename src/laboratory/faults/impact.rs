@@ -3,6 +3,7 @@
 //! `before` begins, and `after` ends, where another fault begins or ends. Faults that overlap are
 //! not separated: each also shows the effect of the other.
 
+use crate::report::answer::STALL_US;
 use crate::report::trial::{FaultWindow, Impact, Stage};
 use crate::run::judge::Broken;
 
@@ -10,8 +11,6 @@ use crate::run::judge::Broken;
 const CALM_S: f64 = 1.0;
 /// That is judged in intervals. The shortest ones have this length.
 const INTERVAL_S: f64 = 0.1;
-/// A quicker request has not stalled.
-const STALL_US: u32 = 100_000;
 /// An interval is long enough for so many operations, since the number of a few is chance.
 const OPERATIONS: f64 = 20.0;
 

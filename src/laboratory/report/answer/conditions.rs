@@ -1,17 +1,20 @@
-//! Conditions in words: what was asked, and how a choice has missed it.
+//! Which conditions a choice has missed; and in words, what was asked and how it was missed.
 
-use super::decide::{Answer, Findings, Judged, Outcome};
+use super::choices::{Choice, Table};
+use super::decide::{Answer, Failure, Findings, Judged, Outcome};
 use super::figure::{self, Figure};
 use super::wanted::{Condition, Limit, Relation};
 use super::words::{list, percent};
+use crate::report::group::deciding;
 use crate::report::number;
 use crate::report::trial::Trial;
+use std::collections::BTreeMap;
 
 const UNTESTED: &str = "not judged, or no operation put it to the test";
 /// So many choices that are no answer are named.
 const OUT_SHOWN: usize = 3;
 
-impl super::Failure {
+impl Failure {
     /// Whether nobody knows if the promise was kept.
     pub(super) fn is_untested(&self) -> bool {
         self.what.ends_with(UNTESTED)
@@ -29,6 +32,12 @@ impl super::Failure {
 }
 
 impl Judged {
+    /// Luck may have put it out, or behind.
+    pub(super) fn leave_open(&mut self) {
+        self.failures.iter_mut().for_each(|failure| failure.varies = true);
+        self.ratio = None;
+    }
+
     /// It missed conditions, but met each of them in some trials.
     pub(super) fn is_by_chance(&self) -> bool {
         !self.failures.is_empty() && self.failures.iter().all(|failure| failure.varies)
@@ -59,8 +68,7 @@ impl Answer {
         let is_open = |judged: &Judged| self.outcome == Outcome::Undecided && judged.is_by_chance();
         let out = self.choices.iter().filter(|it| !it.failures.is_empty() && !is_open(it));
         let reason = |judged: &Judged| {
-            let reasons: Vec<String> =
-                judged.failures.iter().map(super::Failure::sentence).collect();
+            let reasons: Vec<String> = judged.failures.iter().map(Failure::sentence).collect();
             format!("{}: {}", judged.name, reasons.join("; "))
         };
         if self.outcome == Outcome::NoneMeets { Vec::new() } else { out.map(reason).collect() }
@@ -85,8 +93,59 @@ impl Answer {
     }
 }
 
+/// The limits that a choice does not keep at one load, with their places.
+pub(super) fn failures_at(
+    table: &Table<'_>,
+    choice: &Choice<'_>,
+    limits: &[Limit],
+    load: usize,
+) -> Vec<(usize, Failure)> {
+    let failure = |(place, limit): (usize, &Limit)| {
+        let limit = &limit.at(table, load);
+        let mut trials = match limit.is_promise() {
+            true => table.with_twins(&choice.at[load], load),
+            false => deciding(&choice.at[load]),
+        };
+        // A trial that was cut short is not judged to its end.
+        trials.retain(|trial| !trial.cut || limit.seen(trial).is_some());
+        let missed = trials.iter().filter(|trial| !limit.holds(trial)).count();
+        let values: Vec<f64> = trials.iter().filter_map(|trial| limit.seen(trial)).collect();
+        let fails = match limit.figure.middle(&values) {
+            Some(middle) if !limit.is_promise() => {
+                !limit.allows(middle) || !limit.figure.is_rare() && 2 * missed > trials.len()
+            }
+            _ => missed > 0,
+        };
+        let failure = || Failure {
+            what: self::failure(limit, &trials),
+            load: table.load_name(&table.loads[load]),
+            missed,
+            trials: trials.len(),
+            is_certain: limit.figure == Figure::Overlap && trials.iter().all(|it| !it.overlaps()),
+            is_promise: limit.is_promise(),
+            varies: !limit.is_promise() && missed < trials.len(),
+            distance: limit.figure.middle(&values).map_or(f64::MAX, |middle| {
+                (middle - limit.value).abs() / if limit.value > 0.0 { limit.value } else { 1.0 }
+            }),
+        };
+        fails.then(|| (place, failure()))
+    };
+    limits.iter().enumerate().filter_map(failure).collect()
+}
+
+/// A condition is said once: at the load where most trials missed it, of equals at the last.
+pub(super) fn worst_of_each(failures: Vec<(usize, Failure)>) -> Vec<Failure> {
+    let mut worst: BTreeMap<usize, Failure> = BTreeMap::new();
+    for (place, failure) in failures {
+        if worst.get(&place).is_none_or(|known| known.missed <= failure.missed) {
+            worst.insert(place, failure);
+        }
+    }
+    worst.into_values().collect()
+}
+
 /// What was seen and what was wanted: `stale reads 0.12 %, wanted 0 %`.
-pub(super) fn failure(limit: &Limit, trials: &[&Trial]) -> String {
+fn failure(limit: &Limit, trials: &[&Trial]) -> String {
     if limit.figure == Figure::Overlap {
         let seen = trials.iter().map(|trial| figure::stale_reads(trial)).fold(0.0, f64::max);
         let seen =
@@ -145,6 +204,9 @@ pub(super) fn clauses_of(conditions: &[Condition], has_targets: bool) -> String 
         Condition::Fresh => Some("kept every read fresh".to_string()),
         Condition::Limit(limit) => {
             Some(match (&limit.figure, limit.is_promise() && limit.value == 0.0) {
+                _ if limit.relation == Relation::NearBest => {
+                    "failed little more than any other".into()
+                }
                 (Figure::Failed, true) => "failed no operation".to_string(),
                 (Figure::Measure(it), true) if *it == crate::report::measure::STALE_READS_SHARE => {
                     "never read stale data".to_string()
@@ -157,6 +219,6 @@ pub(super) fn clauses_of(conditions: &[Condition], has_targets: bool) -> String 
             })
         }
     };
-    let all: Vec<String> = conditions.iter().filter_map(clause).collect();
+    let all = crate::report::group::distinct(conditions.iter().filter_map(clause));
     list(&all.iter().map(String::as_str).collect::<Vec<_>>())
 }

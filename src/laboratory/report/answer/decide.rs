@@ -1,12 +1,13 @@
 //! Judges every choice and compares those that are left.
 
 use super::choices::{Choice, Table};
-use super::conditions;
+use super::conditions::worst_of_each;
 use super::doubts::{self, Doubt};
 use super::effects::{Effect, effects};
 use super::expect;
 use super::figure::Figure;
 use super::implied;
+use super::luck;
 use super::notes;
 use super::rates::counted;
 use super::statistics::{Comparison, compare, holm};
@@ -15,7 +16,6 @@ use super::words;
 use crate::report::group::{deciding, distinct, is_disturbed};
 use crate::report::trial::{Mode, RunInfo, Trial};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// What a run says to its question.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -89,6 +89,9 @@ pub struct Failure {
     /// It follows from the choice itself, not from what was measured.
     #[serde(default)]
     pub is_certain: bool,
+    /// One counterexample breaks it.
+    #[serde(default)]
+    pub is_promise: bool,
     /// Some trials met the condition, or chance may be why none did. Never of a promise.
     #[serde(default)]
     pub varies: bool,
@@ -117,7 +120,8 @@ impl Ratio {
 /// A choice on its way to a verdict.
 pub(super) struct Row {
     pub judged: Judged,
-    /// The figure's values for each load that counts.
+    /// The loads that count, and the figure's values for each of them.
+    pub loads: Vec<usize>,
     pub cells: Vec<Vec<f64>>,
     /// The same of all trials, calm or not, and whether some load had no calm one.
     all_cells: Vec<Vec<f64>>,
@@ -201,7 +205,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let floor = floor.and_then(|(twin, first)| apart([judge(twin), judge(first)]));
     let offers_rates = is_of_rates(&goal) && table.is_open();
     let precision = if offers_rates { RATE_PRECISION } else { 1.0 };
-    let comparisons = compare_to_first(&mut rows, passing, floor, precision);
+    let comparisons = compare_to_first(&mut rows, passing, &goal.figure, floor, precision);
     let compared = rows[..passing].iter().flat_map(|row| &row.cells);
     let findings = Findings {
         goal: &goal,
@@ -212,10 +216,10 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         repeats: compared.map(Vec::len).min().unwrap_or_default(),
         loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
-        unlucky: doubts::unlucky(&asked, &table, &limits, &rows),
+        unlucky: luck::unlucky(&asked, &table, &limits, &rows),
         unfair: match passing {
             0 => doubts::all_fail(&asked, &table, &limits, trials),
-            _ => doubts::stalls(&asked, &table, &rows[..passing], trials),
+            _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials),
         },
         drops_more: doubts::drops_more(&asked, &table, &rows[..passing]),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
@@ -238,9 +242,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     if table.is_steadied(&goal.figure) {
         sure += " CPU is corrected for changes in the speed of the machine; the tables are not.";
     }
-    for place in findings.unlucky {
-        rows[place].judged.failures.iter_mut().for_each(|failure| failure.varies = true);
-    }
+    findings.unlucky.into_iter().for_each(|place| rows[place].judged.leave_open());
     let choices = rows.into_iter().map(|row| row.judged).collect();
     let effects = effects(&table, &goal.figure);
     let figure = goal.figure.words();
@@ -295,6 +297,7 @@ fn skip_empty_loads(rows: &mut [Row]) {
             for row in rows.iter_mut() {
                 row.cells.remove(load);
                 row.all_cells.remove(load);
+                row.loads.remove(load);
                 row.score = score(&row.cells);
             }
         }
@@ -368,10 +371,11 @@ fn judge(
     };
     let all_cells = counted.iter().map(|load| all_values(table, goal, &choice.at[*load])).collect();
     let is_disturbed = counted.iter().any(|load| is_disturbed(&choice.at[*load]));
-    let (kept_up, score) = (counted.into_iter().all(|load| choice.kept_up(load)), score(&cells));
+    let (kept_up, score) = (counted.iter().all(|load| choice.kept_up(*load)), score(&cells));
     Row {
         score,
         judged,
+        loads: counted,
         cells,
         all_cells,
         is_disturbed,
@@ -385,56 +389,6 @@ fn judge(
 
 fn all_values(table: &Table<'_>, goal: &Goal, trials: &[&Trial]) -> Vec<f64> {
     trials.iter().filter(|it| !it.cut).filter_map(|it| table.value(&goal.figure, it)).collect()
-}
-
-/// The limits that a choice does not keep at one load, with their places.
-pub(super) fn failures_at(
-    table: &Table<'_>,
-    choice: &Choice<'_>,
-    limits: &[Limit],
-    load: usize,
-) -> Vec<(usize, Failure)> {
-    let failure = |(place, limit): (usize, &Limit)| {
-        let limit = &limit.at(table, load);
-        let mut trials = match limit.is_promise() {
-            true => table.with_twins(&choice.at[load], load),
-            false => deciding(&choice.at[load]),
-        };
-        // A trial that was cut short is not judged to its end.
-        trials.retain(|trial| !trial.cut || limit.seen(trial).is_some());
-        let missed = trials.iter().filter(|trial| !limit.holds(trial)).count();
-        let values: Vec<f64> = trials.iter().filter_map(|trial| limit.seen(trial)).collect();
-        let fails = match limit.figure.middle(&values) {
-            Some(middle) if !limit.is_promise() => {
-                !limit.allows(middle) || !limit.figure.is_rare() && 2 * missed > trials.len()
-            }
-            _ => missed > 0,
-        };
-        let failure = || Failure {
-            what: conditions::failure(limit, &trials),
-            load: table.load_name(&table.loads[load]),
-            missed,
-            trials: trials.len(),
-            is_certain: limit.figure == Figure::Overlap && trials.iter().all(|it| !it.overlaps()),
-            varies: !limit.is_promise() && missed < trials.len(),
-            distance: limit.figure.middle(&values).map_or(f64::MAX, |middle| {
-                (middle - limit.value).abs() / if limit.value > 0.0 { limit.value } else { 1.0 }
-            }),
-        };
-        fails.then(|| (place, failure()))
-    };
-    limits.iter().enumerate().filter_map(failure).collect()
-}
-
-/// A condition is said once: at the load where most trials missed it, of equals at the last.
-pub(super) fn worst_of_each(failures: Vec<(usize, Failure)>) -> Vec<Failure> {
-    let mut worst: BTreeMap<usize, Failure> = BTreeMap::new();
-    for (place, failure) in failures {
-        if worst.get(&place).is_none_or(|known| known.missed <= failure.missed) {
-            worst.insert(place, failure);
-        }
-    }
-    worst.into_values().collect()
 }
 
 /// The mean of the logarithms, all loads alike. Zeros come first.
@@ -459,13 +413,16 @@ fn apart(mut twins: [Row; 2]) -> Option<f64> {
 fn compare_to_first(
     rows: &mut [Row],
     passing: usize,
+    figure: &Figure,
     floor: Option<f64>,
     precision: f64,
 ) -> Vec<Option<Comparison>> {
     let Some((first, others)) = rows.split_first_mut() else { return Vec::new() };
     let others = &mut others[..passing.saturating_sub(1)];
     let fairly = |row: &Row| {
-        let calm = compare(&row.cells, &first.cells);
+        let has_enough = |it: &Row| it.cells.iter().flatten().count() >= figure.least_trials();
+        let calm =
+            compare(&row.cells, &first.cells).filter(|_| has_enough(row) && has_enough(first));
         // The luck of having calm trials must not win.
         let all = compare(&row.all_cells, &first.all_cells).filter(|_| row.is_disturbed);
         match (calm, all) {

@@ -46,7 +46,11 @@ pub(super) fn effects(table: &Table<'_>, figure: &Figure) -> Vec<Effect> {
     let all: Vec<&String> = names.iter().collect();
     let cells = levels(&points, &all);
     let freedom = points.len().saturating_sub(cells.len());
-    let chance = (total - squares(&cells)) / freedom.max(1) as f64;
+    if freedom < cells.len() {
+        // Chance is unknown without repeats.
+        return Vec::new();
+    }
+    let chance = (total - squares(&cells)) / freedom as f64;
     let mut effects = Vec::new();
     let mut add = |decision: String, squares: f64, freedom: usize| {
         if freedom > 0 && squares / freedom as f64 > ABOVE_CHANCE * chance {
@@ -128,6 +132,10 @@ mod tests {
         let found = effects(&Table::of(&trials, false), &Figure::Cpu);
         let names: Vec<&str> = found.iter().map(|effect| effect.decision.as_str()).collect();
         assert_eq!(names, ["engine", "R, W"], "{found:?}");
+        let once = distinct(trials.iter().map(|it| decisions(&it.cell))).into_iter();
+        let once = once.filter_map(|cell| trials.iter().find(|it| decisions(&it.cell) == cell));
+        let once: Vec<_> = once.cloned().collect();
+        assert_eq!((once.len(), effects(&Table::of(&once, false), &Figure::Cpu)), (4, Vec::new()));
         assert!(found[0].share > 0.9 && found[1].share < 0.1, "{found:?}");
     }
 }

@@ -2,7 +2,8 @@
 
 use super::choices::{Choice, Table};
 use super::conditions::clauses_of;
-use super::decide::{Answer, Outcome, failures_at, worst_of_each};
+use super::conditions::{failures_at, worst_of_each};
+use super::decide::{Answer, Outcome};
 use super::figure::Figure;
 use super::wanted::{Condition, Limit};
 use super::words::percent;

@@ -8,13 +8,39 @@ use crate::report::measure::{
 use crate::report::trial::{Mode, OperationResult, Trial};
 use crate::report::{group, number, verdict};
 
-/// For how many seconds faults have kept the average client of a closed loop waiting, and whether
-/// an outage went on to the end.
+/// A quicker request has not stalled.
+pub const STALL_US: u32 = 100_000;
+/// Clients also spend time between their requests. So a failure explains at most this much.
+const LONGEST_FAILURE_S: f64 = 5.0;
+
+/// For how many seconds the average client of a closed loop has stalled, and whether an outage went
+/// on to the end.
 pub(super) fn hidden_outages(trial: &Trial) -> (f64, bool) {
     let Mode::Closed { outstanding } = trial.cell.mode else { return (0.0, false) };
+    if trial.faults.is_empty() {
+        return (stalls_without_faults(trial, outstanding) / f64::from(outstanding), false);
+    }
     let mut impacts = trial.faults.iter().filter_map(|fault| fault.impact.as_ref());
     let stalled_s = impacts.clone().fold(0.0, |sum, it| sum + it.stalled_s);
     (stalled_s / f64::from(outstanding), impacts.any(|it| it.outage_goes_on))
+}
+
+/// In seconds, of all clients together. The p90 tells what is usual.
+fn stalls_without_faults(trial: &Trial, outstanding: u32) -> f64 {
+    let (mut busy_us, mut stalled_us, mut lost) = (0.0, 0.0, 0.0);
+    for all in &trial.operations {
+        let least_us = (10 * all.response.value_at_quantile(0.9)).max(STALL_US.into());
+        for it in all.response.iter_recorded() {
+            let us = it.value_iterated_to() as f64 * it.count_at_value() as f64;
+            busy_us += us;
+            stalled_us += if it.value_iterated_to() >= least_us { us } else { 0.0 };
+        }
+        lost += (all.outcomes.failed + all.outcomes.unknown) as f64;
+    }
+    // Failures have no histogram, but the rest of the clients' time was theirs.
+    let rest_s = f64::from(outstanding) * trial.measured_s - busy_us / 1e6;
+    let are_slow = rest_s >= lost * f64::from(STALL_US) / 1e6;
+    stalled_us / 1e6 + if are_slow { rest_s.min(lost * LONGEST_FAILURE_S) } else { 0.0 }
 }
 
 pub(super) fn no_write_succeeded(trial: &Trial) -> bool {
@@ -152,6 +178,11 @@ impl Figure {
             }
             _ => MOST_FAILED,
         }
+    }
+
+    /// A tail jumps between quick and slow requests, so two trials of it may agree by chance.
+    pub(super) fn least_trials(&self) -> usize {
+        if matches!(self, Figure::Latency { percentile: 95.0.., .. }) { 3 } else { 1 }
     }
 
     /// What several trials had together. The median would hide events that most of them lack.

@@ -1,7 +1,7 @@
 //! Conditions that go without saying: no choice wins by leaving work undone.
 
 use super::choices::{Choice, Table};
-use super::decide::failures_at;
+use super::conditions::failures_at;
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
@@ -151,6 +151,10 @@ impl Table<'_> {
 }
 
 impl Limit {
+    pub(super) fn is_of_failures(&self) -> bool {
+        matches!(self.figure, Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_))
+    }
+
     /// What it asks at one load. A limit that is near the best allows twice what the best choice
     /// has, but only half of the way from there to 100 %.
     pub(super) fn at(&self, table: &Table<'_>, load: usize) -> Limit {

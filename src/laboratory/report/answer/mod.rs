@@ -29,7 +29,7 @@
 //!
 //! * All loads weigh the same. An experiment that cares for one of them should measure only that.
 //! * Whether a choice meets a condition has no interval; the number of trials that missed it is
-//!   said instead. `doubts.rs` tests these numbers only for failures, and between near choices.
+//!   said instead. `luck.rs` asks only whether a rival that has missed it differs from the first.
 
 mod choices;
 mod conditions;
@@ -39,6 +39,7 @@ mod effects;
 mod expect;
 mod figure;
 mod implied;
+mod luck;
 mod notes;
 mod rates;
 mod statistics;
@@ -51,7 +52,7 @@ pub use choices::same_choice;
 pub(super) use choices::{Choice, Table};
 pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer};
 pub use effects::Effect;
-pub use figure::{Figure, KINDS};
+pub use figure::{Figure, KINDS, STALL_US};
 pub(super) use implied::MOST_OUTAGE;
 pub use statistics::{ALPHA, Comparison, compare, holm};
 pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};

@@ -34,6 +34,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         at_other_rates(answer, trials),
         limited_by_the_load(trials),
         full_of_siblings(trials),
+        without_writes(trials),
         without_compactions(trials),
         without_calm_trials(trials),
     ];
@@ -166,6 +167,13 @@ fn full_of_siblings(trials: &[Trial]) -> Option<String> {
     let note = "Writes were refused because a key had too many siblings. They come from writes \
                 that do not see each other: across a fault, or without `load.context: last_seen`.";
     errors.any(|error| error.contains("siblings of one key")).then(|| note.to_string())
+}
+
+fn without_writes(trials: &[Trial]) -> Option<String> {
+    let stale = Figure::Measure(crate::report::measure::STALE_READS_SHARE);
+    let only_reads = trials.iter().flat_map(|it| &it.operations).all(|it| it.kind == "read");
+    let note = "The load has no writes, so nothing has put the freshness of reads to the test.";
+    (only_reads && trials.iter().any(|it| stale.of(it) == Some(0.0))).then(|| note.to_string())
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {

@@ -1,7 +1,8 @@
 //! Which loads count for a choice. Of several rates, that is the highest one that it kept.
 
 use super::choices::{Choice, Table};
-use super::decide::{Failure, failures_at, is_of_rates};
+use super::conditions::failures_at;
+use super::decide::{Failure, is_of_rates};
 use super::figure::Figure;
 use super::wanted::{Goal, Limit};
 use crate::report::capacity::{Capacity, is_kept};

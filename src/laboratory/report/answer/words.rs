@@ -178,6 +178,9 @@ fn best(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Said {
     {
         None if all == 1 && did.is_empty() => format!("{name}: {value}."),
         None if all == 1 => format!("{name} {did}: {value}."),
+        None if found.goal.figure == Figure::Failed => {
+            format!("{name} is the only one of {all} choices that {did}: {value}.")
+        }
         None => format!("{name} is the only one of {all} choices that {did}."),
         Some((next, ratio)) => {
             let that = match (did.is_empty(), passing == all) {
@@ -208,7 +211,11 @@ fn too_few_trials(found: &Findings<'_>, first: &Judged, tied: &[&Judged], out: &
     );
     let reason = |it: &&Judged| {
         let reasons: Vec<String> = it.failures.iter().map(super::Failure::sentence).collect();
-        format!("{}: {}.", it.name, reasons.join("; "))
+        match &it.values[..] {
+            _ if !reasons.is_empty() => format!("{}: {}.", it.name, reasons.join("; ")),
+            [rate] => format!("{} kept only {}.", it.name, found.goal.figure.show(*rate)),
+            _ => format!("{} kept lower rates.", it.name),
+        }
     };
     let Judged { name, missed, trials, .. } = first;
     let own = format!("{name} missed a condition in {missed} of {trials} trials.");
@@ -261,7 +268,11 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             format!("No trial of {} had any {}.", list(&missing), found.goal.figure.title())
         }
         None if is_too_busy(found) => {
-            format!("Too few trials were calm: {}.", disturbed(found))
+            let rows = found.rows[..found.passing].iter();
+            let few = rows.filter(|row| row.cells.iter().any(|it| it.len() < 3));
+            let few = list(&few.map(|row| &row.judged.name[..]).collect::<Vec<_>>());
+            let of = if few.is_empty() { few } else { format!(" of {few}") };
+            format!("Too few trials{of} were calm: in all, {}.", disturbed(found))
         }
         None if tied
             .iter()
@@ -272,6 +283,7 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             let others = if names.len() < found.passing { " All others had some." } else { "" };
             format!("Each of these had none in most trials.{others}")
         }
+        None if has_too_few(found) => "A tail varies too much for fewer than 3 trials.".to_string(),
         None if found.repeats > 1 => "Some values are 0 or missing: there is no ratio.".to_string(),
         None => "With a single trial of a choice, chance is unknown.".to_string(),
     };
@@ -283,6 +295,10 @@ fn disturbed(found: &Findings<'_>) -> String {
         1 => "1 trial was disturbed".to_string(),
         count => format!("{count} trials were disturbed"),
     }
+}
+
+fn has_too_few(found: &Findings<'_>) -> bool {
+    found.repeats > 1 && found.repeats * found.loads < found.goal.figure.least_trials()
 }
 
 /// Whether disturbed trials are why there is no ratio.
@@ -311,7 +327,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
     };
     match most {
         None if is_too_busy(found) => CALMER.to_string(),
-        None if found.repeats > 1 => {
+        None if found.repeats > 1 && !has_too_few(found) => {
             "Make it a condition in `where`, and compare by another figure.".to_string()
         }
         None if tied.iter().any(|judged| judged.values.iter().all(|value| value.is_nan())) => {
@@ -393,6 +409,10 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
             let (out, figure) = (list(&out), found.goal.figure.title());
             text.push_str(&format!(" Chance may have ruled out {out}, but {figure} does so, too."));
         }
+    }
+    let is_measured = |it: &super::Failure| it.trials < 3 && !it.is_promise;
+    if found.rows.iter().flat_map(|row| &row.judged.failures).any(is_measured) {
+        text += " With fewer than 3 `repeats`, one bad moment can rule a choice out.";
     }
     text.trim().to_string()
 }

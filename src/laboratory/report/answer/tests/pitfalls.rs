@@ -249,3 +249,80 @@ fn limits_that_nobody_asked_for_do_not_fail_a_run() {
     let found = asked("{lowest: read.p99, where: []}", &[here, there].concat());
     assert_eq!((found.outcome, found.ruled_out().len()), (Outcome::Undecided, 3), "{found:?}");
 }
+
+/// Each trial has 1,000 quick reads, and so many slow ones as its choice and its repeat say.
+fn with_slow_reads(mut trials: Vec<Trial>, slow: impl Fn(&Cell) -> u64) -> Vec<Trial> {
+    for trial in &mut trials {
+        let (count, reads) = (slow(&trial.cell), &mut trial.operations[0]);
+        reads.response.reset();
+        reads.response.record_n(1_000, 1_000).unwrap();
+        reads.response.record_n(50_000, count).unwrap();
+        reads.outcomes.acknowledged = 1_000 + count;
+    }
+    trials
+}
+
+#[test]
+fn a_few_slow_failed_or_stale_operations_rule_no_rival_out() {
+    let outcome = |limit: &str, trials: Vec<Trial>| {
+        let two: Vec<Trial> = trials.into_iter().filter(|it| it.cell.r < 3).collect();
+        asked(&format!("{{where: '{limit}'}}"), &two).outcome
+    };
+    let cheap_second = || trials(1, [1.5, 1.0, 1.0]);
+    for (count, expected) in [(13, Outcome::Undecided), (60, Outcome::Best)] {
+        let of = |cell: &Cell| if cell.r == 1 { 7 } else { count };
+        assert_eq!(outcome("read.p99 < 10ms", with_slow_reads(cheap_second(), of)), expected);
+        let (mut failing, mut stale) = (with_slow_reads(cheap_second(), |_| 0), cheap_second());
+        failing.iter_mut().for_each(|it| it.operations[0].outcomes.failed = of(&it.cell));
+        assert_eq!(outcome("read.p99 < 10ms", failing.clone()), expected);
+        assert_eq!(outcome("failed < 0.7%", failing), expected);
+        for trial in &mut stale {
+            trial.measures = vec![STALE_READS_SHARE.of(of(&trial.cell) as f64 / 1e3, 1_000)];
+        }
+        assert_eq!(outcome("stale_reads < 1%", stale), expected);
+    }
+}
+
+#[test]
+fn a_rate_that_chance_has_missed_makes_no_winner() {
+    let (levels, rates) = (&CHOICES[..2], &[200.0, 400.0]);
+    let matrix = Matrix { levels, workloads: &["ycsb_a"], rates, repeats: 3, seconds: 1 };
+    let found = |slow: u64| {
+        let misses =
+            |it: &Cell| it.r == 2 && it.mode == Mode::Open { rate: 400.0 } && it.repeat > 1;
+        let mut trials =
+            with_slow_reads(sample::trials(&matrix), |it| slow * u64::from(misses(it)));
+        for trial in &mut trials {
+            let Mode::Open { rate } = trial.cell.mode else { continue };
+            trial.served = Some(rate as u64 + u64::from(trial.cell.repeat));
+        }
+        asked("{highest: rate, where: 'read.p99 < 10ms'}", &trials)
+    };
+    assert!(found(13).sentence.contains("whether R=2 W=2 missed a limit"), "{:?}", found(13));
+    assert_eq!(found(60).outcome, Outcome::Best);
+}
+
+#[test]
+fn a_closed_loop_that_stalls_without_a_fault_keeps_no_latency_limit() {
+    let sentence = |stalls: u64| {
+        let mut trials = with_slow_reads(trials(3, [1.0; 3]), |_| 0);
+        trials.retain(|trial| trial.cell.r == 1);
+        for trial in &mut trials {
+            trial.cell.mode = Mode::Closed { outstanding: 4 };
+            trial.operations[0].response.record_n(400_000, stalls).unwrap();
+        }
+        asked("{where: 'read.p99 < 10ms'}", &trials).sentence
+    };
+    assert!(sentence(5).contains("stalled for 50 %"), "{}", sentence(5));
+    assert!(sentence(0).contains("kept read p99"), "{}", sentence(0));
+}
+
+#[test]
+fn two_trials_of_a_tail_give_no_verdict() {
+    let found = |repeats| {
+        let trials = with_slow_reads(trials(repeats, [1.0; 3]), |it| 20 * u64::from(it.r > 1));
+        asked("{lowest: read.p99, where: []}", &trials)
+    };
+    assert!(found(2).sure.contains("fewer than 3 trials"), "{:?}", found(2));
+    assert_eq!(found(3).outcome, Outcome::Best);
+}
