@@ -22,7 +22,7 @@ pub struct Limits {
     #[schemars(range(min = 0, max = 1_000_000_000))]
     pub key_requests_per_s: u32,
     /// With less free space on its disk, a node takes deletes but no other writes; with less than
-    /// half of it, none. Flushes and compactions need the rest.
+    /// half of it, none. What waits for a flush counts as used.
     #[schemars(range(min = 0, max = 1_000_000_000))]
     pub disk_reserve_mib: u64,
     /// The most hints that a node keeps for another one, and the most records that it keeps for

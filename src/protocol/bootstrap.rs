@@ -331,7 +331,7 @@ impl Node {
         let Some(bootstrap) = self.bootstrap.as_mut().filter(|_| self.restoring == 0) else {
             return;
         };
-        if self.replica.is_read_only() {
+        if self.replica.read_only {
             if bootstrap.fails() {
                 out.push(Effect::Event(Event::Reached(Branch::FullDiskAtStart)));
             }

@@ -56,6 +56,8 @@ pub enum Input {
     PauseHints(bool),
     /// The free space of the disk has changed.
     Space(Space),
+    /// The engine has failed by itself, such as in a flush, and takes no more writes.
+    ReadOnly,
     /// A node of this cluster that is no member here has called, from this epoch.
     Stranger {
         epoch: u64,

@@ -238,6 +238,7 @@ impl Node {
                 self.coordinator.compare_all(members.filter(|id| *id != self.settings.id));
             }
             Input::PauseHints(pause) => self.coordinator.handoff.is_paused = pause,
+            Input::ReadOnly => self.replica.read_only = true,
             Input::Space(space) => {
                 self.replica.space = space;
                 self.coordinator.handoff.lacks_space = space == Space::Critical;

@@ -34,7 +34,7 @@ impl Node {
             Some(HAS_LEFT)
         } else if self.is_outdated() {
             Some(OUTDATED)
-        } else if self.replica.is_read_only() {
+        } else if self.replica.read_only {
             Some(READ_ONLY)
         } else if self.is_ahead {
             Some(CLOCK_AHEAD)

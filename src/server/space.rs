@@ -4,12 +4,16 @@
 use super::handle::NodeHandle;
 use super::inbox::Inbound;
 use quorate_config::EngineConfig;
+use quorate_engine::Stats;
 use quorate_engine::disk::free_bytes;
 use quorate_protocol::{Input, Space};
 use std::sync::Arc;
 use std::time::Duration;
 
-const INTERVAL: Duration = Duration::from_millis(250);
+/// Between two looks at the disk.
+const LONGEST_MS: u64 = 250;
+/// Clients fill a disk no faster, with log and tables together.
+const MOST_BYTES_PER_MS: u64 = 4 << 20;
 
 /// What an operator must know of a node with this space.
 pub fn problem(space: Space) -> Option<&'static str> {
@@ -25,39 +29,104 @@ pub fn problem(space: Space) -> Option<&'static str> {
     }
 }
 
-/// Tells the node whenever the free space crosses the reserve, or half of it.
+/// Tells the node whenever the free space crosses the reserve or half of it, and when its engine
+/// has failed.
 pub async fn watch_space(node: Arc<NodeHandle>) {
     if node.config.cluster.engine == EngineConfig::Memory {
         return;
     }
-    let mut before = Space::Enough;
+    let (mut before, mut has_failed) = (Space::Enough, false);
     loop {
-        let measured = Arc::clone(&node);
-        let measured = tokio::task::spawn_blocking(move || measure(&measured)).await;
-        if let Ok(Some((space, free_mib))) = measured
-            && std::mem::replace(&mut before, space) != space
-        {
+        let watched = Arc::clone(&node);
+        let Ok((stats, room)) = tokio::task::spawn_blocking(move || look(&watched)).await else {
+            return;
+        };
+        // Sending fails while the node stops.
+        if stats.is_read_only && !std::mem::replace(&mut has_failed, true) {
+            let _ = node.inbox.send(Inbound::Input(Input::ReadOnly)).await;
+        }
+        let (space, free_mib) = (room.space(), room.free >> 20);
+        if std::mem::replace(&mut before, space) != space {
             match problem(space) {
                 Some(problem) => tracing::error!(free_mib, "this node {problem}"),
                 None => tracing::info!(free_mib, "the disk has space again"),
             }
-            // The node may be stopping.
             let _ = node.inbox.send(Inbound::Input(Input::Space(space))).await;
         }
-        tokio::time::sleep(INTERVAL).await;
+        tokio::time::sleep(room.next_look()).await;
     }
 }
 
-/// With the free MiB. The files that the engine keeps for reuse go before any write is refused.
-fn measure(node: &NodeHandle) -> Option<(Space, u64)> {
-    let reserve_mib = node.config.cluster.limits.disk_reserve_mib;
-    let free_mib = || Some(free_bytes(&node.config.data)? >> 20);
-    if free_mib()? < reserve_mib {
-        node.storage.engine().release_spares();
+/// The files that the engine keeps for reuse go before any write is refused.
+fn look(node: &NodeHandle) -> (Stats, Room) {
+    let (engine, reserve) = (node.storage.engine(), node.config.cluster.limits.disk_reserve_mib);
+    let stats = engine.stats();
+    let room = || {
+        let free = free_bytes(&node.config.data).unwrap_or(u64::MAX);
+        Room::of(free, &stats, node.storage.waiting_bytes() as u64, reserve << 20)
+    };
+    if stats.spare_bytes > 0 && room().free < reserve << 20 {
+        engine.release_spares();
     }
-    Some(match free_mib()? {
-        mib if mib >= reserve_mib => (Space::Enough, mib),
-        mib if mib >= reserve_mib.div_ceil(2) => (Space::Low, mib),
-        mib => (Space::Critical, mib),
-    })
+    let room = room();
+    (stats, room)
+}
+
+/// In bytes.
+struct Room {
+    /// Once all that the node has taken is in tables.
+    free: u64,
+    /// What running compactions hold, and give back when they end.
+    lent: u64,
+    reserve: u64,
+}
+
+impl Room {
+    /// A save that is `waiting` goes to the log, and then to a table.
+    fn of(free: u64, engine: &Stats, waiting: u64, reserve: u64) -> Room {
+        let free = free.saturating_sub(engine.memtable_bytes + 2 * waiting);
+        Room { free, lent: engine.unfinished_bytes, reserve }
+    }
+
+    fn space(&self) -> Space {
+        if self.free < self.reserve / 2 {
+            Space::Critical
+        } else if self.free.saturating_add(self.lent) < self.reserve {
+            Space::Low
+        } else {
+            Space::Enough
+        }
+    }
+
+    /// Before the quickest clients can have used half of what is left.
+    fn next_look(&self) -> Duration {
+        let ms = (self.free / 2 / MOST_BYTES_PER_MS).clamp(10, LONGEST_MS);
+        Duration::from_millis(if self.space() == Space::Critical { LONGEST_MS } else { ms })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn room(free_mib: u64, memtables_mib: u64, waiting_mib: u64, compacted_mib: u64) -> Room {
+        let (memtable_bytes, unfinished_bytes) = (memtables_mib << 20, compacted_mib << 20);
+        let engine = Stats { memtable_bytes, unfinished_bytes, ..Stats::default() };
+        Room::of(free_mib << 20, &engine, waiting_mib << 20, 256 << 20)
+    }
+
+    #[test]
+    fn what_is_not_flushed_counts_as_used_and_the_output_of_a_compaction_does_not() {
+        assert_eq!(room(400, 0, 0, 0).space(), Space::Enough);
+        assert_eq!(room(400, 192, 0, 0).space(), Space::Low);
+        assert_eq!(room(400, 192, 64, 0).space(), Space::Critical);
+        assert_eq!(room(200, 0, 0, 300).space(), Space::Enough);
+        assert_eq!(room(100, 0, 0, 400).space(), Space::Critical);
+    }
+
+    #[test]
+    fn a_disk_is_watched_more_closely_as_it_fills() {
+        let ms = |free_mib| room(free_mib, 0, 0, 0).next_look().as_millis();
+        assert_eq!([100_000, 400, 130, 100].map(ms), [250, 50, 16, 250]);
+    }
 }

@@ -45,6 +45,10 @@ pub struct Stats {
     pub table_bytes: u64,
     /// The current size of obsolete files that will be reused for new SSTables.
     pub spare_bytes: u64,
+    /// The output of running compactions. They give it up before the disk is full.
+    pub unfinished_bytes: u64,
+    /// Whether an error, also one in the background, has made the engine read-only.
+    pub is_read_only: bool,
     /// The current number of entries in SSTables, including tombstones and old versions.
     pub table_entries: u64,
     /// The memory for filters and indexes, outside the block cache.

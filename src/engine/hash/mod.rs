@@ -195,6 +195,7 @@ impl Engine for HashLog {
             tables: sealed.len() as u64 + 1,
             table_bytes: sealed.iter().map(|file| u64::from(file.bytes)).sum::<u64>() + active,
             table_memory_bytes: self.store.keydir.read().memory_bytes(),
+            is_read_only: self.store.failure.check().is_err(),
             ..self.store.stats.lock().clone()
         }
     }

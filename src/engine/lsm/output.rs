@@ -166,9 +166,9 @@ impl<'a> RunWriter<'a> {
         self.open.as_mut().expect("opened above").add(key, item)
     }
 
-    /// The size of the SSTable that is being written.
-    pub fn open_bytes(&self) -> u64 {
-        self.open.as_ref().map_or(0, |open| open.bytes())
+    /// How much it has written so far.
+    pub fn bytes(&self) -> u64 {
+        self.files.bytes() + self.open.as_ref().map_or(0, |open| open.bytes())
     }
 
     /// Finishes the current SSTable and the current file of large values.

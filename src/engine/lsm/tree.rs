@@ -163,7 +163,8 @@ impl Tree {
 
     pub fn stats(&self) -> Stats {
         let longest_stall_us = self.longest_stall_us.load(Relaxed);
-        let mut stats = Stats { longest_stall_us, ..Stats::default() };
+        let is_read_only = self.shared.check_writable().is_err();
+        let mut stats = Stats { longest_stall_us, is_read_only, ..Stats::default() };
         self.commit_log.add_stats(&mut stats);
         self.reader.add_stats(&mut stats);
         self.throttle.add_stats(&mut stats);

@@ -58,7 +58,7 @@ pub(super) struct Replica {
     limit: usize,
     /// Set after a save has failed. Other replicas may have the version that could not be saved
     /// here. A new version would not build on it, so this replica must not create any.
-    read_only: bool,
+    pub read_only: bool,
     pub space: Space,
     /// Until [`storage::BOOTSTRAPPED`] is saved, what was streamed or removed may not be synced.
     pub unsaved_marks: usize,
@@ -142,11 +142,6 @@ impl Replica {
             space: Space::Enough,
             unsaved_marks: 0,
         }
-    }
-
-    /// Whether this replica refuses all changes, for the rest of its incarnation.
-    pub fn is_read_only(&self) -> bool {
-        self.read_only
     }
 
     /// Whether some copy for another owner is still being saved.

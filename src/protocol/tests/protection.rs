@@ -261,3 +261,12 @@ fn no_request_uses_the_second_half_of_the_reserve() {
     cluster.run(5_000 * MS);
     assert_eq!(cluster.counters(3).hints, 0);
 }
+
+#[test]
+fn a_node_whose_engine_has_failed_in_the_background_is_not_ready() {
+    let mut cluster = Cluster::three();
+    cluster.step(NodeId(3), Input::ReadOnly);
+    assert!(cluster.node(1).is_ready() && !cluster.node(3).is_ready());
+    token(cluster.call(1, put("apple", "1")));
+    assert_eq!(cluster.stored(3, "apple"), None);
+}

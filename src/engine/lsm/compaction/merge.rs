@@ -15,7 +15,7 @@ use crate::lsm::version::LevelTable;
 use crate::table::{MergeCursor, Origin, RunCursor, Table};
 use quorate_storage::EngineError;
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 /// After this many entries at most, a merge checks whether the engine is closing, whether the disk
 /// has space, and whether it must slow down because of `compaction_mib_per_s`.
@@ -86,6 +86,14 @@ struct SliceMerge<'a> {
     values: LargeValues,
     expired_s: u64,
     floor: Floor,
+    /// Its part of the compactor's count.
+    unfinished_bytes: AtomicU64,
+}
+
+impl Drop for SliceMerge<'_> {
+    fn drop(&mut self) {
+        self.compactor.unfinished_bytes.fetch_sub(*self.unfinished_bytes.get_mut(), Relaxed);
+    }
 }
 
 impl<'a> SliceMerge<'a> {
@@ -112,6 +120,7 @@ impl<'a> SliceMerge<'a> {
             values,
             expired_s,
             floor,
+            unfinished_bytes: AtomicU64::new(0),
         }
     }
 
@@ -190,9 +199,11 @@ impl<'a> SliceMerge<'a> {
                     return Ok(None);
                 }
                 added = 0;
-                let open = output.open_bytes();
-                self.compactor.limiter.wrote(open.saturating_sub(written));
-                written = open;
+                let more = output.bytes().saturating_sub(written);
+                written += more;
+                self.unfinished_bytes.fetch_add(more, Relaxed);
+                self.compactor.unfinished_bytes.fetch_add(more, Relaxed);
+                self.compactor.limiter.wrote(more);
             }
             merge.next()?;
         }

@@ -47,6 +47,7 @@ pub struct Compactor {
     read_bytes: AtomicU64,
     written_bytes: AtomicU64,
     moved_bytes: AtomicU64,
+    unfinished_bytes: AtomicU64,
 }
 
 /// What a job did for level 0.
@@ -66,6 +67,7 @@ impl Compactor {
             read_bytes: AtomicU64::new(0),
             written_bytes: AtomicU64::new(0),
             moved_bytes: AtomicU64::new(0),
+            unfinished_bytes: AtomicU64::new(0),
         }
     }
 
@@ -145,6 +147,7 @@ impl Compactor {
         stats.compactions = self.compactions.load(Relaxed);
         stats.compaction_read_bytes = self.read_bytes.load(Relaxed);
         stats.compaction_written_bytes = self.written_bytes.load(Relaxed);
+        stats.unfinished_bytes = self.unfinished_bytes.load(Relaxed);
         stats.moved_bytes = self.moved_bytes.load(Relaxed);
     }
 }

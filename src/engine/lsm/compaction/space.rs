@@ -4,15 +4,23 @@
 use crate::lsm::shared::SharedState;
 use std::time::{Duration, Instant};
 
-/// A compaction leaves room for so many flushes.
-const FLUSHES: u64 = 2;
+/// A compaction leaves room for so many flushes, beside those of the present memtables.
+const FLUSHES: u64 = 3;
 /// After giving up, compactions pause for so many times as long as the attempt took.
 const PAUSE_TIMES: u32 = 20;
 const LEAST_PAUSE: Duration = Duration::from_secs(60);
 
+/// What is left once the memtables are flushed.
+fn left_bytes(shared: &SharedState) -> u64 {
+    let current = shared.versions.current();
+    let memtables = std::iter::once(&current.active).chain(&current.immutable);
+    let unflushed = memtables.map(|memtable| memtable.bytes()).sum();
+    (shared.options.free_bytes)(shared.folder.path()).saturating_sub(unflushed)
+}
+
 /// Spares count, since they can go at any time.
 fn free_bytes(shared: &SharedState) -> u64 {
-    (shared.options.free_bytes)(shared.folder.path()).saturating_add(shared.versions.spares.bytes())
+    left_bytes(shared).saturating_add(shared.versions.spares.bytes())
 }
 
 /// The free space that a compaction leaves to others.
@@ -32,7 +40,7 @@ impl Floor {
 
     /// Deletes the spares before it says yes.
     pub fn is_reached(self, shared: &SharedState) -> bool {
-        let is_below = || (shared.options.free_bytes)(shared.folder.path()) <= self.0;
+        let is_below = || left_bytes(shared) <= self.0;
         is_below() && {
             shared.versions.spares.release();
             is_below()
