@@ -16,7 +16,7 @@ use super::trial::{Cell, Mode, Trial};
 use super::{ReportError, files};
 use serde::Serialize;
 use serde_json::Value;
-use sides::{Sides, sides};
+use sides::{Change, Sides, sides};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
@@ -26,8 +26,6 @@ const APART: f64 = 1.1;
 
 /// How often equal runs may seem to differ in some cell.
 const CELL_ALPHA: f64 = 0.01;
-
-const MORE: &str = "chance cannot be told; measure longer, so that no trial has none";
 
 /// The earlier run alone, the later one alone, and both.
 const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
@@ -49,9 +47,8 @@ pub struct Line {
     alone: [f64; 2],
     #[serde(skip)]
     has_zeros: bool,
-    /// The plain means of each cell, before and after, and in words.
     #[serde(skip)]
-    cells: Vec<([f64; 2], [String; 2])>,
+    cells: Vec<Change>,
     /// More than chance.
     pub is_real: bool,
     /// Some cell had none at all before, and has some now.
@@ -127,7 +124,7 @@ impl Guard {
             let all: Vec<&str> = difference.lines.iter().map(|it| it.figure.as_str()).collect();
             return Err(format!("{name} is not in both runs; there are: {}", all.join(", ")));
         };
-        let beyond = |ratio| if self.is_more { ratio > self.ratio } else { ratio < self.ratio };
+        let beyond = |ratio| self.is_beyond(ratio);
         let ([before, after], worst) = (&line.shown, line.alone[usize::from(self.is_more)]);
         let fails = match line.ratio {
             _ if self.is_more && line.is_new => true,
@@ -139,8 +136,12 @@ impl Guard {
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
             Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),
+            // Counts that are often 0 have no interval. Their trials must part.
+            None if line.has_zeros => {
+                let least = |it: &Change| it.extremes[usize::from(!self.is_more)];
+                line.cells.iter().any(|it| it.trials >= 3 && beyond(least(it)))
+            }
             None if !beyond(line.after / line.before) => false,
-            None if line.before == 0.0 || line.after == 0.0 => true,
             _ => {
                 let advice = "chance cannot be told; measure with more `repeats`";
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
@@ -161,34 +162,47 @@ impl Guard {
         if !fails && (difference.missing > 0 || line.is_missing) {
             return Err(format!("{name} cannot be compared: the later run lacks some cells"));
         }
+        if fails { Ok(true) } else { self.is_ruled_out(line, difference).map(|()| false) }
+    }
+
+    fn is_beyond(&self, ratio: f64) -> bool {
+        if self.is_more { ratio > self.ratio } else { ratio < self.ratio }
+    }
+
+    /// A figure is not shown to be good by being noisy, by failing, or by the other cells.
+    fn is_ruled_out(&self, line: &Line, difference: &Difference) -> Result<(), String> {
+        let name = &line.figure;
         // What fails has no latency, nor what a closed loop has never asked.
         let most =
             [(Figure::FailedOfKind, self.figure.most_failed()), (Figure::Outage, MOST_OUTAGE)];
         let has_grown = |(figure, most): (Figure, f64)| {
             let line = difference.lines.iter().find(|line| line.figure == figure.title())?;
             let what = if figure == Figure::Outage { figure } else { Figure::Failed };
-            let (_, shown) =
-                line.cells.iter().find(|([before, after], _)| *after > before + most)?;
-            Some((what.words(), shown))
+            let cell = line.cells.iter().find(|it| it.means[1] > it.means[0] + most)?;
+            Some(format!("{name} cannot be compared: {} {}", what.words(), cell.words))
         };
-        match most
-            .into_iter()
-            .find_map(has_grown)
-            .filter(|_| !fails && self.figure != Figure::Failed)
+        if let Some(why) =
+            most.into_iter().find_map(has_grown).filter(|_| self.figure != Figure::Failed)
         {
-            Some((what, [before, after])) => {
-                Err(format!("{name} cannot be compared: {what} went from {before} to {after}"))
-            }
-            None if fails => Ok(true),
-            // Counts that are often 0 have no interval.
-            None if !is_timed && line.has_zeros => {
-                let cell = line.cells.iter().find(|([before, after], _)| beyond(after / before));
-                cell.map_or(Ok(false), |(_, [before, after])| {
-                    Err(format!("{name} went from {before} to {after} in one cell; {MORE}"))
-                })
-            }
-            None => line.rules_out(worst, beyond(worst)).map(|()| false),
+            return Err(why);
         }
+        let (worse, [before, after]) = (usize::from(self.is_more), &line.shown);
+        let may_be_beyond = |it: &&Change| {
+            let ratio = if line.has_zeros { it.extremes[worse] } else { it.means[1] / it.means[0] };
+            !it.is_same && self.is_beyond(ratio)
+        };
+        let (worst, went) = (line.alone[worse], format!("went from {before} to {after}"));
+        let doubt = match (line.ratio, line.cells.iter().find(may_be_beyond)) {
+            (Some(_), _) if self.is_beyond(worst) => {
+                format!("{went}, but the ratio may be {}", ratio(worst))
+            }
+            (_, Some(cell)) => format!("{}, but chance cannot be told", cell.words),
+            (None, _) if !line.has_zeros && line.before != line.after => {
+                format!("{went}, but chance cannot be told")
+            }
+            _ => return Ok(()),
+        };
+        Err(format!("{name} {doubt}; measure longer, or with more `repeats`"))
     }
 }
 
@@ -233,7 +247,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             high,
             alone: it.as_ref().map_or((low, high), |it| it.interval(ALPHA)).into(),
             has_zeros: sides.has_zeros(),
-            cells: sides.cells().map(|cell| (cell, cell.map(|it| figure.show(it)))).collect(),
+            cells: sides.cells(figure),
             is_real,
             is_new: sides.is_new(figure),
             is_missing: sides.is_missing,
@@ -457,19 +471,6 @@ impl Difference {
 }
 
 impl Line {
-    /// A figure is not shown to be good by being noisy. `worst` is one end of the interval.
-    fn rules_out(&self, worst: f64, is_beyond: bool) -> Result<(), String> {
-        let doubt = match self.ratio {
-            Some(_) if is_beyond => format!("the ratio may be {}", ratio(worst)),
-            None if self.before != self.after => "chance cannot be told".to_string(),
-            _ => return Ok(()),
-        };
-        let (name, [before, after]) = (&self.figure, &self.shown);
-        Err(format!(
-            "{name} went from {before} to {after}, but {doubt}; measure with more `repeats`"
-        ))
-    }
-
     fn verdict(&self) -> String {
         match self.ratio {
             _ if self.is_new => "new in a cell that had none".to_string(),
@@ -653,10 +654,36 @@ mod tests {
                     if is_low { failed[trial.cell.repeat as usize % 2] } else { 5_000 };
             }
         }
-        assert!(fails("failed > 1.1x", &runs).unwrap_err().contains("in one cell"));
+        assert_eq!(fails("failed > 1.1x", &runs), Ok(true));
         assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed operations went"));
         let found = difference(&runs[0], &runs[1], &[]).unwrap();
         assert!(found.lines.iter().all(|line| line.after >= line.before));
+    }
+
+    #[test]
+    fn a_few_failures_neither_fail_a_guard_nor_pass_it() {
+        let guard = |failed: [[u64; 5]; 2]| {
+            let mut runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
+            for (run, failed) in runs.iter_mut().zip(failed) {
+                let trials = run.trials.iter_mut().zip(failed);
+                trials.for_each(|(trial, failed)| trial.operations[0].outcomes.failed = failed);
+            }
+            fails("failed > 1.5x", &runs).ok()
+        };
+        assert_eq!(guard([[0; 5], [1, 0, 0, 0, 0]]), None);
+        assert_eq!(guard([[2, 0, 3, 1, 1], [2, 2, 0, 1, 1]]), None);
+        assert_eq!(guard([[2, 0, 3, 1, 1], [0; 5]]), Some(false));
+        assert_eq!(guard([[2, 0, 3, 1, 1], [9; 5]]), Some(true));
+    }
+
+    #[test]
+    fn calm_cells_do_not_average_a_bad_one_away() {
+        let mut runs = [1.0, 1.0].map(|cpu| run(&[500.0, 600.0, 700.0, 800.0], cpu));
+        let bad = runs[1].trials.iter_mut().filter(|it| it.cell.mode == Mode::Open { rate: 500.0 });
+        for (trial, factor) in bad.zip([2.1, 6.0, 2.1, 6.0, 3.0]) {
+            trial.processes.iter_mut().for_each(|it| it.cpu_user_s *= factor);
+        }
+        assert!(fails("cpu_us_per_op > 2x", &runs).unwrap_err().contains("at R=2 W=2"));
     }
 
     #[test]

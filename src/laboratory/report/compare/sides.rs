@@ -3,6 +3,7 @@
 use super::{CELL_ALPHA, extremes};
 use crate::report::answer::{Figure, compare};
 use crate::report::group::{Group, Names};
+use crate::report::number;
 
 #[derive(Default)]
 pub(super) struct Sides {
@@ -10,6 +11,19 @@ pub(super) struct Sides {
     pub after: Vec<Vec<f64>>,
     names: Vec<String>,
     pub is_missing: bool,
+}
+
+/// One cell in both runs.
+#[derive(Clone, Debug)]
+pub(super) struct Change {
+    /// Before and after.
+    pub means: [f64; 2],
+    /// The lowest and the highest ratio of a later trial to an earlier one.
+    pub extremes: [f64; 2],
+    /// Of the run with fewer.
+    pub trials: usize,
+    pub is_same: bool,
+    pub words: String,
 }
 
 fn mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
@@ -22,10 +36,20 @@ impl Sides {
         self.before.iter().chain(&self.after).flatten().any(|value| *value == 0.0)
     }
 
-    /// The plain means of each cell, before and after.
-    pub fn cells(&self) -> impl Iterator<Item = [f64; 2]> {
-        let cells = self.before.iter().zip(&self.after);
-        cells.map(|(old, new)| [old, new].map(|cell| mean(cell.iter().copied())))
+    pub fn cells(&self, figure: &Figure) -> Vec<Change> {
+        let change = |((old, new), name): ((&Vec<f64>, &Vec<f64>), &String)| {
+            let means = [old, new].map(|cell| mean(cell.iter().copied()));
+            let [before, after] = means.map(|mean| figure.show(mean));
+            let [from, to] = [old, new].map(|cell| number::spread(cell).unwrap_or_default());
+            Change {
+                means,
+                extremes: [to.0 / from.1, to.1 / from.0],
+                trials: old.len().min(new.len()),
+                is_same: old == new,
+                words: format!("went from {before} to {after} at {name}"),
+            }
+        };
+        self.before.iter().zip(&self.after).zip(&self.names).map(change).collect()
     }
 
     /// Before and after, by the same kind of mean. Each cell counts once, however many of its
