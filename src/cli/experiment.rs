@@ -64,7 +64,8 @@ pub struct Args {
     seed: Option<u64>,
 }
 
-pub fn run(args: Args) -> anyhow::Result<ExitCode> {
+pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
+    args.resume = args.resume.as_deref().map(super::report::newest);
     // A run's folder holds the experiment with every setting of the command line.
     let of_run = args.resume.as_ref().map(|dir| dir.join("spec.yaml"));
     let Some(file) = of_run.or(args.file).filter(|_| !args.schema) else {

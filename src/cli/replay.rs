@@ -24,8 +24,9 @@ pub struct Args {
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
-    let before = read(&args.run)?;
-    let source = Source::read(&args.run.join("spec.yaml"))?;
+    let dir = super::report::newest(&args.run);
+    let before = read(&dir)?;
+    let source = Source::read(&dir.join("spec.yaml"))?;
     let plan = plan(&source, source.parse(&[])?, &[])?;
     let options = Options { out: args.out, keep_data: false, resume: None, build: BUILD };
     let Some((summary, code)) = perform(&plan, &options)? else {
