@@ -22,6 +22,6 @@ phases: {settle_s: 0, warm_up_s: 2, measure_s: 15}
 measure: [promises]
 faults:
   - kill: {node: 3, at_s: 3, restart_after_s: 2, loses_disk: true}
-repeats: 2
+repeats: 3
 matrix:
   quorum: [[3, 1], [2, 2], [1, 3]]

@@ -24,6 +24,6 @@ measure: [promises]
 faults:
   - kill: {node: 4, at_s: 3, restart_after_s: 10}
   - kill: {node: 5, at_s: 3, restart_after_s: 10}
-repeats: 2
+repeats: 3
 matrix:
   replication.sloppy: [false, true]

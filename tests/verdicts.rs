@@ -98,7 +98,7 @@ fn what_a_client_decides_is_a_choice() {
         OPEN,
         "cluster: {nodes: 5, replication: {r: 1}}\nnetwork: {delay: constant(2ms)}",
         "matrix: {load.route: [non_replica, replica]}",
-        "answer: {lowest: read.p50, where: read.p50 < 2ms}",
+        "answer: {lowest: read.p50, where: read.p50 < 2ms}\nrepeats: 3",
     ];
     ends(0, "replica is the only one of 2", &lines);
 }

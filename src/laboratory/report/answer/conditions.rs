@@ -62,6 +62,16 @@ impl Answer {
         Answer { outcome, sentence, sure, next: None, ..self }
     }
 
+    /// A store that was skipped may have been the best.
+    pub(super) fn without(self, skipped: &BTreeMap<String, String>) -> Answer {
+        if skipped.is_empty() || !matches!(self.outcome, Outcome::Best | Outcome::Undecided) {
+            return self;
+        }
+        let names = list(&skipped.keys().map(String::as_str).collect::<Vec<_>>());
+        let sentence = format!("No verdict on {names}: not measured. Otherwise: {}", self.sentence);
+        Answer { outcome: Outcome::Undecided, sentence, ..self }
+    }
+
     /// Why the choices that are no answer are none, each in a sentence. Empty where none is one,
     /// and where chance decided about them.
     pub fn ruled_out(&self) -> Vec<String> {
@@ -122,7 +132,6 @@ pub(super) fn failures_at(
             missed,
             trials: trials.len(),
             is_certain: limit.figure == Figure::Overlap && trials.iter().all(|it| !it.overlaps()),
-            is_promise: limit.is_promise(),
             varies: !limit.is_promise() && missed < trials.len(),
             distance: limit.figure.middle(&values).map_or(f64::MAX, |middle| {
                 (middle - limit.value).abs() / if limit.value > 0.0 { limit.value } else { 1.0 }

@@ -89,9 +89,6 @@ pub struct Failure {
     /// It follows from the choice itself, not from what was measured.
     #[serde(default)]
     pub is_certain: bool,
-    /// One counterexample breaks it.
-    #[serde(default)]
-    pub is_promise: bool,
     /// Some trials met the condition, or chance may be why none did. Never of a promise.
     #[serde(default)]
     pub varies: bool,
@@ -176,7 +173,7 @@ pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     if answer.expected.is_some() && answer.sentence.contains(words::NO_QUESTION) {
         (answer.sentence, answer.next) = ("As expected. Nothing else was asked.".into(), None);
     }
-    if info.interrupted { answer.so_far() } else { answer }
+    if info.interrupted { answer.so_far() } else { answer.without(&info.skipped) }
 }
 
 fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {

@@ -51,8 +51,15 @@ pub(super) fn stalls(
 ) -> Option<Doubt> {
     let is_compared =
         passing.len() > 1 && asked.figure != Figure::Rate && rewards_failures(asked, trials);
-    let limited =
-        limits.iter().map(|it| &it.figure).find(|it| matches!(it, Figure::Latency { .. }));
+    let operations = || trials.iter().flat_map(|trial| &trial.operations);
+    let longest_ms = match operations().any(|it| it.outcomes.failed + it.outcomes.unknown > 0) {
+        true => f64::MAX,
+        false => operations().map(|it| it.response.max()).max().unwrap_or_default() as f64 / 1e3,
+    };
+    // A backlog makes requests wait longer than the stall itself.
+    let may_break = |it: &&Limit| it.value < 10.0 * longest_ms;
+    let mut threatened = limits.iter().filter(may_break).map(|it| &it.figure);
+    let limited = threatened.find(|it| matches!(it, Figure::Latency { .. }));
     let hidden = limited.or(is_compared.then_some(&asked.figure))?;
     let most = MOST_OUTAGE.max(asked.allowed_failures().unwrap_or_default());
     let shares = |row: &Row| Some(medians(table, choice(table, row)?, &Figure::Outage));

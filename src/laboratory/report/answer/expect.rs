@@ -1,8 +1,7 @@
 //! What `expect:` asks of every choice. It makes an experiment a test.
 
 use super::choices::{Choice, Table};
-use super::conditions::clauses_of;
-use super::conditions::{failures_at, worst_of_each};
+use super::conditions::{clauses_of, failures_at, worst_of_each};
 use super::decide::{Answer, Outcome};
 use super::figure::Figure;
 use super::wanted::{Condition, Limit};
@@ -83,5 +82,7 @@ pub(super) fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<String> {
         let sentences = failures.iter().map(|it| format!("{}: {}", choice.name, it.sentence()));
         sentences.collect::<Vec<_>>()
     };
-    table.choices.iter().flat_map(of_choice).collect()
+    let skipped = info.skipped.keys().filter(|_| !limits.is_empty());
+    let skipped = skipped.map(|store| format!("{store}: not measured"));
+    table.choices.iter().flat_map(of_choice).chain(skipped).collect()
 }

@@ -17,19 +17,17 @@ const LONGEST_FAILURE_S: f64 = 5.0;
 /// on to the end.
 pub(super) fn hidden_outages(trial: &Trial) -> (f64, bool) {
     let Mode::Closed { outstanding } = trial.cell.mode else { return (0.0, false) };
-    if trial.faults.is_empty() {
-        return (stalls_without_faults(trial, outstanding) / f64::from(outstanding), false);
-    }
     let mut impacts = trial.faults.iter().filter_map(|fault| fault.impact.as_ref());
     let stalled_s = impacts.clone().fold(0.0, |sum, it| sum + it.stalled_s);
+    let stalled_s = stalls_of_any_cause(trial, outstanding).max(stalled_s);
     (stalled_s / f64::from(outstanding), impacts.any(|it| it.outage_goes_on))
 }
 
-/// In seconds, of all clients together. The p90 tells what is usual.
-fn stalls_without_faults(trial: &Trial, outstanding: u32) -> f64 {
+/// In seconds, of all clients together. The median tells what is usual.
+fn stalls_of_any_cause(trial: &Trial, outstanding: u32) -> f64 {
     let (mut busy_us, mut stalled_us, mut lost) = (0.0, 0.0, 0.0);
     for all in &trial.operations {
-        let least_us = (10 * all.response.value_at_quantile(0.9)).max(STALL_US.into());
+        let least_us = (10 * all.response.value_at_quantile(0.5)).max(STALL_US.into());
         for it in all.response.iter_recorded() {
             let us = it.value_iterated_to() as f64 * it.count_at_value() as f64;
             busy_us += us;

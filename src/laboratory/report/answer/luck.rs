@@ -1,8 +1,8 @@
 //! Whether chance may be why a rival has missed a limit that the first choice has kept.
 //!
-//! It is no chance if their trials part (Fisher's exact test), or if the rival is far worse. Of a
-//! percentile or a share, "far" is judged by the operations that count against the limit: a p99 may
-//! jump from 2 ms to 50 ms because 1.1 % instead of 0.9 % of the requests were slow.
+//! It was no chance if their trials part, by Fisher's exact test: at the limit, or far above it.
+//! One trial never tells, however bad it is. A p99 jumps from 2 ms to 50 ms because 1.1 % of the
+//! requests were slow and not 0.9 %, and slow and failed requests come in bursts.
 
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
@@ -12,13 +12,12 @@ use super::figure::Figure;
 use super::implied::MOST_FAILED;
 use super::statistics::{ALPHA, fisher};
 use super::wanted::{Goal, Limit};
-use crate::report::trial::{Mode, OperationResult, Trial};
-use crate::report::{number, verdict};
+use crate::report::number;
+use crate::report::trial::{Mode, Trial};
 
-/// Fewer operations prove nothing.
-const FEW: f64 = 20.0;
-/// So many times the share of operations is far worse, and so many times any other figure.
-const FAR_SHARE: f64 = 3.0;
+/// Fewer failures rule nobody out unasked, unless they are a large share.
+const FEW: u64 = 20;
+/// A trial that is so many times better than each of the rival's is not like them.
 const FAR: f64 = 1.5;
 
 /// The places of the rows that luck may have put out, or behind in a search for the highest rate.
@@ -90,35 +89,21 @@ impl Rivals<'_> {
     fn is_luck(&self, load: usize, kept: usize) -> bool {
         let both @ [own, _] = [&self.own.at[load][..], &self.best.at[kept][..]];
         let is_luck = |limit: Limit| {
-            if limit.is_promise() {
-                return false;
-            } else if !(self.own.contends && limit.is_of_failures()) {
-                return !part(both, |it| !limit.holds(it)) && !self.is_far(&limit, both);
+            let seen: Vec<f64> = own.iter().filter_map(|it| limit.seen(it)).collect();
+            let far = number::spread(&seen).map_or(f64::MAX, |(least, _)| least / FAR);
+            let is_far = |it: &Trial| !limit.holds(it) && limit.seen(it) >= Some(far);
+            let outcomes = own.iter().flat_map(|it| &it.operations).map(|it| &it.outcomes);
+            let is_few = outcomes.map(|it| it.failed + it.unknown).sum::<u64>() < FEW
+                && seen.iter().all(|share| *share < 5.0 * MOST_FAILED);
+            match limit.is_of_failures() {
+                // It has kept all that was asked, so nobody has asked for this.
+                true if self.own.contends && is_few => true,
+                false if limit.is_promise() || seen.is_empty() => false,
+                _ => !part(both, |it| !limit.holds(it)) && !part(both, is_far),
             }
-            // Nobody has asked for this limit, and failures come in bursts: the trials must part.
-            // They may do so far above the limit.
-            let shares: Vec<f64> = own.iter().filter_map(|it| limit.figure.of(it)).collect();
-            let far = number::spread(&shares).map_or(0.0, |(least, _)| least / 2.0);
-            let failed: f64 = own.iter().flat_map(|it| &it.operations).map(lost).sum();
-            let is_few = failed < FEW && shares.iter().all(|share| *share < 5.0 * MOST_FAILED);
-            is_few || !part(both, |it| limit.figure.of(it) >= Some(limit.value.max(far)))
         };
         let missed = failures_at(self.table, self.own, self.limits, load);
         missed.iter().all(|(place, _)| is_luck(self.limits[*place].at(self.table, load)))
-    }
-
-    fn is_far(&self, limit: &Limit, both: [&[&Trial]; 2]) -> bool {
-        let middle = |trials: &[&Trial]| {
-            let (counts, shares): (Vec<_>, Vec<_>) =
-                trials.iter().filter_map(|it| against(limit, it)).unzip();
-            number::median(&counts).zip(number::median(&shares))
-        };
-        if let [Some((count, own)), Some((_, best))] = both.map(middle) {
-            return count >= FEW && own >= (FAR_SHARE * best).min(best.midpoint(1.0));
-        }
-        let middles = both.map(|it| limit.figure.middle(&self.table.values(&limit.figure, it)));
-        let [Some(own), Some(best)] = middles else { return true };
-        own.max(best) >= FAR * own.min(best)
     }
 }
 
@@ -126,33 +111,4 @@ impl Rivals<'_> {
 fn part(both: [&[&Trial]; 2], misses: impl Fn(&Trial) -> bool) -> bool {
     let [own, best] = both.map(|all| (all.iter().filter(|it| misses(it)).count(), all.len()));
     fisher(own, best) <= ALPHA * 1.001
-}
-
-fn lost(all: &OperationResult) -> f64 {
-    (all.outcomes.failed + all.outcomes.unknown) as f64
-}
-
-/// How many operations of a trial count against a ceiling, and their share. None for a figure that
-/// is not made of operations.
-fn against(limit: &Limit, trial: &Trial) -> Option<(f64, f64)> {
-    match &limit.figure {
-        _ if limit.allows(f64::MAX) => None,
-        Figure::Latency { kind, .. } => {
-            let kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
-            let each = kinds.map(|all| {
-                let slow = all.response.count_between((limit.value * 1e3) as u64, u64::MAX);
-                let count = slow as f64 + lost(all);
-                (count, count / (all.response.len() as f64 + lost(all)).max(1.0))
-            });
-            each.max_by(|a, b| a.1.total_cmp(&b.1))
-        }
-        Figure::Measure(it) if it.unit == "share" => {
-            let found = trial.measures.iter().find(|measure| measure.name == it.name)?;
-            Some((found.value * found.samples as f64, found.value))
-        }
-        figure if limit.is_of_failures() => {
-            Some((trial.operations.iter().map(lost).sum(), figure.of(trial)?))
-        }
-        _ => None,
-    }
 }

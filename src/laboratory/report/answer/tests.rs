@@ -430,7 +430,8 @@ fn mistakes_that_most_trials_lack_still_count() {
         trial.measures = vec![MISTAKES_PER_PEER_HOUR.of(if has_one { 12.0 } else { 0.0 }, 1)];
     }
     let found = asked("{where: 'mistakes_per_peer_hour < 1'}", &trials);
-    assert!(found.ruled_out()[0].contains("4.8/h"), "{found:?}");
+    assert!(found.sure.contains("R=1 W=1: mistakes per peer hour 4.8/h"), "{found:?}");
+    assert_eq!(found.outcome, Outcome::Undecided, "two mistakes against none may be chance");
     trials.retain(|trial| trial.cell.repeat <= 3);
     let found = asked("{where: 'mistakes_per_peer_hour < 9'}", &trials);
     assert!(found.ruled_out().is_empty(), "the mean is 8: {found:?}");

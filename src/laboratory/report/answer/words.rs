@@ -410,10 +410,6 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
             text.push_str(&format!(" Chance may have ruled out {out}, but {figure} does so, too."));
         }
     }
-    let is_measured = |it: &super::Failure| it.trials < 3 && !it.is_promise;
-    if found.rows.iter().flat_map(|row| &row.judged.failures).any(is_measured) {
-        text += " With fewer than 3 `repeats`, one bad moment can rule a choice out.";
-    }
     text.trim().to_string()
 }
 

@@ -225,7 +225,7 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     let (low, high) = (number::difference(ratio.low - 1.0), number::difference(ratio.high - 1.0));
     match ratio.is_real {
         true if !ratio.is_bounded() => format!("{} {change} at the rates offered", answer.figure),
-        false if !ratio.is_bounded() => "Cannot tell".to_string(),
+        false if !ratio.is_bounded() || ratio.high > 10.0 * ratio.low => "Cannot tell".to_string(),
         true if judged.values.len() > 1 => {
             format!("{} {change} on average over all loads ({low} to {high})", answer.figure)
         }

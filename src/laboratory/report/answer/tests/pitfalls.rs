@@ -1,6 +1,7 @@
 //! A choice must not win by failing, by stalling, or by what the machine or the load did.
 
 use super::*;
+use crate::report::trial::{FaultWindow, Impact};
 
 #[test]
 fn a_tail_is_not_won_by_failing_it() {
@@ -41,7 +42,6 @@ fn a_closed_loop_that_the_load_limits_says_so() {
 
 #[test]
 fn a_closed_loop_that_stands_still_is_no_answer() {
-    use crate::report::trial::{FaultWindow, Impact};
     let mut trials = trials(3, [1.0, 1.5, 2.0]);
     for trial in &mut trials {
         trial.cell.mode = Mode::Closed { outstanding: 4 };
@@ -226,7 +226,7 @@ fn zeros_do_not_keep_a_far_worse_choice_in_a_tie() {
 }
 
 #[test]
-fn a_limit_between_two_near_choices_takes_repeats() {
+fn a_limit_between_two_choices_takes_repeats() {
     let found = |repeats: u32, cpu: [f64; 3]| {
         let trials = trials(repeats, cpu);
         let us = |trial| super::super::Figure::Cpu.of(trial).unwrap();
@@ -234,11 +234,10 @@ fn a_limit_between_two_near_choices_takes_repeats() {
         asked(&format!("{{where: 'cpu_us_per_op > {}', lowest: memory_mib}}", most * 1.01), &trials)
     };
     let near = found(1, [1.0, 1.1, 0.1]);
-    assert!(near.sentence.contains("whether R=1 W=1 missed a limit"), "{near:?}");
-    assert_eq!(near.ruled_out().len(), 1, "{near:?}");
-    for sure in [found(3, [1.0, 1.1, 0.1]), found(1, [1.0, 2.0, 0.1])] {
-        assert!(sure.sentence.starts_with("R=2 W=2 is the only one"), "{sure:?}");
-    }
+    assert!(near.sentence.contains("whether R=1 W=1 and R=3 W=3 missed"), "{near:?}");
+    assert_eq!(near.ruled_out().len(), 0, "{near:?}");
+    let sure = found(3, [1.0, 1.1, 0.1]);
+    assert!(sure.sentence.starts_with("R=2 W=2 is the only one"), "{sure:?}");
 }
 
 #[test]
@@ -263,19 +262,29 @@ fn with_slow_reads(mut trials: Vec<Trial>, slow: impl Fn(&Cell) -> u64) -> Vec<T
 }
 
 #[test]
-fn a_few_slow_failed_or_stale_operations_rule_no_rival_out() {
+fn a_limit_rules_a_rival_out_only_if_the_trials_part() {
     let outcome = |limit: &str, trials: Vec<Trial>| {
         let two: Vec<Trial> = trials.into_iter().filter(|it| it.cell.r < 3).collect();
         asked(&format!("{{where: '{limit}'}}"), &two).outcome
     };
-    let cheap_second = || trials(1, [1.5, 1.0, 1.0]);
-    for (count, expected) in [(13, Outcome::Undecided), (60, Outcome::Best)] {
-        let of = |cell: &Cell| if cell.r == 1 { 7 } else { count };
-        assert_eq!(outcome("read.p99 < 10ms", with_slow_reads(cheap_second(), of)), expected);
-        let (mut failing, mut stale) = (with_slow_reads(cheap_second(), |_| 0), cheap_second());
+    // Bad operations in each trial of the first choice, and of its cheaper rival.
+    let cases: [(&[u64], &[u64], _); 4] = [
+        (&[0], &[60], Outcome::Undecided),
+        (&[0, 0, 0], &[60, 60, 0], Outcome::Undecided),
+        (&[50, 0, 0], &[60, 60, 60], Outcome::Undecided),
+        (&[0, 0, 0], &[13, 13, 13], Outcome::Best),
+    ];
+    for (first, rival, expected) in cases {
+        let all = || trials(first.len() as u32, [1.5, 1.0, 1.0]);
+        let of = |it: &Cell| (if it.r == 1 { first } else { rival })[it.repeat as usize - 1];
+        assert_eq!(outcome("read.p99 < 10ms", with_slow_reads(all(), of)), expected);
+        let (mut failing, mut stale) = (with_slow_reads(all(), |_| 0), all());
         failing.iter_mut().for_each(|it| it.operations[0].outcomes.failed = of(&it.cell));
         assert_eq!(outcome("read.p99 < 10ms", failing.clone()), expected);
-        assert_eq!(outcome("failed < 0.7%", failing), expected);
+        assert_eq!(outcome("failed < 0.7%", failing.clone()), expected);
+        if first[0] == 0 {
+            assert_eq!(outcome("failed = 0", failing), expected);
+        }
         for trial in &mut stale {
             trial.measures = vec![STALE_READS_SHARE.of(of(&trial.cell) as f64 / 1e3, 1_000)];
         }
@@ -284,37 +293,50 @@ fn a_few_slow_failed_or_stale_operations_rule_no_rival_out() {
 }
 
 #[test]
+fn a_store_that_was_skipped_is_not_beaten_and_keeps_nothing() {
+    let skipped = [("etcd".to_string(), "it is missing".to_string())].into();
+    let (info, trials) = (RunInfo { skipped, ..sample::info() }, trials(4, [1.0, 1.5, 2.0]));
+    assert!(answer(&info, &trials).sentence.starts_with("No verdict on etcd: not measured."));
+    let info = RunInfo { expect: serde_yaml::from_str("failed < 1%").unwrap(), ..info };
+    assert_eq!(answer(&info, &trials).unmet, ["etcd: not measured"]);
+}
+
+#[test]
 fn a_rate_that_chance_has_missed_makes_no_winner() {
     let (levels, rates) = (&CHOICES[..2], &[200.0, 400.0]);
     let matrix = Matrix { levels, workloads: &["ycsb_a"], rates, repeats: 3, seconds: 1 };
-    let found = |slow: u64| {
+    let found = |missed: u32| {
         let misses =
-            |it: &Cell| it.r == 2 && it.mode == Mode::Open { rate: 400.0 } && it.repeat > 1;
-        let mut trials =
-            with_slow_reads(sample::trials(&matrix), |it| slow * u64::from(misses(it)));
+            |it: &Cell| it.r == 2 && it.mode == Mode::Open { rate: 400.0 } && it.repeat <= missed;
+        let mut trials = with_slow_reads(sample::trials(&matrix), |it| 60 * u64::from(misses(it)));
         for trial in &mut trials {
             let Mode::Open { rate } = trial.cell.mode else { continue };
             trial.served = Some(rate as u64 + u64::from(trial.cell.repeat));
         }
         asked("{highest: rate, where: 'read.p99 < 10ms'}", &trials)
     };
-    assert!(found(13).sentence.contains("whether R=2 W=2 missed a limit"), "{:?}", found(13));
-    assert_eq!(found(60).outcome, Outcome::Best);
+    assert!(found(2).sentence.contains("whether R=2 W=2 missed a limit"), "{:?}", found(2));
+    assert_eq!(found(3).outcome, Outcome::Best);
 }
 
 #[test]
-fn a_closed_loop_that_stalls_without_a_fault_keeps_no_latency_limit() {
-    let sentence = |stalls: u64| {
+fn a_closed_loop_that_stalls_for_any_cause_keeps_no_latency_limit() {
+    let sentence = |stalls: u64, limit: &str| {
         let mut trials = with_slow_reads(trials(3, [1.0; 3]), |_| 0);
         trials.retain(|trial| trial.cell.r == 1);
         for trial in &mut trials {
             trial.cell.mode = Mode::Closed { outstanding: 4 };
             trial.operations[0].response.record_n(400_000, stalls).unwrap();
+            let (what, node) = ("clock".into(), "n1".into());
+            trial.faults = vec![FaultWindow { what, node, from_s: 0.5, to_s: 0.6, impact: None }];
         }
-        asked("{where: 'read.p99 < 10ms'}", &trials).sentence
+        asked(&format!("{{where: 'read.p50 < {limit}'}}"), &trials).sentence
     };
-    assert!(sentence(5).contains("stalled for 50 %"), "{}", sentence(5));
-    assert!(sentence(0).contains("kept read p99"), "{}", sentence(0));
+    assert!(sentence(5, "10ms").contains("stalled for 50 %"), "{}", sentence(5, "10ms"));
+    assert!(sentence(200, "10ms").contains("stalled for"), "also if the p90 is a stall");
+    for kept in [sentence(0, "10ms"), sentence(5, "60000ms")] {
+        assert!(kept.contains("kept read p50"), "{kept}");
+    }
 }
 
 #[test]
