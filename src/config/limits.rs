@@ -22,7 +22,8 @@ pub struct Limits {
     #[schemars(range(min = 0, max = 1_000_000_000))]
     pub key_requests_per_s: u32,
     /// With less free space on its disk, a node takes deletes but no other writes; with less than
-    /// half of it, none. What waits for a flush counts as used.
+    /// half of it, none. What waits for a flush counts as used. Nodes that share a
+    /// disk need this much for each of them, so multiply it.
     #[schemars(range(min = 0, max = 1_000_000_000))]
     pub disk_reserve_mib: u64,
     /// The most hints that a node keeps for another one, and the most records that it keeps for

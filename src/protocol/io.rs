@@ -212,7 +212,7 @@ pub enum Event {
 }
 
 /// The free space of a disk, against `limits.disk_reserve_mib`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Space {
     #[default]
     Enough,

@@ -8,10 +8,12 @@ use quorate_engine::Stats;
 use quorate_engine::disk::free_bytes;
 use quorate_protocol::{Input, Space};
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Between two looks at the disk.
 const LONGEST_MS: u64 = 250;
+/// After a compaction has ended, its files are deleted within this time.
+const GIVING_BACK: Duration = Duration::from_secs(1);
 /// Clients fill a disk no faster, with log and tables together.
 const MOST_BYTES_PER_MS: u64 = 4 << 20;
 
@@ -35,17 +37,24 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
     if node.config.cluster.engine == EngineConfig::Memory {
         return;
     }
+    node.storage.engine().set_reserve(node.config.cluster.limits.disk_reserve_mib << 20);
     let (mut before, mut has_failed) = (Space::Enough, false);
+    let mut lent = (0, Instant::now());
     loop {
         let watched = Arc::clone(&node);
-        let Ok((stats, room)) = tokio::task::spawn_blocking(move || look(&watched)).await else {
+        let Ok((stats, mut room)) = tokio::task::spawn_blocking(move || look(&watched)).await
+        else {
             return;
         };
+        if room.lent >= lent.0 || lent.1.elapsed() > GIVING_BACK {
+            lent = (room.lent, Instant::now());
+        }
+        room.lent = lent.0;
         // Sending fails while the node stops.
         if stats.is_read_only && !std::mem::replace(&mut has_failed, true) {
             let _ = node.inbox.send(Inbound::Input(Input::ReadOnly)).await;
         }
-        let (space, free_mib) = (room.space(), room.free >> 20);
+        let (space, free_mib) = (room.after(before), room.free >> 20);
         if std::mem::replace(&mut before, space) != space {
             match problem(space) {
                 Some(problem) => tracing::error!(free_mib, "this node {problem}"),
@@ -98,6 +107,12 @@ impl Room {
         }
     }
 
+    /// It gets better only by a margin, so that it does not change with every flush.
+    fn after(&self, before: Space) -> Space {
+        let strict = Room { free: self.free.saturating_sub(self.reserve / 8), ..*self };
+        strict.space().min(before).max(self.space())
+    }
+
     /// Before the quickest clients can have used half of what is left.
     fn next_look(&self) -> Duration {
         let ms = (self.free / 2 / MOST_BYTES_PER_MS).clamp(10, LONGEST_MS);
@@ -122,6 +137,19 @@ mod tests {
         assert_eq!(room(400, 192, 64, 0).space(), Space::Critical);
         assert_eq!(room(200, 0, 0, 300).space(), Space::Enough);
         assert_eq!(room(100, 0, 0, 400).space(), Space::Critical);
+    }
+
+    #[test]
+    fn a_node_takes_writes_again_only_well_above_the_reserve() {
+        let after = |free_mib, before| room(free_mib, 0, 0, 0).after(before);
+        assert_eq!(
+            [Space::Enough, Space::Low].map(|it| after(260, it)),
+            [Space::Enough, Space::Low]
+        );
+        assert_eq!(
+            [250, 300].map(|free| after(free, Space::Critical)),
+            [Space::Low, Space::Enough]
+        );
     }
 
     #[test]

@@ -148,6 +148,9 @@ pub trait Engine: Send + Sync {
     /// engine drops none by its own clock: an expired value may still have to reach other replicas.
     fn expire(&self, _up_to_s: u64) {}
 
+    /// Compactions and merges leave most of this space on the disk free.
+    fn set_reserve(&self, _bytes: u64) {}
+
     /// Deletes the files that are only kept for reuse, because the disk lacks space.
     fn release_spares(&self) {}
 

@@ -25,11 +25,14 @@ mod faulty;
 mod folder;
 mod real;
 pub mod simulated;
+mod space;
 
 pub use faulty::Faulty;
 pub use folder::{Folder, Handle};
-pub use real::{Real, free_bytes};
+pub use real::Real;
 pub use simulated::Simulated;
+pub(crate) use space::FreeSpace;
+pub use space::free_bytes;
 
 use std::any::Any;
 use std::io;

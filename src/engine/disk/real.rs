@@ -13,12 +13,6 @@ use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::Path;
 use std::sync::Arc;
 
-/// The free space of the file system with this folder. Some do not tell their size.
-pub fn free_bytes(dir: &Path) -> Option<u64> {
-    let disk = rustix::fs::statvfs(dir).ok().filter(|disk| disk.f_blocks > 0)?;
-    Some(disk.f_bavail.saturating_mul(disk.f_frsize))
-}
-
 /// The real disk.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Real;

@@ -4,6 +4,9 @@
 //! file. An entry is live if the index points to it. A tombstone is copied, too, if there is an
 //! older file, because that file may have an older value of the key. An expired value becomes a
 //! tombstone.
+//!
+//! A merge does not fill the disk. It begins only if the live entries fit, and stops if commits
+//! have taken that space. It is tried again when the next file is closed.
 
 use super::file::{CHUNK_BYTES, DataFile, Entry, Location, Reader, data_name};
 use super::hint;
@@ -96,9 +99,15 @@ impl Store {
 
     /// Merges one file. Returns false if there is none to merge.
     fn merge(&self) -> Result<bool, EngineError> {
-        let Some((sealed, file, is_oldest)) = self.pick() else { return Ok(false) };
-        let copied = self.copy_live(&file, sealed.bytes, is_oldest);
-        if !self.skip_if_damaged(&file, copied)? || self.must_stop(&self.signals.lock()) {
+        let (space, dir) = (&self.options.space, self.folder.path());
+        let at_start = (space.bytes)(dir);
+        let room = || (space.bytes)(dir).saturating_sub(space.floor(at_start, 0));
+        let Some((sealed, file, is_oldest)) = self.pick(room()) else { return Ok(false) };
+        let copied = self.copy_live(&file, sealed.bytes, is_oldest, || room() > 0);
+        if matches!(copied, Ok(false)) {
+            return Ok(false);
+        }
+        if !self.skip_if_damaged(&file, copied.map(drop))? || self.must_stop(&self.signals.lock()) {
             return Ok(true);
         }
         // The entries that are not copied have been replaced by newer ones. These must be durable
@@ -118,8 +127,8 @@ impl Store {
         Ok(true)
     }
 
-    /// Chooses a file to merge. Also returns whether it is the oldest file.
-    fn pick(&self) -> Option<(Sealed, Arc<DataFile>, bool)> {
+    /// Chooses a file whose live entries fit into `room`. Also returns whether it is the oldest.
+    fn pick(&self, room: u64) -> Option<(Sealed, Arc<DataFile>, bool)> {
         let sealed = self.manifest.lock().sealed.clone();
         let is_small = |file: &Sealed| u64::from(file.bytes) < self.options.file_bytes / 4;
         let many_are_small = sealed.iter().filter(|file| is_small(file)).count() > SMALL_FILES;
@@ -130,12 +139,19 @@ impl Store {
             let bytes = u64::from(sealed.bytes);
             let dead = bytes - file.live_bytes - tombstone_bytes;
             let is_due = dead * 100 >= bytes * self.options.merge_dead_percent;
-            (is_due || (many_are_small && is_small(sealed)))
+            ((is_due || (many_are_small && is_small(sealed))) && bytes - dead <= room)
                 .then(|| (*sealed, Arc::clone(&file.file), position == 0))
         })
     }
 
-    fn copy_live(&self, file: &DataFile, end: u32, is_oldest: bool) -> Result<(), EngineError> {
+    /// Returns false if it has stopped for lack of room.
+    fn copy_live(
+        &self,
+        file: &DataFile,
+        end: u32,
+        is_oldest: bool,
+        has_room: impl Fn() -> bool,
+    ) -> Result<bool, EngineError> {
         let expired_s = self.options.expired_s.load(Relaxed);
         let (mut kept, mut kept_bytes, mut removed) = (Vec::new(), 0, HashSet::new());
         let mut reader = Reader::new(file, end);
@@ -153,11 +169,14 @@ impl Store {
             kept.push((write, newest));
             kept_bytes += location.bytes as usize;
             if kept_bytes > CHUNK_BYTES {
+                if !has_room() {
+                    return Ok(false);
+                }
                 self.append_again(&mut kept)?;
                 kept_bytes = 0;
             }
         }
-        self.append_again(&mut kept)
+        self.append_again(&mut kept).map(|()| true)
     }
 
     /// Copies entries to the active file, and synchronises it. This is done in small steps, so that

@@ -187,6 +187,10 @@ impl Engine for HashLog {
         self.store.options.expired_s.fetch_max(up_to_s, Relaxed);
     }
 
+    fn set_reserve(&self, bytes: u64) {
+        self.store.options.space.set_reserve(bytes);
+    }
+
     fn stats(&self) -> Stats {
         let active = u64::from(self.store.active.lock().offset);
         let sealed = self.store.manifest.lock().sealed.clone();

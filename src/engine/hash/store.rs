@@ -34,6 +34,7 @@ pub struct Options {
     pub inline: bool,
     /// Values that expire up to this time may be dropped, in seconds since 1970.
     pub expired_s: Arc<AtomicU64>,
+    pub space: crate::disk::FreeSpace,
 }
 
 impl Options {
@@ -45,6 +46,7 @@ impl Options {
             merge_dead_percent: config.merge_dead_percent,
             store: RandomState::new().hash_one("a new store"),
             inline: false,
+            space: crate::disk::FreeSpace::real(),
             expired_s: Arc::default(),
         }
     }

@@ -67,7 +67,7 @@ mod version_set;
 #[cfg(test)]
 mod tests;
 
-use crate::disk::{Disk, Folder, Real};
+use crate::disk::{Disk, Folder, FreeSpace, Real};
 use crate::wal::{Replayed, Salvage};
 use bytes::Bytes;
 use options::Options;
@@ -148,7 +148,7 @@ impl Lsm {
         if background == Background::Inline {
             options.inline = true;
             options.now_s = Arc::new(|| 0);
-            options.free_bytes = Arc::new(|_| u64::MAX);
+            options.space = FreeSpace::new(|_| u64::MAX);
             options.log_id = 0;
         }
         Self::open_with(Folder::new(disk, dir), options, picker, Salvage::No)
@@ -254,6 +254,10 @@ impl Engine for Lsm {
 
     fn expire(&self, up_to_s: u64) {
         self.tree.shared.options.expired_s.fetch_max(up_to_s, Relaxed);
+    }
+
+    fn set_reserve(&self, bytes: u64) {
+        self.tree.shared.options.space.set_reserve(bytes);
     }
 
     fn release_spares(&self) {

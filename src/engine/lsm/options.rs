@@ -1,8 +1,8 @@
 //! The settings of the LSM engine, converted to bytes and durations.
 
+use crate::disk::FreeSpace;
 use quorate_config::{CompressionByLevel, LsmConfig, SyncPolicy};
 use std::hash::{BuildHasher, RandomState};
-use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -55,8 +55,7 @@ pub struct Options {
     pub expired_s: Arc<AtomicU64>,
     /// The time in seconds since 1970. 0 if there is no clock.
     pub now_s: Arc<dyn Fn() -> u64 + Send + Sync>,
-    /// The free space of the disk with this folder.
-    pub free_bytes: Arc<dyn Fn(&Path) -> u64 + Send + Sync>,
+    pub space: FreeSpace,
 }
 
 impl Options {
@@ -91,7 +90,7 @@ impl Options {
             inline: false,
             expired_s: Arc::default(),
             now_s: Arc::new(seconds_since_1970),
-            free_bytes: Arc::new(|dir| crate::disk::free_bytes(dir).unwrap_or(u64::MAX)),
+            space: FreeSpace::real(),
         }
     }
 }

@@ -193,3 +193,27 @@ fn a_hole_before_durable_batches_is_refused_with_its_place() {
     assert!(disk.flip(path, at as u64, 0));
     assert_eq!(everything(&open(&disk)).len(), 9);
 }
+
+#[test]
+fn a_merge_that_does_not_fit_on_the_disk_waits_and_loses_nothing() {
+    use std::sync::atomic::AtomicU64;
+    let (disk, looks) = (Simulated::new(1), Arc::new(AtomicU64::new(0)));
+    // The disk is full but for so many looks at it.
+    let left = Arc::clone(&looks);
+    let space = crate::disk::FreeSpace::new(move |_| {
+        left.fetch_update(Relaxed, Relaxed, |it| it.checked_sub(1)).map_or(0, |_| 1 << 30)
+    });
+    let engine = open_with(&disk, Options { space, file_bytes: 8 << 20, ..options() }).unwrap();
+    for key in (0..16).chain(0..9) {
+        engine.commit(vec![put([key], vec![key; 512 << 10])]).unwrap();
+    }
+    let all = everything(&engine);
+    // It does not begin; it begins and stops; it ends.
+    for (allowed, merges, has_copied) in [(0, 0, false), (3, 0, true), (u64::MAX, 1, true)] {
+        looks.store(allowed, Relaxed);
+        engine.settle().unwrap();
+        let stats = engine.stats();
+        assert_eq!((stats.compactions, stats.compaction_written_bytes > 0), (merges, has_copied));
+        assert!(everything(&engine) == all);
+    }
+}

@@ -13,6 +13,7 @@ use std::time::Duration;
 /// Small enough that a few hundred writes meet every path.
 fn options() -> Options {
     Options {
+        space: crate::disk::FreeSpace::new(|_| u64::MAX),
         sync: SyncPolicy::Always,
         sync_interval: Duration::from_millis(5),
         file_bytes: 4_096,

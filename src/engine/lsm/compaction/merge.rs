@@ -185,7 +185,7 @@ impl<'a> SliceMerge<'a> {
         let (level, table_bytes) = (job.output_level, job.table_bytes);
         let mut output = RunWriter::new(self.shared, level, table_bytes, self.origin, &self.values);
         let mut written = 0;
-        let (mut entries, mut added, step_bytes) = (0_u64, 0, self.floor.step_bytes());
+        let (mut entries, mut added, step_bytes) = (0_u64, 0, self.floor.step_bytes(self.shared));
         while merge.is_valid() && end.is_none_or(|end| merge.key() < end) {
             if let Some(item) = self.kept(merge.key(), merge.item()) {
                 // A large value may be copied.

@@ -15,7 +15,7 @@ fn left_bytes(shared: &SharedState) -> u64 {
     let current = shared.versions.current();
     let memtables = std::iter::once(&current.active).chain(&current.immutable);
     let unflushed = memtables.map(|memtable| memtable.bytes()).sum();
-    (shared.options.free_bytes)(shared.folder.path()).saturating_sub(unflushed)
+    (shared.options.space.bytes)(shared.folder.path()).saturating_sub(unflushed)
 }
 
 /// Spares count, since they can go at any time.
@@ -25,22 +25,27 @@ fn free_bytes(shared: &SharedState) -> u64 {
 
 /// The free space that a compaction leaves to others.
 #[derive(Clone, Copy)]
-pub struct Floor(u64);
+pub struct Floor {
+    at_start: u64,
+}
 
 impl Floor {
-    /// With less space than that, a small job may still run: it may be the one that makes room.
     pub fn now(shared: &SharedState) -> Floor {
-        Floor((FLUSHES * shared.options.memtable_bytes).min(free_bytes(shared) / 2))
+        Floor { at_start: free_bytes(shared) }
+    }
+
+    fn bytes(self, shared: &SharedState) -> u64 {
+        shared.options.space.floor(self.at_start, FLUSHES * shared.options.memtable_bytes)
     }
 
     /// How much may be written between two looks at the disk.
-    pub fn step_bytes(self) -> u64 {
-        (self.0 / 8).min(4 << 20)
+    pub fn step_bytes(self, shared: &SharedState) -> u64 {
+        (self.bytes(shared) / 8).min(4 << 20)
     }
 
     /// Deletes the spares before it says yes.
     pub fn is_reached(self, shared: &SharedState) -> bool {
-        let is_below = || left_bytes(shared) <= self.0;
+        let is_below = || left_bytes(shared) <= self.bytes(shared);
         is_below() && {
             shared.versions.spares.release();
             is_below()

@@ -239,7 +239,7 @@ fn least_free_space(inline: bool) -> u64 {
     let dir = tempfile::tempdir().unwrap();
     let (size, least) = (Arc::new(AtomicU64::new(400_000)), Arc::new(AtomicU64::new(u64::MAX)));
     let (disk_size, least_free) = (Arc::clone(&size), Arc::clone(&least));
-    let free_bytes = Arc::new(move |dir: &Path| {
+    let space = FreeSpace::new(move |dir: &Path| {
         let files = std::fs::read_dir(dir).unwrap().flatten();
         let used: u64 = files.filter_map(|file| Some(file.metadata().ok()?.len())).sum();
         let free = disk_size.load(Relaxed).saturating_sub(used);
@@ -247,7 +247,7 @@ fn least_free_space(inline: bool) -> u64 {
         free
     });
     let compression = CompressionByLevel::Each(vec![Compression::None]);
-    let options = Options { free_bytes, compression, inline, slice_bytes: u64::MAX, ..options() };
+    let options = Options { space, compression, inline, slice_bytes: u64::MAX, ..options() };
     let lsm = open_with(options, dir.path(), Box::new(Eager { at: 3 })).unwrap();
     let key = |n: u32| format!("{:04}", n * 7 % 1_100);
     (0..1_100).for_each(|n| lsm.commit(vec![put(key(n), [1; 240])]).unwrap());
