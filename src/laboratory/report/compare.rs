@@ -16,7 +16,7 @@ use super::trial::{Cell, Mode, Trial};
 use super::{ReportError, files};
 use serde::Serialize;
 use serde_json::Value;
-use sides::{Change, Sides, sides};
+use sides::{Change, Sides, parted, sides};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
@@ -51,7 +51,7 @@ pub struct Line {
     cells: Vec<Change>,
     /// More than chance.
     pub is_real: bool,
-    /// Some cell had none at all before, and has some now.
+    /// Some cell had no violation at all before, and has one now.
     pub is_new: bool,
     /// Some cell had this figure before, and lacks it now.
     pub is_missing: bool,
@@ -136,10 +136,9 @@ impl Guard {
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
             Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),
-            // Counts that are often 0 have no interval. Their trials must part.
             None if line.has_zeros => {
                 let least = |it: &Change| it.extremes[usize::from(!self.is_more)];
-                line.cells.iter().any(|it| it.trials >= 3 && beyond(least(it)))
+                parted(&line.cells, |it| beyond(least(it))).is_some()
             }
             None if !beyond(line.after / line.before) => false,
             _ => {
@@ -452,6 +451,12 @@ impl Difference {
             let apart =
                 [(low, low * APART < line.low.min(1.0)), (high, high > line.high.max(1.0) * APART)];
             let mut verdict = line.verdict();
+            let more = parted(&line.cells, |it| it.extremes[0] > 1.0).map(|it| ("more", it));
+            let less = parted(&line.cells, |it| it.extremes[1] < 1.0).map(|it| ("less", it));
+            if let Some((word, cell)) = more.or(less).filter(|_| line.has_zeros && !line.is_new) {
+                verdict = format!("{word} in every trial of a cell");
+                cells.push(format!("{} {}", line.figure, cell.words));
+            }
             for ((ratio, _), name) in apart.iter().zip(&line.cell_names).filter(|it| it.0.1) {
                 let by = number::difference(ratio - 1.0);
                 verdict += &format!("; at least {by} in one cell");
@@ -674,6 +679,27 @@ mod tests {
         assert_eq!(guard([[2, 0, 3, 1, 1], [2, 2, 0, 1, 1]]), None);
         assert_eq!(guard([[2, 0, 3, 1, 1], [0; 5]]), Some(false));
         assert_eq!(guard([[2, 0, 3, 1, 1], [9; 5]]), Some(true));
+    }
+
+    #[test]
+    fn of_many_cells_with_a_few_failures_one_may_part_by_chance() {
+        let found = |parted: usize| {
+            let rates = [500.0, 600.0, 700.0, 800.0];
+            let mut runs = [run(&rates, 1.0), run(&rates, 1.0)];
+            for (side, run) in (0..).zip(&mut runs) {
+                run.trials.retain(|trial| trial.cell.repeat <= 3);
+                for trial in &mut run.trials {
+                    let has_parted = rates[..parted]
+                        .iter()
+                        .any(|rate| trial.cell.mode == Mode::Open { rate: *rate });
+                    let failed = if has_parted { side } else { trial.cell.repeat.into() };
+                    trial.operations[0].outcomes.failed = failed;
+                }
+            }
+            let text = difference(&runs[0], &runs[1], &[]).unwrap().text(200);
+            (fails("failed > 1.5x", &runs).ok(), text.contains("more in every trial of a cell"))
+        };
+        assert_eq!([1, 2].map(found), [(None, false), (Some(true), true)]);
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! The values of one figure in two runs, cell by cell.
 
 use super::{CELL_ALPHA, extremes};
-use crate::report::answer::{Figure, compare};
+use crate::report::answer::{ALPHA, Figure, compare, fisher};
 use crate::report::group::{Group, Names};
 use crate::report::number;
 
@@ -20,10 +20,24 @@ pub(super) struct Change {
     pub means: [f64; 2],
     /// The lowest and the highest ratio of a later trial to an earlier one.
     pub extremes: [f64; 2],
-    /// Of the run with fewer.
-    pub trials: usize,
+    /// How often chance puts all later trials above all earlier ones. None if all are 0.
+    chance: Option<f64>,
     pub is_same: bool,
     pub words: String,
+}
+
+/// A cell whose trials have parted, if chance does not part so many of all cells. This judges
+/// counts that are often 0, and so have no interval.
+pub(super) fn parted(cells: &[Change], has_parted: impl Fn(&Change) -> bool) -> Option<&Change> {
+    // How often it parts none of them, one, two and so on.
+    let mut counts = vec![1.0];
+    for chance in cells.iter().filter_map(|cell| cell.chance) {
+        let (stays, grows) = (counts.iter().chain(&[0.0]), [0.0].iter().chain(&counts));
+        counts = stays.zip(grows).map(|(a, b)| a * (1.0 - chance) + b * chance).collect();
+    }
+    let found: Vec<&Change> = cells.iter().filter(|cell| has_parted(cell)).collect();
+    let by_chance: f64 = counts.iter().skip(found.len()).sum();
+    found.first().copied().filter(|_| by_chance <= ALPHA * 1.001)
 }
 
 fn mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
@@ -44,7 +58,8 @@ impl Sides {
             Change {
                 means,
                 extremes: [to.0 / from.1, to.1 / from.0],
-                trials: old.len().min(new.len()),
+                chance: (from.1 + to.1 > 0.0)
+                    .then(|| fisher((new.len(), new.len()), (0, old.len()))),
                 is_same: old == new,
                 words: format!("went from {before} to {after} at {name}"),
             }
@@ -62,15 +77,11 @@ impl Sides {
             .map(|middle| if has_zeros { middle } else { middle.exp() })
     }
 
-    /// Whether some cell had none at all before, and has some now.
+    /// Whether some cell had no violation at all before, and has one now.
     pub fn is_new(&self, figure: &Figure) -> bool {
         let has_some = |cell: &Vec<f64>| cell.iter().any(|value| *value > 0.0);
         let mut cells = self.before.iter().zip(&self.after);
-        cells.any(|(old, new)| {
-            // One violation is enough. Anything else may be chance, unless every trial has it.
-            let always = new.len() >= 3 && new.iter().all(|value| *value > 0.0);
-            !has_some(old) && has_some(new) && (always || figure.counts_violations())
-        })
+        figure.counts_violations() && cells.any(|(old, new)| !has_some(old) && has_some(new))
     }
 
     /// The lowest and the highest ratio that is sure for one cell, and the names of these cells.
