@@ -3,7 +3,7 @@
 use super::group::{Group, Names, distinct};
 use super::number::{self, NONE};
 use super::text::{Align, Column, TextTable};
-use super::trial::{FaultWindow, Impact, Trial};
+use super::trial::{FaultWindow, Impact, Stage, Trial};
 
 /// Of the summary, two lines each.
 const HEADINGS: [(&str, &str); 17] = [
@@ -37,7 +37,7 @@ pub(super) fn sheet(groups: &[Group<'_>], names: &Names) -> (Vec<String>, Vec<Ve
         "errors during → after",
         "stale reads during → after",
         "lost writes in all trials",
-        "longest outage of all, s",
+        "longest outage of any range, s",
         "noticed after, s",
         "as before after, s",
     ];
@@ -119,13 +119,16 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
         cells.extend(stages.map(|at| middle(&|it| served(at(it).response_p50_us), number::ms)));
         cells.extend(stages.map(|at| middle(&|it| served(at(it).response_p99_us), number::ms)));
         let lost = [stages[1], stages[2]];
-        cells.extend(lost.map(|at| middle(&|it| Some(at(it).lost as f64), number::grouped)));
+        // Nothing is known of the time after a fault that lasts to the end.
+        let known = |it: Stage| Some(it).filter(|it| it.acknowledged + it.lost > 0);
+        cells
+            .extend(lost.map(|at| middle(&|it| Some(known(at(it))?.lost as f64), number::grouped)));
         // Empty where nothing was judged.
         let judged = |of: &dyn Fn(&Impact) -> Option<u64>| {
             let count = middle(&|it| Some(of(it)? as f64), number::grouped);
             if count == NONE { String::new() } else { count }
         };
-        cells.extend(lost.map(|at| judged(&|it| at(it).stale_reads)));
+        cells.extend(lost.map(|at| judged(&|it| known(at(it))?.stale_reads)));
         cells.push(lost_writes.map_or(String::new(), |all| number::grouped(all as f64)));
         let longest = seen.iter().max_by(|a, b| a.longest_outage_s.total_cmp(&b.longest_outage_s));
         let least = if longest.is_some_and(|it| it.outage_goes_on) { "≥ " } else { "" };

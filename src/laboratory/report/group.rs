@@ -108,7 +108,12 @@ impl Trial {
     fn is_failing(&self) -> bool {
         let outcomes = || self.operations.iter().map(|operation| &operation.outcomes);
         let errors: u64 = outcomes().map(|it| it.failed + it.unknown).sum();
-        (!self.saturated || !self.faults.is_empty()) && 9 * errors > acknowledged(self)
+        match (self.saturated, self.faults.is_empty()) {
+            (true, true) => false,
+            // What waits in vain for its deadline looks like a backlog.
+            (true, false) => 99 * errors > acknowledged(self),
+            (false, _) => 9 * errors > acknowledged(self),
+        }
     }
 
     /// The word for a trial that did not serve its load.

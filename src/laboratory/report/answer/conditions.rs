@@ -64,7 +64,7 @@ impl Answer {
 
     /// A store that was skipped may have been the best.
     pub(super) fn without(self, skipped: &BTreeMap<String, String>) -> Answer {
-        if skipped.is_empty() || !matches!(self.outcome, Outcome::Best | Outcome::Undecided) {
+        if skipped.is_empty() || self.outcome == Outcome::NotAsExpected {
             return self;
         }
         let names = list(&skipped.keys().map(String::as_str).collect::<Vec<_>>());

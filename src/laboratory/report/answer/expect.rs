@@ -7,7 +7,7 @@ use super::figure::Figure;
 use super::wanted::{Condition, Limit};
 use super::words::percent;
 use crate::report::capacity::is_kept;
-use crate::report::measure::BROKEN_LINEARIZABILITY;
+use crate::report::measure::{BROKEN_LINEARIZABILITY, STALE_READS_SHARE};
 use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
@@ -84,5 +84,8 @@ pub(super) fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<String> {
     };
     let skipped = info.skipped.keys().filter(|_| !limits.is_empty());
     let skipped = skipped.map(|store| format!("{store}: not measured"));
-    table.choices.iter().flat_map(of_choice).chain(skipped).collect()
+    let is_stale = |it: &Limit| it.figure == Figure::Measure(STALE_READS_SHARE);
+    let untested = super::notes::without_writes(trials).filter(|_| limits.iter().any(is_stale));
+    let untested = untested.map(|note| note.trim_end_matches('.').to_string());
+    table.choices.iter().flat_map(of_choice).chain(skipped).chain(untested).collect()
 }

@@ -160,7 +160,8 @@ impl Figure {
             Figure::Measure(quantity) => {
                 let value = trial.measures.iter().find(|it| it.name == quantity.name)?.value;
                 // The records that were loaded before say nothing of writes that all failed.
-                let is_untested = *quantity == LOST_WRITES && no_write_succeeded(trial);
+                let is_untested = [LOST_WRITES, STALE_READS_SHARE].contains(quantity)
+                    && no_write_succeeded(trial);
                 Some(value).filter(|value| *value > 0.0 || !is_untested)?
             }
         };
@@ -245,6 +246,12 @@ impl Figure {
     pub fn counts_violations(&self) -> bool {
         let mut promises = crate::report::measure::PROMISES.iter();
         promises.any(|(_, it)| *self == Figure::Measure(*it) && it.unit != "share")
+    }
+
+    /// Whether any value above 0 is a counterexample to a promise.
+    pub(super) fn is_of_promises(&self) -> bool {
+        let is_stale = matches!(self, Figure::Measure(it) if it.name.starts_with("stale_"));
+        self.counts_violations() || is_stale || *self == Figure::Overlap
     }
 
     /// A value with its unit.

@@ -34,9 +34,7 @@ pub(super) fn unlucky(
         let Some((own, best)) = choice(table, row).zip(choice(table, first)) else { return false };
         let rivals = Rivals { table, limits, own, best };
         let is_out = !row.judged.failures.is_empty();
-        if first.judged.missed > 0 && row.judged.is_by_chance() {
-            return true;
-        } else if !is_of_rates(asked) || !table.is_open() {
+        if !is_of_rates(asked) || !table.is_open() {
             return is_out && (0..table.loads.len()).all(|load| rivals.is_luck(load, load));
         }
         let missed = rivals.missed_rates(first, Some(row).filter(|_| !is_out));
@@ -90,15 +88,21 @@ impl Rivals<'_> {
         let both @ [own, _] = [&self.own.at[load][..], &self.best.at[kept][..]];
         let is_luck = |limit: Limit| {
             let seen: Vec<f64> = own.iter().filter_map(|it| limit.seen(it)).collect();
-            let far = number::spread(&seen).map_or(f64::MAX, |(least, _)| least / FAR);
-            let is_far = |it: &Trial| !limit.holds(it) && limit.seen(it) >= Some(far);
+            let (least, most) = number::spread(&seen).unwrap_or_default();
+            let is_like_its = |value: f64| match limit.allows(f64::MAX) {
+                true => value <= most * FAR,
+                false => value >= least / FAR,
+            };
+            let is_far = |it: &Trial| !limit.holds(it) && limit.seen(it).is_none_or(is_like_its);
             let outcomes = own.iter().flat_map(|it| &it.operations).map(|it| &it.outcomes);
             let is_few = outcomes.map(|it| it.failed + it.unknown).sum::<u64>() < FEW
                 && seen.iter().all(|share| *share < 5.0 * MOST_FAILED);
             match limit.is_of_failures() {
                 // It has kept all that was asked, so nobody has asked for this.
                 true if self.own.contends && is_few => true,
-                false if limit.is_promise() || seen.is_empty() => false,
+                false if limit.is_promise() && limit.figure.is_of_promises() || seen.is_empty() => {
+                    false
+                }
                 _ => !part(both, |it| !limit.holds(it)) && !part(both, is_far),
             }
         };

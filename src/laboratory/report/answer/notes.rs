@@ -34,7 +34,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         at_other_rates(answer, trials),
         limited_by_the_load(trials),
         full_of_siblings(trials),
-        without_writes(trials),
+        without_writes(trials).filter(|_| answer.unmet.is_empty()),
         without_compactions(trials),
         without_calm_trials(trials),
     ];
@@ -169,11 +169,12 @@ fn full_of_siblings(trials: &[Trial]) -> Option<String> {
     errors.any(|error| error.contains("siblings of one key")).then(|| note.to_string())
 }
 
-fn without_writes(trials: &[Trial]) -> Option<String> {
+pub(super) fn without_writes(trials: &[Trial]) -> Option<String> {
     let stale = Figure::Measure(crate::report::measure::STALE_READS_SHARE);
     let only_reads = trials.iter().flat_map(|it| &it.operations).all(|it| it.kind == "read");
     let note = "The load has no writes, so nothing has put the freshness of reads to the test.";
-    (only_reads && trials.iter().any(|it| stale.of(it) == Some(0.0))).then(|| note.to_string())
+    let most = trials.iter().filter_map(|it| stale.of(it)).reduce(f64::max);
+    (only_reads && most == Some(0.0)).then(|| note.to_string())
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {

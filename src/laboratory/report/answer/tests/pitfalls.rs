@@ -268,11 +268,12 @@ fn a_limit_rules_a_rival_out_only_if_the_trials_part() {
         asked(&format!("{{where: '{limit}'}}"), &two).outcome
     };
     // Bad operations in each trial of the first choice, and of its cheaper rival.
-    let cases: [(&[u64], &[u64], _); 4] = [
+    let cases: [(&[u64], &[u64], _); 5] = [
         (&[0], &[60], Outcome::Undecided),
         (&[0, 0, 0], &[60, 60, 0], Outcome::Undecided),
         (&[50, 0, 0], &[60, 60, 60], Outcome::Undecided),
         (&[0, 0, 0], &[13, 13, 13], Outcome::Best),
+        (&[20, 0, 0, 0, 0, 0, 0], &[20, 20, 20, 20, 20, 20, 0], Outcome::Best),
     ];
     for (first, rival, expected) in cases {
         let all = || trials(first.len() as u32, [1.5, 1.0, 1.0]);
@@ -284,6 +285,11 @@ fn a_limit_rules_a_rival_out_only_if_the_trials_part() {
         assert_eq!(outcome("failed < 0.7%", failing.clone()), expected);
         if first[0] == 0 {
             assert_eq!(outcome("failed = 0", failing), expected);
+            let mut mistaken = all();
+            for trial in &mut mistaken {
+                trial.measures = vec![MISTAKES_PER_PEER_HOUR.of(of(&trial.cell) as f64, 1)];
+            }
+            assert_eq!(outcome("mistakes_per_peer_hour = 0", mistaken), expected);
         }
         for trial in &mut stale {
             trial.measures = vec![STALE_READS_SHARE.of(of(&trial.cell) as f64 / 1e3, 1_000)];
@@ -297,6 +303,9 @@ fn a_store_that_was_skipped_is_not_beaten_and_keeps_nothing() {
     let skipped = [("etcd".to_string(), "it is missing".to_string())].into();
     let (info, trials) = (RunInfo { skipped, ..sample::info() }, trials(4, [1.0, 1.5, 2.0]));
     assert!(answer(&info, &trials).sentence.starts_with("No verdict on etcd: not measured."));
+    let none =
+        RunInfo { answer: serde_yaml::from_str("where: read.p50 < 1us").unwrap(), ..info.clone() };
+    assert_eq!(answer(&none, &trials).outcome, Outcome::Undecided);
     let info = RunInfo { expect: serde_yaml::from_str("failed < 1%").unwrap(), ..info };
     assert_eq!(answer(&info, &trials).unmet, ["etcd: not measured"]);
 }
@@ -347,4 +356,29 @@ fn two_trials_of_a_tail_give_no_verdict() {
     };
     assert!(found(2).sure.contains("fewer than 3 trials"), "{:?}", found(2));
     assert_eq!(found(3).outcome, Outcome::Best);
+}
+
+#[test]
+fn a_trial_that_collapses_under_a_floor_does_not_help_its_choice() {
+    let mut trials = trials(3, [1.5, 1.0, 1.0]);
+    trials.retain(|trial| trial.cell.r < 3);
+    for trial in &mut trials {
+        let served = if trial.cell.r == 1 { [300, 300, 150] } else { [289, 288, 287] };
+        trial.served = Some(served[trial.cell.repeat as usize - 1]);
+    }
+    assert_eq!(asked("{where: 'rate > 290'}", &trials).outcome, Outcome::Undecided);
+}
+
+#[test]
+fn reads_are_not_fresh_for_lack_of_writes() {
+    let info =
+        RunInfo { expect: serde_yaml::from_str("stale_reads = 0").unwrap(), ..sample::info() };
+    let mut trials = trials(3, [1.0; 3]);
+    assert!(answer(&info, &trials).unmet.is_empty());
+    for updates in trials.iter_mut().map(|trial| &mut trial.operations[1].outcomes) {
+        (updates.failed, updates.acknowledged) = (250, 0);
+    }
+    assert!(answer(&info, &trials).unmet[0].contains("no write succeeded"));
+    trials.iter_mut().for_each(|trial| trial.operations.truncate(1));
+    assert!(answer(&info, &trials).unmet[0].contains("has no writes"));
 }
