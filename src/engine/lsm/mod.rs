@@ -89,6 +89,9 @@ pub use files::CURRENT;
 #[doc(hidden)]
 pub use manifest::read_framed as read_manifest;
 
+/// So many segments that restarts have left almost empty are kept.
+const RESTART_SEGMENTS: u64 = 2;
+
 /// An open LSM. It is closed when it is dropped.
 pub struct Lsm {
     tree: Arc<Tree>,
@@ -172,6 +175,12 @@ impl Lsm {
         let owner = Mutex::new(Some(folder.acquire(files::LOCK)?));
         let (tree, replayed) = recovery::recover(folder, options, picker, salvage)?;
         let tree = Arc::new(tree);
+        let filled = replayed.bytes / tree.shared.options.segment_bytes;
+        // Each start begins a segment, and only a flush gives them back.
+        if replayed.segments.len() as u64 > filled + RESTART_SEGMENTS && !tree.shared.options.inline
+        {
+            tree.switch_memtable_if_any();
+        }
         let threads =
             if tree.shared.options.inline { Vec::new() } else { background::start(&tree)? };
         Ok((Lsm { tree, threads: Mutex::new(threads), owner }, replayed))
@@ -183,11 +192,7 @@ impl Lsm {
     /// `ReadOnly` where a background thread fails meanwhile; without threads the error itself.
     pub fn flush(&self) -> Result<(), EngineError> {
         let shared = &self.tree.shared;
-        let mut log = self.tree.commit_log.log.lock();
-        if !shared.versions.current().active.is_empty() {
-            self.tree.switch_memtable(&mut log);
-        }
-        drop(log);
+        self.tree.switch_memtable_if_any();
         if shared.options.inline {
             return self.tree.flush_all();
         }

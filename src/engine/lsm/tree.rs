@@ -98,6 +98,14 @@ impl Tree {
         self.shared.signals.notify(|requests| requests.compactions.quiet = false);
     }
 
+    /// The same, unless the active memtable is empty.
+    pub fn switch_memtable_if_any(&self) {
+        let mut log = self.commit_log.log.lock();
+        if !self.shared.versions.current().active.is_empty() {
+            self.switch_memtable(&mut log);
+        }
+    }
+
     /// Waits until there is room in memory and on level 0. This is a write stall.
     pub fn wait_for_room(&self) -> Result<(), EngineError> {
         if self.shared.options.inline {

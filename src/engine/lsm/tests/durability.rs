@@ -231,3 +231,16 @@ fn a_batch_larger_than_a_segment_is_taken() {
     assert_eq!(everything(&open_idle(crashed.path()).unwrap()), everything(&lsm));
     assert_eq!(everything(&lsm).len(), 3);
 }
+
+#[test]
+fn restarts_do_not_pile_up_segments() {
+    let dir = tempfile::tempdir().unwrap();
+    for start in 0..15_u8 {
+        let lsm = open_eager(dir.path());
+        assert!((0..start).all(|key| lsm.get(&[key]).unwrap().is_some()));
+        lsm.commit(vec![put([start], "1")]).unwrap();
+        lsm.settle().unwrap();
+    }
+    let names = folder_at(dir.path()).list().unwrap();
+    assert!(names.iter().filter(|name| name.ends_with(".wal")).count() <= 5, "{names:?}");
+}
