@@ -27,8 +27,8 @@ const PEERS_AT_ONCE: usize = 5;
 /// How many peers are told of a new state before others.
 const TOLD_FIRST: u8 = 12;
 
-/// A message names so many members at most that have new states, or that this node knows nothing
-/// of.
+/// A message names so many members at most that have new states, and as many that this node knows
+/// nothing of.
 const NEWS: usize = 64;
 
 /// A message names so many members, if there are that many and no more have new states.
@@ -81,7 +81,9 @@ impl Membership {
         let is_unknown = |place: &usize| self.members[*place].state.incarnation == 0;
         let unknown = (first..count).chain(0..first);
         let unknown = unknown.filter(|place| is_unknown(place) && !is_new(place));
-        let mut named: Vec<usize> = (0..count).filter(is_new).chain(unknown).take(NEWS).collect();
+        // To a node that has just started, all that it learns is news. It must go on asking.
+        let news = (0..count).filter(is_new).take(NEWS);
+        let mut named: Vec<usize> = news.chain(unknown.take(NEWS)).collect();
         let others = (first..count).chain(0..first);
         let others = others.filter(|place| !is_new(place) && !is_unknown(place));
         named.extend(others.take(NAMED.saturating_sub(named.len())));
