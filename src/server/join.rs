@@ -25,6 +25,9 @@ use tokio::sync::oneshot;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
 
+const NO_MAJORITY: &str = "A change of the members needs a majority of the first seven. Start \
+                           those that are down; if their disks are lost, with empty folders";
+
 /// Between two attempts to join.
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -167,6 +170,9 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
         match answered.await.map_err(|_| stopping())? {
             Reply::Failed(failure @ Failure::Invalid(_)) => {
                 return Err(Status::invalid_argument(failure.to_string()));
+            }
+            Reply::Failed(failure @ Failure::TooFewReplicas { .. }) => {
+                return Err(Status::unavailable(format!("{failure}. {NO_MAJORITY}")));
             }
             Reply::Failed(Failure::Overloaded { what }) => return Err(Status::unavailable(what)),
             Reply::Failed(failure) => return Err(Status::unavailable(failure.to_string())),

@@ -22,11 +22,12 @@ pub fn problem(space: Space) -> Option<&'static str> {
     match space {
         Space::Enough => None,
         Space::Low => Some(
-            "has less free space than `cluster.limits.disk_reserve_mib`, and takes only deletes",
+            "has less free space than `cluster.limits.disk_reserve_mib` and an eighth more, and \
+             takes only deletes",
         ),
         Space::Critical => Some(
-            "has less free space than half of `cluster.limits.disk_reserve_mib`, and takes no \
-             writes",
+            "has less free space than about half of `cluster.limits.disk_reserve_mib`, and takes \
+             no writes",
         ),
     }
 }
