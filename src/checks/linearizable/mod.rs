@@ -23,7 +23,7 @@ mod zones;
 
 use crate::contents::Contents;
 use crate::finding::{Finding, Settings};
-use crate::history::{Action, Operation};
+use crate::history::{Action, Operation, Outcome};
 use crate::violation::Violation;
 use search::Answer;
 use steps::Steps;
@@ -66,11 +66,15 @@ pub fn judge(operations: &[Operation], budget: usize) -> Verdict {
     }
 }
 
-/// The check of a whole history: each key counts once.
+/// The check of a whole history: each key counts once, unless nobody has seen its value.
 pub fn check(operations: &[Operation], settings: &Settings) -> Finding {
+    let has_seen = |it: &Operation| {
+        let sees = matches!(it.action, Action::Read(_) | Action::CompareAndSet { .. });
+        sees && it.outcome == Outcome::Done
+    };
     let mut finding = Finding::default();
     match judge(operations, settings.budget) {
-        Verdict::Linearizable => finding.kept = 1,
+        Verdict::Linearizable => finding.kept = operations.iter().any(has_seen).into(),
         Verdict::Violated(violation) => finding.judge(false, || violation),
         Verdict::Undecided => finding.undecided = 1,
     }

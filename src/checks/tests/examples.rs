@@ -171,7 +171,8 @@ fn keys_are_judged_apart_and_the_smallest_window_is_kept() {
     let on = |key, operations: &[Operation]| -> Vec<Operation> {
         operations.iter().map(|it| Operation { key, ..*it }).collect()
     };
-    let operations = [on(1, &stale), on(0, &stale[..2]), on(2, &[read(7, 1, 2)])].concat();
+    let fresh = [stale[0], stale[1], read(2, 5, 6)];
+    let operations = [on(1, &stale), on(0, &fresh), on(2, &[read(7, 1, 2)])].concat();
     let finding = find("linearizable", &operations);
     assert_eq!((finding.kept, finding.broken), (1, 2));
     let violation = finding.example.unwrap();
@@ -228,4 +229,10 @@ fn a_counter_loses_increments_and_not_copies_and_can_be_read_stale() {
     }
     let reads = crate::staleness::measure(&crate::History::new(with([1, 3])).unwrap(), 0..20);
     assert_eq!((reads.fresh, reads.stale[0].versions, reads.stale[0].age_us), (1, 2, 6));
+}
+
+#[test]
+fn a_key_that_nobody_has_read_does_not_count_as_linearizable() {
+    assert_eq!(counts("linearizable", &[write(5, 0, 1), write(6, 2, 3)]), (0, 0, 0));
+    assert_eq!(counts("linearizable", &[write(5, 0, 1), read(5, 2, 3)]), (1, 0, 0));
 }
