@@ -236,7 +236,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         let [before, after] = sides.middles();
         let shown = [before, after].map(|value| figure.show(value));
         let ratio = it.as_ref().map(Comparison::ratio);
-        let (by_cell, cell_names) = sides.by_cell();
+        let (by_cell, cell_names) = sides.by_cell(figure);
         Line {
             figure: figure.title(),
             before,
@@ -700,6 +700,28 @@ mod tests {
             (fails("failed > 1.5x", &runs).ok(), text.contains("more in every trial of a cell"))
         };
         assert_eq!([1, 2].map(found), [(None, false), (Some(true), true)]);
+    }
+
+    #[test]
+    fn a_tail_that_jumps_in_one_cell_and_a_stray_failure_decide_nothing() {
+        let mut runs = [1.0, 1.0].map(|cpu| run(&[500.0, 600.0, 700.0, 800.0], cpu));
+        for (side, run) in (0..).zip(&mut runs) {
+            run.trials.retain(|trial| trial.cell.repeat <= 3);
+            for trial in &mut run.trials {
+                let is_first = trial.cell.mode == Mode::Open { rate: 500.0 };
+                let us = if is_first {
+                    500 + 400 * side
+                } else {
+                    400 + 200 * u64::from(trial.cell.repeat)
+                };
+                trial.operations[0].response.reset();
+                trial.operations[0].response.record(us).unwrap();
+                let stray = u64::from(side == 0 && trial.cell.repeat == 1);
+                trial.operations[1].outcomes.failed = if is_first { 5_000 * side } else { stray };
+            }
+        }
+        assert_ne!(fails("read.p99 > 1.5x", &runs), Ok(true));
+        assert_eq!(fails("failed > 1.5x", &runs), Ok(true));
     }
 
     #[test]

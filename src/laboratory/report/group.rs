@@ -108,12 +108,14 @@ impl Trial {
     fn is_failing(&self) -> bool {
         let outcomes = || self.operations.iter().map(|operation| &operation.outcomes);
         let errors: u64 = outcomes().map(|it| it.failed + it.unknown).sum();
-        match (self.saturated, self.faults.is_empty()) {
-            (true, true) => false,
-            // What waits in vain for its deadline looks like a backlog.
-            (true, false) => 99 * errors > acknowledged(self),
-            (false, _) => 9 * errors > acknowledged(self),
+        // What waits in vain for its deadline looks like a backlog, although all else is quick.
+        let is_quick = |it: &super::trial::OperationResult| {
+            it.response.value_at_quantile(0.9) < super::answer::STALL_US.into()
+        };
+        if self.saturated && self.operations.iter().all(is_quick) {
+            return 99 * errors > acknowledged(self);
         }
+        (!self.saturated || !self.faults.is_empty()) && 9 * errors > acknowledged(self)
     }
 
     /// The word for a trial that did not serve its load.

@@ -104,9 +104,7 @@ fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
     if watched_hours > 0.0 {
         let rate = results.mistakes as f64 / watched_hours;
         let measure = MISTAKES_PER_PEER_HOUR.of(rate, results.mistakes);
-        let note =
-            format!("the samples are mistakes, seen in {watched_hours:.2} hours of watching");
-        measures.push(measure.noting(&note));
+        measures.push(measure.noting("the samples are mistakes"));
     }
     measures.extend(MISTAKE_DURATION_S.mean(&results.mistake_durations_s));
     measures

@@ -78,7 +78,7 @@ pub fn run(
 }
 
 /// Roughly what one core handles.
-const EVENTS_PER_S: f64 = 1e6;
+const EVENTS_PER_S: f64 = 3e5;
 
 /// How long simulated trials should take on this machine, estimated from the events of their timers
 /// and requests.
@@ -104,7 +104,10 @@ pub fn expected_s<'a>(phases: &Phases, trials: impl Iterator<Item = &'a Planned>
         nodes * (timers + heartbeats + judgements) + rate * per_operation
     };
     let virtual_s = phases.settle_s + phases.warm_up_s + phases.measure_s;
-    trials.map(events).sum::<f64>() * virtual_s / EVENTS_PER_S / cores as f64
+    let each: Vec<f64> = trials.map(events).collect();
+    // A trial has one core.
+    let shared = each.iter().sum::<f64>() / cores as f64;
+    each.into_iter().fold(shared, f64::max) * virtual_s / EVENTS_PER_S
 }
 
 /// Hands over what has ended in the order of its place, until something is missing. Answers how

@@ -7,7 +7,7 @@ use super::wanted::{Condition, Limit, Relation};
 use super::words::{list, percent};
 use crate::report::group::deciding;
 use crate::report::number;
-use crate::report::trial::Trial;
+use crate::report::trial::{RunInfo, Trial};
 use std::collections::BTreeMap;
 
 const UNTESTED: &str = "not judged, or no operation put it to the test";
@@ -62,14 +62,16 @@ impl Answer {
         Answer { outcome, sentence, sure, next: None, ..self }
     }
 
-    /// A store that was skipped may have been the best.
-    pub(super) fn without(self, skipped: &BTreeMap<String, String>) -> Answer {
-        if skipped.is_empty() || self.outcome == Outcome::NotAsExpected {
+    /// A store that was skipped may have been the best. Targets that were missed stay missed.
+    pub(super) fn without_skipped(self, info: &RunInfo) -> Answer {
+        let has_missed = self.outcome == Outcome::NoneMeets && info.answer.is_none();
+        if info.skipped.is_empty() || self.outcome == Outcome::NotAsExpected {
             return self;
         }
-        let names = list(&skipped.keys().map(String::as_str).collect::<Vec<_>>());
+        let names = list(&info.skipped.keys().map(String::as_str).collect::<Vec<_>>());
         let sentence = format!("No verdict on {names}: not measured. Otherwise: {}", self.sentence);
-        Answer { outcome: Outcome::Undecided, sentence, ..self }
+        let outcome = if has_missed { self.outcome } else { Outcome::Undecided };
+        Answer { outcome, sentence, ..self }
     }
 
     /// Why the choices that are no answer are none, each in a sentence. Empty where none is one,

@@ -173,7 +173,7 @@ pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     if answer.expected.is_some() && answer.sentence.contains(words::NO_QUESTION) {
         (answer.sentence, answer.next) = ("As expected. Nothing else was asked.".into(), None);
     }
-    if info.interrupted { answer.so_far() } else { answer.without(&info.skipped) }
+    if info.interrupted { answer.so_far() } else { answer.without_skipped(info) }
 }
 
 fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
@@ -216,7 +216,8 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         unlucky: luck::unlucky(&asked, &table, &limits, &rows),
         unfair: match passing {
             0 => doubts::all_fail(&asked, &table, &limits, trials),
-            _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials),
+            _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials)
+                .or_else(|| doubts::never_written(&limits, trials)),
         },
         drops_more: doubts::drops_more(&asked, &table, &rows[..passing]),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),

@@ -5,6 +5,7 @@ use super::decide::Row;
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
 use super::wanted::{Goal, Limit};
+use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
 use crate::report::trial::Trial;
 
@@ -81,6 +82,16 @@ pub(super) fn stalls(
         );
         Some((sentence, "Clients that wait send nothing. Offer a `rate` instead."))
     })
+}
+
+/// No read was stale, but nothing was written that it could have missed.
+pub(super) fn never_written(limits: &[Limit], trials: &[Trial]) -> Option<Doubt> {
+    let stale = Figure::Measure(STALE_READS_SHARE);
+    let only_reads = trials.iter().flat_map(|it| &it.operations).all(|it| it.kind == "read");
+    let most = trials.iter().filter_map(|it| stale.of(it)).reduce(f64::max);
+    let is_untested = only_reads && most == Some(0.0) && limits.iter().any(|it| it.figure == stale);
+    let sentence = "No verdict on stale reads: the load has no writes to miss.";
+    is_untested.then(|| (sentence.to_string(), "Choose a workload with writes, such as `a`."))
 }
 
 /// Some choice does what was asked, but limits that nobody has asked for put every one out.

@@ -7,13 +7,14 @@ use super::figure::Figure;
 use super::wanted::{Condition, Limit};
 use super::words::percent;
 use crate::report::capacity::is_kept;
-use crate::report::measure::{BROKEN_LINEARIZABILITY, STALE_READS_SHARE};
+use crate::report::measure::BROKEN_LINEARIZABILITY;
 use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
     /// None: the experiment expects nothing or has not ended, or the answer says what did not hold.
     pub(super) fn expected_sentence(&self, info: &RunInfo, trials: &[Trial]) -> Option<String> {
         let is_kept = info.expect.is_some() && self.unmet.is_empty() && !info.interrupted;
+        let lost = super::notes::lost_writes(None, trials);
         let outage = super::notes::outage_in_a_closed_loop(self, trials);
         let trials = trials.iter().filter(|trial| !info.searched || info.is_met_by(trial));
         let trials: Vec<_> = trials.collect();
@@ -25,6 +26,8 @@ impl Answer {
             limits.iter().any(|it| it.figure == Figure::Measure(BROKEN_LINEARIZABILITY));
         let reservation = if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) {
             Some("a join or leave had not ended; raise `phases.measure_s`".to_string())
+        } else if lost.is_some() {
+            lost
         } else if failed > 0.1 {
             Some(format!("up to {} of the operations failed", percent(failed)))
         } else if is_linearizable && trials.iter().any(|trial| !trial.overlaps()) {
@@ -84,8 +87,7 @@ pub(super) fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<String> {
     };
     let skipped = info.skipped.keys().filter(|_| !limits.is_empty());
     let skipped = skipped.map(|store| format!("{store}: not measured"));
-    let is_stale = |it: &Limit| it.figure == Figure::Measure(STALE_READS_SHARE);
-    let untested = super::notes::without_writes(trials).filter(|_| limits.iter().any(is_stale));
-    let untested = untested.map(|note| note.trim_end_matches('.').to_string());
+    let untested = super::doubts::never_written(&limits, trials);
+    let untested = untested.map(|(sentence, _)| sentence.trim_end_matches('.').to_string());
     table.choices.iter().flat_map(of_choice).chain(skipped).chain(untested).collect()
 }

@@ -180,7 +180,7 @@ impl Figure {
     }
 
     /// A tail jumps between quick and slow requests, so two trials of it may agree by chance.
-    pub(super) fn least_trials(&self) -> usize {
+    pub fn least_trials(&self) -> usize {
         if matches!(self, Figure::Latency { percentile: 95.0.., .. }) { 3 } else { 1 }
     }
 

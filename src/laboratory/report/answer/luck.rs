@@ -79,7 +79,7 @@ impl Rivals<'_> {
         let (own, best) = (&self.own.at[load], &self.best.at[kept]);
         let served = |trials| number::median(&self.table.values(&Figure::Rate, trials));
         let is_far = served(own).map(|it| it * RATE_PRECISION) < served(best);
-        !self.own.kept_up(load) && (is_far || part([own, best], |it| it.saturated))
+        !self.own.kept_up(load) && (is_far || self.part([own, best], |it| it.saturated))
     }
 
     /// Whether luck explains each limit that the rival has missed at a load. The first choice has
@@ -103,16 +103,18 @@ impl Rivals<'_> {
                 false if limit.is_promise() && limit.figure.is_of_promises() || seen.is_empty() => {
                     false
                 }
-                _ => !part(both, |it| !limit.holds(it)) && !part(both, is_far),
+                _ => !self.part(both, |it| !limit.holds(it)) && !self.part(both, is_far),
             }
         };
         let missed = failures_at(self.table, self.own, self.limits, load);
         missed.iter().all(|(place, _)| is_luck(self.limits[*place].at(self.table, load)))
     }
-}
 
-/// Whether more of the first trials miss something than of the second, by more than chance.
-fn part(both: [&[&Trial]; 2], misses: impl Fn(&Trial) -> bool) -> bool {
-    let [own, best] = both.map(|all| (all.iter().filter(|it| misses(it)).count(), all.len()));
-    fisher(own, best) <= ALPHA * 1.001
+    /// Whether more of the first trials miss something than of the second, by more than chance.
+    /// Every load is one more chance, unless all of the first miss it and none of the second.
+    fn part(&self, both: [&[&Trial]; 2], misses: impl Fn(&Trial) -> bool) -> bool {
+        let [own, best] = both.map(|all| (all.iter().filter(|it| misses(it)).count(), all.len()));
+        let chances = if own.0 == own.1 && best.0 == 0 { 1 } else { self.table.loads.len() };
+        fisher(own, best) * chances as f64 <= ALPHA * 1.001
+    }
 }

@@ -9,6 +9,7 @@ use crate::report::group::{
     distinct, is_disturbed, kinds_of, load_cpu_per_operation_us, load_cpu_s,
     server_cpu_per_operation_us,
 };
+use crate::report::measure::LOST_WRITES;
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
 
@@ -20,6 +21,7 @@ const BUSY_LOAD: f64 = 0.4;
 /// How sure the answer is, with all that limits it.
 pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> String {
     let is_best = answer.outcome == Outcome::Best;
+    let best = answer.choices.first().filter(|_| is_best);
     let durability = || {
         let each = info.provenance.durability.split(" or ").filter_map(|it| it.split(':').next());
         format!("The choices differ in durability: {}.", each.collect::<Vec<_>>().join(" or "))
@@ -27,14 +29,15 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
     let notes = [
         Some(answer.sure.clone()),
         (is_best && info.provenance.syncs_differ()).then(durability),
-        answer.choices.first().filter(|_| is_best).and_then(|it| targets(&it.name, info, trials)),
+        best.and_then(|it| targets(&it.name, info, trials)),
         info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
         outage_in_a_closed_loop(answer, trials).map(|what| format!("Mind that {what}.")),
         cheap_but_slow(answer, trials).filter(|_| is_best),
         at_other_rates(answer, trials),
         limited_by_the_load(trials),
         full_of_siblings(trials),
-        without_writes(trials).filter(|_| answer.unmet.is_empty()),
+        best.and_then(|it| lost_writes(Some(&it.name), trials))
+            .map(|it| format!("Mind that {it}.")),
         without_compactions(trials),
         without_calm_trials(trials),
     ];
@@ -169,12 +172,16 @@ fn full_of_siblings(trials: &[Trial]) -> Option<String> {
     errors.any(|error| error.contains("siblings of one key")).then(|| note.to_string())
 }
 
-pub(super) fn without_writes(trials: &[Trial]) -> Option<String> {
-    let stale = Figure::Measure(crate::report::measure::STALE_READS_SHARE);
-    let only_reads = trials.iter().flat_map(|it| &it.operations).all(|it| it.kind == "read");
-    let note = "The load has no writes, so nothing has put the freshness of reads to the test.";
-    let most = trials.iter().filter_map(|it| stale.of(it)).reduce(f64::max);
-    (only_reads && most == Some(0.0)).then(|| note.to_string())
+/// A promise that was not asked for may be broken all the same.
+pub(super) fn lost_writes(name: Option<&str>, trials: &[Trial]) -> Option<String> {
+    let choices = Table::whole(trials).choices;
+    let meant = choices.iter().filter(|choice| name.is_none_or(|name| choice.name == name));
+    meant.into_iter().find_map(|choice| {
+        let lost = choice.at.iter().flatten().filter_map(|it| Figure::Measure(LOST_WRITES).of(it));
+        let (name, lost) = (&choice.name, lost.sum::<f64>());
+        (lost > 0.0)
+            .then(|| format!("{name} lost acknowledged writes, {} in all", number::grouped(lost)))
+    })
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {

@@ -20,24 +20,30 @@ pub(super) struct Change {
     pub means: [f64; 2],
     /// The lowest and the highest ratio of a later trial to an earlier one.
     pub extremes: [f64; 2],
-    /// How often chance puts all later trials above all earlier ones. None if all are 0.
-    chance: Option<f64>,
+    /// How often chance puts all later trials above all earlier ones.
+    chance: f64,
+    /// The highest value of both runs.
+    most: f64,
     pub is_same: bool,
     pub words: String,
 }
 
-/// A cell whose trials have parted, if chance does not part so many of all cells. This judges
-/// counts that are often 0, and so have no interval.
+/// The worst cell whose trials have parted, if chance does not part so many of all cells. This
+/// judges what no interval can: counts that are often 0, and tails that jump.
 pub(super) fn parted(cells: &[Change], has_parted: impl Fn(&Change) -> bool) -> Option<&Change> {
-    // How often it parts none of them, one, two and so on.
+    let size = |cell: &Change| (cell.means[1] - cell.means[0]).abs();
+    let found = cells.iter().filter(|cell| has_parted(cell));
+    let worst = found.max_by(|a, b| size(a).total_cmp(&size(b)))?;
+    // Cells with next to nothing could not have changed so much.
+    let alike = || cells.iter().filter(|cell| 10.0 * cell.most >= size(worst));
+    // How often chance parts none of them, one, two and so on.
     let mut counts = vec![1.0];
-    for chance in cells.iter().filter_map(|cell| cell.chance) {
+    for Change { chance, .. } in alike() {
         let (stays, grows) = (counts.iter().chain(&[0.0]), [0.0].iter().chain(&counts));
         counts = stays.zip(grows).map(|(a, b)| a * (1.0 - chance) + b * chance).collect();
     }
-    let found: Vec<&Change> = cells.iter().filter(|cell| has_parted(cell)).collect();
-    let by_chance: f64 = counts.iter().skip(found.len()).sum();
-    found.first().copied().filter(|_| by_chance <= ALPHA * 1.001)
+    let by_chance: f64 = counts.iter().skip(alike().filter(|it| has_parted(it)).count()).sum();
+    (by_chance <= ALPHA * 1.001).then_some(worst)
 }
 
 fn mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
@@ -58,8 +64,8 @@ impl Sides {
             Change {
                 means,
                 extremes: [to.0 / from.1, to.1 / from.0],
-                chance: (from.1 + to.1 > 0.0)
-                    .then(|| fisher((new.len(), new.len()), (0, old.len()))),
+                chance: fisher((new.len(), new.len()), (0, old.len())),
+                most: from.1.max(to.1),
                 is_same: old == new,
                 words: format!("went from {before} to {after} at {name}"),
             }
@@ -85,7 +91,7 @@ impl Sides {
     }
 
     /// The lowest and the highest ratio that is sure for one cell, and the names of these cells.
-    pub fn by_cell(&self) -> ([f64; 2], [Option<String>; 2]) {
+    pub fn by_cell(&self, figure: &Figure) -> ([f64; 2], [Option<String>; 2]) {
         // Every cell is one more chance to be wrong.
         let alpha = CELL_ALPHA / self.before.len() as f64;
         let cells = self.before.chunks(1).zip(self.after.chunks(1)).zip(&self.names);
@@ -93,7 +99,12 @@ impl Sides {
         let intervals: Vec<_> = cells
             .filter_map(|((old, new), name)| Some((compare(new, old)?.interval(alpha), name)))
             .collect();
-        let [low, high] = extremes(intervals.iter().map(|(interval, _)| *interval));
+        let [mut low, mut high] = extremes(intervals.iter().map(|(interval, _)| *interval));
+        if figure.least_trials() > 1 {
+            let cells = self.cells(figure);
+            low = parted(&cells, |it| it.extremes[1] < 1.0).map_or(1.0, |_| low);
+            high = parted(&cells, |it| it.extremes[0] > 1.0).map_or(1.0, |_| high);
+        }
         let lowest = intervals.iter().find(|(interval, _)| interval.1 == low);
         let highest = intervals.iter().find(|(interval, _)| interval.0 == high);
         ([low, high], [lowest, highest].map(|found| found.map(|(_, name)| name.to_string())))

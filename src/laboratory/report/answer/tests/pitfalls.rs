@@ -306,6 +306,9 @@ fn a_store_that_was_skipped_is_not_beaten_and_keeps_nothing() {
     let none =
         RunInfo { answer: serde_yaml::from_str("where: read.p50 < 1us").unwrap(), ..info.clone() };
     assert_eq!(answer(&none, &trials).outcome, Outcome::Undecided);
+    let mut targets_alone = RunInfo { answer: None, ..info.clone() };
+    targets_alone.targets.iter_mut().for_each(|target| target.below_ms = 0.001);
+    assert_eq!(answer(&targets_alone, &trials).outcome, Outcome::NoneMeets);
     let info = RunInfo { expect: serde_yaml::from_str("failed < 1%").unwrap(), ..info };
     assert_eq!(answer(&info, &trials).unmet, ["etcd: not measured"]);
 }
@@ -381,4 +384,29 @@ fn reads_are_not_fresh_for_lack_of_writes() {
     assert!(answer(&info, &trials).unmet[0].contains("no write succeeded"));
     trials.iter_mut().for_each(|trial| trial.operations.truncate(1));
     assert!(answer(&info, &trials).unmet[0].contains("has no writes"));
+    assert!(asked(FRESH, &trials).sentence.starts_with("No verdict on stale reads"));
+}
+
+#[test]
+fn every_load_is_one_more_chance_to_miss_a_limit() {
+    let outcome = |rates: &[f64]| {
+        let levels = &CHOICES[..2];
+        let matrix = Matrix { levels, workloads: &["ycsb_a"], rates, repeats: 5, seconds: 1 };
+        let is_slow =
+            |it: &Cell| it.r == 2 && it.mode == Mode::Open { rate: 200.0 } && it.repeat > 1;
+        let trials = with_slow_reads(sample::trials(&matrix), |it| 60 * u64::from(is_slow(it)));
+        asked("{lowest: read.p50, where: 'read.p99 < 10ms'}", &trials).outcome
+    };
+    assert_eq!(outcome(&[200.0]), Outcome::Best);
+    assert_eq!(outcome(&[200.0, 300.0, 400.0]), Outcome::Undecided);
+}
+
+#[test]
+fn a_winner_that_loses_writes_says_so() {
+    let mut trials = trials(4, [1.0, 1.5, 2.0]);
+    trials.iter_mut().for_each(|trial| trial.measures.push(LOST_WRITES.of(2.0, 100)));
+    let said = "R=1 W=1 lost acknowledged writes, 8 in all";
+    assert!(asked(FRESH, &trials).sure.contains(said));
+    let info = RunInfo { expect: serde_yaml::from_str("failed < 1%").unwrap(), ..sample::info() };
+    assert!(answer(&info, &trials).expected.unwrap().contains(said));
 }
