@@ -175,10 +175,12 @@ impl Lsm {
         let owner = Mutex::new(Some(folder.acquire(files::LOCK)?));
         let (tree, replayed) = recovery::recover(folder, options, picker, salvage)?;
         let tree = Arc::new(tree);
-        let filled = replayed.bytes / tree.shared.options.segment_bytes;
-        // Each start begins a segment, and only a flush gives them back.
-        if replayed.segments.len() as u64 > filled + RESTART_SEGMENTS && !tree.shared.options.inline
-        {
+        let options = &tree.shared.options;
+        // Each start begins a segment, and only a flush gives them back. It must fit on the disk.
+        let filled = replayed.bytes / options.segment_bytes;
+        let fits =
+            (options.space.bytes)(tree.shared.folder.path()) / 2 > tree.stats().memtable_bytes;
+        if replayed.segments.len() as u64 > filled + RESTART_SEGMENTS && fits && !options.inline {
             tree.switch_memtable_if_any();
         }
         let threads =

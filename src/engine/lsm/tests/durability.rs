@@ -233,14 +233,20 @@ fn a_batch_larger_than_a_segment_is_taken() {
 }
 
 #[test]
-fn restarts_do_not_pile_up_segments() {
+fn restarts_do_not_pile_up_segments_unless_a_flush_would_fill_the_disk() {
+    assert!(segments_after_restarts(u64::MAX) <= 5);
+    assert!(segments_after_restarts(10) >= 15);
+}
+
+fn segments_after_restarts(free_bytes: u64) -> usize {
     let dir = tempfile::tempdir().unwrap();
     for start in 0..15_u8 {
-        let lsm = open_eager(dir.path());
+        let options = Options { space: FreeSpace::new(move |_| free_bytes), ..options() };
+        let lsm = open_with(options, dir.path(), Box::new(Eager { at: 3 })).unwrap();
         assert!((0..start).all(|key| lsm.get(&[key]).unwrap().is_some()));
         lsm.commit(vec![put([start], "1")]).unwrap();
         lsm.settle().unwrap();
     }
     let names = folder_at(dir.path()).list().unwrap();
-    assert!(names.iter().filter(|name| name.ends_with(".wal")).count() <= 5, "{names:?}");
+    names.iter().filter(|name| name.ends_with(".wal")).count()
 }
