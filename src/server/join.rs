@@ -26,7 +26,8 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
 
 const NO_MAJORITY: &str = "A change of the members needs a majority of the first seven. Start \
-                           those that are down; if their disks are lost, with empty folders";
+                           all that are down; if their disks are lost, with empty folders. \
+                           `quorate status` of such a node says whether it must join first";
 
 /// Between two attempts to join.
 const PAUSE: Duration = Duration::from_millis(500);
