@@ -214,6 +214,11 @@ fn a_history_is_judged_and_the_exit_code_says_whether_all_promises_were_kept() {
     let (code, printed, said) = check(fresh, &[]);
     assert_eq!((code, said.as_str()), (Some(0), ""), "{printed}");
     assert_eq!(check(&fresh.replace(":ok", ":fail"), &[]).0, Some(2));
+    assert_eq!(check("0 :invoke :write 1\n0 :ok :write 1\n", &[]).0, Some(2), "nobody has read");
+    let half_known = "client,key,operation,value,invoked_us,ended_us,outcome\n\
+                      0,1,write,5,0,1,done\n0,2,write,6,2,3,done\nend,1,read,5,8,9,done\n";
+    let (code, _, said) = check(half_known, &["--promise", "durability"]);
+    assert!(code == Some(2) && said.contains("the end of some keys is not known"), "{said}");
     let stale = fresh.replace(":read 1", ":read nil");
     let (code, printed, _) = check(&stale, &["--promise", "linearizable"]);
     assert_eq!(code, Some(1));

@@ -18,8 +18,11 @@ use std::process::ExitCode;
 
 /// Judge a history of an experiment, of Jepsen or of Porcupine: which promises were kept?
 #[derive(Debug, clap::Args)]
-#[command(after_help = "Exit codes: 0 all promises were kept; 1 one was broken; 2 the file is no \
-                        history, tests nothing, or is too hard for the budget.")]
+#[command(
+    after_help = "Exit codes: 0 no promise was broken; 1 one was; 2 the file is no history, \
+                        tests nothing or is too hard for the budget, or a promise that was named \
+                        is undecided."
+)]
 pub struct Args {
     /// The history, such as trials/001/history.csv.gz of a run, or Jepsen's history.edn; `-` is
     /// standard input
@@ -85,13 +88,18 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }
     let mut named = judged.promises.iter().filter(|_| !args.promise.is_empty());
-    if let Some((check, _)) = named.clone().find(|(check, it)| !check.is_of_end && it.undecided > 0)
-    {
-        say(format!("quorate: {shown}: values repeat, so `{}` is undecided", check.name));
+    if let Some((check, _)) = named.clone().find(|(_, it)| it.undecided > 0) {
+        let why =
+            if check.is_of_end { "the end of some keys is not known" } else { "values repeat" };
+        say(format!("quorate: {shown}: {why}, so `{}` is undecided", check.name));
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }
     if let Some((check, _)) = named.find(|(_, finding)| finding.kept == 0) {
         say(format!("quorate: {shown}: no operation puts `{}` to the test", check.name));
+        return Ok(ExitCode::from(COULD_NOT_RUN));
+    }
+    if judged.promises.iter().all(|(_, finding)| finding.kept == 0) {
+        say(format!("quorate: {shown}: no operation puts a promise to the test"));
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }
     Ok(ExitCode::SUCCESS)

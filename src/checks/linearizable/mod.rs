@@ -66,11 +66,12 @@ pub fn judge(operations: &[Operation], budget: usize) -> Verdict {
     }
 }
 
-/// The check of a whole history: each key counts once, unless nobody has seen its value.
+/// The check of a whole history: each key counts once, if somebody could have seen a write.
 pub fn check(operations: &[Operation], settings: &Settings) -> Finding {
+    let first_write = operations.iter().find(|it| it.writes());
     let has_seen = |it: &Operation| {
         let sees = matches!(it.action, Action::Read(_) | Action::CompareAndSet { .. });
-        sees && it.outcome == Outcome::Done
+        sees && it.outcome == Outcome::Done && first_write.is_some_and(|write| !it.precedes(write))
     };
     let mut finding = Finding::default();
     match judge(operations, settings.budget) {

@@ -234,5 +234,6 @@ fn a_counter_loses_increments_and_not_copies_and_can_be_read_stale() {
 #[test]
 fn a_key_that_nobody_has_read_does_not_count_as_linearizable() {
     assert_eq!(counts("linearizable", &[write(5, 0, 1), write(6, 2, 3)]), (0, 0, 0));
+    assert_eq!(counts("linearizable", &[read(0, 0, 1), write(6, 2, 3)]), (0, 0, 0));
     assert_eq!(counts("linearizable", &[write(5, 0, 1), read(5, 2, 3)]), (1, 0, 0));
 }
