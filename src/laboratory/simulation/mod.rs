@@ -64,7 +64,7 @@ pub fn run(
         for (place, (id, planned)) in trials.iter().enumerate() {
             let (results, stop) = (results.clone(), &stop);
             scope.spawn_fifo(move |_| {
-                if !stop.load(Ordering::Relaxed) {
+                if !stop.load(Ordering::Relaxed) && !bench.interrupt.is_set() {
                     // Nobody listens any more once a trial has failed.
                     let _ = results.send((place, bench.run(id, planned)));
                 }
