@@ -4,9 +4,12 @@
 //! cells, so a run with more of the slow ones does not look slower. The rules are those of an
 //! answer: the trial is the unit, and what chance may have made is no difference.
 
+mod guard;
 mod sides;
 
-use super::answer::{ALPHA, Comparison, Figure, MOST_OUTAGE, compare, holm};
+pub use guard::Guard;
+
+use super::answer::{ALPHA, Comparison, Figure, compare, holm};
 use super::capacity::Capacity;
 use super::group::{Group, Names, distinct, groups, kinds_of};
 use super::number;
@@ -18,7 +21,6 @@ use serde::Serialize;
 use serde_json::Value;
 use sides::{Change, Sides, parted, sides};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::path::Path;
 
 /// A cell so far outside the interval of the mean is shown.
@@ -76,133 +78,6 @@ pub struct Difference {
     pub lines: Vec<Line>,
     /// Circumstances that differ.
     pub notes: Vec<String>,
-}
-
-/// `read.p99 > 1.1x`.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Guard {
-    figure: Figure,
-    is_more: bool,
-    ratio: f64,
-}
-
-impl fmt::Display for Guard {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let relation = if self.is_more { "more" } else { "less" };
-        write!(
-            f,
-            "{} was measured at {relation} than {} times what it was",
-            self.figure.title(),
-            self.ratio
-        )
-    }
-}
-
-impl Guard {
-    /// # Errors
-    /// A sentence that says what is allowed.
-    pub fn parse(text: &str) -> Result<Guard, String> {
-        let allowed = "allowed: a figure and a ratio, such as `read.p99 > 1.1x` or `rate < 0.9x`";
-        let Some(at) = text.find(['<', '>']) else {
-            return Err(format!("`{text}` compares nothing; {allowed}"));
-        };
-        let ratio = text[at + 1..].trim().strip_suffix('x').and_then(|it| it.trim().parse().ok());
-        let Some(ratio) = ratio.filter(|ratio: &f64| *ratio > 0.0) else {
-            return Err(format!("`{}` is no ratio; {allowed}", text[at + 1..].trim()));
-        };
-        let figure = Figure::parse(text[..at].trim())?;
-        Ok(Guard { figure, is_more: text[at..].starts_with('>'), ratio })
-    }
-
-    /// Whether the difference is more than chance and beyond the ratio.
-    ///
-    /// # Errors
-    /// If the figure is not in both runs, or if they cannot tell. A guard must not pass then.
-    pub fn fails(&self, difference: &Difference) -> Result<bool, String> {
-        let name = self.figure.title();
-        let Some(line) = difference.lines.iter().find(|line| line.figure == name) else {
-            let all: Vec<&str> = difference.lines.iter().map(|it| it.figure.as_str()).collect();
-            return Err(format!("{name} is not in both runs; there are: {}", all.join(", ")));
-        };
-        let beyond = |ratio| self.is_beyond(ratio);
-        let ([before, after], worst) = (&line.shown, line.alone[usize::from(self.is_more)]);
-        let fails = match line.ratio {
-            _ if self.is_more && line.is_new => true,
-            _ if line.by_cell.iter().any(|ratio| *ratio != 1.0 && beyond(*ratio)) => true,
-            // Rates above the highest one fail, and two searches try different ones.
-            Some(_) if line.is_capacity && !beyond(worst) => return Ok(false),
-            _ if line.is_capacity => {
-                let advice = "the rates that calm trials kept and missed leave its limit open";
-                return Err(format!("{name} went from {before} to {after}, but {advice}"));
-            }
-            Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),
-            None if line.has_zeros => {
-                let least = |it: &Change| it.extremes[usize::from(!self.is_more)];
-                parted(&line.cells, |it| beyond(least(it))).is_some()
-            }
-            None if !beyond(line.after / line.before) => false,
-            _ => {
-                let advice = "chance cannot be told; measure with more `repeats`";
-                return Err(format!("{name} went from {before} to {after}, but {advice}"));
-            }
-        };
-        let is_timed = matches!(self.figure, Figure::Latency { .. } | Figure::Rate | Figure::Cpu);
-        let run = match difference.disturbed.map(|cells| cells > 0) {
-            [_, _, true] => Some("each"),
-            [_, true, _] if fails => Some("the later"),
-            [true, _, _] if !fails => Some("the earlier"),
-            _ => None,
-        };
-        // Only calm trials bound a capacity.
-        if let Some(run) = run.filter(|_| is_timed && !line.is_capacity) {
-            let advice = format!("some cell of {run} run has no calm trial; measure it again");
-            return Err(format!("{name} went from {before} to {after}, but {advice}"));
-        }
-        if !fails && (difference.missing > 0 || line.is_missing) {
-            return Err(format!("{name} cannot be compared: the later run lacks some cells"));
-        }
-        if fails { Ok(true) } else { self.is_ruled_out(line, difference).map(|()| false) }
-    }
-
-    fn is_beyond(&self, ratio: f64) -> bool {
-        if self.is_more { ratio > self.ratio } else { ratio < self.ratio }
-    }
-
-    /// A figure is not shown to be good by being noisy, by failing, or by the other cells.
-    fn is_ruled_out(&self, line: &Line, difference: &Difference) -> Result<(), String> {
-        let name = &line.figure;
-        // What fails has no latency, nor what a closed loop has never asked.
-        let most =
-            [(Figure::FailedOfKind, self.figure.most_failed()), (Figure::Outage, MOST_OUTAGE)];
-        let has_grown = |(figure, most): (Figure, f64)| {
-            let line = difference.lines.iter().find(|line| line.figure == figure.title())?;
-            let what = if figure == Figure::Outage { figure } else { Figure::Failed };
-            let cell = line.cells.iter().find(|it| it.means[1] > it.means[0] + most)?;
-            Some(format!("{name} cannot be compared: {} {}", what.words(), cell.words))
-        };
-        if let Some(why) =
-            most.into_iter().find_map(has_grown).filter(|_| self.figure != Figure::Failed)
-        {
-            return Err(why);
-        }
-        let (worse, [before, after]) = (usize::from(self.is_more), &line.shown);
-        let may_be_beyond = |it: &&Change| {
-            let ratio = if line.has_zeros { it.extremes[worse] } else { it.means[1] / it.means[0] };
-            !it.is_same && self.is_beyond(ratio)
-        };
-        let (worst, went) = (line.alone[worse], format!("went from {before} to {after}"));
-        let doubt = match (line.ratio, line.cells.iter().find(may_be_beyond)) {
-            (Some(_), _) if self.is_beyond(worst) => {
-                format!("{went}, but the ratio may be {}", ratio(worst))
-            }
-            (_, Some(cell)) => format!("{}, but chance cannot be told", cell.words),
-            (None, _) if !line.has_zeros && line.before != line.after => {
-                format!("{went}, but chance cannot be told")
-            }
-            _ => return Ok(()),
-        };
-        Err(format!("{name} {doubt}; measure longer, or with more `repeats`"))
-    }
 }
 
 /// Compares a run with an earlier one, in the usual figures and in those of `guards`.
@@ -456,6 +331,8 @@ impl Difference {
             if let Some((word, cell)) = more.or(less).filter(|_| line.has_zeros && !line.is_new) {
                 verdict = format!("{word} in every trial of a cell");
                 cells.push(format!("{} {}", line.figure, cell.words));
+            } else if let Some(cell) = line.worst_cell().filter(|_| !apart[1].1) {
+                cells.push(format!("{} {}; more `repeats` would tell", line.figure, cell.words));
             }
             for ((ratio, _), name) in apart.iter().zip(&line.cell_names).filter(|it| it.0.1) {
                 let by = number::difference(ratio - 1.0);
@@ -476,6 +353,13 @@ impl Difference {
 }
 
 impl Line {
+    /// One of several cells that has doubled in every trial, and is far from the mean of all.
+    fn worst_cell(&self) -> Option<&Change> {
+        let least = 2.0 * self.ratio.filter(|_| self.cells.len() > 1)?.max(1.0);
+        let far = self.cells.iter().filter(|cell| cell.extremes[0] > least);
+        far.max_by(|a, b| a.extremes[0].total_cmp(&b.extremes[0]))
+    }
+
     fn verdict(&self) -> String {
         match self.ratio {
             _ if self.is_new => "new in a cell that had none".to_string(),
@@ -721,6 +605,15 @@ mod tests {
             }
         }
         assert_ne!(fails("read.p99 > 1.5x", &runs), Ok(true));
+        let is_named = |runs: &[Run; 2]| {
+            let text = difference(&runs[0], &runs[1], &[]).unwrap().text(200);
+            text.contains("read p99 went from")
+        };
+        assert!(!is_named(&runs));
+        let first =
+            runs[1].trials.iter_mut().filter(|it| it.cell.mode == Mode::Open { rate: 500.0 });
+        first.for_each(|trial| trial.operations[0].response.record_n(5_000, 9).unwrap());
+        assert!(is_named(&runs), "ten times as much is shown, sure or not");
         assert_eq!(fails("failed > 1.5x", &runs), Ok(true));
     }
 

@@ -176,6 +176,11 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return format!("{share} of one kind failed, too many for {name} {}", bound(limit));
     }
     if limit.is_promise() && values.len() < trials.len() && values.iter().all(|it| *it == 0.0) {
+        let is_linearizability =
+            limit.figure == Figure::Measure(crate::report::measure::BROKEN_LINEARIZABILITY);
+        if is_linearizability && trials.iter().any(|trial| figure::has_lost_writes(trial)) {
+            return "not linearizable: acknowledged writes were missing at the end".to_string();
+        }
         let is_idle = trials.iter().any(|trial| figure::no_write_succeeded(trial));
         let why = if is_idle { "no write succeeded while it was measured, so " } else { "" };
         return format!("{}: {why}{UNTESTED}", limit.figure.title());

@@ -14,7 +14,6 @@ impl Answer {
     /// None: the experiment expects nothing or has not ended, or the answer says what did not hold.
     pub(super) fn expected_sentence(&self, info: &RunInfo, trials: &[Trial]) -> Option<String> {
         let is_kept = info.expect.is_some() && self.unmet.is_empty() && !info.interrupted;
-        let lost = super::notes::lost_writes(None, trials);
         let outage = super::notes::outage_in_a_closed_loop(self, trials);
         let trials = trials.iter().filter(|trial| !info.searched || info.is_met_by(trial));
         let trials: Vec<_> = trials.collect();
@@ -26,8 +25,6 @@ impl Answer {
             limits.iter().any(|it| it.figure == Figure::Measure(BROKEN_LINEARIZABILITY));
         let reservation = if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) {
             Some("a join or leave had not ended; raise `phases.measure_s`".to_string())
-        } else if lost.is_some() {
-            lost
         } else if failed > 0.1 {
             Some(format!("up to {} of the operations failed", percent(failed)))
         } else if is_linearizable && trials.iter().any(|trial| !trial.overlaps()) {

@@ -2,8 +2,8 @@
 
 use super::implied::MOST_FAILED;
 use crate::report::measure::{
-    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES, MISTAKES_PER_PEER_HOUR, QUANTITIES, Quantity,
-    STALE_READS_SHARE, UNDETECTED_DEATHS,
+    BROKEN_LINEARIZABILITY, DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES,
+    MISTAKES_PER_PEER_HOUR, QUANTITIES, Quantity, STALE_READS_SHARE, UNDETECTED_DEATHS,
 };
 use crate::report::trial::{Mode, OperationResult, Trial};
 use crate::report::{group, number, verdict};
@@ -39,6 +39,10 @@ fn stalls_of_any_cause(trial: &Trial, outstanding: u32) -> f64 {
     let rest_s = f64::from(outstanding) * trial.measured_s - busy_us / 1e6;
     let are_slow = rest_s >= lost * f64::from(STALL_US) / 1e6;
     stalled_us / 1e6 + if are_slow { rest_s.min(lost * LONGEST_FAILURE_S) } else { 0.0 }
+}
+
+pub(super) fn has_lost_writes(trial: &Trial) -> bool {
+    Figure::Measure(LOST_WRITES).of(trial) > Some(0.0)
 }
 
 pub(super) fn no_write_succeeded(trial: &Trial) -> bool {
@@ -159,6 +163,10 @@ impl Figure {
             Figure::Measure(_) if self.lacks_deaths(trial) => return None,
             Figure::Measure(quantity) => {
                 let value = trial.measures.iter().find(|it| it.name == quantity.name)?.value;
+                // The next read of a lost write would have broken it.
+                if *quantity == BROKEN_LINEARIZABILITY && value == 0.0 && has_lost_writes(trial) {
+                    return None;
+                }
                 // The records that were loaded before say nothing of writes that all failed.
                 let is_untested = [LOST_WRITES, STALE_READS_SHARE].contains(quantity)
                     && no_write_succeeded(trial);

@@ -36,7 +36,8 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         at_other_rates(answer, trials),
         limited_by_the_load(trials),
         full_of_siblings(trials),
-        best.and_then(|it| lost_writes(Some(&it.name), trials))
+        lost_writes(answer, trials)
+            .filter(|_| answer.unmet.is_empty())
             .map(|it| format!("Mind that {it}.")),
         without_compactions(trials),
         without_calm_trials(trials),
@@ -172,16 +173,18 @@ fn full_of_siblings(trials: &[Trial]) -> Option<String> {
     errors.any(|error| error.contains("siblings of one key")).then(|| note.to_string())
 }
 
-/// A promise that was not asked for may be broken all the same.
-pub(super) fn lost_writes(name: Option<&str>, trials: &[Trial]) -> Option<String> {
+/// Of the choices that are not ruled out. A promise that was not asked for may be broken, too.
+fn lost_writes(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let is_out =
+        |name: &str| answer.choices.iter().any(|it| it.name == name && !it.failures.is_empty());
     let choices = Table::whole(trials).choices;
-    let meant = choices.iter().filter(|choice| name.is_none_or(|name| choice.name == name));
-    meant.into_iter().find_map(|choice| {
+    let each = choices.iter().filter(|choice| !is_out(&choice.name)).filter_map(|choice| {
         let lost = choice.at.iter().flatten().filter_map(|it| Figure::Measure(LOST_WRITES).of(it));
-        let (name, lost) = (&choice.name, lost.sum::<f64>());
-        (lost > 0.0)
-            .then(|| format!("{name} lost acknowledged writes, {} in all", number::grouped(lost)))
-    })
+        Some((choice.name.as_str(), lost.sum::<f64>())).filter(|(_, lost)| *lost > 0.0)
+    });
+    let (names, lost): (Vec<&str>, Vec<f64>) = each.unzip();
+    let (all, lost) = (words::list(&names), number::grouped(lost.iter().sum()));
+    (!names.is_empty()).then(|| format!("{all} lost acknowledged writes, {lost} in all"))
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {

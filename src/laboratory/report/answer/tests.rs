@@ -107,6 +107,7 @@ fn an_expectation_holds_for_every_choice_or_names_those_that_broke_it() {
     let mut alone = trials.clone();
     alone[0].cell.workload = "only for one choice".into();
     assert_eq!(unmet("{lost_writes: 0}", &alone).len(), 1, "every load is judged");
+    trials[0].measures.clear();
     assert_eq!(unmet("linearizable", &trials), [unjudged], "what was not judged was not kept");
 }
 

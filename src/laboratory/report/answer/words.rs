@@ -368,7 +368,9 @@ fn none_meets(found: &Findings<'_>, first: &Row) -> Said {
         ),
     };
     let next = "Ask for less, offer a lower rate, or try other choices.";
-    (Outcome::NoneMeets, sentence, String::new(), Some(next.to_string()))
+    let chance = "Some of its trials kept that, so another run may say otherwise.";
+    let sure = if judged.is_by_chance() { chance } else { "" };
+    (Outcome::NoneMeets, sentence, sure.to_string(), Some(next.to_string()))
 }
 
 /// Why the best choice is more than luck.

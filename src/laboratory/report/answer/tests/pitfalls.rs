@@ -402,11 +402,17 @@ fn every_load_is_one_more_chance_to_miss_a_limit() {
 }
 
 #[test]
-fn a_winner_that_loses_writes_says_so() {
-    let mut trials = trials(4, [1.0, 1.5, 2.0]);
-    trials.iter_mut().for_each(|trial| trial.measures.push(LOST_WRITES.of(2.0, 100)));
-    let said = "R=1 W=1 lost acknowledged writes, 8 in all";
-    assert!(asked(FRESH, &trials).sure.contains(said));
-    let info = RunInfo { expect: serde_yaml::from_str("failed < 1%").unwrap(), ..sample::info() };
-    assert!(answer(&info, &trials).expected.unwrap().contains(said));
+fn lost_writes_are_named_and_are_not_linearizable() {
+    for cpu in [[1.0, 1.5, 2.0], [1.0; 3]] {
+        let mut trials = trials(4, cpu);
+        for trial in &mut trials {
+            let lost = if trial.cell.r == 3 { 0.0 } else { 2.0 };
+            trial.measures.extend([LOST_WRITES.of(lost, 99), BROKEN_LINEARIZABILITY.of(0.0, 9)]);
+        }
+        let said = "R=1 W=1 and R=2 W=2 lost acknowledged writes, 16 in all";
+        assert!(asked(FRESH, &trials).sure.contains(said));
+        let found = asked("{where: linearizable}", &trials);
+        assert!(found.sentence.starts_with("R=3 W=3 is the only one"), "{found:?}");
+        assert!(found.ruled_out()[0].contains("missing at the end"), "{found:?}");
+    }
 }
