@@ -78,7 +78,7 @@ pub fn run(
 }
 
 /// Roughly what one core handles.
-const EVENTS_PER_S: f64 = 3e5;
+const EVENTS_PER_S: f64 = 1e6;
 
 /// How long simulated trials should take on this machine, estimated from the events of their timers
 /// and requests.
@@ -99,8 +99,8 @@ pub fn expected_s<'a>(phases: &Phases, trials: impl Iterator<Item = &'a Planned>
         let timers = per_s(timing.judged_every_ms()) + 4.0 * per_s(timing.gossip_interval_ms);
         let peers = nodes.min(timing.heartbeat_peers as f64);
         let heartbeats = peers * per_s(timing.heartbeat_interval_ms);
-        // Each time, a node asks the watchers of all others.
-        let judgements = 0.02 * nodes * per_s(timing.judged_every_ms());
+        // Each time, a node asks the watchers of all that it does not watch.
+        let judgements = 0.13 * (nodes - peers) * per_s(timing.judged_every_ms());
         nodes * (timers + heartbeats + judgements) + rate * per_operation
     };
     let virtual_s = phases.settle_s + phases.warm_up_s + phases.measure_s;
