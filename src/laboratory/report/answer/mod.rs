@@ -17,8 +17,9 @@
 //!
 //! * The trial is the unit. Requests of one trial share its luck, so a million of them prove no
 //!   more than one trial does.
-//! * A condition with `=` is a promise, and so is `fresh`: one counterexample breaks it. Any other
-//!   condition is held against the median of the trials at each load; for rare events, the mean.
+//! * One trial is enough to miss a condition with `=`, or `fresh`. Any other condition is held
+//!   against the median of the trials at each load; for rare events, the mean.
+//! * Only a broken promise rules a rival out by one trial. Any other miss must be more than chance.
 //! * Where chance could have made the difference, the answer is "no verdict", with what would bring
 //!   one.
 //! * What a closed loop hides can withhold a verdict. It never makes another choice win.
