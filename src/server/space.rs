@@ -40,17 +40,17 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
     }
     node.storage.engine().set_reserve(node.config.cluster.limits.disk_reserve_mib << 20);
     let (mut before, mut has_failed) = (Space::Enough, false);
-    let mut lent = (0, Instant::now());
+    let mut unfinished = (0, Instant::now());
     loop {
         let watched = Arc::clone(&node);
         let Ok((stats, mut room)) = tokio::task::spawn_blocking(move || look(&watched)).await
         else {
             return;
         };
-        if room.lent >= lent.0 || lent.1.elapsed() > GIVING_BACK {
-            lent = (room.lent, Instant::now());
+        if room.unfinished >= unfinished.0 || unfinished.1.elapsed() > GIVING_BACK {
+            unfinished = (room.unfinished, Instant::now());
         }
-        room.lent = lent.0;
+        room.unfinished = unfinished.0;
         // Sending fails while the node stops.
         if stats.is_read_only && !std::mem::replace(&mut has_failed, true) {
             let _ = node.inbox.send(Inbound::Input(Input::ReadOnly)).await;
@@ -87,7 +87,7 @@ struct Room {
     /// Once all that the node has taken is in tables.
     free: u64,
     /// What running compactions hold, and give back when they end.
-    lent: u64,
+    unfinished: u64,
     reserve: u64,
 }
 
@@ -95,13 +95,13 @@ impl Room {
     /// A save that is `waiting` goes to the log, and then to a table.
     fn of(free: u64, engine: &Stats, waiting: u64, reserve: u64) -> Room {
         let free = free.saturating_sub(engine.memtable_bytes + 2 * waiting);
-        Room { free, lent: engine.unfinished_bytes, reserve }
+        Room { free, unfinished: engine.unfinished_bytes, reserve }
     }
 
     fn space(&self) -> Space {
         if self.free < self.reserve / 2 {
             Space::Critical
-        } else if self.free.saturating_add(self.lent) < self.reserve {
+        } else if self.free.saturating_add(self.unfinished) < self.reserve {
             Space::Low
         } else {
             Space::Enough
