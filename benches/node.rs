@@ -91,7 +91,7 @@ impl Cluster {
                     let input = Input::Peer { header, messages: vec![message] };
                     self.inputs.push_back((to.0 as usize - 1, input));
                 }
-                Effect::Load { ticket, key } => {
+                Effect::Load { ticket, key, .. } => {
                     let result = Ok(self.disks[index].get(&key).cloned());
                     self.inputs.push_back((index, Input::Loaded { ticket, result }));
                 }

@@ -321,7 +321,11 @@ impl Node {
     /// An earlier incarnation may have read a part of the data.
     pub(super) fn load_progress(&self, out: &mut Vec<Effect>) {
         if self.bootstrap.is_some() {
-            out.push(Effect::Load { ticket: PROGRESS, key: storage::STREAMED });
+            out.push(Effect::Load {
+                ticket: PROGRESS,
+                key: storage::STREAMED,
+                expires_us: u64::MAX,
+            });
         }
     }
 

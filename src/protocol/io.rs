@@ -44,6 +44,10 @@ pub enum Input {
         ticket: Ticket,
         result: Result<Option<Bytes>, String>,
     },
+    /// Or this, if its time had passed.
+    Skipped {
+        ticket: Ticket,
+    },
     /// An operator asks for members to join or to leave. The reply is that of a write.
     Change {
         tag: ClientTag,
@@ -87,6 +91,8 @@ pub enum Effect {
     Load {
         ticket: Ticket,
         key: Bytes,
+        /// Nobody waits for it after this time of the monotonic clock.
+        expires_us: u64,
     },
     /// Read the first entries between two keys, without the entries of these keys. Stop after
     /// `limit` entries, or when they have `bytes` bytes.

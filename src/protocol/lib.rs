@@ -262,6 +262,10 @@ impl Node {
                 let (_, replica, mut ctx) = self.split(now, out);
                 replica.loaded(&mut ctx, ticket, result);
             }
+            Input::Skipped { ticket } => {
+                let (_, replica, mut ctx) = self.split(now, out);
+                replica.skipped(&mut ctx, ticket);
+            }
             Input::Scanned { ticket, result } if self.coordinator.has_asked(ticket) => {
                 let (coordinator, _, mut ctx) = self.split(now, out);
                 coordinator.scanned(&mut ctx, ticket, result);

@@ -27,6 +27,7 @@ use super::shared::Shared;
 use super::socket::Socket;
 use super::storage::{Range, Saves, Storage};
 use super::waiting::{Kind, Pending, Waiter, Waiting, fields};
+use bytes::Bytes;
 use event_loop::Owner;
 use mio::Poll;
 use quorate_api::{Failure, Operation, Reply, Request};
@@ -40,6 +41,10 @@ use tokio::sync::oneshot;
 
 /// The most inputs in one round from the inbox, and the most sockets.
 const ROUND: usize = 256;
+
+/// A round loads records of so many bytes. Then it leaves them to the readers, even those that are
+/// in memory: each costs time by its size, and one batch can ask for thousands.
+const ROUND_BYTES: usize = 32 << 20;
 
 /// A request that has used up this part of its time before the node takes it is refused. Under
 /// overload the others are then answered in time, where all would be late.
@@ -74,6 +79,8 @@ pub struct State {
     effects: Vec<Effect>,
     /// An empty buffer that `carry_out` swaps with `effects`, to keep its capacity.
     spare: Vec<Effect>,
+    /// Of the records that this round has loaded by itself.
+    loaded_bytes: usize,
     saves: Saves,
     stats: DriverStats,
     hot_keys: HotKeys,
@@ -154,6 +161,7 @@ impl Driver {
                 self.step(Input::Scanned { ticket, result });
             }
             Inbound::Loaded { ticket, result } => {
+                self.storage.took(&result);
                 self.step(Input::Loaded { ticket, result });
             }
             Inbound::Call { request, begun_us, reply } => {
@@ -276,6 +284,7 @@ impl Driver {
             self.handle(saved);
             self.carry_out();
         }
+        self.state.loaded_bytes = 0;
         // While few requests come, the next round commits, unless something arrives before it. That
         // is cheaper and quicker than to wake the writer.
         let waits = self.state.pace.is_calm() && self.storage.is_calm(&self.state.saves);
@@ -306,13 +315,16 @@ impl Driver {
                 self.state.stats.sent.count(&message);
                 self.peers.send(to, message);
             }
-            Effect::Load { ticket, key } => {
-                if let Some(result) = self.storage.load(ticket, key) {
-                    self.step(Input::Loaded { ticket, result });
-                    // Otherwise all that a round reads would be in memory at once.
-                    if let Some(answer) = self.state.effects.pop_if(|it| it.answers_read()) {
-                        self.apply(answer);
-                    }
+            Effect::Load { ticket, key, expires_us } => {
+                let has_time = self.state.loaded_bytes < ROUND_BYTES;
+                let Some(result) = has_time.then(|| self.storage.peek(&key)).flatten() else {
+                    return self.storage.load(ticket, key, expires_us);
+                };
+                self.state.loaded_bytes += result.iter().flatten().map(Bytes::len).sum::<usize>();
+                self.step(Input::Loaded { ticket, result });
+                // Otherwise all that a round reads would be in memory at once.
+                if let Some(answer) = self.state.effects.pop_if(|it| it.answers_read()) {
+                    self.apply(answer);
                 }
             }
             Effect::Scan { ticket, after, until, limit, bytes } => {

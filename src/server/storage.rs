@@ -9,16 +9,19 @@
 //! One thread writes, so the saves of a key are committed in order. While one commit waits for its
 //! fsync, the next batch grows. The replica bounds how many bytes may wait.
 
+mod loads;
+
+pub use loads::Range;
+
 use super::clocks::Clocks;
 use super::inbox::{Inbound, Sender};
 use bytes::{Bytes, BytesMut};
+use loads::{Loads, Read, large_bytes};
 use parking_lot::{Condvar, Mutex};
 use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Peek, Write, wal};
-use quorate_protocol::Ticket;
 use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED, needs_sync};
-use std::collections::VecDeque;
-use std::ops::{Bound, ControlFlow};
+use quorate_protocol::{Input, Ticket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering::Relaxed};
 use std::thread::{self, JoinHandle};
@@ -68,7 +71,7 @@ pub struct Storage {
     engine: Arc<dyn Engine>,
     commits: Commits,
     saves: Queue<Saves>,
-    loads: Queue<VecDeque<(Ticket, Read)>>,
+    loads: Queue<Loads>,
     /// Of saves that are queued or being committed.
     waiting_bytes: AtomicUsize,
     clocks: Clocks,
@@ -100,34 +103,6 @@ impl Reported {
             (self.error, self.logged_us) = (error.to_string(), now_us);
         }
         is_due
-    }
-}
-
-/// What a reader looks up.
-enum Read {
-    Record(Bytes),
-    Range(Range),
-}
-
-/// The first entries between two keys, both excluded: at most so many, and no more once they have
-/// so many bytes.
-pub struct Range {
-    pub after: Bytes,
-    pub until: Bytes,
-    pub limit: usize,
-    pub bytes: usize,
-}
-
-impl Range {
-    fn read(&self, engine: &dyn Engine) -> Result<Vec<(Bytes, Bytes)>, EngineError> {
-        let (from, to) = (Bound::Excluded(&self.after[..]), Bound::Excluded(&self.until[..]));
-        let (mut found, mut bytes) = (Vec::new(), 0);
-        engine.scan_with(from, to, self.limit, &mut |key, value| {
-            bytes += key.len() + value.len();
-            found.push((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
-            if bytes < self.bytes { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        })?;
-        Ok(found)
     }
 }
 
@@ -265,17 +240,26 @@ impl Storage {
         &*self.engine
     }
 
-    /// The record of a key if it is in memory. Otherwise None, and the result comes through the
-    /// inbox.
-    pub fn load(&self, ticket: Ticket, key: Bytes) -> Option<Result<Option<Bytes>, String>> {
-        match self.engine.peek(&key) {
+    /// The record of a key. None: it is not in memory.
+    pub fn peek(&self, key: &[u8]) -> Option<Result<Option<Bytes>, String>> {
+        match self.engine.peek(key) {
             Ok(Peek::Found(record)) => Some(Ok(Some(record))),
             Ok(Peek::Absent) => Some(Ok(None)),
-            Ok(Peek::OnDisk) => {
-                self.queue_read(ticket, Read::Record(key));
-                None
-            }
+            Ok(Peek::OnDisk) => None,
             Err(error) => Some(Err(error.to_string())),
+        }
+    }
+
+    /// Reads a record; the result comes through the inbox.
+    pub fn load(&self, ticket: Ticket, key: Bytes, expires_us: u64) {
+        self.queue_read(ticket, Read::Record { key, expires_us });
+    }
+
+    /// The driver has taken such a result.
+    pub fn took(&self, loaded: &Result<Option<Bytes>, String>) {
+        if let Some(bytes) = large_bytes(loaded) {
+            self.loads.state.lock().work.untaken_bytes -= bytes;
+            self.loads.wake.notify_all();
         }
     }
 
@@ -285,7 +269,7 @@ impl Storage {
     }
 
     fn queue_read(&self, ticket: Ticket, read: Read) {
-        self.loads.state.lock().work.push_back((ticket, read));
+        self.loads.state.lock().work.waiting.push_back((ticket, read));
         self.loads.wake.notify_one();
     }
 
@@ -362,10 +346,16 @@ impl Storage {
 
     /// A reader's thread.
     fn read(&self, inbox: &Sender) {
-        while let Some((ticket, read)) = self.loads.take(VecDeque::pop_front) {
+        while let Some((ticket, read)) = self.loads.take(Loads::next) {
             let answer = match read {
-                Read::Record(key) => {
+                Read::Record { expires_us, .. } if self.clocks.now().mono_us >= expires_us => {
+                    Inbound::Input(Input::Skipped { ticket })
+                }
+                Read::Record { key, .. } => {
                     let result = self.engine.get(&key).map_err(|error| error.to_string());
+                    if let Some(bytes) = large_bytes(&result) {
+                        self.loads.state.lock().work.untaken_bytes += bytes;
+                    }
                     Inbound::Loaded { ticket, result }
                 }
                 Read::Range(range) => {
@@ -399,9 +389,10 @@ impl Storage {
         is_there.then(|| format!("cannot read all its records: {}; {HELP}", reported.error))
     }
 
-    /// Lets the threads finish what is queued, and waits for them. Blocks.
+    /// Lets the writer finish what is queued, and waits for all threads. Blocks.
     pub fn stop(&self) {
         self.saves.close();
+        self.loads.state.lock().work.waiting.clear();
         self.loads.close();
         for thread in self.threads.lock().drain(..) {
             if thread.join().is_err() {

@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_engine::{Engine, EngineError, Memory, Peek, Stats, Write, wal};
-use quorate_protocol::{Boot, Node, Settings};
+use quorate_protocol::{Boot, Input, Node, Settings};
 use quorate_strategies::conflict::LOGICAL_BITS;
 use quorate_strategies::{Choice, Compaction, Conflict, NodeId};
 use quorate_wire::frame::{Batch, Frames, Kind};
@@ -157,7 +157,11 @@ fn what_only_the_disk_knows_comes_through_the_inbox() {
     slow.engine.commit(vec![Write::Put { key: key.clone(), value: value.clone() }]).unwrap();
     let (_poll, sender, mut receiver) = inbox::channel().unwrap();
     let storage = Storage::start(slow, Commits::Threaded, Clocks::start(), &sender).unwrap();
-    assert_eq!(storage.load(7, key), None);
+    assert_eq!(storage.peek(&key), None);
+    storage.load(6, key.clone(), 0);
+    let skipped = std::iter::repeat_with(|| receiver.try_recv()).find_map(Result::ok);
+    assert!(matches!(skipped, Some(Inbound::Input(Input::Skipped { ticket: 6 }))));
+    storage.load(7, key, u64::MAX);
     let loaded = std::iter::repeat_with(|| receiver.try_recv()).find_map(Result::ok);
     let Some(Inbound::Loaded { ticket, result }) = loaded else { panic!() };
     assert_eq!((ticket, result), (7, Ok(Some(value))));
@@ -330,6 +334,36 @@ async fn each_write_of_a_round_gets_the_time_at_which_it_was_taken() {
     }
     assert!(times_us[0] < times_us[199], "{times_us:?}");
     inbox.send(Inbound::End).await.unwrap();
+    running.join().unwrap().unwrap();
+    storage.stop();
+}
+
+#[test]
+fn a_read_does_not_wait_for_a_whole_batch_of_large_ones() {
+    const GETS: u32 = 200;
+    let (driver, inbox, storage) = driver(Arc::new(Memory::default()));
+    let running = thread::spawn(move || driver.run());
+    let (mut client, mut frames) = (connect(&inbox), Frames::default());
+    let value = Bytes::from(vec![7; 1 << 20]);
+    let put = Operation::Put { value, content_type: Bytes::new(), flags: 0, ttl_ms: None };
+    client.write_all(&frame(put)).unwrap();
+    replies(&mut client, &mut frames);
+    let mut batch = Batch::new(Kind::Requests);
+    for number in 0..GETS {
+        let (key, operation) = (Bytes::from_static(b"key"), Operation::Get);
+        let (level, context, timeout_ms) = (None, None, Some(60_000 + number));
+        batch.push(&(7u64, Request { key, operation, level, context, timeout_ms, sloppy: None }));
+    }
+    let key = Bytes::from_static(b"key");
+    let (operation, level, context) = (Operation::Get, None, None);
+    batch.push(&(8u64, Request { key, operation, level, context, timeout_ms: None, sloppy: None }));
+    client.write_all(batch.seal(&0u64)).unwrap();
+    let mut tags = Vec::new();
+    while tags.len() <= GETS as usize {
+        tags.extend(replies(&mut client, &mut frames).into_iter().map(|(tag, _)| tag));
+    }
+    assert_ne!(tags.last(), Some(&8), "the newest has passed the backlog");
+    inbox.blocking_send(Inbound::End).unwrap();
     running.join().unwrap().unwrap();
     storage.stop();
 }

@@ -74,6 +74,7 @@ use bytes::Bytes;
 use quorate_schema::of;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 const NAME: &str = "vector_clock";
 
@@ -186,11 +187,10 @@ impl Resolver for VectorClock {
     }
 
     fn answer(&self, record: &Record, now_ms: u64) -> Answer {
-        let mut values = Vec::<Shown>::new();
-        for shown in record.siblings().filter_map(|sibling| record.show(sibling, now_ms)) {
-            // Of equal values the last one is shown.
-            values.retain(|earlier| earlier.payload != shown.payload);
-            values.push(shown);
+        let shown = record.siblings().filter_map(|sibling| record.show(sibling, now_ms));
+        let mut values: Vec<Shown> = shown.collect();
+        if values.len() > 1 {
+            keep_last_of_equals(&mut values);
         }
         let context = match record.context() {
             short if short.len() <= TOKEN_BYTES => record.share(short),
@@ -231,6 +231,25 @@ impl Resolver for VectorClock {
     fn keeps_concurrent(&self) -> bool {
         true
     }
+}
+
+/// By their hashes: to compare all pairs of large values would take seconds.
+fn keep_last_of_equals(values: &mut Vec<Shown>) {
+    let hash = |Shown { payload: it, .. }: &Shown| {
+        let seed = u64::from(it.flags) ^ it.expires_at_ms.unwrap_or_default().rotate_left(32);
+        xxh3_64_with_seed(&it.value, xxh3_64_with_seed(&it.content_type, seed))
+    };
+    let mut order: Vec<(u64, usize)> = values.iter().map(hash).zip(0..).collect();
+    order.sort_unstable();
+    let mut is_repeated = vec![false; values.len()];
+    for alike in order.chunk_by(|a, b| a.0 == b.0) {
+        for (at, (_, place)) in alike.iter().enumerate() {
+            let mut later = alike[at + 1..].iter().map(|(_, later)| &values[*later].payload);
+            is_repeated[*place] = later.any(|it| *it == values[*place].payload);
+        }
+    }
+    let mut is_repeated = is_repeated.into_iter();
+    values.retain(|_| is_repeated.next() == Some(false));
 }
 
 /// The highest counter below those of all siblings.

@@ -77,6 +77,8 @@ pub(super) struct Read {
     resume_at_us: u64,
     /// The pause before the next start. It doubles each time.
     pause_us: u64,
+    /// How often it has waited in vain for answers that may be lost.
+    timeouts: u32,
     /// How often it has started over because an owner had a newer version than the merged one.
     overtaken: u32,
     /// An owner lacks the space for a repair; and repairs may use the reserve of its disk.
@@ -129,6 +131,7 @@ impl Read {
             state: State::Asking,
             resume_at_us: u64::MAX,
             pause_us: TICK_US,
+            timeouts: 0,
             overtaken: 0,
             met_full_disk: false,
             uses_reserve: false,
@@ -477,13 +480,9 @@ impl Read {
             while self.ask_another(ctx, id) {}
             ctx.counters.hedges += u64::from(self.asked != asked);
             self.go_on_with_fewer(ctx, id);
+            self.plan_to_ask_again(ctx);
         }
-        Some(self.hedge_at_us.max(now_us + 1).min(self.deadline_us))
-    }
-
-    /// Owners that have done their part: they have answered, and stored the repair if there was
-    /// one.
-    fn done(&self) -> Set {
-        if self.state == State::Repairing { self.up_to_date } else { self.answered }
+        let resume_at_us = if self.is_waiting() { self.resume_at_us } else { u64::MAX };
+        Some(self.hedge_at_us.min(resume_at_us).max(now_us + 1).min(self.deadline_us))
     }
 }

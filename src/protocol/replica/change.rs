@@ -10,23 +10,32 @@ use crate::table::Table;
 use crate::{Effect, Event, storage, summary};
 use bytes::Bytes;
 use quorate_api::{Message, Refused};
-use quorate_strategies::conflict::{Record, Stamp};
+use quorate_strategies::conflict::{self, Attempt, Issued, Record, Stamp};
 
 /// The most that may wait for the disk. A small change to a large record saves all of it again.
 const UNSAVED_BYTES: usize = 128 << 20;
+
+/// A write that is refused costs as much as a copy of its record. Of records that are so large,
+/// the replica copies so many bytes in vain in a microsecond, and for a second at once.
+const LARGE_BYTES: usize = 256 << 10;
+const WASTED_BYTES_PER_US: usize = 64;
+const WASTED_AHEAD_US: u64 = 1_000_000;
 
 /// Makes one change to the newest record of a key. Saves the result if it differs.
 pub(super) fn make_change(
     ctx: &mut StepContext,
     latch: &mut Latch,
-    Saves { open: saves, bytes: unsaved, arrivals }: &mut Saves,
+    Saves { open: saves, bytes: unsaved, wasted_until_us, arrivals }: &mut Saves,
     key: &Bytes,
     work: Work,
 ) {
     let Work { from, id, sent_us, expires_us, job } = work;
+    let held_bytes = latch.record.as_ref().map_or(0, |record| record.bytes().len());
+    let is_costly = held_bytes > LARGE_BYTES && matches!(job, Job::Apply { .. });
+    let is_flooded = is_costly && *wasted_until_us > ctx.now.mono_us + WASTED_AHEAD_US;
     if is_expired(ctx, expires_us) {
         return refuse(ctx, from, id, Refused::Expired);
-    } else if *unsaved > UNSAVED_BYTES && id != RESTORED {
+    } else if is_flooded || *unsaved > UNSAVED_BYTES && id != RESTORED {
         return refuse(ctx, from, id, Refused::Overloaded);
     }
     let (held, resolver) = (latch.record.as_ref(), ctx.resolver);
@@ -37,12 +46,9 @@ pub(super) fn make_change(
     let is_old = id == RESTORED || matches!(job, Job::Merge { complete: true, .. });
     let made = match job {
         Job::Apply { change, context, attempt } => {
-            let stamp = Stamp { attempt, ..ctx.stamp() };
-            let issued = ctx.resolver.apply(held, &change, context.as_deref(), stamp);
-            let issued = issued.map_err(|refusal| Refused::Resolver(refusal.to_string()));
-            issued.and_then(|issued| {
+            issue(ctx, held, &change, context, attempt).map(|issued| {
                 token = Some(issued.token);
-                bounded(ctx, issued.record, ctx.settings.replication.n)
+                issued.record
             })
         }
         Job::Prepare { ballot } => {
@@ -67,6 +73,9 @@ pub(super) fn make_change(
         Err(reason) => {
             if id == RESTORED {
                 ctx.out.push(Effect::Event(Event::TooLarge { key: storage::client_key(key) }));
+            } else if is_costly {
+                let for_us = (held_bytes / WASTED_BYTES_PER_US) as u64;
+                *wasted_until_us = ctx.now.mono_us.max(*wasted_until_us) + for_us;
             }
             return refuse(ctx, from, id, reason);
         }
@@ -89,6 +98,20 @@ pub(super) fn make_change(
     latch.last_save = saves.insert(Save { key: key.clone(), bytes, request: change, also });
     latch.saves += 1;
     save(ctx, latch, key, record, is_linearizable);
+}
+
+/// Creates the version of a client's change.
+fn issue(
+    ctx: &mut StepContext,
+    held: Option<&Record>,
+    change: &conflict::Change,
+    context: Option<Bytes>,
+    attempt: Attempt,
+) -> Result<Issued, Refused> {
+    let stamp = Stamp { attempt, ..ctx.stamp() };
+    let issued = ctx.resolver.apply(held, change, context.as_deref(), stamp);
+    let issued = issued.map_err(|refusal| Refused::Resolver(refusal.to_string()))?;
+    Ok(Issued { record: bounded(ctx, issued.record, ctx.settings.replication.n)?, ..issued })
 }
 
 /// Saves the new record of a key, with what the node keeps about it.

@@ -84,6 +84,8 @@ struct Saves {
     open: Table<Save>,
     /// Of their records.
     bytes: usize,
+    /// When the work that refused writes have caused is paid off.
+    wasted_until_us: u64,
     /// `lww` only.
     arrivals: Arrivals,
 }
@@ -134,6 +136,7 @@ impl Replica {
             saves: Saves {
                 open: Table::new(sequence ^ (1 << 43)),
                 bytes: 0,
+                wasted_until_us: 0,
                 arrivals: Arrivals::default(),
             },
             queued: 0,
@@ -222,7 +225,7 @@ impl Replica {
             }
             None => {
                 let ticket = self.loads.insert(Load::Read { from, id, expires_us });
-                ctx.out.push(Effect::Load { ticket, key: storage_key });
+                ctx.out.push(Effect::Load { ticket, key: storage_key, expires_us });
             }
         }
     }
@@ -282,7 +285,7 @@ impl Replica {
             Entry::Vacant(latch) => {
                 latch.insert(Latch { loading: true, ..Latch::default() });
                 let ticket = self.loads.insert(Load::Change { key: key.clone(), first: work });
-                ctx.out.push(Effect::Load { ticket, key });
+                ctx.out.push(Effect::Load { ticket, key, expires_us: u64::MAX });
             }
             Entry::Occupied(latch) if latch.get().loading => latch.into_mut().waiting.push(work),
             Entry::Occupied(latch) => {
@@ -306,6 +309,13 @@ impl Replica {
                 Ok(record) => ctx.send(from, Message::Found { id, record }),
             },
             Some(Load::Fetch { .. } | Load::Summary { .. }) | None => {}
+        }
+    }
+
+    /// Only the loads of reads expire.
+    pub fn skipped(&mut self, ctx: &mut StepContext, ticket: Ticket) {
+        if let Some(Load::Read { from, id, .. }) = self.loads.remove(ticket) {
+            refuse(ctx, from, id, Refused::Expired);
         }
     }
 

@@ -236,7 +236,7 @@ impl Cluster {
                         self.schedule(self.now_us + copy * NETWORK_US, event);
                     }
                 }
-                Effect::Load { ticket, key } => {
+                Effect::Load { ticket, key, .. } => {
                     let at_us = self.now_us + process.load_us;
                     self.schedule(at_us, SimEvent::Load { node, incarnation, ticket, key });
                 }

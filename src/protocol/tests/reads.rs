@@ -151,3 +151,14 @@ fn a_write_that_saw_the_siblings_replaces_them_under_every_resolver() {
         cluster.settle();
     }
 }
+
+#[test]
+fn a_read_with_a_long_timeout_asks_again_for_answers_that_were_lost() {
+    let mut cluster = Cluster::three();
+    token(cluster.call(1, at(Level::All, put("apple", "red"))));
+    cluster.lose(|_, _, message| matches!(message, Message::Found { .. }));
+    let tag = cluster.send(1, Request { timeout_ms: Some(20_000), ..get("apple") });
+    cluster.run(1_000 * MS);
+    cluster.heal();
+    assert_eq!(values(cluster.wait(tag)), ["red"]);
+}

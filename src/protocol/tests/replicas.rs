@@ -243,7 +243,26 @@ fn work_whose_client_no_longer_waits_is_dropped() {
         assert_eq!(sent(&effects), [Message::Refused { id, reason: Refused::Expired }]);
         assert_eq!(effects.len(), 1, "nothing was saved");
     }
-    assert_eq!(solo.node.counters().refused_expired, 2);
+    let ticket = solo.tell_and_load(read(3));
+    let answer = sent(&solo.step(Input::Skipped { ticket }));
+    assert_eq!(answer, [Message::Refused { id: 3, reason: Refused::Expired }]);
+    assert_eq!((solo.node.counters().refused_expired, solo.node.in_flight().loads), (3, 0));
+}
+
+#[test]
+fn writes_that_a_large_record_refuses_are_shed_when_they_come_in_a_flood() {
+    let (mut solo, value) = (Solo::new(), Bytes::from(vec![7; 30 << 20]));
+    let change = Change::Put(Payload { value, ..Payload::default() });
+    let held = settings(3, 3).conflict.build().apply(None, &change, None, Stamp::new(5, 1));
+    let held = held.unwrap().record.bytes().clone();
+    let mut is_shed = |after_us: u64| {
+        solo.now.mono_us += after_us;
+        let request = KeyRequest { deadline_us: 9_000_000, ..of_key(2) };
+        let ticket = solo.tell_and_load(apply_to(request, Change::Increment(1)));
+        let answer = sent(&solo.step(Input::Loaded { ticket, result: Ok(Some(held.clone())) }));
+        answer == [Message::Refused { id: 2, reason: Refused::Overloaded }]
+    };
+    assert_eq!([0, 0, 0, 0, 500_000].map(&mut is_shed), [false, false, false, true, false]);
 }
 
 #[test]

@@ -119,10 +119,14 @@ impl Driver {
             }
         }
         self.state.spare_ready = ready;
+        let mut first_us = None;
         for _ in 0..ROUND {
             let Ok(inbound) = self.inbox.try_recv() else { break };
             self.now = self.clocks.now();
             self.handle(inbound);
+            if self.now.mono_us > *first_us.get_or_insert(self.now.mono_us) + ROUND_US {
+                break;
+            }
         }
         self.carry_out();
     }

@@ -116,8 +116,15 @@ async fn live() -> &'static str {
     "live\n"
 }
 
+/// A node that takes so long to tell its state is not ready.
+const STUCK: std::time::Duration = std::time::Duration::from_secs(2);
+
 async fn ready(State(node): State<Arc<NodeHandle>>) -> (StatusCode, String) {
     match node.shared.why_not_ready() {
+        // A driver that is stuck cannot say so.
+        None if tokio::time::timeout(STUCK, node.report()).await.is_err() => {
+            (StatusCode::SERVICE_UNAVAILABLE, "too busy to answer\n".to_string())
+        }
         None => (StatusCode::OK, "ready\n".to_string()),
         Some(why) => (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n")),
     }

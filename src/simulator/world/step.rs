@@ -105,7 +105,7 @@ impl World {
             self.log.note(self.now_us, format_args!("{node} does {effect:?}"));
             match effect {
                 Effect::Send { to, message } => self.add_to_packet(node, to, message),
-                Effect::Load { ticket, key } => self.load(node, ticket, key),
+                Effect::Load { ticket, key, .. } => self.load(node, ticket, key),
                 Effect::Scan { ticket, after, until, limit, bytes } => {
                     self.start_scan(node, Scan { ticket, after, until, limit, bytes });
                 }

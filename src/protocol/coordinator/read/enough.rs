@@ -118,6 +118,22 @@ impl Read {
         self.fail(ctx, Failure::Refused { acks, needed, reason, maybe_done: false });
     }
 
+    /// Messages get lost. A client that waits longer than usual must not wait for those to its end.
+    pub(super) fn plan_to_ask_again(&mut self, ctx: &StepContext) {
+        let usual_us = u64::from(ctx.settings.timing.read_timeout_ms) * 1_000;
+        let at_us = ctx.now.mono_us + (usual_us << self.timeouts);
+        if self.purpose == Purpose::Reply && at_us < self.deadline_us {
+            self.resume_at_us = self.resume_at_us.min(at_us);
+            self.timeouts += 1;
+        }
+    }
+
+    /// Owners that have done their part: they have answered, and stored the repair if there was
+    /// one.
+    pub(super) fn done(&self) -> Set {
+        if self.state == State::Repairing { self.up_to_date } else { self.answered }
+    }
+
     /// Owners that the quorum can still count on.
     pub(super) fn may_still_answer(&self) -> Set {
         let taking_part = match self.state {

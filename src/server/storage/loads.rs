@@ -1,0 +1,81 @@
+//! The reads that wait for the disk. A flood of them must neither block later ones, nor fill the
+//! memory.
+
+use bytes::Bytes;
+use quorate_engine::{Engine, EngineError};
+use quorate_protocol::Ticket;
+use std::collections::VecDeque;
+use std::ops::{Bound, ControlFlow};
+
+/// If more reads wait, every second turn is that of the newest one.
+const BACKLOG: usize = 64;
+
+/// The readers pause while large records of so many bytes wait for the driver.
+const UNTAKEN_BYTES: usize = 32 << 20;
+const LARGE_BYTES: usize = 16 << 10;
+
+/// What a reader looks up.
+pub enum Read {
+    Record { key: Bytes, expires_us: u64 },
+    Range(Range),
+}
+
+/// The first entries between two keys, both excluded: at most so many, and no more once they have
+/// so many bytes.
+pub struct Range {
+    pub after: Bytes,
+    pub until: Bytes,
+    pub limit: usize,
+    pub bytes: usize,
+}
+
+impl Range {
+    pub fn read(&self, engine: &dyn Engine) -> Result<Vec<(Bytes, Bytes)>, EngineError> {
+        let (from, to) = (Bound::Excluded(&self.after[..]), Bound::Excluded(&self.until[..]));
+        let (mut found, mut bytes) = (Vec::new(), 0);
+        engine.scan_with(from, to, self.limit, &mut |key, value| {
+            bytes += key.len() + value.len();
+            found.push((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
+            if bytes < self.bytes { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        })?;
+        Ok(found)
+    }
+}
+
+#[derive(Default)]
+pub struct Loads {
+    pub waiting: VecDeque<(Ticket, Read)>,
+    /// Of large records that were read, and that the driver has not taken yet.
+    pub untaken_bytes: usize,
+    is_turn_of_newest: bool,
+}
+
+impl Loads {
+    pub fn next(&mut self) -> Option<(Ticket, Read)> {
+        if self.untaken_bytes > UNTAKEN_BYTES {
+            return None;
+        }
+        self.is_turn_of_newest = !self.is_turn_of_newest && self.waiting.len() > BACKLOG;
+        if self.is_turn_of_newest { self.waiting.pop_back() } else { self.waiting.pop_front() }
+    }
+}
+
+/// The bytes of a large record. Small ones are not worth a lock.
+pub fn large_bytes(loaded: &Result<Option<Bytes>, String>) -> Option<usize> {
+    loaded.as_ref().ok()?.as_ref().map(Bytes::len).filter(|bytes| *bytes > LARGE_BYTES)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_new_read_passes_a_backlog_which_goes_on_too() {
+        let read = |ticket| (ticket, Read::Record { key: Bytes::new(), expires_us: 0 });
+        let mut loads = Loads { waiting: (0..1_000).map(read).collect(), ..Loads::default() };
+        let taken: Vec<Ticket> = (0..4).filter_map(|_| Some(loads.next()?.0)).collect();
+        assert_eq!(taken, [999, 0, 998, 1]);
+        loads.untaken_bytes = UNTAKEN_BYTES + 1;
+        assert!(loads.next().is_none());
+    }
+}
