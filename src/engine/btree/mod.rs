@@ -379,6 +379,7 @@ impl Engine for BTree {
             tables: 1,
             table_bytes: file.unwrap_or_default(),
             cache_bytes: tree.with_database(cached).unwrap_or_default(),
+            is_read_only: tree.failure.check().is_err(),
             ..Stats::default()
         }
     }

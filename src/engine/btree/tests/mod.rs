@@ -48,7 +48,7 @@ fn after_an_error_of_the_disk_nothing_more_is_written() {
     assert!(error.contains("/db/btree.redb: "), "{error}");
     let error = engine.commit(vec![put("a", "3")]).unwrap_err().to_string();
     assert!(error.contains("read-only since an earlier error: /db/btree.redb: "), "{error}");
-    assert!(engine.close().is_err());
+    assert!(engine.stats().is_read_only && engine.close().is_err());
     let engine = open(&disk.kill(), SyncPolicy::Always).unwrap();
     let found = engine.get(b"a").unwrap().unwrap();
     assert!(found == "1" || found == "2", "{found:?}");
