@@ -15,6 +15,9 @@ use crate::ledger::{Fate, Key};
 use crate::register::{Read, Register};
 use crate::violation::Violation;
 
+/// Reads that go on for so long after the last write may have seen the copies converge.
+const SETTLES_US: u64 = 1_000;
+
 /// No acknowledged write is missing at the end.
 pub fn durability(operations: &[Operation], settings: &Settings) -> Finding {
     let settled_us = settled_us(operations, settings);
@@ -76,6 +79,17 @@ pub fn convergence(operations: &[Operation], settings: &Settings) -> Finding {
         _ => write.writes(),
     };
     let is_open = operations.iter().any(may_have_landed);
+    let is_open = is_open
+        || settings.settled_us == 0 && {
+            // Nor do reads soon after it count, if those of the later half of the time agree.
+            let end_us = last.clone().map(|answer| answer[0].invoked_us).max().unwrap_or_default();
+            let late =
+                last.clone().filter(|answer| answer[0].invoked_us > settled_us.midpoint(end_us));
+            let late: Vec<_> = late.map(values).collect();
+            end_us > settled_us + SETTLES_US
+                && late.len() > 1
+                && late.iter().all(|it| *it == late[0])
+        };
     let Some(first) = last.next() else { return finding };
     let expected = values(first);
     let other = last.find(|answer| values(answer) != expected);

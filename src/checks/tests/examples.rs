@@ -152,6 +152,10 @@ fn a_write_without_an_answer_may_land_between_the_last_reads() {
     assert_eq!(by(crate::LAST_READER), (0, 1, 0), "these reads begin when all has settled");
     let others = [write(3, 5, 6), read(1, 7, 8), read(3, 9, 10)];
     assert_eq!(counts("convergence", &[&writes[..], &others].concat()), (0, 1, 0), "none shows it");
+    let later = [write(1, 1, 2), write(2, 3, 4), read(1, 5, 6), read(2, 9_000, 9_001)];
+    let found =
+        [1, 2].map(|it| counts("convergence", &[&later[..], &[read(it, 9_002, 9_003)]].concat()));
+    assert_eq!(found, [(0, 1, 0), (0, 0, 1)], "one early read was stale");
 }
 
 #[test]
