@@ -494,6 +494,15 @@ fn the_matrix_is_a_product_whose_last_axis_varies_fastest() {
 }
 
 #[test]
+fn data_centers_and_threads_are_axes() {
+    let plan = planned(&with("matrix:\n  data_centers: [1, 3]\n  threads: [1, 2]"), &[], &[]);
+    let trials = plan.unwrap().trials;
+    let seen: Vec<_> =
+        trials.iter().map(|it| (it.cluster.data_centers, it.cluster.threads)).collect();
+    assert_eq!(seen, [(1, 1), (1, 2), (3, 1), (3, 2)]);
+}
+
+#[test]
 fn cells_with_other_nodes_get_a_cluster_of_their_own_and_stay_together() {
     let matrix =
         "matrix:\n  workload: [a, b]\n  strategies.conflict: [lww, vector_clock]\norder: shuffled";

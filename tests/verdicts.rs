@@ -79,7 +79,7 @@ fn deaths_that_nobody_noticed_meet_no_detection_time() {
         "expect: detection_time_s < 2.5",
         "faults: [{kill: {node: 1, at_s: 5, every_s: 10, restart_after_s: 2.3, jitter_s: 1}}]",
     ];
-    ends(1, "some deaths were not detected", &lines);
+    ends(1, "unknown because of undetected deaths", &lines);
 }
 
 #[test]
@@ -153,7 +153,7 @@ fn deaths_that_are_unnoticed_at_the_end_keep_no_bound_on_detection() {
         "faults: [{kill: {node: 1, at_s: 20}}]",
         "measure: [detection]\nexpect: detection_time_s < 2.5",
     ];
-    ends(1, "some deaths were not detected", &lines);
+    ends(1, "unknown because of undetected deaths", &lines);
 }
 
 #[test]

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 /// Axes with a word of their own; every other axis is a path inside `cluster`, `network` or `disk`.
-const AXES: [&str; 17] = [
+const AXES: [&str; 20] = [
     BACKEND_LABEL,
     "binary",
     TARGET_LABEL,
@@ -24,6 +24,9 @@ const AXES: [&str; 17] = [
     "load",
     "records",
     "nodes",
+    "data_centers",
+    "threads",
+    "huge_pages",
     "replication",
     "strategies",
     "engine",

@@ -212,8 +212,10 @@ impl MeasureKind {
             | measure::DETECTED_BY_ALL_S
             | measure::UNDETECTED_DEATHS
             | measure::MISTAKES_PER_PEER_HOUR
+            | measure::UNENDED_MISTAKES
             | measure::MISTAKE_DURATION_S => MeasureKind::Detection,
             measure::ROUNDS_TO_INFORM_ALL
+            | measure::UNHEARD_ANNOUNCEMENTS
             | measure::BYTES_PER_NODE_S
             | measure::MEMBERSHIP_MESSAGES_PER_NODE_S => MeasureKind::Gossip,
             measure::DIFFERING_KEYS | measure::COMPARISON_BYTES | measure::REPAIRED_RECORDS => {

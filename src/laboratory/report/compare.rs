@@ -55,7 +55,7 @@ pub struct Line {
     pub is_real: bool,
     /// Some cell had no violation at all before, and has one now.
     pub is_new: bool,
-    /// Some cell had this figure before, and lacks it now.
+    /// Some cell had this figure before, and lacks it now, or in more of its trials.
     pub is_missing: bool,
     /// The lowest and the highest ratio that is sure for one cell, of three trials at least.
     pub by_cell: [f64; 2],
@@ -170,7 +170,9 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
     };
     let (before, after) = (mean(|old, _| old.kept), mean(|_, new| new.kept));
     let (low, high) = (mean(|old, new| new.by(old).0), mean(|old, new| new.by(old).1));
-    let by_cell = extremes(both.iter().map(|(old, new)| new.by(*old)));
+    let each = || both.iter().map(|(old, new)| new.by(*old));
+    // No choice is shown to be good by the others.
+    let alone = each().fold([low, high], |[low, high], it| [low.min(it.0), high.max(it.1)]);
     Some(Line {
         figure: Figure::Rate.title(),
         before,
@@ -178,14 +180,14 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         ratio: (before > 0.0).then_some(after / before),
         low,
         high,
-        alone: [low, high],
+        alone,
         has_zeros: false,
         cells: Vec::new(),
         is_capacity: true,
         is_real: !(low..=high).contains(&1.0),
         is_new: false,
         is_missing: false,
-        by_cell,
+        by_cell: extremes(each()),
         cell_names: [None, None],
         shown: [before, after].map(|rate| Figure::Rate.show(rate)),
     })
@@ -363,7 +365,7 @@ impl Line {
     fn verdict(&self) -> String {
         match self.ratio {
             _ if self.is_new => "new in a cell that had none".to_string(),
-            _ if self.is_missing => "missing in a cell that had it".to_string(),
+            _ if self.is_missing => "missing in some later trials".to_string(),
             None if self.is_capacity => "a choice kept no rate before".to_string(),
             Some(_) if self.is_capacity && !self.is_real && self.before != self.after => {
                 "cannot tell".to_string()
@@ -440,6 +442,16 @@ mod tests {
         assert_eq!(guard(search(1_000.0, 30_000.0)), Some(false));
         let coarse = [search(1_000.0, 30_000.0), search(1_000.0, 30_000.0)];
         assert!(fails("rate < 0.8x", &coarse).is_err(), "it may have kept 29,000 before");
+        let with_another = |mut run: Run, other: Run| {
+            run.trials.extend(other.trials.into_iter().map(|mut it| {
+                it.cell.r = 1;
+                it
+            }));
+            run
+        };
+        let two = [(search(1_000.0, 1_100.0), 1_000.0), (search(500.0, 1_000.0), 2_000.0)];
+        let two = two.map(|(run, other)| with_another(run, search(other, other + 50.0)));
+        assert!(fails("rate < 0.8x", &two).is_err(), "one choice does not make up for another");
         let mut refusing = search(1_000.0, 1_100.0);
         let fast =
             refusing.trials.iter_mut().filter(|it| it.cell.mode != Mode::Open { rate: 100.0 });

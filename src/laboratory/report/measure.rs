@@ -138,8 +138,14 @@ quantities! {
         "how often a node marked a live peer as down, per hour and observed peer";
     MISTAKE_DURATION_S: "mistake_duration_s", "s",
         "from the moment when a node marks a live peer as down until it hears from it again";
+    UNENDED_MISTAKES: "unended_mistakes", "mistakes",
+        "mistakes that a death or the end of the trial cut off, after longer than any other had \
+         lasted; the mistake duration leaves them out, so it is too low and decides nothing";
     ROUNDS_TO_INFORM_ALL: "rounds_to_inform_all", "rounds",
         "gossip rounds until every node knows what one of them has announced";
+    UNHEARD_ANNOUNCEMENTS: "unheard_announcements", "announcements",
+        "announcements that some node had not heard when their node died or the trial ended, after \
+         longer than any other had taken; the rounds leave them out, so they decide nothing";
     BYTES_PER_NODE_S: "bytes_per_node_s", "B/s",
         "bytes of all messages that a node sends to others in a second, as they are encoded";
     MEMBERSHIP_MESSAGES_PER_NODE_S: "membership_messages_per_node_s", "1/s",
@@ -156,6 +162,21 @@ pub const PROMISES: &[(&str, Quantity)] = &[
     ("no_lost_updates", LOST_UPDATES),
     ("durability", LOST_WRITES),
     ("convergence", DIVERGED_KEYS),
+];
+
+/// Means of times, each with the count of those that it leaves out because they had not ended.
+pub const LEFT_OUT: [(Quantity, Quantity); 4] = [
+    (DETECTION_TIME_S, UNDETECTED_DEATHS),
+    (DETECTED_BY_ALL_S, UNDETECTED_DEATHS),
+    (MISTAKE_DURATION_S, UNENDED_MISTAKES),
+    (ROUNDS_TO_INFORM_ALL, UNHEARD_ANNOUNCEMENTS),
+];
+
+/// Means of bad events, each with how frequent these are. Without any, the mean counts as 0.
+pub const OF_EVENTS: [(Quantity, Quantity); 3] = [
+    (STALE_READ_AGE_MS, STALE_READS_SHARE),
+    (STALE_READ_VERSIONS, STALE_READS_SHARE),
+    (MISTAKE_DURATION_S, MISTAKES_PER_PEER_HOUR),
 ];
 
 /// The promises to a client that comes back.
@@ -183,6 +204,13 @@ impl Quantity {
     /// `part` divided by `whole`. None if `whole` is 0.
     pub fn ratio(&self, part: f64, whole: u64) -> Option<Measure> {
         (whole > 0).then(|| self.of(part / whole as f64, whole))
+    }
+
+    /// How many times were cut off after longer than any of those that ended.
+    pub fn outlasting(&self, cut_off: &[f64], ended: &[f64]) -> Measure {
+        let longest = ended.iter().copied().fold(0.0, f64::max);
+        let count = cut_off.iter().filter(|it| **it > longest).count();
+        self.of(count as f64, (count + ended.len()) as u64)
     }
 
     /// The mean of samples with their quartiles. None of nothing.

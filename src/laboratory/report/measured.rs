@@ -11,6 +11,7 @@ pub(super) struct Measured<'a> {
     pub value: f64,
     /// From the smallest repeat to the largest; of a single one the quartiles of its samples.
     pub spread: Option<(f64, f64)>,
+    pub trials: usize,
     pub expected: Option<&'a Expected>,
 }
 
@@ -34,7 +35,11 @@ pub(super) fn kinds(trials: &[Trial]) -> Vec<&Measure> {
 
 /// A measure of a cell. None where no repeat has it.
 pub(super) fn of<'a>(group: &Group<'a>, name: &str) -> Option<Measured<'a>> {
-    let all = group.trials.iter().flat_map(|trial| &trial.measures);
+    // A disturbed trial breaks a promise, too.
+    let is_promise = measure::PROMISES.iter().any(|(_, it)| it.name == name);
+    let all = if is_promise { &group.all } else { &group.trials }
+        .iter()
+        .flat_map(|trial| &trial.measures);
     let all: Vec<&Measure> = all.filter(|measure| measure.name == name).collect();
     let values: Vec<f64> = all.iter().map(|measure| measure.value).collect();
     let spread = match all.as_slice() {
@@ -46,7 +51,7 @@ pub(super) fn of<'a>(group: &Group<'a>, name: &str) -> Option<Measured<'a>> {
     let mean = values.iter().sum::<f64>() / values.len() as f64;
     let median = number::median(&values)?;
     let value = if name == measure::MISTAKES_PER_PEER_HOUR.name { mean } else { median };
-    Some(Measured { value, spread, expected })
+    Some(Measured { value, spread, trials: all.len(), expected })
 }
 
 /// A cell that ran on two backends.

@@ -17,6 +17,15 @@ pub struct Build {
     pub profile: &'static str,
 }
 
+/// As a shell needs it.
+fn quoted(argument: &str) -> String {
+    let is_plain = |c: char| c.is_alphanumeric() || "-_=+.,/:@%".contains(c);
+    match !argument.is_empty() && argument.chars().all(is_plain) {
+        true => argument.to_string(),
+        false => format!("'{}'", argument.replace('\'', r"'\''")),
+    }
+}
+
 /// Describes this program, this machine and the file system under `data`.
 pub fn collect<'a>(
     build: &Build,
@@ -27,7 +36,7 @@ pub fn collect<'a>(
     let durabilities: BTreeSet<String> = engines.into_iter().map(durability).collect();
     let uname = rustix::system::uname();
     Provenance {
-        command: std::env::args().collect::<Vec<_>>().join(" "),
+        command: std::env::args().map(|it| quoted(&it)).collect::<Vec<_>>().join(" "),
         started_utc: utc(SystemTime::now()),
         version: env!("CARGO_PKG_VERSION").to_string(),
         commit: build.commit.to_string(),
@@ -137,6 +146,12 @@ fn date(mut days: u64) -> (u64, u64, u64) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_command_can_be_pasted() {
+        let words = ["a.yaml", "delay=constant(5ms)", "it's"].map(quoted);
+        assert_eq!(words, ["a.yaml", "'delay=constant(5ms)'", r"'it'\''s'"]);
+    }
     use std::time::Duration;
 
     #[test]

@@ -48,6 +48,8 @@ pub struct DetectionResults {
     pub mistakes: u64,
     /// Of the mistakes that ended.
     pub mistake_durations_s: Vec<f64>,
+    /// Of the others, until a crash or the end of the count.
+    pub cut_off_s: Vec<f64>,
     /// When an observer considered a peer down, since the count began.
     pub downs: Vec<(f64, NodeId, NodeId)>,
     /// How long one running node has observed another one, summed over all pairs.
@@ -83,6 +85,7 @@ impl DetectionMonitor {
     pub fn end(&mut self, now_us: u64) -> DetectionResults {
         self.advance(now_us);
         self.counting = false;
+        self.results.cut_off_s.extend(self.mistaken.values().map(|us| seconds(now_us - us)));
         for victim in 0..self.states.len() {
             let before = self.results.detections_s.len();
             let undetected = self.conclude(victim);
@@ -206,7 +209,11 @@ impl DetectionMonitor {
     fn remove_observer(&mut self, node: usize) {
         let nodes = self.states.len();
         self.down[node * nodes..(node + 1) * nodes].fill(false);
-        self.mistaken.retain(|(observer, peer), _| *observer != node && *peer != node);
+        self.mistaken.retain(|(observer, peer), since_us| {
+            let goes_on = *observer != node && *peer != node;
+            self.results.cut_off_s.extend((!goes_on).then(|| seconds(self.now_us - *since_us)));
+            goes_on
+        });
         self.crashes.retain(|(observer, _), _| *observer != node);
     }
 

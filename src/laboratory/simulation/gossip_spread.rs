@@ -21,8 +21,8 @@ pub struct GossipSpread {
 pub struct SpreadResults {
     /// Of each update, until all nodes knew it.
     pub rounds: Vec<f64>,
-    /// Updates whose node crashed, or whose trial ended, before all nodes knew.
-    pub unfinished: u64,
+    /// Of each update that not all nodes knew, until its node crashed or the trial ended.
+    pub cut_off: Vec<f64>,
 }
 
 /// A new incarnation that some nodes do not know yet.
@@ -30,6 +30,8 @@ struct Update {
     node: NodeId,
     incarnation: u64,
     since_us: u64,
+    /// Until the last poll.
+    rounds: f64,
     uninformed: Vec<NodeId>,
 }
 
@@ -56,6 +58,7 @@ impl GossipSpread {
             node,
             incarnation: boot.incarnation,
             since_us: world.now_us(),
+            rounds: 0.0,
             uninformed: others.collect(),
         });
         let next_us = world.now_us() + self.poll_us();
@@ -70,32 +73,25 @@ impl GossipSpread {
     pub fn poll(&mut self, world: &World) {
         let now_us = world.now_us();
         for update in &mut self.spreading {
+            update.rounds = (now_us - update.since_us) as f64 / self.interval_us as f64;
             let Update { node: updated, incarnation, uninformed, .. } = update;
             uninformed.retain(|id| {
                 world.node(*id).is_some_and(|node| node.known_version(*updated).0 < *incarnation)
             });
         }
-        let interval_us = self.interval_us as f64;
-        let results = &mut self.results;
-        self.spreading.retain(|update| {
-            let known = update.uninformed.is_empty();
-            if known {
-                results.rounds.push((now_us - update.since_us) as f64 / interval_us);
-            }
-            !known
-        });
+        let known = self.spreading.extract_if(.., |update| update.uninformed.is_empty());
+        self.results.rounds.extend(known.map(|update| update.rounds));
         self.next_us = (!self.spreading.is_empty()).then_some(now_us + self.poll_us());
     }
 
     /// The updates of a node that is down no longer count.
     pub fn crashed(&mut self, node: NodeId) {
-        let before = self.spreading.len();
-        self.spreading.retain(|update| update.node != node);
-        self.results.unfinished += (before - self.spreading.len()) as u64;
+        let own = self.spreading.extract_if(.., |update| update.node == node);
+        self.results.cut_off.extend(own.map(|update| update.rounds));
     }
 
     pub fn end(mut self) -> SpreadResults {
-        self.results.unfinished += self.spreading.len() as u64;
+        self.results.cut_off.extend(self.spreading.iter().map(|update| update.rounds));
         self.results
     }
 }

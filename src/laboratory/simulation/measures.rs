@@ -9,7 +9,7 @@ use crate::report::measure::{
     BYTES_PER_NODE_S, BYTES_PER_OPERATION, DETECTED_BY_ALL_S, DETECTION_TIME_S,
     MEMBERSHIP_MESSAGES_PER_NODE_S, MESSAGES_PER_OPERATION, MISTAKE_DURATION_S,
     MISTAKES_PER_PEER_HOUR, Measure, REQUEST_MESSAGES_PER_OPERATION, ROUNDS_TO_INFORM_ALL,
-    UNDETECTED_DEATHS,
+    UNDETECTED_DEATHS, UNENDED_MISTAKES, UNHEARD_ANNOUNCEMENTS,
 };
 use crate::run::closed_form;
 use crate::spec::MeasureKind;
@@ -66,16 +66,13 @@ fn messages(measured: &LoadResult, observed: &Observed) -> Vec<Measure> {
 /// How fast gossip spreads, and how many bytes it takes.
 fn gossip(planned: &Planned, measured_s: f64, observed: &Observed) -> Vec<Measure> {
     let mut measures = Vec::new();
-    if let Some(mut measure) = ROUNDS_TO_INFORM_ALL.mean(&observed.spread.rounds) {
+    let SpreadResults { rounds, cut_off } = &observed.spread;
+    if let Some(measure) = ROUNDS_TO_INFORM_ALL.mean(rounds) {
         let interval_ms = planned.cluster.timing.gossip_interval_ms;
         let note = format!("a round lasts {interval_ms} ms; the news is that a node has started");
-        measure = measure.noting(&note);
-        if observed.spread.unfinished > 0 {
-            let unfinished = observed.spread.unfinished;
-            measure = measure.noting(&format!("{unfinished} times not all had heard at the end"));
-        }
-        measures.push(measure);
+        measures.push(measure.noting(&note));
     }
+    measures.push(UNHEARD_ANNOUNCEMENTS.outlasting(cut_off, rounds));
     let nodes = u64::from(planned.cluster.nodes);
     let messages = observed.counted(|stats| stats.heartbeats + stats.gossip_messages);
     let bytes = observed.counted(|stats| stats.bytes);
@@ -107,5 +104,6 @@ fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
         measures.push(measure.noting("the samples are mistakes"));
     }
     measures.extend(MISTAKE_DURATION_S.mean(&results.mistake_durations_s));
+    measures.push(UNENDED_MISTAKES.outlasting(&results.cut_off_s, &results.mistake_durations_s));
     measures
 }

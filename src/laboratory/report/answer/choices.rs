@@ -9,8 +9,18 @@ use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Labels that say what the world is like, not what was decided. Also as `network.loss`.
-const WORLD: [&str; 9] =
-    [BACKEND_LABEL, "workload", "load", "records", "nodes", "network", "disk", "arrival", "shape"];
+const WORLD: [&str; 10] = [
+    BACKEND_LABEL,
+    "workload",
+    "load",
+    "records",
+    "nodes",
+    "data_centers",
+    "network",
+    "disk",
+    "arrival",
+    "shape",
+];
 
 /// What a client decides, though it is a part of `load` or `workload`.
 const CLIENT: [&str; 5] = ["connections", "route", "context", "levels", "update"];

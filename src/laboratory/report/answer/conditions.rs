@@ -3,6 +3,7 @@
 use super::choices::{Choice, Table};
 use super::decide::{Answer, Failure, Findings, Judged, Outcome};
 use super::figure::{self, Figure};
+use super::statistics::{ALPHA, heads};
 use super::wanted::{Condition, Limit, Relation};
 use super::words::{list, percent};
 use crate::report::group::deciding;
@@ -42,6 +43,16 @@ impl Judged {
     pub(super) fn is_by_chance(&self) -> bool {
         !self.failures.is_empty() && self.failures.iter().all(|failure| failure.varies)
     }
+
+    /// The same, in so many trials that the median of more of them may meet it: a sign test.
+    pub(super) fn may_meet(&self) -> bool {
+        let is_open = |it: &Failure| heads(it.missed, it.trials) > ALPHA;
+        self.is_by_chance() && self.failures.iter().all(is_open)
+    }
+
+    pub(super) fn reasons(&self) -> String {
+        self.failures.iter().map(Failure::sentence).collect::<Vec<_>>().join("; ")
+    }
 }
 
 impl Answer {
@@ -79,10 +90,7 @@ impl Answer {
     pub fn ruled_out(&self) -> Vec<String> {
         let is_open = |judged: &Judged| self.outcome == Outcome::Undecided && judged.is_by_chance();
         let out = self.choices.iter().filter(|it| !it.failures.is_empty() && !is_open(it));
-        let reason = |judged: &Judged| {
-            let reasons: Vec<String> = judged.failures.iter().map(Failure::sentence).collect();
-            format!("{}: {}", judged.name, reasons.join("; "))
-        };
+        let reason = |judged: &Judged| format!("{}: {}", judged.name, judged.reasons());
         if self.outcome == Outcome::NoneMeets { Vec::new() } else { out.map(reason).collect() }
     }
 
@@ -165,8 +173,8 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         let why = if sums { ", since R + W is not above N" } else { "" };
         return format!("reads can be stale{why}{seen}");
     }
-    if trials.iter().any(|trial| limit.figure.lacks_deaths(trial)) {
-        return "some deaths were not detected while they lasted".to_string();
+    if let Some(count) = trials.iter().find_map(|trial| limit.figure.left_out(trial)) {
+        return format!("{} is unknown because of {}", limit.figure.title(), count.title());
     }
     let values: Vec<f64> = trials.iter().filter_map(|trial| limit.figure.of(trial)).collect();
     let failing = trials.iter().filter(|trial| limit.fails_too_often(trial));
@@ -189,7 +197,12 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         true => number::spread(&values).map(|(_, most)| most),
         false => limit.figure.middle(&values),
     };
-    let seen = seen.map(|value| limit.figure.with_value(&limit.figure.show(value)));
+    let seen = seen.map(|value| {
+        let shown = limit.figure.show(value);
+        let seems_equal = value != limit.value && shown == limit.figure.show(limit.value);
+        let more = if value > limit.value { "just over " } else { "just under " };
+        limit.figure.with_value(&format!("{}{shown}", if seems_equal { more } else { "" }))
+    });
     let seen = seen.unwrap_or_else(|| format!("{} without data", limit.figure.title()));
     let missed = values.iter().filter(|value| !limit.allows(**value)).count();
     let which = if limit.is_promise() && missed > 1 { " in the worst trial" } else { "" };

@@ -121,7 +121,7 @@ pub(super) struct Row {
     pub loads: Vec<usize>,
     pub cells: Vec<Vec<f64>>,
     /// The same of all trials, calm or not, and whether some load had no calm one.
-    all_cells: Vec<Vec<f64>>,
+    pub all_cells: Vec<Vec<f64>>,
     pub is_disturbed: bool,
     /// At some load, most of all its trials missed a condition.
     pub needs_calm: bool,
@@ -139,6 +139,8 @@ pub(super) struct Row {
 /// Everything that the words are made of.
 pub(super) struct Findings<'a> {
     pub goal: &'a Goal,
+    /// The experiment has an `answer`.
+    pub is_asked: bool,
     pub has_targets: bool,
     /// The highest rate is sought among those that were offered.
     pub offers_rates: bool,
@@ -206,6 +208,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let compared = rows[..passing].iter().flat_map(|row| &row.cells);
     let findings = Findings {
         goal: &goal,
+        is_asked: info.answer.is_some(),
         has_targets: !info.targets.is_empty(),
         offers_rates,
         passing,
@@ -217,7 +220,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         unfair: match passing {
             0 => doubts::all_fail(&asked, &table, &limits, trials),
             _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials)
-                .or_else(|| doubts::never_written(&limits, trials)),
+                .or_else(|| doubts::untested(asked.figures().map(|it| it.1), trials)),
         },
         drops_more: doubts::drops_more(&asked, &table, &rows[..passing]),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
@@ -231,21 +234,32 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         );
         next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
     }
-    if let ([only], false) = (&rows[..], is_of_rates(&goal)) {
-        sure = (sure + &by_load(&table, &only.judged, &goal.figure)).trim().to_string();
-    }
-    if goal.figure != Figure::Failed {
-        sure = (sure + &caveats(&rows[..passing], &goal)).trim().to_string();
-    }
-    if table.is_steadied(&goal.figure) {
-        sure += " CPU is corrected for changes in the speed of the machine; the tables are not.";
-    }
+    sure = (sure + &remarks(&table, &findings)).trim().to_string();
     findings.unlucky.into_iter().for_each(|place| rows[place].judged.leave_open());
     let choices = rows.into_iter().map(|row| row.judged).collect();
     let effects = effects(&table, &goal.figure);
     let figure = goal.figure.words();
     let (invalid, expected, unmet) = Default::default();
     Answer { outcome, sentence, sure, next, invalid, expected, unmet, figure, choices, effects }
+}
+
+/// What is said after how sure the answer is.
+fn remarks(table: &Table<'_>, found: &Findings<'_>) -> String {
+    let (goal, passing, mut text) = (found.goal, &found.rows[..found.passing], String::new());
+    if let ([only], false) = (found.rows, is_of_rates(goal)) {
+        text += &by_load(table, &only.judged, &goal.figure);
+    }
+    if found.unfair.is_none() && luck::leads_in_every_trial(goal, passing) {
+        let name = &passing[0].judged.name;
+        text += &format!(" Yet each trial of {name}, calm or not, beat each of the others.");
+    }
+    if goal.figure != Figure::Failed {
+        text += &caveats(passing, goal);
+    }
+    if table.is_steadied(&goal.figure) {
+        text += " CPU is corrected for changes in the speed of the machine; the tables are not.";
+    }
+    text
 }
 
 fn kept_every_rate(info: &RunInfo, table: &Table<'_>, judged: &Judged) -> bool {

@@ -5,9 +5,9 @@ use super::decide::Row;
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
 use super::wanted::{Goal, Limit};
-use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
 use crate::report::trial::Trial;
+use crate::report::verdict::is_kind;
 
 const SAY_HOW_MUCH: &str = "Say in `where` how much may fail: `failed < 1%`.";
 
@@ -52,16 +52,7 @@ pub(super) fn stalls(
 ) -> Option<Doubt> {
     let is_compared =
         passing.len() > 1 && asked.figure != Figure::Rate && rewards_failures(asked, trials);
-    let operations = || trials.iter().flat_map(|trial| &trial.operations);
-    let longest_ms = match operations().any(|it| it.outcomes.failed + it.outcomes.unknown > 0) {
-        true => f64::MAX,
-        false => operations().map(|it| it.response.max()).max().unwrap_or_default() as f64 / 1e3,
-    };
-    // A backlog makes requests wait longer than the stall itself.
-    let may_break = |it: &&Limit| it.value < 10.0 * longest_ms;
-    let mut threatened = limits.iter().filter(may_break).map(|it| &it.figure);
-    let limited = threatened.find(|it| matches!(it, Figure::Latency { .. }));
-    let hidden = limited.or(is_compared.then_some(&asked.figure))?;
+    let hidden = threatened(limits, trials).or(is_compared.then_some(&asked.figure))?;
     let most = MOST_OUTAGE.max(asked.allowed_failures().unwrap_or_default());
     let shares = |row: &Row| Some(medians(table, choice(table, row)?, &Figure::Outage));
     let all: Vec<Vec<f64>> = passing.iter().filter_map(shares).collect();
@@ -73,25 +64,68 @@ pub(super) fn stalls(
     passing.iter().zip(&all).filter(may_win).find_map(|(row, shares)| {
         let (_, share) =
             shares.iter().enumerate().find(|(load, it)| *it - shared(*load) >= most)?;
-        let sentence = format!(
-            "No verdict: the clients of {} stalled for {} of their time, and a closed loop hides \
-             that from its {}.",
-            row.judged.name,
-            Figure::Outage.show(*share),
-            hidden.title()
-        );
+        let sentence = format!("No verdict: {}.", stalled(&row.judged.name, *share, hidden));
         Some((sentence, "Clients that wait send nothing. Offer a `rate` instead."))
     })
 }
 
-/// No read was stale, but nothing was written that it could have missed.
-pub(super) fn never_written(limits: &[Limit], trials: &[Trial]) -> Option<Doubt> {
-    let stale = Figure::Measure(STALE_READS_SHARE);
+/// The same for `expect`, of each choice.
+pub(super) fn hidden_misses(table: &Table<'_>, limits: &[Limit], trials: &[Trial]) -> Vec<String> {
+    let allowed = limits.iter().filter(|it| it.figure == Figure::Failed).map(|it| it.value);
+    let (most, hidden) = (allowed.fold(MOST_OUTAGE, f64::max), threatened(limits, trials));
+    let miss = |choice: &Choice<'_>| {
+        let share = medians(table, choice, &Figure::Outage).into_iter().find(|it| *it >= most)?;
+        Some(format!("Not shown: {}; offer a `rate`", stalled(&choice.name, share, hidden?)))
+    };
+    table.choices.iter().filter_map(miss).collect()
+}
+
+/// A latency whose limit the stalls may have broken.
+fn threatened<'a>(limits: &'a [Limit], trials: &[Trial]) -> Option<&'a Figure> {
+    let operations = || trials.iter().flat_map(|trial| &trial.operations);
+    let longest_ms = match operations().any(|it| it.outcomes.failed + it.outcomes.unknown > 0) {
+        true => f64::MAX,
+        false => operations().map(|it| it.response.max()).max().unwrap_or_default() as f64 / 1e3,
+    };
+    // A backlog makes requests wait longer than the stall itself.
+    let may_break = |it: &&Limit| it.value < 10.0 * longest_ms;
+    let mut threatened = limits.iter().filter(may_break).map(|it| &it.figure);
+    threatened.find(|it| matches!(it, Figure::Latency { .. }))
+}
+
+fn stalled(name: &str, share: f64, hidden: &Figure) -> String {
+    let (share, figure) = (Figure::Outage.show(share), hidden.title());
+    format!(
+        "the clients of {name} stalled for {share} of their time, and a closed loop hides that \
+         from its {figure}"
+    )
+}
+
+/// A figure looks perfect, but nothing has put it to the test.
+pub(super) fn untested<'a>(
+    mut asked: impl Iterator<Item = &'a Figure>,
+    trials: &[Trial],
+) -> Option<Doubt> {
     let only_reads = trials.iter().flat_map(|it| &it.operations).all(|it| it.kind == "read");
-    let most = trials.iter().filter_map(|it| stale.of(it)).reduce(f64::max);
-    let is_untested = only_reads && most == Some(0.0) && limits.iter().any(|it| it.figure == stale);
-    let sentence = "No verdict on stale reads: the load has no writes to miss.";
-    is_untested.then(|| (sentence.to_string(), "Choose a workload with writes, such as `a`."))
+    let choices = Table::whole(trials).choices;
+    asked.find_map(|figure| match figure {
+        Figure::Latency { kind, .. } => {
+            let has_none = |choice: &&Choice<'_>| {
+                let mut all = choice.at.iter().flatten().flat_map(|trial| &trial.operations);
+                all.all(|it| !is_kind(&it.kind, kind))
+            };
+            let (name, figure) = (&choices.iter().find(has_none)?.name, figure.words());
+            let sentence = format!("No verdict on {figure}: {name} had no such operation.");
+            Some((sentence, "Run longer, or with more of them."))
+        }
+        Figure::Measure(it) if only_reads && it.name.starts_with("stale_") => {
+            let most = trials.iter().filter_map(|it| figure.of(it)).reduce(f64::max);
+            let sentence = "No verdict on stale reads: the load has no writes to miss.";
+            let next = "Choose a workload with writes, such as `a`.";
+            (most == Some(0.0)).then(|| (sentence.to_string(), next))
+        }
+        _ => None,
+    })
 }
 
 /// Some choice does what was asked, but limits that nobody has asked for put every one out.

@@ -3,8 +3,9 @@
 use super::choices::{Choice, Table};
 use super::conditions::{clauses_of, failures_at, worst_of_each};
 use super::decide::{Answer, Outcome};
+use super::doubts;
 use super::figure::Figure;
-use super::wanted::{Condition, Limit};
+use super::wanted::{Condition, Limit, figures};
 use super::words::percent;
 use crate::report::capacity::is_kept;
 use crate::report::measure::BROKEN_LINEARIZABILITY;
@@ -84,7 +85,10 @@ pub(super) fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<String> {
     };
     let skipped = info.skipped.keys().filter(|_| !limits.is_empty());
     let skipped = skipped.map(|store| format!("{store}: not measured"));
-    let untested = super::doubts::never_written(&limits, trials);
+    let untested = doubts::untested(figures(&conditions(info)), trials);
     let untested = untested.map(|(sentence, _)| sentence.trim_end_matches('.').to_string());
-    table.choices.iter().flat_map(of_choice).chain(skipped).chain(untested).collect()
+    let missed: Vec<String> = table.choices.iter().flat_map(of_choice).collect();
+    let missed =
+        if missed.is_empty() { doubts::hidden_misses(&table, &limits, trials) } else { missed };
+    missed.into_iter().chain(skipped).chain(untested).collect()
 }

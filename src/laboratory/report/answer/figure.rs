@@ -2,8 +2,8 @@
 
 use super::implied::MOST_FAILED;
 use crate::report::measure::{
-    BROKEN_LINEARIZABILITY, DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES,
-    MISTAKES_PER_PEER_HOUR, QUANTITIES, Quantity, STALE_READS_SHARE, UNDETECTED_DEATHS,
+    BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, OF_EVENTS, QUANTITIES,
+    Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE,
 };
 use crate::report::trial::{Mode, OperationResult, Trial};
 use crate::report::{group, number, verdict};
@@ -160,9 +160,13 @@ impl Figure {
                 let cell = &trial.cell;
                 f64::from((cell.r + cell.w).saturating_sub(cell.n))
             }
-            Figure::Measure(_) if self.lacks_deaths(trial) => return None,
+            Figure::Measure(_) if self.left_out(trial).is_some() => return None,
             Figure::Measure(quantity) => {
-                let value = trial.measures.iter().find(|it| it.name == quantity.name)?.value;
+                let Some(found) = trial.measures.iter().find(|it| it.name == quantity.name) else {
+                    let (_, events) = OF_EVENTS.iter().find(|(mean, _)| mean == quantity)?;
+                    return Figure::Measure(*events).of(trial).filter(|it| *it == 0.0);
+                };
+                let value = found.value;
                 // The next read of a lost write would have broken it.
                 if *quantity == BROKEN_LINEARIZABILITY && value == 0.0 && has_lost_writes(trial) {
                     return None;
@@ -203,10 +207,10 @@ impl Figure {
         *self == Figure::Measure(MISTAKES_PER_PEER_HOUR)
     }
 
-    /// Whether it is a time of detection, and the slowest samples are missing.
-    pub fn lacks_deaths(&self, trial: &Trial) -> bool {
-        [DETECTION_TIME_S, DETECTED_BY_ALL_S].map(Figure::Measure).contains(self)
-            && trial.measures.iter().any(|it| it.name == UNDETECTED_DEATHS.name && it.value > 0.0)
+    /// If it is a mean of times that lacks the longest ones: the count of those.
+    pub fn left_out(&self, trial: &Trial) -> Option<Figure> {
+        let (_, count) = LEFT_OUT.iter().find(|(mean, _)| *self == Figure::Measure(*mean))?;
+        Some(Figure::Measure(*count)).filter(|count| count.of(trial) > Some(0.0))
     }
 
     /// The name in words: `read p99`, `CPU per operation`.
@@ -223,6 +227,10 @@ impl Figure {
             Figure::FailedOf(kind) => format!("failed {}s", kind.replace('_', " ")),
             Figure::Outage => "time in stalls".to_string(),
             Figure::Overlap => "fresh copies".to_string(),
+            Figure::Measure(STALE_READ_VERSIONS) => "mean lag of stale reads".to_string(),
+            Figure::Measure(it) if OF_EVENTS.iter().any(|(mean, _)| mean == it) => {
+                format!("mean {}", it.of(0.0, 0).words())
+            }
             Figure::Measure(quantity) => quantity.of(0.0, 0).words(),
         }
     }
@@ -230,8 +238,11 @@ impl Figure {
     /// The name where no value follows it: `lost writes`, since the unit is all that tells it from
     /// `lost updates`.
     pub fn title(&self) -> String {
+        let is_left_out = |it| LEFT_OUT.iter().any(|(_, count)| count == it);
         match self {
-            Figure::Measure(it) if self.counts_violations() => it.name.replace('_', " "),
+            Figure::Measure(it) if self.counts_violations() || is_left_out(it) => {
+                it.name.replace('_', " ")
+            }
             Figure::Failed => "share of failed operations".to_string(),
             _ => self.words(),
         }
@@ -244,7 +255,8 @@ impl Figure {
             None => {
                 // `messages per operation 2.03`: the name has said the unit.
                 let (words, unit) = (self.words(), shown.rsplit_once(' '));
-                let plain = unit.filter(|(_, unit)| words.split(' ').next() == Some(unit));
+                let first = words.split(' ').next().unwrap_or_default();
+                let plain = unit.filter(|(_, it)| first == *it || first == format!("{it}s"));
                 format!("{words} {}", plain.map_or(shown, |(number, _)| number))
             }
         }
@@ -276,6 +288,8 @@ impl Figure {
             Figure::Measure(quantity) if quantity.unit == "share" => share(value),
             Figure::Measure(quantity) => {
                 let (value, unit) = (number::significant(round(value, 3)), quantity.unit);
+                let one = unit.strip_suffix('s').filter(|it| value == "1" && it.len() > 2);
+                let unit = one.unwrap_or(unit);
                 // `3.8/h` and not `3.8 1/h`.
                 unit.strip_prefix('1')
                     .map_or_else(|| format!("{value} {unit}"), |per| value.clone() + per)
@@ -351,7 +365,8 @@ mod tests {
         assert_eq!(shown("cpu_us_per_op", 95.432), "95.4 µs");
         assert_eq!(shown("stale_reads", 0.001_234), "0.12 %");
         assert_eq!(shown("rate", 12_345.6), "12,346 operations/s");
-        assert_eq!(shown("detection_time_s", 2.5), "2.5 s");
+        assert_eq!(shown("detection_time_s", 1.0), "1 s");
+        assert_eq!(shown("lost_writes", 1.0), "1 write");
         assert_eq!(shown("mistakes_per_peer_hour", 3.8), "3.8/h");
     }
 }

@@ -5,7 +5,7 @@ use super::conditions::failures_at;
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
-use crate::report::measure::{BROKEN_LINEARIZABILITY, UNDETECTED_DEATHS};
+use crate::report::measure::BROKEN_LINEARIZABILITY;
 use crate::report::trial::{Mode, RunInfo, Trial};
 use std::cmp::Reverse;
 
@@ -62,9 +62,8 @@ pub(super) fn complete(
 
 fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
     let mut all = if rewards_failures(goal, trials) { serves(goal, table) } else { Vec::new() };
-    if trials.iter().any(|trial| goal.figure.lacks_deaths(trial)) {
-        let (figure, relation) = (Figure::Measure(UNDETECTED_DEATHS), Relation::Equal);
-        all.push(Condition::Limit(Limit { figure, relation, value: 0.0 }));
+    if let Some(figure) = trials.iter().find_map(|trial| goal.figure.left_out(trial)) {
+        all.push(Condition::Limit(Limit { figure, relation: Relation::Equal, value: 0.0 }));
     }
     if trials.iter().any(|trial| goal.is_refused(trial)) {
         let (figure, relation) = (Figure::FailedOfKind, Relation::Below);
@@ -124,7 +123,7 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
         rules.push(rule(Figure::FailedOf(kind.clone()), goal.figure.most_failed()));
     }
     // A limit of the experiment takes the place of these.
-    rules.retain(|_| goal.allowed_failures().is_none());
+    rules.retain(|_| goal.allowed_failures().is_none() && table.choices.len() > 1);
     let (missing, mut kept): (Vec<_>, Vec<_>) = rules.into_iter().unzip();
     for (place, missing) in missing.iter().enumerate().rev() {
         let limit = kept.remove(place);

@@ -11,7 +11,7 @@ use super::doubts::choice;
 use super::figure::Figure;
 use super::implied::MOST_FAILED;
 use super::statistics::{ALPHA, fisher};
-use super::wanted::{Goal, Limit};
+use super::wanted::{Goal, Limit, Order};
 use crate::report::number;
 use crate::report::trial::{Mode, Trial};
 
@@ -44,6 +44,20 @@ pub(super) fn unlucky(
         is_behind && !missed.is_empty() && missed.iter().all(is_luck)
     };
     (1..rows.len()).filter(|place| is_unlucky(&rows[*place])).collect()
+}
+
+/// Whether at each load, four trials or more of the first row are all better than all of the rest.
+/// One outlier among those can still leave the ratio open.
+pub(super) fn leads_in_every_trial(goal: &Goal, rows: &[Row]) -> bool {
+    let [first, _, ..] = rows else { return false };
+    let sign = if goal.order == Order::Highest { -1.0 } else { 1.0 };
+    let leads = |(own, other): (&Vec<f64>, &Vec<f64>)| {
+        own.len().min(other.len()) >= 4
+            && own.iter().all(|own| other.iter().all(|other| sign * own < sign * other))
+    };
+    let is_tied = |row: &Row| !row.judged.ratio.is_some_and(|it| it.is_real);
+    rows[1..].iter().any(is_tied)
+        && rows[1..].iter().all(|row| first.all_cells.iter().zip(&row.all_cells).all(leads))
 }
 
 struct Rivals<'a> {

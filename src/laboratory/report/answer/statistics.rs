@@ -192,12 +192,19 @@ pub fn slope(cells: &[Vec<(f64, f64)>]) -> Option<f64> {
     (freedom >= SLOPE_FREEDOM && squares > 0.0).then(|| (products / squares).clamp(0.0, 1.0))
 }
 
+/// The logarithm of a binomial coefficient.
+fn ways(of: usize, taken: usize) -> f64 {
+    (0..taken).map(|at| ((of - at) as f64 / (at + 1) as f64).ln()).sum()
+}
+
+/// How often a fair coin shows so many heads, or more.
+pub fn heads(least: usize, tosses: usize) -> f64 {
+    (least..=tosses).map(|it| (ways(tosses, it) - tosses as f64 * 2_f64.ln()).exp()).sum()
+}
+
 /// How often chance alone puts so many of the events into the first of two groups: each is events
 /// and trials (Fisher's exact test, one-sided).
 pub fn fisher((events, trials): (usize, usize), (others, other_trials): (usize, usize)) -> f64 {
-    let ways = |of: usize, taken: usize| -> f64 {
-        (0..taken).map(|at| ((of - at) as f64 / (at + 1) as f64).ln()).sum()
-    };
     let all = events + others;
     let chance = |here: usize| {
         let split = ways(trials, here) + ways(other_trials, all - here);

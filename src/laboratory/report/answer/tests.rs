@@ -1,6 +1,7 @@
 //! Whole answers, from made-up trials whose truth is known.
 #![allow(clippy::unwrap_used)]
 
+mod missing;
 mod pitfalls;
 
 use super::{Answer, Outcome, Wanted, answer};
@@ -402,7 +403,7 @@ fn what_the_twin_loses_counts_and_a_winner_that_fails_says_so() {
     twin.measures[0].value = 1.0;
     trials.push(twin);
     let found = asked("{cheapest: cpu_us_per_op, where: durability}", &trials);
-    assert_eq!(found.ruled_out(), ["R=1 W=1: lost 1 writes, wanted none (1 of 5 trials)"]);
+    assert_eq!(found.ruled_out(), ["R=1 W=1: lost 1 write, wanted none (1 of 5 trials)"]);
 }
 
 #[test]

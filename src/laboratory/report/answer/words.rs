@@ -21,6 +21,8 @@ const MANY_REPEATS: f64 = 200.0;
 const BETWEEN_RATES: &str =
     "Each limit lies between a rate that was kept and the next one offered.";
 
+const LONGER: &str = "Longer trials or more `repeats` would tell; so would other limits.";
+
 const CALMER: &str = "Find a calmer machine, or raise `retry_disturbed` and `repeats`.";
 
 pub(super) const NO_QUESTION: &str = "the experiment does not say what it wants to know";
@@ -209,13 +211,10 @@ fn too_few_trials(found: &Findings<'_>, first: &Judged, tied: &[&Judged], out: &
         names(&[&[first], tied, out].concat()),
         names(out)
     );
-    let reason = |it: &&Judged| {
-        let reasons: Vec<String> = it.failures.iter().map(super::Failure::sentence).collect();
-        match &it.values[..] {
-            _ if !reasons.is_empty() => format!("{}: {}.", it.name, reasons.join("; ")),
-            [rate] => format!("{} kept only {}.", it.name, found.goal.figure.show(*rate)),
-            _ => format!("{} kept lower rates.", it.name),
-        }
+    let reason = |it: &&Judged| match &it.values[..] {
+        _ if !it.failures.is_empty() => format!("{}: {}.", it.name, it.reasons()),
+        [rate] => format!("{} kept only {}.", it.name, found.goal.figure.show(*rate)),
+        _ => format!("{} kept lower rates.", it.name),
     };
     let Judged { name, missed, trials, .. } = first;
     let own = format!("{name} missed a condition in {missed} of {trials} trials.");
@@ -224,7 +223,7 @@ fn too_few_trials(found: &Findings<'_>, first: &Judged, tied: &[&Judged], out: &
     let sure = sure.join(" ");
     let next = match found.disturbed {
         _ if found.repeats < 3 => "Measure with more `repeats`: it takes 3 at least.".to_string(),
-        0 => "Longer trials or more `repeats` would tell; so would other limits.".to_string(),
+        0 => LONGER.to_string(),
         _ => format!("More `repeats` would tell; so would a calmer machine: {}.", disturbed(found)),
     };
     (Outcome::Undecided, sentence, sure, Some(next))
@@ -355,21 +354,29 @@ fn none_meets(found: &Findings<'_>, first: &Row) -> Said {
         let next = "Run longer, with fewer records, or with the operations that it is about.";
         return (Outcome::NoData, sentence, String::new(), Some(next.to_string()));
     }
-    let all = found.rows.len();
-    let judged = &first.judged;
-    let reasons: Vec<String> = judged.failures.iter().map(super::Failure::sentence).collect();
+    let may_meet = |it: &&Judged| found.is_asked && it.may_meet();
+    if let Some(open) = found.rows.iter().map(|row| &row.judged).find(may_meet) {
+        let sentence = format!(
+            "No verdict: no choice {}, but {} may have missed that by chance: {}.",
+            clauses(found),
+            open.name,
+            open.reasons()
+        );
+        return (Outcome::Undecided, sentence, String::new(), Some(LONGER.to_string()));
+    }
+    let (all, judged) = (found.rows.len(), &first.judged);
     let sentence = match all {
-        1 => format!("{} does not do what was asked: {}.", judged.name, reasons.join("; ")),
+        1 => format!("{} does not do what was asked: {}.", judged.name, judged.reasons()),
         _ => format!(
             "None of {all} choices {}. {} came closest: {}.",
             clauses(found),
             judged.name,
-            reasons.join("; ")
+            judged.reasons()
         ),
     };
     let next = "Ask for less, offer a lower rate, or try other choices.";
     let chance = "Some of its trials kept that, so another run may say otherwise.";
-    let sure = if judged.is_by_chance() { chance } else { "" };
+    let sure = if judged.may_meet() { chance } else { "" };
     (Outcome::NoneMeets, sentence, sure.to_string(), Some(next.to_string()))
 }
 

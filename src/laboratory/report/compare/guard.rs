@@ -86,7 +86,8 @@ impl Guard {
             return Err(format!("{name} went from {before} to {after}, but {advice}"));
         }
         if !fails && (difference.missing > 0 || line.is_missing) {
-            return Err(format!("{name} cannot be compared: the later run lacks some cells"));
+            let what = if line.is_missing { "it in some trials" } else { "some cells" };
+            return Err(format!("{name} cannot be compared: the later run lacks {what}"));
         }
         if fails { Ok(true) } else { self.is_ruled_out(line, difference).map(|()| false) }
     }
@@ -122,7 +123,9 @@ impl Guard {
             (Some(_), _) if self.is_beyond(worst) => {
                 format!("{went}, but the ratio may be {}", ratio(worst))
             }
-            (_, Some(cell)) => format!("{}, but chance cannot be told", cell.words),
+            (_, Some(cell)) => {
+                format!("{}, which may or may not be beyond {} times", cell.words, self.ratio)
+            }
             (None, _) if !line.has_zeros && line.before != line.after => {
                 format!("{went}, but chance cannot be told")
             }

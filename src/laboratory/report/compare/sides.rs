@@ -120,11 +120,17 @@ pub(super) fn sides(
         let trials = if figure.counts_violations() { &group.all } else { &group.trials };
         trials.iter().filter_map(|trial| figure.of(trial)).collect()
     };
+    // It may be the worst trials that lack a measure.
+    let lacking = |group: &Group<'_>| {
+        let lacks = group.all.iter().filter(|trial| !trial.cut && figure.of(trial).is_none());
+        lacks.count() as f64 / group.all.len() as f64
+    };
     let mut sides = Sides::default();
     for (old, new) in pairs {
         let (before, after) = (values(old), values(new));
         sides.is_missing |= !before.is_empty() && after.is_empty()
-            || new.trials.iter().any(|trial| figure.lacks_deaths(trial));
+            || new.trials.iter().any(|trial| figure.left_out(trial).is_some())
+            || matches!(figure, Figure::Measure(_)) && lacking(new) > lacking(old);
         if !before.is_empty() && !after.is_empty() {
             sides.names.push(format!("{}, {}", names.line(new.cell), names.load(new.cell)));
             sides.before.push(before);

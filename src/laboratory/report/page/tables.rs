@@ -375,8 +375,11 @@ pub fn measures(run: &Run) -> Sheet {
     let groups = group::groups(&run.trials);
     let kinds = measured::kinds(&run.trials);
     let value = |group: &Group<'_>, name: &str| {
-        let found = measured::of(group, name);
-        found.map_or(number::NONE.to_string(), |it| number::significant(it.value))
+        let Some(found) = measured::of(group, name) else { return number::NONE.to_string() };
+        let value = number::significant(found.value);
+        let range = found.spread.filter(|(low, high)| low < high && found.trials > 1);
+        let range = range.map(|ends| <[f64; 2]>::from(ends).map(number::significant));
+        range.map_or(value.clone(), |[low, high]| format!("{value} ({low}–{high})"))
     };
     let row = |group: &Group<'_>| {
         let load = match (group.cell.mode, load_name(group)) {

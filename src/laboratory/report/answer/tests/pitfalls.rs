@@ -342,7 +342,11 @@ fn a_closed_loop_that_stalls_for_any_cause_keeps_no_latency_limit() {
             let (what, node) = ("clock".into(), "n1".into());
             trial.faults = vec![FaultWindow { what, node, from_s: 0.5, to_s: 0.6, impact: None }];
         }
-        asked(&format!("{{where: 'read.p50 < {limit}'}}"), &trials).sentence
+        let found = asked(&format!("{{where: 'read.p50 < {limit}'}}"), &trials);
+        let expect = serde_yaml::from_str(&format!("read.p50 < {limit}")).unwrap();
+        let unmet = answer(&RunInfo { expect, ..sample::info() }, &trials).unmet;
+        assert_eq!(unmet.is_empty(), found.outcome == Outcome::Best, "`expect` says the same");
+        found.sentence
     };
     assert!(sentence(5, "10ms").contains("stalled for 50 %"), "{}", sentence(5, "10ms"));
     assert!(sentence(200, "10ms").contains("stalled for"), "also if the p90 is a stall");
@@ -384,7 +388,9 @@ fn reads_are_not_fresh_for_lack_of_writes() {
     assert!(answer(&info, &trials).unmet[0].contains("no write succeeded"));
     trials.iter_mut().for_each(|trial| trial.operations.truncate(1));
     assert!(answer(&info, &trials).unmet[0].contains("has no writes"));
-    assert!(asked(FRESH, &trials).sentence.starts_with("No verdict on stale reads"));
+    for wanted in [FRESH, "{lowest: stale_reads}"] {
+        assert!(asked(wanted, &trials).sentence.starts_with("No verdict on stale reads"));
+    }
 }
 
 #[test]
@@ -415,4 +421,23 @@ fn lost_writes_are_named_and_are_not_linearizable() {
         assert!(found.sentence.starts_with("R=3 W=3 is the only one"), "{found:?}");
         assert!(found.ruled_out()[0].contains("missing at the end"), "{found:?}");
     }
+}
+
+#[test]
+fn that_no_choice_keeps_a_limit_must_be_more_than_chance() {
+    let outcome = |repeats: u32, kept: u32| {
+        let slow = |it: &Cell| 60 * u64::from(it.r > 1 || it.repeat > kept);
+        asked("{where: 'read.p99 < 10ms'}", &with_slow_reads(trials(repeats, [1.0; 3]), slow))
+    };
+    assert!(outcome(3, 1).sentence.contains("R=1 W=1 may have missed"), "{:?}", outcome(3, 1));
+    let outcomes = [(3, 1), (3, 0), (10, 1)].map(|(repeats, kept)| outcome(repeats, kept).outcome);
+    assert_eq!(outcomes, [Outcome::Undecided, Outcome::NoneMeets, Outcome::NoneMeets]);
+}
+
+#[test]
+fn a_tie_says_so_if_an_outlier_hides_a_lead_in_every_trial() {
+    let mut trials = trials(4, [1.0, 1.2, 9.0]);
+    let outlier = trials.iter_mut().find(|it| it.cell.r == 2).unwrap();
+    outlier.processes[0].cpu_user_s *= 30.0;
+    assert!(asked(FRESH, &trials).sure.contains("Yet each trial of R=1 W=1"));
 }

@@ -1,0 +1,76 @@
+//! A figure that is missing may be perfect, unending or untested.
+
+use super::*;
+use crate::report::compare::{Guard, difference};
+use crate::report::measure::{
+    MISTAKE_DURATION_S, ROUNDS_TO_INFORM_ALL, STALE_READ_AGE_MS, UNENDED_MISTAKES,
+    UNHEARD_ANNOUNCEMENTS,
+};
+use crate::report::reader::Run;
+
+fn unmet(yaml: &str, trials: &[Trial]) -> Vec<String> {
+    answer(&RunInfo { expect: serde_yaml::from_str(yaml).unwrap(), ..sample::info() }, trials).unmet
+}
+
+fn guard(text: &str, runs: [&[Trial]; 2]) -> Result<bool, String> {
+    let [before, after] = runs.map(|it| Run { info: sample::info(), trials: it.to_vec() });
+    let guards = [Guard::parse(text).unwrap()];
+    guards[0].fails(&difference(&before, &after, &guards).unwrap())
+}
+
+#[test]
+fn without_stale_reads_their_age_is_zero() {
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in trials.iter_mut().filter(|it| it.cell.r < 3) {
+        trial.measures = vec![STALE_READS_SHARE.of(0.1, 100), STALE_READ_AGE_MS.of(7.0, 10)];
+    }
+    assert_eq!(unmet("stale_read_age_ms < 500", &trials), [""; 0]);
+    let found = asked("{lowest: stale_read_age_ms}", &trials).sentence;
+    assert!(found.starts_with("R=3 W=3 has the lowest mean stale read age"), "{found}");
+}
+
+#[test]
+fn a_time_that_never_ends_keeps_no_limit_and_wins_nothing() {
+    for (mean, count) in
+        [(MISTAKE_DURATION_S, UNENDED_MISTAKES), (ROUNDS_TO_INFORM_ALL, UNHEARD_ANNOUNCEMENTS)]
+    {
+        let cut_off_after = |time: f64| {
+            let mut trials = trials(3, [1.0; 3]);
+            for trial in &mut trials {
+                let ended = [f64::from(trial.cell.r * 100 + trial.cell.repeat)];
+                let cut_off = [if trial.cell.r == 1 { time } else { 0.0 }];
+                trial.measures = vec![mean.of(ended[0], 1), count.outlasting(&cut_off, &ended)];
+            }
+            trials
+        };
+        let ([soon, late], name) = ([50.0, 900.0].map(cut_off_after), mean.name);
+        let missed = [&soon, &late].map(|it| unmet(&format!("{name} < 500"), it).len());
+        assert_eq!(missed, [0, 1]);
+        let best = [&soon, &late].map(|it| asked(&format!("lowest: {name}"), it).sentence);
+        assert!(best[0].starts_with("R=1") && best[1].starts_with("R=2"), "{best:?}");
+        assert!(guard(&format!("{name} > 2x"), [&soon, &late]).is_err());
+    }
+}
+
+#[test]
+fn one_clean_trial_does_not_pass_a_guard_for_those_that_lost_writes() {
+    let [clean, losing] = [0.0, 3.0].map(|lost| {
+        let mut trials = trials(3, [1.0; 3]);
+        for trial in &mut trials {
+            let lost = if trial.cell.repeat > 1 { lost } else { 0.0 };
+            trial.measures = vec![LOST_WRITES.of(lost, 99), BROKEN_LINEARIZABILITY.of(0.0, 9)];
+        }
+        trials
+    });
+    assert_eq!(guard("broken_linearizability > 1x", [&clean, &clean]), Ok(false));
+    assert!(guard("broken_linearizability > 1x", [&clean, &losing]).is_err());
+}
+
+#[test]
+fn a_latency_is_not_kept_for_lack_of_operations() {
+    let mut trials = trials(3, [1.0; 3]);
+    trials.iter_mut().filter(|it| it.cell.r == 3).for_each(|it| it.operations.truncate(1));
+    let found = asked("{where: 'update.p50 < 1us'}", &trials);
+    assert_eq!(found.sentence, "No verdict on update p50: R=3 W=3 had no such operation.");
+    assert_eq!(unmet("update.p50 < 9s", &trials).len(), 1);
+}
