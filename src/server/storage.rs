@@ -269,8 +269,13 @@ impl Storage {
     }
 
     fn queue_read(&self, ticket: Ticket, read: Read) {
-        self.loads.state.lock().work.waiting.push_back((ticket, read));
-        self.loads.wake.notify_one();
+        let mut state = self.loads.state.lock();
+        state.work.waiting.push_back((ticket, read));
+        let is_paused = state.work.is_paused();
+        drop(state);
+        if !is_paused {
+            self.loads.wake.notify_one();
+        }
     }
 
     /// Whether the driver commits by itself.

@@ -1,7 +1,7 @@
 //! The loop of the one thread that owns the node and its sockets.
 //!
 //! ```text
-//!   sleep ─► one read per ready socket ─► frames ─┐
+//!   sleep ─► a turn for each socket ────► frames ─┐
 //!            inbox: calls, loads, saves ──────────┼─► step … ─► one write per receiver ─► sleep
 //!            timers ──────────────────────────────┘
 //! ```
@@ -26,6 +26,10 @@ const FURTHER_POLLS: usize = 2;
 
 /// After so long, further clients wait for the next round. Heartbeats must not wait for a flood.
 const ROUND_US: u64 = 20_000;
+
+/// For so long a peer is read in a round. Its heartbeats may wait behind a large record, which one
+/// read in each round would take seconds to receive.
+const PEER_US: u64 = 2_000;
 
 /// Whose socket it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -184,10 +188,16 @@ impl Driver {
                 more
             }
             Owner::Incoming(place) => {
-                let received = self.peers.receive(place, buffer);
-                self.now = self.clocks.now();
-                let taken = received.and_then(|more| self.take_frames(place).map(|()| more));
-                self.or_refuse(place, taken)
+                let mut first_us = None;
+                loop {
+                    let received = self.peers.receive(place, buffer);
+                    self.now = self.clocks.now();
+                    let taken = received.and_then(|more| self.take_frames(place).map(|()| more));
+                    let (more, now_us) = (self.or_refuse(place, taken), self.now.mono_us);
+                    if !more || now_us > *first_us.get_or_insert(now_us) + PEER_US {
+                        return more;
+                    }
+                }
             }
             Owner::Link(number) => {
                 if let Some(peer) = self.peers.receive_close(number, buffer) {

@@ -51,8 +51,12 @@ pub struct Loads {
 }
 
 impl Loads {
+    pub fn is_paused(&self) -> bool {
+        self.untaken_bytes > UNTAKEN_BYTES
+    }
+
     pub fn next(&mut self) -> Option<(Ticket, Read)> {
-        if self.untaken_bytes > UNTAKEN_BYTES {
+        if self.is_paused() {
             return None;
         }
         self.is_turn_of_newest = !self.is_turn_of_newest && self.waiting.len() > BACKLOG;
