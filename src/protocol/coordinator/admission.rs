@@ -45,6 +45,9 @@ pub(super) struct Admission {
     /// The bytes of large records that each request holds, and their sum.
     held: BTreeMap<RequestId, usize>,
     held_bytes: usize,
+    /// The last record has found no room; and when that was last told.
+    was_short: bool,
+    told_us: u64,
 }
 
 #[derive(Default)]
@@ -73,7 +76,7 @@ impl Admission {
     pub fn new(seed: u64) -> Self {
         let requests = HashMap::with_hasher(KeyHash::seeded(seed));
         let (queues, held) = Default::default();
-        Admission { queues, second: 0, requests, held, held_bytes: 0 }
+        Admission { queues, second: 0, requests, held, held_bytes: 0, was_short: false, told_us: 0 }
     }
 
     /// Counts a request for a key, and refuses it above the rate limit.
@@ -120,6 +123,7 @@ impl Admission {
             // Those that hold something may go further, so that they can end.
             let most = if self.held.contains_key(&id) { HELD_BYTES } else { HELD_BYTES / 2 };
             if self.held_bytes > most {
+                self.was_short = true;
                 let is_read = matches!(answer, Message::Found { .. });
                 return is_read.then_some(Message::Refused { id, reason: Refused::Overloaded });
             }
@@ -127,6 +131,13 @@ impl Admission {
             self.held_bytes += bytes;
         }
         Some(answer)
+    }
+
+    /// Whether there was no room for a record. True at most once in a second.
+    pub fn is_newly_short(&mut self, now_us: u64) -> bool {
+        let is_due = std::mem::take(&mut self.was_short) && now_us >= self.told_us + 1_000_000;
+        self.told_us = if is_due { now_us } else { self.told_us };
+        is_due
     }
 
     /// Whether a request holds a large record while room gets scarce.

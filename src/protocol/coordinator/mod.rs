@@ -214,8 +214,19 @@ impl Coordinator {
         }
         let is_pending = self.pending.contains(id);
         let held = if is_pending { self.admission.hold(id, message) } else { Some(message) };
+        if self.admission.is_newly_short(ctx.now.mono_us) {
+            self.hurry_reads(ctx);
+        }
         let Some(message) = held else { return };
         self.touch(ctx, id, |pending, ctx| pending.answer(ctx, id, from, message));
+    }
+
+    /// Reads with long timeouts must not keep the room from all others for so long.
+    fn hurry_reads(&mut self, ctx: &StepContext) {
+        for id in self.pending.ids() {
+            let Some(Pending::Read(read)) = self.pending.get_mut(id) else { continue };
+            read.hurry(ctx).into_iter().for_each(|at_us| self.wheel.insert(id, at_us));
+        }
     }
 
     /// The connection to a peer is lost. Requests that wait for an answer of this peer ask another

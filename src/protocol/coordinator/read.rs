@@ -77,8 +77,8 @@ pub(super) struct Read {
     resume_at_us: u64,
     /// The pause before the next start. It doubles each time.
     pause_us: u64,
-    /// How often it has waited in vain for answers that may be lost.
-    timeouts: u32,
+    /// When to send again what has no answer. `u64::MAX` before the first sweep.
+    resend_at_us: u64,
     /// How often it has started over because an owner had a newer version than the merged one.
     overtaken: u32,
     /// An owner lacks the space for a repair; and repairs may use the reserve of its disk.
@@ -131,7 +131,7 @@ impl Read {
             state: State::Asking,
             resume_at_us: u64::MAX,
             pause_us: TICK_US,
-            timeouts: 0,
+            resend_at_us: u64::MAX,
             overtaken: 0,
             met_full_disk: false,
             uses_reserve: false,
@@ -290,7 +290,7 @@ impl Read {
         let record = self.merged.clone().unwrap_or_default();
         self.repairing.insert(position);
         ctx.counters.repair_merges += 1;
-        let complete = self.unreadable.contains(position);
+        let complete = self.purpose == Purpose::Rebuild && self.unreadable.contains(position);
         if complete {
             let is_lost = self.merged.is_none();
             ctx.reached(if is_lost { Branch::NothingLeftOfCopy } else { Branch::RebuiltCopy });
@@ -480,9 +480,7 @@ impl Read {
             while self.ask_another(ctx, id) {}
             ctx.counters.hedges += u64::from(self.asked != asked);
             self.go_on_with_fewer(ctx, id);
-            self.plan_to_ask_again(ctx);
         }
-        let resume_at_us = if self.is_waiting() { self.resume_at_us } else { u64::MAX };
-        Some(self.hedge_at_us.min(resume_at_us).max(now_us + 1).min(self.deadline_us))
+        Some(self.hedge_at_us.min(self.resend(ctx, id)).max(now_us + 1).min(self.deadline_us))
     }
 }

@@ -17,8 +17,8 @@ const UNSAVED_BYTES: usize = 128 << 20;
 
 /// A write that is refused costs as much as a copy of its record. Of records that are so large,
 /// the replica copies so many bytes in vain in a microsecond, and for a second at once.
-const LARGE_BYTES: usize = 256 << 10;
-const WASTED_BYTES_PER_US: usize = 64;
+const LARGE_BYTES: usize = 4 << 10;
+const WASTED_BYTES_PER_US: usize = 256;
 const WASTED_AHEAD_US: u64 = 1_000_000;
 
 /// Makes one change to the newest record of a key. Saves the result if it differs.

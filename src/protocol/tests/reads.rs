@@ -162,3 +162,17 @@ fn a_read_with_a_long_timeout_asks_again_for_answers_that_were_lost() {
     cluster.heal();
     assert_eq!(values(cluster.wait(tag)), ["red"]);
 }
+
+#[test]
+fn reads_with_long_timeouts_do_not_keep_the_room_for_so_long() {
+    let mut cluster = Cluster::three();
+    let (value, content_type) = (Bytes::from(vec![7; 1 << 20]), Bytes::new());
+    let large = request("apple", Operation::Put { value, content_type, flags: 0, ttl_ms: None });
+    token(cluster.call(1, at(Level::All, large)));
+    cluster.lose(|_, _, message| matches!(message, Message::Found { .. }));
+    for _ in 0..200 {
+        cluster.send(1, Request { timeout_ms: Some(60_000), ..get("apple") });
+    }
+    cluster.run(6_000 * MS);
+    assert_eq!(cluster.node(1).in_flight().reads, 0);
+}

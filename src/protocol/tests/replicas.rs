@@ -262,7 +262,8 @@ fn writes_that_a_large_record_refuses_are_shed_when_they_come_in_a_flood() {
         let answer = sent(&solo.step(Input::Loaded { ticket, result: Ok(Some(held.clone())) }));
         answer == [Message::Refused { id: 2, reason: Refused::Overloaded }]
     };
-    assert_eq!([0, 0, 0, 0, 500_000].map(&mut is_shed), [false, false, false, true, false]);
+    assert_eq!((0..12).position(|_| is_shed(0)), Some(9), "256 MB at once");
+    assert!(!is_shed(200_000));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use crate::coordinator::purpose::{Purpose, handoff};
 use crate::quorum::Quorum;
 use crate::routing::Set;
 use crate::step_context::StepContext;
-use quorate_api::{Failure, Refused, RequestId};
+use quorate_api::{Failure, Message, Refused, RequestId};
 use quorate_strategies::NodeId;
 
 impl Read {
@@ -118,14 +118,35 @@ impl Read {
         self.fail(ctx, Failure::Refused { acks, needed, reason, maybe_done: false });
     }
 
-    /// Messages get lost. A client that waits longer than usual must not wait for those to its end.
-    pub(super) fn plan_to_ask_again(&mut self, ctx: &StepContext) {
-        let usual_us = u64::from(ctx.settings.timing.read_timeout_ms) * 1_000;
-        let at_us = ctx.now.mono_us + (usual_us << self.timeouts);
-        if self.purpose == Purpose::Reply && at_us < self.deadline_us {
-            self.resume_at_us = self.resume_at_us.min(at_us);
-            self.timeouts += 1;
+    /// Messages get lost, so a client that waits longer than usual has them sent again. Returns
+    /// when to call this next.
+    pub(super) fn resend(&mut self, ctx: &mut StepContext, id: RequestId) -> u64 {
+        if !self.is_waiting() || !self.is_of_client() {
+            return u64::MAX;
         }
+        if ctx.now.mono_us >= self.resend_at_us {
+            for position in self.silent().positions() {
+                let request = self.request(ctx, id, position);
+                ctx.send(self.owners.at(position), Message::Read { request });
+            }
+            self.repairing.positions().for_each(|position| self.repair(ctx, id, position));
+            self.resend_at_us = u64::MAX;
+        }
+        self.resend_at_us = self.resend_at_us.min(usual_deadline_us(ctx));
+        self.resend_at_us
+    }
+
+    fn is_of_client(&self) -> bool {
+        matches!(self.purpose, Purpose::Reply | Purpose::Delete)
+    }
+
+    /// Ends it no later than a read that begins now. Returns the deadline if that is a new one.
+    pub fn hurry(&mut self, ctx: &StepContext) -> Option<u64> {
+        let at_us = usual_deadline_us(ctx);
+        (self.is_of_client() && at_us < self.deadline_us).then(|| {
+            self.deadline_us = at_us;
+            at_us
+        })
     }
 
     /// Owners that have done their part: they have answered, and stored the repair if there was
@@ -142,4 +163,8 @@ impl Read {
         };
         taking_part.union(self.silent())
     }
+}
+
+fn usual_deadline_us(ctx: &StepContext) -> u64 {
+    ctx.now.mono_us + u64::from(ctx.settings.timing.read_timeout_ms) * 1_000
 }
