@@ -157,6 +157,18 @@ fn deaths_that_are_unnoticed_at_the_end_keep_no_bound_on_detection() {
 }
 
 #[test]
+fn a_last_death_counts_that_is_unnoticed_for_much_longer_than_the_others() {
+    let lines = [
+        "load: {mode: none}\nphases: {measure_s: 200}\nmeasure: [detection]",
+        "cluster: {nodes: 5, strategies: {detection: phi_accrual}}",
+        "faults:\n  - kill: {node: 1, at_s: 1, restart_after_s: 20}",
+        "  - link: {from: 2, delay: constant(80s), at_s: 30}\n  - kill: {node: 2, at_s: 120}",
+        "expect: undetected_deaths = 0",
+    ];
+    ends(1, "undetected 4 deaths", &lines);
+}
+
+#[test]
 fn a_winner_that_falls_behind_says_so() {
     let lines = [
         "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 2}",

@@ -237,7 +237,10 @@ impl<'a> Timeline<'a> {
             let is_its = |it: &&mut FaultWindow| it.from_s == from_s && it.is_of(fault);
             let mut counts = is_over || noticed.iter().any(|it| it.after.is_some());
             if let Some(window) = faults.windows.iter_mut().find(is_its) {
-                counts |= !came_back && detection::had_time(window.to_s - from_s, window.to_s);
+                let dead_s = window.to_s - from_s;
+                let longest = faults.noticed.iter().filter_map(|it| it.after).max();
+                counts |= !came_back && detection::had_time(dead_s, window.to_s)
+                    || longest.is_some_and(|it| dead_s > 2.0 * it.as_secs_f64());
                 let after_s = noticed.iter().map(|one| Some(one.after?.as_secs_f64()));
                 let noticed_s = typical(after_s.collect());
                 window.impact = Some(Impact { noticed_s, ..Impact::default() });

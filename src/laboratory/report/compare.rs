@@ -372,7 +372,7 @@ impl Line {
             }
             None if self.before == self.after => "equal".to_string(),
             None => "cannot tell".to_string(),
-            Some(_) if !self.is_real && self.high > 10.0 * self.low => "cannot tell".to_string(),
+            Some(_) if !self.is_real && self.high > 4.0 * self.low => "cannot tell".to_string(),
             Some(_) if !self.is_real => "no difference seen".to_string(),
             Some(ratio) => number::difference(ratio - 1.0),
         }

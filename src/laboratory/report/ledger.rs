@@ -7,9 +7,10 @@ use super::text::{Align, Column, TextTable, wrap};
 use super::trial::{Example, Ledger};
 use quorate_checks::ledger::Fate;
 use serde::Serialize;
-use std::cmp::Ordering;
 
 pub(super) const TITLE: &str = "What became of the acknowledged writes";
+pub(super) const HIDDEN: &str =
+    "Unless clients read before they write, later writes hide some that were lost or overwritten.";
 
 /// The writes of a cell, of all its repeats together: medians would not add up.
 #[derive(Serialize)]
@@ -83,16 +84,13 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
     groups.iter().filter_map(bar).collect()
 }
 
-/// Where most writes were lost or, if none was, overwritten.
+/// Where most writes were lost. What was overwritten ranks nothing: a quicker choice hides more.
 pub(super) fn finding(bars: &[Bar]) -> String {
-    let share = |bar: &&Bar| {
-        let of = |fate| bar.parts.iter().find(|it| it.fate == fate).map_or(0.0, |it| it.width);
-        [Fate::Lost, Fate::Overwritten].map(of)
-    };
-    let worst = bars.iter().filter(|bar| share(bar) != [0.0; 2]);
-    match worst.max_by(|a, b| share(a).partial_cmp(&share(b)).unwrap_or(Ordering::Equal)) {
-        Some(Bar { choice, load, lost, .. }) => format!("The worst is {choice}, {load}: {lost}."),
-        None => "No write was lost.".to_string(),
+    let share = |bar: &Bar| Some(bar.parts.iter().find(|it| it.fate == Fate::Lost)?.width);
+    let losing = bars.iter().filter_map(|bar| Some((share(bar)?, bar)));
+    match losing.max_by(|a, b| a.0.total_cmp(&b.0)) {
+        Some((_, it)) => format!("The worst is {}, {}: {}. {HIDDEN}", it.choice, it.load, it.lost),
+        None => format!("No write was found lost. {HIDDEN}"),
     }
 }
 

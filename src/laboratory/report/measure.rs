@@ -127,9 +127,9 @@ quantities! {
         "from the death of a node until another one marks it as down; a sample is one \
          observer";
     UNDETECTED_DEATHS: "undetected_deaths", "deaths",
-        "deaths that an observer had not noticed when the node was back, or the trial over \
-         (a last one that nobody noticed is left out if it had just begun, or if nodes came back \
-         before); the detection time leaves them out, so it is too low and decides nothing";
+        "deaths that were not noticed when the node was back, or the trial over; a simulation \
+         counts each once for every observer (a last one that had no time to be noticed is left \
+         out); the detection time lacks them, so it is too low and decides nothing";
     DETECTED_BY_ALL_S: "detected_by_all_s", "s",
         "from the death of a node until every other one has marked it as down";
     MOVING_TIME_S: "moving_time_s", "s",

@@ -11,11 +11,19 @@ pub(super) struct Measured<'a> {
     pub value: f64,
     /// From the smallest repeat to the largest; of a single one the quartiles of its samples.
     pub spread: Option<(f64, f64)>,
-    pub trials: usize,
+    trials: usize,
     pub expected: Option<&'a Expected>,
 }
 
 impl Measured<'_> {
+    /// `1 (0–3)`: with the lowest and the highest trial.
+    pub fn text(&self) -> String {
+        let value = number::significant(self.value);
+        let range = self.spread.filter(|(low, high)| low < high && self.trials > 1);
+        let range = range.map(|ends| <[f64; 2]>::from(ends).map(number::significant));
+        range.map_or(value.clone(), |[low, high]| format!("{value} ({low}–{high})"))
+    }
+
     /// How far it is from what was expected, as a share of that.
     pub fn gap(&self) -> Option<f64> {
         measure::gap(self.value, self.expected?.value)

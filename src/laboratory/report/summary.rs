@@ -223,7 +223,8 @@ impl Summary {
             ));
         }
         if self.run.trials.iter().any(|trial| trial.cell.repeat > 1) {
-            notes.push(("spread".into(), "median of the repeats; beneath it their min–max".into()));
+            let spread = "median of the repeats; beneath it their min–max; failures are summed";
+            notes.push(("spread".into(), spread.into()));
         }
         notes
     }

@@ -91,7 +91,9 @@ impl DetectionMonitor {
             let undetected = self.conclude(victim);
             let [dead_s, all_s] =
                 [self.crashed_us[victim], self.began_us].map(|us| seconds(now_us - us));
+            let longest_s = self.results.detections_s.iter().copied().reduce(f64::max);
             if self.results.detections_s.len() > before
+                || longest_s.is_some_and(|it| dead_s > 2.0 * it)
                 || !self.came_back && crate::faults::detection::had_time(dead_s, all_s)
             {
                 self.results.undetected += undetected;

@@ -72,7 +72,8 @@ fn gossip(planned: &Planned, measured_s: f64, observed: &Observed) -> Vec<Measur
         let note = format!("a round lasts {interval_ms} ms; the news is that a node has started");
         measures.push(measure.noting(&note));
     }
-    measures.push(UNHEARD_ANNOUNCEMENTS.outlasting(cut_off, rounds));
+    let unheard = UNHEARD_ANNOUNCEMENTS.outlasting(cut_off, rounds);
+    measures.extend((unheard.samples > 0).then_some(unheard));
     let nodes = u64::from(planned.cluster.nodes);
     let messages = observed.counted(|stats| stats.heartbeats + stats.gossip_messages);
     let bytes = observed.counted(|stats| stats.bytes);

@@ -91,7 +91,8 @@ impl Answer {
         let is_open = |judged: &Judged| self.outcome == Outcome::Undecided && judged.is_by_chance();
         let out = self.choices.iter().filter(|it| !it.failures.is_empty() && !is_open(it));
         let reason = |judged: &Judged| format!("{}: {}", judged.name, judged.reasons());
-        if self.outcome == Outcome::NoneMeets { Vec::new() } else { out.map(reason).collect() }
+        let is_said = matches!(self.outcome, Outcome::NoneMeets | Outcome::NotAsExpected);
+        if is_said { Vec::new() } else { out.map(reason).collect() }
     }
 
     /// The first of [`Answer::ruled_out`], and how many more there are. None where none is one.
@@ -165,7 +166,9 @@ pub(super) fn worst_of_each(failures: Vec<(usize, Failure)>) -> Vec<Failure> {
 
 /// What was seen and what was wanted: `stale reads 0.12 %, wanted 0 %`.
 fn failure(limit: &Limit, trials: &[&Trial]) -> String {
-    if limit.figure == Figure::Overlap {
+    if limit.figure == Figure::Overlap && !trials.iter().any(|it| limit.seen(it) == Some(0.0)) {
+        return format!("fresh reads: all reads or all writes failed, so {UNTESTED}");
+    } else if limit.figure == Figure::Overlap {
         let seen = trials.iter().map(|trial| figure::stale_reads(trial)).fold(0.0, f64::max);
         let seen =
             if seen > 0.0 { format!("; up to {} were", percent(seen)) } else { String::new() };

@@ -4,7 +4,6 @@ use super::choices::{Choice, Table};
 use super::conditions::worst_of_each;
 use super::doubts::{self, Doubt};
 use super::effects::{Effect, effects};
-use super::expect;
 use super::figure::Figure;
 use super::implied;
 use super::luck;
@@ -79,7 +78,7 @@ pub struct Judged {
 }
 
 /// A condition that a choice did not meet, at the load where most trials missed it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Failure {
     /// `read p99 12.3 ms, wanted below 10 ms`.
     pub what: String,
@@ -168,7 +167,7 @@ pub const RATE_PRECISION: f64 = 1.1;
 
 /// Answers the question of a run from its trials alone.
 pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
-    let mut answer = best_choice(info, trials).held_against(expect::unmet(info, trials));
+    let mut answer = best_choice(info, trials).held_against(info, trials);
     answer.sure = notes::beside(&answer, info, trials);
     answer.invalid = notes::invalid_data(trials);
     answer.expected = answer.expected_sentence(info, trials);
@@ -218,9 +217,10 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         floor: floor.map(f64::exp),
         unlucky: luck::unlucky(&asked, &table, &limits, &rows),
         unfair: match passing {
-            0 => doubts::all_fail(&asked, &table, &limits, trials),
+            0 => doubts::all_fail(&asked, &table, &limits, trials)
+                .or_else(|| doubts::never_ended(&asked, &table)),
             _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials)
-                .or_else(|| doubts::untested(asked.figures().map(|it| it.1), trials)),
+                .or_else(|| doubts::untested(Some(&asked.figure), &asked.conditions, trials)),
         },
         drops_more: doubts::drops_more(&asked, &table, &rows[..passing]),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),

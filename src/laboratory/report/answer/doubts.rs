@@ -1,10 +1,11 @@
 //! Reasons to give no verdict although one choice is first. None of them makes another one win.
 
 use super::choices::{Choice, Table};
-use super::decide::Row;
+use super::decide::{Failure, Row};
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
-use super::wanted::{Goal, Limit};
+use super::wanted::{Condition, Goal, Limit, figures};
+use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
 use crate::report::trial::Trial;
 use crate::report::verdict::is_kind;
@@ -69,15 +70,18 @@ pub(super) fn stalls(
     })
 }
 
-/// The same for `expect`, of each choice.
-pub(super) fn hidden_misses(table: &Table<'_>, limits: &[Limit], trials: &[Trial]) -> Vec<String> {
+/// The same for `expect`.
+pub(super) fn hidden_miss(
+    table: &Table<'_>,
+    choice: &Choice<'_>,
+    limits: &[Limit],
+    trials: &[Trial],
+) -> Option<Failure> {
     let allowed = limits.iter().filter(|it| it.figure == Figure::Failed).map(|it| it.value);
-    let (most, hidden) = (allowed.fold(MOST_OUTAGE, f64::max), threatened(limits, trials));
-    let miss = |choice: &Choice<'_>| {
-        let share = medians(table, choice, &Figure::Outage).into_iter().find(|it| *it >= most)?;
-        Some(format!("Not shown: {}; offer a `rate`", stalled(&choice.name, share, hidden?)))
-    };
-    table.choices.iter().filter_map(miss).collect()
+    let (most, hidden) = (allowed.fold(MOST_OUTAGE, f64::max), threatened(limits, trials)?);
+    let share = medians(table, choice, &Figure::Outage).into_iter().find(|it| *it >= most)?;
+    let what = format!("not shown, since {}; offer a `rate`", stalled(&choice.name, share, hidden));
+    Some(Failure { what, is_certain: true, ..Failure::default() })
 }
 
 /// A latency whose limit the stalls may have broken.
@@ -102,10 +106,16 @@ fn stalled(name: &str, share: f64, hidden: &Figure) -> String {
 }
 
 /// A figure looks perfect, but nothing has put it to the test.
-pub(super) fn untested<'a>(
-    mut asked: impl Iterator<Item = &'a Figure>,
+pub(super) fn untested(
+    compared: Option<&Figure>,
+    conditions: &[Condition],
     trials: &[Trial],
 ) -> Option<Doubt> {
+    // Without faults, fresh reads follow from the quorum.
+    let has_faults = trials.iter().any(|trial| !trial.faults.is_empty());
+    let stale = Figure::Measure(STALE_READS_SHARE);
+    let fresh = (has_faults && conditions.contains(&Condition::Fresh)).then_some(&stale);
+    let mut asked = compared.into_iter().chain(figures(conditions)).chain(fresh);
     let only_reads = trials.iter().flat_map(|it| &it.operations).all(|it| it.kind == "read");
     let choices = Table::whole(trials).choices;
     asked.find_map(|figure| match figure {
@@ -126,6 +136,15 @@ pub(super) fn untested<'a>(
         }
         _ => None,
     })
+}
+
+/// The time that is compared is known of no choice.
+pub(super) fn never_ended(asked: &Goal, table: &Table<'_>) -> Option<Doubt> {
+    let count = |it: &Choice<'_>| it.at.iter().flatten().find_map(|it| asked.figure.left_out(it));
+    let counts: Option<Vec<Figure>> = table.choices.iter().map(count).collect();
+    let (figure, count) = (asked.figure.title(), counts?.first()?.title());
+    let sentence = format!("No verdict: {figure} is unknown for each choice because of {count}.");
+    Some((sentence, "Let each death last longer, and the trial go on for longer after its faults."))
 }
 
 /// Some choice does what was asked, but limits that nobody has asked for put every one out.

@@ -2,10 +2,10 @@
 
 use super::choices::{Choice, Table};
 use super::conditions::{clauses_of, failures_at, worst_of_each};
-use super::decide::{Answer, Outcome};
+use super::decide::{Answer, Failure, Outcome};
 use super::doubts;
 use super::figure::Figure;
-use super::wanted::{Condition, Limit, figures};
+use super::wanted::{Condition, Limit};
 use super::words::percent;
 use crate::report::capacity::is_kept;
 use crate::report::measure::BROKEN_LINEARIZABILITY;
@@ -45,10 +45,28 @@ impl Answer {
     }
 
     /// What did not hold is the answer, whatever else was measured.
-    pub(super) fn held_against(self, unmet: Vec<String>) -> Answer {
+    pub(super) fn held_against(mut self, info: &RunInfo, trials: &[Trial]) -> Answer {
+        let (limits, mut unmet) = (limits(info), Vec::new());
+        let table = Table::whole(trials);
+        for choice in &table.choices {
+            let failures = failures(info, &table, choice, trials);
+            unmet.extend(failures.iter().map(|it| format!("{}: {}", choice.name, it.sentence())));
+            if let Some(judged) = self.choices.iter_mut().find(|it| it.name == choice.name) {
+                let missed = failures.iter().map(|it| it.missed).fold(judged.missed, usize::max);
+                judged.missed = missed.min(judged.trials);
+                judged.failures.retain(|it| !failures.contains(it));
+                judged.failures.extend(failures);
+            }
+        }
+        let skipped = info.skipped.keys().filter(|_| !limits.is_empty());
+        unmet.extend(skipped.map(|store| format!("{store}: not measured")));
+        let untested = doubts::untested(None, &conditions(info), trials);
+        unmet.extend(untested.map(|(sentence, _)| sentence.trim_end_matches('.').to_string()));
         if unmet.is_empty() {
             return self;
         }
+        self.choices.iter_mut().for_each(|judged| judged.ratio = None);
+        self.choices.sort_by_key(|judged| !judged.failures.is_empty());
         let sentence = format!("Not as expected. {}.", unmet.join(". "));
         let (outcome, sure, next) = (Outcome::NotAsExpected, String::new(), None);
         Answer { outcome, sentence, sure, next, unmet, ..self }
@@ -63,32 +81,22 @@ fn limits(info: &RunInfo) -> Vec<Limit> {
     conditions(info).iter().flat_map(|condition| condition.limits(&info.targets)).collect()
 }
 
-/// What did not hold, a sentence for each choice and condition.
-pub(super) fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<String> {
+/// What did not hold for a choice.
+fn failures(info: &RunInfo, table: &Table<'_>, choice: &Choice<'_>, all: &[Trial]) -> Vec<Failure> {
     let limits = limits(info);
-    let table = Table::whole(trials);
-    let of_choice = |choice: &Choice<'_>| {
-        let loads = (0..table.loads.len()).filter(|load| !choice.at[*load].is_empty());
-        let is_met = |load: usize| is_kept(&choice.at[load], |trial| info.is_met_by(trial));
-        // A search overloads on purpose. What it must not break there are the promises.
-        let has_found = info.searched && loads.clone().any(is_met);
-        let failures = loads.flat_map(|load| {
-            let mut found = failures_at(&table, choice, &limits, load);
-            let counts = !has_found || is_met(load);
-            let is_safety = |limit: &Limit| limit.is_promise() && limit.figure != Figure::Failed;
-            found.retain(|(place, _)| counts || is_safety(&limits[*place]));
-            found
-        });
-        let failures = worst_of_each(failures.collect());
-        let sentences = failures.iter().map(|it| format!("{}: {}", choice.name, it.sentence()));
-        sentences.collect::<Vec<_>>()
-    };
-    let skipped = info.skipped.keys().filter(|_| !limits.is_empty());
-    let skipped = skipped.map(|store| format!("{store}: not measured"));
-    let untested = doubts::untested(figures(&conditions(info)), trials);
-    let untested = untested.map(|(sentence, _)| sentence.trim_end_matches('.').to_string());
-    let missed: Vec<String> = table.choices.iter().flat_map(of_choice).collect();
-    let missed =
-        if missed.is_empty() { doubts::hidden_misses(&table, &limits, trials) } else { missed };
-    missed.into_iter().chain(skipped).chain(untested).collect()
+    let loads = (0..table.loads.len()).filter(|load| !choice.at[*load].is_empty());
+    let is_met = |load: usize| is_kept(&choice.at[load], |trial| info.is_met_by(trial));
+    // A search overloads on purpose. What it must not break there are the promises.
+    let has_found = info.searched && loads.clone().any(is_met);
+    let failures = loads.flat_map(|load| {
+        let mut found = failures_at(table, choice, &limits, load);
+        let counts = !has_found || is_met(load);
+        let is_safety = |limit: &Limit| limit.is_promise() && limit.figure != Figure::Failed;
+        found.retain(|(place, _)| counts || is_safety(&limits[*place]));
+        found
+    });
+    match worst_of_each(failures.collect()) {
+        none if none.is_empty() => Vec::from_iter(doubts::hidden_miss(table, choice, &limits, all)),
+        some => some,
+    }
 }

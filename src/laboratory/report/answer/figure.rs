@@ -3,7 +3,7 @@
 use super::implied::MOST_FAILED;
 use crate::report::measure::{
     BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, OF_EVENTS, QUANTITIES,
-    Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE,
+    Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
 };
 use crate::report::trial::{Mode, OperationResult, Trial};
 use crate::report::{group, number, verdict};
@@ -46,8 +46,12 @@ pub(super) fn has_lost_writes(trial: &Trial) -> bool {
 }
 
 pub(super) fn no_write_succeeded(trial: &Trial) -> bool {
-    let writes = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, "write"));
-    writes.map(failed).reduce(f64::min) == Some(1.0)
+    none_succeeded(trial, "write")
+}
+
+fn none_succeeded(trial: &Trial, kind: &str) -> bool {
+    let operations = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
+    operations.map(failed).reduce(f64::min) == Some(1.0)
 }
 
 fn failed(all: &OperationResult) -> f64 {
@@ -76,8 +80,8 @@ pub enum Figure {
     /// The outages of a closed loop, as a share of the time. Its clients wait, so few of
     /// their operations fail.
     Outage,
-    /// How many copies a read has in common with the last write before it: R + W − N. None where a
-    /// stale read was seen all the same.
+    /// 1 if a read has a copy in common with the last write before it. 0 if R + W ≤ N, or if a stale
+    /// read was seen all the same.
     Overlap,
     /// What `measure` asks for.
     Measure(Quantity),
@@ -154,12 +158,11 @@ impl Figure {
                 kinds.map(failed).fold(0.0, f64::max)
             }
             Figure::Outage => hidden_outages(trial).0 / trial.measured_s,
-            Figure::Overlap if stale_reads(trial) > 0.0 => 0.0,
-            Figure::Overlap if trial.by_paxos => 1.0,
-            Figure::Overlap => {
-                let cell = &trial.cell;
-                f64::from((cell.r + cell.w).saturating_sub(cell.n))
+            Figure::Overlap if stale_reads(trial) > 0.0 || !trial.overlaps() => 0.0,
+            Figure::Overlap if no_write_succeeded(trial) || none_succeeded(trial, "read") => {
+                return None;
             }
+            Figure::Overlap => 1.0,
             Figure::Measure(_) if self.left_out(trial).is_some() => return None,
             Figure::Measure(quantity) => {
                 let Some(found) = trial.measures.iter().find(|it| it.name == quantity.name) else {
@@ -209,8 +212,11 @@ impl Figure {
 
     /// If it is a mean of times that lacks the longest ones: the count of those.
     pub fn left_out(&self, trial: &Trial) -> Option<Figure> {
-        let (_, count) = LEFT_OUT.iter().find(|(mean, _)| *self == Figure::Measure(*mean))?;
-        Some(Figure::Measure(*count)).filter(|count| count.of(trial) > Some(0.0))
+        let (mean, count) = LEFT_OUT.iter().find(|(mean, _)| *self == Figure::Measure(*mean))?;
+        // Who holds everybody for dead detects a death in no time.
+        let is_zero = trial.measures.iter().any(|it| it.name == mean.name && it.value == 0.0);
+        let counts = [*count].into_iter().chain(is_zero.then_some(UNENDED_MISTAKES));
+        counts.map(Figure::Measure).find(|count| count.of(trial) > Some(0.0))
     }
 
     /// The name in words: `read p99`, `CPU per operation`.

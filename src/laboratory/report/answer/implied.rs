@@ -7,6 +7,7 @@ use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
 use crate::report::measure::BROKEN_LINEARIZABILITY;
 use crate::report::trial::{Mode, RunInfo, Trial};
+use crate::spec::MeasureKind;
 use std::cmp::Reverse;
 
 /// The share of operations that may fail, where the experiment does not say.
@@ -88,12 +89,7 @@ pub(super) fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
     match &goal.figure {
         Figure::Latency { .. } | Figure::Cpu | Figure::Memory => true,
         Figure::Rate => trials.iter().all(|it| matches!(it.cell.mode, Mode::Closed { .. })),
-        Figure::Measure(it) => {
-            goal.figure.counts_violations()
-                || it.name.starts_with("stale_")
-                || it.name.ends_with("_per_operation")
-                || it.unit == "ms"
-        }
+        Figure::Measure(it) => MeasureKind::of(it) != MeasureKind::Detection,
         Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) => false,
         Figure::Outage | Figure::Overlap => false,
     }

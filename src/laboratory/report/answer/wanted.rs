@@ -2,7 +2,7 @@
 //! [targets, "stale_reads = 0"]}`.
 
 use super::figure::{Figure, did_you_mean};
-use crate::report::measure::PROMISES;
+use crate::report::measure::{PROMISES, READ_P99_MS, WRITE_P99_MS};
 use crate::report::trial::{Target, Trial};
 use crate::report::verdict;
 use schemars::JsonSchema;
@@ -286,6 +286,11 @@ impl Limit {
                 let kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
                 let ms = kinds.map(|all| verdict::of_all(all, *percentile) / 1_000.0);
                 ms.reduce(f64::max).map(|ms| ms.min(NEVER_MS))
+            }
+            Figure::Measure(it @ (READ_P99_MS | WRITE_P99_MS)) if !self.allows(f64::MAX) => {
+                let kind = if *it == READ_P99_MS { "read" } else { "write" };
+                let failed = Figure::FailedOf(kind.to_string()).of(trial);
+                if failed >= Some(0.01) { Some(NEVER_MS) } else { self.figure.of(trial) }
             }
             figure => figure.of(trial),
         }

@@ -217,6 +217,9 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     if !judged.failures.is_empty() {
         return judged.failures.iter().map(Failure::sentence).collect::<Vec<_>>().join("; ");
     }
+    if answer.outcome == Outcome::NotAsExpected {
+        return "Missed nothing that was judged".to_string();
+    }
     let clear = answer.outcome == Outcome::Best;
     let Some(ratio) = judged.ratio else {
         return if clear && place == 0 { "The answer" } else { "Does what was asked" }.to_string();
@@ -225,7 +228,7 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     let (low, high) = (number::difference(ratio.low - 1.0), number::difference(ratio.high - 1.0));
     match ratio.is_real {
         true if !ratio.is_bounded() => format!("{} {change} at the rates offered", answer.figure),
-        false if !ratio.is_bounded() || ratio.high > 10.0 * ratio.low => "Cannot tell".to_string(),
+        false if !ratio.is_bounded() || ratio.high > 4.0 * ratio.low => "Cannot tell".to_string(),
         true if judged.values.len() > 1 => {
             format!("{} {change} on average over all loads ({low} to {high})", answer.figure)
         }
@@ -375,11 +378,7 @@ pub fn measures(run: &Run) -> Sheet {
     let groups = group::groups(&run.trials);
     let kinds = measured::kinds(&run.trials);
     let value = |group: &Group<'_>, name: &str| {
-        let Some(found) = measured::of(group, name) else { return number::NONE.to_string() };
-        let value = number::significant(found.value);
-        let range = found.spread.filter(|(low, high)| low < high && found.trials > 1);
-        let range = range.map(|ends| <[f64; 2]>::from(ends).map(number::significant));
-        range.map_or(value.clone(), |[low, high]| format!("{value} ({low}–{high})"))
+        measured::of(group, name).map_or(number::NONE.to_string(), |found| found.text())
     };
     let row = |group: &Group<'_>| {
         let load = match (group.cell.mode, load_name(group)) {

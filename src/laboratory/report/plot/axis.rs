@@ -108,6 +108,13 @@ impl Axis {
         axis
     }
 
+    /// A row for each label, at 0, 1, 2 … from the top.
+    pub fn rows(labels: Vec<String>) -> Self {
+        let (from, to) = (labels.len() as f64 - 0.5, -0.5);
+        let ticks = (0..).map(f64::from).zip(labels).collect();
+        Self { name: String::new(), scale: Scale::Linear, from, to, ticks, fine: Vec::new() }
+    }
+
     /// From below the median, which so stands free of the axis, to 99.99 %.
     pub fn percentiles(name: &str) -> Self {
         let ticks = super::percentiles::MARKED.map(|value| (value, value.to_string()));

@@ -1,6 +1,6 @@
 //! What became of the acknowledged writes: a bar for each cell, with a part for each fate.
 
-use super::axis::{Axis, Scale};
+use super::axis::Axis;
 use super::figure::{Figure, Sample};
 use super::panel::{Bar, Panel};
 use crate::report::group::{self, Names};
@@ -8,8 +8,8 @@ use crate::report::ledger::{self, TITLE, bars, colour, legend};
 use crate::report::reader::Run;
 
 /// How much of its row a bar fills.
-const THICKNESS: f64 = 0.7;
-const ROW: f64 = 34.0;
+pub(super) const THICKNESS: f64 = 0.7;
+pub(super) const ROW: f64 = 34.0;
 
 /// The figure, where writes were followed.
 pub(super) fn figures(run: &Run) -> Vec<Figure> {
@@ -19,11 +19,7 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
     }
     let label = |bar: &ledger::Bar| format!("{}, {}: {}", bar.choice, bar.load, bar.lost);
     let rows = || (0..).map(f64::from).zip(&bars);
-    let ticks = rows().map(|(row, bar)| (row, label(bar))).collect();
-    // The first row is on top.
-    let (from, to) = (bars.len() as f64 - 0.5, -0.5);
-    let (name, scale, fine) = (String::new(), Scale::Linear, Vec::new());
-    let y = Axis { name, scale, from, to, ticks, fine };
+    let y = Axis::rows(bars.iter().map(label).collect());
     let parts = rows().flat_map(|(row, bar)| {
         let half = THICKNESS / 2.0;
         bar.parts.iter().map(move |part| Bar {
@@ -39,5 +35,6 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
     });
     let panel_height = ROW * bars.len() as f64;
     let figure = Figure::new(&run.info, "ledger".to_string(), TITLE, vec![panel]);
-    vec![Figure { panel_height, legend: legend.collect(), ..figure }]
+    let notes = vec![ledger::HIDDEN.to_string()];
+    vec![Figure { panel_height, legend: legend.collect(), notes, ..figure }]
 }

@@ -2,14 +2,16 @@
 
 use super::axis::Axis;
 use super::figure::{Figure, Sample, lines_legend};
-use super::panel::{DataPoint, Panel, Series, share_y};
+use super::ledger::{ROW, THICKNESS};
+use super::panel::{Bar, DataPoint, Panel, Series, share_y};
 use super::percentiles::capital;
 use super::style;
 use super::sweep::{Sweep, line_names};
 use crate::report::files::file_name;
-use crate::report::group::{self, distinct};
+use crate::report::group::{self, Group, Names, distinct};
 use crate::report::measure::Measure;
 use crate::report::measured;
+use crate::report::number::significant;
 use crate::report::reader::Run;
 
 /// One figure per measure: a panel for each sweep, a line for each combination of what else varies.
@@ -18,8 +20,10 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
     let mut figures = Vec::new();
     for kind in measured::kinds(&run.trials) {
         let with = groups.iter().filter(|group| measured::of(group, &kind.name).is_some());
-        let sweeps = Sweep::all(with);
-        if !sweeps.is_empty() {
+        let sweeps = Sweep::all(with.clone());
+        if sweeps.iter().any(|sweep| ["R", "W"].contains(&sweep.x.as_str())) {
+            figures.push(bars(run, kind, &with.collect::<Vec<_>>()));
+        } else if !sweeps.is_empty() {
             figures.push(figure(run, kind, &sweeps));
         }
     }
@@ -40,19 +44,47 @@ fn figure(run: &Run, kind: &Measure, sweeps: &[Sweep<'_, '_>]) -> Figure {
         legend.push(("expected, see below".into(), Sample::Expected));
     }
     let by = distinct(sweeps.iter().map(|sweep| sweep.x.as_str())).join(" and by ");
-    // `lost_writes` without its unit would be `lost`.
-    let is_counted = kind.name.ends_with(&format!("_{}", kind.unit)) && kind.unit.len() > 2;
-    let words = if is_counted { kind.name.replace('_', " ") } else { kind.words() };
-    let title = format!("{} · by {by}", capital(&words));
+    let title = format!("{} · by {by}", capital(&words(kind)));
     let name = format!("measure-{}", file_name(&kind.name));
     let notes = sources.iter().map(|source| format!("expected: {source}")).collect();
     let figure = Figure::new(&run.info, name, &title, panels);
     Figure { columns, panel_height: 340.0, legend, notes, ..figure }
 }
 
+/// Quorums are choices, not points on an axis: a bar for each cell.
+fn bars(run: &Run, kind: &Measure, groups: &[&Group<'_>]) -> Figure {
+    let (names, mut labels, mut values) = (Names::of(&run.trials), Vec::new(), Vec::new());
+    for group in groups {
+        let Some(found) = measured::of(group, &kind.name) else { continue };
+        let expected = found.expected.map(|it| format!(", expected {}", significant(it.value)));
+        let (choice, load) = (names.line(group.cell), names.load(group.cell));
+        labels.push(format!("{choice}, {load}: {}{}", found.text(), expected.unwrap_or_default()));
+        values.push(found.value);
+    }
+    let (half, colour) = (THICKNESS / 2.0, style::line(0).colour);
+    let bar =
+        |(row, value): (f64, &f64)| Bar { x: (0.0, *value), y: (row - half, row + half), colour };
+    let x = Axis::linear(&axis_name(kind), values.iter().copied().fold(0.0, f64::max), 5);
+    let (y, bars) = (Axis::rows(labels), (0..).map(f64::from).zip(&values).map(bar).collect());
+    let panel = Panel { y, bars, ..Panel::new(String::new(), x, Vec::new()) };
+    let name = format!("measure-{}", file_name(&kind.name));
+    let figure = Figure::new(&run.info, name, &capital(&words(kind)), vec![panel]);
+    let notes = vec!["The median trial; in brackets the lowest and the highest.".to_string()];
+    Figure { panel_height: ROW * values.len() as f64, notes, ..figure }
+}
+
+/// `lost_writes` without its unit would be `lost`.
+fn words(kind: &Measure) -> String {
+    let is_counted = kind.name.ends_with(&format!("_{}", kind.unit)) && kind.unit.len() > 2;
+    if is_counted { kind.name.replace('_', " ") } else { kind.words() }
+}
+
 /// `detection time (s)`.
 pub(super) fn axis_name(kind: &Measure) -> String {
-    if kind.unit.is_empty() { kind.words() } else { format!("{} ({})", kind.words(), kind.unit) }
+    match words(kind) {
+        words if kind.unit.is_empty() || words.ends_with(&format!(" {}", kind.unit)) => words,
+        words => format!("{words} ({})", kind.unit),
+    }
 }
 
 fn panel(kind: &Measure, sweep: &Sweep<'_, '_>, names: &[String]) -> Panel {

@@ -3,8 +3,8 @@
 use super::*;
 use crate::report::compare::{Guard, difference};
 use crate::report::measure::{
-    MISTAKE_DURATION_S, ROUNDS_TO_INFORM_ALL, STALE_READ_AGE_MS, UNENDED_MISTAKES,
-    UNHEARD_ANNOUNCEMENTS,
+    BYTES_PER_NODE_S, DETECTION_TIME_S, MISTAKE_DURATION_S, READ_P99_MS, ROUNDS_TO_INFORM_ALL,
+    STALE_READ_AGE_MS, UNENDED_MISTAKES, UNHEARD_ANNOUNCEMENTS,
 };
 use crate::report::reader::Run;
 
@@ -73,4 +73,45 @@ fn a_latency_is_not_kept_for_lack_of_operations() {
     let found = asked("{where: 'update.p50 < 1us'}", &trials);
     assert_eq!(found.sentence, "No verdict on update p50: R=3 W=3 had no such operation.");
     assert_eq!(unmet("update.p50 < 9s", &trials).len(), 1);
+}
+
+#[test]
+fn reads_are_not_fresh_if_all_of_them_fail() {
+    let mut trials = trials(3, [1.0; 3]);
+    trials.retain(|trial| trial.cell.r > 1);
+    assert_eq!(unmet("fresh", &trials), [""; 0]);
+    for reads in trials.iter_mut().map(|trial| &mut trial.operations[0].outcomes) {
+        (reads.failed, reads.acknowledged) = (250, 0);
+    }
+    assert!(unmet("fresh", &trials)[0].contains("all reads or all writes failed"));
+}
+
+#[test]
+fn no_measure_is_won_or_kept_by_failing() {
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in &mut trials {
+        let value = f64::from(trial.cell.r * 100 + trial.cell.repeat);
+        trial.measures = vec![BYTES_PER_NODE_S.of(value, 3), READ_P99_MS.of(1.0, 9)];
+        trial.operations[0].outcomes.failed = if trial.cell.r == 1 { 500 } else { 0 };
+    }
+    assert!(asked("{lowest: bytes_per_node_s, where: []}", &trials).sentence.starts_with("R=2"));
+    assert_eq!(unmet("read_p99_ms < 10", &trials).len(), 1);
+}
+
+#[test]
+fn who_holds_all_for_dead_has_no_detection_time() {
+    let mut trials = trials(3, [1.0; 3]);
+    let measures = vec![DETECTION_TIME_S.of(0.0, 4), UNENDED_MISTAKES.of(20.0, 20)];
+    trials.iter_mut().for_each(|trial| trial.measures = measures.clone());
+    let found = asked("lowest: detection_time_s", &trials);
+    assert!(found.sentence.ends_with("each choice because of unended mistakes."), "{found:?}");
+}
+
+#[test]
+fn the_choice_that_broke_an_expectation_is_not_cleared_in_the_list() {
+    let mut trials = trials(3, [1.0, 2.0, 3.0]);
+    trials[0].measures = vec![STALE_READS_SHARE.of(0.1, 100)];
+    let expect = serde_yaml::from_str("stale_reads = 0").unwrap();
+    let last = answer(&RunInfo { expect, ..sample::info() }, &trials).choices.pop().unwrap();
+    assert_eq!((&last.name[..], last.failures.len(), last.missed), ("R=1 W=1", 1, 1));
 }
