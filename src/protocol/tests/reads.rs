@@ -165,7 +165,9 @@ fn a_read_with_a_long_timeout_asks_again_for_answers_that_were_lost() {
 
 #[test]
 fn reads_with_long_timeouts_do_not_keep_the_room_for_so_long() {
-    let mut cluster = Cluster::three();
+    let mut settings = settings(3, 3);
+    settings.limits.in_flight = 1_000;
+    let mut cluster = Cluster::start(settings);
     let (value, content_type) = (Bytes::from(vec![7; 1 << 20]), Bytes::new());
     let large = request("apple", Operation::Put { value, content_type, flags: 0, ttl_ms: None });
     token(cluster.call(1, at(Level::All, large)));

@@ -324,7 +324,9 @@ fn goal(info: &RunInfo, trials: &[Trial]) -> Option<Goal> {
     }
     let wanted = info.answer.clone().unwrap_or_default();
     let mut goal = wanted.goal().ok()?;
-    let is_measured = |figure: &Figure| trials.iter().any(|trial| figure.of(trial).is_some());
+    let is_measured = |figure: &Figure| {
+        trials.iter().any(|trial| figure.of(trial).is_some() || figure.left_out(trial).is_some())
+    };
     if !is_measured(&goal.figure) && info.answer.is_none() {
         let kind = trials.iter().flat_map(|trial| &trial.operations).next()?.kind.clone();
         goal.figure = Figure::Latency { kind, percentile: 50.0 };

@@ -80,8 +80,8 @@ pub enum Figure {
     /// The outages of a closed loop, as a share of the time. Its clients wait, so few of
     /// their operations fail.
     Outage,
-    /// 1 if a read has a copy in common with the last write before it. 0 if R + W ≤ N, or if a stale
-    /// read was seen all the same.
+    /// 1 if a read has a copy in common with the last write before it. 0 if R + W ≤ N, or if a
+    /// stale read was seen all the same.
     Overlap,
     /// What `measure` asks for.
     Measure(Quantity),
