@@ -61,6 +61,10 @@ use write::Write;
 /// The request id of repairs whose answers are ignored. No other request gets this id.
 const UNTRACKED: RequestId = 0;
 
+/// While so many reads wait, further ones get no longer timeout than the usual one. Otherwise a
+/// client could leave behind an hour of work, and no room for others.
+const PATIENT_READS: usize = 256;
+
 pub(super) struct Coordinator {
     pending: Table<Pending>,
     wheel: Wheel,
@@ -144,7 +148,7 @@ impl Coordinator {
             self.propose(ctx, proposal);
             return Ok(());
         }
-        let pending = match change {
+        let mut pending = match change {
             None => Pending::Read(Read::new(ctx, asked, Purpose::Reply)?),
             // A delete without a context deletes all versions that were acknowledged before. A
             // single owner may not have them all, so the key is read first.
@@ -155,6 +159,9 @@ impl Coordinator {
                 Pending::Write(Write::new(ctx, &mut self.admission, asked, change, context)?)
             }
         };
+        if let (Pending::Read(read), true) = (&mut pending, self.reads >= PATIENT_READS) {
+            read.hurry(ctx);
+        }
         self.begin(ctx, pending);
         Ok(())
     }
@@ -208,7 +215,13 @@ impl Coordinator {
     }
 
     /// Handles an answer of a replica.
-    pub fn answer(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, message: Message) {
+    pub fn answer(
+        &mut self,
+        ctx: &mut StepContext,
+        id: RequestId,
+        (from, sent_us): (NodeId, u64),
+        message: Message,
+    ) {
         if id == UNTRACKED {
             return;
         }
@@ -218,7 +231,14 @@ impl Coordinator {
             self.hurry_reads(ctx);
         }
         let Some(message) = held else { return };
-        self.touch(ctx, id, |pending, ctx| pending.answer(ctx, id, from, message));
+        self.touch(ctx, id, |pending, ctx| {
+            if let (Pending::Read(read), false) =
+                (&mut *pending, matches!(message, Message::Refused { .. }))
+            {
+                read.heard(from, sent_us.min(ctx.now.mono_us));
+            }
+            pending.answer(ctx, id, from, message);
+        });
     }
 
     /// Reads with long timeouts must not keep the room from all others for so long.

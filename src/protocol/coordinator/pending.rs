@@ -120,7 +120,7 @@ impl Pending {
                 read.found(ctx, id, from, record);
             }
             (Pending::Read(read), Message::Stored { newer_version, .. }) => {
-                read.repaired(ctx, from, newer_version.is_some());
+                read.repaired(ctx, id, from, newer_version.is_some());
             }
             (Pending::Read(read), Message::Refused { reason, .. }) => {
                 read.refused(ctx, id, from, reason);
@@ -164,14 +164,15 @@ impl Pending {
 
     /// Brings the ends of the request and of its attempt forward. Returns the new deadline.
     pub fn age(&mut self, by_us: u64) -> u64 {
-        let (deadline_us, ends_us) = match self {
-            Pending::Read(read) => (&mut read.deadline_us, None),
-            Pending::Write(write) => return write.age(by_us),
-            Pending::Proposal(it) => (&mut it.deadline_us, Some(&mut it.ends_us)),
-        };
-        ends_us.into_iter().for_each(|us| *us = us.saturating_sub(by_us));
-        *deadline_us = deadline_us.saturating_sub(by_us);
-        *deadline_us
+        match self {
+            Pending::Read(read) => read.age(by_us),
+            Pending::Write(write) => write.age(by_us),
+            Pending::Proposal(it) => {
+                it.ends_us = it.ends_us.saturating_sub(by_us);
+                it.deadline_us = it.deadline_us.saturating_sub(by_us);
+                it.deadline_us
+            }
+        }
     }
 
     pub fn take_follow_up(&mut self) -> Option<FollowUp> {

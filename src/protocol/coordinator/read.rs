@@ -30,6 +30,7 @@
 //! replaced, even if W is 1, because waiting would not bring it back.
 
 mod enough;
+mod moments;
 
 use super::handoff::is_member;
 use super::purpose::Purpose;
@@ -71,6 +72,7 @@ pub(super) struct Read {
     up_to_date: Set,
     /// Owners that were sent `merged` and have not acknowledged it yet.
     repairing: Set,
+    moments: moments::Moments,
     state: State,
     /// When to start over after an owner has refused for a reason that will pass. `u64::MAX` if no
     /// owner has.
@@ -128,6 +130,7 @@ impl Read {
             merged: None,
             up_to_date: Set::default(),
             repairing: Set::default(),
+            moments: Default::default(),
             state: State::Asking,
             resume_at_us: u64::MAX,
             pause_us: TICK_US,
@@ -178,7 +181,7 @@ impl Read {
         let quorum = self.purpose.quorum(ctx, &self.client, &self.owners);
         self.quorum = quorum.unwrap_or(Quorum::all(&self.owners));
         (self.asked, self.answered, self.refused) = Default::default();
-        (self.unreadable, self.up_to_date, self.repairing) = Default::default();
+        (self.unreadable, self.up_to_date, self.repairing, self.moments) = Default::default();
         (self.merged, self.state) = (self.copy.clone(), State::Asking);
         self.resume_at_us = u64::MAX;
     }
@@ -275,14 +278,14 @@ impl Read {
             stale = stale.union(self.unreadable);
         }
         if stale.is_empty() {
-            return self.finish(ctx);
+            return self.finish_or_confirm(ctx, id);
         }
         self.state = State::Repairing;
         ctx.counters.read_repairs += 1;
         for position in stale.positions() {
             self.repair(ctx, id, position);
         }
-        self.finish_if_repaired(ctx);
+        self.finish_if_repaired(ctx, id);
     }
 
     fn repair(&mut self, ctx: &mut StepContext, id: RequestId, position: usize) {
@@ -326,7 +329,7 @@ impl Read {
             self.spread(ctx, position, both);
         }
         if self.state == State::Repairing {
-            self.finish_if_repaired(ctx);
+            self.finish_if_repaired(ctx, id);
         }
     }
 
@@ -342,7 +345,13 @@ impl Read {
 
     /// An owner has stored the merged record durably. `has_newer`: under `lww` it had got a newer
     /// version before this one was sent.
-    pub fn repaired(&mut self, ctx: &mut StepContext, from: NodeId, has_newer: bool) {
+    pub fn repaired(
+        &mut self,
+        ctx: &mut StepContext,
+        id: RequestId,
+        from: NodeId,
+        has_newer: bool,
+    ) {
         let Some(position) = self.owners.position(from) else { return };
         if !self.repairing.remove(position) {
             return;
@@ -352,7 +361,7 @@ impl Read {
         }
         self.up_to_date.insert(position);
         if self.state == State::Repairing {
-            self.finish_if_repaired(ctx);
+            self.finish_if_repaired(ctx, id);
         }
     }
 
@@ -367,12 +376,6 @@ impl Read {
 
     fn may_start_again(&self) -> bool {
         self.state == State::Repairing && self.overtaken < OVERTAKEN_MAX
-    }
-
-    fn finish_if_repaired(&mut self, ctx: &mut StepContext) {
-        if self.quorum.is_met(self.up_to_date) {
-            self.finish(ctx);
-        }
     }
 
     fn finish(&mut self, ctx: &mut StepContext) {
@@ -410,7 +413,7 @@ impl Read {
         let Some(position) = self.owners.position(from) else { return };
         // The copies are too large together. A delete must be able to end that.
         if matches!(reason, Refused::Resolver(_)) && self.purpose == Purpose::Delete {
-            return self.repaired(ctx, from, false);
+            return self.repaired(ctx, id, from, false);
         }
         self.repairing.remove(position);
         self.refused.insert(position);

@@ -178,3 +178,16 @@ fn reads_with_long_timeouts_do_not_keep_the_room_for_so_long() {
     cluster.run(6_000 * MS);
     assert_eq!(cluster.node(1).in_flight().reads, 0);
 }
+
+#[test]
+fn only_some_reads_at_a_time_get_a_long_timeout() {
+    let mut settings = settings(3, 3);
+    settings.limits.in_flight = 1_000;
+    let mut cluster = Cluster::start(settings);
+    cluster.lose(|_, _, message| matches!(message, Message::Found { .. }));
+    for _ in 0..1_000 {
+        cluster.send(1, Request { timeout_ms: Some(60_000), ..get("apple") });
+    }
+    cluster.run(6_000 * MS);
+    assert_eq!(cluster.node(1).in_flight().reads, 256);
+}

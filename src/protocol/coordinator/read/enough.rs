@@ -57,7 +57,7 @@ impl Read {
             }
         } else if self.state == State::Repairing && !target.is_empty() {
             self.quorum = Quorum::each_of(target);
-            self.finish_if_repaired(ctx);
+            self.finish_if_repaired(ctx, id);
         }
     }
 
