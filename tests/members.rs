@@ -388,6 +388,13 @@ fn a_restored_node_does_not_vote_before_it_has_read_what_it_forgot() {
     (1..=2).for_each(|node| cluster.kill(node));
     fs::remove_dir_all(&one).unwrap();
     assert!(engine("restore", &backup, &one) && !engine("restore", &backup, &two));
+    let is_sound = |folder: &str| quorate(&["engine", "verify", folder]).status.success();
+    assert!(is_sound(&one) && is_sound(&two));
+    let files = fs::read_dir(format!("{two}/engine")).unwrap().map(|it| it.unwrap().path());
+    let log: Vec<_> = files.filter(|it| it.extension().is_some_and(|it| it == "wal")).collect();
+    log.iter().for_each(|path| fs::rename(path, path.with_extension("away")).unwrap());
+    assert!(!is_sound(&two), "its whole log is gone");
+    log.iter().for_each(|path| fs::rename(path.with_extension("away"), path).unwrap());
     [1, 3].into_iter().for_each(|node| cluster.spawn(node));
     cluster.wait_ready(3);
     assert_ne!(lock(&cluster), 200);

@@ -292,6 +292,15 @@ pub fn copy_identity(from: &Path, to: &Path) -> Result<bool, IdentityError> {
     Ok(true)
 }
 
+/// The checkpoint that the engine of a data folder has made durable. 0 without an identity.
+///
+/// # Errors
+/// If the identity cannot be read.
+pub fn checkpoint_of(folder: &Path) -> Result<u64, IdentityError> {
+    let wall_s = super::clocks::wall_us() / 1_000_000;
+    Ok(read(&folder.join(FILE), wall_s)?.map_or(0, |stored| stored.checkpoint))
+}
+
 /// Notes in a data folder that its engine is about to lose writes. Its node then reads its data
 /// from the others, however far that has got.
 ///

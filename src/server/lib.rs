@@ -69,8 +69,8 @@ mod storage;
 mod tests;
 mod waiting;
 
-pub use identity::{ENGINE, IdentityError, copy_identity, mark_incomplete};
-pub use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED};
+pub use identity::{ENGINE, IdentityError, checkpoint_of, copy_identity, mark_incomplete};
+pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, STREAMED};
 pub use start::{ServeError, run};
 
 use std::time::Duration;

@@ -27,7 +27,7 @@ pub(super) struct Stats {
 }
 
 pub(super) fn verify(args: &Verify) -> anyhow::Result<ExitCode> {
-    let survey = args.place.inspect()?.verify();
+    let survey = super::verified(&args.place.inspect()?, &super::engine_folder(&args.place.dir))?;
     show(&survey, args.place.json, checked(&survey))
 }
 

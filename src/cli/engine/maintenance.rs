@@ -1,7 +1,7 @@
 //! `quorate engine snapshot`, `restore` and `salvage`.
 
 use super::inspect::damage_lines;
-use super::{Place, engine_folder};
+use super::{Place, above, engine_folder, verified};
 use crate::cli::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
@@ -64,11 +64,6 @@ fn refuse(survey: &Survey, what: &str) -> ExitCode {
     ExitCode::from(FAILED)
 }
 
-/// The data folder of an engine. `..` would be another one, if the engine's folder is a link.
-fn above(engine: &Path) -> &Path {
-    engine.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."))
-}
-
 /// Verifies and copies an engine. That of a node becomes a data folder with its identity.
 fn copy(
     place: &Place,
@@ -78,7 +73,7 @@ fn copy(
 ) -> anyhow::Result<ExitCode> {
     let from = engine_folder(from);
     let source = Inspection::open(&from)?;
-    let survey = source.verify();
+    let survey = verified(&source, &from)?;
     if !survey.damage.is_empty() {
         return Ok(refuse(&survey, not_done));
     }

@@ -22,7 +22,10 @@ mod escape;
 mod inspect;
 mod maintenance;
 
-use quorate_engine::inspect::Inspection;
+use quorate_engine::EngineError;
+use quorate_engine::inspect::{Content, Inspection, Survey};
+use quorate_server::{BOOTSTRAPPED, CHECKPOINT, ENGINE, checkpoint_of};
+use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -80,4 +83,35 @@ fn engine_folder(dir: &Path) -> PathBuf {
     let inner = dir.join("engine");
     let is_node = inner.is_dir() && !dir.join("CURRENT").exists();
     if is_node { inner } else { dir.to_path_buf() }
+}
+
+/// The data folder of an engine. `..` would be another one, if the engine's folder is a link.
+fn above(engine: &Path) -> &Path {
+    engine.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// All damage. An engine cannot tell that the end of its log is gone, but its node's identity can.
+fn verified(inspection: &Inspection, engine: &Path) -> anyhow::Result<Survey> {
+    let mut survey = inspection.verify();
+    if !survey.damage.is_empty() || !engine.ends_with(ENGINE) {
+        return Ok(survey);
+    }
+    let value = |key: &[u8]| -> anyhow::Result<_> {
+        let mut found = inspection.entries(Bound::Included(key), Bound::Included(key))?;
+        Ok(found.next().transpose()?.map(|entry| entry.content))
+    };
+    let saved = match value(&CHECKPOINT)? {
+        Some(Content::Value(bytes)) => bytes.first_chunk().copied().map_or(0, u64::from_be_bytes),
+        _ => 0,
+    };
+    // A snapshot or a salvaged engine is behind on purpose, and does not claim to have all data.
+    let expected = checkpoint_of(above(engine))?;
+    if saved < expected && (saved == 0 || value(&BOOTSTRAPPED)?.is_some()) {
+        let what = format!(
+            "its latest writes are gone: it has checkpoint {saved}, and identity.json has \
+             {expected}; its node reads them from the others when it starts"
+        );
+        survey.damage.push(EngineError::refused(engine, what));
+    }
+    Ok(survey)
 }

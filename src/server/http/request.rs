@@ -208,6 +208,9 @@ fn request(
 ) -> Result<Request, Problem> {
     let key = key(uri)?;
     let mut context = context(headers)?;
+    if operation != Operation::Get && headers.contains_key(header::IF_UNMODIFIED_SINCE) {
+        return Err(Problem::bad_request("found `If-Unmodified-Since`; allowed: `If-Match`"));
+    }
     if let Some(given) = headers.get(header::IF_NONE_MATCH).filter(|_| operation != Operation::Get)
     {
         if given != "*" || !node.config.cluster.replication.is_linearizable(&key) {
