@@ -10,7 +10,7 @@
 //! done.
 
 use crate::finding::{Finding, Settings};
-use crate::history::{Action, Operation, Outcome, Value};
+use crate::history::{Action, LAST_READER, LOADER, Operation, Outcome, Value};
 use crate::ledger::{Fate, Key};
 use crate::register::{Read, Register};
 use crate::violation::Violation;
@@ -21,6 +21,24 @@ const SETTLES_US: u64 = 1_000;
 /// No acknowledged write is missing at the end.
 pub fn durability(operations: &[Operation], settings: &Settings) -> Finding {
     let settled_us = settled_us(operations, settings);
+    let finding = durable(operations, settled_us);
+    // What early reads have seen, and no later one, may be lost.
+    let late_us = late_us(operations, settings).filter(|_| finding.broken == 0);
+    let gone = late_us.map_or(0, |late_us| durable(operations, late_us).broken).min(finding.kept);
+    Finding { kept: finding.kept - gone, undecided: finding.undecided + gone, ..finding }
+}
+
+/// Where a history does not say when it had settled: the middle between the last write of a key
+/// and its last read, if that came much later.
+fn late_us(operations: &[Operation], settings: &Settings) -> Option<u64> {
+    let from_us = settled_us(operations, settings);
+    let done = operations.iter().filter(|operation| operation.outcome == Outcome::Done);
+    let to_us = done.map(|operation| operation.invoked_us).max()?;
+    let is_long = to_us > from_us.saturating_add(SETTLES_US);
+    (settings.settled_us == 0 && is_long).then(|| from_us.midpoint(to_us))
+}
+
+fn durable(operations: &[Operation], settled_us: u64) -> Finding {
     let Some(register) = Register::new(operations) else {
         return counter(operations, settled_us);
     };
@@ -79,25 +97,26 @@ pub fn convergence(operations: &[Operation], settings: &Settings) -> Finding {
         _ => write.writes(),
     };
     let is_open = operations.iter().any(may_have_landed);
-    let is_open = is_open
-        || settings.settled_us == 0 && {
-            // Nor do reads soon after it count, if those of the later half of the time agree.
-            let end_us = last.clone().map(|answer| answer[0].invoked_us).max().unwrap_or_default();
-            let late =
-                last.clone().filter(|answer| answer[0].invoked_us > settled_us.midpoint(end_us));
-            let late: Vec<_> = late.map(values).collect();
-            end_us > settled_us + SETTLES_US
-                && late.len() > 1
-                && late.iter().all(|it| *it == late[0])
-        };
-    let Some(first) = last.next() else { return finding };
+    // Nor do reads soon after it count, if the late ones agree.
+    let agree = |late_us| {
+        let late = last.clone().filter(|answer| answer[0].invoked_us > late_us);
+        let late: Vec<_> = late.map(values).collect();
+        late.len() > 1 && late.iter().all(|it| *it == late[0])
+    };
+    let is_open = is_open || late_us(operations, settings).is_some_and(agree);
+    let is_unread = |it: &Operation| it.client == LAST_READER && it.outcome != Outcome::Done;
+    let Some(first) = last.next() else {
+        let is_written = |it: &Operation| it.writes() && it.client != LOADER;
+        return Finding { undecided: operations.iter().any(is_written).into(), ..finding };
+    };
     let expected = values(first);
     let other = last.find(|answer| values(answer) != expected);
-    if other.is_some() && is_open {
+    if other.map_or(operations.iter().any(is_unread), |_| is_open) {
         return Finding { undecided: 1, ..finding };
     }
     finding.judge(other.is_none(), || Violation {
         reason: "replicas disagree at the end",
+        is_of_counter: is_counter,
         window: [first, other.unwrap_or_default()].concat(),
     });
     finding

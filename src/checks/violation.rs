@@ -11,6 +11,8 @@ const WIDTH: usize = 64;
 pub struct Violation {
     /// What is wrong with these operations, in a few words.
     pub reason: &'static str,
+    /// Then values are numbers, and have no names.
+    pub is_of_counter: bool,
     /// In the order of their invocation.
     pub window: Vec<Operation>,
 }
@@ -33,7 +35,9 @@ impl Violation {
         let mut places: Vec<usize> = places.into_iter().flat_map(rows).collect();
         places.sort_unstable();
         places.dedup();
-        Violation { reason, window: places.into_iter().map(|place| operations[place]).collect() }
+        let window = places.into_iter().map(|place| operations[place]).collect();
+        let is_of_counter = operations.iter().any(|it| matches!(it.action, Action::Increment(_)));
+        Violation { reason, is_of_counter, window }
     }
 
     /// Draws one line for each operation:
@@ -51,10 +55,13 @@ impl Violation {
         let step = (WIDTH / instants.len().max(1)).clamp(1, STEP);
         let column = |at_us| instants.partition_point(|instant| *instant < at_us) * step;
         let width = instants.len().saturating_sub(1) * step + 1;
+        let number = |Value(number): Value| number.cast_signed().to_string();
+        let value: &dyn Fn(Value) -> String =
+            if self.is_of_counter { &number } else { names.value };
         let rows = self.window.iter().map(|operation| {
             let bar =
                 bar(operation, column(operation.invoked_us), column(operation.ended_us), width);
-            (client(operation.client), bar, text(operation, names.value))
+            (client(operation.client), bar, text(operation, value))
         });
         let rows: Vec<(String, String, String)> = rows.collect();
         let longest = |texts: &mut dyn Iterator<Item = &String>| {

@@ -37,12 +37,14 @@ pub struct Window<'a> {
     until_us: u64,
     /// There was something before it.
     continues: bool,
+    accumulates: bool,
 }
 
 impl<'a> Window<'a> {
     pub fn new(operations: &'a [Operation], places: Vec<usize>) -> Window<'a> {
         let (from_us, until_us) = (0, u64::MAX);
-        Window { operations, places, from_us, until_us, continues: false }
+        let accumulates = operations.iter().any(Operation::accumulates);
+        Window { operations, places, from_us, until_us, continues: false, accumulates }
     }
 
     /// The smallest window that was found, of one that is wrong.
@@ -96,8 +98,13 @@ impl<'a> Window<'a> {
             self.places.iter().map(|place| self.operations[*place]).collect();
         dropped.iter().all(|place| {
             let operation = self.operations[*place];
-            !operation.writes() || !is_seen(operation, &rest)
+            !operation.writes() || !self.matters(operation, &rest)
         })
+    }
+
+    /// Where values accumulate, each write changes what all later reads show.
+    fn matters(&self, write: Operation, to: &[Operation]) -> bool {
+        self.accumulates || is_seen(write, to)
     }
 
     fn is_wrong(&self) -> bool {
@@ -106,7 +113,7 @@ impl<'a> Window<'a> {
         let is_early = |it: &Operation| it.outcome == Outcome::Done && it.invoked_us < self.from_us;
         let (mut early, mut rest): (Vec<Operation>, Vec<Operation>) =
             clipped.iter().partition(|operation| is_early(operation));
-        early.retain(|write| is_seen(*write, &clipped));
+        early.retain(|write| self.matters(*write, &clipped));
         if early.len() > EARLY_MAX {
             rest.extend(early.drain(..).map(|it| Operation { outcome: Outcome::Unknown, ..it }));
         }

@@ -138,7 +138,7 @@ fn a_write_is_lost_if_all_last_reads_show_older_ones() {
     assert_eq!(ends(&[3, 3]), ((3, 0, 0), (1, 0, 0)));
     assert_eq!(ends(&[1, 3]), ((3, 0, 0), (0, 1, 0)), "one replica has it");
     assert_eq!(ends(&[1, 1]), ((2, 1, 0), (1, 0, 0)), "the second write was replaced, not lost");
-    assert_eq!(ends(&[]), ((0, 0, 3), (0, 0, 0)));
+    assert_eq!(ends(&[]), ((0, 0, 3), (0, 0, 1)));
 }
 
 #[test]
@@ -156,6 +156,17 @@ fn a_write_without_an_answer_may_land_between_the_last_reads() {
     let found =
         [1, 2].map(|it| counts("convergence", &[&later[..], &[read(it, 9_002, 9_003)]].concat()));
     assert_eq!(found, [(0, 1, 0), (0, 0, 1)], "one early read was stale");
+}
+
+#[test]
+fn an_end_that_was_not_read_or_that_has_changed_is_undecided() {
+    let writes = [write(1, 1, 2), write(2, 3, 4)];
+    assert_eq!(counts("convergence", &writes), (0, 0, 1));
+    let end =
+        [read(2, 5, 6), read(0, 5, 6).with(Outcome::Unknown)].map(|it| it.by(crate::LAST_READER));
+    assert_eq!(counts("convergence", &[writes, end].concat()), (0, 0, 1));
+    let gone = [read(2, 5, 6), read(1, 9_000, 9_001)];
+    assert_eq!(counts("durability", &[writes, gone].concat()), (1, 0, 1));
 }
 
 #[test]
@@ -214,7 +225,7 @@ fn a_timeline_shows_who_did_what_when() {
     let operations =
         [write(7, 10, 20), write(8, 15, 40).by(12).with(Outcome::Unknown), read(7, 30, 30)];
     let window = operations.to_vec();
-    let violation = crate::Violation { reason: "", window };
+    let violation = crate::Violation { reason: "", is_of_counter: false, window };
     let names =
         Names { value: &|value| value.0.to_string(), time: &|at_us| format!("{at_us} µs") };
     let expected = "  client 1   ├───────┤          write 7             10 µs … 20 µs\n  \

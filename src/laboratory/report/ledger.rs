@@ -65,7 +65,7 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
             Part { fate, name, writes: part, from, width: share(part), colour }
         });
         let parts = parts.collect();
-        let gone = [Fate::Lost, Fate::Overwritten].map(|fate| match count(fate) {
+        let gone = [Fate::Lost, Fate::Overwritten, Fate::Undecided].map(|fate| match count(fate) {
             0 => None,
             writes if share(writes) < 0.01 => Some(format!("under 0.01 % {fate}")),
             writes => {

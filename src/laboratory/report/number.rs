@@ -60,6 +60,7 @@ pub(super) fn difference(share: f64) -> String {
     let text = format!("{:.digits$}", percent.abs());
     match text.trim_matches(['0', '.']) {
         "" => "0 %".to_string(),
+        _ if percent >= 999.5 => format!("+{} %", grouped(percent)),
         _ => format!("{sign}{text} %"),
     }
 }
@@ -119,7 +120,7 @@ mod tests {
             ["0", "17.94", "2.5", "0.01235", "1.23e-5", "1,000", "12,346", "100", "-3"]
         );
         let differences = [0.012, -0.34, 12.0, 0.000_1, -0.000_1].map(difference);
-        assert_eq!(differences, ["+1.2 %", "−34.0 %", "+1200 %", "0 %", "0 %"]);
+        assert_eq!(differences, ["+1.2 %", "−34.0 %", "+1,200 %", "0 %", "0 %"]);
     }
 
     #[test]

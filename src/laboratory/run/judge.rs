@@ -105,7 +105,9 @@ impl Judgement {
             let lost = found.lost_us.iter().map(|at_us| seconds(*at_us, began_us));
             // Of a counter nobody knows which increments were lost.
             let all = found.writes.get(&Fate::Lost).copied().unwrap_or(0);
-            self.broken.lost_writes_s = (lost.len() as u64 == all).then(|| lost.collect());
+            let is_open = all == 0 && found.writes.get(&Fate::Undecided).is_some_and(|it| *it > 0);
+            let is_known = lost.len() as u64 == all && !is_open;
+            self.broken.lost_writes_s = is_known.then(|| lost.collect());
             self.judged.ledger =
                 Some(Ledger { writes: writes.collect(), examples: examples.collect() });
         }

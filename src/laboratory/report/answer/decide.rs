@@ -171,6 +171,7 @@ pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     answer.sure = notes::beside(&answer, info, trials);
     answer.invalid = notes::invalid_data(trials);
     answer.expected = answer.expected_sentence(info, trials);
+    answer.effects.retain(|_| info.answer.is_some() || info.expect.is_none());
     if answer.expected.is_some() && answer.sentence.contains(words::NO_QUESTION) {
         (answer.sentence, answer.next) = ("As expected. Nothing else was asked.".into(), None);
     }
@@ -220,6 +221,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
             0 => doubts::all_fail(&asked, &table, &limits, trials)
                 .or_else(|| doubts::never_ended(&asked, &table)),
             _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials)
+                .or_else(|| doubts::mostly_fails(&asked, &table, &rows, trials))
                 .or_else(|| doubts::untested(Some(&asked.figure), &asked.conditions, trials)),
         },
         drops_more: doubts::drops_more(&asked, &table, &rows[..passing]),
@@ -234,7 +236,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         );
         next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
     }
-    sure = (sure + &remarks(&table, &findings)).trim().to_string();
+    sure = (sure + &remarks(&table, &findings, outcome)).trim().to_string();
     findings.unlucky.into_iter().for_each(|place| rows[place].judged.leave_open());
     let choices = rows.into_iter().map(|row| row.judged).collect();
     let effects = effects(&table, &goal.figure);
@@ -244,12 +246,13 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
 }
 
 /// What is said after how sure the answer is.
-fn remarks(table: &Table<'_>, found: &Findings<'_>) -> String {
+fn remarks(table: &Table<'_>, found: &Findings<'_>, outcome: Outcome) -> String {
     let (goal, passing, mut text) = (found.goal, &found.rows[..found.passing], String::new());
     if let ([only], false) = (found.rows, is_of_rates(goal)) {
         text += &by_load(table, &only.judged, &goal.figure);
     }
-    if found.unfair.is_none() && luck::leads_in_every_trial(goal, passing) {
+    let is_tie = outcome == Outcome::Undecided && found.unfair.is_none();
+    if is_tie && luck::leads_in_every_trial(goal, passing) {
         let name = &passing[0].judged.name;
         text += &format!(" Yet each trial of {name}, calm or not, beat each of the others.");
     }
@@ -301,11 +304,13 @@ fn caveats(rows: &[Row], goal: &Goal) -> String {
     text
 }
 
-/// A load at which no choice has the figure says nothing about it.
+/// A load at which no choice has the figure, or each has 0, says nothing about their order.
 fn skip_empty_loads(rows: &mut [Row]) {
     let loads = rows.iter().map(|row| row.cells.len()).min().unwrap_or_default();
     for load in (0..loads).rev() {
-        if rows.iter().all(|row| row.cells.len() > 1 && row.cells[load].is_empty()) {
+        let is_zero = |row: &Row| row.cells[load].iter().all(|value| *value == 0.0);
+        let is_alike = |row: &Row| row.cells[load].is_empty() == rows[0].cells[load].is_empty();
+        if rows.iter().all(|row| row.cells.len() > 1 && is_zero(row) && is_alike(row)) {
             for row in rows.iter_mut() {
                 row.cells.remove(load);
                 row.all_cells.remove(load);

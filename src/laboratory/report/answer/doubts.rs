@@ -10,6 +10,8 @@ use crate::report::number;
 use crate::report::trial::Trial;
 use crate::report::verdict::is_kind;
 
+const MOSTLY: f64 = 0.8;
+
 const SAY_HOW_MUCH: &str = "Say in `where` how much may fail: `failed < 1%`.";
 
 /// Why the first choice may not be the best, and what would tell.
@@ -136,6 +138,22 @@ pub(super) fn untested(
         }
         _ => None,
     })
+}
+
+/// The few operations that succeed say little, even if no other choice fails less.
+pub(super) fn mostly_fails(
+    asked: &Goal,
+    table: &Table<'_>,
+    rows: &[Row],
+    trials: &[Trial],
+) -> Option<Doubt> {
+    let [first, _, ..] = rows else { return None };
+    let shares = medians(table, choice(table, first)?, &Figure::Failed);
+    let share = Figure::Failed.show(shares.into_iter().reduce(f64::min).filter(|it| *it > MOSTLY)?);
+    let sentence =
+        format!("No verdict: even {} failed {share} of its operations.", first.judged.name);
+    let is_open = asked.allowed_failures().is_none() && rewards_failures(asked, trials);
+    is_open.then_some((sentence, SAY_HOW_MUCH))
 }
 
 /// The time that is compared is known of no choice.

@@ -23,6 +23,9 @@ pub struct Effect {
     pub share: f64,
 }
 
+/// A smaller sum of squares is what rounding leaves of equal values.
+const ROUNDING: f64 = 1e-12;
+
 /// One trial: the logarithm of its figure without what its load makes, and its decisions.
 struct Point {
     value: f64,
@@ -40,7 +43,7 @@ pub(super) fn effects(table: &Table<'_>, figure: &Figure) -> Vec<Effect> {
     let count = |names: &[&String]| levels(&points, names).len();
     let is_crossed = |a, b| a == b || count(&[a, b]) == count(&[a]) * count(&[b]);
     let is_matrix = names.iter().all(|a| names.iter().all(|b| is_crossed(a, b)));
-    if names.len() < 2 || total == 0.0 || !is_matrix {
+    if names.len() < 2 || total < ROUNDING || !is_matrix {
         return Vec::new();
     }
     let all: Vec<&String> = names.iter().collect();
@@ -53,7 +56,8 @@ pub(super) fn effects(table: &Table<'_>, figure: &Figure) -> Vec<Effect> {
     let chance = (total - squares(&cells)) / freedom as f64;
     let mut effects = Vec::new();
     let mut add = |decision: String, squares: f64, freedom: usize| {
-        if freedom > 0 && squares / freedom as f64 > ABOVE_CHANCE * chance {
+        if freedom > 0 && squares / freedom as f64 > ABOVE_CHANCE * chance && squares > total / 1e3
+        {
             effects.push(Effect { decision, share: squares / total });
         }
     };

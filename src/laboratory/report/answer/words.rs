@@ -396,7 +396,8 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
         let range = if high == format!("{low} %") { high } else { format!("{low} to {high}") };
         text = format!("Sure: the difference is {range}{trials}.");
         let by_load = first.judged.values.iter().zip(&rivals[0].judged.values);
-        let by_load: Vec<f64> = by_load.map(|(own, other)| own / other - 1.0).collect();
+        let by_load = by_load.map(|(own, other)| own / other - 1.0).filter(|it| it.is_finite());
+        let by_load: Vec<f64> = by_load.collect();
         if let Some((least, most)) = number::spread(&by_load).filter(|_| found.loads > 1) {
             let (least, most) = (number::difference(least), number::difference(most));
             text.push_str(&format!(

@@ -115,3 +115,22 @@ fn the_choice_that_broke_an_expectation_is_not_cleared_in_the_list() {
     let last = answer(&RunInfo { expect, ..sample::info() }, &trials).choices.pop().unwrap();
     assert_eq!((&last.name[..], last.failures.len(), last.missed), ("R=1 W=1", 1, 1));
 }
+
+#[test]
+fn a_load_at_which_all_have_none_leaves_the_order_to_the_others() {
+    let (calm, mut busy) = (trials(4, [1.0; 3]), trials(4, [1.0; 3]));
+    for trial in &mut busy {
+        trial.cell.workload = "other".into();
+        let share = f64::from(trial.cell.r * 100 + trial.cell.repeat) / 1e4;
+        trial.measures = vec![STALE_READS_SHARE.of(share, 100)];
+    }
+    let found = asked("{lowest: stale_reads, where: []}", &[calm, busy].concat());
+    assert!(found.sentence.starts_with("R=1 W=1 has the lowest"), "{found:?}");
+}
+
+#[test]
+fn a_dead_cluster_has_no_winner() {
+    let mut trials = trials(4, [1.0, 2.0, 3.0]);
+    trials.iter_mut().flat_map(|it| &mut it.operations).for_each(|it| it.outcomes.failed = 9_000);
+    assert!(asked("{where: []}", &trials).sentence.starts_with("No verdict: even R=1 W=1 failed"));
+}
