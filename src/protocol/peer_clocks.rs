@@ -137,6 +137,8 @@ pub(super) struct Sender {
     /// When the batch was sent, on this node's clock: at most by the time of the fastest batch too
     /// late.
     pub sent_us: u64,
+    /// It was not sent before this.
+    pub earliest_us: u64,
     /// This node's monotonic clock minus the sender's. None: the batch is from an earlier
     /// incarnation of the peer, so nobody waits for answers, or nothing tells how old it is.
     offset_us: Option<i64>,
@@ -145,7 +147,8 @@ pub(super) struct Sender {
 impl Sender {
     /// This node itself. What it sends arrives at once.
     pub fn own() -> Self {
-        Sender { newest: true, knows_us: true, sent_us: u64::MAX, offset_us: Some(0) }
+        let (sent_us, earliest_us) = (u64::MAX, u64::MAX);
+        Sender { newest: true, knows_us: true, sent_us, earliest_us, offset_us: Some(0) }
     }
 
     /// Converts a deadline of the sender to this node's clock. Returns 0 if nobody waits any more.
@@ -168,7 +171,8 @@ impl PeerClocks {
         let fresh = Bound { offset_us: difference, found_us: mono_us };
         let peer_clock = self.clocks.entry(header.from).or_insert_with(|| PeerClock::new(0, fresh));
         if header.incarnation < peer_clock.incarnation {
-            return Some(Sender { newest: false, knows_us, sent_us: 0, offset_us: None });
+            let (sent_us, earliest_us) = (0, 0);
+            return Some(Sender { newest: false, knows_us, sent_us, earliest_us, offset_us: None });
         }
         if header.incarnation > peer_clock.incarnation {
             *peer_clock = PeerClock::new(header.incarnation, fresh);
@@ -191,7 +195,9 @@ impl PeerClocks {
         let sent_us = header.sent_us.saturating_add_signed(peer_clock.most_us(mono_us));
         let is_known = knows_us || peer_clock.least.is_some() || mono_us < self.starts_until_us;
         let offset_us = is_known.then_some(offset_us);
-        Some(Sender { newest, knows_us, sent_us, offset_us })
+        let least_us = peer_clock.least_us(mono_us);
+        let earliest_us = least_us.map_or(0, |us| header.sent_us.saturating_add_signed(us));
+        Some(Sender { newest, knows_us, sent_us, earliest_us, offset_us })
     }
 
     /// How long before it was sent a batch seems to have arrived. For that long, this node's clock

@@ -91,7 +91,7 @@ impl Node {
             | Message::Found { id, .. }
             | Message::Refused { id, .. } => {
                 let (coordinator, _, mut ctx) = self.split(now, out);
-                coordinator.answer(&mut ctx, id, (from, sender.sent_us), message);
+                coordinator.answer(&mut ctx, id, (from, sender), message);
             }
             Message::Fetch { id, epoch, after, only_gained }
                 if epoch == self.routing.epoch() && now.mono_us >= self.settled_us =>

@@ -34,6 +34,7 @@ mod request;
 mod stand_ins;
 mod write;
 
+use super::peer_clocks::Sender;
 use super::step_context::StepContext;
 use super::table::Table;
 use super::wheel::Wheel;
@@ -131,6 +132,11 @@ impl Coordinator {
             return Err(Failure::Overloaded { what });
         }
         let Request { key, operation, level, context, timeout_ms, sloppy } = request;
+        // Half of the room is never held for longer than usual.
+        let timing = &ctx.settings.timing;
+        let usual_ms = timing.read_timeout_ms.max(timing.write_timeout_ms);
+        let is_crowded = 2 * (self.reads + self.writes) >= limit;
+        let timeout_ms = timeout_ms.map(|ms| if is_crowded { ms.min(usual_ms) } else { ms });
         let sloppy = sloppy.unwrap_or(ctx.settings.replication.sloppy);
         let asked = ClientRequest { tag, kind, key, level, timeout_ms, sloppy };
         let change = request::change(ctx, operation);
@@ -219,7 +225,7 @@ impl Coordinator {
         &mut self,
         ctx: &mut StepContext,
         id: RequestId,
-        (from, sent_us): (NodeId, u64),
+        (from, sender): (NodeId, Sender),
         message: Message,
     ) {
         if id == UNTRACKED {
@@ -235,7 +241,7 @@ impl Coordinator {
             if let (Pending::Read(read), false) =
                 (&mut *pending, matches!(message, Message::Refused { .. }))
             {
-                read.heard(from, sent_us.min(ctx.now.mono_us));
+                read.heard(ctx, from, sender);
             }
             pending.answer(ctx, id, from, message);
         });

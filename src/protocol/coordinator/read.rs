@@ -164,6 +164,7 @@ impl Read {
             self.resume_at_us = ctx.now.mono_us + ctx.attempt_us();
             return self.resume_at_us;
         }
+        self.moments.asked_us = ctx.now.mono_us;
         self.hedge_at_us = ctx.now.mono_us + u64::from(ctx.settings.timing.hedge_ms) * 1_000;
         if matches!(self.purpose, Purpose::Handoff { .. }) {
             // All are asked at once, and distant ones are worth waiting for.

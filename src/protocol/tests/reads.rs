@@ -191,3 +191,14 @@ fn only_some_reads_at_a_time_get_a_long_timeout() {
     cluster.run(6_000 * MS);
     assert_eq!(cluster.node(1).in_flight().reads, 256);
 }
+
+#[test]
+fn half_of_the_room_is_free_again_after_the_usual_timeout() {
+    let mut cluster = Cluster::three();
+    cluster.lose(|_, _, message| matches!(message, Message::Found { .. } | Message::Stored { .. }));
+    for _ in 0..64 {
+        cluster.send(1, Request { timeout_ms: Some(60_000), ..put("apple", "red") });
+    }
+    cluster.run(6_000 * MS);
+    assert_eq!(cluster.node(1).in_flight().writes, 32);
+}
