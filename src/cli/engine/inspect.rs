@@ -4,7 +4,7 @@ use super::Place;
 use super::escape::shown;
 use crate::cli::text::TextTable;
 use crate::cli::{FAILED, print_result};
-use quorate_engine::inspect::{FileFacts, LogFacts, Survey, TableFacts};
+use quorate_engine::inspect::{FileFacts, Inspection, LogFacts, Survey, TableFacts};
 use quorate_engine::{EngineError, table};
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -27,12 +27,12 @@ pub(super) struct Stats {
 }
 
 pub(super) fn verify(args: &Verify) -> anyhow::Result<ExitCode> {
-    let survey = super::verified(&args.place.inspect()?, &super::engine_folder(&args.place.dir))?;
+    let survey = args.place.survey(Inspection::verify)?;
     show(&survey, args.place.json, checked(&survey))
 }
 
 pub(super) fn stats(args: &Stats) -> anyhow::Result<ExitCode> {
-    let survey = args.place.inspect()?.stats();
+    let survey = args.place.survey(Inspection::stats)?;
     show(&survey, args.place.json, tables(&survey) + &levels(&survey))
 }
 

@@ -1,7 +1,7 @@
 //! `quorate engine snapshot`, `restore` and `salvage`.
 
 use super::inspect::damage_lines;
-use super::{Place, above, engine_folder, verified};
+use super::{Place, above, engine_folder, surveyed};
 use crate::cli::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
@@ -73,7 +73,7 @@ fn copy(
 ) -> anyhow::Result<ExitCode> {
     let from = engine_folder(from);
     let source = Inspection::open(&from)?;
-    let survey = verified(&source, &from)?;
+    let survey = surveyed(&source, &from, Inspection::verify)?;
     if !survey.damage.is_empty() {
         return Ok(refuse(&survey, not_done));
     }

@@ -73,6 +73,10 @@ struct Place {
 }
 
 impl Place {
+    fn survey(&self, look: fn(&Inspection) -> Survey) -> anyhow::Result<Survey> {
+        surveyed(&self.inspect()?, &engine_folder(&self.dir), look)
+    }
+
     fn inspect(&self) -> anyhow::Result<Inspection> {
         Ok(Inspection::open(&engine_folder(&self.dir))?)
     }
@@ -82,7 +86,9 @@ impl Place {
 fn engine_folder(dir: &Path) -> PathBuf {
     let inner = dir.join("engine");
     let is_node = inner.is_dir() && !dir.join("CURRENT").exists();
-    if is_node { inner } else { dir.to_path_buf() }
+    // `.` does not say whose engine it is.
+    let named = dir.canonicalize().ok().filter(|_| dir.file_name().is_none());
+    if is_node { inner } else { named.unwrap_or_else(|| dir.to_path_buf()) }
 }
 
 /// The data folder of an engine. `..` would be another one, if the engine's folder is a link.
@@ -91,8 +97,12 @@ fn above(engine: &Path) -> &Path {
 }
 
 /// All damage. An engine cannot tell that the end of its log is gone, but its node's identity can.
-fn verified(inspection: &Inspection, engine: &Path) -> anyhow::Result<Survey> {
-    let mut survey = inspection.verify();
+fn surveyed(
+    inspection: &Inspection,
+    engine: &Path,
+    look: fn(&Inspection) -> Survey,
+) -> anyhow::Result<Survey> {
+    let mut survey = look(inspection);
     if !survey.damage.is_empty() || !engine.ends_with(ENGINE) {
         return Ok(survey);
     }
