@@ -169,6 +169,19 @@ fn a_last_death_counts_that_is_unnoticed_for_much_longer_than_the_others() {
 }
 
 #[test]
+fn records_that_the_load_never_touches_can_be_lost() {
+    let lines = [
+        "matrix: {workload: [{proportions: {insert: 1}}]}",
+        "load: {rate: 50}\ncluster: {engine: memory}",
+        "phases: {warm_up_s: 0, measure_s: 6}\nmeasure: [promises]\nexpect: durability\nfaults:",
+        "  - kill: {node: 1, at_s: 0, restart_after_s: 0.5}",
+        "  - kill: {node: 2, at_s: 0, restart_after_s: 0.5}",
+        "  - kill: {node: 3, at_s: 0, restart_after_s: 0.5}",
+    ];
+    ends(1, "writes, wanted none", &lines);
+}
+
+#[test]
 fn a_winner_that_falls_behind_says_so() {
     let lines = [
         "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 2}",

@@ -22,9 +22,16 @@ const SETTLES_US: u64 = 1_000;
 pub fn durability(operations: &[Operation], settings: &Settings) -> Finding {
     let settled_us = settled_us(operations, settings);
     let finding = durable(operations, settled_us);
-    // What early reads have seen, and no later one, may be lost.
-    let late_us = late_us(operations, settings).filter(|_| finding.broken == 0);
-    let gone = late_us.map_or(0, |late_us| durable(operations, late_us).broken).min(finding.kept);
+    // A copy that was not read may have it.
+    if operations.iter().any(is_unread) {
+        let undecided = finding.undecided + finding.broken;
+        return Finding { kept: finding.kept, undecided, ..Finding::default() };
+    }
+    // What early reads have seen, and not the last one, may be lost.
+    let is_late = late_us(operations, settings).is_some() && finding.broken == 0;
+    let done = operations.iter().filter(|operation| operation.outcome == Outcome::Done);
+    let last_us = done.map(|operation| operation.invoked_us).max().filter(|_| is_late);
+    let gone = last_us.map_or(0, |us| durable(operations, us - 1).broken).min(finding.kept);
     Finding { kept: finding.kept - gone, undecided: finding.undecided + gone, ..finding }
 }
 
@@ -36,6 +43,10 @@ fn late_us(operations: &[Operation], settings: &Settings) -> Option<u64> {
     let to_us = done.map(|operation| operation.invoked_us).max()?;
     let is_long = to_us > from_us.saturating_add(SETTLES_US);
     (settings.settled_us == 0 && is_long).then(|| from_us.midpoint(to_us))
+}
+
+fn is_unread(operation: &Operation) -> bool {
+    operation.client == LAST_READER && operation.outcome != Outcome::Done
 }
 
 fn durable(operations: &[Operation], settled_us: u64) -> Finding {
@@ -104,7 +115,6 @@ pub fn convergence(operations: &[Operation], settings: &Settings) -> Finding {
         late.len() > 1 && late.iter().all(|it| *it == late[0])
     };
     let is_open = is_open || late_us(operations, settings).is_some_and(agree);
-    let is_unread = |it: &Operation| it.client == LAST_READER && it.outcome != Outcome::Done;
     let Some(first) = last.next() else {
         let is_written = |it: &Operation| it.writes() && it.client != LOADER;
         return Finding { undecided: operations.iter().any(is_written).into(), ..finding };

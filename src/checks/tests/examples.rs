@@ -165,7 +165,10 @@ fn an_end_that_was_not_read_or_that_has_changed_is_undecided() {
     let end =
         [read(2, 5, 6), read(0, 5, 6).with(Outcome::Unknown)].map(|it| it.by(crate::LAST_READER));
     assert_eq!(counts("convergence", &[writes, end].concat()), (0, 0, 1));
-    let gone = [read(2, 5, 6), read(1, 9_000, 9_001)];
+    let end =
+        [read(1, 5, 6), read(0, 5, 6).with(Outcome::Unknown)].map(|it| it.by(crate::LAST_READER));
+    assert_eq!(counts("durability", &[writes, end].concat()), (1, 0, 1));
+    let gone = [read(2, 6_000, 6_001), read(1, 9_000, 9_001)];
     assert_eq!(counts("durability", &[writes, gone].concat()), (1, 0, 1));
 }
 

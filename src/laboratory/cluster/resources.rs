@@ -9,6 +9,8 @@ use std::fs;
 pub struct Usage {
     user_s: f64,
     system_s: f64,
+    /// Both together. Only this is finer than the ticks of the kernel.
+    total_s: f64,
     peak_mib: f64,
 }
 
@@ -20,7 +22,9 @@ impl Usage {
     pub fn of(pid: u32) -> Option<Usage> {
         let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
         let (user_s, system_s) = cpu_seconds(&stat, ticks_per_second())?;
-        Some(Usage { user_s, system_s, peak_mib: peak_mib(pid).unwrap_or_default() })
+        // That of the threads lacks those that have ended.
+        let total_s = threads_s(pid).max(user_s + system_s);
+        Some(Usage { user_s, system_s, total_s, peak_mib: peak_mib(pid).unwrap_or_default() })
     }
 
     /// Together with what another process of the same node used before or after.
@@ -29,6 +33,7 @@ impl Usage {
         Usage {
             user_s: self.user_s + other.user_s,
             system_s: self.system_s + other.system_s,
+            total_s: self.total_s + other.total_s,
             peak_mib: self.peak_mib.max(other.peak_mib),
         }
     }
@@ -45,10 +50,13 @@ pub fn forget_peak(pid: u32) {
 pub fn used(begin: &Usages, end: Usages) -> Vec<ProcessUse> {
     let since = |(name, end): (String, Usage)| {
         let begin = begin.get(&name).copied().unwrap_or_default();
+        let (user_s, system_s) = (end.user_s - begin.user_s, end.system_s - begin.system_s);
+        let total_s = (end.total_s - begin.total_s).max(0.0);
+        let of_system = if system_s > 0.0 { system_s / (user_s + system_s) } else { 0.0 };
         ProcessUse {
             name,
-            cpu_user_s: end.user_s - begin.user_s,
-            cpu_system_s: end.system_s - begin.system_s,
+            cpu_user_s: total_s * (1.0 - of_system),
+            cpu_system_s: total_s * of_system,
             resident_peak_mib: end.peak_mib,
         }
     };
@@ -77,6 +85,13 @@ fn socket(line: &str, port: u16) -> Option<&str> {
     let (_, local) = fields.get(1)?.rsplit_once(':')?;
     let listens = *fields.get(3)? == "0A" && u16::from_str_radix(local, 16) == Ok(port);
     fields.get(9).copied().filter(|_| listens)
+}
+
+/// For how long the threads of a process have run: the first field of their proc(5) schedstat.
+fn threads_s(pid: u32) -> f64 {
+    let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
+    let stats = threads.filter_map(|it| fs::read_to_string(it.path().join("schedstat")).ok());
+    stats.filter_map(|stat| stat.split(' ').next()?.parse::<f64>().ok()).sum::<f64>() / 1e9
 }
 
 fn ticks_per_second() -> f64 {
@@ -112,6 +127,12 @@ mod tests {
     }
 
     #[test]
+    fn time_between_two_ticks_is_counted() {
+        let at = |total_s| Usages::from([("n1".into(), Usage { total_s, ..Usage::default() })]);
+        assert_eq!(used(&at(0.0), at(0.004))[0].cpu_user_s, 0.004);
+    }
+
+    #[test]
     fn this_process_uses_cpu_and_memory() {
         let me = || Usages::from([("load".to_string(), Usage::of(std::process::id()).unwrap())]);
         let begin = me();
@@ -135,7 +156,8 @@ mod tests {
 
     #[test]
     fn a_node_that_was_started_again_has_used_what_both_processes_did() {
-        let usage = |user_s, peak_mib| Usage { user_s, system_s: 0.5, peak_mib };
+        let usage =
+            |user_s, peak_mib| Usage { user_s, system_s: 0.5, total_s: user_s + 0.5, peak_mib };
         let begin = Usages::from([("n1".to_string(), usage(1.0, 30.0))]);
         let end = Usages::from([("n1".to_string(), usage(3.0, 40.0).and(usage(0.25, 20.0)))]);
         let used = used(&begin, end);

@@ -89,6 +89,13 @@ pub struct Kept {
     pub share: f64,
 }
 
+impl Kept {
+    /// Whether the operations on a record were kept.
+    pub fn follows(&self, record: u64) -> bool {
+        ((record as usize % GROUPS) as f64) < self.share * GROUPS as f64
+    }
+}
+
 impl Default for Recorded {
     fn default() -> Self {
         Recorded::new(MOST)

@@ -1,7 +1,8 @@
 //! The reads at the end of a trial: what each owner of a key holds when all faults are over.
 //!
 //! Only the judges of the end state may see them: a single copy may lack a write that every quorum
-//! shows. Only keys are read that the history is about.
+//! shows. The keys of the history are read, and a sample of the loaded records that it is not
+//! about. Of these, only those enter the history that have changed.
 
 use super::batch::Requests;
 use super::history::{Asked, Recorded};
@@ -9,7 +10,7 @@ use super::{Clock, LoadResult, level_for};
 use crate::matrix::Planned;
 use bytes::Bytes;
 use quorate_api::{Level, Operation as Ask, Reply, Request};
-use quorate_checks::{Action, LAST_READER, Operation};
+use quorate_checks::{Action, LAST_READER, Operation, Value};
 use quorate_client::Route;
 use quorate_config::Replication;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,10 +19,15 @@ use std::time::Duration;
 /// How long the cluster is left alone before them: late writes arrive, and hints are handed over.
 pub const SETTLE: Duration = Duration::from_secs(1);
 
+/// So many records are read that no operation has touched.
+const COLD: usize = 2_000;
+
 /// One read for each copy of each key.
 pub struct LastReads {
     /// By the numbers of their records.
     keys: Vec<(u64, Bytes)>,
+    /// Those among them that no operation has touched.
+    cold: BTreeSet<u64>,
     copies: u8,
     level: Level,
     replication: Replication,
@@ -44,11 +50,15 @@ impl LastReads {
         let Planned { workload, seed, .. } = planned;
         let records = measured.history.operations.iter().map(|operation| u64::from(operation.key));
         let records: BTreeSet<u64> = records.collect();
-        let keys = records.into_iter().map(|record| (record, workload.record(*seed, record).0));
+        let is_cold = |it: &u64| !records.contains(it) && measured.history.follows(*it);
+        let step = (0..planned.records).filter(is_cold).count().div_ceil(COLD).max(1);
+        let cold: BTreeSet<u64> = (0..planned.records).filter(is_cold).step_by(step).collect();
+        let keys = records.iter().chain(&cold).map(|it| (*it, workload.record(*seed, *it).0));
         // In the next microsecond: not while a write ends.
         let began_ns = clock.now_ns() + 1_000;
         LastReads {
             keys: keys.collect(),
+            cold,
             copies: planned.cell.n as u8,
             level: Level::One,
             replication: planned.cluster.replication.clone(),
@@ -65,6 +75,9 @@ impl LastReads {
             *answers.entry(read.key).or_default() += 1;
         }
         reads.retain(|read| answers.get(&read.key) == Some(&self.copies));
+        let changed = reads.iter().filter(|it| it.action != Action::Read(Value::LOADED));
+        let changed: BTreeSet<u32> = changed.map(|read| read.key).collect();
+        reads.retain(|read| !self.cold.contains(&read.key.into()) || changed.contains(&read.key));
         reads
     }
 

@@ -105,7 +105,7 @@ impl<'a> Group<'a> {
 impl Trial {
     /// Whether more than one operation in ten was not acknowledged, unless a backlog alone explains
     /// that.
-    fn is_failing(&self) -> bool {
+    pub fn is_failing(&self) -> bool {
         let outcomes = || self.operations.iter().map(|operation| &operation.outcomes);
         let errors: u64 = outcomes().map(|it| it.failed + it.unknown).sum();
         // What waits in vain for its deadline looks like a backlog, although all else is quick.

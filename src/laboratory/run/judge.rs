@@ -45,8 +45,8 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
     // Loading, the warm-up and the last reads alone keep every promise.
     let mut of_phase = operations.iter().filter(|it| it.invoked_us >= measured.phase_us.start);
     let has_served = of_phase.any(|it| it.outcome == quorate_checks::Outcome::Done);
-    operations.extend(loaded(&operations, planned.records, planned.counts()));
     operations.extend(last_reads);
+    operations.extend(loaded(&operations, planned.records, planned.counts()));
     // Fails only if an operation ends before it begins, which the load's own clock rules out.
     let Ok(history) = History::new(operations) else { return Judgement::default() };
     let mut judgement = Judgement::default();

@@ -126,6 +126,12 @@ fn is_measured(
             let name = &workload.name;
             format!("{name} has no read-modify-writes to lose; allowed: such as `workload: f`")
         }
+        Figure::Measure(LOST_UPDATES)
+            if spec.load.outstanding == Some(1) && spec.load.mode == LoadMode::Closed =>
+        {
+            "a single client loses no update to another one; allowed: `outstanding` of 2 or more"
+                .into()
+        }
         Figure::Rate | Figure::Failed if spec.load.mode == LoadMode::Idle => {
             "there is no load; allowed: figures of what is measured besides".to_string()
         }

@@ -378,7 +378,7 @@ fn judge(
     let missed = counted.iter().map(|load| missed(*load, &deciding(&choice.at[*load]))).sum();
     let failed = trials.clone().filter_map(|it| Figure::FailedOfKind.of(it)).fold(0.0, f64::max);
     // Such a trial misses its rate without any backlog.
-    let is_failing = |trial: &Trial| Figure::Failed.of(trial) > Some(0.1);
+    let is_failing = |trial: &Trial| trial.is_failing() || Figure::Failed.of(trial) > Some(0.1);
     let saturated = trials.clone().filter(|it| it.saturated && !is_failing(it)).count();
     let judged = Judged {
         name: choice.name.clone(),

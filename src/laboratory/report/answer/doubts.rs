@@ -147,11 +147,11 @@ pub(super) fn mostly_fails(
     rows: &[Row],
     trials: &[Trial],
 ) -> Option<Doubt> {
-    let [first, _, ..] = rows else { return None };
+    let (first, even) = (rows.first()?, if rows.len() > 1 { "even " } else { "" });
     let shares = medians(table, choice(table, first)?, &Figure::Failed);
     let share = Figure::Failed.show(shares.into_iter().reduce(f64::min).filter(|it| *it > MOSTLY)?);
     let sentence =
-        format!("No verdict: even {} failed {share} of its operations.", first.judged.name);
+        format!("No verdict: {even}{} failed {share} of its operations.", first.judged.name);
     let is_open = asked.allowed_failures().is_none() && rewards_failures(asked, trials);
     is_open.then_some((sentence, SAY_HOW_MUCH))
 }

@@ -134,3 +134,9 @@ fn a_dead_cluster_has_no_winner() {
     trials.iter_mut().flat_map(|it| &mut it.operations).for_each(|it| it.outcomes.failed = 9_000);
     assert!(asked("{where: []}", &trials).sentence.starts_with("No verdict: even R=1 W=1 failed"));
 }
+
+#[test]
+fn a_winner_without_overlapping_quorums_may_be_fresh_by_luck() {
+    assert!(asked(FRESH, &trials(4, [1.0, 2.0, 3.0])).sure.contains("400 without one"));
+    assert!(!asked(FRESH, &trials(4, [3.0, 1.0, 2.0])).sure.contains("without one"));
+}
