@@ -238,7 +238,10 @@ impl Driver {
             return self.answer(waiter, Reply::Failed(failure));
         }
         let kind = kind_of(&request);
+        // Reads need no context, and must not take the room of writes.
+        request.context.take_if(|_| kind == Kind::Get);
         let bytes = fields(&mut request).map(|field| field.len()).sum();
+        let bytes = if kind == Kind::Get { 0 } else { bytes };
         let pending = Pending { waiter, kind, bytes, since_us: self.now.mono_us };
         let tag = self.state.waiting.insert(pending);
         self.state.hot_keys.note(&request.key);

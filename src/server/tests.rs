@@ -367,3 +367,27 @@ fn a_read_does_not_wait_for_a_whole_batch_of_large_ones() {
     running.join().unwrap().unwrap();
     storage.stop();
 }
+
+#[tokio::test]
+async fn reads_do_not_take_the_room_of_writes() {
+    let (driver, inbox, storage) = driver(Arc::new(Memory::default()));
+    let (context, mut answers) = (Bytes::from(vec![0; 130 << 20]), Vec::new());
+    for _ in 0..2 {
+        let context = Some(context.clone());
+        let (key, operation) = (Bytes::from_static(b"key"), Operation::Get);
+        let request =
+            Request { key, operation, level: None, context, timeout_ms: None, sloppy: None };
+        let (reply, answered) = oneshot::channel();
+        assert!(inbox.send(Inbound::Call { request, begun_us: u64::MAX, reply }).await.is_ok());
+        answers.push(answered);
+    }
+    let written = put(&inbox, 1, &Bytes::new()).await;
+    let running = thread::spawn(move || driver.run());
+    assert!(matches!(written.await, Ok(Reply::Written { .. })));
+    for answer in answers {
+        assert!(matches!(answer.await, Ok(Reply::Read(_))));
+    }
+    inbox.send(Inbound::End).await.unwrap();
+    running.join().unwrap().unwrap();
+    storage.stop();
+}

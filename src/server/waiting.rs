@@ -61,7 +61,7 @@ pub fn fields(request: &mut Request) -> impl Iterator<Item = &mut Bytes> {
 pub struct Pending {
     pub waiter: Waiter,
     pub kind: Kind,
-    /// Of its key, value and context.
+    /// Of the key, value and context of a write.
     pub bytes: usize,
     /// Monotonic time at which the request was taken.
     pub since_us: u64,
@@ -136,7 +136,7 @@ impl Waiting {
         Some(pending)
     }
 
-    /// Of all requests that wait.
+    /// Of all writes that wait.
     pub fn bytes(&self) -> usize {
         self.bytes
     }

@@ -2,8 +2,12 @@
 //!
 //! An owner may lose its disk after it has answered. It then waits for one attempt, and reads its
 //! data from the others. If they get the record only after that, a single copy of it is left. So an
-//! answer that is an attempt older than the latest one is confirmed, by a repair. Once is enough:
-//! whoever loses its disk after that finds the record at the others.
+//! answer that is an attempt older than the latest one is confirmed once, by a repair.
+//!
+//! # Caveats
+//!
+//! * If two owners lose their disks during one read, the next read may show an older value.
+//! * A read whose answers are that far apart takes up to twice as long.
 
 use super::{Read, State};
 use crate::coordinator::purpose::Purpose;
