@@ -171,14 +171,28 @@ fn a_last_death_counts_that_is_unnoticed_for_much_longer_than_the_others() {
 #[test]
 fn records_that_the_load_never_touches_can_be_lost() {
     let lines = [
-        "matrix: {workload: [{proportions: {insert: 1}}]}",
+        "matrix: {workload: [{field_count: 1, proportions: {insert: 1}}]}",
         "load: {rate: 50}\ncluster: {engine: memory}",
         "phases: {warm_up_s: 0, measure_s: 6}\nmeasure: [promises]\nexpect: durability\nfaults:",
         "  - kill: {node: 1, at_s: 0, restart_after_s: 0.5}",
         "  - kill: {node: 2, at_s: 0, restart_after_s: 0.5}",
         "  - kill: {node: 3, at_s: 0, restart_after_s: 0.5}",
     ];
-    ends(1, "writes, wanted none", &lines);
+    ends(1, "lost 20 writes, wanted none", &lines);
+}
+
+#[test]
+fn a_target_that_no_operation_would_test_is_refused() {
+    let target = "targets: [{kind: update, percentile: 99, below_ms: 0.001}]\nexpect: targets";
+    for (workload, said) in [
+        (
+            "{base: c, field_count: 1, later: [{from_s: 9, proportions: {update: 1}}]}",
+            "only after the trial",
+        ),
+        ("{field_count: 1, proportions: {read: 0.9999, update: 0.0001}}", "hardly any operation"),
+    ] {
+        ends(2, said, &[OPEN, target, &format!("matrix: {{workload: [{workload}]}}")]);
+    }
 }
 
 #[test]

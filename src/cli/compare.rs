@@ -18,8 +18,8 @@ pub struct Args {
     before: PathBuf,
     /// The folder of the later one
     after: PathBuf,
-    /// Such as `read.p99 > 1.1x` or `rate < 0.9x`; repeatable. Exit with 1 if it is shown, and with
-    /// 2 if the runs are too noisy to rule it out
+    /// Such as `read.p99 > 1.1x` or `rate < 0.9x`; repeatable. Exit with 1 if it was measured and
+    /// the runs differ by more than chance; with 2 if they are too noisy to rule it out
     #[arg(long, value_name = "FIGURE > RATIOx", value_parser = Guard::parse)]
     fail_if: Vec<Guard>,
     /// Print JSON

@@ -53,7 +53,7 @@ pub struct Asked {
 impl Asked {
     /// Times are cut to microseconds, so that operations only seem closer than they were. The
     /// first one belongs to the loading, which is concurrent with nothing.
-    fn row(self, action: Action, outcome: Outcome) -> Operation {
+    pub fn row(self, action: Action, outcome: Outcome) -> Operation {
         let us = |ns: u64| (ns / 1_000).max(u64::from(self.client != quorate_checks::LOADER));
         let (invoked_us, ended_us) = (us(self.span_ns.0), us(self.span_ns.1));
         let (client, key) = (self.client, self.record as u32);

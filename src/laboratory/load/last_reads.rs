@@ -1,8 +1,8 @@
 //! The reads at the end of a trial: what each owner of a key holds when all faults are over.
 //!
 //! Only the judges of the end state may see them: a single copy may lack a write that every quorum
-//! shows. The keys of the history are read, and a sample of the loaded records that it is not
-//! about. Of these, only those enter the history that have changed.
+//! shows. Records that no operation has touched are read, too. They enter the history only if one
+//! of them has changed, or was not read.
 
 use super::batch::Requests;
 use super::history::{Asked, Recorded};
@@ -10,7 +10,7 @@ use super::{Clock, LoadResult, level_for};
 use crate::matrix::Planned;
 use bytes::Bytes;
 use quorate_api::{Level, Operation as Ask, Reply, Request};
-use quorate_checks::{Action, LAST_READER, Operation, Value};
+use quorate_checks::{Action, LAST_READER, Operation, Outcome, Value};
 use quorate_client::Route;
 use quorate_config::Replication;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,9 +18,6 @@ use std::time::Duration;
 
 /// How long the cluster is left alone before them: late writes arrive, and hints are handed over.
 pub const SETTLE: Duration = Duration::from_secs(1);
-
-/// So many records are read that no operation has touched.
-const COLD: usize = 2_000;
 
 /// One read for each copy of each key.
 pub struct LastReads {
@@ -51,8 +48,7 @@ impl LastReads {
         let records = measured.history.operations.iter().map(|operation| u64::from(operation.key));
         let records: BTreeSet<u64> = records.collect();
         let is_cold = |it: &u64| !records.contains(it) && measured.history.follows(*it);
-        let step = (0..planned.records).filter(is_cold).count().div_ceil(COLD).max(1);
-        let cold: BTreeSet<u64> = (0..planned.records).filter(is_cold).step_by(step).collect();
+        let cold: BTreeSet<u64> = (0..planned.records).filter(is_cold).collect();
         let keys = records.iter().chain(&cold).map(|it| (*it, workload.record(*seed, *it).0));
         // In the next microsecond: not while a write ends.
         let began_ns = clock.now_ns() + 1_000;
@@ -75,9 +71,17 @@ impl LastReads {
             *answers.entry(read.key).or_default() += 1;
         }
         reads.retain(|read| answers.get(&read.key) == Some(&self.copies));
-        let changed = reads.iter().filter(|it| it.action != Action::Read(Value::LOADED));
-        let changed: BTreeSet<u32> = changed.map(|read| read.key).collect();
-        reads.retain(|read| !self.cold.contains(&read.key.into()) || changed.contains(&read.key));
+        let unread =
+            self.cold.iter().filter(|it| answers.get(&(**it as u32)) != Some(&self.copies));
+        let span_ns = (self.began_ns, self.began_ns);
+        reads.extend(unread.map(|&record| {
+            let asked = Asked { client: LAST_READER, record, span_ns };
+            asked.row(Action::Read(Value::NOTHING), Outcome::Unknown)
+        }));
+        let is_cold = |read: &Operation| self.cold.contains(&read.key.into());
+        if reads.iter().all(|it| !is_cold(it) || it.action == Action::Read(Value::LOADED)) {
+            reads.retain(|read| !is_cold(read));
+        }
         reads
     }
 

@@ -5,6 +5,9 @@ use super::number::{self, NONE};
 use super::text::{Align, Column, TextTable};
 use super::trial::{FaultWindow, Impact, Stage, Trial};
 
+pub(super) const HOW: &str = "errors and latencies are of the median trial, of all kinds \
+    together; an operation counts when it ends, also one of the warm-up";
+
 /// Of the summary, two lines each.
 const HEADINGS: [(&str, &str); 17] = [
     ("", "choice"),

@@ -214,6 +214,7 @@ impl Summary {
             ));
         }
         if self.run.trials.iter().any(|trial| trial.faults.iter().any(|it| it.impact.is_some())) {
+            notes.push(("faults".into(), super::fault_table::HOW.into()));
             notes.push((
                 "as before".into(),
                 "from the beginning of a fault until, for a second, nothing is lost and nine of \

@@ -71,10 +71,17 @@ fn has_samples(
 ) -> Result<(), SpecError> {
     let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.highest.as_deref() == Some("rate"));
     let measure_s = spec.phases.measure_s;
+    let early = measured_share(workload, measure_s, kind);
+    let late = format!("operations of the kind `{kind}` only after the trial");
+    let allowed = "a `later.from_s` below `phases.measure_s`";
+    require(source, field, &late, early > 0.0 || share(workload, kind) == 0.0, allowed)?;
     let (Mode::Open { rate }, false) = (spec.load.offered(measure_s), seeks_rate) else {
         return Ok(());
     };
     let found = (rate * measure_s * share(workload, kind)).round();
+    let is_tested = early == 0.0 || rate * measure_s * early >= 3.0;
+    let none = format!("hardly any operation of the kind `{kind}` in a trial");
+    require(source, field, &none, is_tested, "more of them; raise `phases.measure_s`")?;
     let needed = (100.0 / (100.0 - percentile)).round();
     let is_too_few = percentile > 99.0 && needed.is_finite() && found > 0.0 && found < needed;
     let found = format!("p{percentile} of about {found} operations in a trial");
@@ -167,6 +174,13 @@ fn is_measured(
 
 pub fn has_kind(workload: &Workload, load: &Load, kind: &str) -> bool {
     load.mode != LoadMode::Idle && share(workload, kind) > 0.0
+}
+
+/// Without the mixes that begin after a trial.
+fn measured_share(workload: &Workload, measure_s: f64, kind: &str) -> f64 {
+    let mut measured = workload.clone();
+    measured.later.retain(|later| later.from_s < measure_s);
+    share(&measured, kind)
 }
 
 fn share(workload: &Workload, kind: &str) -> f64 {

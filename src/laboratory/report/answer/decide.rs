@@ -256,7 +256,7 @@ fn remarks(table: &Table<'_>, found: &Findings<'_>, outcome: Outcome) -> String 
         let name = &passing[0].judged.name;
         text += &format!(" Yet each trial of {name}, calm or not, beat each of the others.");
     }
-    if goal.figure != Figure::Failed {
+    if goal.figure != Figure::Failed && found.unfair.is_none() {
         text += &caveats(passing, goal);
     }
     if table.is_steadied(&goal.figure) {

@@ -37,6 +37,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         at_other_rates(answer, trials),
         limited_by_the_load(trials),
         full_of_siblings(trials),
+        conflicts(answer, trials),
         lost_writes(answer, trials)
             .filter(|_| answer.unmet.is_empty())
             .map(|it| format!("Mind that {it}.")),
@@ -187,6 +188,15 @@ fn full_of_siblings(trials: &[Trial]) -> Option<String> {
     let note = "Writes were refused because a key had too many siblings. They come from writes \
                 that do not see each other: across a fault, or without `load.context: last_seen`.";
     errors.any(|error| error.contains("siblings of one key")).then(|| note.to_string())
+}
+
+/// A store that refuses a stale update does what it should.
+fn conflicts(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    answer.choices.iter().find(|it| !it.failures.is_empty())?;
+    let mut errors = trials.iter().flat_map(|it| &it.operations).flat_map(|it| it.errors.keys());
+    let note = "Updates that were refused because another one came first count as failed; \
+                `where: failed < 5%` allows some.";
+    errors.any(|error| error.contains("has another version")).then(|| note.to_string())
 }
 
 /// Of the choices that are not ruled out. A promise that was not asked for may be broken, too.
