@@ -110,6 +110,7 @@ fn bad_requests_say_what_is_allowed() {
         ("PUT", "/v1/kv/k", &[("content-range", "bytes 0-0/9")], b"a", 400, "a whole value"),
         ("PUT", "/v1/kv/k?w=all&w=one", &[], b"a", 400, "found `w` twice"),
         ("PUT", "/v1/kv/k", &[("if-none-match", "*")], b"", 400, "only linearizable keys"),
+        ("PUT", "/v1/kv/k", &[("if-unmodified-since", "x")], b"", 400, "allowed: `If-Match`"),
         ("DELETE", "/v1/kv/k", &[("if-none-match", "*")], b"", 400, "only linearizable keys"),
         ("PUT", "/v1/kv/k", &[JSON], b"[]", 400, "no object; expected {\"value\": \"text\"}"),
         ("PUT", "/v1/kv/k", &[JSON], b" [\"x\", 5]", 400, "malformed JSON body: it is no object"),

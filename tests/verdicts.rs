@@ -196,6 +196,16 @@ fn a_target_that_no_operation_would_test_is_refused() {
 }
 
 #[test]
+fn a_ledger_of_undecided_writes_does_not_say_that_none_was_lost() {
+    let lines = [
+        OPEN,
+        "matrix: {workload: [{field_count: 1, proportions: {update: 0.5, delete: 0.5}}]}",
+        "cluster: {strategies: {conflict: {crdt: {type: pn_counter}}}}\nmeasure: [promises]",
+    ];
+    ends(0, "% undecided", &lines);
+}
+
+#[test]
 fn a_winner_that_falls_behind_says_so() {
     let lines = [
         "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 2}",

@@ -255,3 +255,13 @@ fn a_key_that_nobody_has_read_does_not_count_as_linearizable() {
     assert_eq!(counts("linearizable", &[read(0, 0, 1), write(6, 2, 3)]), (0, 0, 0));
     assert_eq!(counts("linearizable", &[write(5, 0, 1), read(5, 2, 3)]), (1, 0, 0));
 }
+
+#[test]
+fn the_proof_for_a_counter_keeps_its_delete_and_shows_numbers() {
+    let add = |amount, at_us| done(Action::Increment(amount), at_us, at_us + 1);
+    let operations =
+        [add(6, 1), done(Action::Delete, 3, 8), add(1, 4), read(6, 6, 7), read(1, 9, 10)];
+    let example = find("linearizable", &operations).example.unwrap();
+    let text = example.timeline(&Names { value: &|it| it.to_string(), time: &|us| us.to_string() });
+    assert!(text.contains("delete") && !text.contains('#'), "{text}");
+}

@@ -146,13 +146,13 @@ fn date(mut days: u64) -> (u64, u64, u64) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::time::Duration;
 
     #[test]
     fn a_command_can_be_pasted() {
         let words = ["a.yaml", "delay=constant(5ms)", "it's"].map(quoted);
         assert_eq!(words, ["a.yaml", "'delay=constant(5ms)'", r"'it'\''s'"]);
     }
-    use std::time::Duration;
 
     #[test]
     fn instants_have_their_calendar_dates() {
