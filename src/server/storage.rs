@@ -7,7 +7,8 @@
 //! ```
 //!
 //! One thread writes, so the saves of a key are committed in order. While one commit waits for its
-//! fsync, the next batch grows. The replica bounds how many bytes may wait.
+//! fsync, the next batch grows. The replica bounds how many bytes may wait. Once a round has loaded
+//! many bytes, the readers also get the records that are in memory.
 
 mod loads;
 
