@@ -14,9 +14,7 @@ use crate::history::{Action, LAST_READER, LOADER, Operation, Outcome, Value};
 use crate::ledger::{Fate, Key};
 use crate::register::{Read, Register};
 use crate::violation::Violation;
-
-/// Reads that go on for so long after the last write may have seen the copies converge.
-const SETTLES_US: u64 = 1_000;
+use std::collections::BTreeMap;
 
 /// No acknowledged write is missing at the end.
 pub fn durability(operations: &[Operation], settings: &Settings) -> Finding {
@@ -36,13 +34,12 @@ pub fn durability(operations: &[Operation], settings: &Settings) -> Finding {
 }
 
 /// Where a history does not say when it had settled: the middle between the last write of a key
-/// and its last read, if that came much later.
+/// and its last read. Imported histories have an order, but no times.
 fn late_us(operations: &[Operation], settings: &Settings) -> Option<u64> {
     let from_us = settled_us(operations, settings);
     let done = operations.iter().filter(|operation| operation.outcome == Outcome::Done);
     let to_us = done.map(|operation| operation.invoked_us).max()?;
-    let is_long = to_us > from_us.saturating_add(SETTLES_US);
-    (settings.settled_us == 0 && is_long).then(|| from_us.midpoint(to_us))
+    (settings.settled_us == 0 && to_us > from_us).then(|| from_us.midpoint(to_us))
 }
 
 fn is_unread(operation: &Operation) -> bool {
@@ -108,14 +105,18 @@ pub fn convergence(operations: &[Operation], settings: &Settings) -> Finding {
         _ => write.writes(),
     };
     let is_open = operations.iter().any(may_have_landed);
-    // Nor do reads soon after it count, if the late ones agree.
+    // Nor do early reads count, if the last two agree, and the last one of each late client.
     let agree = |late_us| {
-        let late = last.clone().filter(|answer| answer[0].invoked_us > late_us);
-        let late: Vec<_> = late.map(values).collect();
-        late.len() > 1 && late.iter().all(|it| *it == late[0])
+        let all: Vec<_> = last.clone().collect();
+        let [.., before, end] = all[..] else { return false };
+        let late = all.iter().filter(|answer| answer[0].invoked_us > late_us);
+        let of_clients: BTreeMap<_, _> = late.map(|answer| (answer[0].client, *answer)).collect();
+        of_clients.into_values().chain([before]).all(|it| values(it) == values(end))
     };
     let is_open = is_open || late_us(operations, settings).is_some_and(agree);
-    let Some(first) = last.next() else {
+    // One read is all copies only if the history says so.
+    let has_enough = settings.settled_us > 0 || last.clone().nth(1).is_some();
+    let Some(first) = last.next().filter(|_| has_enough) else {
         let is_written = |it: &Operation| it.writes() && it.client != LOADER;
         return Finding { undecided: operations.iter().any(is_written).into(), ..finding };
     };

@@ -45,7 +45,8 @@ pub fn check(operations: &[Operation], _: &Settings) -> Finding {
     let writes = Writes::new(operations);
     let mut finding = Finding::default();
     for read in register.reads() {
-        finding.judge(writes.staleness(&read).is_none(), || {
+        let was_written = !register.candidates(&read).is_empty();
+        finding.judge(was_written && writes.staleness(&read).is_none(), || {
             let newer = writes.first_after(read.span).map(|write| write.place);
             let places = register.source(&read).into_iter().chain(newer).chain([read.place]);
             let reason = match register.candidates(&read) {

@@ -152,10 +152,20 @@ fn a_write_without_an_answer_may_land_between_the_last_reads() {
     assert_eq!(by(crate::LAST_READER), (0, 1, 0), "these reads begin when all has settled");
     let others = [write(3, 5, 6), read(1, 7, 8), read(3, 9, 10)];
     assert_eq!(counts("convergence", &[&writes[..], &others].concat()), (0, 1, 0), "none shows it");
-    let later = [write(1, 1, 2), write(2, 3, 4), read(1, 5, 6), read(2, 9_000, 9_001)];
-    let found =
-        [1, 2].map(|it| counts("convergence", &[&later[..], &[read(it, 9_002, 9_003)]].concat()));
-    assert_eq!(found, [(0, 1, 0), (0, 0, 1)], "one early read was stale");
+}
+
+#[test]
+fn without_a_settled_end_convergence_is_judged_by_the_order_of_the_reads() {
+    let found = |reads: &[(u32, u64)]| {
+        let reads = reads.iter().zip(3..).map(|(it, at)| read(it.1, 2 * at, 2 * at + 1).by(it.0));
+        let all: Vec<_> = [write(1, 1, 2), write(2, 3, 4)].into_iter().chain(reads).collect();
+        counts("convergence", &all)
+    };
+    assert_eq!(found(&[(1, 1), (1, 2), (1, 1)]), (0, 1, 0));
+    assert_eq!(found(&[(1, 1), (1, 2), (1, 2)]), (0, 0, 1), "one early read was stale");
+    assert_eq!(found(&[[(1, 1); 6].as_slice(), &[(1, 2); 2]].concat()), (0, 0, 1), "healed late");
+    assert_eq!(found(&[(1, 1), (2, 2), (1, 1), (2, 2), (3, 2)]), (0, 1, 0), "one stays behind");
+    assert_eq!(found(&[(1, 1)]), (0, 0, 1), "one read agrees with nothing");
 }
 
 #[test]
