@@ -320,6 +320,11 @@ impl Node {
         })
     }
 
+    /// The longest timeout that a request gets while room is scarce.
+    pub fn usual_timeout_ms(&self) -> u32 {
+        self.settings.timing.read_timeout_ms.max(self.settings.timing.write_timeout_ms)
+    }
+
     /// What goes in front of a batch to `to`. Taken when the batch is sent, not when it is filled.
     /// `sequence` numbers the batches to that peer, from 1.
     pub fn header(&self, to: NodeId, now: Now, sequence: u64) -> Header {

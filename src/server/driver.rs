@@ -52,6 +52,9 @@ const SHED_PART: u32 = 2;
 
 /// Above this many bytes in unfinished requests, further writes are refused.
 const UNFINISHED_WRITES_MAX_BYTES: usize = 256 << 20;
+/// Above this many, they get no longer timeout than the usual one: a client that has gone must not
+/// keep the room.
+const PATIENT_BYTES: usize = 32 << 20;
 
 /// How long clients wait for a node that is still reading its data from the others.
 const FILLS_US: u64 = 10_000_000;
@@ -245,6 +248,9 @@ impl Driver {
         let pending = Pending { waiter, kind, bytes, since_us: self.now.mono_us };
         let tag = self.state.waiting.insert(pending);
         self.state.hot_keys.note(&request.key);
+        if kind != Kind::Get && self.state.waiting.bytes() > PATIENT_BYTES {
+            request.timeout_ms = request.timeout_ms.map(|ms| ms.min(self.node.usual_timeout_ms()));
+        }
         if kind != Kind::Get && self.state.waiting.bytes() > UNFINISHED_WRITES_MAX_BYTES {
             self.state.stats.writes_refused[kind as usize] += 1;
             let what = "the unfinished writes of this node exceed 256 MiB".to_string();

@@ -170,9 +170,13 @@ fn what_only_the_disk_knows_comes_through_the_inbox() {
 
 /// A node on its own with this engine.
 fn driver(engine: Arc<dyn Engine>) -> (Driver, inbox::Sender, Arc<Storage>) {
+    driver_with(engine, "write_timeout_ms: 60000")
+}
+
+fn driver_with(engine: Arc<dyn Engine>, timing: &str) -> (Driver, inbox::Sender, Arc<Storage>) {
     let yaml = "{id: 1, data: none, members: [{id: 1, grpc: '127.0.0.1:1', http: '127.0.0.1:2'}], \
-        cluster: {replication: {n: 1}, timing: {write_timeout_ms: 60000}, \
-        limits: {value_bytes: 4194304}}}";
+        cluster: {replication: {n: 1}, timing: {TIMING}, limits: {value_bytes: 4194304}}}";
+    let yaml = &yaml.replace("TIMING", timing);
     let settings = Settings::from_config(&serde_yaml::from_str(yaml).unwrap(), 1);
     let boot = Boot { incarnation: 1, actor: 1 };
     let (clocks, mut effects) = (Clocks::start(), Vec::new());
@@ -387,6 +391,30 @@ async fn reads_do_not_take_the_room_of_writes() {
     for answer in answers {
         assert!(matches!(answer.await, Ok(Reply::Read(_))));
     }
+    inbox.send(Inbound::End).await.unwrap();
+    running.join().unwrap().unwrap();
+    storage.stop();
+}
+
+#[tokio::test]
+async fn few_bytes_of_writes_may_wait_for_longer_than_usual() {
+    let (go, slow) = Slow::new(Arc::new(Memory::default()));
+    let (driver, inbox, storage) = driver_with(slow, "write_timeout_ms: 900, read_timeout_ms: 900");
+    let (value, mut answers) = (Bytes::from(vec![7; 4 << 20]), Vec::new());
+    for key in 0..9 {
+        let (value, content_type) = (value.clone(), Bytes::new());
+        let operation = Operation::Put { value, content_type, flags: 0, ttl_ms: None };
+        let (key, timeout_ms) = (Bytes::from(key.to_string()), Some(60_000));
+        let request =
+            Request { key, operation, level: None, context: None, timeout_ms, sloppy: None };
+        let (reply, answered) = oneshot::channel();
+        assert!(inbox.send(Inbound::Call { request, begun_us: u64::MAX, reply }).await.is_ok());
+        answers.push(answered);
+    }
+    let running = thread::spawn(move || driver.run());
+    assert!(matches!(answers.pop().unwrap().await, Ok(Reply::Failed(_))));
+    drop(go);
+    assert!(matches!(answers.swap_remove(0).await, Ok(Reply::Written { .. })));
     inbox.send(Inbound::End).await.unwrap();
     running.join().unwrap().unwrap();
     storage.stop();

@@ -232,23 +232,6 @@ impl Write {
         ctx.request(id, &self.client.key, self.ends_us, (&self.owners, position))
     }
 
-    /// The request without its level and timeout, for a read that rebuilds a copy of the same key.
-    pub fn client(&self) -> ClientRequest {
-        ClientRequest { level: None, timeout_ms: None, ..self.client.clone() }
-    }
-
-    pub fn is_waiting(&self) -> bool {
-        self.state == State::Waiting
-    }
-
-    pub fn is_finished(&self) -> bool {
-        match self.state {
-            State::Waiting => false,
-            State::Written { .. } => self.current.awaited().is_empty(),
-            State::Failed => true,
-        }
-    }
-
     /// An owner has created the version. The coordinator sends it to the other owners at once,
     /// while the first owner still writes it to its disk.
     pub fn applied(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, issued: Issued) {
@@ -462,7 +445,7 @@ impl Write {
     /// Does what is due now. Returns when to call this again, or None if the request has ended.
     pub fn sweep(&mut self, ctx: &mut StepContext) -> Option<u64> {
         let now_us = ctx.now.mono_us;
-        if now_us >= self.deadline_us {
+        if now_us >= self.deadline_us || self.is_given_up(ctx) {
             if self.is_waiting() {
                 let failure = self.timed_out();
                 self.fail(ctx, failure);
@@ -470,6 +453,9 @@ impl Write {
             return None;
         }
         if self.is_waiting() && now_us >= self.ends_us && self.current.issued.is_some() {
+            if self.lacks_owners(ctx) {
+                return Some(self.deadline_us.min(now_us + ctx.attempt_us() / 4));
+            }
             self.issued_before = self.current.issued.take();
             self.follow_up = Some(FollowUp::AttemptAgain);
             return Some(self.deadline_us);

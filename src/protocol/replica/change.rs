@@ -148,7 +148,8 @@ fn bounded(ctx: &StepContext, record: Record, parts: usize) -> Result<Record, Re
     }
     let why = format!(
         "all values of the key together, expired ones included, have {bytes} bytes; allowed: \
-         {most}. Write with the context of a read, or delete the key"
+         {most}. Write with the context of a read (at level `one`, if others fail), or delete the \
+         key"
     );
     Err(Refused::Resolver(why))
 }

@@ -253,7 +253,12 @@ impl Checker {
         sent: &SentRequest,
         failure: &Failure,
     ) -> Result<(), Violation> {
-        if self.must_succeed(world, sent) || self.had_a_quorum(world, sent, failure) {
+        // An owner that has forgotten versions fills its share of a record a second time.
+        let is_too_large =
+            self.incarnations.has_restarts() && availability::is_of_resolver(failure);
+        if self.must_succeed(world, sent) && !is_too_large
+            || self.had_a_quorum(world, sent, failure)
+        {
             let text = format!("#{} failed though enough nodes are healthy: {failure}", sent.tag);
             return Err(Violation::new(Invariant::Availability, text));
         }

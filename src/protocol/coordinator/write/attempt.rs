@@ -1,6 +1,6 @@
 //! One attempt of a write. Answers to earlier attempts do not count.
 
-use super::{State, Write};
+use super::{ClientRequest, State, Write};
 use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
 use bytes::Bytes;
@@ -38,6 +38,40 @@ impl CurrentAttempt {
 }
 
 impl Write {
+    /// The request without its level and timeout, for a read that rebuilds a copy of the same key.
+    pub fn client(&self) -> ClientRequest {
+        ClientRequest { level: None, timeout_ms: None, ..self.client.clone() }
+    }
+
+    pub fn is_waiting(&self) -> bool {
+        self.state == State::Waiting
+    }
+
+    pub fn is_finished(&self) -> bool {
+        match self.state {
+            State::Waiting => false,
+            State::Written { .. } => self.current.awaited().is_empty(),
+            State::Failed => true,
+        }
+    }
+
+    /// The owner of an increment has not answered within the attempt, and no other may be asked.
+    pub(super) fn is_given_up(&self, ctx: &StepContext) -> bool {
+        let CurrentAttempt { issuer, issued, refused, name, .. } = &self.current;
+        ctx.now.mono_us >= self.ends_us
+            && issued.is_none()
+            && issuer.is_some_and(|_| refused.is_empty())
+            && self.resume_at_us == u64::MAX
+            && ctx.resolver.attempted(*name).is_none()
+    }
+
+    /// Too many owners are down, so another attempt would only load the others.
+    pub(super) fn lacks_owners(&self, ctx: &StepContext) -> bool {
+        !self.quorum.is_met(ctx.membership.alive(&self.owners))
+            && self.epoch == ctx.routing.epoch()
+            && self.owners == ctx.participants(&self.client.key)
+    }
+
     /// Whether the client was told that the write is done.
     pub fn is_done(&self) -> bool {
         matches!(self.state, State::Written { .. })

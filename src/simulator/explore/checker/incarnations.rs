@@ -32,6 +32,10 @@ struct Incarnation {
 }
 
 impl Incarnations {
+    pub fn has_restarts(&self) -> bool {
+        self.nodes.values().any(|incarnations| incarnations.len() > 1)
+    }
+
     pub fn apply(&mut self, data_loss: &DataLoss, statement: &Statement) {
         match *statement {
             Statement::Crash { node, how } if data_loss.loses(how) => {
