@@ -327,3 +327,67 @@ fn a_single_simulated_client_sees_its_stale_reads() {
     ];
     ends(1, "Not as expected", &lines);
 }
+
+#[test]
+fn the_report_says_what_all_trials_had_in_common() {
+    let lines = [
+        OPEN,
+        "cluster: {nodes: 5, timing: {hedge_ms: 7}}\nnetwork: {delay: exponential(2ms)}",
+        "matrix: {strategies.conflict: [lww, vector_clock]}",
+    ];
+    let said = "setup 5 nodes, N=3, 20 records, values of up to 100 bytes, engine lsm, \
+                timing.hedge_ms 7, network.delay exponential(2ms), disk.commit constant(150us) ";
+    ends(0, said, &lines);
+}
+
+#[test]
+fn the_only_choice_that_is_left_is_shown_with_its_figure() {
+    let lines = [
+        OPEN,
+        "matrix: {quorum: [[1, 1], [2, 2]]}\nfaults: [{partition: {shape: halves, at_s: 0}}]",
+        "measure: [staleness]\nanswer: {lowest: stale_reads}\nrepeats: 3",
+    ];
+    ends(0, "kept failed operations below 1 %: stale reads", &lines);
+}
+
+#[test]
+fn a_target_needs_enough_operations_to_be_met() {
+    let mix = |mix: &str| format!("matrix: {{workload: [{{field_count: 1, {mix}}}]}}");
+    let target = "targets: [{kind: write, percentile: 99, below_ms: 500}]\nexpect: targets";
+    let rare = mix("proportions: {read: 0.98, update: 0.02}");
+    ends(1, "such operations in a trial, and it takes 69", &[OPEN, &rare, target]);
+    let none = mix("later: [{from_s: 0, proportions: {read: 1}}]");
+    ends(1, "write p99: R=2 W=2 had no such operation", &[OPEN, &none, target]);
+    ends(0, "Every choice met all targets", &[OPEN, target]);
+    let only = "matrix: {workload: [{base: a, field_count: 1}, {base: c, field_count: 1}]}\n\
+                only: [workload=c]";
+    let both = target.replace("[", "[{kind: read, percentile: 99, below_ms: 500}, ");
+    ends(0, "Every choice met all targets", &[OPEN, only, &both]);
+}
+
+#[test]
+fn choices_that_win_at_different_loads_are_not_equal() {
+    let mixes = |reads: &[f64]| {
+        let mix = |read: &f64| {
+            let update = 1.0 - read;
+            let mix = format!("proportions: {{read: {read}, update: {update}}}");
+            format!("  - {{name: r{read}, field_count: 1, {mix}}}\n")
+        };
+        "matrix:\n  quorum: [[1, 3], [3, 1]]\n  workload:\n".to_string()
+            + &reads.iter().map(mix).collect::<String>()
+    };
+    let closed = "cluster: {engine: {lsm: {sync: never}}}\nload: {mode: closed, outstanding: 1}\n\
+                  phases: {measure_s: 0.5, warm_up_s: 0}\nanswer: {highest: rate}";
+    ends(3, "They are equal only on average", &[closed, "repeats: 2", &mixes(&[0.9, 0.1])]);
+    let three = mixes(&[0.1, 0.7, 0.65]);
+    ends(3, "is better at 2 of 3 loads, and R=3 W=1 at 1", &[closed, "repeats: 4", &three]);
+}
+
+#[test]
+fn freshness_is_not_expected_of_no_reads_and_not_promised_by_luck() {
+    let writes = "matrix: {workload: [{field_count: 1, proportions: {update: 1}}]}";
+    let cut = "faults: [{pause: {node: 1, every_s: 9, for_s: 0.1}}]\nmeasure: [staleness]";
+    ends(1, "the load has no reads", &[OPEN, writes, cut, "expect: fresh"]);
+    let one = "cluster: {replication: {r: 1, w: 1}}\nmeasure: [staleness]";
+    ends(0, "by luck: R + W ≤ N allows stale reads", &[OPEN, one, "expect: stale_reads = 0"]);
+}

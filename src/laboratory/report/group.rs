@@ -197,7 +197,8 @@ impl Names {
 pub(super) fn labelled(label: &str, value: &str) -> String {
     let name = label.rsplit('.').next().unwrap_or(label);
     let is_bare = value.parse::<f64>().is_ok() || value.parse::<bool>().is_ok();
-    let is_bare = is_bare || ["none", "all", "needed"].contains(&value) || value.starts_with('[');
+    let words = ["none", "all", "needed", "always", "never", "interval"];
+    let is_bare = is_bare || words.contains(&value) || value.starts_with('[');
     if is_bare { format!("{name} {value}") } else { value.to_string() }
 }
 

@@ -50,7 +50,7 @@ mod measure_tables;
 #[cfg(test)]
 mod measure_tests;
 mod measured;
-mod number;
+pub(crate) mod number;
 mod page;
 mod plot;
 mod reader;

@@ -24,7 +24,7 @@ pub(super) fn count(value: f64) -> String {
 }
 
 /// A whole number with a comma between thousands.
-pub(super) fn grouped(value: f64) -> String {
+pub(crate) fn grouped(value: f64) -> String {
     let digits = format!("{:.0}", value.abs());
     let mut text = String::from(if value <= -0.5 { "-" } else { "" });
     for (index, digit) in digits.chars().enumerate() {

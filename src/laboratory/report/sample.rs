@@ -23,6 +23,7 @@ pub(super) fn info() -> RunInfo {
         question: "What do reads and writes pay for each choice of R and W, at equal offered load?"
             .into(),
         backend: "processes".into(),
+        setup: String::new(),
         targets: vec![
             target("read", 50.0, 1.0),
             target("read", 99.0, 10.0),

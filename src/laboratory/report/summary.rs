@@ -253,7 +253,8 @@ impl Summary {
             format!("quorate {version} commit {commit} ({profile}, {compiler})")
         };
         let others = info.builds.iter().map(|(name, it)| format!("; {name}: {}", build(it)));
-        vec![
+        let lines = [
+            line("setup", info.setup.clone()),
             line(
                 "machine",
                 format!(
@@ -274,7 +275,8 @@ impl Summary {
                     p.command
                 ),
             ),
-        ]
+        ];
+        lines.into_iter().filter(|(_, text)| !text.is_empty()).collect()
     }
 }
 

@@ -389,6 +389,9 @@ pub struct RunInfo {
     pub question: String,
     /// [`PROCESSES`], [`SIMULATION`], or both in words where a run has trials of both.
     pub backend: String,
+    /// What all trials had in common: sizes, and the settings that are not the default.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub setup: String,
     pub targets: Vec<Target>,
     /// What the experiment wants to know; the default where it does not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]

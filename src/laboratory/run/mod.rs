@@ -13,6 +13,7 @@ pub mod provenance;
 pub mod reference;
 mod scratch;
 pub mod search;
+mod setup;
 pub mod trial;
 
 pub use self::estimate::expected;
@@ -150,7 +151,8 @@ impl<'a> Runner<'a> {
             experiment: spec.name.clone(),
             question: spec.question.clone(),
             backend: backends(plan),
-            targets: spec.targets.clone(),
+            setup: setup::describe(&plan.trials),
+            targets: setup::targets(plan),
             answer: spec.answer.clone(),
             expect: spec.expect.clone(),
             stores: promises(plan),

@@ -228,7 +228,7 @@ fn steadying(table: &Table<'_>) -> Option<(f64, f64)> {
     Some((slope(&cells)?, usual)).filter(|_| !follows_the_choice(table))
 }
 
-/// Only what tells the choices apart: `R=2 W=2`, `lww`, `N=5 R=3 W=3 leveled`.
+/// Only what tells the choices apart: `R=2 W=2`, `lww`, `N=5 R=3 W=3 leveled + sync never`.
 fn name(choice: &Decision<'_>, all: &[Decision<'_>]) -> String {
     let mut parts = Vec::new();
     let (n, r, w) = choice.quorum;
@@ -239,11 +239,11 @@ fn name(choice: &Decision<'_>, all: &[Decision<'_>]) -> String {
         parts.push(format!("R={r} W={w}"));
     }
     let names: BTreeSet<&str> = all.iter().flat_map(|it| it.labels.keys().copied()).collect();
-    for label in names {
+    let telling = names.into_iter().filter_map(|label| {
         let value = choice.labels.get(label);
-        if let Some(value) = value.filter(|_| all.iter().any(|it| it.labels.get(label) != value)) {
-            parts.push(labelled(label, value));
-        }
-    }
+        let differs = all.iter().any(|it| it.labels.get(label) != value);
+        Some(labelled(label, value.filter(|_| differs)?))
+    });
+    parts.extend(Some(telling.collect::<Vec<_>>().join(" + ")).filter(|it| !it.is_empty()));
     parts.join(" ")
 }

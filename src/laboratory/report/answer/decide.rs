@@ -222,7 +222,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
                 .or_else(|| doubts::never_ended(&asked, &table)),
             _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials)
                 .or_else(|| doubts::mostly_fails(&asked, &table, &rows, trials))
-                .or_else(|| doubts::untested(Some(&asked.figure), &asked.conditions, trials)),
+                .or_else(|| doubts::untested(Some(&asked.figure), &asked.conditions, info, trials)),
         },
         drops_more: doubts::drops_more(&asked, &table, &rows[..passing]),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),

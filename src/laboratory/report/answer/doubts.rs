@@ -1,14 +1,15 @@
 //! Reasons to give no verdict although one choice is first. None of them makes another one win.
 
-use super::choices::{Choice, Table};
+use super::choices::{Choice, Load, Table};
 use super::decide::{Failure, Row};
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
 use super::wanted::{Condition, Goal, Limit, figures};
 use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
-use crate::report::trial::Trial;
+use crate::report::trial::{RunInfo, Trial};
 use crate::report::verdict::is_kind;
+use std::f64::consts::LN_2;
 
 const MOSTLY: f64 = 0.8;
 
@@ -111,24 +112,39 @@ fn stalled(name: &str, share: f64, hidden: &Figure) -> String {
 pub(super) fn untested(
     compared: Option<&Figure>,
     conditions: &[Condition],
+    info: &RunInfo,
     trials: &[Trial],
 ) -> Option<Doubt> {
     // Without faults, fresh reads follow from the quorum.
     let has_faults = trials.iter().any(|trial| !trial.faults.is_empty());
     let stale = Figure::Measure(STALE_READS_SHARE);
     let fresh = (has_faults && conditions.contains(&Condition::Fresh)).then_some(&stale);
-    let mut asked = compared.into_iter().chain(figures(conditions)).chain(fresh);
-    let only_reads = trials.iter().flat_map(|it| &it.operations).all(|it| it.kind == "read");
-    let choices = Table::whole(trials).choices;
+    let targets = conditions.iter().find(|it| **it == Condition::Targets);
+    let targets = targets.map(|it| it.limits(&info.targets)).unwrap_or_default();
+    let asked = compared.into_iter().chain(figures(conditions)).chain(fresh);
+    let mut asked = asked.chain(targets.iter().map(|it| &it.figure));
+    let kinds = || trials.iter().flat_map(|it| &it.operations).map(|it| &it.kind);
+    let only_reads = kinds().all(|kind| kind == "read");
+    let has_no_reads = fresh.is_some() && kinds().all(|kind| !kind.starts_with("read"));
+    let table = Table::whole(trials);
     asked.find_map(|figure| match figure {
-        Figure::Latency { kind, .. } => {
-            let has_none = |choice: &&Choice<'_>| {
-                let mut all = choice.at.iter().flatten().flat_map(|trial| &trial.operations);
-                all.all(|it| !is_kind(&it.kind, kind))
+        Figure::Latency { kind, percentile } => table.choices.iter().find_map(|choice| {
+            // Of so many, the slowest is beyond the percentile in half of the trials.
+            let needed = (LN_2 * 100.0 / (100.0 - percentile)).floor();
+            let had = match samples(&table, choice, kind) {
+                None => "no such operation".to_string(),
+                Some(some) if some >= needed || needed.is_infinite() => return None,
+                Some(some) => {
+                    let (some, needed) = (number::grouped(some), number::grouped(needed));
+                    format!("only {some} such operations in a trial, and it takes {needed}")
+                }
             };
-            let (name, figure) = (&choices.iter().find(has_none)?.name, figure.words());
-            let sentence = format!("No verdict on {figure}: {name} had no such operation.");
+            let sentence = format!("No verdict on {}: {} had {had}.", figure.words(), choice.name);
             Some((sentence, "Run longer, or with more of them."))
+        }),
+        Figure::Measure(STALE_READS_SHARE) if has_no_reads => {
+            let sentence = "No verdict on fresh reads: the load has no reads.";
+            Some((sentence.to_string(), "Choose a workload with reads, such as `a`."))
         }
         Figure::Measure(it) if only_reads && it.name.starts_with("stale_") => {
             let most = trials.iter().filter_map(|it| figure.of(it)).reduce(f64::max);
@@ -138,6 +154,26 @@ pub(super) fn untested(
         }
         _ => None,
     })
+}
+
+/// The operations of a kind in a usual trial: in the world that has the fewest, at its best rate.
+/// None if no load has any.
+fn samples(table: &Table<'_>, choice: &Choice<'_>, kind: &str) -> Option<f64> {
+    let count = |trial: &&Trial| {
+        let of_kind = trial.operations.iter().filter(|it| is_kind(&it.kind, kind));
+        let all = of_kind.map(|it| &it.outcomes).map(|it| it.acknowledged + it.failed + it.unknown);
+        all.max().unwrap_or_default() as f64
+    };
+    let usual = |trials: &Vec<&Trial>| {
+        let counts: Vec<f64> = trials.iter().map(count).collect();
+        number::median(&counts).filter(|_| counts.iter().any(|count| *count > 0.0))
+    };
+    let in_world = |world: &Load<'_>| {
+        let loads = table.loads.iter().zip(&choice.at);
+        let same = loads.filter(|(load, _)| load.without_rate() == world.without_rate());
+        same.filter_map(|(_, trials)| usual(trials)).reduce(f64::max)
+    };
+    table.loads.iter().filter_map(in_world).reduce(f64::min)
 }
 
 /// The few operations that succeed say little, even if no other choice fails less.

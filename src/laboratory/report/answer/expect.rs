@@ -8,7 +8,7 @@ use super::figure::Figure;
 use super::wanted::{Condition, Limit};
 use super::words::percent;
 use crate::report::capacity::is_kept;
-use crate::report::measure::BROKEN_LINEARIZABILITY;
+use crate::report::measure::{BROKEN_LINEARIZABILITY, STALE_READS_SHARE};
 use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
@@ -22,14 +22,19 @@ impl Answer {
         let missed = trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial)));
         let mut faults = trials.iter().flat_map(|trial| &trial.faults);
         let failed = trials.iter().filter_map(|it| Figure::Failed.of(it)).fold(0.0, f64::max);
-        let is_linearizable =
-            limits.iter().any(|it| it.figure == Figure::Measure(BROKEN_LINEARIZABILITY));
+        let may_be_stale = trials.iter().any(|trial| !trial.overlaps());
+        let is_lucky = |quantity| {
+            let is_none = |it: &Limit| it.figure == Figure::Measure(quantity) && it.is_promise();
+            may_be_stale && limits.iter().any(is_none)
+        };
         let reservation = if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) {
             Some("a join or leave had not ended; raise `phases.measure_s`".to_string())
         } else if failed > 0.1 {
             Some(format!("up to {} of the operations failed", percent(failed)))
-        } else if is_linearizable && trials.iter().any(|trial| !trial.overlaps()) {
+        } else if is_lucky(BROKEN_LINEARIZABILITY) {
             Some("by luck: R + W ≤ N cannot keep a key linearizable".to_string())
+        } else if is_lucky(STALE_READS_SHARE) {
+            Some("by luck: R + W ≤ N allows stale reads".to_string())
         } else {
             outage
         };
@@ -60,7 +65,7 @@ impl Answer {
         }
         let skipped = info.skipped.keys().filter(|_| !limits.is_empty());
         unmet.extend(skipped.map(|store| format!("{store}: not measured")));
-        let untested = doubts::untested(None, &conditions(info), trials);
+        let untested = doubts::untested(None, &conditions(info), info, trials);
         unmet.extend(untested.map(|(sentence, _)| sentence.trim_end_matches('.').to_string()));
         if unmet.is_empty() {
             return self;

@@ -91,11 +91,13 @@ pub enum Figure {
 pub const KINDS: [&str; 6] = ["read", "update", "insert", "read_modify_write", "delete", "write"];
 
 const ALLOWED: &str = "`rate`, `cpu_us_per_op`, `memory_mib`, `failed`, a latency such as \
-                       `read.p99` or `write.p50`, or a name of measures.csv";
+                       `read.p99` or `write.p50`, or a measure that results/README.md lists";
 
 /// What stands before `allowed:` where a name is wrong.
 pub(super) fn did_you_mean<'a>(found: &str, known: impl Iterator<Item = &'a str>) -> String {
-    let near = quorate_schema::nearest(found, known);
+    let known: Vec<&str> = known.collect();
+    let longer = || known.iter().copied().find(|name| found.len() > 3 && name.contains(found));
+    let near = quorate_schema::nearest(found, known.iter().copied()).or_else(longer);
     near.map_or(";".to_string(), |name| format!(", did you mean `{name}`?"))
 }
 

@@ -40,6 +40,7 @@ mod effects;
 mod expect;
 mod figure;
 mod implied;
+mod loads;
 mod luck;
 mod notes;
 mod rates;

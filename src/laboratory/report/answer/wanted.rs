@@ -362,6 +362,7 @@ mod tests {
     fn a_bad_wish_names_its_field_and_what_is_allowed() {
         for (yaml, field, said) in [
             ("{cheapest: money}", "cheapest", "allowed: `rate`"),
+            ("{lowest: messages_per_op}", "lowest", "did you mean `messages_per_operation`?"),
             ("{cheapest: cpu_us_per_op, highest: rate}", "highest", "one of `cheapest`"),
             ("{where: 'read.p99'}", "where", "such as `read.p99 < 10ms`"),
             ("{where: 'read.p99 < fast'}", "where", "`fast` is no number"),

@@ -4,15 +4,14 @@ use super::conditions::clauses;
 use super::decide::{Answer, Findings, Judged, Outcome, Ratio, Row};
 use super::doubts::Doubt;
 use super::figure::Figure;
+use super::loads::{ONE_LOAD, by_load, depends_on_load, differences};
 use super::statistics::{ALPHA, compare};
 use super::wanted::Order;
 use crate::report::number;
 use crate::report::trial::{RunInfo, Trial};
 
 /// A difference of this size is worth more trials.
-const WORTH_SEEING: f64 = 1.05;
-/// A difference of this size at one load is not averaged away.
-const CLEARLY: f64 = 1.1;
+pub(super) const WORTH_SEEING: f64 = 1.05;
 /// An interval up to such a ratio says nothing.
 const MANY_TIMES: f64 = 3.0;
 /// More repeats than this are no advice.
@@ -27,7 +26,7 @@ const CALMER: &str = "Find a calmer machine, or raise `retry_disturbed` and `rep
 
 pub(super) const NO_QUESTION: &str = "the experiment does not say what it wants to know";
 
-type Said = (Outcome, String, String, Option<String>);
+pub(super) type Said = (Outcome, String, String, Option<String>);
 
 pub(super) fn say(found: &Findings<'_>) -> Said {
     let Some(first) = found.rows.first() else {
@@ -86,30 +85,6 @@ fn is_behind(found: &Findings<'_>, first: &Row, row: &Row) -> bool {
         && by_load.all(|(own, best)| sign * (own - best) > 0.0)
         && compare(&row.cells, &first.cells)
             .is_some_and(|it| sign * it.difference > 0.0 && it.p() <= level)
-}
-
-/// At some load another choice is clearly better than the first one, and by more than chance.
-fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
-    let level = ALPHA / (rivals.len() * found.loads) as f64;
-    let is_better = |(a, b): &(&Vec<f64>, &Vec<f64>)| {
-        let (low, high) = if found.goal.order == Order::Highest { (b, a) } else { (a, b) };
-        low.iter().all(|low| high.iter().all(|high| low * CLEARLY < *high))
-            && compare(&[low.to_vec()], &[high.to_vec()])
-                .map_or(low.len().min(high.len()) >= 3, |it| it.p() <= level)
-    };
-    let wins = |a: &Row, b: &Row| a.cells.iter().zip(&b.cells).filter(is_better).count();
-    let loses = |row: &Row| row.judged.ratio.is_some_and(|it| it.is_real);
-    let loses_too = |rival: &Row| loses(rival) || wins(first, rival) > 0;
-    let rival = rivals.iter().find(|rival| wins(rival, first) > 0 && loses_too(rival))?;
-    let sentence = format!(
-        "It depends on the load: {} is better at {} of {} loads, and {} elsewhere.",
-        rival.judged.name,
-        wins(rival, first),
-        found.loads,
-        first.judged.name
-    );
-    let next = "Keep only the load that you expect.".to_string();
-    Some((Outcome::Undecided, sentence, String::new(), Some(next)))
 }
 
 /// There is no ratio to 0. But chance puts three trials below three others only once in 20 runs,
@@ -180,7 +155,7 @@ fn best(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Said {
     {
         None if all == 1 && did.is_empty() => format!("{name}: {value}."),
         None if all == 1 => format!("{name} {did}: {value}."),
-        None if found.goal.figure == Figure::Failed => {
+        None if first.judged.values.iter().any(|it| it.is_finite()) => {
             format!("{name} is the only one of {all} choices that {did}: {value}.")
         }
         None => format!("{name} is the only one of {all} choices that {did}."),
@@ -258,11 +233,11 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
         Some(ratio) if ratio > MANY_TIMES => {
             format!("The trials differ too much among themselves to tell{}.", trials(found))
         }
-        Some(ratio) => format!(
-            "If they differ at all, then by at most {}{}.",
-            percent(ratio - 1.0),
-            trials(found)
-        ),
+        Some(ratio) => {
+            let (most, trials) = (percent(ratio - 1.0), trials(found));
+            let by_load = by_load(&first.judged, tied);
+            format!("If they differ at all, then by at most {most}{trials}.{by_load}")
+        }
         None if !missing.is_empty() => {
             format!("No trial of {} had any {}.", list(&missing), found.goal.figure.title())
         }
@@ -316,7 +291,11 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
     };
     let is_near = |it: Ratio| it.high.max(1.0 / it.low) < WORTH_SEEING;
     if tied.iter().all(|judged| judged.ratio.is_some_and(is_near)) {
-        return "They are as good as equal: choose by another figure.".to_string();
+        let mut each = differences(&found.rows[0].judged, tied).into_iter();
+        return match each.any(|it| it.ln_1p().abs() > WORTH_SEEING.ln()) {
+            true => format!("They are equal only on average. {ONE_LOAD}"),
+            false => "They are as good as equal: choose by another figure.".to_string(),
+        };
     }
     let each: Option<Vec<_>> = tied.iter().map(closest).collect();
     let most = each.into_iter().flatten().max_by(|a, b| a.0.total_cmp(&b.0));
@@ -395,15 +374,8 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
         let low = low.trim_end_matches(" %");
         let range = if high == format!("{low} %") { high } else { format!("{low} to {high}") };
         text = format!("Sure: the difference is {range}{trials}.");
-        let by_load = first.judged.values.iter().zip(&rivals[0].judged.values);
-        let by_load = by_load.map(|(own, other)| own / other - 1.0).filter(|it| it.is_finite());
-        let by_load: Vec<f64> = by_load.collect();
-        if let Some((least, most)) = number::spread(&by_load).filter(|_| found.loads > 1) {
-            let (least, most) = (number::difference(least), number::difference(most));
-            text.push_str(&format!(
-                " That is the average; by load, its figure differs by {least} to {most}."
-            ));
-        } else if let [medians] = by_load[..]
+        text += &by_load(&first.judged, &[&rivals[0].judged]);
+        if let [medians] = differences(&first.judged, &[&rivals[0].judged])[..]
             && (medians + 1.0 - 1.0 / ratio.ratio).abs() > WORTH_SEEING - 1.0
         {
             let medians = number::difference(medians);

@@ -253,6 +253,10 @@ fn fact(name: &str, text: String, mind: impl Into<String>) -> Fact {
 pub fn fairness(run: &Run) -> Vec<Fact> {
     let provenance = &run.info.provenance;
     let mut facts = Vec::new();
+    if !run.info.setup.is_empty() {
+        let mind = "Other settings have their defaults, or vary: spec.yaml has all";
+        facts.push(fact("Setup", run.info.setup.clone(), mind));
+    }
     if run.info.backend == SIMULATION {
         let mind = "Processors cost no time there: compare counts and waits, not throughput";
         facts.push(fact("Place", "A simulation in virtual time".into(), mind));

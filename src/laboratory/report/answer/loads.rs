@@ -1,0 +1,56 @@
+//! What the average over several loads hides: a choice may win at one, and lose at another.
+
+use super::decide::{Findings, Judged, Outcome, Row};
+use super::statistics::{ALPHA, compare};
+use super::wanted::Order;
+use super::words::Said;
+use crate::report::number;
+
+/// A difference of this size at one load is not averaged away.
+const CLEARLY: f64 = 1.1;
+
+pub(super) const ONE_LOAD: &str = "Keep only the load that you expect.";
+
+/// At some load another choice is clearly better than the first one, and by more than chance.
+pub(super) fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
+    let level = ALPHA / (rivals.len() * found.loads) as f64;
+    let is_better = |a: &Vec<f64>, b: &Vec<f64>, by: f64| {
+        let (low, high) = if found.goal.order == Order::Highest { (b, a) } else { (a, b) };
+        low.iter().all(|low| high.iter().all(|high| low * by < *high))
+            && compare(&[low.to_vec()], &[high.to_vec()])
+                .map_or(low.len().min(high.len()) >= 3, |it| it.p() <= level)
+    };
+    let wins = |a: &Row, b: &Row, by: f64| {
+        a.cells.iter().zip(&b.cells).filter(|(a, b)| is_better(a, b, by)).count()
+    };
+    let loses = |row: &Row| row.judged.ratio.is_some_and(|it| it.is_real);
+    let loses_too = |rival: &Row| loses(rival) || wins(first, rival, 1.0) > 0;
+    let rival = rivals.iter().find(|it| wins(it, first, CLEARLY) > 0 && loses_too(it))?;
+    let own = match wins(first, rival, 1.0) {
+        0 => "on average".to_string(),
+        loads => format!("at {loads}"),
+    };
+    let sentence = format!(
+        "It depends on the load: {} is better at {} of {} loads, and {} {own}.",
+        rival.judged.name,
+        wins(rival, first, 1.0),
+        found.loads,
+        first.judged.name
+    );
+    Some((Outcome::Undecided, sentence, String::new(), Some(ONE_LOAD.to_string())))
+}
+
+/// By which share the median of the first choice is above that of each other one, at each load.
+pub(super) fn differences(first: &Judged, others: &[&Judged]) -> Vec<f64> {
+    let pairs = others.iter().flat_map(|other| first.values.iter().zip(&other.values));
+    pairs.map(|(own, other)| own / other - 1.0).filter(|it| it.is_finite()).collect()
+}
+
+/// What follows an interval. Empty where there is one load.
+pub(super) fn by_load(first: &Judged, others: &[&Judged]) -> String {
+    let spread = number::spread(&differences(first, others)).filter(|_| first.values.len() > 1);
+    spread.map_or(String::new(), |(least, most)| {
+        let (least, most) = (number::difference(least), number::difference(most));
+        format!(" That is the average; by load, the medians differ by {least} to {most}.")
+    })
+}

@@ -1,0 +1,90 @@
+//! What all trials of a run have in common, for the report.
+
+use crate::matrix::{Plan, Planned};
+use crate::report::number;
+use crate::report::trial::{Mode, Target};
+use crate::spec::{Backend, ClusterSpec, Load};
+use crate::validate::has_kind;
+use quorate_simulator::{DiskSpeed, Link};
+use serde_json::{Value, json};
+
+/// What the tables say, or the line in words.
+const SAID: [&str; 7] = [
+    "nodes",
+    "replication.n",
+    "replication.r",
+    "replication.w",
+    "load.mode",
+    "load.rate",
+    "load.outstanding",
+];
+
+/// Without those for workloads that `--only` has left out, unless no other is left.
+pub(super) fn targets(plan: &Plan) -> Vec<Target> {
+    let mut left = plan.spec.targets.clone();
+    left.retain(|of| plan.trials.iter().any(|it| has_kind(&it.workload, &it.load, &of.kind)));
+    if left.is_empty() { plan.spec.targets.clone() } else { left }
+}
+
+/// `5 nodes, N=3, 1,000 records, …`, and then each setting that is not the default.
+pub(super) fn describe(trials: &[Planned]) -> String {
+    let mut each = trials.iter().map(facts);
+    let mut shared = each.next().unwrap_or_default();
+    each.for_each(|other| shared.retain(|fact| other.contains(fact)));
+    shared.join(", ")
+}
+
+fn facts(planned: &Planned) -> Vec<String> {
+    let Planned { cluster, network, disk, load, .. } = planned;
+    let mut facts = Vec::new();
+    if super::provenance::is_started(&planned) {
+        facts.push(format!("{} node{}", cluster.nodes, if cluster.nodes > 1 { "s" } else { "" }));
+        facts.push(format!("N={}", planned.cell.n));
+    }
+    if planned.cell.mode != Mode::Idle {
+        facts.push(format!("{} records", number::grouped(planned.records as f64)));
+        let bytes = number::grouped(planned.workload.record_bytes() as f64);
+        facts.push(format!("values of up to {bytes} bytes"));
+    }
+    if ["quorate", "http"].contains(&planned.target.name()) {
+        let engine = json!(cluster.engine);
+        let name = engine.as_str().or_else(|| Some(engine.as_object()?.keys().next()?));
+        facts.extend(name.map(|name| format!("engine {name}")));
+        facts.push(format!("conflict {}", cluster.strategies.conflict.name()));
+    }
+    let usual = settings(
+        &ClusterSpec::default(),
+        &Link::default(),
+        &DiskSpeed::default(),
+        &Load::default(),
+    );
+    let tells = |setting: &(String, String)| match setting.0.as_str() {
+        "network.delay" | "disk.commit" => planned.backend == Backend::Simulation,
+        "engine" | "strategies.conflict" => false,
+        name => !SAID.contains(&name) && !usual.contains(setting),
+    };
+    let own = settings(cluster, network, disk, load).into_iter().filter(tells);
+    facts.extend(own.map(|(name, value)| format!("{name} {value}")));
+    facts
+}
+
+/// Each setting by its path.
+fn settings(
+    cluster: &ClusterSpec,
+    network: &Link,
+    disk: &DiskSpeed,
+    load: &Load,
+) -> Vec<(String, String)> {
+    let rest = json!({"network": network, "disk": disk, "load": load});
+    [json!(cluster), rest].iter().flat_map(|all| leaves("", all)).collect()
+}
+
+fn leaves(path: &str, value: &Value) -> Vec<(String, String)> {
+    match value {
+        Value::Object(map) => {
+            let dot = if path.is_empty() { "" } else { "." };
+            map.iter().flat_map(|(name, it)| leaves(&format!("{path}{dot}{name}"), it)).collect()
+        }
+        other => vec![(path.to_string(), other.to_string().replace('"', ""))],
+    }
+}
