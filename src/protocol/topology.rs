@@ -240,10 +240,11 @@ impl Node {
         // If a node got a range back of which it still has records, deleted keys would come back.
         let is_unclean = |id: &NodeId| epoch > 1 && self.membership.epoch_of(*id) < epoch;
         if let Some(id) = staying.find(is_unclean).filter(|_| !is_forced) {
-            let what = format!(
-                "{id} is down, cannot read its data, or still removes what it \
-                 gave away; try again in a minute, or see `quorate status`"
-            );
+            let why = match id == self.settings.id || self.membership.health(id).is_alive() {
+                true => "has not yet read its data, or removed what it gave away",
+                false => "is down",
+            };
+            let what = format!("{id} {why}; try again in a minute, or see `quorate status`");
             return Err(Failure::Overloaded { what });
         }
         let is_lost = |id: &NodeId| {

@@ -127,10 +127,17 @@ impl Admission {
                 let is_read = matches!(answer, Message::Found { .. });
                 return is_read.then_some(Message::Refused { id, reason: Refused::Overloaded });
             }
+        }
+        self.keep(id, bytes);
+        Some(answer)
+    }
+
+    /// Counts a record that a request has, until [`Self::release`].
+    pub fn keep(&mut self, id: RequestId, bytes: usize) {
+        if bytes >= LARGE_BYTES {
             *self.held.entry(id).or_default() += bytes;
             self.held_bytes += bytes;
         }
-        Some(answer)
     }
 
     /// Whether there was no room for a record. True at most once in a second.

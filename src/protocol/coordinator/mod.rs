@@ -62,9 +62,9 @@ use write::Write;
 /// The request id of repairs whose answers are ignored. No other request gets this id.
 const UNTRACKED: RequestId = 0;
 
-/// While so many reads wait, further ones get no longer timeout than the usual one. Otherwise a
+/// While so many requests wait, further ones get no longer timeout than the usual one. Otherwise a
 /// client could leave behind an hour of work, and no room for others.
-const PATIENT_READS: usize = 256;
+const PATIENT: usize = 256;
 
 pub(super) struct Coordinator {
     pending: Table<Pending>,
@@ -132,10 +132,9 @@ impl Coordinator {
             return Err(Failure::Overloaded { what });
         }
         let Request { key, operation, level, context, timeout_ms, sloppy } = request;
-        // Half of the room is never held for longer than usual.
         let timing = &ctx.settings.timing;
         let usual_ms = timing.read_timeout_ms.max(timing.write_timeout_ms);
-        let is_crowded = 2 * (self.reads + self.writes) >= limit;
+        let is_crowded = self.reads + self.writes >= PATIENT.min(limit.div_ceil(2));
         let timeout_ms = timeout_ms.map(|ms| if is_crowded { ms.min(usual_ms) } else { ms });
         let sloppy = sloppy.unwrap_or(ctx.settings.replication.sloppy);
         let asked = ClientRequest { tag, kind, key, level, timeout_ms, sloppy };
@@ -154,7 +153,7 @@ impl Coordinator {
             self.propose(ctx, proposal);
             return Ok(());
         }
-        let mut pending = match change {
+        let pending = match change {
             None => Pending::Read(Read::new(ctx, asked, Purpose::Reply)?),
             // A delete without a context deletes all versions that were acknowledged before. A
             // single owner may not have them all, so the key is read first.
@@ -165,9 +164,6 @@ impl Coordinator {
                 Pending::Write(Write::new(ctx, &mut self.admission, asked, change, context)?)
             }
         };
-        if let (Pending::Read(read), true) = (&mut pending, self.reads >= PATIENT_READS) {
-            read.hurry(ctx);
-        }
         self.begin(ctx, pending);
         Ok(())
     }
@@ -180,7 +176,9 @@ impl Coordinator {
 
     fn begin(&mut self, ctx: &mut StepContext, pending: Pending) {
         let rebuilds = matches!(&pending, Pending::Read(it) if it.purpose() == Purpose::Rebuild);
+        let kept_bytes = if let Pending::Write(it) = &pending { it.kept_bytes(ctx) } else { 0 };
         let id = self.insert(pending);
+        self.admission.keep(id, kept_bytes);
         if rebuilds {
             self.rebuild = id;
         }
@@ -234,7 +232,7 @@ impl Coordinator {
         let is_pending = self.pending.contains(id);
         let held = if is_pending { self.admission.hold(id, message) } else { Some(message) };
         if self.admission.is_newly_short(ctx.now.mono_us) {
-            self.hurry_reads(ctx);
+            self.hurry(ctx);
         }
         let Some(message) = held else { return };
         self.touch(ctx, id, |pending, ctx| {
@@ -247,11 +245,15 @@ impl Coordinator {
         });
     }
 
-    /// Reads with long timeouts must not keep the room from all others for so long.
-    fn hurry_reads(&mut self, ctx: &StepContext) {
+    /// Requests with long timeouts must not keep the room from all others for so long.
+    fn hurry(&mut self, ctx: &StepContext) {
         for id in self.pending.ids() {
-            let Some(Pending::Read(read)) = self.pending.get_mut(id) else { continue };
-            read.hurry(ctx).into_iter().for_each(|at_us| self.wheel.insert(id, at_us));
+            let deadline_us = match self.pending.get_mut(id) {
+                Some(Pending::Read(read)) => read.hurry(ctx),
+                Some(Pending::Write(write)) => write.hurry(ctx),
+                _ => None,
+            };
+            deadline_us.into_iter().for_each(|at_us| self.wheel.insert(id, at_us));
         }
     }
 

@@ -165,7 +165,9 @@ impl Write {
         if self.epoch != ctx.routing.epoch() || owners.is_some_and(|it| it != self.owners) {
             self.follow_topology(ctx);
         }
-        if let Some(issued) = self.issued_before.take() {
+        if self.issued_before.is_some() && !self.quorum.is_met(ctx.membership.alive(&self.owners)) {
+            // It would only load the owners that are left. The hedge looks again.
+        } else if let Some(issued) = self.issued_before.take() {
             self.send_to_owners(ctx, id, issued);
         } else if ctx.resolver.needs_record() {
             self.ask_to_issue(ctx, id);
@@ -453,9 +455,6 @@ impl Write {
             return None;
         }
         if self.is_waiting() && now_us >= self.ends_us && self.current.issued.is_some() {
-            if self.lacks_owners(ctx) {
-                return Some(self.deadline_us.min(now_us + ctx.attempt_us() / 4));
-            }
             self.issued_before = self.current.issued.take();
             self.follow_up = Some(FollowUp::AttemptAgain);
             return Some(self.deadline_us);

@@ -180,16 +180,37 @@ fn reads_with_long_timeouts_do_not_keep_the_room_for_so_long() {
 }
 
 #[test]
-fn only_some_reads_at_a_time_get_a_long_timeout() {
+fn only_some_requests_at_a_time_get_a_long_timeout() {
     let mut settings = settings(3, 3);
     settings.limits.in_flight = 1_000;
     let mut cluster = Cluster::start(settings);
-    cluster.lose(|_, _, message| matches!(message, Message::Found { .. }));
-    for _ in 0..1_000 {
-        cluster.send(1, Request { timeout_ms: Some(60_000), ..get("apple") });
+    cluster.lose(|_, _, message| matches!(message, Message::Found { .. } | Message::Stored { .. }));
+    for request in std::iter::repeat_n([get("apple"), put("apple", "red")], 500).flatten() {
+        cluster.send(1, Request { timeout_ms: Some(60_000), ..request });
     }
     cluster.run(6_000 * MS);
-    assert_eq!(cluster.node(1).in_flight().reads, 256);
+    let waiting = cluster.node(1).in_flight();
+    // One more reads for a hint.
+    assert_eq!((waiting.reads, waiting.writes), (128 + 1, 128));
+}
+
+#[test]
+fn small_writes_do_not_hold_a_large_record_for_long() {
+    let mut settings = settings(3, 3);
+    settings.limits.in_flight = 1_000;
+    settings.conflict = quorate_strategies::Choice::named("vector_clock").unwrap();
+    let mut cluster = Cluster::start(settings);
+    for _ in 0..4 {
+        let (value, content_type) = (Bytes::from(vec![7; 1 << 20]), Bytes::new());
+        let large = Operation::Put { value, content_type, flags: 0, ttl_ms: None };
+        token(cluster.call(1, at(Level::All, request("apple", large))));
+    }
+    cluster.lose(|_, _, message| matches!(message, Message::Merge { .. }));
+    for _ in 0..34 {
+        cluster.send(1, Request { timeout_ms: Some(60_000), ..put("apple", "red") });
+    }
+    cluster.run(6_000 * MS);
+    assert_eq!(cluster.node(1).in_flight().writes, 0);
 }
 
 #[test]

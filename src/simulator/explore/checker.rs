@@ -254,8 +254,8 @@ impl Checker {
         failure: &Failure,
     ) -> Result<(), Violation> {
         // An owner that has forgotten versions fills its share of a record a second time.
-        let is_too_large =
-            self.incarnations.has_restarts() && availability::is_of_resolver(failure);
+        let is_too_large = self.incarnations.has_restarts()
+            && failure.to_string().contains("values of the key together");
         if self.must_succeed(world, sent) && !is_too_large
             || self.had_a_quorum(world, sent, failure)
         {

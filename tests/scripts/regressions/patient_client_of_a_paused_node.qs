@@ -21,5 +21,5 @@ get n1 k1 level=all
   3100.000 ms  n4 marks n3 down
   3100.000 ms  n5 marks n3 down
   3100.200 ms  n1 hears n3, n2 hears n3, n3 hears n1 n2 n4 n5, n4 hears n3, n5 hears n3
-  3520.400 ms  n3 put k1 v67: unknown after 3520.400 ms: too many replicas refused: 2 of 2 answered; an owner has a newer version, which may have replaced this write
+  3105.400 ms  n3 put k1 v67: unknown after 3105.400 ms: too many replicas refused: 2 of 2 answered; an owner has a newer version, which may have replaced this write
   9500.950 ms  n1 get k1: v117 (all, 3 of 3) after 0.400 ms

@@ -16,4 +16,4 @@ tick 5s
 n2 runs, ready, epoch 1; sees n1 up, n3 down
 n2 counts unchanged 1
 600500.400 ms  n1 hears n3, n2 hears n3, n3 hears n1 n2
-600915.550 ms  n1 put k a: done (all, 3 of 3) after 600415.550 ms
+600545.550 ms  n1 put k a: done (all, 3 of 3) after 600045.550 ms

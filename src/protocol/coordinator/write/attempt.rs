@@ -65,11 +65,20 @@ impl Write {
             && ctx.resolver.attempted(*name).is_none()
     }
 
-    /// Too many owners are down, so another attempt would only load the others.
-    pub(super) fn lacks_owners(&self, ctx: &StepContext) -> bool {
-        !self.quorum.is_met(ctx.membership.alive(&self.owners))
-            && self.epoch == ctx.routing.epoch()
-            && self.owners == ctx.participants(&self.client.key)
+    /// Ends it no later than a write that begins now. Returns the deadline if that is a new one.
+    pub fn hurry(&mut self, ctx: &StepContext) -> Option<u64> {
+        let usual_us = u64::from(ctx.settings.timing.write_timeout_ms) * 1_000;
+        let at_us = self.ends_us.max(ctx.now.mono_us + usual_us);
+        (at_us < self.deadline_us).then(|| {
+            self.deadline_us = at_us;
+            at_us
+        })
+    }
+
+    /// The size of the record that an owner has answered to an earlier attempt.
+    pub fn kept_bytes(&self, ctx: &StepContext) -> usize {
+        let kept = self.issued_before.as_ref().filter(|_| ctx.resolver.needs_record());
+        kept.map_or(0, |issued| issued.record.bytes().len())
     }
 
     /// Whether the client was told that the write is done.

@@ -98,7 +98,9 @@ impl Checker {
         let is_unheard = |id| world.node(coordinator).is_some_and(|it| it.health(id) == Unheard);
         match why {
             Failure::Invalid(_) | Failure::RejectedByResolver(_) => true,
-            Failure::Refused { .. } => is_of_resolver(why),
+            Failure::Refused { reason, .. } => {
+                reason.contains(&Refused::Resolver(String::new()).to_string())
+            }
             // A node that joins is an owner before its first heartbeat.
             Failure::TooFewReplicas { .. } => self.members_change && world.ids().any(is_unheard),
             _ => false,
@@ -127,11 +129,6 @@ impl Checker {
             && is_member(world, request.node)
             && state.is_some_and(|state| state.next.is_none())
     }
-}
-
-pub(super) fn is_of_resolver(why: &Failure) -> bool {
-    let words = Refused::Resolver(String::new()).to_string();
-    matches!(why, Failure::Refused { reason, .. } if reason.contains(&words))
 }
 
 /// Whether no packet was very late since well before the request.

@@ -27,7 +27,7 @@ impl Generator {
         let mut request = ClientRequest::new(node, format!("k{key}"), operation);
         request.level = self.level();
         if self.chance(5) {
-            request.timeout_ms = Some(self.pick(&[50, 500, 5_000]));
+            request.timeout_ms = Some(self.pick(&[50, 500, 5_000, 20_000]));
         }
         request.name = names.then(|| token.clone());
         request.context = gives_context.then(|| format!("{token}?"));
