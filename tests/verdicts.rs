@@ -332,10 +332,11 @@ fn a_single_simulated_client_sees_its_stale_reads() {
 fn the_report_says_what_all_trials_had_in_common() {
     let lines = [
         OPEN,
-        "cluster: {nodes: 5, timing: {hedge_ms: 7}}\nnetwork: {delay: exponential(2ms)}",
+        "cluster: {nodes: 5, threads: 2, timing: {hedge_ms: 7}}",
+        "network: {delay: exponential(2ms)}",
         "matrix: {strategies.conflict: [lww, vector_clock]}",
     ];
-    let said = "setup 5 nodes, N=3, 20 records, values of up to 100 bytes, engine lsm, \
+    let said = "setup 5 nodes, N=3, 20 records, values of up to 100 bytes, \
                 timing.hedge_ms 7, network.delay exponential(2ms), disk.commit constant(150us) ";
     ends(0, said, &lines);
 }
@@ -355,7 +356,9 @@ fn a_target_needs_enough_operations_to_be_met() {
     let mix = |mix: &str| format!("matrix: {{workload: [{{field_count: 1, {mix}}}]}}");
     let target = "targets: [{kind: write, percentile: 99, below_ms: 500}]\nexpect: targets";
     let rare = mix("proportions: {read: 0.98, update: 0.02}");
-    ends(1, "such operations in a trial, and it takes 69", &[OPEN, &rare, target]);
+    ends(1, "`update` in a trial, and it takes 69", &[OPEN, &rare, target]);
+    let beside = mix("proportions: {update: 0.98, insert: 0.02}");
+    ends(1, "`insert` in a trial, and it takes 69", &[OPEN, &beside, target]);
     let none = mix("later: [{from_s: 0, proportions: {read: 1}}]");
     ends(1, "write p99: R=2 W=2 had no such operation", &[OPEN, &none, target]);
     ends(0, "Every choice met all targets", &[OPEN, target]);
@@ -380,7 +383,7 @@ fn choices_that_win_at_different_loads_are_not_equal() {
                   phases: {measure_s: 0.5, warm_up_s: 0}\nanswer: {highest: rate}";
     ends(3, "They are equal only on average", &[closed, "repeats: 2", &mixes(&[0.9, 0.1])]);
     let three = mixes(&[0.1, 0.7, 0.65]);
-    ends(3, "is better at 2 of 3 loads, and R=3 W=1 at 1", &[closed, "repeats: 4", &three]);
+    ends(3, "R=3 W=1 (r0.1) and R=1 W=3 (r0.65; r0.7)", &[closed, "repeats: 4", &three]);
 }
 
 #[test]
@@ -390,4 +393,33 @@ fn freshness_is_not_expected_of_no_reads_and_not_promised_by_luck() {
     ends(1, "the load has no reads", &[OPEN, writes, cut, "expect: fresh"]);
     let one = "cluster: {replication: {r: 1, w: 1}}\nmeasure: [staleness]";
     ends(0, "by luck: R + W ≤ N allows stale reads", &[OPEN, one, "expect: stale_reads = 0"]);
+}
+
+#[test]
+fn a_rate_with_too_few_operations_decides_nothing() {
+    let short = "phases: {warm_up_s: 0, measure_s: 2}\nnetwork: {delay: exponential(2ms)}";
+    let compared = "answer: {lowest: read.p99}\nmatrix: {quorum: [[1, 1], [2, 2]], rate: [8, 300]}";
+    ends(3, "and it takes 69", &[short, compared, "repeats: 3"]);
+    let highest = "answer: {highest: rate}\nmatrix: {rate: [8, 300]}\nrepeats: 3";
+    let target = |ms: u32| format!("targets: [{{kind: read, percentile: 99, below_ms: {ms}}}]");
+    ends(3, "and it takes 69", &[short, highest, &target(11)]);
+    ends(0, "met all targets: 300", &[short, highest, &target(500)]);
+}
+
+#[test]
+fn what_is_not_simulated_is_not_compared() {
+    for axis in ["engine: [{lsm: {bloom_bits: 0}}, lsm]", "threads: [1, 8]"] {
+        ends(2, "no threads and no storage engine", &[OPEN, &format!("matrix: {{{axis}}}")]);
+    }
+    ends(2, "would run the same", &[OPEN, "matrix: {load.connections: [1, 2]}"]);
+}
+
+#[test]
+fn the_load_begins_when_all_simulated_nodes_see_each_other() {
+    let lines = [
+        "phases: {settle_s: 0, warm_up_s: 0, measure_s: 0.2}\nload: {rate: 200}\nrepeats: 60",
+        "cluster: {nodes: 5, replication: {n: 5, r: 5, w: 1}}",
+        "network: {delay: exponential(2ms), ordered: false}\nexpect: failed = 0",
+    ];
+    ends(0, "failed no operation", &lines);
 }

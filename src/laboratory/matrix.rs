@@ -11,7 +11,7 @@ use crate::load::records::TIMEOUT_MS;
 use crate::report::answer::same_choice;
 use crate::report::trial::{Cell, Mode, TWIN_LABEL};
 use crate::run::other_build::{self, OtherBuild};
-use crate::run::search;
+use crate::run::{search, setup};
 use crate::target::TargetChoice;
 use quorate_api::Level;
 use quorate_config::{Replication, SyncPolicy};
@@ -63,12 +63,11 @@ impl Planned {
         TIMEOUT_MS.min(self.cluster.timing.grace_ms())
     }
 
-    /// Whether two trials differ in their labels alone.
+    /// Whether two trials with the same settings differ in their labels alone.
     fn is_like(&self, other: &Planned) -> bool {
-        self.cluster == other.cluster
-            && (&self.workload, &self.load) == (&other.workload, &other.load)
+        (self.backend, &self.target) == (other.backend, &other.target)
+            && (&self.workload, self.records) == (&other.workload, other.records)
             && self.other_build.is_none()
-            && self.shares_cluster(other)
     }
 
     /// Whether two trials may run on one cluster with one set of loaded records.
@@ -229,16 +228,21 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
         resolve(source, resolved, &spec.matrix, labels)
     };
     let cells: Vec<Planned> = partial.into_iter().map(finish).collect::<Result<_, _>>()?;
+    let settings: Vec<_> = cells.iter().map(setup::effective).collect();
     for (at, one) in cells.iter().enumerate() {
-        let Some(other) = cells[..at].iter().find(|it| it.cell == one.cell || it.is_like(one))
-        else {
-            continue;
+        let is_same = |(it, own): &(&Planned, &Vec<_>)| {
+            it.cell == one.cell || it.is_like(one) && **own == settings[at]
         };
+        let Some((other, _)) = cells[..at].iter().zip(&settings).find(is_same) else { continue };
         let (name, other_name) = (title(one), title(other));
         let message = match other.cell == one.cell {
             true => format!(
                 "two trials are both {name}; allowed: values that differ, a `name` of its own for \
                  each workload, and no axis that the `target` lacks"
+            ),
+            false if one.backend == Backend::Simulation && one.cluster != other.cluster => format!(
+                "{other_name} and {name} would run the same, since the simulation has no threads \
+                 and no storage engine; allowed: with `backend: processes`"
             ),
             false => format!(
                 "{other_name} and {name} would run the same; allowed: axes that change something, \

@@ -57,6 +57,9 @@ pub struct Line {
     pub is_new: bool,
     /// Some cell had this figure before, and lacks it now, or in more of its trials.
     pub is_missing: bool,
+    /// Says so if some cell has too few operations for this percentile.
+    #[serde(skip)]
+    too_few: Option<String>,
     /// The lowest and the highest ratio that is sure for one cell, of three trials at least.
     pub by_cell: [f64; 2],
     /// The names of these two cells, where they are known.
@@ -125,6 +128,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             is_real,
             is_new: sides.is_new(figure),
             is_missing: sides.is_missing,
+            too_few: sides.too_few.clone(),
             by_cell,
             cell_names,
             is_capacity: false,
@@ -134,15 +138,11 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     let each = || pairs.iter().map(|(old, new)| (old.is_disturbed(), new.is_disturbed()));
     let disturbed = SIDES.map(|which| each().filter(|it| *it == which).count());
     let mut notes = notes(before, after);
+    notes.extend(compared.iter().filter_map(|(_, sides)| sides.too_few.clone()));
     if pairs.len() > 1 {
-        let cells = pairs.len();
-        notes.insert(
-            0,
-            format!(
-                "a figure is the geometric mean over those of the {cells} cells that have it; \
-                 the plain mean where some value is 0"
-            ),
-        );
+        let mean = format!("the geometric mean over those of the {} cells", pairs.len());
+        let zeros = "the plain mean where some value is 0";
+        notes.insert(0, format!("a figure is {mean} that have it; {zeros}"));
     }
     let [earlier, later] = [&old, &new].map(|it| it.iter().map(|it| it.disturbed).sum::<usize>());
     if earlier + later > 0 {
@@ -187,6 +187,7 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         is_real: !(low..=high).contains(&1.0),
         is_new: false,
         is_missing: false,
+        too_few: None,
         by_cell: extremes(each()),
         cell_names: [None, None],
         shown: [before, after].map(|rate| Figure::Rate.show(rate)),
@@ -500,7 +501,8 @@ mod tests {
     #[test]
     fn a_guard_may_name_any_latency() {
         let runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
-        assert_eq!(fails("write.p99.9 > 2x", &runs), Ok(false));
+        assert_eq!(fails("write.p99.5 > 2x", &runs), Ok(false));
+        assert!(fails("write.p99.9 > 2x", &runs).unwrap_err().contains("it takes 693"));
     }
 
     #[test]

@@ -13,7 +13,7 @@ pub mod provenance;
 pub mod reference;
 mod scratch;
 pub mod search;
-mod setup;
+pub(crate) mod setup;
 pub mod trial;
 
 pub use self::estimate::expected;

@@ -19,6 +19,17 @@ const SAID: [&str; 7] = [
     "load.outstanding",
 ];
 
+/// How the paths of settings begin that only real processes take. Of an engine, the simulation
+/// takes when it syncs.
+const NOT_SIMULATED: [&str; 6] = [
+    "engine.",
+    "strategies.compaction",
+    "threads",
+    "huge_pages",
+    "limits.disk_reserve_mib",
+    "load.connections",
+];
+
 /// Without those for workloads that `--only` has left out, unless no other is left.
 pub(super) fn targets(plan: &Plan) -> Vec<Target> {
     let mut left = plan.spec.targets.clone();
@@ -35,7 +46,7 @@ pub(super) fn describe(trials: &[Planned]) -> String {
 }
 
 fn facts(planned: &Planned) -> Vec<String> {
-    let Planned { cluster, network, disk, load, .. } = planned;
+    let cluster = &planned.cluster;
     let mut facts = Vec::new();
     if super::provenance::is_started(&planned) {
         facts.push(format!("{} node{}", cluster.nodes, if cluster.nodes > 1 { "s" } else { "" }));
@@ -46,26 +57,36 @@ fn facts(planned: &Planned) -> Vec<String> {
         let bytes = number::grouped(planned.workload.record_bytes() as f64);
         facts.push(format!("values of up to {bytes} bytes"));
     }
+    let is_simulated = planned.backend == Backend::Simulation;
     if ["quorate", "http"].contains(&planned.target.name()) {
-        let engine = json!(cluster.engine);
-        let name = engine.as_str().or_else(|| Some(engine.as_object()?.keys().next()?));
-        facts.extend(name.map(|name| format!("engine {name}")));
+        let engine = cluster.engine.name();
+        let has_engine = !is_simulated || engine == "memory";
+        facts.extend(has_engine.then(|| format!("engine {engine}")));
         facts.push(format!("conflict {}", cluster.strategies.conflict.name()));
     }
-    let usual = settings(
-        &ClusterSpec::default(),
-        &Link::default(),
-        &DiskSpeed::default(),
-        &Load::default(),
-    );
+    let (network, disk) = (Link::default(), DiskSpeed::default());
+    let usual = settings(&ClusterSpec::default(), &network, &disk, &Load::default());
     let tells = |setting: &(String, String)| match setting.0.as_str() {
-        "network.delay" | "disk.commit" => planned.backend == Backend::Simulation,
+        "network.delay" => is_simulated,
+        "disk.commit" => is_simulated && planned.syncs_always(),
         "engine" | "strategies.conflict" => false,
         name => !SAID.contains(&name) && !usual.contains(setting),
     };
-    let own = settings(cluster, network, disk, load).into_iter().filter(tells);
+    let own = effective(planned).into_iter().filter(tells);
     facts.extend(own.map(|(name, value)| format!("{name} {value}")));
     facts
+}
+
+/// The settings that the backend of a trial takes.
+pub(crate) fn effective(planned: &Planned) -> Vec<(String, String)> {
+    let Planned { cluster, network, disk, load, .. } = planned;
+    let mut all = settings(cluster, network, disk, load);
+    if planned.backend == Backend::Simulation {
+        let is_of_syncs = |path: &str| path.starts_with("engine.") && path.contains(".sync");
+        let is_real = |path: &str| NOT_SIMULATED.iter().any(|start| path.starts_with(start));
+        all.retain(|(path, _)| is_of_syncs(path) || !is_real(path));
+    }
+    all
 }
 
 /// Each setting by its path.

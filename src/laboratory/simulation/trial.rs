@@ -33,6 +33,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const POLL_US: u64 = 10_000;
 /// A cluster that is not ready so long after its last start never becomes ready.
 const START_LIMIT_US: u64 = 60_000_000;
+/// How long the load waits for ready nodes to hear of each other.
+const MEETING_US: u64 = 10_000_000;
 
 /// What all trials of a run share.
 pub struct Bench<'a> {
@@ -322,10 +324,20 @@ fn wait_ready(harness: &mut Harness) -> Result<(), TrialError> {
     Ok(())
 }
 
+fn all_see_each_other(Harness { world, .. }: &Harness) -> bool {
+    let mut nodes = world.ids().filter_map(|id| world.node(id));
+    nodes.all(|node| world.ids().all(|other| node.health(other).is_alive()))
+}
+
 /// Writes all records, unless there is no load to read them.
 fn load(harness: &mut Harness, planned: &Planned) -> Result<(), TrialError> {
     if planned.cell.mode == Mode::Idle {
         return Ok(());
+    }
+    // A ready node may not have heard of all others yet. On a bad network it never sees all.
+    let until_us = harness.world.now_us() + MEETING_US;
+    while harness.world.now_us() < until_us && !all_see_each_other(harness) {
+        harness.run_to(harness.world.now_us() + POLL_US)?;
     }
     let (workload, records, seed) = (planned.workload.clone(), planned.records, planned.seed);
     let replication = planned.cluster.replication.clone();

@@ -138,6 +138,7 @@ pub(super) struct Row {
 /// Everything that the words are made of.
 pub(super) struct Findings<'a> {
     pub goal: &'a Goal,
+    pub table: &'a Table<'a>,
     /// The experiment has an `answer`.
     pub is_asked: bool,
     pub has_targets: bool,
@@ -208,6 +209,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let compared = rows[..passing].iter().flat_map(|row| &row.cells);
     let findings = Findings {
         goal: &goal,
+        table: &table,
         is_asked: info.answer.is_some(),
         has_targets: !info.targets.is_empty(),
         offers_rates,
@@ -222,7 +224,9 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
                 .or_else(|| doubts::never_ended(&asked, &table)),
             _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials)
                 .or_else(|| doubts::mostly_fails(&asked, &table, &rows, trials))
-                .or_else(|| doubts::untested(Some(&asked.figure), &asked.conditions, info, trials)),
+                .or_else(|| {
+                    doubts::untested_answer(&asked, &table, &rows[..passing], info, trials)
+                }),
         },
         drops_more: doubts::drops_more(&asked, &table, &rows[..passing]),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
@@ -236,7 +240,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         );
         next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
     }
-    sure = (sure + &remarks(&table, &findings, outcome)).trim().to_string();
+    sure = (sure + &remarks(&findings, outcome)).trim().to_string();
     findings.unlucky.into_iter().for_each(|place| rows[place].judged.leave_open());
     let choices = rows.into_iter().map(|row| row.judged).collect();
     let effects = effects(&table, &goal.figure);
@@ -246,7 +250,8 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
 }
 
 /// What is said after how sure the answer is.
-fn remarks(table: &Table<'_>, found: &Findings<'_>, outcome: Outcome) -> String {
+fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
+    let table = found.table;
     let (goal, passing, mut text) = (found.goal, &found.rows[..found.passing], String::new());
     if let ([only], false) = (found.rows, is_of_rates(goal)) {
         text += &by_load(table, &only.judged, &goal.figure);

@@ -1,6 +1,6 @@
 //! Reasons to give no verdict although one choice is first. None of them makes another one win.
 
-use super::choices::{Choice, Load, Table};
+use super::choices::{Choice, Table};
 use super::decide::{Failure, Row};
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
@@ -9,7 +9,6 @@ use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
 use crate::report::trial::{RunInfo, Trial};
 use crate::report::verdict::is_kind;
-use std::f64::consts::LN_2;
 
 const MOSTLY: f64 = 0.8;
 
@@ -108,10 +107,27 @@ fn stalled(name: &str, share: f64, hidden: &Figure) -> String {
     )
 }
 
-/// A figure looks perfect, but nothing has put it to the test.
+/// [`untested`] of the choices that are left. Of rates, only the highest one matters.
+pub(super) fn untested_answer(
+    asked: &Goal,
+    table: &Table<'_>,
+    passing: &[Row],
+    info: &RunInfo,
+    trials: &[Trial],
+) -> Option<Doubt> {
+    let rows = if super::decide::is_of_rates(asked) { passing.get(..1)? } else { passing };
+    let counts = |choice: &Choice<'_>, load: usize| {
+        rows.iter().any(|row| row.judged.name == choice.name && row.loads.contains(&load))
+    };
+    untested(Some(&asked.figure), &asked.conditions, (table, counts), info, trials)
+}
+
+/// A figure looks perfect, but nothing has put it to the test. `counts`: whether the verdict rests
+/// on a choice at a load.
 pub(super) fn untested(
     compared: Option<&Figure>,
     conditions: &[Condition],
+    (table, counts): (&Table<'_>, impl Fn(&Choice<'_>, usize) -> bool),
     info: &RunInfo,
     trials: &[Trial],
 ) -> Option<Doubt> {
@@ -126,18 +142,13 @@ pub(super) fn untested(
     let kinds = || trials.iter().flat_map(|it| &it.operations).map(|it| &it.kind);
     let only_reads = kinds().all(|kind| kind == "read");
     let has_no_reads = fresh.is_some() && kinds().all(|kind| !kind.starts_with("read"));
-    let table = Table::whole(trials);
     asked.find_map(|figure| match figure {
-        Figure::Latency { kind, percentile } => table.choices.iter().find_map(|choice| {
-            // Of so many, the slowest is beyond the percentile in half of the trials.
-            let needed = (LN_2 * 100.0 / (100.0 - percentile)).floor();
-            let had = match samples(&table, choice, kind) {
-                None => "no such operation".to_string(),
-                Some(some) if some >= needed || needed.is_infinite() => return None,
-                Some(some) => {
-                    let (some, needed) = (number::grouped(some), number::grouped(needed));
-                    format!("only {some} such operations in a trial, and it takes {needed}")
-                }
+        Figure::Latency { kind, .. } => table.choices.iter().find_map(|choice| {
+            let mut all = choice.at.iter().flatten().flat_map(|trial| &trial.operations);
+            let mut used = choice.at.iter().enumerate().filter(|(load, _)| counts(choice, *load));
+            let had = match all.any(|it| is_kind(&it.kind, kind)) {
+                true => used.find_map(|(_, trials)| figure.too_few(trials))?,
+                false => "no such operation".to_string(),
             };
             let sentence = format!("No verdict on {}: {} had {had}.", figure.words(), choice.name);
             Some((sentence, "Run longer, or with more of them."))
@@ -154,26 +165,6 @@ pub(super) fn untested(
         }
         _ => None,
     })
-}
-
-/// The operations of a kind in a usual trial: in the world that has the fewest, at its best rate.
-/// None if no load has any.
-fn samples(table: &Table<'_>, choice: &Choice<'_>, kind: &str) -> Option<f64> {
-    let count = |trial: &&Trial| {
-        let of_kind = trial.operations.iter().filter(|it| is_kind(&it.kind, kind));
-        let all = of_kind.map(|it| &it.outcomes).map(|it| it.acknowledged + it.failed + it.unknown);
-        all.max().unwrap_or_default() as f64
-    };
-    let usual = |trials: &Vec<&Trial>| {
-        let counts: Vec<f64> = trials.iter().map(count).collect();
-        number::median(&counts).filter(|_| counts.iter().any(|count| *count > 0.0))
-    };
-    let in_world = |world: &Load<'_>| {
-        let loads = table.loads.iter().zip(&choice.at);
-        let same = loads.filter(|(load, _)| load.without_rate() == world.without_rate());
-        same.filter_map(|(_, trials)| usual(trials)).reduce(f64::max)
-    };
-    table.loads.iter().filter_map(in_world).reduce(f64::min)
 }
 
 /// The few operations that succeed say little, even if no other choice fails less.

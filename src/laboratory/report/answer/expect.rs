@@ -65,7 +65,8 @@ impl Answer {
         }
         let skipped = info.skipped.keys().filter(|_| !limits.is_empty());
         unmet.extend(skipped.map(|store| format!("{store}: not measured")));
-        let untested = doubts::untested(None, &conditions(info), info, trials);
+        let untested =
+            doubts::untested(None, &conditions(info), (&table, |_, _| true), info, trials);
         unmet.extend(untested.map(|(sentence, _)| sentence.trim_end_matches('.').to_string()));
         if unmet.is_empty() {
             return self;

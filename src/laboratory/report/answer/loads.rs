@@ -3,7 +3,7 @@
 use super::decide::{Findings, Judged, Outcome, Row};
 use super::statistics::{ALPHA, compare};
 use super::wanted::Order;
-use super::words::Said;
+use super::words::{Said, list};
 use crate::report::number;
 
 /// A difference of this size at one load is not averaged away.
@@ -25,19 +25,34 @@ pub(super) fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row])
     };
     let loses = |row: &Row| row.judged.ratio.is_some_and(|it| it.is_real);
     let loses_too = |rival: &Row| loses(rival) || wins(first, rival, 1.0) > 0;
-    let rival = rivals.iter().find(|it| wins(it, first, CLEARLY) > 0 && loses_too(it))?;
-    let own = match wins(first, rival, 1.0) {
-        0 => "on average".to_string(),
-        loads => format!("at {loads}"),
-    };
-    let sentence = format!(
-        "It depends on the load: {} is better at {} of {} loads, and {} {own}.",
-        rival.judged.name,
-        wins(rival, first, 1.0),
-        found.loads,
-        first.judged.name
-    );
+    rivals.iter().find(|it| wins(it, first, CLEARLY) > 0 && loses_too(it))?;
+    let sentence =
+        format!("It depends on the load. The best median is that of {}.", leaders(found));
     Some((Outcome::Undecided, sentence, String::new(), Some(ONE_LOAD.to_string())))
+}
+
+/// `A (ycsb_a at 500/s) and B (4 of 6 loads)`.
+fn leaders(found: &Findings<'_>) -> String {
+    let (rows, is_highest) = (&found.rows[..found.passing], found.goal.order == Order::Highest);
+    let best = |load: usize| {
+        let median = |row: &Row| found.goal.figure.middle(row.cells.get(load)?);
+        let known = rows.iter().filter_map(|row| Some((median(row)?, row)));
+        let sign = if is_highest { -1.0 } else { 1.0 };
+        Some(known.min_by(|a, b| (sign * a.0).total_cmp(&(sign * b.0)))?.1)
+    };
+    let leads = |row: &Row| {
+        let is_own = |load: &usize| best(*load).is_some_and(|it| it.judged.name == row.judged.name);
+        let name = |load: usize| found.table.load_name(&found.table.loads[row.loads[load]]);
+        let own: Vec<String> = (0..found.loads).filter(is_own).map(name).collect();
+        let loads = match own.len() {
+            0 => return None,
+            1..=3 => own.join("; "),
+            many => format!("{many} of {} loads", found.loads),
+        };
+        Some(format!("{} ({loads})", row.judged.name))
+    };
+    let each: Vec<String> = rows.iter().filter_map(leads).collect();
+    list(&each.iter().map(String::as_str).collect::<Vec<_>>())
 }
 
 /// By which share the median of the first choice is above that of each other one, at each load.
@@ -48,7 +63,8 @@ pub(super) fn differences(first: &Judged, others: &[&Judged]) -> Vec<f64> {
 
 /// What follows an interval. Empty where there is one load.
 pub(super) fn by_load(first: &Judged, others: &[&Judged]) -> String {
-    let spread = number::spread(&differences(first, others)).filter(|_| first.values.len() > 1);
+    let each = differences(first, others);
+    let spread = number::spread(&each).filter(|_| each.len() > others.len());
     spread.map_or(String::new(), |(least, most)| {
         let (least, most) = (number::difference(least), number::difference(most));
         format!(" That is the average; by load, the medians differ by {least} to {most}.")

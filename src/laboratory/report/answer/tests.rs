@@ -387,7 +387,7 @@ fn a_winner_on_average_that_clearly_loses_at_one_load_is_no_verdict() {
     // Also where the averages are equal.
     for second in [3.0, 1.501] {
         let found = asked(FRESH, &[trials(4, [1.0, second, 9.0]), other.clone()].concat());
-        assert!(found.sentence.contains("R=2 W=2 is better at 1 of 2 loads"), "{found:?}");
+        assert!(found.sentence.contains("R=2 W=2 (ycsb_b)"), "{found:?}");
     }
 }
 

@@ -113,6 +113,7 @@ impl Guard {
         {
             return Err(why);
         }
+        line.too_few.clone().map_or(Ok(()), Err)?;
         let (worse, [before, after]) = (usize::from(self.is_more), &line.shown);
         let may_be_beyond = |it: &&Change| {
             let ratio = if line.has_zeros { it.extremes[worse] } else { it.means[1] / it.means[0] };

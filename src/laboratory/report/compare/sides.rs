@@ -11,6 +11,7 @@ pub(super) struct Sides {
     pub after: Vec<Vec<f64>>,
     names: Vec<String>,
     pub is_missing: bool,
+    pub too_few: Option<String>,
 }
 
 /// One cell in both runs.
@@ -131,6 +132,9 @@ pub(super) fn sides(
         sides.is_missing |= !before.is_empty() && after.is_empty()
             || new.trials.iter().any(|trial| figure.left_out(trial).is_some())
             || matches!(figure, Figure::Measure(_)) && lacking(new) > lacking(old);
+        if let Some(few) = figure.too_few(&old.trials).or_else(|| figure.too_few(&new.trials)) {
+            sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
+        }
         if !before.is_empty() && !after.is_empty() {
             sides.names.push(format!("{}, {}", names.line(new.cell), names.load(new.cell)));
             sides.before.push(before);
