@@ -120,3 +120,20 @@ fn a_difference_names_the_lines() {
     assert_eq!(difference("a\nb\nc\n", "a\nx\ny\nc\n"), "-    2  b\n+    2  x\n+    3  y\n");
     assert_eq!(difference("a\n", "a\n"), "");
 }
+
+/// Each get once proposed by itself, and they overtook each other for as long as new ones came.
+#[test]
+fn gets_of_a_linearizable_key_recover_from_a_burst_of_writes() {
+    let mut text = "cluster nodes=3 n=3 linearizable=k delay=\"uniform(10ms, 30ms)\"\ntick 1s\n\
+                    put n1 k first\n"
+        .to_string();
+    for step in 0..600 {
+        let node = step % 3 + 1;
+        if step < 200 && step % 5 == 0 {
+            writeln!(text, "put n{node} k v{step} &").unwrap();
+        }
+        writeln!(text, "get n{node} k &\ntick 10ms").unwrap();
+    }
+    let shown = played("burst", &(text + "put n1 k last\ntick 6s\n"));
+    assert!(!shown.contains("get k: not done") && shown.contains("put k last: done"), "{shown}");
+}

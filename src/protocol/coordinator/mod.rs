@@ -44,6 +44,7 @@ use quorate_api::{Failure, Message, Refused, Reply, Request, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Change;
 use quorate_strategies::handoff::Kept;
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 
 use admission::Admission;
@@ -75,7 +76,7 @@ pub(super) struct Coordinator {
     writes: usize,
     /// Requests that have their reply, oldest first. Some were removed from `pending` since.
     lingering: VecDeque<RequestId>,
-    /// Linearizable keys with a write in progress, each with the writes that wait for their turn.
+    /// Linearizable keys with a proposal in progress, each with the writes that wait for it.
     write_queues: BTreeMap<Bytes, VecDeque<RequestId>>,
     /// The latest read that rebuilds a damaged copy. There is at most one at a time.
     rebuild: RequestId,
@@ -155,8 +156,8 @@ impl Coordinator {
         }
         let pending = match change {
             None => Pending::Read(Read::new(ctx, asked, Purpose::Reply)?),
-            // A delete without a context deletes all versions that were acknowledged before. A
-            // single owner may not have them all, so the key is read first.
+            // A delete without a context deletes the versions that a read finds. A single owner
+            // may not have them all.
             Some(Change::Delete) if context.is_none() && ctx.resolver.needs_record() => {
                 Pending::Read(Read::new(ctx, asked, Purpose::Delete)?)
             }
@@ -174,7 +175,14 @@ impl Coordinator {
         self.pending.insert(pending)
     }
 
-    fn begin(&mut self, ctx: &mut StepContext, pending: Pending) {
+    fn begin(&mut self, ctx: &mut StepContext, mut pending: Pending) {
+        if let Pending::Proposal(get) = &mut pending
+            && get.wants_turn()
+            && let Entry::Vacant(free) = self.write_queues.entry(get.key().clone())
+        {
+            free.insert(VecDeque::new());
+            get.has_turn = true;
+        }
         let rebuilds = matches!(&pending, Pending::Read(it) if it.purpose() == Purpose::Rebuild);
         let kept_bytes = if let Pending::Write(it) = &pending { it.kept_bytes(ctx) } else { 0 };
         let id = self.insert(pending);
@@ -207,7 +215,7 @@ impl Coordinator {
         self.start(ctx, id);
     }
 
-    /// A write to a linearizable key has ended. Begins the next write to the same key.
+    /// A proposal for a linearizable key has ended. Begins the next write to the same key.
     fn start_next_write(&mut self, ctx: &mut StepContext, key: &Bytes) {
         while let Some(queue) = self.write_queues.get_mut(key) {
             match queue.pop_front() {
@@ -330,7 +338,7 @@ impl Coordinator {
                 self.admission.release(id);
             }
             if let Pending::Proposal(it) = pending {
-                (ended, repair) = (it.blocks_queue().then(|| it.key().clone()), it.repair.take());
+                (ended, repair) = (it.has_turn.then(|| it.key().clone()), it.repair.take());
             }
         }
         if let Pending::Read(read) = pending

@@ -15,7 +15,8 @@
 //!
 //! If an owner has promised a higher ballot to another coordinator, this one waits for a moment and
 //! tries again with an even higher ballot. Writes to the same key through the same coordinator run
-//! one after the other.
+//! one after the other. A get proposes only while no other operation of its coordinator does so for
+//! the key; otherwise it reads again. Dozens of gets would overtake each other for ever.
 //!
 //! A repair begins like a get. If a majority holds the same value, the owners that are behind get
 //! its Accept once more, as if that had been delayed. Only otherwise does a repair propose.
@@ -42,6 +43,8 @@
 //! * An owner with a damaged copy of a linearizable key has lost its promises. It cannot vote on
 //!   this key until its disk is replaced.
 
+mod retry;
+
 use super::register::{add, answer, new_version};
 use super::{ClientRequest, FollowUp, conclude, describe};
 use crate::Branch;
@@ -53,7 +56,6 @@ use bytes::Bytes;
 use quorate_api::{Ballot, Failure, KeyRequest, Level, Message, Refused, Reply, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Change, Payload, Record, Sibling};
-use xxhash_rust::xxh3::xxh3_64;
 
 /// How often a get reads before it uses Prepare and Accept. It reads again if a write is in
 /// progress.
@@ -81,6 +83,8 @@ pub(super) struct Proposal {
     /// How long an attempt waits for answers. This doubles each time it was not long enough.
     patience_us: u64,
     attempts: u32,
+    /// Whether it is the one operation of this node that may propose for the key.
+    pub has_turn: bool,
     /// The versions that the key may have got from this operation, one for each Accept with a new
     /// value.
     versions: Vec<Bytes>,
@@ -106,6 +110,7 @@ pub(super) struct Repair {
 #[derive(Default)]
 struct CurrentAttempt {
     phase: Phase,
+    began_us: u64,
     ballot: Ballot,
     asked: Set,
     answered: Set,
@@ -166,6 +171,7 @@ impl Proposal {
             next_attempt_us: 0,
             patience_us: u64::from(timing.hedge_ms) * 1_000,
             attempts: 0,
+            has_turn: false,
             versions: Vec::new(),
             versions_before: None,
             highest: Ballot::default(),
@@ -201,9 +207,9 @@ impl Proposal {
         self.change.is_some()
     }
 
-    /// Whether other writes of the key wait for this one.
-    pub fn blocks_queue(&self) -> bool {
-        self.is_write() && self.current.phase != Phase::Queued
+    /// Whether it is a get that would propose in its next attempt.
+    pub fn wants_turn(&self) -> bool {
+        !self.is_write() && !self.has_turn && self.attempts >= QUICK_READS
     }
 
     pub fn is_waiting(&self) -> bool {
@@ -212,7 +218,8 @@ impl Proposal {
 
     /// Begins an attempt. Returns when `sweep` must be called.
     pub fn begin(&mut self, ctx: &mut StepContext, id: RequestId) -> u64 {
-        self.current = CurrentAttempt::default();
+        self.current = CurrentAttempt { began_us: ctx.now.mono_us, ..CurrentAttempt::default() };
+        self.has_turn |= self.is_write();
         self.ends_us = ctx.attempt_ends_us(self.deadline_us);
         self.attempts += 1;
         if self.epoch != ctx.routing.epoch() {
@@ -221,7 +228,7 @@ impl Proposal {
             let all = Quorum::all(&self.owners);
             self.quorum = Quorum::new(Level::Quorum, &self.owners).unwrap_or(all);
         }
-        if self.change.is_none() && self.attempts <= QUICK_READS {
+        if !self.has_turn {
             self.current.phase = Phase::Reading;
             self.ask(ctx, id, |request| Message::Read { request });
         } else {
@@ -369,6 +376,10 @@ impl Proposal {
             return self.conclude(ctx, reply);
         }
         let record = changed.or_else(|| self.current.latest.clone()).unwrap_or_default();
+        // The second round takes as long as the first one.
+        let took_us = ctx.now.mono_us - self.current.began_us;
+        self.next_attempt_us =
+            self.next_attempt_us.max(self.ends_us.min(ctx.now.mono_us + 2 * took_us));
         let ballot = self.current.ballot;
         (self.current.phase, self.current.reply) = (Phase::Accepting, Some(reply));
         self.ask(ctx, id, |request| Message::Accept { request, ballot, record: record.clone() });
@@ -442,49 +453,6 @@ impl Proposal {
         let (reason, maybe_done) = (describe(from, &reason), self.versions_before.is_some());
         let failure = Failure::Refused { acks, needed, reason, maybe_done };
         self.conclude(ctx, Reply::Failed(failure));
-    }
-
-    /// Tries again, from the second time on after a random pause. So if two coordinators propose
-    /// for the same key, one of them will succeed.
-    fn try_later(&mut self, ctx: &StepContext, id: RequestId) {
-        if self.attempts == 1 {
-            self.follow_up = Some(FollowUp::AttemptAgain);
-            return;
-        }
-        let most_us = 1_000 << self.attempts.min(6);
-        let pause_us = xxh3_64(&(id ^ ctx.now.mono_us).to_le_bytes()) % most_us;
-        self.next_attempt_us = ctx.now.mono_us + pause_us;
-        self.follow_up = Some(FollowUp::LookAt(self.next_attempt_us));
-    }
-
-    /// Does what is due now. Returns when to call this again, or None if the request has ended.
-    pub fn sweep(&mut self, ctx: &mut StepContext) -> Option<u64> {
-        let now_us = ctx.now.mono_us;
-        if !self.is_waiting {
-            return None;
-        }
-        if now_us >= self.due_us() {
-            let (acks, needed) = self.quorum.progress(self.current.answered);
-            let maybe_done = self.versions_before.is_some();
-            self.conclude(ctx, Reply::Failed(Failure::TimedOut { acks, needed, maybe_done }));
-            return None;
-        }
-        if self.current.phase != Phase::Queued && now_us >= self.next_attempt_us {
-            // Without another coordinator, the cause must be that answers took too long.
-            if !self.current.is_contended {
-                self.patience_us = (2 * self.patience_us).min(ctx.attempt_us());
-            }
-            // A third owner is silent, and a repair has no time to wait for it again.
-            if self.repair.is_some()
-                && self.current.phase == Phase::Reading
-                && !self.lacks_owner(ctx)
-            {
-                self.attempts = self.attempts.max(QUICK_READS);
-            }
-            self.next_attempt_us = u64::MAX;
-            self.follow_up = Some(FollowUp::AttemptAgain);
-        }
-        Some(self.next_attempt_us.min(self.deadline_us))
     }
 
     fn conclude(&mut self, ctx: &mut StepContext, reply: Reply) {

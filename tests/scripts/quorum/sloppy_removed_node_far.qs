@@ -50,22 +50,22 @@ get n3 apple level=all
  43120.150 ms  n2 marks n1 down
  43120.150 ms  n5 marks n1 down
  43120.150 ms  n6 marks n1 down
- 63605.150 ms  n2 lives in epoch 2
- 63665.150 ms  n3 lives in epoch 2
- 63665.150 ms  n4 lives in epoch 2
- 63665.150 ms  n5 lives in epoch 2
- 63665.150 ms  n6 lives in epoch 2
+ 63520.300 ms  n2 lives in epoch 2
+ 63580.300 ms  n3 lives in epoch 2
+ 63580.300 ms  n4 lives in epoch 2
+ 63580.300 ms  n5 lives in epoch 2
+ 63580.300 ms  n6 lives in epoch 2
  73240.300 ms  n3 delete apple: done (quorum, 2 of 3) after 120.150 ms
+ 93600.000 ms  n3 has read its data from the other owners
+ 93600.000 ms  n4 has read its data from the other owners
  93620.150 ms  n2 has read its data from the other owners
- 93680.150 ms  n3 has read its data from the other owners
- 93700.000 ms  n4 has read its data from the other owners
- 93720.150 ms  n5 has read its data from the other owners
- 93720.150 ms  n6 has read its data from the other owners
- 94605.150 ms  n2 lives in epoch 3
- 94665.150 ms  n3 lives in epoch 3
- 94665.150 ms  n4 lives in epoch 3
- 94665.150 ms  n5 lives in epoch 3
- 94665.150 ms  n6 lives in epoch 3
+ 93620.150 ms  n5 has read its data from the other owners
+ 93620.150 ms  n6 has read its data from the other owners
+ 94520.300 ms  n2 lives in epoch 3
+ 94580.300 ms  n3 lives in epoch 3
+ 94580.300 ms  n4 lives in epoch 3
+ 94580.300 ms  n5 lives in epoch 3
+ 94580.300 ms  n6 lives in epoch 3
 133360.300 ms  n3 get apple: nothing (all, 3 of 3) after 120.000 ms
 133480.300 ms  n1 lives in epoch 3
 138480.300 ms  n3 get apple: nothing (all, 3 of 3) after 120.000 ms

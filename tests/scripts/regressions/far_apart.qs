@@ -30,11 +30,11 @@ get n1 k
    150.568 ms  n5 hears n3
    150.579 ms  n2 hears n3
    151.205 ms  n5 hears n4
- 13896.288 ms  n4 add k 1: done (quorum, 2 of 3) after 12896.288 ms
- 14186.398 ms  n2 add k 1: done (quorum, 2 of 3) after 13186.398 ms
- 14325.640 ms  n5 add k 1: done (quorum, 2 of 3) after 13325.640 ms
- 14766.299 ms  n3 add k 1: done (quorum, 2 of 3) after 13766.299 ms
- 14915.625 ms  n1 add k 1: done (quorum, 2 of 3) after 13915.625 ms
- 15430.634 ms  n1 add k 1: done (quorum, 2 of 3) after 14430.634 ms
- 15440.000 ms  settled
- 15750.480 ms  n1 get k: 6 (quorum, 2 of 3) after 310.480 ms
+  1461.256 ms  n4 add k 1: done (quorum, 2 of 3) after 461.256 ms
+  1826.284 ms  n2 add k 1: done (quorum, 2 of 3) after 826.284 ms
+  2176.319 ms  n5 add k 1: done (quorum, 2 of 3) after 1176.319 ms
+  2696.497 ms  n1 add k 1: done (quorum, 2 of 3) after 1696.497 ms
+  3156.347 ms  n1 add k 1: done (quorum, 2 of 3) after 2156.347 ms
+  4341.989 ms  n3 add k 1: done (quorum, 2 of 3) after 3341.989 ms
+  4350.000 ms  settled
+  4660.524 ms  n1 get k: 6 (quorum, 2 of 3) after 310.524 ms

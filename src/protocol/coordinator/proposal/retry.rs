@@ -1,0 +1,54 @@
+//! When an operation on a linearizable key tries again, and when it gives up.
+
+use super::{FollowUp, Phase, Proposal, QUICK_READS};
+use crate::step_context::StepContext;
+use quorate_api::{Failure, Reply, RequestId};
+use xxhash_rust::xxh3::xxh3_64;
+
+impl Proposal {
+    /// Tries again, from the second time on after a random pause. So if two coordinators propose
+    /// for the same key, one of them will succeed.
+    pub(super) fn try_later(&mut self, ctx: &StepContext, id: RequestId) {
+        if self.attempts == 1 {
+            self.follow_up = Some(FollowUp::AttemptAgain);
+            return;
+        }
+        // A rival needs some round trips to end.
+        let took_us = if self.has_turn { ctx.now.mono_us - self.current.began_us } else { 0 };
+        let rounds_us = ctx.attempt_us().min(took_us * u64::from(self.attempts.min(8)));
+        let most_us = rounds_us.max(1_000 << self.attempts.min(6));
+        let pause_us = xxh3_64(&(id ^ ctx.now.mono_us).to_le_bytes()) % most_us;
+        self.next_attempt_us = ctx.now.mono_us + pause_us;
+        self.follow_up = Some(FollowUp::LookAt(self.next_attempt_us));
+    }
+
+    /// Does what is due now. Returns when to call this again, or None if the request has ended.
+    pub fn sweep(&mut self, ctx: &mut StepContext) -> Option<u64> {
+        let now_us = ctx.now.mono_us;
+        if !self.is_waiting {
+            return None;
+        }
+        if now_us >= self.due_us() {
+            let (acks, needed) = self.quorum.progress(self.current.answered);
+            let maybe_done = self.versions_before.is_some();
+            self.conclude(ctx, Reply::Failed(Failure::TimedOut { acks, needed, maybe_done }));
+            return None;
+        }
+        if self.current.phase != Phase::Queued && now_us >= self.next_attempt_us {
+            // Without another coordinator, the cause must be that answers took too long.
+            if !self.current.is_contended {
+                self.patience_us = (2 * self.patience_us).min(ctx.attempt_us());
+            }
+            // A third owner is silent, and a repair has no time to wait for it again.
+            if self.repair.is_some()
+                && self.current.phase == Phase::Reading
+                && !self.lacks_owner(ctx)
+            {
+                self.attempts = self.attempts.max(QUICK_READS);
+            }
+            self.next_attempt_us = u64::MAX;
+            self.follow_up = Some(FollowUp::AttemptAgain);
+        }
+        Some(self.next_attempt_us.min(self.deadline_us))
+    }
+}
