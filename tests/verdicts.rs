@@ -292,7 +292,7 @@ fn a_winner_that_misses_a_target_says_so() {
 
 #[test]
 fn paxos_for_one_choice_makes_no_other_linearizable() {
-    let asked = "matrix: {quorum: [[1, 1]], replication.linearizable: [[lock], [user]]}\n\
+    let asked = "matrix: {quorum: [[1, 1]], replication.linearizable: [[], [user]]}\n\
                  answer: {lowest: read.p50, where: linearizable}";
     ends(0, "[user] is the only one", &[OPEN, "measure: [promises]", asked]);
 }
@@ -422,4 +422,37 @@ fn the_load_begins_when_all_simulated_nodes_see_each_other() {
         "network: {delay: exponential(2ms), ordered: false}\nexpect: failed = 0",
     ];
     ends(0, "failed no operation", &lines);
+}
+
+#[test]
+fn a_load_without_any_operation_of_a_kind_keeps_no_limit_on_it() {
+    let lines = [
+        "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 2}",
+        "matrix:\n  workload:\n  - {base: a, field_count: 1}",
+        "  - {name: rare, field_count: 1, proportions: {read: 0.999999, update: 0.000001}}",
+        "expect: update.p99 < 5ms",
+    ];
+    ends(1, "only 0 of the kind `update`", &lines);
+}
+
+#[test]
+fn reads_of_keys_that_nobody_writes_do_not_test_freshness() {
+    let lines = [
+        OPEN,
+        "matrix: {workload: [{field_count: 1, proportions: {insert: 0.5, read: 0.5}}]}",
+        "cluster: {replication: {r: 1, w: 1}}\nmeasure: [promises]",
+    ];
+    for expected in ["expect: stale_reads = 0", "expect: linearizable"] {
+        ends(1, "no read followed a write of its key", &[&lines[..], &[expected]].concat());
+    }
+}
+
+#[test]
+fn linearizable_keys_are_compared_only_if_the_load_has_some() {
+    let axis = |prefix| format!("matrix: {{replication.linearizable: [[], ['{prefix}']]}}");
+    let asked = "answer: {lowest: update.p50}\nrepeats: 3";
+    ends(0, "linearizable [] has the lowest", &[OPEN, asked, &axis("")]);
+    ends(2, "no key of the load begins with `lock/`", &[OPEN, asked, &axis("lock/")]);
+    let all = "cluster: {replication: {linearizable: ['']}}\nmatrix: {quorum: [[1, 1], [3, 3]]}";
+    ends(2, "whatever R and W are", &[OPEN, all]);
 }

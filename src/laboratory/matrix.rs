@@ -122,6 +122,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
         }
     }
     validate::commits(source, &cells, &spec.matrix)?;
+    validate::prefixes(source, &cells, &spec.matrix)?;
     let cells = keep(source, cells, &spec.only, "only:")?;
     let cells = keep(source, cells, only, "--only")?;
     let name = |filter: &String| parts(filter).map(|it| it.0);

@@ -243,6 +243,41 @@ pub fn commits(source: &Source, cells: &[Planned], axes: &Matrix) -> Result<(), 
     Err(source.error(&axes.place("disk.commit"), message))
 }
 
+/// A linearizable prefix must be that of some keys, and a quorum that varies must be for some.
+pub fn prefixes(source: &Source, cells: &[Planned], axes: &Matrix) -> Result<(), SpecError> {
+    let loaded = || cells.iter().filter(|it| it.load.mode != LoadMode::Idle);
+    let is_used = |prefix: &&String| {
+        let mut keys = loaded().map(|it| &it.workload.key_prefix);
+        keys.any(|keys| keys.starts_with(*prefix) || prefix.starts_with(keys))
+    };
+    let mut prefixes = loaded().flat_map(|it| &it.cluster.replication.linearizable);
+    if let Some(prefix) = prefixes.find(|prefix| !is_used(prefix)) {
+        let message = format!(
+            "no key of the load begins with `{prefix}`; allowed: the `key_prefix` of a workload, \
+             or \"\" for all keys"
+        );
+        return Err(source.error(&axes.place("cluster.replication.linearizable"), message));
+    }
+    let covers_all = |it: &Planned| {
+        it.cluster
+            .replication
+            .linearizable
+            .iter()
+            .any(|all| it.workload.key_prefix.starts_with(all))
+    };
+    let differs = |it: &Planned| {
+        loaded().any(|other| {
+            it.cell.n == other.cell.n && (it.cell.r, it.cell.w) != (other.cell.r, other.cell.w)
+        })
+    };
+    if loaded().all(covers_all) && loaded().any(differs) {
+        let message = "all keys are linearizable, and wait for a majority whatever R and W are; \
+                       allowed: one quorum";
+        return Err(source.error("matrix", message));
+    }
+    Ok(())
+}
+
 fn load(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
     let Load { mode, rate, outstanding, shape, levels, .. } = &spec.load;
     for (index, part) in shape.iter().enumerate() {

@@ -17,6 +17,8 @@ use super::reader::Run;
 use super::text::{Align, Column, TextTable, wrap};
 use super::trial::{Cell, Mode, Trial};
 use super::{ReportError, files};
+use crate::report::trial::SIMULATION;
+use crate::run::setup::is_simulated;
 use serde::Serialize;
 use serde_json::Value;
 use sides::{Change, Sides, parted, sides};
@@ -264,7 +266,16 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
         let (old, new) = (value(&before), value(&after));
         (old != new).then(|| format!("{name}: {old} before, {new} after"))
     };
-    Ok(names.iter().filter_map(line).collect())
+    let are_simulated = [&before, &after]
+        .iter()
+        .all(|it| it.get("backend").is_some_and(|it| it.contains(SIMULATION)));
+    let is_ignored =
+        |name: &&String| are_simulated && !is_simulated(name.trim_start_matches("cluster."));
+    let (ignored, names): (Vec<_>, Vec<_>) = names.into_iter().partition(is_ignored);
+    let warning = "settings of engines, threads or connections differ, which are not simulated: \
+                   compare them with `backend: processes`";
+    let warning = ignored.iter().find_map(line).map(|_| warning.to_string());
+    Ok(warning.into_iter().chain(names.iter().filter_map(line)).collect())
 }
 
 /// Every field by its whole path. Names and texts for people are left out.

@@ -43,6 +43,7 @@ mod files;
 mod group;
 pub mod history;
 mod hlog;
+mod judged;
 mod ledger;
 pub mod listing;
 pub mod measure;

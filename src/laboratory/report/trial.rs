@@ -4,6 +4,7 @@
 //! reads them back, and draws. Nothing here is computed twice: a redrawn report is the first one.
 
 use super::answer::{Conditions, Wanted};
+pub use super::judged::{Example, Judged, Ledger};
 pub use super::measure::Measure;
 use hdrhistogram::Histogram;
 use schemars::JsonSchema;
@@ -271,45 +272,6 @@ pub struct Trial {
     pub visibility: Vec<Visibility>,
     #[serde(default, skip_serializing_if = "Judged::is_empty")]
     pub judged: Judged,
-}
-
-/// The history of a trial, and what became of its writes.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Judged {
-    /// The share of the keys that were judged, where the history was too long for all of them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub share: Option<f64>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub ledger: Option<Ledger>,
-    /// The file beside `trial.json`. Written, but not read back: it may be large.
-    #[serde(skip)]
-    pub history: Vec<u8>,
-}
-
-impl Judged {
-    fn is_empty(&self) -> bool {
-        self.share.is_none() && self.ledger.is_none()
-    }
-}
-
-/// What became of the acknowledged writes.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Ledger {
-    /// How many had which fate, such as `lost`.
-    pub writes: BTreeMap<String, u64>,
-    /// A few of the bad ones.
-    pub examples: Vec<Example>,
-}
-
-/// A write, and the fewest operations that show what became of it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Example {
-    pub fate: String,
-    /// A line for each operation.
-    pub timeline: String,
 }
 
 /// A promise that was not kept, and the fewest operations that show it.

@@ -11,9 +11,13 @@ use crate::report::measure::{
 };
 use crate::report::trial::{Example, Judged, Ledger, Violation, Visibility};
 use crate::spec::MeasureKind;
+use crate::validate::has_kind;
 use quorate_checks::ledger::{Fate, ledger};
 use quorate_checks::staleness::{self, Reads, Stale};
-use quorate_checks::{CHECKS, History, Names, Settings, visibility};
+use quorate_checks::{CHECKS, History, LOADER, Names, Operation, Outcome, Settings, visibility};
+use quorate_workloads::Kind;
+use rayon::iter::ParallelIterator;
+use std::ops::Range;
 
 /// What the judges found in a history.
 #[derive(Debug, Default)]
@@ -44,18 +48,25 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
     let mut operations = kept.operations;
     // Loading, the warm-up and the last reads alone keep every promise.
     let mut of_phase = operations.iter().filter(|it| it.invoked_us >= measured.phase_us.start);
-    let has_served = of_phase.any(|it| it.outcome == quorate_checks::Outcome::Done);
+    let has_served = of_phase.any(|it| it.outcome == Outcome::Done);
     operations.extend(last_reads);
     operations.extend(loaded(&operations, planned.records, planned.counts()));
     // Fails only if an operation ends before it begins, which the load's own clock rules out.
     let Ok(history) = History::new(operations) else { return Judgement::default() };
     let mut judgement = Judgement::default();
+    let is_absent = |kind: &&str| {
+        has_kind(&planned.workload, &planned.load, kind)
+            && measured.operations.iter().all(|it| it.kind != *kind)
+    };
+    judgement.judged.absent =
+        Kind::ALL.map(Kind::name).into_iter().filter(is_absent).map(String::from).collect();
     if planned.measure.iter().any(|kind| kind.needs_history()) && kept.share < 1.0 {
         judgement.judged.share = Some(kept.share);
     }
     if planned.measure.iter().any(|kind| kind.judges_reads()) {
         let reads = staleness::measure(&history, measured.phase_us.clone());
         judgement.measures.extend(stale_reads(&reads));
+        judgement.judged.unread = !history.keys().any(|it| reads_a_write(it, &measured.phase_us));
         let times = reads.stale.iter().map(|read| seconds(read.at_us, measured.phase_us.start));
         judgement.broken.stale_reads_s = (!judgement.measures.is_empty()).then(|| times.collect());
     }
@@ -112,6 +123,13 @@ impl Judgement {
                 Some(Ledger { writes: writes.collect(), examples: examples.collect() });
         }
     }
+}
+
+/// Whether a measured read of a key began after a client's write of it was acknowledged.
+fn reads_a_write(of_key: &[Operation], phase_us: &Range<u64>) -> bool {
+    let done = || of_key.iter().filter(|it| it.outcome == Outcome::Done && it.client != LOADER);
+    let first_us = done().filter(|it| it.writes()).map(|it| it.ended_us).min().unwrap_or(u64::MAX);
+    done().any(|it| !it.writes() && it.invoked_us > first_us && phase_us.contains(&it.invoked_us))
 }
 
 fn seconds(at_us: u64, began_us: u64) -> f64 {

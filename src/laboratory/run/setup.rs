@@ -57,18 +57,18 @@ fn facts(planned: &Planned) -> Vec<String> {
         let bytes = number::grouped(planned.workload.record_bytes() as f64);
         facts.push(format!("values of up to {bytes} bytes"));
     }
-    let is_simulated = planned.backend == Backend::Simulation;
+    let is_virtual = planned.backend == Backend::Simulation;
     if ["quorate", "http"].contains(&planned.target.name()) {
         let engine = cluster.engine.name();
-        let has_engine = !is_simulated || engine == "memory";
+        let has_engine = !is_virtual || engine == "memory";
         facts.extend(has_engine.then(|| format!("engine {engine}")));
         facts.push(format!("conflict {}", cluster.strategies.conflict.name()));
     }
     let (network, disk) = (Link::default(), DiskSpeed::default());
     let usual = settings(&ClusterSpec::default(), &network, &disk, &Load::default());
     let tells = |setting: &(String, String)| match setting.0.as_str() {
-        "network.delay" => is_simulated,
-        "disk.commit" => is_simulated && planned.syncs_always(),
+        "network.delay" => is_virtual,
+        "disk.commit" => is_virtual && planned.syncs_always(),
         "engine" | "strategies.conflict" => false,
         name => !SAID.contains(&name) && !usual.contains(setting),
     };
@@ -82,11 +82,15 @@ pub(crate) fn effective(planned: &Planned) -> Vec<(String, String)> {
     let Planned { cluster, network, disk, load, .. } = planned;
     let mut all = settings(cluster, network, disk, load);
     if planned.backend == Backend::Simulation {
-        let is_of_syncs = |path: &str| path.starts_with("engine.") && path.contains(".sync");
-        let is_real = |path: &str| NOT_SIMULATED.iter().any(|start| path.starts_with(start));
-        all.retain(|(path, _)| is_of_syncs(path) || !is_real(path));
+        let is_idle = |path: &str| path.ends_with("sync_interval_ms") && planned.syncs_always();
+        all.retain(|(path, _)| is_simulated(path) && !is_idle(path));
     }
     all
+}
+
+pub(crate) fn is_simulated(path: &str) -> bool {
+    let is_of_syncs = path.starts_with("engine.") && path.contains(".sync");
+    is_of_syncs || !NOT_SIMULATED.iter().any(|start| path.starts_with(start))
 }
 
 /// Each setting by its path.
@@ -106,6 +110,7 @@ fn leaves(path: &str, value: &Value) -> Vec<(String, String)> {
             let dot = if path.is_empty() { "" } else { "." };
             map.iter().flat_map(|(name, it)| leaves(&format!("{path}{dot}{name}"), it)).collect()
         }
-        other => vec![(path.to_string(), other.to_string().replace('"', ""))],
+        Value::String(text) => vec![(path.to_string(), text.clone())],
+        other => vec![(path.to_string(), other.to_string())],
     }
 }

@@ -190,6 +190,7 @@ fn share(workload: &Workload, kind: &str) -> f64 {
         "insert" => all.insert,
         "read_modify_write" => all.read_modify_write,
         "delete" => all.delete,
+        "scan" => all.scan,
         _ => all.update + all.insert + all.read_modify_write + all.delete,
     })
 }

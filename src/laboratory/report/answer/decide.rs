@@ -264,6 +264,9 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
     if goal.figure != Figure::Failed && found.unfair.is_none() {
         text += &caveats(passing, goal);
     }
+    if found.loads < table.loads.len() && !is_of_rates(goal) && found.unfair.is_none() {
+        text += " That leaves out the loads at which no choice had any.";
+    }
     if table.is_steadied(&goal.figure) {
         text += " CPU is corrected for changes in the speed of the machine; the tables are not.";
     }

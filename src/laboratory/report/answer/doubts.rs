@@ -5,7 +5,7 @@ use super::decide::{Failure, Row};
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
 use super::wanted::{Condition, Goal, Limit, figures};
-use crate::report::measure::STALE_READS_SHARE;
+use crate::report::measure::{BROKEN_LINEARIZABILITY, STALE_READS_SHARE};
 use crate::report::number;
 use crate::report::trial::{RunInfo, Trial};
 use crate::report::verdict::is_kind;
@@ -115,9 +115,12 @@ pub(super) fn untested_answer(
     info: &RunInfo,
     trials: &[Trial],
 ) -> Option<Doubt> {
-    let rows = if super::decide::is_of_rates(asked) { passing.get(..1)? } else { passing };
     let counts = |choice: &Choice<'_>, load: usize| {
-        rows.iter().any(|row| row.judged.name == choice.name && row.loads.contains(&load))
+        let place = passing.iter().position(|row| row.judged.name == choice.name);
+        match super::decide::is_of_rates(asked) {
+            true => place == Some(0) && passing[0].loads.contains(&load),
+            false => place.is_some(),
+        }
     };
     untested(Some(&asked.figure), &asked.conditions, (table, counts), info, trials)
 }
@@ -162,6 +165,13 @@ pub(super) fn untested(
             let sentence = "No verdict on stale reads: the load has no writes to miss.";
             let next = "Choose a workload with writes, such as `a`.";
             (most == Some(0.0)).then(|| (sentence.to_string(), next))
+        }
+        Figure::Measure(it @ (STALE_READS_SHARE | BROKEN_LINEARIZABILITY)) if !only_reads => {
+            let is_unread = |it: &Trial| it.judged.unread && figure.of(it) == Some(0.0);
+            let of = if *it == STALE_READS_SHARE { "stale reads" } else { "linearizability" };
+            let sentence = format!("No verdict on {of}: no read followed a write of its key.");
+            let next = "Choose fewer `records`, or a workload that reads what it writes.";
+            trials.iter().all(is_unread).then_some((sentence, next))
         }
         _ => None,
     })

@@ -34,14 +34,11 @@ pub(super) fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row])
 /// `A (ycsb_a at 500/s) and B (4 of 6 loads)`.
 fn leaders(found: &Findings<'_>) -> String {
     let (rows, is_highest) = (&found.rows[..found.passing], found.goal.order == Order::Highest);
-    let best = |load: usize| {
-        let median = |row: &Row| found.goal.figure.middle(row.cells.get(load)?);
-        let known = rows.iter().filter_map(|row| Some((median(row)?, row)));
-        let sign = if is_highest { -1.0 } else { 1.0 };
-        Some(known.min_by(|a, b| (sign * a.0).total_cmp(&(sign * b.0)))?.1)
-    };
+    let median = |row: &Row, load: usize| found.goal.figure.middle(row.cells.get(load)?);
+    let better = if is_highest { f64::max } else { f64::min };
+    let best = |load: usize| rows.iter().filter_map(|row| median(row, load)).reduce(better);
     let leads = |row: &Row| {
-        let is_own = |load: &usize| best(*load).is_some_and(|it| it.judged.name == row.judged.name);
+        let is_own = |load: &usize| median(row, *load).is_some_and(|it| Some(it) == best(*load));
         let name = |load: usize| found.table.load_name(&found.table.loads[row.loads[load]]);
         let own: Vec<String> = (0..found.loads).filter(is_own).map(name).collect();
         let loads = match own.len() {
