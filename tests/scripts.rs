@@ -137,3 +137,22 @@ fn gets_of_a_linearizable_key_recover_from_a_burst_of_writes() {
     let shown = played("burst", &(text + "put n1 k last\ntick 6s\n"));
     assert!(!shown.contains("get k: not done") && shown.contains("put k last: done"), "{shown}");
 }
+
+/// Each write once got its turn when its time was up. Hardly any was done, and no get.
+#[test]
+fn a_linearizable_key_with_too_many_writes_serves_as_many_as_it_can() {
+    for fault in ["", "crash n3\ntick 5s\n"] {
+        let mut text = format!(
+            "cluster nodes=3 n=3 linearizable=k delay=\"uniform(10ms, 30ms)\"\ntick 1s\n\
+             put n1 k first\n{fault}"
+        );
+        for step in 0..500 {
+            let get = if step % 10 == 0 { "get n1 k &\n" } else { "" };
+            writeln!(text, "put n1 k v{step} &\n{get}tick 40ms").unwrap();
+        }
+        let shown = played("hot", &(text + "tick 6s\n"));
+        assert!(!shown.contains("get k: not done") && !shown.contains(": unknown"), "{shown}");
+        // A write takes two round trips, so there is time for about 280.
+        assert!(shown.matches(": done").count() > 200, "{shown}");
+    }
+}

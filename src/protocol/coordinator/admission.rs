@@ -15,7 +15,7 @@
 //!
 //! * If every write takes more than a third of `write_timeout_ms` even without load, only
 //!   [`LEAST_BYTES`] may wait. Such a network needs a longer timeout.
-//! * Writes to linearizable keys are bounded by `limits.in_flight` alone.
+//! * Writes to linearizable keys are bounded by `limits.in_flight`, and by their wait for a turn.
 
 use crate::step_context::StepContext;
 use quorate_api::{Failure, Message, Refused, RequestId};

@@ -65,7 +65,7 @@ impl Coordinator {
         {
             let proposal = Proposal::new(ctx, client, None, None).ok().filter(|_| is_free);
             let proposal = proposal.map(|it| it.repairing(ctx, to));
-            return proposal.map(|it| self.propose(ctx, it)).is_some();
+            return proposal.map(|it| self.begin(ctx, Pending::Proposal(it))).is_some();
         }
         let read = Read::new(ctx, client, purpose).ok().filter(|_| is_free);
         let read = read.and_then(|read| read.without(ctx, |owner| self.handoff.leaves_out(owner)));

@@ -32,6 +32,7 @@ mod read;
 mod register;
 mod request;
 mod stand_ins;
+mod turns;
 mod write;
 
 use super::peer_clocks::Sender;
@@ -44,7 +45,6 @@ use quorate_api::{Failure, Message, Refused, Reply, Request, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Change;
 use quorate_strategies::handoff::Kept;
-use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 
 use admission::Admission;
@@ -58,6 +58,7 @@ use proposal::Proposal;
 use purpose::Purpose;
 use read::Read;
 use stand_ins::StandIns;
+use turns::Waiting;
 use write::Write;
 
 /// The request id of repairs whose answers are ignored. No other request gets this id.
@@ -76,8 +77,8 @@ pub(super) struct Coordinator {
     writes: usize,
     /// Requests that have their reply, oldest first. Some were removed from `pending` since.
     lingering: VecDeque<RequestId>,
-    /// Linearizable keys with a proposal in progress, each with the writes that wait for it.
-    write_queues: BTreeMap<Bytes, VecDeque<RequestId>>,
+    /// Linearizable keys with a proposal in progress, each with those that wait for it.
+    turns: BTreeMap<Bytes, Waiting>,
     /// The latest read that rebuilds a damaged copy. There is at most one at a time.
     rebuild: RequestId,
     pub handoff: Handoff,
@@ -99,7 +100,7 @@ impl Coordinator {
             reads: 0,
             writes: 0,
             lingering: VecDeque::new(),
-            write_queues: BTreeMap::new(),
+            turns: BTreeMap::new(),
             rebuild: UNTRACKED,
             handoff: Handoff::new(now_us, sequence, members),
             anti_entropy: AntiEntropy::new(sequence),
@@ -149,12 +150,10 @@ impl Coordinator {
         if change.is_some() && ctx.is_ahead {
             return Err(Failure::Overloaded { what: crate::readiness::CLOCK_AHEAD.to_string() });
         }
-        if ctx.is_linearizable(&asked.key) {
-            let proposal = Proposal::new(ctx, asked, change, context)?;
-            self.propose(ctx, proposal);
-            return Ok(());
-        }
         let pending = match change {
+            _ if ctx.is_linearizable(&asked.key) => {
+                Pending::Proposal(Proposal::new(ctx, asked, change, context)?)
+            }
             None => Pending::Read(Read::new(ctx, asked, Purpose::Reply)?),
             // A delete without a context deletes the versions that a read finds. A single owner
             // may not have them all.
@@ -175,14 +174,7 @@ impl Coordinator {
         self.pending.insert(pending)
     }
 
-    fn begin(&mut self, ctx: &mut StepContext, mut pending: Pending) {
-        if let Pending::Proposal(get) = &mut pending
-            && get.wants_turn()
-            && let Entry::Vacant(free) = self.write_queues.entry(get.key().clone())
-        {
-            free.insert(VecDeque::new());
-            get.has_turn = true;
-        }
+    fn begin(&mut self, ctx: &mut StepContext, pending: Pending) {
         let rebuilds = matches!(&pending, Pending::Read(it) if it.purpose() == Purpose::Rebuild);
         let kept_bytes = if let Pending::Write(it) = &pending { it.kept_bytes(ctx) } else { 0 };
         let id = self.insert(pending);
@@ -190,40 +182,16 @@ impl Coordinator {
         if rebuilds {
             self.rebuild = id;
         }
-        self.start(ctx, id);
+        match self.waits_for_turn(id) {
+            Some(until_us) => self.wheel.insert(id, until_us),
+            None => self.start(ctx, id),
+        }
     }
 
     fn start(&mut self, ctx: &mut StepContext, id: RequestId) {
         let mut look_at_us = 0;
         self.touch(ctx, id, |pending, ctx| look_at_us = pending.begin(ctx, id));
         self.wheel.insert(id, look_at_us);
-    }
-
-    /// Begins an operation on a linearizable key. Writes to the same key run one after the other,
-    /// since concurrent proposals would only delay each other.
-    fn propose(&mut self, ctx: &mut StepContext, proposal: Proposal) {
-        let (key, deadline_us) = (proposal.key().clone(), proposal.due_us());
-        let is_write = proposal.is_write();
-        let id = self.insert(Pending::Proposal(proposal));
-        if is_write {
-            if let Some(queue) = self.write_queues.get_mut(&key) {
-                queue.push_back(id);
-                return self.wheel.insert(id, deadline_us);
-            }
-            self.write_queues.insert(key, VecDeque::new());
-        }
-        self.start(ctx, id);
-    }
-
-    /// A proposal for a linearizable key has ended. Begins the next write to the same key.
-    fn start_next_write(&mut self, ctx: &mut StepContext, key: &Bytes) {
-        while let Some(queue) = self.write_queues.get_mut(key) {
-            match queue.pop_front() {
-                Some(id) if self.pending.contains(id) => return self.start(ctx, id),
-                Some(_) => {}
-                None => drop(self.write_queues.remove(key)),
-            }
-        }
     }
 
     /// Handles an answer of a replica.
@@ -259,7 +227,8 @@ impl Coordinator {
             let deadline_us = match self.pending.get_mut(id) {
                 Some(Pending::Read(read)) => read.hurry(ctx),
                 Some(Pending::Write(write)) => write.hurry(ctx),
-                _ => None,
+                Some(Pending::Proposal(proposal)) => proposal.hurry(ctx),
+                None => None,
             };
             deadline_us.into_iter().for_each(|at_us| self.wheel.insert(id, at_us));
         }
@@ -374,7 +343,7 @@ impl Coordinator {
             self.begin(ctx, pending);
         }
         if let Some(key) = ended {
-            self.start_next_write(ctx, &key);
+            self.pass_turn(ctx, &key);
         }
         if let Some(repair) = repair {
             self.repaired(ctx, repair);

@@ -14,9 +14,8 @@
 //! ```
 //!
 //! If an owner has promised a higher ballot to another coordinator, this one waits for a moment and
-//! tries again with an even higher ballot. Writes to the same key through the same coordinator run
-//! one after the other. A get proposes only while no other operation of its coordinator does so for
-//! the key; otherwise it reads again. Dozens of gets would overtake each other for ever.
+//! tries again with an even higher ballot. The operations of one coordinator take turns: see
+//! `turns.rs`.
 //!
 //! A repair begins like a get. If a majority holds the same value, the owners that are behind get
 //! its Accept once more, as if that had been delayed. Only otherwise does a repair propose.
@@ -72,7 +71,8 @@ pub(super) struct Proposal {
     owners: Owners,
     quorum: Quorum,
     pub deadline_us: u64,
-    /// Until when it waits for its turn. Otherwise a client could leave work for hours.
+    /// Until when a write waits for its turn. One that begins later would hardly end in time, and
+    /// keep the next one waiting as long. Nor may a client leave work for hours.
     turn_us: u64,
     /// None: a client waits.
     pub repair: Option<Repair>,
@@ -127,12 +127,18 @@ struct CurrentAttempt {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Phase {
-    /// The operation has not begun, because an earlier write to the key has not ended.
+    /// The operation has not begun, or not begun again: another one has the turn.
     #[default]
     Queued,
     Reading,
     Preparing,
     Accepting,
+}
+
+/// The timeout of an operation that names none.
+fn usual_ms(ctx: &StepContext, is_write: bool) -> u32 {
+    let timing = &ctx.settings.timing;
+    if is_write { timing.write_timeout_ms } else { timing.read_timeout_ms }
 }
 
 impl Proposal {
@@ -154,8 +160,7 @@ impl Proposal {
         let quorum = Quorum::new(Level::Quorum, &owners)?;
         quorum.require(ctx.membership.alive(&owners))?;
         let timing = &ctx.settings.timing;
-        let default_ms =
-            if change.is_some() { timing.write_timeout_ms } else { timing.read_timeout_ms };
+        let default_ms = usual_ms(ctx, change.is_some());
         let timeout_us = u64::from(client.timeout_ms.unwrap_or(default_ms)) * 1_000;
         Ok(Proposal {
             client,
@@ -165,7 +170,7 @@ impl Proposal {
             owners,
             quorum,
             deadline_us: ctx.now.mono_us + timeout_us,
-            turn_us: ctx.now.mono_us + u64::from(default_ms) * 1_000,
+            turn_us: ctx.now.mono_us + (timeout_us / 2).min(u64::from(default_ms) * 1_000),
             repair: None,
             ends_us: 0,
             next_attempt_us: 0,
@@ -186,12 +191,6 @@ impl Proposal {
         Proposal { repair, patience_us: ctx.attempt_us(), ..self }
     }
 
-    /// When it fails, if nothing else happens.
-    pub fn due_us(&self) -> u64 {
-        let is_queued = self.current.phase == Phase::Queued;
-        if is_queued { self.turn_us.min(self.deadline_us) } else { self.deadline_us }
-    }
-
     /// Whether a repair still waits for one of the two owners that were found to differ.
     fn lacks_owner(&self, ctx: &StepContext) -> bool {
         let both = self.repair.iter().flat_map(|it| [it.to, ctx.settings.id]);
@@ -207,9 +206,9 @@ impl Proposal {
         self.change.is_some()
     }
 
-    /// Whether it is a get that would propose in its next attempt.
+    /// Whether it would propose in its next attempt, and may not yet.
     pub fn wants_turn(&self) -> bool {
-        !self.is_write() && !self.has_turn && self.attempts >= QUICK_READS
+        !self.has_turn && (self.is_write() || self.attempts >= QUICK_READS)
     }
 
     pub fn is_waiting(&self) -> bool {
@@ -219,7 +218,6 @@ impl Proposal {
     /// Begins an attempt. Returns when `sweep` must be called.
     pub fn begin(&mut self, ctx: &mut StepContext, id: RequestId) -> u64 {
         self.current = CurrentAttempt { began_us: ctx.now.mono_us, ..CurrentAttempt::default() };
-        self.has_turn |= self.is_write();
         self.ends_us = ctx.attempt_ends_us(self.deadline_us);
         self.attempts += 1;
         if self.epoch != ctx.routing.epoch() {
@@ -228,8 +226,10 @@ impl Proposal {
             let all = Quorum::all(&self.owners);
             self.quorum = Quorum::new(Level::Quorum, &self.owners).unwrap_or(all);
         }
-        if !self.has_turn {
-            self.current.phase = Phase::Reading;
+        self.current.phase = Phase::Reading;
+        if !self.quorum.is_met(ctx.membership.alive(&self.owners)) {
+            // It would only load the owners that are left. The next attempt looks again.
+        } else if !self.has_turn {
             self.ask(ctx, id, |request| Message::Read { request });
         } else {
             let stamp = ctx.stamp();

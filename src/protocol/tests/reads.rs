@@ -214,6 +214,22 @@ fn small_writes_do_not_hold_a_large_record_for_long() {
 }
 
 #[test]
+fn gets_of_a_large_linearizable_key_do_not_hold_its_record_for_long() {
+    let mut settings = settings(3, 3);
+    settings.limits.in_flight = 1_000;
+    settings.replication.linearizable = vec!["lock".into()];
+    let mut cluster = Cluster::start(settings);
+    token(cluster.call(1, put("lock", "x".repeat(1 << 20).leak())));
+    cluster.run(5 * MS);
+    cluster.lose(|from, _, message| from != NodeId(1) && matches!(message, Message::Found { .. }));
+    for _ in 0..200 {
+        cluster.send(1, Request { timeout_ms: Some(60_000), ..get("lock") });
+    }
+    cluster.run(6_000 * MS);
+    assert_eq!(cluster.node(1).in_flight().reads, 0);
+}
+
+#[test]
 fn half_of_the_room_is_free_again_after_the_usual_timeout() {
     let mut cluster = Cluster::three();
     cluster.lose(|_, _, message| matches!(message, Message::Found { .. } | Message::Stored { .. }));

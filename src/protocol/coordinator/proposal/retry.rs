@@ -1,11 +1,33 @@
 //! When an operation on a linearizable key tries again, and when it gives up.
 
-use super::{FollowUp, Phase, Proposal, QUICK_READS};
+use super::{CurrentAttempt, FollowUp, Phase, Proposal, QUICK_READS, usual_ms};
 use crate::step_context::StepContext;
 use quorate_api::{Failure, Reply, RequestId};
 use xxhash_rust::xxh3::xxh3_64;
 
 impl Proposal {
+    /// When it fails, if nothing else happens.
+    fn due_us(&self) -> u64 {
+        let is_queued = self.current.phase == Phase::Queued && self.is_write();
+        if is_queued { self.turn_us.min(self.deadline_us) } else { self.deadline_us }
+    }
+
+    /// It waits for its turn. Returns when `sweep` must be called.
+    pub fn queue(&mut self) -> u64 {
+        (self.current, self.next_attempt_us) = (CurrentAttempt::default(), u64::MAX);
+        self.due_us()
+    }
+
+    /// Ends it no later than an operation that begins now. Returns the deadline if it is a new one.
+    pub fn hurry(&mut self, ctx: &StepContext) -> Option<u64> {
+        let usual_us = u64::from(usual_ms(ctx, self.is_write())) * 1_000;
+        let at_us = self.ends_us.max(ctx.now.mono_us + usual_us);
+        (at_us < self.deadline_us).then(|| {
+            self.deadline_us = at_us;
+            at_us
+        })
+    }
+
     /// Tries again, from the second time on after a random pause. So if two coordinators propose
     /// for the same key, one of them will succeed.
     pub(super) fn try_later(&mut self, ctx: &StepContext, id: RequestId) {
@@ -13,10 +35,11 @@ impl Proposal {
             self.follow_up = Some(FollowUp::AttemptAgain);
             return;
         }
-        // A rival needs some round trips to end.
-        let took_us = if self.has_turn { ctx.now.mono_us - self.current.began_us } else { 0 };
+        // A rival needs some round trips to end. A get that only reads may have a long wait.
+        let (took_us, doublings) =
+            if self.has_turn { (ctx.now.mono_us - self.current.began_us, 6) } else { (0, 10) };
         let rounds_us = ctx.attempt_us().min(took_us * u64::from(self.attempts.min(8)));
-        let most_us = rounds_us.max(1_000 << self.attempts.min(6));
+        let most_us = rounds_us.max(1_000 << self.attempts.min(doublings));
         let pause_us = xxh3_64(&(id ^ ctx.now.mono_us).to_le_bytes()) % most_us;
         self.next_attempt_us = ctx.now.mono_us + pause_us;
         self.follow_up = Some(FollowUp::LookAt(self.next_attempt_us));
@@ -36,7 +59,7 @@ impl Proposal {
         }
         if self.current.phase != Phase::Queued && now_us >= self.next_attempt_us {
             // Without another coordinator, the cause must be that answers took too long.
-            if !self.current.is_contended {
+            if !self.current.is_contended && !self.current.asked.is_empty() {
                 self.patience_us = (2 * self.patience_us).min(ctx.attempt_us());
             }
             // A third owner is silent, and a repair has no time to wait for it again.
@@ -49,6 +72,6 @@ impl Proposal {
             self.next_attempt_us = u64::MAX;
             self.follow_up = Some(FollowUp::AttemptAgain);
         }
-        Some(self.next_attempt_us.min(self.deadline_us))
+        Some(self.next_attempt_us.min(self.due_us()))
     }
 }
