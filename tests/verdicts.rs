@@ -3,7 +3,8 @@
 
 mod common;
 
-use common::experiment::{experiment, stderr};
+use common::experiment::{PROGRAM, experiment, stderr};
+use std::process::Command;
 
 const BASE: &str = "\
 name: x
@@ -28,6 +29,34 @@ fn ends(code: i32, words: &str, lines: &[&str]) {
         "{}\n{text}",
         output.status
     );
+}
+
+/// Runs an experiment with each of two further lines. The guard between them must not pass.
+#[track_caller]
+fn cannot_guard(guard: &str, words: &str, lines: &[&str], each: [&str; 2]) {
+    let folders = each.map(|line| {
+        let folder = tempfile::tempdir().unwrap();
+        let yaml = format!("{BASE}{}\n{line}", lines.join("\n"));
+        experiment(folder.path(), &yaml).output().unwrap();
+        folder
+    });
+    let runs = folders.iter().map(|folder| folder.path().join("results/x"));
+    let output = Command::new(PROGRAM)
+        .arg("compare")
+        .args(runs)
+        .args(["--fail-if", guard])
+        .output()
+        .unwrap();
+    assert!(output.status.code() == Some(2) && stderr(&output).contains(words), "{output:?}");
+}
+
+#[test]
+fn a_guard_does_not_pass_what_nothing_has_tested() {
+    let engines = ["cluster: {engine: lsm}", "cluster: {engine: btree}"];
+    cannot_guard("update.p50 > 1.5x", "not simulated", &[OPEN, "repeats: 3"], engines);
+    let inserts = "matrix: {workload: [{field_count: 1, proportions: {insert: 0.5, read: 0.5}}]}";
+    let lines = [OPEN, inserts, "measure: [staleness]"];
+    cannot_guard("stale_reads > 1.1x", "no reads after a write", &lines, ["", ""]);
 }
 
 #[test]
@@ -443,7 +472,7 @@ fn reads_of_keys_that_nobody_writes_do_not_test_freshness() {
         "cluster: {replication: {r: 1, w: 1}}\nmeasure: [promises]",
     ];
     for expected in ["expect: stale_reads = 0", "expect: linearizable"] {
-        ends(1, "no read followed a write of its key", &[&lines[..], &[expected]].concat());
+        ends(1, "had no reads after a write of their key", &[&lines[..], &[expected]].concat());
     }
 }
 
@@ -455,4 +484,37 @@ fn linearizable_keys_are_compared_only_if_the_load_has_some() {
     ends(2, "no key of the load begins with `lock/`", &[OPEN, asked, &axis("lock/")]);
     let all = "cluster: {replication: {linearizable: ['']}}\nmatrix: {quorum: [[1, 1], [3, 3]]}";
     ends(2, "whatever R and W are", &[OPEN, all]);
+}
+
+#[test]
+fn updates_that_never_meet_do_not_show_that_none_is_lost() {
+    let lines = [OPEN, "matrix: {workload: [{base: f, field_count: 1}]}", "measure: [promises]"];
+    let lines = [&lines[..], &["expect: no_lost_updates"]].concat();
+    ends(1, "had no concurrent updates of a key", &lines);
+    let slow = "network: {delay: constant(20ms)}\ncluster: {strategies: {conflict: vector_clock}}";
+    ends(0, "had no lost updates", &[&lines[..], &[slow]].concat());
+}
+
+#[test]
+fn a_limit_on_a_share_needs_enough_operations() {
+    ends(0, "kept failed operations below 1 %", &[OPEN, "repeats: 1\nexpect: failed < 1%"]);
+    ends(1, "and it takes 3,000", &[OPEN, "repeats: 1\nexpect: failed < 0.1%"]);
+    let stale = "measure: [staleness]\nanswer: {lowest: read.p50, where: stale_reads < 0.01%}";
+    ends(3, "too few reads", &[OPEN, stale]);
+}
+
+#[test]
+fn a_burst_after_the_trial_is_refused() {
+    let load = "load: {rate: 100, shape: [{burst: {every_s: 10, for_s: 1, factor: 9}}]}";
+    ends(2, "a first burst at 10 s, only after the trial", &[load, "phases: {measure_s: 10}"]);
+}
+
+#[test]
+fn writes_that_survive_a_kill_unsynchronised_are_not_called_durable_without_a_word() {
+    let lines = [
+        OPEN,
+        "cluster: {engine: {lsm: {sync: never}}}\nmeasure: [promises]\nexpect: durability",
+        "faults: [{kill: {node: 1, at_s: 1, restart_after_s: 1}}]",
+    ];
+    ends(0, "A kill is no power failure", &lines);
 }

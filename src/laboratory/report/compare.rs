@@ -31,6 +31,10 @@ const APART: f64 = 1.1;
 /// How often equal runs may seem to differ in some cell.
 const CELL_ALPHA: f64 = 0.01;
 
+/// With this note no guard passes.
+const NOT_SIMULATED: &str = "settings of engines, threads or connections differ, which are not \
+                             simulated: compare them with `backend: processes`";
+
 /// The earlier run alone, the later one alone, and both.
 const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
 
@@ -59,7 +63,7 @@ pub struct Line {
     pub is_new: bool,
     /// Some cell had this figure before, and lacks it now, or in more of its trials.
     pub is_missing: bool,
-    /// Says so if some cell has too few operations for this percentile.
+    /// Says so if some cell has too few operations for this figure.
     #[serde(skip)]
     too_few: Option<String>,
     /// The lowest and the highest ratio that is sure for one cell, of three trials at least.
@@ -272,9 +276,7 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
     let is_ignored =
         |name: &&String| are_simulated && !is_simulated(name.trim_start_matches("cluster."));
     let (ignored, names): (Vec<_>, Vec<_>) = names.into_iter().partition(is_ignored);
-    let warning = "settings of engines, threads or connections differ, which are not simulated: \
-                   compare them with `backend: processes`";
-    let warning = ignored.iter().find_map(line).map(|_| warning.to_string());
+    let warning = ignored.iter().find_map(line).map(|_| NOT_SIMULATED.to_string());
     Ok(warning.into_iter().chain(names.iter().filter_map(line)).collect())
 }
 

@@ -15,9 +15,12 @@ pub struct Judged {
     /// Kinds of operation that the workload has, and that did not occur.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub absent: Vec<String>,
-    /// No read followed an acknowledged write of a client to its key.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub unread: bool,
+    /// Reads that followed an acknowledged write of a client to their key. Only they can be stale.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reads_after_writes: Option<u64>,
+    /// Read-modify-writes that began before another one of their key had ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub concurrent_updates: Option<u64>,
     /// The file beside `trial.json`. Written, but not read back: it may be large.
     #[serde(skip)]
     pub history: Vec<u8>,
@@ -25,7 +28,11 @@ pub struct Judged {
 
 impl Judged {
     pub(super) fn is_empty(&self) -> bool {
-        self.share.is_none() && self.ledger.is_none() && self.absent.is_empty() && !self.unread
+        let counts = [self.reads_after_writes, self.concurrent_updates];
+        self.share.is_none()
+            && self.ledger.is_none()
+            && self.absent.is_empty()
+            && counts == [None; 2]
     }
 }
 

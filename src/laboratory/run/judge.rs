@@ -14,9 +14,12 @@ use crate::spec::MeasureKind;
 use crate::validate::has_kind;
 use quorate_checks::ledger::{Fate, ledger};
 use quorate_checks::staleness::{self, Reads, Stale};
-use quorate_checks::{CHECKS, History, LOADER, Names, Operation, Outcome, Settings, visibility};
+use quorate_checks::{
+    Action, CHECKS, History, LOADER, Names, Operation, Outcome, Settings, visibility,
+};
 use quorate_workloads::Kind;
 use rayon::iter::ParallelIterator;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// What the judges found in a history.
@@ -66,7 +69,8 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
     if planned.measure.iter().any(|kind| kind.judges_reads()) {
         let reads = staleness::measure(&history, measured.phase_us.clone());
         judgement.measures.extend(stale_reads(&reads));
-        judgement.judged.unread = !history.keys().any(|it| reads_a_write(it, &measured.phase_us));
+        let chances = history.keys().map(|it| reads_after_writes(it, &measured.phase_us));
+        judgement.judged.reads_after_writes = Some(chances.sum());
         let times = reads.stale.iter().map(|read| seconds(read.at_us, measured.phase_us.start));
         judgement.broken.stale_reads_s = (!judgement.measures.is_empty()).then(|| times.collect());
     }
@@ -78,6 +82,9 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
     }
     if planned.measure.contains(&MeasureKind::Promises) {
         judgement.add_promises(&history, has_end, measured.phase_us.start);
+        // Any increment can be lost.
+        judgement.judged.concurrent_updates =
+            (!planned.counts()).then(|| history.keys().map(concurrent_updates).sum());
         judgement.measures.retain(|it| has_served || it.value > 0.0);
         // Writing to memory cannot fail.
         judgement.judged.history = pack(history.operations()).unwrap_or_default();
@@ -125,11 +132,27 @@ impl Judgement {
     }
 }
 
-/// Whether a measured read of a key began after a client's write of it was acknowledged.
-fn reads_a_write(of_key: &[Operation], phase_us: &Range<u64>) -> bool {
+/// How many measured reads of a key began after a client's write of it was acknowledged.
+fn reads_after_writes(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
     let done = || of_key.iter().filter(|it| it.outcome == Outcome::Done && it.client != LOADER);
     let first_us = done().filter(|it| it.writes()).map(|it| it.ended_us).min().unwrap_or(u64::MAX);
-    done().any(|it| !it.writes() && it.invoked_us > first_us && phase_us.contains(&it.invoked_us))
+    let reads = done().filter(|it| matches!(it.action, Action::Read(_)));
+    reads.filter(|it| it.invoked_us > first_us && phase_us.contains(&it.invoked_us)).count() as u64
+}
+
+/// How many updates of a key began to read before an earlier one was acknowledged. Those that were
+/// refused count: that is how a store keeps them from being lost.
+fn concurrent_updates(of_key: &[Operation]) -> u64 {
+    let (mut read_us, mut ended_us, mut count) = (BTreeMap::new(), 0, 0);
+    for it in of_key {
+        if matches!(it.action, Action::Read(_)) {
+            read_us.insert(it.client, it.invoked_us);
+        } else if it.is_update {
+            count += u64::from(read_us.get(&it.client).is_some_and(|at_us| *at_us < ended_us));
+            ended_us = ended_us.max(if it.outcome == Outcome::Done { it.ended_us } else { 0 });
+        }
+    }
+    count
 }
 
 fn seconds(at_us: u64, began_us: u64) -> f64 {

@@ -7,9 +7,11 @@ use crate::report::answer::{Condition, Figure, figures};
 use crate::report::measure::{LOST_UPDATES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, SESSIONS};
 use crate::report::trial::{Mode, Target};
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
+use quorate_workloads::shape::Part;
 use quorate_workloads::{Kind, Workload};
 
 pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
+    comes_in_time(source, spec, workload)?;
     for (index, Target { kind, percentile, .. }) in spec.targets.iter().enumerate() {
         let field = format!("targets[{index}].percentile");
         has_samples(source, spec, workload, &field, (kind, *percentile))?;
@@ -46,6 +48,21 @@ pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), Sp
     Ok(())
 }
 
+/// A burst or a mix that begins after the trial tests nothing.
+fn comes_in_time(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
+    let bursts = spec.load.shape.iter().filter_map(|part| match part {
+        Part::Burst(burst) => Some(("load.shape", "a first burst", burst.every_s)),
+        Part::Line(_) | Part::Sine(_) => None,
+    });
+    let mixes = workload.later.iter().map(|later| ("workload", "a later mix", later.from_s));
+    let measure_s = spec.phases.measure_s;
+    bursts.chain(mixes).try_for_each(|(field, what, at_s)| {
+        let found = format!("{what} at {at_s} s, only after the trial");
+        let allowed = format!("before `phases.measure_s`, {measure_s}");
+        require(source, field, &found, at_s < measure_s, &allowed)
+    })
+}
+
 /// R + W > N says that reads are fresh only while nothing goes wrong.
 fn freshness(
     source: &Source,
@@ -71,15 +88,11 @@ fn has_samples(
 ) -> Result<(), SpecError> {
     let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.highest.as_deref() == Some("rate"));
     let measure_s = spec.phases.measure_s;
-    let early = measured_share(workload, measure_s, kind);
-    let late = format!("operations of the kind `{kind}` only after the trial");
-    let allowed = "a `later.from_s` below `phases.measure_s`";
-    require(source, field, &late, early > 0.0 || share(workload, kind) == 0.0, allowed)?;
     let (Mode::Open { rate }, false) = (spec.load.offered(measure_s), seeks_rate) else {
         return Ok(());
     };
     let found = (rate * measure_s * share(workload, kind)).round();
-    let is_tested = early == 0.0 || rate * measure_s * early >= 3.0;
+    let is_tested = share(workload, kind) == 0.0 || found >= 3.0;
     let none = format!("hardly any operation of the kind `{kind}` in a trial");
     require(source, field, &none, is_tested, "more of them; raise `phases.measure_s`")?;
     let needed = (100.0 / (100.0 - percentile)).round();
@@ -174,13 +187,6 @@ fn is_measured(
 
 pub fn has_kind(workload: &Workload, load: &Load, kind: &str) -> bool {
     load.mode != LoadMode::Idle && share(workload, kind) > 0.0
-}
-
-/// Without the mixes that begin after a trial.
-fn measured_share(workload: &Workload, measure_s: f64, kind: &str) -> f64 {
-    let mut measured = workload.clone();
-    measured.later.retain(|later| later.from_s < measure_s);
-    share(&measured, kind)
 }
 
 fn share(workload: &Workload, kind: &str) -> f64 {

@@ -68,7 +68,7 @@ k2 belongs to n6, n2, n4
   5300.000 ms  n5 marks n2 down
   5300.000 ms  n5 marks n3 down
   5300.000 ms  n5 marks n6 down
-  7400.000 ms  n4 get k2: not done after 5001.850 ms: timed out: 1 of 2 replicas answered
+  7400.000 ms  n4 get k2: not done after 5001.850 ms: timed out: 0 of 2 replicas answered
   7400.000 ms  n4 get k2: not done after 0.000 ms: too few live replicas: 2 needed, 1 alive
   7400.400 ms  n1 hears n4 n5, n2 hears n4 n5, n3 hears n4 n5
   7400.400 ms  n4 lives in epoch 3

@@ -194,7 +194,7 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         }
         let is_idle = trials.iter().any(|trial| figure::no_write_succeeded(trial));
         let why = if is_idle { "no write succeeded while it was measured, so " } else { "" };
-        return format!("{}: {why}{UNTESTED}", limit.figure.title());
+        return format!("{}: {why}{UNTESTED}", limit.figure.subject());
     }
     let seen = match limit.is_promise() {
         true => number::spread(&values).map(|(_, most)| most),

@@ -5,7 +5,7 @@ use super::decide::{Failure, Row};
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
 use super::wanted::{Condition, Goal, Limit, figures};
-use crate::report::measure::{BROKEN_LINEARIZABILITY, STALE_READS_SHARE};
+use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
 use crate::report::trial::{RunInfo, Trial};
 use crate::report::verdict::is_kind;
@@ -13,6 +13,11 @@ use crate::report::verdict::is_kind;
 const MOSTLY: f64 = 0.8;
 
 const SAY_HOW_MUCH: &str = "Say in `where` how much may fail: `failed < 1%`.";
+
+const RUN_LONGER: &str = "Run longer, or with more of them.";
+
+const MEET_MORE: &str =
+    "Let operations meet at a key: choose fewer `records`, more load, or another workload.";
 
 /// Why the first choice may not be the best, and what would tell.
 pub(super) type Doubt = (String, &'static str);
@@ -141,21 +146,12 @@ pub(super) fn untested(
     let targets = conditions.iter().find(|it| **it == Condition::Targets);
     let targets = targets.map(|it| it.limits(&info.targets)).unwrap_or_default();
     let asked = compared.into_iter().chain(figures(conditions)).chain(fresh);
-    let mut asked = asked.chain(targets.iter().map(|it| &it.figure));
+    let asked = asked.chain(targets.iter().map(|it| &it.figure));
     let kinds = || trials.iter().flat_map(|it| &it.operations).map(|it| &it.kind);
     let only_reads = kinds().all(|kind| kind == "read");
     let has_no_reads = fresh.is_some() && kinds().all(|kind| !kind.starts_with("read"));
-    asked.find_map(|figure| match figure {
-        Figure::Latency { kind, .. } => table.choices.iter().find_map(|choice| {
-            let mut all = choice.at.iter().flatten().flat_map(|trial| &trial.operations);
-            let mut used = choice.at.iter().enumerate().filter(|(load, _)| counts(choice, *load));
-            let had = match all.any(|it| is_kind(&it.kind, kind)) {
-                true => used.find_map(|(_, trials)| figure.too_few(trials))?,
-                false => "no such operation".to_string(),
-            };
-            let sentence = format!("No verdict on {}: {} had {had}.", figure.words(), choice.name);
-            Some((sentence, "Run longer, or with more of them."))
-        }),
+    let asked: Vec<&Figure> = asked.collect();
+    let of_load = asked.iter().find_map(|figure| match figure {
         Figure::Measure(STALE_READS_SHARE) if has_no_reads => {
             let sentence = "No verdict on fresh reads: the load has no reads.";
             Some((sentence.to_string(), "Choose a workload with reads, such as `a`."))
@@ -166,15 +162,30 @@ pub(super) fn untested(
             let next = "Choose a workload with writes, such as `a`.";
             (most == Some(0.0)).then(|| (sentence.to_string(), next))
         }
-        Figure::Measure(it @ (STALE_READS_SHARE | BROKEN_LINEARIZABILITY)) if !only_reads => {
-            let is_unread = |it: &Trial| it.judged.unread && figure.of(it) == Some(0.0);
-            let of = if *it == STALE_READS_SHARE { "stale reads" } else { "linearizability" };
-            let sentence = format!("No verdict on {of}: no read followed a write of its key.");
-            let next = "Choose fewer `records`, or a workload that reads what it writes.";
-            trials.iter().all(is_unread).then_some((sentence, next))
-        }
         _ => None,
-    })
+    });
+    let limits: Vec<Limit> = conditions.iter().flat_map(|it| it.limits(&[])).collect();
+    let of_choice = |choice: &Choice<'_>| {
+        let used = choice.at.iter().enumerate().filter(|(load, _)| counts(choice, *load));
+        let cells: Vec<&[&Trial]> = used.map(|(_, trials)| &trials[..]).collect();
+        let lacks = |figure: &Figure| {
+            let mut all = choice.at.iter().flatten().flat_map(|trial| &trial.operations);
+            if let Figure::Latency { kind, .. } = figure
+                && !all.any(|it| is_kind(&it.kind, kind))
+            {
+                return Some(("no such operation".to_string(), RUN_LONGER));
+            }
+            let own = |it: &Limit, trials| it.too_few(trials).filter(|_| it.figure == *figure);
+            let few = cells.iter().find_map(|trials| {
+                figure.too_few(trials).or_else(|| limits.iter().find_map(|it| own(it, trials)))
+            });
+            let untested = figure.untested(&cells.concat()).map(|had| (had, MEET_MORE));
+            untested.or(few.map(|had| (had, RUN_LONGER)))
+        };
+        let (figure, (had, next)) = asked.iter().find_map(|it| Some((it, lacks(it)?)))?;
+        Some((format!("No verdict on {}: {} had {had}.", figure.subject(), choice.name), next))
+    };
+    of_load.or_else(|| table.choices.iter().find_map(of_choice))
 }
 
 /// The few operations that succeed say little, even if no other choice fails less.

@@ -51,11 +51,12 @@ impl Answer {
 
     /// What did not hold is the answer, whatever else was measured.
     pub(super) fn held_against(mut self, info: &RunInfo, trials: &[Trial]) -> Answer {
-        let (limits, mut unmet) = (limits(info), Vec::new());
         let table = Table::whole(trials);
+        let (limits, mut unmet, mut out) = (limits(info), Vec::new(), Vec::new());
         for choice in &table.choices {
             let failures = failures(info, &table, choice, trials);
             unmet.extend(failures.iter().map(|it| format!("{}: {}", choice.name, it.sentence())));
+            out.extend(failures.first().map(|_| &choice.name));
             if let Some(judged) = self.choices.iter_mut().find(|it| it.name == choice.name) {
                 let missed = failures.iter().map(|it| it.missed).fold(judged.missed, usize::max);
                 judged.missed = missed.min(judged.trials);
@@ -65,8 +66,8 @@ impl Answer {
         }
         let skipped = info.skipped.keys().filter(|_| !limits.is_empty());
         unmet.extend(skipped.map(|store| format!("{store}: not measured")));
-        let untested =
-            doubts::untested(None, &conditions(info), (&table, |_, _| true), info, trials);
+        let is_in = |choice: &Choice<'_>, _| !out.contains(&&choice.name);
+        let untested = doubts::untested(None, &conditions(info), (&table, is_in), info, trials);
         unmet.extend(untested.map(|(sentence, _)| sentence.trim_end_matches('.').to_string()));
         if unmet.is_empty() {
             return self;

@@ -132,28 +132,6 @@ impl Figure {
         }
     }
 
-    /// Says so if the usual one of these trials has too few operations for a percentile.
-    pub(crate) fn too_few(&self, trials: &[&Trial]) -> Option<String> {
-        let Figure::Latency { kind, percentile } = self else { return None };
-        // Of so many, the slowest is beyond the percentile in half of the trials.
-        let needed = (std::f64::consts::LN_2 * 100.0 / (100.0 - percentile)).floor().max(1.0);
-        let needed = if needed.is_finite() { needed } else { 1.0 };
-        let absent = trials.iter().flat_map(|trial| trial.judged.absent.clone());
-        let kinds = group::kinds_of(trials).into_iter().chain(absent);
-        let mut kinds = kinds.filter(|it| verdict::is_kind(it, kind));
-        kinds.find_map(|kind| {
-            let count = |trial: &&Trial| {
-                let of = trial.operations.iter().find(|it| it.kind == kind).map(|it| &it.outcomes);
-                of.map_or(0.0, |of| of.acknowledged as f64)
-            };
-            let usual = number::median(&trials.iter().map(count).collect::<Vec<_>>())?;
-            (usual < needed).then(|| {
-                let (usual, needed) = (number::grouped(usual), number::grouped(needed));
-                format!("only {usual} of the kind `{kind}` in a trial, and it takes {needed}")
-            })
-        })
-    }
-
     /// None where the trial has nothing of the kind.
     pub fn of(&self, trial: &Trial) -> Option<f64> {
         let value = match self {
@@ -275,6 +253,14 @@ impl Figure {
             }
             Figure::Failed => "share of failed operations".to_string(),
             _ => self.words(),
+        }
+    }
+
+    /// What it tells of, where that is unknown: `linearizability`, and not that it was broken.
+    pub(super) fn subject(&self) -> String {
+        match self {
+            Figure::Failed => self.words(),
+            _ => self.title().trim_start_matches("broken ").to_string(),
         }
     }
 

@@ -44,6 +44,7 @@ mod loads;
 mod luck;
 mod notes;
 mod rates;
+mod samples;
 mod statistics;
 #[cfg(test)]
 mod tests;

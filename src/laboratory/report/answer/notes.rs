@@ -41,6 +41,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         lost_writes(answer, trials)
             .filter(|_| answer.unmet.is_empty())
             .map(|it| format!("Mind that {it}.")),
+        survived_unsynchronised(info, trials),
         without_compactions(trials),
         without_calm_trials(trials),
     ];
@@ -89,13 +90,11 @@ fn fresh_by_luck(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String>
     let (goal, stale) = (info.answer.as_ref()?.goal().ok()?, Figure::Measure(STALE_READS_SHARE));
     let choice = Table::of(trials, false).choices.into_iter().find(|it| it.name == best)?;
     let own = || choice.at.iter().flatten();
-    let measures = own().flat_map(|trial| &trial.measures);
-    let reads: u64 =
-        measures.filter(|it| it.name == STALE_READS_SHARE.name).map(|it| it.samples).sum();
+    let (reads, which) = stale.chances(&own().copied().collect::<Vec<_>>())?;
     let is_lucky = own().all(|trial| !trial.overlaps() && stale.of(trial) == Some(0.0));
     (is_lucky && goal.figures().any(|(_, it)| *it == stale)).then(|| {
         let reads = number::grouped(reads as f64);
-        format!("But R + W ≤ N allows stale reads: {reads} without one do not rule them out.")
+        format!("But R + W ≤ N allows stale reads: {reads} {which} do not rule them out.")
     })
 }
 
@@ -211,6 +210,18 @@ fn lost_writes(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let (names, lost): (Vec<&str>, Vec<f64>) = each.unzip();
     let (all, lost) = (words::list(&names), number::grouped(lost.iter().sum()));
     (!names.is_empty()).then(|| format!("{all} lost acknowledged writes, {lost} in all"))
+}
+
+/// The operating system still has what a killed process has not synchronised.
+fn survived_unsynchronised(info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let is_lax = ["never", "interval"].iter().any(|it| info.provenance.durability.contains(it));
+    let has_survived = |trial: &Trial| {
+        trial.faults.iter().any(|fault| fault.what.starts_with("kill"))
+            && Figure::Measure(LOST_WRITES).of(trial) == Some(0.0)
+    };
+    let note = "A kill is no power failure: writes that were not synchronised survive it, but \
+                would not survive that.";
+    (is_lax && trials.iter().any(has_survived)).then(|| note.to_string())
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {

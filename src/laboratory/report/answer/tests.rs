@@ -29,6 +29,7 @@ fn trials(repeats: u32, cpu: [f64; 3]) -> Vec<Trial> {
             resident_peak_mib: 10.0,
         }];
         trial.measures = vec![STALE_READS_SHARE.of(0.0, 100)];
+        trial.judged.reads_after_writes = Some(30);
     }
     trials
 }

@@ -235,6 +235,11 @@ impl Condition {
                     "`{name}` is a share, no count; allowed: such as `< {limit}%` or `= 0`"
                 ))
             }
+            (Some(_), Some(_))
+                if relation == Relation::Equal && matches!(figure, Figure::Latency { .. }) =>
+            {
+                Err(format!("a latency is hardly ever equal; allowed: such as `{name} < {limit}`"))
+            }
             (Some(number), Some(scale)) => {
                 Ok(Condition::Limit(Limit { figure, relation, value: number * scale }))
             }
@@ -372,6 +377,7 @@ mod tests {
                 "no unit `MiB`; allowed: such as `1.00 ms`",
             ),
             ("{where: 'failed < 1'}", "where", "is a share, no count"),
+            ("{where: {read.p99: 100}}", "where", "such as `read.p99 < 100`"),
             ("{where: 'stale = 0'}", "where", "`stale` is no figure"),
             ("{where: linearisable}", "where", "did you mean `linearizable`? allowed: `targets`"),
             ("{where: {read_your_write: true}}", "where", "did you mean `read_your_writes`?"),

@@ -1,7 +1,7 @@
 //! A guard fails if a figure has surely changed by some ratio, and passes if it surely has not.
 
 use super::sides::{Change, parted};
-use super::{Difference, Line, ratio};
+use super::{Difference, Line, NOT_SIMULATED, ratio};
 use crate::report::answer::{Figure, MOST_OUTAGE};
 use std::fmt;
 
@@ -99,6 +99,9 @@ impl Guard {
     /// A figure is not shown to be good by being noisy, by failing, or by the other cells.
     fn is_ruled_out(&self, line: &Line, difference: &Difference) -> Result<(), String> {
         let name = &line.figure;
+        if difference.notes.iter().any(|note| note == NOT_SIMULATED) {
+            return Err(format!("{name} cannot be compared: {NOT_SIMULATED}"));
+        }
         // What fails has no latency, nor what a closed loop has never asked.
         let most =
             [(Figure::FailedOfKind, self.figure.most_failed()), (Figure::Outage, MOST_OUTAGE)];

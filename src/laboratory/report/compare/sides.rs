@@ -141,5 +141,9 @@ pub(super) fn sides(
             sides.after.push(after);
         }
     }
+    let (old, new): (Vec<_>, Vec<_>) = pairs.iter().map(|(a, b)| (&a.all[..], &b.all[..])).unzip();
+    if let Some(had) = figure.untested(&old.concat()).or_else(|| figure.untested(&new.concat())) {
+        sides.too_few = Some(format!("{} is unsure: a run had {had}", figure.title()));
+    }
     (!sides.before.is_empty()).then_some(sides)
 }

@@ -137,6 +137,15 @@ fn a_dead_cluster_has_no_winner() {
 
 #[test]
 fn a_winner_without_overlapping_quorums_may_be_fresh_by_luck() {
-    assert!(asked(FRESH, &trials(4, [1.0, 2.0, 3.0])).sure.contains("400 without one"));
-    assert!(!asked(FRESH, &trials(4, [3.0, 1.0, 2.0])).sure.contains("without one"));
+    assert!(asked(FRESH, &trials(4, [1.0, 2.0, 3.0])).sure.contains("120 reads after a write"));
+    assert!(!asked(FRESH, &trials(4, [3.0, 1.0, 2.0])).sure.contains("reads after a write"));
+}
+
+#[test]
+fn the_reads_of_one_choice_do_not_test_another_one() {
+    let mut trials = trials(4, [1.0, 2.0, 3.0]);
+    let second = trials.iter_mut().filter(|trial| trial.cell.r == 2);
+    second.for_each(|trial| trial.judged.reads_after_writes = Some(2));
+    let said = asked(FRESH, &trials).sentence;
+    assert!(said.starts_with("No verdict on stale reads: R=2 W=2 had too few reads"), "{said}");
 }
