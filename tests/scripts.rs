@@ -156,3 +156,16 @@ fn a_linearizable_key_with_too_many_writes_serves_as_many_as_it_can() {
         assert!(shown.matches(": done").count() > 200, "{shown}");
     }
 }
+
+/// The turn once went from get to get, and every get on a slow link wanted it.
+#[test]
+fn clients_that_poll_a_linearizable_key_do_not_shut_out_its_writes() {
+    let mut text =
+        "cluster nodes=3 n=3 linearizable=k delay=constant(120ms)\ntick 2s\n".to_string();
+    for step in 0..150 {
+        let put = if step % 15 == 5 { format!("put n1 k v{step} &\n") } else { String::new() };
+        writeln!(text, "get n1 k &\nget n2 k &\n{put}tick 100ms").unwrap();
+    }
+    let shown = played("polled", &(text + "tick 6s\n"));
+    assert!(!shown.contains("not done") && !shown.contains(": unknown"), "{shown}");
+}

@@ -56,8 +56,7 @@ use quorate_api::{Ballot, Failure, KeyRequest, Level, Message, Refused, Reply, R
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Change, Payload, Record, Sibling};
 
-/// How often a get reads before it uses Prepare and Accept. It reads again if a write is in
-/// progress.
+/// How often a get finds a write in progress before it uses Prepare and Accept.
 const QUICK_READS: u32 = 3;
 
 pub(super) struct Proposal {
@@ -83,6 +82,8 @@ pub(super) struct Proposal {
     /// How long an attempt waits for answers. This doubles each time it was not long enough.
     patience_us: u64,
     attempts: u32,
+    /// Reads among them that no majority has answered in time. They have seen no write.
+    unanswered: u32,
     /// Whether it is the one operation of this node that may propose for the key.
     pub has_turn: bool,
     /// The versions that the key may have got from this operation, one for each Accept with a new
@@ -176,6 +177,7 @@ impl Proposal {
             next_attempt_us: 0,
             patience_us: u64::from(timing.hedge_ms) * 1_000,
             attempts: 0,
+            unanswered: 0,
             has_turn: false,
             versions: Vec::new(),
             versions_before: None,
@@ -208,7 +210,7 @@ impl Proposal {
 
     /// Whether it would propose in its next attempt, and may not yet.
     pub fn wants_turn(&self) -> bool {
-        !self.has_turn && (self.is_write() || self.attempts >= QUICK_READS)
+        !self.has_turn && (self.is_write() || self.attempts >= QUICK_READS + self.unanswered)
     }
 
     pub fn is_waiting(&self) -> bool {
@@ -352,10 +354,9 @@ impl Proposal {
                 Ok((None, done(own)))
             }
             (Some(before), None) if has_forgotten && !before.chunks(VERSION_BYTES).any(has) => {
-                let (acks, needed) = self.quorum.progress(Set::default());
                 ctx.reached(Branch::ForgottenVersion);
                 let reason = "many later writes came before the outcome was known".to_string();
-                let failure = Failure::Refused { acks, needed, reason, maybe_done: true };
+                let failure = Failure::Refused { acks: 0, needed: 0, reason, maybe_done: true };
                 return self.conclude(ctx, Reply::Failed(failure));
             }
             _ => self.next_record(&new_version),

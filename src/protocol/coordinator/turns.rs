@@ -1,8 +1,9 @@
 //! Operations of one node take turns to propose for a linearizable key. Concurrent proposals would
 //! only overtake each other.
 //!
-//! Writes wait in their order. One get may wait in front of them, so a queue that never empties
-//! does not shut out reads. Further gets read again meanwhile: after its turn the owners agree.
+//! Writes wait in their order, and one get waits beside them. The turn goes from one kind to the
+//! other, so neither shuts the other out. Further gets read again meanwhile: after the turn of a
+//! get the owners agree.
 
 use super::{Coordinator, Pending};
 use crate::step_context::StepContext;
@@ -15,6 +16,15 @@ use std::collections::VecDeque;
 pub(super) struct Waiting {
     get: Option<RequestId>,
     writes: VecDeque<RequestId>,
+    /// Whether a get has the turn.
+    follows_get: bool,
+}
+
+impl Waiting {
+    fn next(&mut self) -> Option<RequestId> {
+        let is_of_get = self.get.is_some() && (!self.follows_get || self.writes.is_empty());
+        if is_of_get { self.get.take() } else { self.writes.pop_front() }
+    }
 }
 
 impl Coordinator {
@@ -25,7 +35,8 @@ impl Coordinator {
             return None;
         }
         let Some(waiting) = self.turns.get_mut(proposal.key()) else {
-            self.turns.insert(proposal.key().clone(), Waiting::default());
+            let nobody = Waiting { follows_get: !proposal.is_write(), ..Waiting::default() };
+            self.turns.insert(proposal.key().clone(), nobody);
             proposal.has_turn = true;
             return None;
         };
@@ -42,9 +53,9 @@ impl Coordinator {
     /// The proposal that had the turn has ended. Begins the next one.
     pub(super) fn pass_turn(&mut self, ctx: &mut StepContext, key: &Bytes) {
         let Some(waiting) = self.turns.get_mut(key) else { return };
-        while let Some(id) = waiting.get.take().or_else(|| waiting.writes.pop_front()) {
+        while let Some(id) = waiting.next() {
             if let Some(Pending::Proposal(next)) = self.pending.get_mut(id) {
-                next.has_turn = true;
+                (next.has_turn, waiting.follows_get) = (true, !next.is_write());
                 return self.start(ctx, id);
             }
         }

@@ -376,7 +376,9 @@ impl Membership {
         let mut alive = Set::default();
         for (position, owner) in owners.as_slice().iter().enumerate() {
             let health = self.health(*owner);
-            if health.is_alive() || (self.starting && health == Health::Unheard) {
+            // What a member says at first may be meant for the incarnation before this one.
+            let is_early = self.starting && matches!(health, Health::Unheard | Health::Deaf);
+            if health.is_alive() || is_early {
                 alive.insert(position);
             }
         }

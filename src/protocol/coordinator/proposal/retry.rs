@@ -5,6 +5,8 @@ use crate::step_context::StepContext;
 use quorate_api::{Failure, Reply, RequestId};
 use xxhash_rust::xxh3::xxh3_64;
 
+const NO_TURN: &str = "it has waited too long for other operations on this linearizable key";
+
 impl Proposal {
     /// When it fails, if nothing else happens.
     fn due_us(&self) -> u64 {
@@ -54,7 +56,11 @@ impl Proposal {
         if now_us >= self.due_us() {
             let (acks, needed) = self.quorum.progress(self.current.answered);
             let maybe_done = self.versions_before.is_some();
-            self.conclude(ctx, Reply::Failed(Failure::TimedOut { acks, needed, maybe_done }));
+            let failure = match self.current.phase {
+                Phase::Queued => Failure::Overloaded { what: NO_TURN.to_string() },
+                _ => Failure::TimedOut { acks, needed, maybe_done },
+            };
+            self.conclude(ctx, Reply::Failed(failure));
             return None;
         }
         if self.current.phase != Phase::Queued && now_us >= self.next_attempt_us {
@@ -62,12 +68,12 @@ impl Proposal {
             if !self.current.is_contended && !self.current.asked.is_empty() {
                 self.patience_us = (2 * self.patience_us).min(ctx.attempt_us());
             }
-            // A third owner is silent, and a repair has no time to wait for it again.
-            if self.repair.is_some()
-                && self.current.phase == Phase::Reading
-                && !self.lacks_owner(ctx)
-            {
-                self.attempts = self.attempts.max(QUICK_READS);
+            let is_reading = self.current.phase == Phase::Reading;
+            if is_reading && self.repair.is_some() && !self.lacks_owner(ctx) {
+                // A third owner is silent, and a repair has no time to wait for it again.
+                self.attempts = self.attempts.max(QUICK_READS + self.unanswered);
+            } else if is_reading && !self.quorum.is_met(self.current.answered) {
+                self.unanswered += 1;
             }
             self.next_attempt_us = u64::MAX;
             self.follow_up = Some(FollowUp::AttemptAgain);
