@@ -518,3 +518,23 @@ fn writes_that_survive_a_kill_unsynchronised_are_not_called_durable_without_a_wo
     ];
     ends(0, "A kill is no power failure", &lines);
 }
+
+#[test]
+fn the_warm_up_keeps_no_promise_for_writes_that_all_fail() {
+    let lines = [
+        "load: {mode: closed, outstanding: 4}\nphases: {warm_up_s: 0.2, measure_s: 6}",
+        "cluster: {replication: {r: 1, w: 3}}\nnetwork: {delay: constant(5ms)}",
+        "faults: [{kill: {node: 3, at_s: 0}}]\nmeasure: [promises]\nexpect: read_your_writes",
+    ];
+    ends(1, "no write succeeded while it was measured", &lines);
+}
+
+#[test]
+fn what_a_setup_cannot_promise_is_said() {
+    let closed = "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 0.1}";
+    let lines = [closed, "measure: [promises]\nexpect: linearizable"];
+    ends(0, "by luck: only keys of `replication.linearizable`", &lines);
+    let counters = "cluster: {strategies: {conflict: {crdt: {type: g_counter}}}}";
+    let lines = [closed, counters, "measure: [promises]\nexpect: monotonic_reads"];
+    ends(2, "not judged of counters", &lines);
+}

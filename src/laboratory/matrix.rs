@@ -46,11 +46,15 @@ pub struct Planned {
     pub seed: u64,
 }
 
+/// Whether all keys are counters.
+pub fn counts(strategies: &quorate_config::Strategies) -> bool {
+    strategies.conflict.settings().get("type").is_some_and(|kind| kind != "lww_register")
+}
+
 impl Planned {
     /// Whether all keys are counters.
     pub fn counts(&self) -> bool {
-        let kind = self.cluster.strategies.conflict.settings().get("type");
-        kind.is_some_and(|kind| kind != "lww_register")
+        counts(&self.cluster.strategies)
     }
 
     /// Whether writes wait for the disk.

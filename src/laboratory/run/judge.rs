@@ -82,9 +82,9 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
     }
     if planned.measure.contains(&MeasureKind::Promises) {
         judgement.add_promises(&history, has_end, measured.phase_us.start);
+        let chances = history.keys().map(|it| concurrent_updates(it, &measured.phase_us));
         // Any increment can be lost.
-        judgement.judged.concurrent_updates =
-            (!planned.counts()).then(|| history.keys().map(concurrent_updates).sum());
+        judgement.judged.concurrent_updates = (!planned.counts()).then(|| chances.sum());
         judgement.measures.retain(|it| has_served || it.value > 0.0);
         // Writing to memory cannot fail.
         judgement.judged.history = pack(history.operations()).unwrap_or_default();
@@ -140,14 +140,14 @@ fn reads_after_writes(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
     reads.filter(|it| it.invoked_us > first_us && phase_us.contains(&it.invoked_us)).count() as u64
 }
 
-/// How many updates of a key began to read before an earlier one was acknowledged. Those that were
-/// refused count: that is how a store keeps them from being lost.
-fn concurrent_updates(of_key: &[Operation]) -> u64 {
+/// How many measured updates of a key began to read before an earlier one was acknowledged. Refused
+/// ones count: that is how a store keeps them from being lost.
+fn concurrent_updates(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
     let (mut read_us, mut ended_us, mut count) = (BTreeMap::new(), 0, 0);
     for it in of_key {
         if matches!(it.action, Action::Read(_)) {
             read_us.insert(it.client, it.invoked_us);
-        } else if it.is_update {
+        } else if it.is_update && phase_us.contains(&it.invoked_us) {
             count += u64::from(read_us.get(&it.client).is_some_and(|at_us| *at_us < ended_us));
             ended_us = ended_us.max(if it.outcome == Outcome::Done { it.ended_us } else { 0 });
         }

@@ -2,6 +2,7 @@
 
 use super::require;
 use crate::error::SpecError;
+use crate::matrix::counts;
 use crate::parse::Source;
 use crate::report::answer::{Condition, Figure, figures};
 use crate::report::measure::{LOST_UPDATES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, SESSIONS};
@@ -140,6 +141,10 @@ fn is_measured(
         Figure::Measure(it) if SESSIONS.contains(it) && spec.load.mode == LoadMode::Open => {
             "clients of an open loop do not come back, so nothing puts a promise to them to the \
              test; allowed: with `load: {mode: closed, outstanding: 8}`"
+                .to_string()
+        }
+        Figure::Measure(it) if SESSIONS.contains(it) && counts(&spec.cluster.strategies) => {
+            "promises to a client are not judged of counters; allowed: with another `conflict`"
                 .to_string()
         }
         Figure::Measure(LOST_UPDATES) if !has_kind(workload, &spec.load, "read_modify_write") => {

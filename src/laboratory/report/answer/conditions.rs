@@ -16,11 +16,6 @@ const UNTESTED: &str = "not judged, or no operation put it to the test";
 const OUT_SHOWN: usize = 3;
 
 impl Failure {
-    /// Whether nobody knows if the promise was kept.
-    pub(super) fn is_untested(&self) -> bool {
-        self.what.ends_with(UNTESTED)
-    }
-
     /// With where and how often: `read p99 12.3 ms, wanted below 10 ms (at 8,000/s, 3 of 3
     /// trials)`.
     pub fn sentence(&self) -> String {
@@ -33,6 +28,11 @@ impl Failure {
 }
 
 impl Judged {
+    /// It is out only because nobody knows if it has kept some promise.
+    pub(super) fn is_untested(&self) -> bool {
+        !self.failures.is_empty() && self.failures.iter().all(|it| it.what.ends_with(UNTESTED))
+    }
+
     /// Luck may have put it out, or behind.
     pub(super) fn leave_open(&mut self) {
         self.failures.iter_mut().for_each(|failure| failure.varies = true);
@@ -88,7 +88,10 @@ impl Answer {
     /// Why the choices that are no answer are none, each in a sentence. Empty where none is one,
     /// and where chance decided about them.
     pub fn ruled_out(&self) -> Vec<String> {
-        let is_open = |judged: &Judged| self.outcome == Outcome::Undecided && judged.is_by_chance();
+        let is_open = |judged: &Judged| match self.outcome {
+            Outcome::NoData => judged.is_untested(),
+            outcome => outcome == Outcome::Undecided && judged.is_by_chance(),
+        };
         let out = self.choices.iter().filter(|it| !it.failures.is_empty() && !is_open(it));
         let reason = |judged: &Judged| format!("{}: {}", judged.name, judged.reasons());
         let is_said = matches!(self.outcome, Outcome::NoneMeets | Outcome::NotAsExpected);

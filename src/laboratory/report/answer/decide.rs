@@ -126,7 +126,7 @@ pub(super) struct Row {
     pub needs_calm: bool,
     score: f64,
     /// The highest share of failed operations at those loads.
-    failed: f64,
+    pub failed: f64,
     /// Whether it kept up with all of them.
     kept_up: bool,
     /// Its trials that did not.

@@ -4,11 +4,10 @@ use super::choices::{Choice, Table};
 use super::conditions::{clauses_of, failures_at, worst_of_each};
 use super::decide::{Answer, Failure, Outcome};
 use super::doubts;
-use super::figure::Figure;
+use super::figure::{Figure, no_write_succeeded};
 use super::wanted::{Condition, Limit};
 use super::words::percent;
 use crate::report::capacity::is_kept;
-use crate::report::measure::{BROKEN_LINEARIZABILITY, STALE_READS_SHARE};
 use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
@@ -22,19 +21,15 @@ impl Answer {
         let missed = trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial)));
         let mut faults = trials.iter().flat_map(|trial| &trial.faults);
         let failed = trials.iter().filter_map(|it| Figure::Failed.of(it)).fold(0.0, f64::max);
-        let may_be_stale = trials.iter().any(|trial| !trial.overlaps());
-        let is_lucky = |quantity| {
-            let is_none = |it: &Limit| it.figure == Figure::Measure(quantity) && it.is_promise();
-            may_be_stale && limits.iter().any(is_none)
-        };
+        let mut promises = limits.iter().filter(|limit| limit.is_promise());
         let reservation = if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) {
             Some("a join or leave had not ended; raise `phases.measure_s`".to_string())
         } else if failed > 0.1 {
             Some(format!("up to {} of the operations failed", percent(failed)))
-        } else if is_lucky(BROKEN_LINEARIZABILITY) {
-            Some("by luck: R + W ≤ N cannot keep a key linearizable".to_string())
-        } else if is_lucky(STALE_READS_SHARE) {
-            Some("by luck: R + W ≤ N allows stale reads".to_string())
+        } else if trials.iter().any(|trial| no_write_succeeded(trial)) {
+            Some("in some trial no write succeeded".to_string())
+        } else if let Some(why) = promises.find_map(|limit| limit.figure.by_luck(&trials)) {
+            Some(format!("by luck: {why}"))
         } else {
             outage
         };

@@ -176,8 +176,8 @@ impl Figure {
                 if *quantity == BROKEN_LINEARIZABILITY && value == 0.0 && has_lost_writes(trial) {
                     return None;
                 }
-                // The records that were loaded before say nothing of writes that all failed.
-                let is_untested = [LOST_WRITES, STALE_READS_SHARE].contains(quantity)
+                // The loading and the warm-up say nothing of writes that all failed.
+                let is_untested = (self.counts_violations() || *quantity == STALE_READS_SHARE)
                     && no_write_succeeded(trial);
                 Some(value).filter(|value| *value > 0.0 || !is_untested)?
             }

@@ -9,7 +9,7 @@ use crate::report::group::{
     distinct, is_disturbed, kinds_of, load_cpu_per_operation_us, load_cpu_s,
     server_cpu_per_operation_us,
 };
-use crate::report::measure::{LOST_WRITES, STALE_READS_SHARE};
+use crate::report::measure::LOST_WRITES;
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
 
@@ -30,7 +30,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         Some(answer.sure.clone()),
         (is_best && info.provenance.syncs_differ()).then(durability),
         best.and_then(|it| targets(&it.name, info, trials)),
-        best.and_then(|it| fresh_by_luck(&it.name, info, trials)),
+        best.and_then(|it| kept_by_luck(&it.name, info, trials)),
         info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
         outage_in_a_closed_loop(answer, trials).map(|what| format!("Mind that {what}.")),
         cheap_but_slow(answer, trials).filter(|_| is_best),
@@ -85,17 +85,15 @@ fn targets(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
     (misses && !is_asked).then(|| format!("{best} missed a target, and `where` lacks `targets`."))
 }
 
-/// No stale read was seen, but nothing rules them out.
-fn fresh_by_luck(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
-    let (goal, stale) = (info.answer.as_ref()?.goal().ok()?, Figure::Measure(STALE_READS_SHARE));
+/// No promise was seen to break, but nothing rules that out.
+fn kept_by_luck(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let goal = info.answer.as_ref()?.goal().ok()?;
     let choice = Table::of(trials, false).choices.into_iter().find(|it| it.name == best)?;
-    let own = || choice.at.iter().flatten();
-    let (reads, which) = stale.chances(&own().copied().collect::<Vec<_>>())?;
-    let is_lucky = own().all(|trial| !trial.overlaps() && stale.of(trial) == Some(0.0));
-    (is_lucky && goal.figures().any(|(_, it)| *it == stale)).then(|| {
-        let reads = number::grouped(reads as f64);
-        format!("But R + W ≤ N allows stale reads: {reads} {which} do not rule them out.")
-    })
+    let own = choice.at.concat();
+    let (figure, why) = goal.figures().find_map(|(_, it)| Some((it, it.by_luck(&own)?)))?;
+    let (reads, which) = figure.chances(&own)?;
+    let reads = number::grouped(reads as f64);
+    Some(format!("But {why}, so that may be luck, in {reads} {which}."))
 }
 
 /// Clients that wait send nothing, so an outage hardly shows in shares and percentiles.

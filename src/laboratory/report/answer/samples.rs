@@ -3,7 +3,9 @@
 
 use super::figure::Figure;
 use super::wanted::{Limit, Relation};
-use crate::report::measure::{BROKEN_LINEARIZABILITY, LOST_UPDATES, STALE_READS_SHARE};
+use crate::report::measure::{
+    BROKEN_LINEARIZABILITY, LOST_UPDATES, Quantity, SESSIONS, STALE_READS_SHARE,
+};
 use crate::report::trial::{OperationResult, Trial};
 use crate::report::{group, number, verdict};
 
@@ -55,8 +57,31 @@ impl Figure {
             Figure::Measure(LOST_UPDATES) => {
                 Some((sum(|it| it.judged.concurrent_updates)?, "concurrent updates of a key"))
             }
+            Figure::Measure(it) if SESSIONS.contains(it) => {
+                Some((samples(it, trials), "reads that could have broken it"))
+                    .filter(|(reads, _)| *reads > 0)
+            }
             _ => None,
         }
+    }
+
+    /// Why nothing but luck may have kept this promise in these trials.
+    pub(super) fn by_luck(&self, trials: &[&Trial]) -> Option<String> {
+        let Figure::Measure(quantity) = self else { return None };
+        let is_weak = trials.iter().any(|trial| !trial.overlaps());
+        let is_plain = trials.iter().any(|trial| !trial.by_paxos && trial.cell.n > 1);
+        let why = match *quantity {
+            BROKEN_LINEARIZABILITY if is_weak => "R + W ≤ N cannot keep a key linearizable".into(),
+            BROKEN_LINEARIZABILITY if is_plain => {
+                "only keys of `replication.linearizable` are sure to be linearizable".into()
+            }
+            STALE_READS_SHARE if is_weak => "R + W ≤ N allows stale reads".into(),
+            it if SESSIONS.contains(&it) && is_weak => {
+                format!("R + W ≤ N does not promise {}", self.subject())
+            }
+            _ => return None,
+        };
+        trials.iter().all(|trial| self.of(trial).is_none_or(|it| it == 0.0)).then_some(why)
     }
 }
 
@@ -73,15 +98,16 @@ impl Limit {
                 };
                 (trials.iter().flat_map(|trial| &trial.operations).map(count).sum(), "operations")
             }
-            Figure::Measure(STALE_READS_SHARE) => {
-                let measures = trials.iter().flat_map(|trial| &trial.measures);
-                let own = measures.filter(|it| it.name == STALE_READS_SHARE.name);
-                (own.map(|it| it.samples).sum::<u64>(), "reads")
-            }
+            Figure::Measure(STALE_READS_SHARE) => (samples(&STALE_READS_SHARE, trials), "reads"),
             _ => return None,
         };
         (found > 0 && (found as f64) < needed).then(|| lacks(found, what, needed))
     }
+}
+
+fn samples(quantity: &Quantity, trials: &[&Trial]) -> u64 {
+    let measures = trials.iter().flat_map(|trial| &trial.measures);
+    measures.filter(|it| it.name == quantity.name).map(|it| it.samples).sum()
 }
 
 fn lacks(found: u64, what: &str, needed: f64) -> String {

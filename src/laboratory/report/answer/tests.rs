@@ -99,7 +99,7 @@ fn an_expectation_holds_for_every_choice_or_names_those_that_broke_it() {
     let name = &asked("{}", &trials[..1]).choices[0].name;
     let lost = format!("{name}: lost 3 writes, wanted none (1 of 2 trials)");
     let why = "not judged, or no operation put it to the test";
-    let unjudged = format!("{name}: broken linearizability: {why} (1 of 2 trials)");
+    let unjudged = format!("{name}: linearizability: {why} (1 of 2 trials)");
     assert_eq!(unmet("{lost_writes: 0}", &trials), [lost]);
     let mut cut = trials.clone();
     cut.iter_mut().rev().take(1).for_each(|it| (it.cut, it.measures) = (true, Vec::new()));

@@ -52,6 +52,11 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
         );
         return (Outcome::Undecided, sentence, String::new(), Some(CALMER.to_string()));
     }
+    let is_open =
+        |row: &&Row| row.judged.is_untested() && row.failed < 1.0 && !is_behind(found, first, row);
+    if let Some(open) = found.rows[found.passing..].iter().find(is_open) {
+        return untested(&open.judged);
+    }
     let rivals = &found.rows[1..found.passing];
     let is_tied = |row: &&Row| match row.judged.ratio {
         Some(ratio) => !ratio.is_real,
@@ -326,12 +331,16 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
     }
 }
 
+/// A choice has broken nothing, but is not known to have kept it.
+fn untested(open: &Judged) -> Said {
+    let sentence = format!("No verdict on {}: {}.", open.name, open.failures[0].sentence());
+    let next = "Run longer, with fewer records, or with the operations that it is about.";
+    (Outcome::NoData, sentence, String::new(), Some(next.to_string()))
+}
+
 fn none_meets(found: &Findings<'_>, first: &Row) -> Said {
-    let is_untested = |it: &&Judged| it.failures.iter().all(super::Failure::is_untested);
-    if let Some(open) = found.rows.iter().map(|row| &row.judged).find(is_untested) {
-        let sentence = format!("No verdict on {}: {}.", open.name, open.failures[0].sentence());
-        let next = "Run longer, with fewer records, or with the operations that it is about.";
-        return (Outcome::NoData, sentence, String::new(), Some(next.to_string()));
+    if let Some(open) = found.rows.iter().find(|row| row.judged.is_untested()) {
+        return untested(&open.judged);
     }
     let may_meet = |it: &&Judged| found.is_asked && it.may_meet();
     if let Some(open) = found.rows.iter().map(|row| &row.judged).find(may_meet) {

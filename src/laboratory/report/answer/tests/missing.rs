@@ -142,6 +142,24 @@ fn a_winner_without_overlapping_quorums_may_be_fresh_by_luck() {
 }
 
 #[test]
+fn a_promise_to_a_client_needs_reads_that_test_it_of_every_choice_that_may_win() {
+    let wanted = "{cheapest: cpu_us_per_op, where: read_your_writes}";
+    let with = |reads: u64| {
+        let mut trials = trials(4, [1.0, 2.0, 3.0]);
+        let kept = crate::report::measure::BROKEN_READ_YOUR_WRITES.of(0.0, reads);
+        trials.iter_mut().for_each(|trial| trial.measures = vec![kept.clone()]);
+        trials
+    };
+    assert!(asked(wanted, &with(2)).sentence.contains("8 in its trials, and it takes 10"));
+    let mut trials = with(50);
+    assert!(asked(wanted, &trials).sure.contains("does not promise read your writes"));
+    trials[0].measures.clear();
+    let found = asked(wanted, &trials);
+    assert!(found.sentence.starts_with("No verdict on R=1 W=1"), "{found:?}");
+    assert!(found.ruled_out().is_empty());
+}
+
+#[test]
 fn the_reads_of_one_choice_do_not_test_another_one() {
     let mut trials = trials(4, [1.0, 2.0, 3.0]);
     let second = trials.iter_mut().filter(|trial| trial.cell.r == 2);
