@@ -217,7 +217,8 @@ pub struct Timing {
     pub write_timeout_ms: u32,
     /// After this time without enough answers, a read asks the replicas that it had left out, and a
     /// write asks another replica to issue its version. Where that usually takes longer, a write
-    /// waits twice as long as the slowest of the last few dozen took.
+    /// waits twice as long as the slowest of the last few dozen took. An operation on a
+    /// linearizable key begins again after this time, or twice what a majority has lately taken.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub hedge_ms: u32,
     /// Between two heartbeats to a peer. The timeouts under `strategies.detection` do not follow

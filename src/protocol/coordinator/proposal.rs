@@ -118,7 +118,7 @@ struct CurrentAttempt {
     refused: Set,
     /// Of all values in the answers, the one that was accepted with the highest ballot.
     latest: Option<Record>,
-    /// The owners that hold `latest`.
+    /// The owners that have accepted `latest`. A copy does not count.
     holders: Set,
     /// Whether an owner has promised a higher ballot to another coordinator.
     is_contended: bool,
@@ -175,7 +175,7 @@ impl Proposal {
             repair: None,
             ends_us: 0,
             next_attempt_us: 0,
-            patience_us: u64::from(timing.hedge_ms) * 1_000,
+            patience_us: (u64::from(timing.hedge_ms) * 1_000).max(2 * ctx.membership.majority_us),
             attempts: 0,
             unanswered: 0,
             has_turn: false,
@@ -295,11 +295,15 @@ impl Proposal {
         let phase = self.current.phase;
         let asks = matches!(phase, Phase::Reading | Phase::Preparing);
         let in_time = self.is_waiting && ctx.now.mono_us < self.ends_us;
+        let had_majority = self.quorum.is_met(self.current.answered);
         if !in_time || !asks || !self.current.answered.insert(position) {
             return;
         }
         if let Some((repair, record)) = self.repair.as_mut().zip(record.as_ref()) {
             repair.bytes = repair.bytes.max(record.bytes().len());
+        }
+        if !had_majority && self.quorum.is_met(self.current.answered) {
+            self.note_round_trip(ctx);
         }
         self.keep_latest(position, record);
         if phase == Phase::Preparing {
@@ -330,10 +334,11 @@ impl Proposal {
     fn keep_latest(&mut self, position: usize, record: Option<Record>) {
         let accepted = |record: &Option<Record>| record.as_ref().map(ballots).unwrap_or_default().1;
         let (new, held) = (accepted(&record), accepted(&self.current.latest));
+        let is_vote = new >= held && !record.as_ref().is_some_and(acceptor::is_copy);
         if self.current.answered.len() == 1 || new > held {
-            self.current.latest = record;
-            self.current.holders = Set::one(position);
-        } else if new == held {
+            (self.current.latest, self.current.holders) = (record, Set::default());
+        }
+        if is_vote {
             self.current.holders.insert(position);
         }
     }

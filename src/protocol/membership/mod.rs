@@ -102,6 +102,8 @@ pub(super) struct Membership {
     starting: bool,
     /// The longest time that it has lately taken to get a version from another member.
     pub issued_after_us: u64,
+    /// The same for the answers of a majority about a linearizable key.
+    pub majority_us: u64,
     random: Xoshiro256PlusPlus,
 }
 
@@ -209,6 +211,7 @@ impl Membership {
             started_until_us: now.mono_us + heartbeat_interval_us,
             starting: true,
             issued_after_us: 0,
+            majority_us: 0,
             random: Xoshiro256PlusPlus::seed_from_u64(settings.seed),
         };
         membership.follow(settings, now);

@@ -8,9 +8,12 @@
 //! record, so a new node gets them from the other owners like all data:
 //!
 //! ```text
-//!   context    the promised ballot │ the ballot of the accepted value │ the latest versions
+//!   context    the promised ballot │ that of the accepted value │ the latest versions │ copy?
 //!   siblings   the accepted value, or a tombstone; empty if no value was accepted yet
 //! ```
+//!
+//! A value that a node has got that way is a **copy**, and no vote. A minority may have accepted
+//! it, and a higher ballot may have overruled it since. If copies counted, it would seem chosen.
 
 use quorate_api::{Ballot, Refused};
 use quorate_strategies::conflict::{Record, Sibling};
@@ -36,7 +39,13 @@ pub fn ballots(record: &Record) -> (Ballot, Ballot) {
 
 /// The latest versions of the key, newest first.
 pub fn versions(record: &Record) -> &[u8] {
-    record.context().get(HEAD..).unwrap_or_default()
+    let rest = record.context().get(HEAD..).unwrap_or_default();
+    &rest[..rest.len() - rest.len() % VERSION_BYTES]
+}
+
+/// Whether its holder has not accepted the value itself. One more byte at the end says so.
+pub fn is_copy(record: &Record) -> bool {
+    !record.context().len().is_multiple_of(VERSION_BYTES)
 }
 
 /// Whether the key may have had more versions than the record has.
@@ -53,10 +62,11 @@ pub fn next(held: Option<&Record>, value: Sibling) -> Record {
 }
 
 /// A record with the same value and other ballots.
-fn with_ballots(promised: Ballot, accepted: Ballot, record: Record) -> Record {
+fn with_ballots(promised: Ballot, accepted: Ballot, record: Record, is_copy: bool) -> Record {
     let numbers = [promised.number, promised.actor, accepted.number, accepted.actor];
     let mut context = numbers.iter().flat_map(|number| number.to_be_bytes()).collect::<Vec<_>>();
     context.extend_from_slice(versions(&record));
+    context.extend(is_copy.then_some(1));
     record.with_context(&context)
 }
 
@@ -69,7 +79,7 @@ pub fn prepare(held: Option<&Record>, ballot: Ballot) -> Result<Record, Refused>
     if ballot <= promised {
         return Err(Refused::OtherBallot { promised });
     }
-    Ok(with_ballots(ballot, accepted, held.cloned().unwrap_or_default()))
+    Ok(with_ballots(ballot, accepted, held.cloned().unwrap_or_default(), held.is_some_and(is_copy)))
 }
 
 /// Accepts a value.
@@ -81,16 +91,18 @@ pub fn accept(held: Option<&Record>, ballot: Ballot, next: Record) -> Result<Rec
     if ballot < promised {
         return Err(Refused::OtherBallot { promised });
     }
-    Ok(with_ballots(ballot, ballot, next))
+    Ok(with_ballots(ballot, ballot, next, false))
 }
 
-/// Merges the records of two owners, for a new node. The result has the highest promise and the
-/// latest value.
-pub fn merge(left: &Record, right: &Record) -> Record {
-    let (of_left, of_right) = (ballots(left), ballots(right));
-    let latest = if of_right.1 > of_left.1 { right } else { left };
-    let (promised, accepted) = (of_left.0.max(of_right.0), of_left.1.max(of_right.1));
-    with_ballots(promised, accepted, latest.clone())
+/// Merges the record of another owner into that of a new one. The result has the highest promise
+/// and the latest value.
+pub fn merge(held: Option<&Record>, other: Record) -> Record {
+    let (own, of_other) = (held.map(ballots).unwrap_or_default(), ballots(&other));
+    let promised = own.0.max(of_other.0);
+    if of_other.1 > own.1 {
+        return with_ballots(promised, of_other.1, other, true);
+    }
+    with_ballots(promised, own.1, held.cloned().unwrap_or(other), held.is_some_and(is_copy))
 }
 
 #[cfg(test)]
@@ -133,9 +145,19 @@ mod tests {
         let old = accept(None, ballot(3, 1), value(2)).unwrap();
         let old = prepare(Some(&old), ballot(9, 1)).unwrap();
         let new = accept(None, ballot(5, 1), value(3)).unwrap();
-        for merged in [merge(&old, &new), merge(&new, &old)] {
+        for merged in [merge(Some(&old), new.clone()), merge(Some(&new), old.clone())] {
             assert_eq!(ballots(&merged), (ballot(9, 1), ballot(5, 1)));
             assert_eq!(merged.first(), value(3).first());
         }
+    }
+
+    #[test]
+    fn a_value_of_another_owner_is_a_copy_until_it_is_accepted() {
+        let vote = accept(None, ballot(5, 1), value(3)).unwrap();
+        assert!(!is_copy(&vote) && !is_copy(&merge(Some(&vote), vote.clone())));
+        let copy = prepare(Some(&merge(None, vote.clone())), ballot(6, 1)).unwrap();
+        assert!(is_copy(&copy) && is_copy(&merge(Some(&copy), vote.clone())));
+        assert_eq!(versions(&copy), versions(&vote));
+        assert!(!is_copy(&accept(Some(&copy), ballot(6, 1), copy.clone()).unwrap()));
     }
 }

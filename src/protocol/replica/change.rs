@@ -57,8 +57,8 @@ pub(super) fn make_change(
         }
         Job::Accept { ballot, record } => acceptor::accept(held, ballot, record),
         Job::Merge { record, .. } => Ok(match held {
+            _ if is_linearizable => acceptor::merge(held, record),
             None => record,
-            Some(held) if is_linearizable => acceptor::merge(held, &record),
             Some(held) => {
                 newer_version = ctx.resolver.newer_version(&record, held);
                 newer_version.take_if(|_| arrivals.are_concurrent(key, sent_us, version(&record)));

@@ -15,4 +15,4 @@ get n1 k
    220.000 ms  n2 learns that n3 does not hear it
    240.000 ms  all nodes hear each other
   2845.300 ms  n1 put k 0: done (quorum, 2 of 3) after 845.300 ms
-  4450.000 ms  n1 get k: 0 (quorum, 2 of 3) after 604.700 ms
+  4085.300 ms  n1 get k: 0 (quorum, 2 of 3) after 240.000 ms

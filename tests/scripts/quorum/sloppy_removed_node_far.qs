@@ -61,11 +61,11 @@ get n3 apple level=all
  93620.150 ms  n2 has read its data from the other owners
  93620.150 ms  n5 has read its data from the other owners
  93620.150 ms  n6 has read its data from the other owners
- 94520.300 ms  n2 lives in epoch 3
- 94580.300 ms  n3 lives in epoch 3
- 94580.300 ms  n4 lives in epoch 3
- 94580.300 ms  n5 lives in epoch 3
- 94580.300 ms  n6 lives in epoch 3
+ 94360.450 ms  n2 lives in epoch 3
+ 94420.450 ms  n3 lives in epoch 3
+ 94420.450 ms  n4 lives in epoch 3
+ 94420.450 ms  n5 lives in epoch 3
+ 94420.450 ms  n6 lives in epoch 3
 133360.300 ms  n3 get apple: nothing (all, 3 of 3) after 120.000 ms
 133480.300 ms  n1 lives in epoch 3
 138480.300 ms  n3 get apple: nothing (all, 3 of 3) after 120.000 ms

@@ -37,4 +37,4 @@ get n1 k
   3156.347 ms  n1 add k 1: done (quorum, 2 of 3) after 2156.347 ms
   4341.989 ms  n3 add k 1: done (quorum, 2 of 3) after 3341.989 ms
   4350.000 ms  settled
-  4660.524 ms  n1 get k: 6 (quorum, 2 of 3) after 310.524 ms
+  4500.483 ms  n1 get k: 6 (quorum, 2 of 3) after 150.483 ms

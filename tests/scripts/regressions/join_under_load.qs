@@ -138,15 +138,15 @@ status n4
   4100.400 ms  n1 put k33 red: done (quorum, 2 of 3) after 130.400 ms
   4200.200 ms  n2 put k34 red: done (quorum, 2 of 3) after 140.200 ms
   4300.200 ms  n3 put k35 red: done (quorum, 2 of 3) after 150.200 ms
+  4400.400 ms  n1 lives in epoch 3
   4400.400 ms  n1 put k36 red: done (quorum, 2 of 3) after 160.400 ms
+  4400.600 ms  n2 lives in epoch 3
+  4400.600 ms  n3 lives in epoch 3
+  4400.600 ms  n4 lives in epoch 3
   4500.200 ms  n2 put k37 red: done (quorum, 2 of 3) after 170.200 ms
-  4500.400 ms  n1 lives in epoch 3
-  4500.600 ms  n2 lives in epoch 3
-  4500.600 ms  n3 lives in epoch 3
-  4500.600 ms  n4 lives in epoch 3
   4600.200 ms  n3 put k38 red: done (quorum, 2 of 3) after 180.200 ms
-  4700.000 ms  n1 put k39 red: done (quorum, 2 of 3) after 190.000 ms
-  4790.400 ms  n2 put k40 red: done (quorum, 2 of 3) after 190.400 ms
+  4690.400 ms  n1 put k39 red: done (quorum, 2 of 3) after 180.400 ms
+  4710.400 ms  n2 put k40 red: done (quorum, 2 of 3) after 110.400 ms
   4800.400 ms  n3 put k41 red: done (quorum, 2 of 3) after 110.400 ms
   4900.400 ms  n1 put k42 red: done (quorum, 2 of 3) after 120.400 ms
   5000.200 ms  n2 put k43 red: done (quorum, 2 of 3) after 130.200 ms

@@ -10,20 +10,20 @@ tick 60s
      0.400 ms  all nodes hear each other
   6100.400 ms  n1 put a x: done (quorum, 2 of 3) after 1100.400 ms
  11601.200 ms  n1 put l/a x: done (quorum, 2 of 3) after 5500.800 ms
- 22102.000 ms  n1 lives in epoch 2
- 22102.200 ms  n2 lives in epoch 2
- 22102.200 ms  n3 lives in epoch 2
- 22102.200 ms  n4 lives in epoch 2
- 42600.800 ms  n2 has read its data from the other owners
- 42600.800 ms  n3 has read its data from the other owners
- 44800.800 ms  n1 has read its data from the other owners
- 52600.800 ms  n1 lives in epoch 3
- 52601.000 ms  n2 lives in epoch 3
- 52601.000 ms  n3 lives in epoch 3
- 52700.400 ms  n4 lives in epoch 3
- 54700.000 ms  n4 suspects n1, score 2.10
- 54700.000 ms  n4 suspects n2, score 2.10
- 54700.000 ms  n4 suspects n3, score 2.10
- 55700.000 ms  n4 marks n1 down
- 55700.000 ms  n4 marks n2 down
- 55700.000 ms  n4 marks n3 down
+ 18802.000 ms  n1 lives in epoch 2
+ 18802.200 ms  n2 lives in epoch 2
+ 18802.200 ms  n3 lives in epoch 2
+ 18802.200 ms  n4 lives in epoch 2
+ 39300.800 ms  n2 has read its data from the other owners
+ 39300.800 ms  n3 has read its data from the other owners
+ 41500.800 ms  n1 has read its data from the other owners
+ 46000.800 ms  n1 lives in epoch 3
+ 46001.000 ms  n2 lives in epoch 3
+ 46001.000 ms  n3 lives in epoch 3
+ 46100.400 ms  n4 lives in epoch 3
+ 48100.000 ms  n4 suspects n1, score 2.10
+ 48100.000 ms  n4 suspects n2, score 2.10
+ 48100.000 ms  n4 suspects n3, score 2.10
+ 49100.000 ms  n4 marks n1 down
+ 49100.000 ms  n4 marks n2 down
+ 49100.000 ms  n4 marks n3 down

@@ -30,6 +30,14 @@ impl Proposal {
         })
     }
 
+    /// A majority has answered. The next operations need not find out again how long that takes.
+    pub(super) fn note_round_trip(&self, ctx: &mut StepContext) {
+        // An answer comes after the patience only if this node itself has stood still.
+        let took_us = self.patience_us.min(ctx.now.mono_us - self.current.began_us);
+        let (most_us, usual_us) = (ctx.attempt_us() / 4, &mut ctx.membership.majority_us);
+        *usual_us = took_us.min(most_us).max(*usual_us - *usual_us / 8);
+    }
+
     /// Tries again, from the second time on after a random pause. So if two coordinators propose
     /// for the same key, one of them will succeed.
     pub(super) fn try_later(&mut self, ctx: &StepContext, id: RequestId) {
