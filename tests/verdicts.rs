@@ -480,10 +480,14 @@ fn reads_of_keys_that_nobody_writes_do_not_test_freshness() {
 fn linearizable_keys_are_compared_only_if_the_load_has_some() {
     let axis = |prefix| format!("matrix: {{replication.linearizable: [[], ['{prefix}']]}}");
     let asked = "answer: {lowest: update.p50}\nrepeats: 3";
-    ends(0, "linearizable [] has the lowest", &[OPEN, asked, &axis("")]);
+    ends(0, "plain keys has the lowest", &[OPEN, asked, &axis("")]);
     ends(2, "no key of the load begins with `lock/`", &[OPEN, asked, &axis("lock/")]);
     let all = "cluster: {replication: {linearizable: ['']}}\nmatrix: {quorum: [[1, 1], [3, 3]]}";
     ends(2, "whatever R and W are", &[OPEN, all]);
+    let both = "matrix: {quorum: [[1, 1], [3, 3]], replication.linearizable: [[], ['']]}";
+    ends(0, "of 3 choices", &[OPEN, asked, both]);
+    let one = "cluster: {replication: {r: all, w: all, linearizable: ['']}}";
+    ends(0, "R=2 W=2: read p50", &[OPEN, one]);
 }
 
 #[test]
@@ -534,7 +538,26 @@ fn what_a_setup_cannot_promise_is_said() {
     let closed = "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 0.1}";
     let lines = [closed, "measure: [promises]\nexpect: linearizable"];
     ends(0, "by luck: only keys of `replication.linearizable`", &lines);
+    for (setup, expected, said) in [
+        ("{replication: {r: 1, w: 3}}", "monotonic_reads", "R below a majority does not promise"),
+        ("{replication: {sloppy: true}}", "fresh", "`sloppy` allows stale reads"),
+        ("{engine: memory}", "durability", "No node was killed"),
+    ] {
+        let asked = format!("cluster: {setup}\nmeasure: [promises]\nexpect: {expected}");
+        ends(0, said, &[closed, &asked]);
+    }
     let counters = "cluster: {strategies: {conflict: {crdt: {type: g_counter}}}}";
     let lines = [closed, counters, "measure: [promises]\nexpect: monotonic_reads"];
     ends(2, "not judged of counters", &lines);
+}
+
+#[test]
+fn operations_of_the_warm_up_are_no_chances_to_break_a_promise() {
+    let slow = "load: {mode: closed, outstanding: 2}\nphases: {warm_up_s: 0.2, measure_s: 2}\n\
+                faults: [{link: {delay: constant(400ms), at_s: 0}}]\nmeasure: [promises]";
+    ends(1, "too few reads that could have broken it", &[slow, "expect: read_your_writes"]);
+    ends(1, "too few operations", &[slow, "expect: {failed: 0}"]);
+    let counters = "cluster: {strategies: {conflict: {crdt: {type: g_counter}}}}\n\
+                    matrix: {workload: [{base: f, field_count: 1}]}";
+    ends(1, "No verdict on lost updates", &[slow, counters, "expect: no_lost_updates"]);
 }

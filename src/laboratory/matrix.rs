@@ -232,7 +232,7 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
         let resolved = source.complete(value, "").map_err(|e| source.error(&at, e.message))?;
         resolve(source, resolved, &spec.matrix, labels)
     };
-    let cells: Vec<Planned> = partial.into_iter().map(finish).collect::<Result<_, _>>()?;
+    let cells = one_for_paxos(source, partial.into_iter().map(finish).collect::<Result<_, _>>()?)?;
     let settings: Vec<_> = cells.iter().map(setup::effective).collect();
     for (at, one) in cells.iter().enumerate() {
         let is_same = |(it, own): &(&Planned, &Vec<_>)| {
@@ -362,7 +362,7 @@ fn resolve(
     let other_build = OtherBuild::of(&spec);
     let Spec { backend, target, cluster, network, disk, records, load, measure, seed, .. } = spec;
     let (network, disk) = (network.unwrap_or_default(), disk.unwrap_or_default());
-    Ok(Planned {
+    let mut planned = Planned {
         cell,
         backend,
         other_build,
@@ -375,7 +375,28 @@ fn resolve(
         load,
         measure,
         seed,
-    })
+    };
+    if copies.is_none() && planned.is_by_paxos() {
+        let majority = planned.cell.n / 2 + 1;
+        (planned.cell.r, planned.cell.w) = (majority, majority);
+    }
+    Ok(planned)
+}
+
+/// Cells of linearizable keys that differ only in the R and W that they ignore are one.
+fn one_for_paxos(source: &Source, all: Vec<Planned>) -> Result<Vec<Planned>, SpecError> {
+    let (count, mut cells) = (all.len(), Vec::<Planned>::new());
+    for planned in all {
+        if !planned.is_by_paxos() || cells.iter().all(|it| it.cell != planned.cell) {
+            cells.push(planned);
+        }
+    }
+    if cells.len() < count && cells.iter().all(Planned::is_by_paxos) {
+        let message = "all keys are linearizable, and wait for a majority whatever R and W are; \
+                       allowed: one quorum";
+        return Err(source.error("matrix", message));
+    }
+    Ok(cells)
 }
 
 /// Puts the contents of workloads that are files in the place of their paths.

@@ -366,7 +366,7 @@ pub struct Phases {
     /// Idle time before a trial, in which flushes and compactions of the one before can end.
     #[schemars(range(min = 0, max = 86_400))]
     pub settle_s: f64,
-    /// Load that is offered but not counted.
+    /// Load that is offered but not measured. A promise that it breaks is broken all the same.
     #[schemars(range(min = 0, max = 86_400))]
     pub warm_up_s: f64,
     /// Load that is counted.

@@ -243,7 +243,7 @@ pub fn commits(source: &Source, cells: &[Planned], axes: &Matrix) -> Result<(), 
     Err(source.error(&axes.place("disk.commit"), message))
 }
 
-/// A linearizable prefix must be that of some keys, and a quorum that varies must be for some.
+/// A linearizable prefix must be that of some keys.
 pub fn prefixes(source: &Source, cells: &[Planned], axes: &Matrix) -> Result<(), SpecError> {
     let loaded = || cells.iter().filter(|it| it.load.mode != LoadMode::Idle);
     let is_used = |prefix: &&String| {
@@ -257,23 +257,6 @@ pub fn prefixes(source: &Source, cells: &[Planned], axes: &Matrix) -> Result<(),
              or \"\" for all keys"
         );
         return Err(source.error(&axes.place("cluster.replication.linearizable"), message));
-    }
-    let covers_all = |it: &Planned| {
-        it.cluster
-            .replication
-            .linearizable
-            .iter()
-            .any(|all| it.workload.key_prefix.starts_with(all))
-    };
-    let differs = |it: &Planned| {
-        loaded().any(|other| {
-            it.cell.n == other.cell.n && (it.cell.r, it.cell.w) != (other.cell.r, other.cell.w)
-        })
-    };
-    if loaded().all(covers_all) && loaded().any(differs) {
-        let message = "all keys are linearizable, and wait for a majority whatever R and W are; \
-                       allowed: one quorum";
-        return Err(source.error("matrix", message));
     }
     Ok(())
 }

@@ -199,6 +199,9 @@ pub(super) fn labelled(label: &str, value: &str) -> String {
     let is_bare = value.parse::<f64>().is_ok() || value.parse::<bool>().is_ok();
     let words = ["none", "all", "needed", "always", "never", "interval"];
     let is_bare = is_bare || words.contains(&value) || value.starts_with('[');
+    if (name, value) == ("linearizable", "[]") {
+        return "plain keys".to_string();
+    }
     if is_bare { format!("{name} {value}") } else { value.to_string() }
 }
 

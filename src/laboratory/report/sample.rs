@@ -115,6 +115,7 @@ fn trial(number: usize, cell: Cell, seconds: u32) -> Trial {
     let by_node = BTreeMap::from([("n1".to_string(), operations[0].response.clone())]);
     Trial {
         by_paxos: false,
+        sloppy: false,
         id: format!("{number:03}"),
         cell,
         seed: 42 + number as u64,

@@ -235,6 +235,9 @@ pub struct Trial {
     /// The keys of its load are linearizable, whatever R and W are.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub by_paxos: bool,
+    /// Other nodes count for owners that are down.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub sloppy: bool,
     /// What held it up from outside; empty for a calm trial.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disturbed: Vec<String>,

@@ -83,8 +83,7 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
     if planned.measure.contains(&MeasureKind::Promises) {
         judgement.add_promises(&history, has_end, measured.phase_us.start);
         let chances = history.keys().map(|it| concurrent_updates(it, &measured.phase_us));
-        // Any increment can be lost.
-        judgement.judged.concurrent_updates = (!planned.counts()).then(|| chances.sum());
+        judgement.judged.concurrent_updates = Some(chances.sum());
         judgement.measures.retain(|it| has_served || it.value > 0.0);
         // Writing to memory cannot fail.
         judgement.judged.history = pack(history.operations()).unwrap_or_default();
@@ -147,7 +146,12 @@ fn concurrent_updates(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
     for it in of_key {
         if matches!(it.action, Action::Read(_)) {
             read_us.insert(it.client, it.invoked_us);
-        } else if it.is_update && phase_us.contains(&it.invoked_us) {
+        } else if it.client == LOADER || !phase_us.contains(&it.invoked_us) {
+            continue;
+        } else if it.accumulates() {
+            // Any increment can be lost.
+            count += 1;
+        } else if it.is_update {
             count += u64::from(read_us.get(&it.client).is_some_and(|at_us| *at_us < ended_us));
             ended_us = ended_us.max(if it.outcome == Outcome::Done { it.ended_us } else { 0 });
         }

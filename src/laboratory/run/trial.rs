@@ -101,6 +101,7 @@ impl TrialRunner<'_> {
         let mode = planned.cell.mode;
         Ok(Some(Trial {
             by_paxos: planned.is_by_paxos(),
+            sloppy: planned.cluster.replication.sloppy,
             id: id.to_string(),
             cell: planned.cell.clone(),
             seed: planned.seed,

@@ -101,6 +101,7 @@ impl<'a> Bench<'a> {
             measured;
         Ok(Trial {
             by_paxos: planned.is_by_paxos(),
+            sloppy: planned.cluster.replication.sloppy,
             id: id.to_string(),
             cell: planned.cell.clone(),
             seed: planned.seed,

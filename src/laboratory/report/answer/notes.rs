@@ -3,7 +3,7 @@
 use super::choices::Table;
 use super::figure::hidden_outages;
 use super::wanted::Condition;
-use super::{Answer, Figure, Outcome, words};
+use super::{Answer, Figure, Judged, Outcome, words};
 use crate::report::capacity::is_kept;
 use crate::report::group::{
     distinct, is_disturbed, kinds_of, load_cpu_per_operation_us, load_cpu_s,
@@ -30,7 +30,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         Some(answer.sure.clone()),
         (is_best && info.provenance.syncs_differ()).then(durability),
         best.and_then(|it| targets(&it.name, info, trials)),
-        best.and_then(|it| kept_by_luck(&it.name, info, trials)),
+        kept_by_luck(answer, info, trials),
         info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
         outage_in_a_closed_loop(answer, trials).map(|what| format!("Mind that {what}.")),
         cheap_but_slow(answer, trials).filter(|_| is_best),
@@ -41,7 +41,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         lost_writes(answer, trials)
             .filter(|_| answer.unmet.is_empty())
             .map(|it| format!("Mind that {it}.")),
-        survived_unsynchronised(info, trials),
+        never_at_risk(info, trials),
         without_compactions(trials),
         without_calm_trials(trials),
     ];
@@ -85,15 +85,22 @@ fn targets(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
     (misses && !is_asked).then(|| format!("{best} missed a target, and `where` lacks `targets`."))
 }
 
-/// No promise was seen to break, but nothing rules that out.
-fn kept_by_luck(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
+/// The winner, or one of those that may be it, has broken no promise. But nothing rules that out.
+fn kept_by_luck(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Option<String> {
     let goal = info.answer.as_ref()?.goal().ok()?;
-    let choice = Table::of(trials, false).choices.into_iter().find(|it| it.name == best)?;
-    let own = choice.at.concat();
-    let (figure, why) = goal.figures().find_map(|(_, it)| Some((it, it.by_luck(&own)?)))?;
-    let (reads, which) = figure.chances(&own)?;
-    let reads = number::grouped(reads as f64);
-    Some(format!("But {why}, so that may be luck, in {reads} {which}."))
+    let limits: Vec<_> = goal.conditions.iter().flat_map(|it| it.limits(&[])).collect();
+    let promises = limits.iter().filter(|it| it.is_promise()).map(|it| &it.figure);
+    let figures = promises.chain(Some(&goal.figure).filter(|it| it.is_of_promises()));
+    let choices = Table::of(trials, false).choices;
+    let leading = if answer.outcome == Outcome::Best { 1 } else { answer.choices.len() };
+    let mut left = answer.choices.iter().take(leading).filter(|it| it.failures.is_empty());
+    left.find_map(|Judged { name, .. }| {
+        let own = choices.iter().find(|it| it.name == *name)?.at.concat();
+        let (figure, why) = figures.clone().find_map(|it| Some((it, it.by_luck(&own)?)))?;
+        let (count, which) = figure.chances(&own)?;
+        let count = number::grouped(count as f64);
+        Some(format!("But {why}, so {name} may have been lucky in its {count} {which}."))
+    })
 }
 
 /// Clients that wait send nothing, so an outage hardly shows in shares and percentiles.
@@ -192,7 +199,7 @@ fn conflicts(answer: &Answer, trials: &[Trial]) -> Option<String> {
     answer.choices.iter().find(|it| !it.failures.is_empty())?;
     let mut errors = trials.iter().flat_map(|it| &it.operations).flat_map(|it| it.errors.keys());
     let note = "Updates that were refused because another one came first count as failed; \
-                `where: failed < 5%` allows some.";
+                a limit on `failed` in `where` says how many may.";
     errors.any(|error| error.contains("has another version")).then(|| note.to_string())
 }
 
@@ -210,16 +217,24 @@ fn lost_writes(answer: &Answer, trials: &[Trial]) -> Option<String> {
     (!names.is_empty()).then(|| format!("{all} lost acknowledged writes, {lost} in all"))
 }
 
-/// The operating system still has what a killed process has not synchronised.
-fn survived_unsynchronised(info: &RunInfo, trials: &[Trial]) -> Option<String> {
-    let is_lax = ["never", "interval"].iter().any(|it| info.provenance.durability.contains(it));
-    let has_survived = |trial: &Trial| {
-        trial.faults.iter().any(|fault| fault.what.starts_with("kill"))
-            && Figure::Measure(LOST_WRITES).of(trial) == Some(0.0)
+/// No write was lost, but those that were not on a disk were not at risk.
+fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let has = |policy: &str| info.provenance.durability.contains(policy);
+    let is_killed = |it: &Trial| it.faults.iter().any(|fault| fault.what.starts_with("kill"));
+    let is_lax = has("never") || has("interval");
+    trials.iter().find(|trial| Figure::Measure(LOST_WRITES).of(trial) == Some(0.0))?;
+    let (holds, note) = match trials.iter().any(is_killed) {
+        true => (
+            is_lax,
+            "A kill is no power failure: writes that were not synchronised survive it, but would \
+             not survive that.",
+        ),
+        false => (
+            is_lax || has("memory"),
+            "No node was killed, so writes that were only in memory were not at risk.",
+        ),
     };
-    let note = "A kill is no power failure: writes that were not synchronised survive it, but \
-                would not survive that.";
-    (is_lax && trials.iter().any(has_survived)).then(|| note.to_string())
+    holds.then(|| note.to_string())
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {

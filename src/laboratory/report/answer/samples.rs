@@ -2,11 +2,13 @@
 //! test looks perfect.
 
 use super::figure::Figure;
+use super::implied::MOST_FAILED;
 use super::wanted::{Limit, Relation};
 use crate::report::measure::{
-    BROKEN_LINEARIZABILITY, LOST_UPDATES, Quantity, SESSIONS, STALE_READS_SHARE,
+    BROKEN_LINEARIZABILITY, BROKEN_READ_YOUR_WRITES, LOST_UPDATES, Quantity, SESSIONS,
+    STALE_READS_SHARE,
 };
-use crate::report::trial::{OperationResult, Trial};
+use crate::report::trial::Trial;
 use crate::report::{group, number, verdict};
 
 /// That nothing went wrong says something only if it could have so many times.
@@ -51,33 +53,52 @@ impl Figure {
         match self {
             // The records that were loaded are writes, too.
             Figure::Measure(BROKEN_LINEARIZABILITY) if kinds.all(|kind| kind == "read") => None,
-            Figure::Measure(STALE_READS_SHARE | BROKEN_LINEARIZABILITY) => {
+            Figure::Measure(STALE_READS_SHARE | BROKEN_LINEARIZABILITY) | Figure::Overlap => {
                 Some((sum(|it| it.judged.reads_after_writes)?, "reads after a write of their key"))
             }
             Figure::Measure(LOST_UPDATES) => {
                 Some((sum(|it| it.judged.concurrent_updates)?, "concurrent updates of a key"))
             }
             Figure::Measure(it) if SESSIONS.contains(it) => {
-                Some((samples(it, trials), "reads that could have broken it"))
-                    .filter(|(reads, _)| *reads > 0)
+                // The judges see the warm-up, too.
+                let (all, measured) = (samples(it, trials), sum(|it| it.judged.reads_after_writes));
+                let reads = measured.unwrap_or(all).min(all);
+                (all > 0).then_some((reads, "reads that could have broken it"))
             }
+            Figure::Failed => Some((operations(trials), "operations")).filter(|(all, _)| *all > 0),
             _ => None,
         }
     }
 
     /// Why nothing but luck may have kept this promise in these trials.
     pub(super) fn by_luck(&self, trials: &[&Trial]) -> Option<String> {
-        let Figure::Measure(quantity) = self else { return None };
-        let is_weak = trials.iter().any(|trial| !trial.overlaps());
-        let is_plain = trials.iter().any(|trial| !trial.by_paxos && trial.cell.n > 1);
-        let why = match *quantity {
-            BROKEN_LINEARIZABILITY if is_weak => "R + W ≤ N cannot keep a key linearizable".into(),
-            BROKEN_LINEARIZABILITY if is_plain => {
+        let any_plain = |is: fn(&Trial) -> bool| trials.iter().any(|it| !it.by_paxos && is(it));
+        let (is_weak, is_sloppy) = (any_plain(|it| !it.overlaps()), any_plain(|it| it.sloppy));
+        let why = match self {
+            Figure::Failed if (operations(trials) as f64) < 3.0 / MOST_FAILED => {
+                "so short trials may miss that 1 % fail".into()
+            }
+            Figure::Overlap if is_sloppy => {
+                return Figure::Measure(STALE_READS_SHARE).by_luck(trials);
+            }
+            Figure::Measure(BROKEN_LINEARIZABILITY) if is_weak => {
+                "R + W ≤ N cannot keep a key linearizable".into()
+            }
+            Figure::Measure(BROKEN_LINEARIZABILITY) if any_plain(|it| it.cell.n > 1) => {
                 "only keys of `replication.linearizable` are sure to be linearizable".into()
             }
-            STALE_READS_SHARE if is_weak => "R + W ≤ N allows stale reads".into(),
-            it if SESSIONS.contains(&it) && is_weak => {
-                format!("R + W ≤ N does not promise {}", self.subject())
+            Figure::Measure(STALE_READS_SHARE) if is_weak => "R + W ≤ N allows stale reads".into(),
+            Figure::Measure(STALE_READS_SHARE) if is_sloppy => "`sloppy` allows stale reads".into(),
+            Figure::Measure(it) if SESSIONS.contains(it) => {
+                // A write in progress is at some owners only, so two reads must meet, too.
+                let may_part = any_plain(|it| 2 * it.cell.r <= it.cell.n);
+                let causes = [
+                    (is_weak, "R + W ≤ N"),
+                    (is_sloppy, "`sloppy`"),
+                    (may_part && *it != BROKEN_READ_YOUR_WRITES, "R below a majority"),
+                ];
+                let (_, what) = causes.into_iter().find(|(is_so, _)| *is_so)?;
+                format!("{what} does not promise {}", self.subject())
             }
             _ => return None,
         };
@@ -92,17 +113,17 @@ impl Limit {
         let is_ceiling = matches!(self.relation, Relation::Below | Relation::AtMost);
         let needed = Some((3.0 / self.value).round()).filter(|it| is_ceiling && it.is_finite())?;
         let (found, what) = match self.figure {
-            Figure::Failed => {
-                let count = |OperationResult { outcomes: of, .. }: &OperationResult| {
-                    of.acknowledged + of.failed + of.unknown
-                };
-                (trials.iter().flat_map(|trial| &trial.operations).map(count).sum(), "operations")
-            }
+            Figure::Failed => (operations(trials), "operations"),
             Figure::Measure(STALE_READS_SHARE) => (samples(&STALE_READS_SHARE, trials), "reads"),
             _ => return None,
         };
         (found > 0 && (found as f64) < needed).then(|| lacks(found, what, needed))
     }
+}
+
+fn operations(trials: &[&Trial]) -> u64 {
+    let outcomes = trials.iter().flat_map(|trial| &trial.operations).map(|it| &it.outcomes);
+    outcomes.map(|of| of.acknowledged + of.failed + of.unknown).sum()
 }
 
 fn samples(quantity: &Quantity, trials: &[&Trial]) -> u64 {
