@@ -169,3 +169,18 @@ fn clients_that_poll_a_linearizable_key_do_not_shut_out_its_writes() {
     let shown = played("polled", &(text + "tick 6s\n"));
     assert!(!shown.contains("not done") && !shown.contains(": unknown"), "{shown}");
 }
+
+/// Each of their refused writes once promised a higher ballot.
+#[test]
+fn clients_that_wait_for_a_lock_let_its_holder_release_it() {
+    let mut text = "cluster nodes=5 n=5 linearizable=k delay=constant(5ms)\ntick 1s\n\
+                    get n1 k as=free\nput n1 k ann context=free as=held\n"
+        .to_string();
+    for step in 0..800 {
+        let release = if step == 20 { "delete n1 k context=held &\n" } else { "" };
+        writeln!(text, "put n{} k v{step} context=free &\n{release}tick 3ms", step % 4 + 2)
+            .unwrap();
+    }
+    let shown = played("waiters", &(text + "tick 6s\n"));
+    assert!(shown.contains("delete k: done"), "{shown}");
+}

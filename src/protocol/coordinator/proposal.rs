@@ -17,6 +17,9 @@
 //! tries again with an even higher ballot. The operations of one coordinator take turns: see
 //! `turns.rs`.
 //!
+//! A write that requires a key without a value reads once before it proposes. Clients that poll a
+//! lock that way would otherwise overtake its holder with their ballots.
+//!
 //! A repair begins like a get. If a majority holds the same value, the owners that are behind get
 //! its Accept once more, as if that had been delayed. Only otherwise does a repair propose.
 //!
@@ -208,11 +211,6 @@ impl Proposal {
         self.change.is_some()
     }
 
-    /// Whether it would propose in its next attempt, and may not yet.
-    pub fn wants_turn(&self) -> bool {
-        !self.has_turn && (self.is_write() || self.attempts >= QUICK_READS + self.unanswered)
-    }
-
     pub fn is_waiting(&self) -> bool {
         self.is_waiting
     }
@@ -311,6 +309,12 @@ impl Proposal {
                 self.decide(ctx, id);
             }
         } else if self.quorum.is_met(self.current.holders) && !self.lacks_owner(ctx) {
+            if self.is_write() {
+                return match self.check_condition() {
+                    Ok(()) => self.follow_up = Some(FollowUp::AttemptAgain),
+                    Err(failure) => self.conclude(ctx, Reply::Failed(failure)),
+                };
+            }
             let reply = Reply::Read(answer(self.current.latest.as_ref()));
             let behind = self.current.answered.minus(self.current.holders);
             self.current.answered = self.current.holders;
@@ -340,6 +344,9 @@ impl Proposal {
         }
         if is_vote {
             self.current.holders.insert(position);
+        } else if new >= held && !self.has_turn {
+            // Only a proposal makes a vote of a copy.
+            self.stop_reading();
         }
     }
 
@@ -391,20 +398,24 @@ impl Proposal {
         self.ask(ctx, id, |request| Message::Accept { request, ballot, record: record.clone() });
     }
 
+    fn check_condition(&self) -> Result<(), Failure> {
+        let held = self.current.latest.as_ref().and_then(Record::first);
+        let is_absent = held.and_then(|value| value.live_at(0)).is_none();
+        let version = held.map_or(&b""[..], |value| value.version);
+        let holds =
+            |expected: &Bytes| if expected.is_empty() { is_absent } else { expected == version };
+        match self.expected.as_ref().is_none_or(holds) {
+            true => Ok(()),
+            false => Err(Failure::OtherVersion { context: Bytes::copy_from_slice(version) }),
+        }
+    }
+
     /// The record after this operation if it changes the value, and the reply to the client.
     fn next_record(&self, new_version: &Bytes) -> Result<(Option<Record>, Reply), Failure> {
         let latest = self.current.latest.as_ref();
         let Some(change) = &self.change else { return Ok((None, Reply::Read(answer(latest)))) };
-        let held = latest.and_then(Record::first);
-        let live = held.and_then(|value| value.live_at(0));
-        let version = held.map_or(&b""[..], |value| value.version);
-        let is_expected = self.expected.as_ref().is_none_or(|expected| {
-            if expected.is_empty() { live.is_none() } else { **expected == *version }
-        });
-        if !is_expected {
-            let context = Bytes::copy_from_slice(version);
-            return Err(Failure::OtherVersion { context });
-        }
+        self.check_condition()?;
+        let live = latest.and_then(Record::first).and_then(|value| value.live_at(0));
         let sum;
         let payload = match change {
             Change::Put(payload) => Some(payload.borrowed()),

@@ -2,7 +2,7 @@
 cluster nodes=4 members=3 n=3 grace=5s commit="constant(300ms)"
 tick 1s
 join n4
-tick 5400ms
+tick 4500ms
 put n2 a old &
 tick 10s
 owners a
@@ -19,5 +19,5 @@ expect n1 holds a nothing
   5601.000 ms  n2 lives in epoch 3
   5601.000 ms  n3 lives in epoch 3
   5601.000 ms  n4 lives in epoch 3
-  6700.400 ms  n2 put a old: done (quorum, 2 of 3) after 300.400 ms
+  5900.600 ms  n2 put a old: done (quorum, 2 of 3) after 400.600 ms
 a belongs to n4, n2, n3

@@ -69,9 +69,9 @@ get n4 lock4
  15100.000 ms  n3 marks n2 down
  15100.000 ms  n3 marks n4 down
 lock4 belongs to n2, n1, n4
- 17380.300 ms  n4 get lock4: ann (quorum, 2 of 3) after 110.000 ms
- 17400.300 ms  n1 get lock4: ann (quorum, 2 of 3) after 20.000 ms
- 17510.000 ms  n4 hears n2
- 17520.000 ms  n2 hears n4
-147420.300 ms  n1 get lock4: ann (quorum, 2 of 3) after 20.000 ms
-147440.300 ms  n4 get lock4: ann (quorum, 2 of 3) after 20.000 ms
+ 17335.300 ms  n4 get lock4: ann (quorum, 2 of 3) after 65.000 ms
+ 17355.300 ms  n1 get lock4: ann (quorum, 2 of 3) after 20.000 ms
+ 17410.000 ms  n4 hears n2
+ 17420.000 ms  n2 hears n4
+147375.300 ms  n1 get lock4: ann (quorum, 2 of 3) after 20.000 ms
+147395.300 ms  n4 get lock4: ann (quorum, 2 of 3) after 20.000 ms

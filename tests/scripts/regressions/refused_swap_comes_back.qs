@@ -36,13 +36,13 @@ lock/a belongs to n4, n5, n2
     10.400 ms  n1 get lock/a: nothing (quorum, 2 of 3) after 0.400 ms
     11.500 ms  n1 put lock/a ann: done (quorum, 2 of 3) after 1.100 ms
     12.100 ms  n1 delete lock/a: unknown after 0.600 ms: the connection to the coordinator is down
-n4 holds lock/a: eve (n3 at 12.750 ms); record 6545
-n5 holds lock/a: ann (n1 at 10.950 ms); record ff7f
+    12.500 ms  n3 put lock/a eve: not done after 0.400 ms: the key has another version than the one that was given
+n4 holds lock/a: a tombstone (n1 at 12.050 ms); record 922b
+n5 holds lock/a: ann (n1 at 10.950 ms); record 3db1
 n2 holds lock/a: ann (n1 at 10.950 ms); record 9831
-    71.700 ms  n3 put lock/a eve: not done after 59.600 ms: the key has another version than the one that was given
-    73.100 ms  settled
-n4 holds lock/a: eve (n3 at 12.750 ms); record 6545
-n5 holds lock/a: ann (n1 at 10.950 ms); record 266b
-n2 holds lock/a: ann (n1 at 10.950 ms); record 266b
-   436.100 ms  n3 get lock/a: ann (quorum, 2 of 3) after 363.000 ms
-   436.500 ms  n3 get lock/a: ann (quorum, 2 of 3) after 0.400 ms
+    13.100 ms  settled
+n4 holds lock/a: a tombstone (n1 at 12.050 ms); record 922b
+n5 holds lock/a: ann (n1 at 10.950 ms); record 3db1
+n2 holds lock/a: ann (n1 at 10.950 ms); record 9831
+   376.100 ms  n3 get lock/a: nothing (quorum, 2 of 3) after 363.000 ms
+   376.500 ms  n3 get lock/a: nothing (quorum, 2 of 3) after 0.400 ms

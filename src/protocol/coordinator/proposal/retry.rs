@@ -2,12 +2,30 @@
 
 use super::{CurrentAttempt, FollowUp, Phase, Proposal, QUICK_READS, usual_ms};
 use crate::step_context::StepContext;
-use quorate_api::{Failure, Reply, RequestId};
+use crate::topology::OWN_TAG;
+use quorate_api::{Ballot, Failure, Reply, RequestId};
 use xxhash_rust::xxh3::xxh3_64;
 
 const NO_TURN: &str = "it has waited too long for other operations on this linearizable key";
 
+const OVERTAKEN: &str = "other nodes have overtaken it at this linearizable key until its timeout";
+
 impl Proposal {
+    /// Whether it would propose in its next attempt, and may not yet.
+    pub fn wants_turn(&self) -> bool {
+        let creates = self.expected.as_ref().is_some_and(|version| version.is_empty());
+        let reads = match self.is_write() {
+            true => u32::from(creates && self.client.tag != OWN_TAG),
+            false => QUICK_READS,
+        };
+        !self.has_turn && self.attempts >= reads + self.unanswered
+    }
+
+    /// Further reads would find the same.
+    pub(super) fn stop_reading(&mut self) {
+        self.attempts = self.attempts.max(QUICK_READS + self.unanswered);
+    }
+
     /// When it fails, if nothing else happens.
     fn due_us(&self) -> u64 {
         let is_queued = self.current.phase == Phase::Queued && self.is_write();
@@ -66,6 +84,9 @@ impl Proposal {
             let maybe_done = self.versions_before.is_some();
             let failure = match self.current.phase {
                 Phase::Queued => Failure::Overloaded { what: NO_TURN.to_string() },
+                _ if !maybe_done && self.highest != Ballot::default() => {
+                    Failure::Overloaded { what: OVERTAKEN.to_string() }
+                }
                 _ => Failure::TimedOut { acks, needed, maybe_done },
             };
             self.conclude(ctx, Reply::Failed(failure));
@@ -79,7 +100,7 @@ impl Proposal {
             let is_reading = self.current.phase == Phase::Reading;
             if is_reading && self.repair.is_some() && !self.lacks_owner(ctx) {
                 // A third owner is silent, and a repair has no time to wait for it again.
-                self.attempts = self.attempts.max(QUICK_READS + self.unanswered);
+                self.stop_reading();
             } else if is_reading && !self.quorum.is_met(self.current.answered) {
                 self.unanswered += 1;
             }
