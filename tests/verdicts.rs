@@ -486,6 +486,10 @@ fn linearizable_keys_are_compared_only_if_the_load_has_some() {
     ends(2, "whatever R and W are", &[OPEN, all]);
     let both = "matrix: {quorum: [[1, 1], [3, 3]], replication.linearizable: [[], ['']]}";
     ends(0, "of 3 choices", &[OPEN, asked, both]);
+    let levels = "cluster: {replication: {linearizable: [user]}}\nmatrix:";
+    ends(2, "whatever R and W", &[OPEN, levels, "  load.levels: [{read: one}, {read: all}]"]);
+    let loads = "  quorum: [[2, 2], [1, 3]]\n  workload.key_prefix: [user, plain]";
+    ends(2, "the keys of some loads are linearizable", &[OPEN, levels, loads]);
     let one = "cluster: {replication: {r: all, w: all, linearizable: ['']}}";
     ends(0, "R=2 W=2: read p50", &[OPEN, one]);
 }
@@ -541,6 +545,7 @@ fn what_a_setup_cannot_promise_is_said() {
     for (setup, expected, said) in [
         ("{replication: {r: 1, w: 3}}", "monotonic_reads", "R below a majority does not promise"),
         ("{replication: {sloppy: true}}", "fresh", "`sloppy` allows stale reads"),
+        ("{replication: {r: 3, w: 1}}", "read_your_writes", "W below a majority does not promise"),
         ("{engine: memory}", "durability", "No node was killed"),
     ] {
         let asked = format!("cluster: {setup}\nmeasure: [promises]\nexpect: {expected}");
@@ -560,4 +565,14 @@ fn operations_of_the_warm_up_are_no_chances_to_break_a_promise() {
     let counters = "cluster: {strategies: {conflict: {crdt: {type: g_counter}}}}\n\
                     matrix: {workload: [{base: f, field_count: 1}]}";
     ends(1, "No verdict on lost updates", &[slow, counters, "expect: no_lost_updates"]);
+}
+
+#[test]
+fn later_writes_do_not_hide_that_a_restart_has_lost_all() {
+    let stops = (1..=3).map(|n| format!("- stop: {{node: {n}, at_s: 1, restart_after_s: 0.3}}\n"));
+    let faults = "faults:\n".to_string() + &stops.collect::<String>();
+    let load = "load: {rate: 500}\nphases: {warm_up_s: 0, measure_s: 5}";
+    let lines = [load, "measure: [promises]\nexpect: durability", &faults];
+    ends(1, "writes were gone", &[&lines[..], &["cluster: {engine: memory}"]].concat());
+    ends(0, "had no lost writes", &lines);
 }

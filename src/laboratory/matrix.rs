@@ -379,6 +379,8 @@ fn resolve(
     if copies.is_none() && planned.is_by_paxos() {
         let majority = planned.cell.n / 2 + 1;
         (planned.cell.r, planned.cell.w) = (majority, majority);
+        let is_level = |part: &str| ["r", "w", "levels"].contains(&part);
+        planned.cell.labels.retain(|name, _| !name.split('.').any(is_level));
     }
     Ok(planned)
 }
@@ -391,7 +393,18 @@ fn one_for_paxos(source: &Source, all: Vec<Planned>) -> Result<Vec<Planned>, Spe
             cells.push(planned);
         }
     }
-    if cells.len() < count && cells.iter().all(Planned::is_by_paxos) {
+    // The load decides whether a choice has its own quorum.
+    let is_split = |(one, plain): (&Planned, &Planned)| {
+        let [own, other] = [one, plain].map(|it| &it.cluster.replication.linearizable);
+        let quorum = |it: &Planned| (it.cell.r, it.cell.w);
+        own == other && one.cell.n == plain.cell.n && quorum(one) != quorum(plain)
+    };
+    let (by_paxos, plain): (Vec<_>, Vec<_>) = cells.iter().partition(|it| it.is_by_paxos());
+    if by_paxos.iter().any(|one| plain.iter().any(|plain| is_split((one, plain)))) {
+        let message = "the keys of some loads are linearizable, and wait for a majority whatever R \
+                       and W are; allowed: such loads in an experiment of their own";
+        return Err(source.error("matrix", message));
+    } else if cells.len() < count && plain.is_empty() {
         let message = "all keys are linearizable, and wait for a majority whatever R and W are; \
                        allowed: one quorum";
         return Err(source.error("matrix", message));

@@ -60,6 +60,11 @@ impl Default for Load {
 }
 
 impl crate::matrix::Planned {
+    /// Whether timestamps decide between concurrent writes.
+    pub fn is_by_clocks(&self) -> bool {
+        self.cluster.strategies.conflict.name() != "vector_clock" && !self.counts()
+    }
+
     /// Whether all keys of the load are linearizable.
     pub fn is_by_paxos(&self) -> bool {
         let begins = |digit| format!("{}{digit}", self.workload.key_prefix);

@@ -21,6 +21,9 @@ pub struct Judged {
     /// Read-modify-writes that began before another one of their key had ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub concurrent_updates: Option<u64>,
+    /// Reads that missed a write from before a restart. If it was lost, a later write hides that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missed_after_restarts: Option<u64>,
     /// The file beside `trial.json`. Written, but not read back: it may be large.
     #[serde(skip)]
     pub history: Vec<u8>,

@@ -116,6 +116,7 @@ fn trial(number: usize, cell: Cell, seconds: u32) -> Trial {
     Trial {
         by_paxos: false,
         sloppy: false,
+        by_clocks: false,
         id: format!("{number:03}"),
         cell,
         seed: 42 + number as u64,

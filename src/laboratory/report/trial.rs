@@ -171,6 +171,10 @@ pub struct FaultWindow {
 impl FaultWindow {
     /// Stands behind the node of a join or a leave that outlasted its trial.
     pub const NOT_ENDED: &str = " (not ended)";
+
+    pub fn ends_a_node(&self) -> bool {
+        self.what.starts_with("kill") || self.what.starts_with("stop")
+    }
 }
 
 /// What clients saw of a fault, all kinds of operations together.
@@ -238,6 +242,9 @@ pub struct Trial {
     /// Other nodes count for owners that are down.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub sloppy: bool,
+    /// Of concurrent writes, only the one with the latest timestamp stays.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub by_clocks: bool,
     /// What held it up from outside; empty for a calm trial.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disturbed: Vec<String>,

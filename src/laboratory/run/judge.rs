@@ -9,7 +9,7 @@ use crate::report::history::pack;
 use crate::report::measure::{
     Measure, PROMISES, STALE_READ_AGE_MS, STALE_READ_VERSIONS, STALE_READS_SHARE,
 };
-use crate::report::trial::{Example, Judged, Ledger, Violation, Visibility};
+use crate::report::trial::{Example, FaultWindow, Judged, Ledger, Violation, Visibility};
 use crate::spec::MeasureKind;
 use crate::validate::has_kind;
 use quorate_checks::ledger::{Fate, ledger};
@@ -43,7 +43,12 @@ pub struct Broken {
 
 /// Judges what `planned.measure` names, and moves the history out of `measured`. `delays`: those of
 /// the messages of this trial, for the prediction.
-pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> Judgement {
+pub fn judge(
+    planned: &Planned,
+    measured: &mut LoadResult,
+    delays: &Delays,
+    faults: &[FaultWindow],
+) -> Judgement {
     let kept = std::mem::take(&mut measured.history);
     let last_reads = std::mem::take(&mut measured.last_reads);
     // Without them the end state is not known.
@@ -71,6 +76,8 @@ pub fn judge(planned: &Planned, measured: &mut LoadResult, delays: &Delays) -> J
         judgement.measures.extend(stale_reads(&reads));
         let chances = history.keys().map(|it| reads_after_writes(it, &measured.phase_us));
         judgement.judged.reads_after_writes = Some(chances.sum());
+        judgement.judged.missed_after_restarts =
+            missed_after_restarts(&reads, faults, measured.phase_us.start);
         let times = reads.stale.iter().map(|read| seconds(read.at_us, measured.phase_us.start));
         judgement.broken.stale_reads_s = (!judgement.measures.is_empty()).then(|| times.collect());
     }
@@ -137,6 +144,15 @@ fn reads_after_writes(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
     let first_us = done().filter(|it| it.writes()).map(|it| it.ended_us).min().unwrap_or(u64::MAX);
     let reads = done().filter(|it| matches!(it.action, Action::Read(_)));
     reads.filter(|it| it.invoked_us > first_us && phase_us.contains(&it.invoked_us)).count() as u64
+}
+
+/// How many reads missed a write that was acknowledged before a node ended and started again.
+fn missed_after_restarts(reads: &Reads, faults: &[FaultWindow], began_us: u64) -> Option<u64> {
+    let spans_an_end = |read: &&Stale| {
+        let span = seconds(read.at_us - read.age_us, began_us)..seconds(read.at_us, began_us);
+        faults.iter().any(|it| it.ends_a_node() && span.contains(&it.from_s) && it.to_s < span.end)
+    };
+    Some(reads.stale.iter().filter(spans_an_end).count() as u64).filter(|count| *count > 0)
 }
 
 /// How many measured updates of a key began to read before an earlier one was acknowledged. Refused

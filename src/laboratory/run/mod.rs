@@ -163,7 +163,7 @@ impl<'a> Runner<'a> {
             provenance: provenance::collect(
                 &options.build,
                 spec.seed,
-                plan.trials.iter().filter(provenance::is_started).map(|it| &it.cluster.engine),
+                plan.trials.iter().filter(provenance::is_started).map(provenance::durability_of),
                 scratch.path(),
             ),
             builds: BTreeMap::new(),

@@ -1,5 +1,6 @@
 //! Where a result comes from: program, machine and settings, so that others can repeat it.
 
+use crate::matrix::Planned;
 use crate::report::trial::Provenance;
 use quorate_config::SyncPolicy;
 use std::collections::BTreeSet;
@@ -27,13 +28,13 @@ fn quoted(argument: &str) -> String {
 }
 
 /// Describes this program, this machine and the file system under `data`.
-pub fn collect<'a>(
+pub fn collect(
     build: &Build,
     seed: u64,
-    engines: impl IntoIterator<Item = &'a quorate_config::EngineConfig>,
+    durabilities: impl IntoIterator<Item = String>,
     data: &Path,
 ) -> Provenance {
-    let durabilities: BTreeSet<String> = engines.into_iter().map(durability).collect();
+    let durabilities: BTreeSet<String> = durabilities.into_iter().collect();
     let uname = rustix::system::uname();
     Provenance {
         command: std::env::args().map(|it| quoted(&it)).collect::<Vec<_>>().join(" "),
@@ -61,7 +62,7 @@ pub fn collect<'a>(
 }
 
 /// Whether the experiment starts the servers of a trial, and so knows their settings.
-pub(super) fn is_started(planned: &&crate::matrix::Planned) -> bool {
+pub(super) fn is_started(planned: &&Planned) -> bool {
     planned.target.build().running().is_empty()
 }
 
@@ -85,6 +86,13 @@ pub fn durability(engine: &quorate_config::EngineConfig) -> String {
         }
         _ => policy,
     }
+}
+
+/// The same of whichever store a trial starts.
+pub fn durability_of(planned: &Planned) -> String {
+    let target = planned.target.build();
+    let syncs = target.program().map(|_| target.syncs().to_string());
+    syncs.unwrap_or_else(|| durability(&planned.cluster.engine))
 }
 
 /// The value of the first `name : value` line of a file of /proc.
@@ -185,7 +193,8 @@ mod tests {
     #[test]
     fn this_machine_is_described() {
         let build = Build { commit: "0123456789ab", compiler: "rustc 1.95.0", profile: "debug" };
-        let found = collect(&build, 7, [&quorate_config::EngineConfig::Memory], Path::new("."));
+        let found =
+            collect(&build, 7, [durability(&quorate_config::EngineConfig::Memory)], Path::new("."));
         assert_eq!(found.commit, build.commit);
         assert!(found.cores > 0 && found.memory_gib > 0.0 && found.file_system.contains(" on "));
         assert_eq!(found.durability, "memory: nothing outlives the process");

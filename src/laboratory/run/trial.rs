@@ -91,7 +91,7 @@ impl TrialRunner<'_> {
             }
         }
         seen.delays.client_us = client_us(&measured, &seen.counters);
-        let judgement = judge(planned, &mut measured, &seen.delays);
+        let judgement = judge(planned, &mut measured, &seen.delays, &seen.faults.windows);
         let (mut ranges, ended) = (KeyRanges::of(planned), std::mem::take(&mut measured.ended));
         let range_of = |record| ranges.number(record);
         impact::judge(&mut seen.faults.windows, ended, range_of, &judgement.broken, measured_s);
@@ -102,6 +102,7 @@ impl TrialRunner<'_> {
         Ok(Some(Trial {
             by_paxos: planned.is_by_paxos(),
             sloppy: planned.cluster.replication.sloppy,
+            by_clocks: planned.is_by_clocks(),
             id: id.to_string(),
             cell: planned.cell.clone(),
             seed: planned.seed,

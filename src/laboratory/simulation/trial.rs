@@ -90,7 +90,7 @@ impl<'a> Bench<'a> {
             let noticed_s = noticed_s(window, &faults, planned.cluster.nodes, &observed);
             window.impact = Some(Impact { noticed_s, ..Impact::default() });
         }
-        let judgement = judge(planned, &mut measured, &observed.delays);
+        let judgement = judge(planned, &mut measured, &observed.delays, &windows);
         let (mut ranges, ended) = (KeyRanges::of(planned), std::mem::take(&mut measured.ended));
         let range_of = |record| ranges.number(record);
         impact::judge(&mut windows, ended, range_of, &judgement.broken, measured.measured_s);
@@ -102,6 +102,7 @@ impl<'a> Bench<'a> {
         Ok(Trial {
             by_paxos: planned.is_by_paxos(),
             sloppy: planned.cluster.replication.sloppy,
+            by_clocks: planned.is_by_clocks(),
             id: id.to_string(),
             cell: planned.cell.clone(),
             seed: planned.seed,

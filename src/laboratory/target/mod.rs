@@ -85,6 +85,11 @@ pub trait Target: Send + Sync {
         None
     }
 
+    /// When its servers synchronise, if they are not nodes of this program.
+    fn syncs(&self) -> &'static str {
+        "always"
+    }
+
     /// Whether a value can have a time to live of its own.
     fn expires(&self) -> bool {
         true

@@ -95,6 +95,14 @@ impl Redis {
 }
 
 impl Target for Redis {
+    fn syncs(&self) -> &'static str {
+        match self.settings.sync {
+            SyncPolicy::Always => "always",
+            SyncPolicy::Interval => "interval 1000 ms",
+            SyncPolicy::Never => "never",
+        }
+    }
+
     fn running(&self) -> &[String] {
         &self.settings.servers
     }

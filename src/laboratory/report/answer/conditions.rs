@@ -7,11 +7,13 @@ use super::statistics::{ALPHA, heads};
 use super::wanted::{Condition, Limit, Relation};
 use super::words::{list, percent};
 use crate::report::group::deciding;
+use crate::report::measure::{LOST_WRITES, STALE_READS_SHARE};
 use crate::report::number;
 use crate::report::trial::{RunInfo, Trial};
 use std::collections::BTreeMap;
 
 const UNTESTED: &str = "not judged, or no operation put it to the test";
+const UNDECIDED: &str = "this load cannot tell";
 /// So many choices that are no answer are named.
 const OUT_SHOWN: usize = 3;
 
@@ -30,7 +32,8 @@ impl Failure {
 impl Judged {
     /// It is out only because nobody knows if it has kept some promise.
     pub(super) fn is_untested(&self) -> bool {
-        !self.failures.is_empty() && self.failures.iter().all(|it| it.what.ends_with(UNTESTED))
+        let is_open = |it: &Failure| it.what.ends_with(UNTESTED) || it.what.ends_with(UNDECIDED);
+        !self.failures.is_empty() && self.failures.iter().all(is_open)
     }
 
     /// Luck may have put it out, or behind.
@@ -173,8 +176,8 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return format!("fresh reads: all reads or all writes failed, so {UNTESTED}");
     } else if limit.figure == Figure::Overlap {
         let seen = trials.iter().map(|trial| figure::stale_reads(trial)).fold(0.0, f64::max);
-        let seen =
-            if seen > 0.0 { format!("; up to {} were", percent(seen)) } else { String::new() };
+        let shown = Figure::Measure(STALE_READS_SHARE).show(seen);
+        let seen = if seen > 0.0 { format!("; up to {shown} were") } else { String::new() };
         let sums = trials.iter().all(|trial| !trial.overlaps());
         let why = if sums { ", since R + W is not above N" } else { "" };
         return format!("reads can be stale{why}{seen}");
@@ -190,6 +193,9 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return format!("{share} of one kind failed, too many for {name} {}", bound(limit));
     }
     if limit.is_promise() && values.len() < trials.len() && values.iter().all(|it| *it == 0.0) {
+        if let Some(hidden) = hidden_losses(&limit.figure, trials) {
+            return hidden;
+        }
         let is_linearizability =
             limit.figure == Figure::Measure(crate::report::measure::BROKEN_LINEARIZABILITY);
         if is_linearizability && trials.iter().any(|trial| figure::has_lost_writes(trial)) {
@@ -213,6 +219,17 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
     let missed = values.iter().filter(|value| !limit.allows(**value)).count();
     let which = if limit.is_promise() && missed > 1 { " in the worst trial" } else { "" };
     format!("{seen}{which}, wanted {}", bound(limit))
+}
+
+/// Where reads must be fresh, one that misses a write shows that it is gone.
+fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String> {
+    let missed = trials.iter().filter_map(|it| it.judged.missed_after_restarts).max();
+    let missed = missed.filter(|_| *figure == Figure::Measure(LOST_WRITES))?;
+    let seen = format!("up to {missed} reads missed writes from before a restart");
+    Some(match trials.iter().all(|it| it.overlaps() && !it.sloppy) {
+        true => format!("writes were gone, and later ones hide that at the end: {seen}"),
+        false => format!("lost writes: {seen}, and later ones may hide a loss, so {UNDECIDED}"),
+    })
 }
 
 fn bound(limit: &Limit) -> String {
@@ -243,7 +260,7 @@ pub(super) fn clauses_of(conditions: &[Condition], has_targets: bool) -> String 
                     "failed little more than any other".into()
                 }
                 (Figure::Failed, true) => "failed no operation".to_string(),
-                (Figure::Measure(it), true) if *it == crate::report::measure::STALE_READS_SHARE => {
+                (Figure::Measure(it), true) if *it == STALE_READS_SHARE => {
                     "never read stale data".to_string()
                 }
                 (Figure::Measure(it), true) => match it.name.strip_prefix("broken_") {

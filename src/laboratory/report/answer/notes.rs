@@ -11,7 +11,7 @@ use crate::report::group::{
 };
 use crate::report::measure::LOST_WRITES;
 use crate::report::number;
-use crate::report::trial::{Mode, RunInfo, Trial};
+use crate::report::trial::{FaultWindow, Mode, RunInfo, Trial};
 
 /// A cheaper choice whose median is so many times that of the next one has paid with time.
 const MUCH_SLOWER: f64 = 1.5;
@@ -42,6 +42,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
             .filter(|_| answer.unmet.is_empty())
             .map(|it| format!("Mind that {it}.")),
         never_at_risk(info, trials),
+        left_out_loads(answer, trials),
         without_compactions(trials),
         without_calm_trials(trials),
     ];
@@ -220,21 +221,31 @@ fn lost_writes(answer: &Answer, trials: &[Trial]) -> Option<String> {
 /// No write was lost, but those that were not on a disk were not at risk.
 fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> {
     let has = |policy: &str| info.provenance.durability.contains(policy);
-    let is_killed = |it: &Trial| it.faults.iter().any(|fault| fault.what.starts_with("kill"));
+    let faults = || trials.iter().flat_map(|trial| &trial.faults);
     let is_lax = has("never") || has("interval");
     trials.iter().find(|trial| Figure::Measure(LOST_WRITES).of(trial) == Some(0.0))?;
-    let (holds, note) = match trials.iter().any(is_killed) {
+    let (holds, note) = match faults().any(|fault| fault.what.starts_with("kill")) {
         true => (
             is_lax,
             "A kill is no power failure: writes that were not synchronised survive it, but would \
              not survive that.",
         ),
         false => (
-            is_lax || has("memory"),
+            (is_lax || has("memory")) && !faults().any(FaultWindow::ends_a_node),
             "No node was killed, so writes that were only in memory were not at risk.",
         ),
     };
     holds.then(|| note.to_string())
+}
+
+/// Rates aside: each choice has its own in a search.
+fn left_out_loads(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let is_of_rates = answer.figure == Figure::Rate.words();
+    let (all, compared) = (Table::whole(trials), Table::of(trials, is_of_rates).loads);
+    let out = all.loads.iter().filter(|load| !compared.is_empty() && !compared.contains(load));
+    let names: Vec<String> = out.map(|load| all.load_name(load)).collect();
+    let names = words::list(&names.iter().map(String::as_str).collect::<Vec<_>>());
+    (!names.is_empty()).then(|| format!("That leaves out {names}, which some choice lacks."))
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {

@@ -74,11 +74,15 @@ impl Figure {
     pub(super) fn by_luck(&self, trials: &[&Trial]) -> Option<String> {
         let any_plain = |is: fn(&Trial) -> bool| trials.iter().any(|it| !it.by_paxos && is(it));
         let (is_weak, is_sloppy) = (any_plain(|it| !it.overlaps()), any_plain(|it| it.sloppy));
+        let trusts_clocks = any_plain(|it| it.by_clocks && 2 * it.cell.w <= it.cell.n);
         let why = match self {
+            Figure::Measure(LOST_UPDATES) if any_plain(|it| it.by_clocks) => {
+                "`lww` loses one of two updates that do not see each other".into()
+            }
             Figure::Failed if (operations(trials) as f64) < 3.0 / MOST_FAILED => {
                 "so short trials may miss that 1 % fail".into()
             }
-            Figure::Overlap if is_sloppy => {
+            Figure::Overlap if is_sloppy || trusts_clocks => {
                 return Figure::Measure(STALE_READS_SHARE).by_luck(trials);
             }
             Figure::Measure(BROKEN_LINEARIZABILITY) if is_weak => {
@@ -89,6 +93,9 @@ impl Figure {
             }
             Figure::Measure(STALE_READS_SHARE) if is_weak => "R + W ≤ N allows stale reads".into(),
             Figure::Measure(STALE_READS_SHARE) if is_sloppy => "`sloppy` allows stale reads".into(),
+            Figure::Measure(STALE_READS_SHARE) if trusts_clocks => {
+                "`lww` with W below a majority allows stale reads if clocks differ".into()
+            }
             Figure::Measure(it) if SESSIONS.contains(it) => {
                 // A write in progress is at some owners only, so two reads must meet, too.
                 let may_part = any_plain(|it| 2 * it.cell.r <= it.cell.n);
@@ -96,6 +103,7 @@ impl Figure {
                     (is_weak, "R + W ≤ N"),
                     (is_sloppy, "`sloppy`"),
                     (may_part && *it != BROKEN_READ_YOUR_WRITES, "R below a majority"),
+                    (trusts_clocks, "`lww` with W below a majority"),
                 ];
                 let (_, what) = causes.into_iter().find(|(is_so, _)| *is_so)?;
                 format!("{what} does not promise {}", self.subject())

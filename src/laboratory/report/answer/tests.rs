@@ -75,7 +75,7 @@ fn fresh_reads_follow_from_the_quorum_until_one_is_seen_that_is_not() {
     broken.measures = vec![STALE_READS_SHARE.of(0.01, 500)];
     let found = asked(wanted, &trials);
     assert_eq!(found.choices[0].name, "R=3 W=3");
-    let seen = "R=2 W=2: reads can be stale; up to 1.0 % were (1 of 4 trials)";
+    let seen = "R=2 W=2: reads can be stale; up to 1 % were (1 of 4 trials)";
     assert!(found.ruled_out().contains(&seen.to_string()), "{:?}", found.ruled_out());
 }
 
