@@ -17,7 +17,7 @@
 //! tries again with an even higher ballot. The operations of one coordinator take turns: see
 //! `turns.rs`.
 //!
-//! A write that requires a key without a value reads once before it proposes. Clients that poll a
+//! A write that requires a key without a value begins like a get. Clients that poll a
 //! lock that way would otherwise overtake its holder with their ballots.
 //!
 //! A repair begins like a get. If a majority holds the same value, the owners that are behind get
@@ -310,6 +310,7 @@ impl Proposal {
             }
         } else if self.quorum.is_met(self.current.holders) && !self.lacks_owner(ctx) {
             if self.is_write() {
+                self.stop_reading();
                 return match self.check_condition() {
                     Ok(()) => self.follow_up = Some(FollowUp::AttemptAgain),
                     Err(failure) => self.conclude(ctx, Reply::Failed(failure)),

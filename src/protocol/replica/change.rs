@@ -35,7 +35,7 @@ pub(super) fn make_change(
     let is_flooded = is_costly && *wasted_until_us > ctx.now.mono_us + WASTED_AHEAD_US;
     if is_expired(ctx, expires_us) {
         return refuse(ctx, from, id, Refused::Expired);
-    } else if is_flooded || *unsaved > UNSAVED_BYTES && id != RESTORED {
+    } else if is_flooded || *unsaved > room_bytes(&job, held_bytes) && id != RESTORED {
         return refuse(ctx, from, id, Refused::Overloaded);
     }
     let (held, resolver) = (latch.record.as_ref(), ctx.resolver);
@@ -98,6 +98,13 @@ pub(super) fn make_change(
     latch.last_save = saves.insert(Save { key: key.clone(), bytes, request: change, also });
     latch.saves += 1;
     save(ctx, latch, key, record, is_linearizable);
+}
+
+/// How much may wait for the disk before a job. A promise saves the whole record again, even for a
+/// write that will be refused, so large ones must leave room for others.
+fn room_bytes(job: &Job, held_bytes: usize) -> usize {
+    let is_large_promise = held_bytes > LARGE_BYTES && matches!(job, Job::Prepare { .. });
+    if is_large_promise { UNSAVED_BYTES / 16 } else { UNSAVED_BYTES }
 }
 
 /// Creates the version of a client's change.

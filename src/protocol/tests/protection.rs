@@ -190,6 +190,23 @@ fn writes_to_a_linearizable_key_wait_for_their_turn_no_longer_than_the_cluster_a
 }
 
 #[test]
+fn promises_for_large_keys_leave_room_for_the_writes_of_others() {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec!["lock".into()];
+    let mut cluster = limited(settings, Limits::default());
+    let large: &str = "x".repeat(1 << 20).leak();
+    let keys: Vec<&str> = (0..140).map(|number| &*format!("lock{number}").leak()).collect();
+    keys.iter().for_each(|key| drop(token(cluster.call(1, put(key, large)))));
+    cluster.run(10 * MS);
+    (1..=3).for_each(|node| cluster.process(node).save_gap_us = 20 * MS);
+    for key in keys {
+        cluster.send(1, Request { context: Some(Bytes::from(vec![7; 16])), ..put(key, "y") });
+    }
+    cluster.run(5 * MS);
+    token(cluster.call(2, put("apple", "red")));
+}
+
+#[test]
 fn the_repair_of_a_linearizable_key_keeps_the_reserve_and_spares_the_other_owners() {
     let mut settings = settings(3, 3);
     settings.replication.linearizable = vec!["lock".into()];

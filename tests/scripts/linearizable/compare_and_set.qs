@@ -28,9 +28,9 @@ settle
 get n3 lock/b
 ---
     17.350 ms  n2 put lock/b bob: done (quorum, 2 of 3) after 1.650 ms
-    21.100 ms  n1 put lock/b ann: not done after 5.400 ms: the key has another version than the one that was given
-    25.700 ms  settled
-    26.100 ms  n3 get lock/b: bob (quorum, 2 of 3) after 0.400 ms
+    31.100 ms  n1 put lock/b ann: not done after 15.400 ms: the key has another version than the one that was given
+    35.700 ms  settled
+    36.100 ms  n3 get lock/b: bob (quorum, 2 of 3) after 0.400 ms
 
 # Numbers count each increment once, whoever coordinates.
 add n1 lock/count 1 &
@@ -41,12 +41,12 @@ settle
 get n5 lock/count
 expect n2 holds lock/count 4
 ---
-    28.150 ms  n2 add lock/count 1: done (quorum, 2 of 3) after 2.050 ms
-    31.100 ms  n3 add lock/count 1: done (quorum, 2 of 3) after 5.000 ms
-    36.100 ms  n1 add lock/count 1: done (quorum, 2 of 3) after 10.000 ms
-    37.200 ms  n1 add lock/count 1: done (quorum, 2 of 3) after 11.100 ms
-    46.100 ms  settled
-    46.500 ms  n5 get lock/count: 4 (quorum, 2 of 3) after 0.400 ms
+    38.150 ms  n2 add lock/count 1: done (quorum, 2 of 3) after 2.050 ms
+    41.250 ms  n1 add lock/count 1: done (quorum, 2 of 3) after 5.150 ms
+    42.350 ms  n1 add lock/count 1: done (quorum, 2 of 3) after 6.250 ms
+    51.100 ms  n3 add lock/count 1: done (quorum, 2 of 3) after 15.000 ms
+    56.100 ms  settled
+    56.500 ms  n5 get lock/count: 4 (quorum, 2 of 3) after 0.400 ms
 
 # Without a majority of the owners nothing is decided.
 owners lock/a
@@ -56,5 +56,5 @@ put n2 lock/a eve timeout=300ms
 get n2 lock/a timeout=300ms
 ---
 lock/a belongs to n4, n5, n2
-   350.000 ms  n2 put lock/a eve: not done after 303.500 ms: timed out: 1 of 2 replicas answered
-   655.000 ms  n2 get lock/a: not done after 305.000 ms: timed out: 1 of 2 replicas answered
+   360.000 ms  n2 put lock/a eve: not done after 303.500 ms: timed out: 1 of 2 replicas answered
+   665.000 ms  n2 get lock/a: not done after 305.000 ms: timed out: 1 of 2 replicas answered

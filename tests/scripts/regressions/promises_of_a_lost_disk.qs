@@ -2,7 +2,7 @@
 # clients held one lock.
 cluster nodes=5 n=3 linearizable=lock/
 tick 2s
-get n1 lock/a as=free
+put n1 lock/a free as=free
 put n1 lock/a ann context=free &
 tick 400us
 cut n1 -> n4
@@ -28,11 +28,11 @@ settle
 get n2 lock/a
 ---
      0.400 ms  all nodes hear each other
-  2000.400 ms  n1 get lock/a: nothing (quorum, 2 of 3) after 0.400 ms
-  2001.900 ms  n1 put lock/a ann: done (quorum, 2 of 3) after 1.500 ms
-  2002.250 ms  n3 put lock/a bob: not done after 0.950 ms: the key has another version than the one that was given
-  2002.600 ms  n4 hears n1 n2 n3 n5
-  2002.800 ms  n1 hears n4, n2 hears n4, n3 hears n4, n5 hears n4
-  2004.600 ms  n2 get lock/a: ann (quorum, 2 of 3) after 0.400 ms
-  2004.600 ms  settled
-  2005.000 ms  n2 get lock/a: ann (quorum, 2 of 3) after 0.400 ms
+  2001.100 ms  n1 put lock/a free: done (quorum, 2 of 3) after 1.100 ms
+  2003.300 ms  n4 hears n1 n2 n3 n5
+  2003.500 ms  n1 hears n4, n2 hears n4, n3 hears n4, n5 hears n4
+  2021.100 ms  n2 get lock/a: ann (quorum, 2 of 3) after 16.200 ms
+  2022.400 ms  n3 put lock/a bob: not done after 20.400 ms: the key has another version than the one that was given
+  2055.550 ms  n1 put lock/a ann: done (quorum, 2 of 3) after 54.450 ms
+  2061.100 ms  settled
+  2061.500 ms  n2 get lock/a: ann (quorum, 2 of 3) after 0.400 ms

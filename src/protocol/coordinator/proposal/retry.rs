@@ -14,11 +14,8 @@ impl Proposal {
     /// Whether it would propose in its next attempt, and may not yet.
     pub fn wants_turn(&self) -> bool {
         let creates = self.expected.as_ref().is_some_and(|version| version.is_empty());
-        let reads = match self.is_write() {
-            true => u32::from(creates && self.client.tag != OWN_TAG),
-            false => QUICK_READS,
-        };
-        !self.has_turn && self.attempts >= reads + self.unanswered
+        let reads_first = !self.is_write() || creates && self.client.tag != OWN_TAG;
+        !self.has_turn && (!reads_first || self.attempts >= QUICK_READS + self.unanswered)
     }
 
     /// Further reads would find the same.
