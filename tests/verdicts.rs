@@ -575,4 +575,21 @@ fn later_writes_do_not_hide_that_a_restart_has_lost_all() {
     let lines = [load, "measure: [promises]\nexpect: durability", &faults];
     ends(1, "writes were gone", &[&lines[..], &["cluster: {engine: memory}"]].concat());
     ends(0, "had no lost writes", &lines);
+    let blind = "matrix: {workload: [{field_count: 1, proportions: {update: 1}}]}";
+    ends(1, "each key was written first", &[&lines[..], &[blind]].concat());
+    let memory = [load, "measure: [promises]\ncluster: {engine: memory}", &faults];
+    ends(3, "No verdict", &[&memory[..], &["answer: {lowest: lost_writes}"]].concat());
+    let some = "matrix: {records: [300]}\nexpect: lost_writes < 100";
+    ends(1, "writes were gone", &[&memory[..], &[some]].concat());
+}
+
+#[test]
+fn later_writes_do_not_hide_what_a_wrong_clock_has_lost() {
+    let lines = [
+        "load: {rate: 300}\nphases: {warm_up_s: 0, measure_s: 10}\nmeasure: [promises]",
+        "cluster: {replication: {r: 3, w: 1}}\nexpect: durability\nfaults:",
+        "- clock: {node: 2, ahead_ms: 3000, at_s: 0.6, for_s: 2}",
+        "- partition: {shape: node, node: 2, at_s: 0.5, for_s: 2}",
+    ];
+    ends(1, "writes were gone", &lines);
 }

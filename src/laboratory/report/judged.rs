@@ -21,12 +21,22 @@ pub struct Judged {
     /// Read-modify-writes that began before another one of their key had ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub concurrent_updates: Option<u64>,
-    /// Reads that missed a write from before a restart. If it was lost, a later write hides that.
+    /// Why more writes may have been lost than the ledger has.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub missed_after_restarts: Option<u64>,
+    pub hidden: Option<Hidden>,
     /// The file beside `trial.json`. Written, but not read back: it may be large.
     #[serde(skip)]
     pub history: Vec<u8>,
+}
+
+/// A write that is lost leaves no trace at the end if its key is written again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Hidden {
+    /// After a restart, each key was written before it was read.
+    Unread,
+    /// So many reads missed a write across a restart, or beside a wrong clock.
+    Missed(u64),
 }
 
 impl Judged {

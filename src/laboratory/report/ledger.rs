@@ -73,7 +73,9 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
                 Some(format!("{} % {fate}", number::significant(per_cent)))
             }
         });
-        let gone: Vec<String> = gone.into_iter().flatten().collect();
+        let hides = group.all.iter().any(|trial| trial.judged.hidden.is_some());
+        let hidden = hides.then(|| "losses may be hidden".to_string());
+        let gone: Vec<String> = gone.into_iter().flatten().chain(hidden).collect();
         let lost = if gone.is_empty() { "none lost".to_string() } else { gone.join(", ") };
         let load = names.load(group.cell);
         let examples = ledgers.iter().find(|ledger| !ledger.examples.is_empty());

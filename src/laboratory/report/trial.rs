@@ -4,7 +4,7 @@
 //! reads them back, and draws. Nothing here is computed twice: a redrawn report is the first one.
 
 use super::answer::{Conditions, Wanted};
-pub use super::judged::{Example, Judged, Ledger};
+pub use super::judged::{Example, Hidden, Judged, Ledger};
 pub use super::measure::Measure;
 use hdrhistogram::Histogram;
 use schemars::JsonSchema;

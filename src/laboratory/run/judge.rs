@@ -7,9 +7,9 @@ use crate::matrix::Planned;
 use crate::prediction::{self, Delays};
 use crate::report::history::pack;
 use crate::report::measure::{
-    Measure, PROMISES, STALE_READ_AGE_MS, STALE_READ_VERSIONS, STALE_READS_SHARE,
+    LOST_WRITES, Measure, PROMISES, STALE_READ_AGE_MS, STALE_READ_VERSIONS, STALE_READS_SHARE,
 };
-use crate::report::trial::{Example, FaultWindow, Judged, Ledger, Violation, Visibility};
+use crate::report::trial::{Example, FaultWindow, Hidden, Judged, Ledger, Violation, Visibility};
 use crate::spec::MeasureKind;
 use crate::validate::has_kind;
 use quorate_checks::ledger::{Fate, ledger};
@@ -76,8 +76,8 @@ pub fn judge(
         judgement.measures.extend(stale_reads(&reads));
         let chances = history.keys().map(|it| reads_after_writes(it, &measured.phase_us));
         judgement.judged.reads_after_writes = Some(chances.sum());
-        judgement.judged.missed_after_restarts =
-            missed_after_restarts(&reads, faults, measured.phase_us.start);
+        let hidden = || hidden(planned, &history, &reads, faults, measured.phase_us.start);
+        judgement.judged.hidden = has_end.then(hidden).flatten();
         let times = reads.stale.iter().map(|read| seconds(read.at_us, measured.phase_us.start));
         judgement.broken.stale_reads_s = (!judgement.measures.is_empty()).then(|| times.collect());
     }
@@ -109,7 +109,8 @@ impl Judgement {
             }
             let found = check.judge(history, &Settings::default());
             // A promise is kept only if it was put to the test, and all cases were decided.
-            if found.broken > 0 || (found.kept > 0 && found.undecided == 0) {
+            let may_hide = *quantity == LOST_WRITES && self.judged.hidden.is_some();
+            if found.broken > 0 || (found.kept > 0 && found.undecided == 0 && !may_hide) {
                 let judged = found.kept + found.broken;
                 self.measures.push(quantity.of(found.broken as f64, judged));
             }
@@ -129,7 +130,8 @@ impl Judgement {
             let lost = found.lost_us.iter().map(|at_us| seconds(*at_us, began_us));
             // Of a counter nobody knows which increments were lost.
             let all = found.writes.get(&Fate::Lost).copied().unwrap_or(0);
-            let is_open = all == 0 && found.writes.get(&Fate::Undecided).is_some_and(|it| *it > 0);
+            let is_undecided = found.writes.get(&Fate::Undecided).is_some_and(|it| *it > 0);
+            let is_open = all == 0 && (is_undecided || self.judged.hidden.is_some());
             let is_known = lost.len() as u64 == all && !is_open;
             self.broken.lost_writes_s = is_known.then(|| lost.collect());
             self.judged.ledger =
@@ -146,13 +148,29 @@ fn reads_after_writes(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
     reads.filter(|it| it.invoked_us > first_us && phase_us.contains(&it.invoked_us)).count() as u64
 }
 
-/// How many reads missed a write that was acknowledged before a node ended and started again.
-fn missed_after_restarts(reads: &Reads, faults: &[FaultWindow], began_us: u64) -> Option<u64> {
-    let spans_an_end = |read: &&Stale| {
-        let span = seconds(read.at_us - read.age_us, began_us)..seconds(read.at_us, began_us);
-        faults.iter().any(|it| it.ends_a_node() && span.contains(&it.from_s) && it.to_s < span.end)
+/// Whether the end may hide that a fault has lost writes.
+fn hidden(
+    planned: &Planned,
+    history: &History,
+    reads: &Reads,
+    faults: &[FaultWindow],
+    began_us: u64,
+) -> Option<Hidden> {
+    let restarts = || faults.iter().filter(|fault| fault.ends_a_node());
+    let may_be_lost = |read: &&Stale| {
+        let [written_s, read_s] = [read.age_us, 0].map(|us| seconds(read.at_us - us, began_us));
+        let is_skewed = |it: &FaultWindow| it.what.starts_with("clock") && it.from_s < read_s;
+        restarts().any(|it| written_s <= it.from_s && it.to_s < read_s)
+            || planned.is_by_clocks() && faults.iter().any(is_skewed)
     };
-    Some(reads.stale.iter().filter(spans_an_end).count() as u64).filter(|count| *count > 0)
+    let missed = reads.stale.iter().filter(may_be_lost).count() as u64;
+    let is_read_first = |of_key: &[Operation], restart: &FaultWindow| {
+        let mut later = of_key.iter().filter(|it| seconds(it.invoked_us, began_us) >= restart.to_s);
+        later.find(|it| it.outcome != Outcome::NotDone).is_some_and(|it| !it.writes())
+    };
+    let is_read = |restart| history.keys().any(|of_key| is_read_first(of_key, restart));
+    let is_unread = restarts().next().is_some() && !restarts().any(is_read);
+    (missed > 0).then_some(Hidden::Missed(missed)).or(is_unread.then_some(Hidden::Unread))
 }
 
 /// How many measured updates of a key began to read before an earlier one was acknowledged. Refused

@@ -9,11 +9,11 @@ use super::words::{list, percent};
 use crate::report::group::deciding;
 use crate::report::measure::{LOST_WRITES, STALE_READS_SHARE};
 use crate::report::number;
-use crate::report::trial::{RunInfo, Trial};
+use crate::report::trial::{Hidden, RunInfo, Trial};
 use std::collections::BTreeMap;
 
 const UNTESTED: &str = "not judged, or no operation put it to the test";
-const UNDECIDED: &str = "this load cannot tell";
+const UNDECIDED: &str = "later writes may hide a loss; to tell, end the trial soon after the fault";
 /// So many choices that are no answer are named.
 const OUT_SHOWN: usize = 3;
 
@@ -186,6 +186,11 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return format!("{} is unknown because of {}", limit.figure.title(), count.title());
     }
     let values: Vec<f64> = trials.iter().filter_map(|trial| limit.figure.of(trial)).collect();
+    if let Some(hidden) = hidden_losses(&limit.figure, trials)
+        && values.iter().all(|value| limit.allows(*value))
+    {
+        return hidden;
+    }
     let failing = trials.iter().filter(|trial| limit.fails_too_often(trial));
     let failed: Vec<f64> = failing.filter_map(|trial| Figure::FailedOfKind.of(trial)).collect();
     if let Some(share) = number::median(&failed) {
@@ -193,9 +198,6 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return format!("{share} of one kind failed, too many for {name} {}", bound(limit));
     }
     if limit.is_promise() && values.len() < trials.len() && values.iter().all(|it| *it == 0.0) {
-        if let Some(hidden) = hidden_losses(&limit.figure, trials) {
-            return hidden;
-        }
         let is_linearizability =
             limit.figure == Figure::Measure(crate::report::measure::BROKEN_LINEARIZABILITY);
         if is_linearizability && trials.iter().any(|trial| figure::has_lost_writes(trial)) {
@@ -222,13 +224,17 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
 }
 
 /// Where reads must be fresh, one that misses a write shows that it is gone.
-fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String> {
-    let missed = trials.iter().filter_map(|it| it.judged.missed_after_restarts).max();
-    let missed = missed.filter(|_| *figure == Figure::Measure(LOST_WRITES))?;
-    let seen = format!("up to {missed} reads missed writes from before a restart");
-    Some(match trials.iter().all(|it| it.overlaps() && !it.sloppy) {
-        true => format!("writes were gone, and later ones hide that at the end: {seen}"),
-        false => format!("lost writes: {seen}, and later ones may hide a loss, so {UNDECIDED}"),
+pub(super) fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String> {
+    let hidden = trials.iter().filter_map(|trial| trial.judged.hidden).max();
+    let are_fresh = trials.iter().all(|it| it.overlaps() && !it.sloppy);
+    Some(match hidden.filter(|_| *figure == Figure::Measure(LOST_WRITES))? {
+        Hidden::Unread => format!("after the restart each key was written first, so {UNDECIDED}"),
+        Hidden::Missed(reads) if are_fresh => {
+            format!("writes were gone until later ones hid that: up to {reads} reads missed them")
+        }
+        Hidden::Missed(reads) => {
+            format!("up to {reads} reads missed writes, as its quorum allows, so {UNDECIDED}")
+        }
     })
 }
 

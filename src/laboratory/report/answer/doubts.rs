@@ -1,6 +1,7 @@
 //! Reasons to give no verdict although one choice is first. None of them makes another one win.
 
 use super::choices::{Choice, Table};
+use super::conditions::hidden_losses;
 use super::decide::{Failure, Row};
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
@@ -185,7 +186,15 @@ pub(super) fn untested(
         let (figure, (had, next)) = asked.iter().find_map(|it| Some((it, lacks(it)?)))?;
         Some((format!("No verdict on {}: {} had {had}.", figure.subject(), choice.name), next))
     };
-    of_load.or_else(|| table.choices.iter().find_map(of_choice))
+    let of_losses = |choice: &Choice<'_>| {
+        let why = hidden_losses(compared?, &choice.at.concat())?;
+        let sentence = format!("No verdict on how many writes {} lost: {why}.", choice.name);
+        Some((sentence, "Ask for `durability` in `where`, or end the trial soon after the fault."))
+    };
+    let left = || table.choices.iter().filter(|it| (0..it.at.len()).any(|load| counts(it, load)));
+    of_load
+        .or_else(|| left().find_map(of_losses))
+        .or_else(|| table.choices.iter().find_map(of_choice))
 }
 
 /// The few operations that succeed say little, even if no other choice fails less.

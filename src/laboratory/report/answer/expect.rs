@@ -8,6 +8,7 @@ use super::figure::{Figure, no_write_succeeded};
 use super::wanted::{Condition, Limit};
 use super::words::percent;
 use crate::report::capacity::is_kept;
+use crate::report::group::distinct;
 use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 impl Answer {
@@ -80,7 +81,7 @@ fn conditions(info: &RunInfo) -> Vec<Condition> {
 }
 
 fn limits(info: &RunInfo) -> Vec<Limit> {
-    conditions(info).iter().flat_map(|condition| condition.limits(&info.targets)).collect()
+    distinct(conditions(info).iter().flat_map(|condition| condition.limits(&info.targets)))
 }
 
 /// What did not hold for a choice.

@@ -176,10 +176,6 @@ impl Figure {
                 if *quantity == BROKEN_LINEARIZABILITY && value == 0.0 && has_lost_writes(trial) {
                     return None;
                 }
-                let may_hide_one = trial.judged.missed_after_restarts.is_some();
-                if *quantity == LOST_WRITES && value == 0.0 && may_hide_one {
-                    return None;
-                }
                 // The loading and the warm-up say nothing of writes that all failed.
                 let is_untested = (self.counts_violations() || *quantity == STALE_READS_SHARE)
                     && no_write_succeeded(trial);

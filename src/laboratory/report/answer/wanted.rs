@@ -2,7 +2,7 @@
 //! [targets, "stale_reads = 0"]}`.
 
 use super::figure::{Figure, did_you_mean};
-use crate::report::measure::{PROMISES, READ_P99_MS, WRITE_P99_MS};
+use crate::report::measure::{LOST_WRITES, PROMISES, READ_P99_MS, WRITE_P99_MS};
 use crate::report::trial::{Target, Trial};
 use crate::report::verdict;
 use schemars::JsonSchema;
@@ -296,6 +296,10 @@ impl Limit {
                 let kind = if *it == READ_P99_MS { "read" } else { "write" };
                 let failed = Figure::FailedOf(kind.to_string()).of(trial);
                 if failed >= Some(0.01) { Some(NEVER_MS) } else { self.figure.of(trial) }
+            }
+            // More may be lost, so it can only break a limit.
+            Figure::Measure(LOST_WRITES) if trial.judged.hidden.is_some() => {
+                self.figure.of(trial).filter(|lost| !self.allows(*lost))
             }
             figure => figure.of(trial),
         }

@@ -334,8 +334,8 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
 /// A choice has broken nothing, but is not known to have kept it.
 fn untested(open: &Judged) -> Said {
     let sentence = format!("No verdict on {}: {}.", open.name, open.failures[0].sentence());
-    let next = match sentence.contains("restart") {
-        true => "Choose more `records`, or end the trial soon after the restart.",
+    let next = match sentence.contains("hide a loss") {
+        true => "Lower `phases.measure_s`, or choose more `records`.",
         false => "Run longer, with fewer records, or with the operations that it is about.",
     };
     (Outcome::NoData, sentence, String::new(), Some(next.to_string()))
