@@ -25,7 +25,7 @@ const WASTED_AHEAD_US: u64 = 1_000_000;
 pub(super) fn make_change(
     ctx: &mut StepContext,
     latch: &mut Latch,
-    Saves { open: saves, bytes: unsaved, wasted_until_us, arrivals }: &mut Saves,
+    Saves { open: saves, bytes: unsaved, promised, wasted_until_us, arrivals }: &mut Saves,
     key: &Bytes,
     work: Work,
 ) {
@@ -35,7 +35,7 @@ pub(super) fn make_change(
     let is_flooded = is_costly && *wasted_until_us > ctx.now.mono_us + WASTED_AHEAD_US;
     if is_expired(ctx, expires_us) {
         return refuse(ctx, from, id, Refused::Expired);
-    } else if is_flooded || *unsaved > room_bytes(&job, held_bytes) && id != RESTORED {
+    } else if is_flooded || !has_room(&job, held_bytes, *unsaved, *promised) && id != RESTORED {
         return refuse(ctx, from, id, Refused::Overloaded);
     }
     let (held, resolver) = (latch.record.as_ref(), ctx.resolver);
@@ -94,17 +94,17 @@ pub(super) fn make_change(
         arrivals.note(key, ctx.now.mono_us, held.and_then(version));
     }
     let (bytes, also) = (record.bytes().len(), Vec::new());
-    *unsaved += bytes;
+    (*unsaved, *promised) = (*unsaved + bytes, *promised + usize::from(promises) * bytes);
     latch.last_save = saves.insert(Save { key: key.clone(), bytes, request: change, also });
     latch.saves += 1;
     save(ctx, latch, key, record, is_linearizable);
 }
 
-/// How much may wait for the disk before a job. A promise saves the whole record again, even for a
-/// write that will be refused, so large ones must leave room for others.
-fn room_bytes(job: &Job, held_bytes: usize) -> usize {
-    let is_large_promise = held_bytes > LARGE_BYTES && matches!(job, Job::Prepare { .. });
-    if is_large_promise { UNSAVED_BYTES / 16 } else { UNSAVED_BYTES }
+/// A promise saves the whole record again, even for a write that will be refused. So the larger a
+/// record is, the fewer bytes of other promises may wait before it: at least an eighth of the room.
+fn has_room(job: &Job, held_bytes: usize, unsaved: usize, promised: usize) -> bool {
+    let most = UNSAVED_BYTES / (held_bytes / (16 * LARGE_BYTES)).clamp(1, 8);
+    unsaved <= UNSAVED_BYTES && (promised <= most || !matches!(job, Job::Prepare { .. }))
 }
 
 /// Creates the version of a client's change.

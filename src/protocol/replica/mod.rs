@@ -82,8 +82,9 @@ enum Load {
 
 struct Saves {
     open: Table<Save>,
-    /// Of their records.
+    /// Of their records, and of those among them that are saved for a promise.
     bytes: usize,
+    promised: usize,
     /// When the work that refused writes have caused is paid off.
     wasted_until_us: u64,
     /// `lww` only.
@@ -134,6 +135,7 @@ impl Replica {
             loads: Table::new(sequence),
             // The distance ensures that loads and saves never have the same ticket.
             saves: Saves {
+                promised: 0,
                 open: Table::new(sequence ^ (1 << 43)),
                 bytes: 0,
                 wasted_until_us: 0,
@@ -371,6 +373,9 @@ impl Replica {
     pub fn saved(&mut self, ctx: &mut StepContext, ticket: Ticket, result: Result<(), String>) {
         let Some(save) = self.saves.open.remove(ticket) else { return };
         self.saves.bytes -= save.bytes;
+        if let Confirmation::Promised(_) = save.request.answer {
+            self.saves.promised -= save.bytes;
+        }
         self.unsaved_marks -= usize::from(result.is_ok() && save.key == storage::BOOTSTRAPPED);
         self.read_only |= result.is_err();
         for change in std::iter::once(save.request).chain(save.also) {

@@ -197,13 +197,15 @@ fn promises_for_large_keys_leave_room_for_the_writes_of_others() {
     let large: &str = "x".repeat(1 << 20).leak();
     let keys: Vec<&str> = (0..140).map(|number| &*format!("lock{number}").leak()).collect();
     keys.iter().for_each(|key| drop(token(cluster.call(1, put(key, large)))));
+    token(cluster.call(1, put("lock", &large[..5_000])));
     cluster.run(10 * MS);
     (1..=3).for_each(|node| cluster.process(node).save_gap_us = 20 * MS);
     for key in keys {
         cluster.send(1, Request { context: Some(Bytes::from(vec![7; 16])), ..put(key, "y") });
     }
     cluster.run(5 * MS);
-    token(cluster.call(2, put("apple", "red")));
+    let tags = [put("apple", "red"), put("lock", "mine")].map(|it| cluster.send(2, it));
+    tags.into_iter().for_each(|tag| drop(token(cluster.wait(tag))));
 }
 
 #[test]
