@@ -577,6 +577,10 @@ fn later_writes_do_not_hide_that_a_restart_has_lost_all() {
     ends(0, "had no lost writes", &lines);
     let blind = "matrix: {workload: [{field_count: 1, proportions: {update: 1}}]}";
     ends(1, "each key was written first", &[&lines[..], &[blind]].concat());
+    let earlier = "- stop: {node: 1, at_s: 0.1, restart_after_s: 0.2}";
+    let later = "matrix: {workload: [{base: c, field_count: 1, \
+                 later: [{from_s: 0.8, proportions: {read: 0, update: 1}}]}]}";
+    ends(1, "each key was written first", &[&lines[..], &[earlier, later]].concat());
     let memory = [load, "measure: [promises]\ncluster: {engine: memory}", &faults];
     ends(3, "No verdict", &[&memory[..], &["answer: {lowest: lost_writes}"]].concat());
     let some = "matrix: {records: [300]}\nexpect: lost_writes < 100";
@@ -592,4 +596,6 @@ fn later_writes_do_not_hide_what_a_wrong_clock_has_lost() {
         "- partition: {shape: node, node: 2, at_s: 0.5, for_s: 2}",
     ];
     ends(1, "writes were gone", &lines);
+    let blind = "matrix: {workload: [{field_count: 1, proportions: {update: 1}}]}";
+    ends(1, "each key was written first", &[&lines[..], &[blind]].concat());
 }

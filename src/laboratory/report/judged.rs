@@ -33,7 +33,7 @@ pub struct Judged {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Hidden {
-    /// After a restart, each key was written before it was read.
+    /// After a restart or beside a wrong clock, each key was written before it was read.
     Unread,
     /// So many reads missed a write across a restart, or beside a wrong clock.
     Missed(u64),

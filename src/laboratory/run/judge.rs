@@ -157,19 +157,26 @@ fn hidden(
     began_us: u64,
 ) -> Option<Hidden> {
     let restarts = || faults.iter().filter(|fault| fault.ends_a_node());
+    let clocks =
+        || faults.iter().filter(|it| planned.is_by_clocks() && it.what.starts_with("clock"));
     let may_be_lost = |read: &&Stale| {
         let [written_s, read_s] = [read.age_us, 0].map(|us| seconds(read.at_us - us, began_us));
-        let is_skewed = |it: &FaultWindow| it.what.starts_with("clock") && it.from_s < read_s;
         restarts().any(|it| written_s <= it.from_s && it.to_s < read_s)
-            || planned.is_by_clocks() && faults.iter().any(is_skewed)
+            || clocks().any(|it| it.from_s < read_s)
     };
     let missed = reads.stale.iter().filter(may_be_lost).count() as u64;
     let is_read_first = |of_key: &[Operation], restart: &FaultWindow| {
-        let mut later = of_key.iter().filter(|it| seconds(it.invoked_us, began_us) >= restart.to_s);
-        later.find(|it| it.outcome != Outcome::NotDone).is_some_and(|it| !it.writes())
+        let at = of_key.partition_point(|it| seconds(it.invoked_us, began_us) < restart.to_s);
+        let last = of_key[..at].iter().rfind(|it| it.writes());
+        let next = of_key[at..].iter().find(|it| it.outcome != Outcome::NotDone);
+        // A deleted key looks the same if it is lost.
+        last.is_some_and(|it| it.action != Action::Delete)
+            && next.is_some_and(|it| !it.writes() && it.outcome == Outcome::Done)
     };
     let is_read = |restart| history.keys().any(|of_key| is_read_first(of_key, restart));
-    let is_unread = restarts().next().is_some() && !restarts().any(is_read);
+    // Only a read shows what a wrong clock has lost, and it can lose something only at such a W.
+    let is_blind = reads.fresh == 0 && 2 * planned.cell.w <= planned.cell.n;
+    let is_unread = !restarts().all(is_read) || is_blind && clocks().next().is_some();
     (missed > 0).then_some(Hidden::Missed(missed)).or(is_unread.then_some(Hidden::Unread))
 }
 

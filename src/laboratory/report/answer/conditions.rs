@@ -12,8 +12,9 @@ use crate::report::number;
 use crate::report::trial::{Hidden, RunInfo, Trial};
 use std::collections::BTreeMap;
 
-const UNTESTED: &str = "not judged, or no operation put it to the test";
-const UNDECIDED: &str = "later writes may hide a loss; to tell, end the trial soon after the fault";
+pub(super) const UNTESTED: &str = "not judged, or no operation put it to the test";
+const UNDECIDED: &str = "this load cannot show durability: later writes may hide a loss. \
+                         Choose more `records`, or end the trial soon after the fault";
 /// So many choices that are no answer are named.
 const OUT_SHOWN: usize = 3;
 
@@ -228,7 +229,7 @@ pub(super) fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String
     let hidden = trials.iter().filter_map(|trial| trial.judged.hidden).max();
     let are_fresh = trials.iter().all(|it| it.overlaps() && !it.sloppy);
     Some(match hidden.filter(|_| *figure == Figure::Measure(LOST_WRITES))? {
-        Hidden::Unread => format!("after the restart each key was written first, so {UNDECIDED}"),
+        Hidden::Unread => format!("after a fault each key was written first, so {UNDECIDED}"),
         Hidden::Missed(reads) if are_fresh => {
             format!("writes were gone until later ones hid that: up to {reads} reads missed them")
         }

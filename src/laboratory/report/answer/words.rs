@@ -1,6 +1,6 @@
 //! The answer in sentences. Plain words: what was asked, who does it, by how much, how sure.
 
-use super::conditions::clauses;
+use super::conditions::{UNTESTED, clauses};
 use super::decide::{Answer, Findings, Judged, Outcome, Ratio, Row};
 use super::doubts::Doubt;
 use super::figure::Figure;
@@ -334,11 +334,9 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
 /// A choice has broken nothing, but is not known to have kept it.
 fn untested(open: &Judged) -> Said {
     let sentence = format!("No verdict on {}: {}.", open.name, open.failures[0].sentence());
-    let next = match sentence.contains("hide a loss") {
-        true => "Lower `phases.measure_s`, or choose more `records`.",
-        false => "Run longer, with fewer records, or with the operations that it is about.",
-    };
-    (Outcome::NoData, sentence, String::new(), Some(next.to_string()))
+    let next = "Run longer, with fewer records, or with the operations that it is about.";
+    let next = open.failures[0].what.ends_with(UNTESTED).then(|| next.to_string());
+    (Outcome::NoData, sentence, String::new(), next)
 }
 
 fn none_meets(found: &Findings<'_>, first: &Row) -> Said {
