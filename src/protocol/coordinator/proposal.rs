@@ -17,8 +17,8 @@
 //! tries again with an even higher ballot. The operations of one coordinator take turns: see
 //! `turns.rs`.
 //!
-//! A write that requires a key without a value begins like a get. Clients that poll a
-//! lock that way would otherwise overtake its holder with their ballots.
+//! A write that requires a key without a value begins like a get. Clients that poll a lock that
+//! way would otherwise overtake its holder with their ballots.
 //!
 //! A repair begins like a get. If a majority holds the same value, the owners that are behind get
 //! its Accept once more, as if that had been delayed. Only otherwise does a repair propose.
@@ -41,7 +41,7 @@
 //! # Caveats
 //!
 //! * Each write takes two rounds of messages. Multi-Paxos saves one of them if the same coordinator
-//!   writes again.
+//!   writes again. A write that requires a key without a value takes three.
 //! * An owner with a damaged copy of a linearizable key has lost its promises. It cannot vote on
 //!   this key until its disk is replaced.
 
