@@ -1,9 +1,6 @@
 //! The command line as a person or a script meets it: what it prints where, and its exit codes.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
-use common::Cluster;
+use crate::common::Cluster;
 use std::process::{Command, Output, Stdio};
 
 fn quorate(arguments: &[&str]) -> Command {

@@ -1,5 +1,4 @@
 //! `quorate engine`, as a person meets it: on folders that are sound, damaged, in use, or missing.
-#![allow(clippy::unwrap_used)]
 
 use bytes::Bytes;
 use quorate_config::LsmConfig;

@@ -1,9 +1,6 @@
 //! Writes that were acknowledged with `sync: always` survive kill -9.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
-use common::{Cluster, http};
+use crate::common::{Cluster, http};
 use std::fs::{self, File};
 use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};

@@ -1,10 +1,7 @@
 //! Experiments on real processes: what they leave behind, and that they leave nothing else behind.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
-use common::experiment::{PROGRAM, SHORT, experiment, stderr};
-use common::until;
+use crate::common::experiment::{PROGRAM, SHORT, experiment, stderr};
+use crate::common::until;
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs;
 use std::io::{BufRead, BufReader};

@@ -1,6 +1,5 @@
 //! Experiments in virtual time: what is measured can be computed, and equal seeds give equal
 //! trials.
-#![allow(clippy::unwrap_used)]
 
 use quorate_laboratory::matrix::{Plan, plan};
 use quorate_laboratory::parse::Source;

@@ -1,5 +1,4 @@
 //! Every bad experiment is one message with place and what is allowed; every good one is a plan.
-#![allow(clippy::unwrap_used)]
 
 use quorate_laboratory::error::SpecError;
 use quorate_laboratory::matrix::{Plan, plan};

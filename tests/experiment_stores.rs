@@ -1,11 +1,9 @@
 //! The same load on other stores. Each test needs the programs of those stores, and says so where
 //! they are missing.
-#![allow(clippy::unwrap_used, clippy::print_stdout)]
+#![allow(clippy::print_stdout)]
 
-mod common;
-
-use common::experiment::{SHORT, experiment, stderr};
-use common::until;
+use crate::common::experiment::{SHORT, experiment, stderr};
+use crate::common::until;
 use std::fs;
 use std::path::Path;
 use std::process::{Child, Stdio};

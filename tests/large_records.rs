@@ -1,10 +1,8 @@
 //! Keys whose values together reach the limit of a record.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
-use common::Cluster;
-use common::http::Response;
+use crate::common;
+use crate::common::Cluster;
+use crate::common::http::Response;
 
 const MIB: usize = 1 << 20;
 

@@ -1,10 +1,7 @@
 //! Linearizable keys on real processes that are killed and started again.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
-use common::Cluster;
-use common::http::try_request;
+use crate::common::Cluster;
+use crate::common::http::try_request;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::thread;

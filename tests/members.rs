@@ -1,13 +1,10 @@
 //! Nodes join and leave a cluster of real processes.
-#![allow(clippy::unwrap_used)]
 
-#[path = "members/addresses.rs"]
 mod addresses;
-mod common;
-#[path = "members/kills.rs"]
 mod kills;
 
-use common::Cluster;
+use crate::common;
+use crate::common::Cluster;
 use std::fs;
 use std::process::{Command, Output};
 

@@ -1,14 +1,13 @@
 //! One node dies or stands still under load: the others go on.
 //!
-//! `QUORATE_FAULT_S=10 cargo test --release --test node_faults -- --nocapture --test-threads 1`
+//! `QUORATE_FAULT_S=10 cargo test --release --test all node_faults -- --nocapture --test-threads 1`
 //! lasts for 10 s before, during and after each fault, and prints the timelines.
-#![allow(clippy::unwrap_used, clippy::print_stdout)]
+#![allow(clippy::print_stdout)]
 
-mod common;
-
-use common::Cluster;
-use common::http::{Response, request_within};
-use common::load::Load;
+use crate::common;
+use crate::common::Cluster;
+use crate::common::http::{Response, request_within};
+use crate::common::load::Load;
 use rustix::process::Signal;
 use std::time::Duration;
 

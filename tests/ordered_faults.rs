@@ -1,11 +1,8 @@
 //! Faults that a node is ordered to have: each is seen to act, and to end by itself when its
 //! orders are not renewed, as after `kill -9` of whoever gave them.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
-use common::http::Response;
-use common::{Cluster, until};
+use crate::common::http::Response;
+use crate::common::{Cluster, until};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 

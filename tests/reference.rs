@@ -1,8 +1,7 @@
 //! The tables of the reference, written from the settings themselves.
 //!
 //! A table stands between `<!-- fields: experiment load -->` and `<!-- end -->`. After a change of
-//! settings: `QUORATE_REGENERATE=1 cargo test --test reference`, and read the difference.
-#![allow(clippy::unwrap_used)]
+//! settings: `QUORATE_REGENERATE=1 cargo test --test all reference`, and read the difference.
 
 use quorate_config::Engines;
 use quorate_laboratory::{matrix::plan, parse::Source, spec::Spec};
@@ -107,7 +106,7 @@ fn the_reference_says_what_the_settings_are() {
         if std::env::var_os("QUORATE_REGENERATE").is_some() {
             fs::write(page, fresh).unwrap();
         } else {
-            let advice = "is not up to date: QUORATE_REGENERATE=1 cargo test --test reference";
+            let advice = "is not up to date: QUORATE_REGENERATE=1 cargo test --test all reference";
             assert!(fresh == text, "{page} {advice}");
         }
     }

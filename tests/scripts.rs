@@ -1,8 +1,7 @@
 //! Scenarios as text, with their output: `tests/scripts/<topic>/<name>.qs`.
 //!
-//! After an intended change: `QUORATE_REGENERATE=1 cargo test --test scripts`, and read the
+//! After an intended change: `QUORATE_REGENERATE=1 cargo test --test all scripts`, and read the
 //! difference before it is committed.
-#![allow(clippy::unwrap_used)]
 
 use quorate_simulator::Log;
 use quorate_simulator::explore::Checker;
@@ -97,7 +96,7 @@ fn scenarios_have_the_output_in_their_files() {
         }
         problems.push(format!("tests/scripts/{name}:\n{}", difference(&text, &fresh)));
     }
-    let advice = "If this is intended: QUORATE_REGENERATE=1 cargo test --test scripts";
+    let advice = "If this is intended: QUORATE_REGENERATE=1 cargo test --test all scripts";
     assert!(problems.is_empty(), "\n{}\n{advice}\n", problems.join("\n"));
 }
 

@@ -1,10 +1,7 @@
 //! The gRPC API, with nothing but the generated code.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
+use crate::common::Cluster;
 use bytes::Bytes;
-use common::Cluster;
 use quorate_wire::request::Operation;
 use quorate_wire::store_client::StoreClient;
 use quorate_wire::{

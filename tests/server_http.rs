@@ -1,10 +1,7 @@
 //! The HTTP API as a client sees it, against real clusters.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
-use common::Cluster;
-use common::http::Response;
+use crate::common::Cluster;
+use crate::common::http::Response;
 use serde_json::json;
 
 const JSON: (&str, &str) = ("content-type", "application/json");

@@ -1,9 +1,7 @@
 //! Starting, stopping and losing real nodes.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
-use common::Cluster;
+use crate::common;
+use crate::common::Cluster;
 use rustix::process::Signal;
 use std::fs;
 use std::net::TcpListener;

@@ -1,6 +1,5 @@
 //! Two processes that play the same scenario from the same seed write the same bytes, down to the
 //! log of all that happened: nothing in it depends on a clock, an address or a hash map's order.
-#![allow(clippy::unwrap_used)]
 
 use std::process::Command;
 

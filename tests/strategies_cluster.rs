@@ -1,10 +1,8 @@
 //! Every strategy works in a real cluster, chosen by its name in YAML.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
-use common::Cluster;
-use common::http::Response;
+use crate::common;
+use crate::common::Cluster;
+use crate::common::http::Response;
 use quorate_strategies::{Compaction, Conflict, Detection, Family, Handoff, Partitioning, Repair};
 
 const TIMING: &str = "timing: {heartbeat_interval_ms: 100, gossip_interval_ms: 100}";

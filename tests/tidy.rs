@@ -2,7 +2,6 @@
 //!
 //! Each rule has a reason; the message of a failure names file, line and rule. What Cargo can hold
 //! (the leaf crates' dependencies) is checked here too, so that one command says all.
-#![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -185,7 +184,7 @@ fn every_file_is_reached() {
         let stem = path.file_stem().unwrap().to_str().unwrap();
         let folder = path.parent().unwrap();
         let top = ["lib", "main"].contains(&stem);
-        let entry = ["tests", "benches"].iter().any(|top| folder == Path::new(top));
+        let entry = folder == Path::new("benches");
         if top || entry {
             continue;
         }
@@ -203,7 +202,7 @@ fn every_file_is_reached() {
 fn declared(folder: &Path, module: &str) -> bool {
     let mut speakers = vec![folder.join("mod.rs"), folder.join("lib.rs"), folder.join("main.rs")];
     speakers.push(folder.with_extension("rs"));
-    if folder == Path::new("tests") || folder == Path::new("benches") {
+    if folder == Path::new("benches") {
         let beside = fs::read_dir(root().join(folder)).unwrap();
         speakers.extend(beside.map(|entry| folder.join(entry.unwrap().file_name())));
     }

@@ -1,9 +1,6 @@
 //! Small simulated experiments whose right verdict is known, as a user runs them.
-#![allow(clippy::unwrap_used)]
 
-mod common;
-
-use common::experiment::{PROGRAM, experiment, stderr};
+use crate::common::experiment::{PROGRAM, experiment, stderr};
 use std::process::Command;
 
 const BASE: &str = "\

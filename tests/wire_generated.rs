@@ -1,7 +1,7 @@
 //! The committed protobuf code equals what `proto/quorate.proto` generates.
 //!
-//! After a change of the `.proto` file: `QUORATE_REGENERATE=1 cargo test --test wire_generated`.
-#![allow(clippy::unwrap_used)]
+//! After a change of the `.proto` file:
+//! `QUORATE_REGENERATE=1 cargo test --test all wire_generated`.
 
 use std::path::Path;
 
@@ -22,6 +22,6 @@ fn generated_code_is_up_to_date() {
     assert!(
         kept == fresh,
         "src/wire/generated.rs is older than proto/quorate.proto; \
-         run: QUORATE_REGENERATE=1 cargo test --test wire_generated"
+         run: QUORATE_REGENERATE=1 cargo test --test all wire_generated"
     );
 }

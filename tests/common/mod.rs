@@ -1,5 +1,4 @@
 //! Clusters of node processes for tests. They use free ports, and stop when dropped.
-#![allow(clippy::unwrap_used, dead_code)]
 
 pub mod experiment;
 pub mod http;

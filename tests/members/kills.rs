@@ -2,8 +2,8 @@
 //!
 //! `cargo test` takes one case of each change. `QUORATE_KILLS=all` takes all 56.
 
-use super::common::{Cluster, http, until};
 use super::{QUICK, change_file, metric, quorate, three_and_one_with, wait_for_members};
+use crate::common::{Cluster, http, until};
 use std::net::SocketAddr;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;

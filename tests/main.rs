@@ -1,0 +1,28 @@
+//! The tests of the whole program, as one binary: it is linked once, and no file waits for the
+//! slowest test of another. `cargo test --test all members` runs those of one file.
+#![allow(clippy::unwrap_used)]
+
+mod build_commit;
+mod cli;
+mod cli_engine;
+mod common;
+mod durability;
+mod experiment_cluster;
+mod experiment_simulation;
+mod experiment_spec;
+mod experiment_stores;
+mod large_records;
+mod linearizable;
+mod members;
+mod node_faults;
+mod ordered_faults;
+mod reference;
+mod scripts;
+mod server_grpc;
+mod server_http;
+mod server_lifecycle;
+mod sim_determinism;
+mod strategies_cluster;
+mod tidy;
+mod verdicts;
+mod wire_generated;
