@@ -26,6 +26,7 @@
 //! and refuses peers whose frames have another format.
 
 mod level;
+pub mod room;
 pub mod token;
 pub mod ttl;
 

@@ -30,6 +30,7 @@ use super::waiting::{Kind, Pending, Waiter, Waiting, fields};
 use bytes::Bytes;
 use event_loop::Owner;
 use mio::Poll;
+use quorate_api::room::has_room;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_engine::Write;
 use quorate_protocol::topology::ClusterState;
@@ -220,6 +221,13 @@ impl Driver {
                 return self.answer(waiter, Reply::Failed(failure));
             }
         };
+        let free = self.node.in_flight_limit().saturating_sub(self.state.waiting.len());
+        if let Waiter::Session { session, .. } = waiter
+            && !self.state.sessions.is_within_share(session, free)
+        {
+            let what = "this connection has its share of `limits.in_flight`".to_string();
+            return self.answer(waiter, Reply::Failed(Failure::Overloaded { what }));
+        }
         if age_ms > 0 {
             let timeout_ms = self.node.timeout_ms(&request);
             if age_ms > timeout_ms / SHED_PART {
@@ -251,7 +259,9 @@ impl Driver {
         if kind != Kind::Get && self.state.waiting.bytes() > PATIENT_BYTES {
             request.timeout_ms = request.timeout_ms.map(|ms| ms.min(self.node.usual_timeout_ms()));
         }
-        if kind != Kind::Get && self.state.waiting.bytes() > UNFINISHED_WRITES_MAX_BYTES {
+        if kind != Kind::Get
+            && !has_room(self.state.waiting.bytes(), UNFINISHED_WRITES_MAX_BYTES, bytes)
+        {
             self.state.stats.writes_refused[kind as usize] += 1;
             let what = "the unfinished writes of this node exceed 256 MiB".to_string();
             self.reply(tag, Reply::Failed(Failure::Overloaded { what }));

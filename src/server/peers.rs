@@ -23,7 +23,8 @@ use super::grpc_port::tune;
 use super::inbox::{Inbound, Sender};
 use super::outbox::Outbox;
 use super::socket::{Socket, Stream};
-use quorate_api::{Header, Message};
+use quorate_api::room::has_room;
+use quorate_api::{Header, Message, Refused};
 use quorate_protocol::{Node, Now};
 use quorate_strategies::NodeId;
 use quorate_wire::frame::{Batch, Frame, Frames, Kind};
@@ -38,7 +39,7 @@ use tokio::net::TcpStream;
 use tokio::sync::{Notify, oneshot};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
-/// What may wait for one peer, besides heartbeats and gossip.
+/// What may wait for one peer, besides heartbeats, gossip and the room of small messages.
 const OUTBOX_BYTES: usize = 32 << 20;
 
 /// If a peer has had no connection for this long, all messages that wait for it are dropped.
@@ -186,8 +187,12 @@ impl Peers {
             | Message::Gossip { .. }
             | Message::GossipReply { .. }
             | Message::Topology { .. } => link.outbox.push_urgent(&message),
-            _ if link.outbox.bytes() > OUTBOX_BYTES => {
+            _ if !has_room(link.outbox.bytes(), OUTBOX_BYTES, message.data_bytes()) => {
                 self.known.entry(to).or_default().dropped += 1;
+                // Otherwise the read would keep its place until its deadline.
+                if let Message::Found { id, record: Some(_) } = message {
+                    self.send(to, Message::Refused { id, reason: Refused::Overloaded });
+                }
             }
             _ => link.outbox.push(&message),
         }

@@ -18,6 +18,9 @@ const ALL_BYTES: usize = 2 * REPLIES_BYTES;
 
 const UNREAD_FRAMES: usize = 64;
 
+/// A session may have so many requests for each one that the node could still take.
+const SHARE: usize = 4;
+
 /// By what part of the time that passes two clocks may drift apart: one in so many.
 const DRIFT_ONE_IN: u64 = 2_000;
 
@@ -186,6 +189,12 @@ impl Sessions {
         }
     }
 
+    /// Whether a session may have the request that was just expected, if the node has `free` places
+    /// for requests. So some always stay free for others (Choudhury and Hahne, 1998).
+    pub fn is_within_share(&self, id: SessionId, free: usize) -> bool {
+        self.open.get(id).is_none_or(|session| session.outstanding <= 1 + SHARE * free)
+    }
+
     /// The reply to an expected request. Every request gets its reply, and what became of a write
     /// takes no space; but a client that does not read gets no more values.
     pub fn reply(&mut self, id: SessionId, tag: u64, mut reply: Reply) {
@@ -278,6 +287,19 @@ mod tests {
         for hour in 3..30 {
             assert_eq!(age_us(hour * hour_us, 200 + hour * hour_us / 10_000), 0);
         }
+    }
+
+    #[test]
+    fn greedy_sessions_leave_places_for_a_modest_one() {
+        let (mut sessions, mut free) = (Sessions::default(), 1_000);
+        for _ in 0..3 {
+            let (id, _client) = open(&mut sessions);
+            while sessions.is_within_share(id, free) {
+                sessions.expect(id);
+                free -= 1;
+            }
+        }
+        assert!((5..20).contains(&free), "{free}");
     }
 
     #[test]

@@ -18,6 +18,7 @@
 //! * Writes to linearizable keys are bounded by `limits.in_flight`, and by their wait for a turn.
 
 use crate::step_context::StepContext;
+use quorate_api::room::{SIZE_CLASSES, has_room, size_class, value_bytes};
 use quorate_api::{Failure, Message, Refused, RequestId};
 use quorate_strategies::KeyHash;
 use quorate_strategies::conflict::Change;
@@ -52,8 +53,8 @@ pub(super) struct Admission {
 
 #[derive(Default)]
 struct Queue {
-    /// Of the writes whose clients wait.
-    bytes: u64,
+    /// Of the writes whose clients wait, by their size class.
+    bytes: [u64; SIZE_CLASSES],
     /// The recent throughput: bytes that were done, and for how long writes waited meanwhile.
     done_bytes: u64,
     busy_us: u64,
@@ -113,16 +114,11 @@ impl Admission {
     /// Takes the answer of a replica, if there is room for its record until [`Self::release`].
     /// Otherwise a read is refused, and a new version counts as lost on its way.
     pub fn hold(&mut self, id: RequestId, answer: Message) -> Option<Message> {
-        let bytes = match &answer {
-            Message::Found { record: Some(record), .. } | Message::Applied { record, .. } => {
-                record.bytes().len()
-            }
-            _ => 0,
-        };
+        let bytes = answer.data_bytes();
         if bytes >= LARGE_BYTES {
             // Those that hold something may go further, so that they can end.
             let most = if self.held.contains_key(&id) { HELD_BYTES } else { HELD_BYTES / 2 };
-            if self.held_bytes > most {
+            if !has_room(self.held_bytes, most, bytes) {
                 self.was_short = true;
                 let is_read = matches!(answer, Message::Found { .. });
                 return is_read.then_some(Message::Refused { id, reason: Refused::Overloaded });
@@ -160,25 +156,26 @@ impl Admission {
 impl Queue {
     fn admit(&mut self, ctx: &StepContext, change: &Change) -> Result<u64, Failure> {
         let now_us = ctx.now.mono_us;
-        if self.bytes == 0 {
+        let bytes = OVERHEAD_BYTES + value_bytes(change) as u64;
+        let (class, all) = (size_class(bytes as usize), self.bytes.iter().sum::<u64>());
+        if all == 0 {
             self.quick_us = now_us;
         }
         let stands = now_us > self.quick_us + quick_us(ctx);
-        if stands && self.bytes > self.limit_bytes(ctx) && now_us < self.admitted_us + PROBE_US {
+        // Small writes are not refused for a queue that larger ones have made.
+        let has_part = self.bytes[..=class].iter().sum::<u64>() > LEAST_BYTES / 4;
+        if stands && has_part && all > self.limit_bytes(ctx) && now_us < self.admitted_us + PROBE_US
+        {
             let what = "the replicas get more writes than they can store".to_string();
             return Err(Failure::Overloaded { what });
         }
-        let bytes = match change {
-            Change::Put(payload) => OVERHEAD_BYTES + payload.value.len() as u64,
-            _ => OVERHEAD_BYTES,
-        };
-        self.bytes += bytes;
+        self.bytes[class] += bytes;
         self.admitted_us = now_us;
         Ok(bytes)
     }
 
     fn ended(&mut self, ctx: &StepContext, write: Admitted, is_done: bool) {
-        self.bytes -= write.bytes;
+        self.bytes[size_class(write.bytes as usize)] -= write.bytes;
         let now_us = ctx.now.mono_us;
         let busy_us = now_us - std::mem::replace(&mut self.ended_us, now_us).max(write.at_us);
         if busy_us > 0 && self.busy_us > target_us(ctx) {

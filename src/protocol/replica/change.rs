@@ -9,11 +9,14 @@ use crate::step_context::StepContext;
 use crate::table::Table;
 use crate::{Effect, Event, storage, summary};
 use bytes::Bytes;
-use quorate_api::{Message, Refused};
+use quorate_api::{Message, Refused, room};
 use quorate_strategies::conflict::{self, Attempt, Issued, Record, Stamp};
 
-/// The most that may wait for the disk. A small change to a large record saves all of it again.
+/// The most that may wait for the disk.
 const UNSAVED_BYTES: usize = 128 << 20;
+/// A promise or a new sibling saves all of its record again, and no coordinator can know how large
+/// that is. So much of it may wait.
+const REWRITTEN_BYTES: usize = 16 << 20;
 
 /// A write that is refused costs as much as a copy of its record. Of records that are so large,
 /// the replica copies so many bytes in vain in a microsecond, and for a second at once.
@@ -25,7 +28,7 @@ const WASTED_AHEAD_US: u64 = 1_000_000;
 pub(super) fn make_change(
     ctx: &mut StepContext,
     latch: &mut Latch,
-    Saves { open: saves, bytes: unsaved, promised, wasted_until_us, arrivals }: &mut Saves,
+    Saves { open: saves, bytes: unsaved, rewritten, wasted_until_us, arrivals }: &mut Saves,
     key: &Bytes,
     work: Work,
 ) {
@@ -35,7 +38,7 @@ pub(super) fn make_change(
     let is_flooded = is_costly && *wasted_until_us > ctx.now.mono_us + WASTED_AHEAD_US;
     if is_expired(ctx, expires_us) {
         return refuse(ctx, from, id, Refused::Expired);
-    } else if is_flooded || !has_room(&job, held_bytes, *unsaved, *promised) && id != RESTORED {
+    } else if is_flooded || !has_room(&job, held_bytes, *unsaved, *rewritten) && id != RESTORED {
         return refuse(ctx, from, id, Refused::Overloaded);
     }
     let (held, resolver) = (latch.record.as_ref(), ctx.resolver);
@@ -44,6 +47,7 @@ pub(super) fn make_change(
     let (mut token, mut newer_version, mut promises) = (None, None, false);
     // What replaces a lost disk or a damaged copy was written long before it comes.
     let is_old = id == RESTORED || matches!(job, Job::Merge { complete: true, .. });
+    let brought = job.begins_a_write().then(|| job.bytes());
     let made = match job {
         Job::Apply { change, context, attempt } => {
             issue(ctx, held, &change, context, attempt).map(|issued| {
@@ -94,17 +98,16 @@ pub(super) fn make_change(
         arrivals.note(key, ctx.now.mono_us, held.and_then(version));
     }
     let (bytes, also) = (record.bytes().len(), Vec::new());
-    (*unsaved, *promised) = (*unsaved + bytes, *promised + usize::from(promises) * bytes);
-    latch.last_save = saves.insert(Save { key: key.clone(), bytes, request: change, also });
-    latch.saves += 1;
+    let again = brought.map_or(0, |brought| bytes.saturating_sub(brought));
+    (*unsaved, *rewritten) = (*unsaved + bytes, *rewritten + again);
+    latch.last_save = saves.insert(Save { key: key.clone(), bytes, again, request: change, also });
     save(ctx, latch, key, record, is_linearizable);
 }
 
-/// A promise saves the whole record again, even for a write that will be refused. So the larger a
-/// record is, the fewer bytes of other promises may wait before it: at least an eighth of the room.
-fn has_room(job: &Job, held_bytes: usize, unsaved: usize, promised: usize) -> bool {
-    let most = UNSAVED_BYTES / (held_bytes / (16 * LARGE_BYTES)).clamp(1, 8);
-    unsaved <= UNSAVED_BYTES && (promised <= most || !matches!(job, Job::Prepare { .. }))
+/// A write is best refused where it begins: nothing is lost there, and nothing needs a repair.
+fn has_room(job: &Job, held_bytes: usize, unsaved: usize, rewritten: usize) -> bool {
+    room::has_room(unsaved, UNSAVED_BYTES, held_bytes.max(job.bytes()))
+        && (!job.begins_a_write() || room::has_room(rewritten, REWRITTEN_BYTES, held_bytes))
 }
 
 /// Creates the version of a client's change.
@@ -142,6 +145,7 @@ fn save(
     let (ticket, key) = (latch.last_save, key.clone());
     ctx.out.push(Effect::Save { ticket, key, record: encoded, expires_s });
     latch.record = Some(record);
+    latch.saves += 1;
 }
 
 /// Refuses a record that is too large to be merged from so many `parts`.

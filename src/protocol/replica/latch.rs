@@ -2,7 +2,7 @@
 
 use crate::Ticket;
 use bytes::Bytes;
-use quorate_api::{Ballot, RequestId};
+use quorate_api::{Ballot, RequestId, room};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Attempt, Change, Record};
 
@@ -32,6 +32,19 @@ pub(super) enum Job {
 }
 
 impl Job {
+    pub fn begins_a_write(&self) -> bool {
+        matches!(self, Job::Apply { .. } | Job::Prepare { .. })
+    }
+
+    /// Of the value or record that it brings.
+    pub fn bytes(&self) -> usize {
+        match self {
+            Job::Apply { change, .. } => room::value_bytes(change),
+            Job::Merge { record, .. } | Job::Accept { record, .. } => record.bytes().len(),
+            Job::Prepare { .. } | Job::Collect { .. } => 0,
+        }
+    }
+
     /// Whether it may store a value.
     pub fn adds_data(&self) -> bool {
         match self {

@@ -82,9 +82,9 @@ enum Load {
 
 struct Saves {
     open: Table<Save>,
-    /// Of their records, and of those among them that are saved for a promise.
+    /// Of their records, and the sum of [`Save::again`].
     bytes: usize,
-    promised: usize,
+    rewritten: usize,
     /// When the work that refused writes have caused is paid off.
     wasted_until_us: u64,
     /// `lww` only.
@@ -95,6 +95,8 @@ struct Saves {
 struct Save {
     key: Bytes,
     bytes: usize,
+    /// Of these bytes, those that a new sibling or a promise saves once more.
+    again: usize,
     request: Change,
     /// Later requests whose result is the same record. They are acknowledged with this save.
     also: Vec<Change>,
@@ -135,7 +137,7 @@ impl Replica {
             loads: Table::new(sequence),
             // The distance ensures that loads and saves never have the same ticket.
             saves: Saves {
-                promised: 0,
+                rewritten: 0,
                 open: Table::new(sequence ^ (1 << 43)),
                 bytes: 0,
                 wasted_until_us: 0,
@@ -246,8 +248,13 @@ impl Replica {
         self.unsaved_marks += 1;
         let answer = Confirmation::Stored { newer_version: None };
         let request = Change { from: ctx.settings.id, id: 0, answer };
-        let ticket =
-            self.saves.open.insert(Save { key: key.clone(), bytes: 0, request, also: Vec::new() });
+        let ticket = self.saves.open.insert(Save {
+            key: key.clone(),
+            bytes: 0,
+            again: 0,
+            request,
+            also: Vec::new(),
+        });
         ctx.out.push(Effect::Save { ticket, key, record: Bytes::from_static(b"1"), expires_s: 0 });
     }
 
@@ -373,9 +380,7 @@ impl Replica {
     pub fn saved(&mut self, ctx: &mut StepContext, ticket: Ticket, result: Result<(), String>) {
         let Some(save) = self.saves.open.remove(ticket) else { return };
         self.saves.bytes -= save.bytes;
-        if let Confirmation::Promised(_) = save.request.answer {
-            self.saves.promised -= save.bytes;
-        }
+        self.saves.rewritten -= save.again;
         self.unsaved_marks -= usize::from(result.is_ok() && save.key == storage::BOOTSTRAPPED);
         self.read_only |= result.is_err();
         for change in std::iter::once(save.request).chain(save.also) {

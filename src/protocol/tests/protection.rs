@@ -289,3 +289,27 @@ fn a_node_whose_engine_has_failed_in_the_background_is_not_ready() {
     token(cluster.call(1, put("apple", "1")));
     assert_eq!(cluster.stored(3, "apple"), None);
 }
+
+#[test]
+fn small_writes_to_large_keys_leave_room_for_the_writes_of_others() {
+    let conflict = Choice::named("vector_clock").unwrap();
+    let mut cluster = limited(Settings { conflict, ..settings(3, 3) }, Limits::default());
+    let keys = ["a", "b", "c", "d"];
+    keys.iter().for_each(|key| drop(token(cluster.call(1, huge(key.to_string(), None)))));
+    cluster.run(10 * MS);
+    (1..=3).for_each(|node| cluster.process(node).save_gap_us = 20 * MS);
+    for key in keys.iter().cycle().take(200) {
+        cluster.send(1, put(key, "y"));
+    }
+    cluster.run(5 * MS);
+    token(cluster.call(1, put("apple", "red")));
+}
+
+#[test]
+fn an_overload_of_large_writes_sheds_no_small_ones() {
+    let mut cluster = limited(settings(3, 3), Limits::default());
+    (1..=3).for_each(|node| cluster.process(node).save_gap_us = 10 * MS);
+    assert!(offer(&mut cluster, 3).1 > 0);
+    (0..50).for_each(|number| _ = cluster.send(1, large(number, 8)));
+    token(cluster.call(1, put("apple", "red")));
+}

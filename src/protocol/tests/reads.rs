@@ -167,7 +167,7 @@ fn a_read_with_a_long_timeout_asks_again_for_answers_that_were_lost() {
 fn reads_with_long_timeouts_do_not_keep_the_room_for_so_long() {
     let mut settings = settings(3, 3);
     settings.limits.in_flight = 1_000;
-    let mut cluster = Cluster::start(settings);
+    let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
     let (value, content_type) = (Bytes::from(vec![7; 1 << 20]), Bytes::new());
     let large = request("apple", Operation::Put { value, content_type, flags: 0, ttl_ms: None });
     token(cluster.call(1, at(Level::All, large)));
@@ -183,7 +183,7 @@ fn reads_with_long_timeouts_do_not_keep_the_room_for_so_long() {
 fn only_some_requests_at_a_time_get_a_long_timeout() {
     let mut settings = settings(3, 3);
     settings.limits.in_flight = 1_000;
-    let mut cluster = Cluster::start(settings);
+    let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
     cluster.lose(|_, _, message| matches!(message, Message::Found { .. } | Message::Stored { .. }));
     for request in std::iter::repeat_n([get("apple"), put("apple", "red")], 500).flatten() {
         cluster.send(1, Request { timeout_ms: Some(60_000), ..request });
@@ -199,7 +199,7 @@ fn small_writes_do_not_hold_a_large_record_for_long() {
     let mut settings = settings(3, 3);
     settings.limits.in_flight = 1_000;
     settings.conflict = quorate_strategies::Choice::named("vector_clock").unwrap();
-    let mut cluster = Cluster::start(settings);
+    let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
     for _ in 0..4 {
         let (value, content_type) = (Bytes::from(vec![7; 1 << 20]), Bytes::new());
         let large = Operation::Put { value, content_type, flags: 0, ttl_ms: None };
@@ -208,6 +208,7 @@ fn small_writes_do_not_hold_a_large_record_for_long() {
     cluster.lose(|_, _, message| matches!(message, Message::Merge { .. }));
     for _ in 0..34 {
         cluster.send(1, Request { timeout_ms: Some(60_000), ..put("apple", "red") });
+        cluster.run(5 * MS);
     }
     cluster.run(6_000 * MS);
     assert_eq!(cluster.node(1).in_flight().writes, 0);
@@ -218,7 +219,7 @@ fn gets_of_a_large_linearizable_key_do_not_hold_its_record_for_long() {
     let mut settings = settings(3, 3);
     settings.limits.in_flight = 1_000;
     settings.replication.linearizable = vec!["lock".into()];
-    let mut cluster = Cluster::start(settings);
+    let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
     token(cluster.call(1, put("lock", "x".repeat(1 << 20).leak())));
     cluster.run(5 * MS);
     cluster.lose(|from, _, message| from != NodeId(1) && matches!(message, Message::Found { .. }));
