@@ -178,7 +178,8 @@ impl Proposal {
             repair: None,
             ends_us: 0,
             next_attempt_us: 0,
-            patience_us: (u64::from(timing.hedge_ms) * 1_000).max(2 * ctx.membership.majority_us),
+            patience_us: (u64::from(timing.hedge_ms) * 1_000)
+                .max(2 * ctx.membership.majority_us[0]),
             attempts: 0,
             unanswered: 0,
             has_turn: false,
@@ -232,6 +233,7 @@ impl Proposal {
         } else if !self.has_turn {
             self.ask(ctx, id, |request| Message::Read { request });
         } else {
+            self.patience_us = self.patience_us.max(2 * ctx.membership.majority_us[1]);
             let stamp = ctx.stamp();
             let number = stamp.time.max(self.highest.number + 1);
             let ballot = Ballot { number, actor: stamp.actor };
@@ -301,7 +303,7 @@ impl Proposal {
             repair.bytes = repair.bytes.max(record.bytes().len());
         }
         if !had_majority && self.quorum.is_met(self.current.answered) {
-            self.note_round_trip(ctx);
+            self.note_round_trip(ctx, ctx.now.mono_us - self.current.began_us);
         }
         self.keep_latest(position, record);
         if phase == Phase::Preparing {
@@ -468,8 +470,11 @@ impl Proposal {
             return self.try_later(ctx, id);
         }
         let (acks, needed) = self.quorum.progress(self.current.answered);
-        let (reason, maybe_done) = (describe(from, &reason), self.versions_before.is_some());
-        let failure = Failure::Refused { acks, needed, reason, maybe_done };
+        let (what, maybe_done) = (describe(from, &reason), self.versions_before.is_some());
+        let failure = match reason {
+            Refused::Overloaded if !maybe_done => Failure::Overloaded { what },
+            _ => Failure::Refused { acks, needed, reason: what, maybe_done },
+        };
         self.conclude(ctx, Reply::Failed(failure));
     }
 

@@ -102,8 +102,9 @@ pub(super) struct Membership {
     starting: bool,
     /// The longest time that it has lately taken to get a version from another member.
     pub issued_after_us: u64,
-    /// The same for the answers of a majority about a linearizable key.
-    pub majority_us: u64,
+    /// The same for the answers of a majority about a linearizable key: to any request, and to
+    /// a Prepare alone, which waits for disks.
+    pub majority_us: [u64; 2],
     random: Xoshiro256PlusPlus,
 }
 
@@ -211,7 +212,7 @@ impl Membership {
             started_until_us: now.mono_us + heartbeat_interval_us,
             starting: true,
             issued_after_us: 0,
-            majority_us: 0,
+            majority_us: [0; 2],
             random: Xoshiro256PlusPlus::seed_from_u64(settings.seed),
         };
         membership.follow(settings, now);

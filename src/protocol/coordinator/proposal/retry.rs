@@ -45,12 +45,13 @@ impl Proposal {
         })
     }
 
-    /// A majority has answered. The next operations need not find out again how long that takes.
-    pub(super) fn note_round_trip(&self, ctx: &mut StepContext) {
+    /// The next operations need not find out again how long a majority takes.
+    pub(super) fn note_round_trip(&self, ctx: &mut StepContext, took_us: u64) {
         // An answer comes after the patience only if this node itself has stood still.
-        let took_us = self.patience_us.min(ctx.now.mono_us - self.current.began_us);
-        let (most_us, usual_us) = (ctx.attempt_us() / 4, &mut ctx.membership.majority_us);
-        *usual_us = took_us.min(most_us).max(*usual_us - *usual_us / 8);
+        let took_us = took_us.min(self.patience_us).min(ctx.attempt_us() / 4);
+        for usual_us in &mut ctx.membership.majority_us[..=usize::from(self.has_turn)] {
+            *usual_us = took_us.max(*usual_us - *usual_us / 8);
+        }
     }
 
     /// Tries again, from the second time on after a random pause. So if two coordinators propose
@@ -84,7 +85,11 @@ impl Proposal {
                 _ if !maybe_done && self.highest != Ballot::default() => {
                     Failure::Overloaded { what: OVERTAKEN.to_string() }
                 }
-                _ => Failure::TimedOut { acks, needed, maybe_done },
+                _ => {
+                    // As in TCP (Karn and Partridge, 1987), the next one begins as patient.
+                    self.note_round_trip(ctx, self.patience_us / 2);
+                    Failure::TimedOut { acks, needed, maybe_done }
+                }
             };
             self.conclude(ctx, Reply::Failed(failure));
             return None;
