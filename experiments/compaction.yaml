@@ -23,7 +23,6 @@ answer: {lowest: write_amplification}
 seed: 11
 cluster:
   nodes: 3
-  fresh: per_trial
   replication: {n: 3, r: 1, w: 2}
   # The log is written through, but nobody waits for the disk: the tables are what is measured.
   engine: {lsm: {sync: never, memtable_mib: 1, cache_mib: 32}}

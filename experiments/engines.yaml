@@ -21,7 +21,6 @@ answer: {highest: rate}
 seed: 19
 cluster:
   nodes: 3
-  fresh: per_trial
   replication: {n: 3, r: 1, w: 2}
 workload: {base: a, field_count: 1, field_length: 100}
 records: 100000

@@ -13,7 +13,6 @@ expect: ["rate > 1200", "memory_mib < 300"]
 seed: 59
 cluster:
   nodes: 3
-  fresh: per_trial
 workload: {base: a, proportions: {update: 1}, request_distribution: uniform, field_count: 1, field_length: 1000}
 records: 10000
 load: {mode: open}

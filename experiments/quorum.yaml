@@ -13,6 +13,8 @@ answer: {cheapest: cpu_us_per_op, where: [targets, fresh]}
 seed: 7
 cluster:
   nodes: 5
+  # Trials share one cluster, which saves minutes. So the memory of one is also that of earlier ones.
+  fresh: when_needed
   replication: {n: 3}
   engine: {lsm: {sync: always}}
 records: 10000

@@ -12,8 +12,6 @@ answer: {highest: rate, where: "failed < 0.1%"}
 seed: 3
 cluster:
   nodes: 3
-  # Each trial starts with the same disks: no tables of an earlier trial to compact.
-  fresh: per_trial
   replication: {n: 3, r: 2, w: 2}
   engine: {lsm: {sync: always}}
 workload: {base: a, field_count: 1, field_length: 100}

@@ -112,7 +112,7 @@ fn entries(folder: &Path) -> Vec<PathBuf> {
 
 #[test]
 fn a_run_leaves_its_record_and_nothing_else() {
-    let bench = Bench::new(SHORT);
+    let bench = Bench::new(&SHORT.replace("nodes: 3", "nodes: 3, fresh: when_needed"));
     let output = bench.run(&["--set", "matrix.quorum=[[1, 1], [2, 2]]"]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let said = String::from_utf8_lossy(&output.stdout).into_owned();

@@ -927,3 +927,11 @@ fn a_workload_from_a_file_takes_no_other_base() {
     }
     assert_eq!(planned(GOOD, &["workload.base=c"], &[]).unwrap().trials[0].cell.workload, "ycsb_c");
 }
+
+#[test]
+fn trials_share_a_cluster_only_if_asked_and_never_its_shortened_records() {
+    let takes = |settings: &[&str]| expected(&planned(&with("repeats: 3"), settings, &[]).unwrap());
+    let shared = "cluster.fresh=when_needed";
+    assert!(takes(&["workload=c", shared]) < takes(&["workload=c"]));
+    assert_eq!(takes(&[shared]), takes(&[]));
+}

@@ -51,6 +51,8 @@ fn cannot_guard(guard: &str, words: &str, lines: &[&str], each: [&str; 2]) {
 fn a_guard_does_not_pass_what_nothing_has_tested() {
     let engines = ["cluster: {engine: lsm}", "cluster: {engine: btree}"];
     cannot_guard("update.p50 > 1.5x", "not simulated", &[OPEN, "repeats: 3"], engines);
+    let rates = [OPEN, "matrix: {rate: [50, 55]}\nanswer: {highest: rate}"];
+    cannot_guard("rate < 0.8x", "not simulated", &rates, engines);
     let inserts = "matrix: {workload: [{field_count: 1, proportions: {insert: 0.5, read: 0.5}}]}";
     let lines = [OPEN, inserts, "measure: [staleness]"];
     cannot_guard("stale_reads > 1.1x", "no reads after a write", &lines, ["", ""]);
@@ -236,7 +238,7 @@ fn a_winner_that_falls_behind_says_so() {
     let lines = [
         "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 2}",
         "answer: {lowest: read.p50}\nmatrix: {quorum: [[1, 3], [2, 2]]}",
-        "faults: [{disk: {node: 3, bytes_per_s: 10000, at_s: 0}}]\nrepeats: 2",
+        "faults: [{disk: {node: 3, bytes_per_s: 10000, at_s: 0}}]\nrepeats: 3",
     ];
     ends(0, "But R=1 W=3 did not reach the offered rate", &lines);
 }
@@ -595,4 +597,13 @@ fn later_writes_do_not_hide_what_a_wrong_clock_has_lost() {
     ends(1, "writes were gone", &lines);
     let blind = "matrix: {workload: [{field_count: 1, proportions: {update: 1}}]}";
     ends(1, "each key was written first", &[&lines[..], &[blind]].concat());
+}
+
+#[test]
+fn two_trials_that_agree_make_no_median_sure() {
+    let quorums = "matrix: {quorum: [[1, 1], [3, 3]]}\nanswer: {lowest: read.p50}";
+    ends(3, "fewer than 3 trials", &[OPEN, quorums, "repeats: 2"]);
+    let each = ["cluster: {replication: {r: 1}}", "cluster: {replication: {r: 1}, nodes: 9}"];
+    let any = "load: {rate: 100, route: any}\nphases: {warm_up_s: 0, measure_s: 1}\nrepeats: 2";
+    cannot_guard("read.p50 > 1.5x", "chance cannot be told", &[any], each);
 }

@@ -67,7 +67,8 @@ pub struct Overrides {
     /// How the lengths are spread (`fieldlengthdistribution`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub field_length_distribution: Option<FieldLengths>,
-    /// What an update writes: one field, or the whole record (`writeallfields`).
+    /// What an update writes: the whole record, or one field (`writeallfields`). A value has no
+    /// fields, so that one is all that is left of the record.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub update: Option<Update>,
     /// Only `true` is possible, because a read returns the whole value (`readallfields`).

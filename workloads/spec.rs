@@ -270,6 +270,12 @@ impl Workload {
         }
     }
 
+    /// Whether records are shorter after a run, because updates have left one field of them.
+    pub fn shrinks_records(&self) -> bool {
+        self.update_bytes() < self.record_bytes()
+            && self.share(|it| it.update + it.read_modify_write) > 0.0
+    }
+
     /// Inserts that a run of `operation_count` operations is expected to make.
     pub fn expected_inserts(&self) -> u64 {
         (self.operation_count as f64 * self.share(|it| it.insert)) as u64

@@ -32,8 +32,7 @@
 //!   way to start nodes, behind the methods of [`cluster::Cluster`].
 //! * Network faults act between a node's queue and its socket. The kernel's TCP sees none of them,
 //!   and clients reach every node.
-//! * A later trial reads what an earlier one wrote to the same cluster. `fresh: per_trial` avoids
-//!   that, and loads the records each time.
+//! * With `fresh: when_needed` a trial inherits the data and the memory of earlier ones.
 //! * Latencies include the time that the kernel takes between socket and client.
 
 // The question.

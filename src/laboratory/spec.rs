@@ -297,7 +297,7 @@ impl Default for ClusterSpec {
     fn default() -> Self {
         let ClusterConfig { replication, strategies, engine, timing, limits, huge_pages } =
             Default::default();
-        let fresh = Fresh::WhenNeeded;
+        let fresh = Fresh::PerTrial;
         let (nodes, data_centers, threads) = (3, 1, 1);
         ClusterSpec {
             nodes,
@@ -337,10 +337,11 @@ impl ClusterSpec {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Fresh {
-    /// When its settings or its records differ from the trial before, or when that trial added
-    /// records or killed a node. Other trials share a cluster and its data.
+    /// When its settings or its records differ from the trial before, or when that trial added or
+    /// shortened records, or killed a node. Other trials share a cluster. That is quicker, but
+    /// each inherits the memory, the caches and the tables of those before it.
     WhenNeeded,
-    /// Always. Costs a start and a loading phase each time.
+    /// Always, so that trials are independent. Costs a start and a loading phase each time.
     PerTrial,
 }
 

@@ -317,6 +317,7 @@ fn engine(registry: &mut Registry, of: &Stats) {
             ("engine_cache_hits", "Blocks found in the cache", of.cache_hits),
             ("engine_cache_misses", "Blocks read from the disk", of.cache_misses),
             ("engine_slowed_us", "Time by which the engine delayed commits", of.slowed_us),
+            ("engine_stalled_us", "Time that commits waited for a flush", of.stalled_us),
             ("engine_bloom_negatives", "Tables that a filter ruled out", of.bloom_negatives),
             ("engine_bloom_false_positives", false_positives, of.bloom_false_positives),
         ],

@@ -66,6 +66,8 @@ pub struct Stats {
     pub bytes_per_level: Vec<u64>,
     /// The longest write stall: how long a commit had to wait because memory or level 0 was full.
     pub longest_stall_us: u64,
+    /// The total time of write stalls.
+    pub stalled_us: u64,
     /// The total time by which the write throttle has delayed commits to avoid stalls.
     pub slowed_us: u64,
 }

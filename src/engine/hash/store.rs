@@ -226,7 +226,10 @@ impl Store {
         self.keydir.write().add_file(Arc::clone(&active.file));
         self.signal(|signals| signals.is_due = true);
         let stall_us = start.elapsed().as_micros() as u64;
-        self.count(|stats| stats.longest_stall_us = stats.longest_stall_us.max(stall_us));
+        self.count(|stats| {
+            stats.longest_stall_us = stats.longest_stall_us.max(stall_us);
+            stats.stalled_us += stall_us;
+        });
         Ok(())
     }
 

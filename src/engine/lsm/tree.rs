@@ -44,6 +44,7 @@ pub struct Tree {
     pub flusher: Flusher,
     pub compactor: Compactor,
     longest_stall_us: AtomicU64,
+    stalled_us: AtomicU64,
 }
 
 impl Tree {
@@ -66,6 +67,7 @@ impl Tree {
             flusher: Flusher::default(),
             compactor: Compactor::new(picker, options.compaction_bytes_per_s),
             longest_stall_us: AtomicU64::new(0),
+            stalled_us: AtomicU64::new(0),
             shared: SharedState { folder, options, versions, signals },
         };
         tree.throttle.adjust(&tree.shared);
@@ -115,6 +117,7 @@ impl Tree {
         self.shared.signals.wait_until(|_| self.may_switch_memtable())?;
         let stall_us = start.elapsed().as_micros() as u64;
         self.longest_stall_us.fetch_max(stall_us, Relaxed);
+        self.stalled_us.fetch_add(stall_us, Relaxed);
         Ok(())
     }
 
@@ -172,7 +175,8 @@ impl Tree {
     pub fn stats(&self) -> Stats {
         let longest_stall_us = self.longest_stall_us.load(Relaxed);
         let is_read_only = self.shared.check_writable().is_err();
-        let mut stats = Stats { longest_stall_us, is_read_only, ..Stats::default() };
+        let stalled_us = self.stalled_us.load(Relaxed);
+        let mut stats = Stats { longest_stall_us, stalled_us, is_read_only, ..Stats::default() };
         self.commit_log.add_stats(&mut stats);
         self.reader.add_stats(&mut stats);
         self.throttle.add_stats(&mut stats);

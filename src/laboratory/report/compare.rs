@@ -9,7 +9,7 @@ mod sides;
 
 pub use guard::Guard;
 
-use super::answer::{ALPHA, Comparison, Figure, compare, holm};
+use super::answer::{ALPHA, Comparison, Figure, holm};
 use super::capacity::Capacity;
 use super::group::{Group, Names, distinct, groups, kinds_of};
 use super::number;
@@ -111,7 +111,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         .filter_map(|figure| Some((figure.clone(), sides(&pairs, &names, &figure)?)))
         .collect();
     let comparisons: Vec<Option<Comparison>> =
-        compared.iter().map(|(_, sides)| compare(&sides.after, &sides.before)).collect();
+        compared.iter().map(|(it, sides)| it.compare(&sides.after, &sides.before)).collect();
     let ps: Vec<f64> =
         comparisons.iter().map(|it| it.as_ref().map_or(1.0, Comparison::p)).collect();
     let judged = compared.iter().zip(&comparisons).zip(holm(&ps));

@@ -113,9 +113,9 @@ quantities! {
     FALSE_POSITIVE_SHARE: "reads_in_vain_share", "share",
         "tables that were read because of a false positive of their filter, as a share of the \
          tables that did not hold the key";
-    LONGEST_STALL_MS: "longest_stall_ms", "ms",
-        "the longest time that a commit waited for room in memory or on level 0; a sample is \
-         one node, the value is the worst since it started";
+    WRITE_STALLS_MS: "write_stalls_ms", "ms",
+        "for how long the engine throttled or stopped commits while it was measured, because \
+         flushes or compactions were behind; the mean of the nodes";
     DIFFERING_KEYS: "differing_keys", "keys",
         "keys of which two owners held different records when they compared them; a key counts \
          for each pair of owners";

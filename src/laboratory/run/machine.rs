@@ -144,7 +144,11 @@ pub fn disturbances(
             found.push(format!("other programs moved {disk:.0} MiB/s to or from disks"));
         }
         if *stolen > STOLEN {
-            found.push(format!("the hypervisor took {:.0} % of the processors", stolen * 100.0));
+            let what = "for other machines or for the disk of this one";
+            found.push(format!(
+                "the hypervisor took {:.0} % of the processors, {what}",
+                stolen * 100.0
+            ));
         }
     }
     let tails = targets.iter().filter(|target| target.percentile >= 99.0);

@@ -3,9 +3,9 @@
 use crate::faults::detection::Detection;
 use crate::matrix::Planned;
 use crate::report::measure::{
-    BYTES_PER_OPERATION, DETECTION_TIME_S, FALSE_POSITIVE_SHARE, LONGEST_STALL_MS,
-    MESSAGES_PER_OPERATION, Measure, REQUEST_MESSAGES_PER_OPERATION, SPACE_AMPLIFICATION,
-    UNDETECTED_DEATHS, WRITE_AMPLIFICATION,
+    BYTES_PER_OPERATION, DETECTION_TIME_S, FALSE_POSITIVE_SHARE, MESSAGES_PER_OPERATION, Measure,
+    REQUEST_MESSAGES_PER_OPERATION, SPACE_AMPLIFICATION, UNDETECTED_DEATHS, WRITE_AMPLIFICATION,
+    WRITE_STALLS_MS,
 };
 use crate::report::measure::{COMPARISON_BYTES, DIFFERING_KEYS, REPAIRED_RECORDS};
 use crate::run::closed_form;
@@ -19,8 +19,6 @@ pub struct Observed<'a> {
     pub acknowledged: u64,
     /// How much the nodes' counters grew over the measured phase.
     pub counters: &'a BTreeMap<String, f64>,
-    /// The gauges of each node at the end.
-    pub gauges: &'a [BTreeMap<String, f64>],
     /// Entries in the SSTables of all nodes together, one sample each second.
     pub table_entries: &'a [f64],
     pub noticed: &'a [Detection],
@@ -116,15 +114,13 @@ fn storage(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     let space: Vec<f64> = seen.table_entries.iter().map(|entries| entries / copies).collect();
     // Inserts and deletes change the number of records. Below 1, many are still in memtables.
     let is_known = planned.workload.share(|it| it.insert + it.delete) == 0.0;
-    let stalls = engine_gauges(seen.gauges, "longest_stall_seconds");
-    let stalls: Vec<f64> = stalls.map(|seconds| seconds * 1e3).collect();
-    let worst = stalls.iter().copied().reduce(f64::max);
+    let stalled_ms = (grown("stalled_us") + grown("slowed_us")) / 1e3;
     [
         WRITE_AMPLIFICATION.ratio(written, flushed as u64),
         SPACE_AMPLIFICATION.mean(&space).filter(|it| is_known && it.value >= 1.0),
         FALSE_POSITIVE_SHARE
             .ratio(false_positives, (false_positives + grown("bloom_negatives")) as u64),
-        worst.map(|worst| LONGEST_STALL_MS.of(worst, stalls.len() as u64)),
+        WRITE_STALLS_MS.ratio(stalled_ms, planned.cluster.nodes.into()),
     ]
     .into_iter()
     .flatten()
@@ -166,7 +162,7 @@ mod tests {
     }
 
     fn observed(counters: &BTreeMap<String, f64>) -> Observed<'_> {
-        Observed { acknowledged: 100, counters, gauges: &[], table_entries: &[], noticed: &[] }
+        Observed { acknowledged: 100, counters, table_entries: &[], noticed: &[] }
     }
 
     #[test]
@@ -174,17 +170,16 @@ mod tests {
         let named = |pairs: &[(&str, f64)]| -> BTreeMap<String, f64> {
             pairs.iter().map(|(name, value)| (format!("quorate_engine_{name}"), *value)).collect()
         };
+        let planned = planned("storage");
         let counters = named(&[
+            ("stalled_us_total", 40_000.0 * f64::from(planned.cluster.nodes)),
             ("flushed_bytes_total", 100.0),
             ("compaction_written_bytes_total", 250.0),
             ("bloom_negatives_total", 99.0),
             ("bloom_false_positives_total", 1.0),
         ]);
-        let planned = planned("storage");
-        let gauges = [0.002, 0.040, 0.001].map(|stall| named(&[("longest_stall_seconds", stall)]));
         let table_entries = [1.25, 1.5, 1.75].map(|times| 3.0 * times * planned.records as f64);
-        let seen =
-            Observed { gauges: &gauges, table_entries: &table_entries, ..observed(&counters) };
+        let seen = Observed { table_entries: &table_entries, ..observed(&counters) };
         let found: Vec<f64> = measures(&planned, &seen).iter().map(|m| m.value).collect();
         assert_eq!(found, [3.5, 1.5, 0.01, 40.0]);
         let unseen = measures(&planned, &observed(&counters));

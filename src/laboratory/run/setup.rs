@@ -56,6 +56,9 @@ fn facts(planned: &Planned) -> Vec<String> {
         facts.push(format!("{} records", number::grouped(planned.records as f64)));
         let bytes = number::grouped(planned.workload.record_bytes() as f64);
         facts.push(format!("values of up to {bytes} bytes"));
+        if planned.workload.shrinks_records() {
+            facts.push("which an update replaces by one field".to_string());
+        }
     }
     let is_virtual = planned.backend == Backend::Simulation;
     if ["quorate", "http"].contains(&planned.target.name()) {

@@ -51,8 +51,6 @@ struct Observations {
     processes: Vec<ProcessUse>,
     machine: Option<MachineUse>,
     counters: BTreeMap<String, f64>,
-    /// Of each node, at the end.
-    gauges: Vec<BTreeMap<String, f64>>,
     samples: GaugeSamples,
     /// Of messages between the nodes.
     delays: Delays,
@@ -163,7 +161,6 @@ impl TrialRunner<'_> {
         let observed = Observed {
             acknowledged: acknowledged.sum(),
             counters: &seen.counters,
-            gauges: &seen.gauges,
             table_entries: &seen.samples.table_entries,
             noticed: &seen.faults.noticed,
         };
@@ -228,13 +225,11 @@ impl TrialRunner<'_> {
             (name, end - begin)
         };
         let counters = after.into_iter().map(delta).filter(|(_, delta)| *delta > 0.0).collect();
-        let gauges = self.cluster.gauges();
         Ok(Some(Observations {
             cut,
             processes,
             machine,
             counters,
-            gauges,
             samples,
             delays: delays(self.cluster).since(&earlier),
             faults: timeline.finish(),

@@ -447,9 +447,7 @@ fn compare_to_first(
     let Some((first, others)) = rows.split_first_mut() else { return Vec::new() };
     let others = &mut others[..passing.saturating_sub(1)];
     let fairly = |row: &Row| {
-        let has_enough = |it: &Row| it.cells.iter().flatten().count() >= figure.least_trials();
-        let calm =
-            compare(&row.cells, &first.cells).filter(|_| has_enough(row) && has_enough(first));
+        let calm = figure.compare(&row.cells, &first.cells);
         // The luck of having calm trials must not win.
         let all = compare(&row.all_cells, &first.all_cells).filter(|_| row.is_disturbed);
         match (calm, all) {

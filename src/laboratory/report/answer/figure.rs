@@ -1,6 +1,7 @@
 //! The figures that an answer may be about, by the names that the YAML has for them.
 
 use super::implied::MOST_FAILED;
+use super::statistics::{Comparison, compare};
 use crate::report::measure::{
     BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, OF_EVENTS, QUANTITIES,
     Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
@@ -196,9 +197,15 @@ impl Figure {
         }
     }
 
-    /// A tail jumps between quick and slow requests, so two trials of it may agree by chance.
+    /// A percentile jumps between quick and slow requests, so two trials may agree by chance.
     pub fn least_trials(&self) -> usize {
-        if matches!(self, Figure::Latency { percentile: 95.0.., .. }) { 3 } else { 1 }
+        if matches!(self, Figure::Latency { .. }) { 3 } else { 1 }
+    }
+
+    /// [`compare`], if both sides have enough trials for this figure.
+    pub fn compare(&self, a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
+        let has_enough = |cells: &[Vec<f64>]| cells.iter().flatten().count() >= self.least_trials();
+        (has_enough(a) && has_enough(b)).then(|| compare(a, b))?
     }
 
     /// What several trials had together. The median would hide events that most of them lack.

@@ -5,7 +5,7 @@ use super::decide::{Answer, Findings, Judged, Outcome, Ratio, Row};
 use super::doubts::Doubt;
 use super::figure::Figure;
 use super::loads::{ONE_LOAD, by_load, depends_on_load, differences};
-use super::statistics::{ALPHA, compare};
+use super::statistics::ALPHA;
 use super::wanted::Order;
 use crate::report::number;
 use crate::report::trial::{RunInfo, Trial};
@@ -88,7 +88,10 @@ fn is_behind(found: &Findings<'_>, first: &Row, row: &Row) -> bool {
     let mut by_load = row.judged.values.iter().zip(&first.judged.values);
     !super::decide::is_of_rates(found.goal)
         && by_load.all(|(own, best)| sign * (own - best) > 0.0)
-        && compare(&row.cells, &first.cells)
+        && found
+            .goal
+            .figure
+            .compare(&row.cells, &first.cells)
             .is_some_and(|it| sign * it.difference > 0.0 && it.p() <= level)
 }
 
@@ -262,7 +265,9 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             let others = if names.len() < found.passing { " All others had some." } else { "" };
             format!("Each of these had none in most trials.{others}")
         }
-        None if has_too_few(found) => "A tail varies too much for fewer than 3 trials.".to_string(),
+        None if has_too_few(found) => {
+            "A latency varies too much for fewer than 3 trials.".to_string()
+        }
         None if found.repeats > 1 => "Some values are 0 or missing: there is no ratio.".to_string(),
         None => "With a single trial of a choice, chance is unknown.".to_string(),
     };

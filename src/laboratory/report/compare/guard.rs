@@ -51,6 +51,9 @@ impl Guard {
             let all: Vec<&str> = difference.lines.iter().map(|it| it.figure.as_str()).collect();
             return Err(format!("{name} is not in both runs; there are: {}", all.join(", ")));
         };
+        if difference.notes.iter().any(|note| note == NOT_SIMULATED) {
+            return Err(format!("{name} cannot be compared: {NOT_SIMULATED}"));
+        }
         let beyond = |ratio| self.is_beyond(ratio);
         let ([before, after], worst) = (&line.shown, line.alone[usize::from(self.is_more)]);
         let fails = match line.ratio {
@@ -99,9 +102,6 @@ impl Guard {
     /// A figure is not shown to be good by being noisy, by failing, or by the other cells.
     fn is_ruled_out(&self, line: &Line, difference: &Difference) -> Result<(), String> {
         let name = &line.figure;
-        if difference.notes.iter().any(|note| note == NOT_SIMULATED) {
-            return Err(format!("{name} cannot be compared: {NOT_SIMULATED}"));
-        }
         // What fails has no latency, nor what a closed loop has never asked.
         let most =
             [(Figure::FailedOfKind, self.figure.most_failed()), (Figure::Outage, MOST_OUTAGE)];

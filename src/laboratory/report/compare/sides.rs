@@ -101,7 +101,7 @@ impl Sides {
             .filter_map(|((old, new), name)| Some((compare(new, old)?.interval(alpha), name)))
             .collect();
         let [mut low, mut high] = extremes(intervals.iter().map(|(interval, _)| *interval));
-        if figure.least_trials() > 1 {
+        if matches!(figure, Figure::Latency { percentile: 95.0.., .. }) {
             let cells = self.cells(figure);
             low = parted(&cells, |it| it.extremes[1] < 1.0).map_or(1.0, |_| low);
             high = parted(&cells, |it| it.extremes[0] > 1.0).map_or(1.0, |_| high);
