@@ -271,7 +271,7 @@ impl Storage {
 
     fn queue_read(&self, ticket: Ticket, read: Read) {
         let mut state = self.loads.state.lock();
-        state.work.waiting.push_back((ticket, read));
+        state.work.waiting.reads.push_back((ticket, read));
         let is_paused = state.work.is_paused();
         drop(state);
         if !is_paused {
@@ -360,7 +360,7 @@ impl Storage {
                 Read::Record { key, .. } => {
                     let result = self.engine.get(&key).map_err(|error| error.to_string());
                     if let Some(bytes) = large_bytes(&result) {
-                        self.loads.state.lock().work.untaken_bytes += bytes;
+                        self.loads.state.lock().work.found_large(key, bytes);
                     }
                     Inbound::Loaded { ticket, result }
                 }
@@ -398,7 +398,7 @@ impl Storage {
     /// Lets the writer finish what is queued, and waits for all threads. Blocks.
     pub fn stop(&self) {
         self.saves.close();
-        self.loads.state.lock().work.waiting.clear();
+        self.loads.state.lock().work.clear();
         self.loads.close();
         for thread in self.threads.lock().drain(..) {
             if thread.join().is_err() {

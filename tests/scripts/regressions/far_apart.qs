@@ -34,7 +34,7 @@ get n1 k
   1826.284 ms  n2 add k 1: done (quorum, 2 of 3) after 826.284 ms
   2176.319 ms  n5 add k 1: done (quorum, 2 of 3) after 1176.319 ms
   2696.497 ms  n1 add k 1: done (quorum, 2 of 3) after 1696.497 ms
-  3156.347 ms  n1 add k 1: done (quorum, 2 of 3) after 2156.347 ms
-  4341.989 ms  n3 add k 1: done (quorum, 2 of 3) after 3341.989 ms
+  2997.778 ms  n1 add k 1: done (quorum, 2 of 3) after 1997.778 ms
+  4341.356 ms  n3 add k 1: done (quorum, 2 of 3) after 3341.356 ms
   4350.000 ms  settled
-  4500.483 ms  n1 get k: 6 (quorum, 2 of 3) after 150.483 ms
+  4500.492 ms  n1 get k: 6 (quorum, 2 of 3) after 150.492 ms
