@@ -365,7 +365,8 @@ fn the_report_says_what_all_trials_had_in_common() {
         "matrix: {strategies.conflict: [lww, vector_clock]}",
     ];
     let said = "setup 5 nodes, N=3, 20 records, values of up to 100 bytes, \
-                timing.hedge_ms 7, network.delay exponential(2ms), disk.commit constant(150us) ";
+                timing.hedge_ms 7, network.delay exponential(2ms), \
+                a slow packet holds up those behind it, disk.commit constant(150us) ";
     ends(0, said, &lines);
 }
 
@@ -606,4 +607,16 @@ fn two_trials_that_agree_make_no_median_sure() {
     let each = ["cluster: {replication: {r: 1}}", "cluster: {replication: {r: 1}, nodes: 9}"];
     let any = "load: {rate: 100, route: any}\nphases: {warm_up_s: 0, measure_s: 1}\nrepeats: 2";
     cannot_guard("read.p50 > 1.5x", "chance cannot be told", &[any], each);
+}
+
+#[test]
+fn a_choice_must_do_what_is_asked_with_each_list_of_faults() {
+    let axis =
+        |node| format!("matrix:\n  faults: [none: [], dead: [kill: {{node: {node}, at_s: 1}}]]");
+    let rest = "  quorum: [[1, 3]]\nexpect: {failed: 0}";
+    ends(1, "(faults dead, 1 of 1 trials)", &[OPEN, &axis(1), rest]);
+    ends(0, "failed no operation", &[OPEN, &axis(1), rest, "only: [faults=none]"]);
+    ends(2, "matrix.faults: dead[0].kill.node: found 9", &[OPEN, &axis(9)]);
+    ends(2, "that have a name", &[OPEN, "matrix: {faults: [[]]}"]);
+    ends(2, "one of the two", &[OPEN, &axis(1), "faults: [kill: {node: 2, at_s: 1}]"]);
 }

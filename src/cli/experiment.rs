@@ -53,7 +53,8 @@ pub struct Args {
     /// Check the file, list the trials, and start nothing
     #[arg(long)]
     dry_run: bool,
-    /// Go on with an interrupted run: the folder that it left
+    /// Go on with an interrupted run: the folder that it left. More repeats take a new run: if
+    /// trials were added until a difference shows, chance would show one
     #[arg(long, value_name = "DIR", conflicts_with_all = ["file", "settings", "only", "seed"])]
     resume: Option<PathBuf>,
     /// Print the answer as JSON in the place of the tables

@@ -20,7 +20,8 @@ pub struct Link {
     /// gets a new sequence number, as if the sender had sent them again.
     #[schemars(range(min = 0, max = 1))]
     pub duplicate: f64,
-    /// Packets keep their order, as in a TCP stream.
+    /// Packets keep their order, as in a TCP stream. A slow one holds up those behind it, so under
+    /// load a delay that varies acts as a longer one.
     pub ordered: bool,
     /// Probability that a packet has a second delay, in which others overtake it.
     #[schemars(range(min = 0, max = 1))]

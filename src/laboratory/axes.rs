@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 /// Axes with a word of their own; every other axis is a path inside `cluster`, `network` or `disk`.
-const AXES: [&str; 20] = [
+const AXES: [&str; 21] = [
     BACKEND_LABEL,
     "binary",
     TARGET_LABEL,
@@ -34,7 +34,11 @@ const AXES: [&str; 20] = [
     "limits",
     "network",
     "disk",
+    "faults",
 ];
+
+const NAMED_FAULTS: &str =
+    "lists of faults that have a name, such as `[none: [], dead: [kill: {node: 1, at_s: 2}]]`";
 
 /// The axes of the matrix, in the order of the file. The last one varies fastest.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -75,6 +79,10 @@ pub fn known_axis(source: &Source, axis: &str) -> Result<(), SpecError> {
         let message = format!("found the axis `{axis}`; allowed: `{allowed}`");
         return Err(source.error(&format!("matrix.{axis}"), message));
     }
+    if first.starts_with("faults") && axis != "faults" {
+        let message = format!("found the axis `{axis}`; allowed: `faults`, with {NAMED_FAULTS}");
+        return Err(source.error(&format!("matrix.{axis}"), message));
+    }
     if AXES.contains(&first.as_str()) {
         return Ok(());
     }
@@ -87,6 +95,25 @@ pub fn known_axis(source: &Source, axis: &str) -> Result<(), SpecError> {
         None => unknown("axis", &first, &AXES),
     };
     Err(source.error(&format!("matrix.{axis}"), message))
+}
+
+/// Sets the faults of a cell.
+pub fn set_faults(source: &Source, spec: &mut Value, named: &Value) -> Result<(), SpecError> {
+    let list = named.as_object().filter(|it| it.len() == 1).and_then(|it| it.values().next());
+    let message = match list.and_then(Value::as_array) {
+        None => format!("found {named}; allowed: {NAMED_FAULTS}"),
+        Some(_) if spec["faults"].get(0).is_some() => {
+            "replaces `faults`; allowed: one of the two".to_string()
+        }
+        Some(list) if list.iter().any(|fault| fault.get("random").is_some()) => {
+            "found `random`; allowed: the faults that `--dry-run` draws for it".to_string()
+        }
+        Some(list) => {
+            spec["faults"] = list.clone().into();
+            return Ok(());
+        }
+    };
+    Err(source.error("matrix.faults", message))
 }
 
 /// Refuses a matrix whose trials would not be what the file says: an axis replaces its whole field,
@@ -162,9 +189,8 @@ pub fn path(axis: &str) -> String {
     match first {
         "quorum" => "cluster.replication.".to_string(),
         "rate" | "outstanding" => format!("load.{axis}"),
-        "backend" | "binary" | "target" | "workload" | "records" | "load" | "network" | "disk" => {
-            axis.to_string()
-        }
+        "backend" | "binary" | "target" | "workload" | "records" | "load" | "network" | "disk"
+        | "faults" => axis.to_string(),
         _ => format!("cluster.{}", axis.strip_prefix("cluster.").unwrap_or(axis)),
     }
 }
@@ -183,7 +209,7 @@ pub fn coordinates(axis: &str, value: &Value, values: &[Value]) -> BTreeMap<Stri
             .filter(|(name, _)| !every_cell_has(name))
             .map(|(name, value)| (name.clone(), short(value)))
             .collect(),
-        ("binary", Value::Object(named)) => {
+        ("binary" | "faults", Value::Object(named)) => {
             named.keys().map(|name| (axis.to_string(), name.clone())).collect()
         }
         _ => {

@@ -1,10 +1,10 @@
 //! From a specification to its trials: the product of the axes, repeated and ordered.
 
-use super::axes::{Matrix, check_nothing_is_lost, coordinates, known_axis, path};
+use super::axes::{Matrix, check_nothing_is_lost, coordinates, known_axis, path, set_faults};
 use super::error::SpecError;
 use super::only::{keep, parts};
 use super::parse::{Source, set};
-use super::spec::{Backend, ClusterSpec, Load, MeasureKind, Order, Spec, WorkloadRef};
+use super::spec::{Backend, ClusterSpec, Fault, Load, MeasureKind, Order, Spec, WorkloadRef};
 use super::validate;
 use crate::faults;
 use crate::load::records::TIMEOUT_MS;
@@ -42,6 +42,7 @@ pub struct Planned {
     pub workload: Workload,
     pub records: u64,
     pub load: Load,
+    pub faults: Vec<Fault>,
     pub measure: Vec<MeasureKind>,
     pub seed: u64,
 }
@@ -71,6 +72,7 @@ impl Planned {
     fn is_like(&self, other: &Planned) -> bool {
         (self.backend, &self.target) == (other.backend, &other.target)
             && (&self.workload, self.records) == (&other.workload, other.records)
+            && self.faults == other.faults
             && self.other_build.is_none()
     }
 
@@ -92,7 +94,7 @@ impl Planned {
         };
         let world = |planned: &Planned| (planned.backend, planned.network, planned.disk);
         world(self) == world(other)
-            && self.target == other.target
+            && (&self.target, &self.faults) == (&other.target, &other.faults)
             && settings(self) == settings(other)
             && records(self) == records(other)
     }
@@ -228,9 +230,17 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
         partial = next;
     }
     check_nothing_is_lost(source, &base, &spec.matrix)?;
-    let finish = |(value, labels, at): (Value, _, String)| {
+    let finish = |(value, labels, at): (Value, BTreeMap<String, String>, String)| {
         let resolved = source.complete(value, "").map_err(|e| source.error(&at, e.message))?;
-        resolve(source, resolved, &spec.matrix, labels)
+        let faults = labels.get("faults").cloned();
+        resolve(source, resolved, &spec.matrix, labels).map_err(|error| {
+            match faults.zip(error.field.strip_prefix("faults")) {
+                Some((name, rest)) => {
+                    source.error("matrix.faults", format!("{name}{rest}: {}", error.message))
+                }
+                None => error,
+            }
+        })
     };
     let cells = one_for_paxos(source, partial.into_iter().map(finish).collect::<Result<_, _>>()?)?;
     let settings: Vec<_> = cells.iter().map(setup::effective).collect();
@@ -286,6 +296,7 @@ fn apply(source: &Source, spec: &mut Value, axis: &str, new: &Value) -> Result<(
             set(spec, &["cluster", "replication", "r"], r);
             set(spec, &["cluster", "replication", "w"], w);
         }
+        "faults" => set_faults(source, spec, &new)?,
         "load" => {
             let Value::Object(fields) = new else {
                 let message = format!("{new} is no load; allowed: a map such as {{mode: closed}}");
@@ -373,6 +384,7 @@ fn resolve(
         workload,
         records,
         load,
+        faults: spec.faults,
         measure,
         seed,
     };

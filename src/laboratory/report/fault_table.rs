@@ -6,7 +6,9 @@ use super::text::{Align, Column, TextTable};
 use super::trial::{FaultWindow, Impact, Stage, Trial};
 
 pub(super) const HOW: &str = "errors and latencies are of the median trial, of all kinds \
-    together; an operation counts when it ends, also one of the warm-up";
+    together; `during` has each operation that was open at some time of the fault. The outage is \
+    that of the worst range in the worst trial, and lasts until the range next acknowledges a \
+    request: with few requests, one timeout makes it long";
 
 /// Of the summary, two lines each.
 const HEADINGS: [(&str, &str); 17] = [

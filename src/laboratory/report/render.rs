@@ -11,8 +11,8 @@ pub fn render(dir: &Path) -> Result<Summary, ReportError> {
     csv_files::write(dir, &run)?;
     // Trials may have been run in any order; people compare neighbours.
     run.trials.sort_by(|a, b| by_coordinates(&a.cell, &b.cell));
-    plot::draw(dir, &run)?;
     let summary = Summary::new(dir, run);
+    plot::draw(dir, summary.run(), &summary.answer)?;
     files::write_whole(&dir.join(files::SUMMARY), summary.to_string().as_bytes())?;
     files::write_json(&dir.join(files::ANSWER), &summary.answer)?;
     page::write(dir, summary.run(), &summary.answer)?;

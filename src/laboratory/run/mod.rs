@@ -102,7 +102,7 @@ fn needs_fresh(plan: &Plan, before: &Planned, next: &Planned) -> bool {
         || before.other_build.is_some()
         || next.other_build.is_some()
         || changed
-        || faults::leave_damage(&plan.spec.faults)
+        || faults::leave_damage(&before.faults)
         // Values of an earlier trial have the names of this one's.
         || plan.spec.measure.iter().any(|kind| kind.needs_history())
         || !before.shares_cluster(next)
@@ -356,7 +356,7 @@ impl<'a> Runner<'a> {
                 Cluster::running(&resolve(target.running()).map_err(Error::Client)?)
             }
             None => {
-                let allow_faults = self.plan.spec.faults.iter().any(Fault::needs_orders);
+                let allow_faults = planned.faults.iter().any(Fault::needs_orders);
                 Cluster::start(&planned.cluster, seed, allow_faults, &dir, &stop)?
             }
             Some(program) => {
@@ -409,7 +409,7 @@ impl<'a> Runner<'a> {
             return Ok(Some(trial));
         }
         let running = self.running.as_mut().expect("a trial follows the start of its cluster");
-        let faults = faults::target::cast(&self.plan.spec.faults, planned);
+        let faults = faults::target::cast(&planned.faults, planned);
         let mut bench = TrialRunner {
             cluster: &mut running.cluster,
             store: running.connection.store(),

@@ -5,6 +5,7 @@ use crate::report::number;
 use crate::report::trial::{Mode, Target};
 use crate::spec::{Backend, ClusterSpec, Load};
 use crate::validate::has_kind;
+use quorate_faults::Delay;
 use quorate_simulator::{DiskSpeed, Link};
 use serde_json::{Value, json};
 
@@ -71,12 +72,16 @@ fn facts(planned: &Planned) -> Vec<String> {
     let usual = settings(&ClusterSpec::default(), &network, &disk, &Load::default());
     let tells = |setting: &(String, String)| match setting.0.as_str() {
         "network.delay" => is_virtual,
+        "network.ordered" => is_virtual && !matches!(planned.network.delay, Delay::Constant { .. }),
         "disk.commit" => is_virtual && planned.syncs_always(),
         "engine" | "strategies.conflict" => false,
         name => !SAID.contains(&name) && !usual.contains(setting),
     };
     let own = effective(planned).into_iter().filter(tells);
-    facts.extend(own.map(|(name, value)| format!("{name} {value}")));
+    facts.extend(own.map(|(name, value)| match (&name[..], &value[..]) {
+        ("network.ordered", "true") => "a slow packet holds up those behind it".to_string(),
+        _ => format!("{name} {value}"),
+    }));
     facts
 }
 

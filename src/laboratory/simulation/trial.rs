@@ -39,7 +39,6 @@ const MEETING_US: u64 = 10_000_000;
 /// What all trials of a run share.
 pub struct Bench<'a> {
     pub phases: Phases,
-    pub faults: &'a [Fault],
     pub interrupt: &'a Interrupt,
 }
 
@@ -57,7 +56,7 @@ impl From<Interrupted> for TrialError {
 
 impl<'a> Bench<'a> {
     pub fn new(spec: &'a Spec, interrupt: &'a Interrupt) -> Bench<'a> {
-        Bench { phases: spec.phases, faults: &spec.faults, interrupt }
+        Bench { phases: spec.phases, interrupt }
     }
 
     /// Runs a trial. None: it was interrupted.
@@ -83,7 +82,7 @@ impl<'a> Bench<'a> {
         harness.world.set_network(network);
         let settled_us = harness.world.now_us() + us(self.phases.settle_s);
         harness.run_to(settled_us)?;
-        let faults = cast(self.faults, planned);
+        let faults = cast(&planned.faults, planned);
         let (mut measured, observed) = self.measure(&mut harness, planned, &faults)?;
         let mut windows = schedule::windows(&faults, measured.measured_s, planned.seed);
         for window in &mut windows {

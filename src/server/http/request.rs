@@ -17,7 +17,8 @@ use tokio_stream::StreamExt;
 
 const JSON: &str = "application/json";
 
-const PUT_BODY: &str = "{\"value\": \"text\"} with an optional \"ttl\" in seconds";
+const PUT_BODY: &str = "{\"value\": \"text\"} with an optional \"ttl\" in seconds; \
+    with another Content-Type, any body is stored as it is";
 const INCREMENT_BODY: &str = "{\"by\": 1}";
 /// A client that sends this header expects that a write can be refused.
 const NO_CONDITIONS: &str = "`If-None-Match` is a condition, which only linearizable keys know, \

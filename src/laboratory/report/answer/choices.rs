@@ -9,7 +9,7 @@ use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Labels that say what the world is like, not what was decided. Also as `network.loss`.
-const WORLD: [&str; 10] = [
+const WORLD: [&str; 11] = [
     BACKEND_LABEL,
     "workload",
     "load",
@@ -18,6 +18,7 @@ const WORLD: [&str; 10] = [
     "data_centers",
     "network",
     "disk",
+    "faults",
     "arrival",
     "shape",
 ];

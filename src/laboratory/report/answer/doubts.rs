@@ -6,6 +6,7 @@ use super::decide::{Failure, Row};
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
 use super::wanted::{Condition, Goal, Limit, figures};
+use crate::report::group::distinct;
 use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
 use crate::report::trial::{RunInfo, Trial};
@@ -180,7 +181,13 @@ pub(super) fn untested(
             let few = cells.iter().find_map(|trials| {
                 figure.too_few(trials).or_else(|| limits.iter().find_map(|it| own(it, trials)))
             });
-            let untested = figure.untested(&cells.concat()).map(|had| (had, MEET_MORE));
+            // Trials without a fault do not test what it breaks.
+            let all = cells.concat();
+            let faults = |trial: &Trial| trial.cell.labels.get("faults").cloned();
+            let untested = distinct(all.iter().map(|it| faults(it))).into_iter().find_map(|name| {
+                let with: Vec<_> = all.iter().copied().filter(|it| faults(it) == name).collect();
+                Some((figure.untested(&with)?, MEET_MORE))
+            });
             untested.or(few.map(|had| (had, RUN_LONGER)))
         };
         let (figure, (had, next)) = asked.iter().find_map(|it| Some((it, lacks(it)?)))?;

@@ -121,6 +121,10 @@ impl Figure {
             "cpu_us_per_op" => Ok(Figure::Cpu),
             "memory_mib" => Ok(Figure::Memory),
             "failed" => Ok(Figure::Failed),
+            _ if name.contains("outage") => Err(format!(
+                "`{name}` depends on how often each range is asked, and cannot rank choices; \
+                 allowed: `failed`, or a tail such as `write.p99` in an open loop"
+            )),
             "stale_reads" => Ok(Figure::Measure(STALE_READS_SHARE)),
             _ => match QUANTITIES.iter().find(|quantity| quantity.name == name) {
                 Some(quantity) => Ok(Figure::Measure(*quantity)),

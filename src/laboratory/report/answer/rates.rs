@@ -20,7 +20,7 @@ impl Choice<'_> {
 
 impl Table<'_> {
     /// The figure of those trials that decide.
-    pub(super) fn values(&self, figure: &Figure, trials: &[&Trial]) -> Vec<f64> {
+    pub fn values(&self, figure: &Figure, trials: &[&Trial]) -> Vec<f64> {
         deciding(trials).iter().filter_map(|trial| self.value(figure, trial)).collect()
     }
 }

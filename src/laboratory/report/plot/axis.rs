@@ -1,6 +1,10 @@
 //! Axes: the place of each value, and the ticks with their labels.
 
+use super::wrap;
 use crate::report::number;
+
+pub(super) const TICK_SIZE: f64 = 12.0;
+pub(super) const TICK_LINE: f64 = 14.0;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Scale {
@@ -111,8 +115,15 @@ impl Axis {
     /// A row for each label, at 0, 1, 2 … from the top.
     pub fn rows(labels: Vec<String>) -> Self {
         let (from, to) = (labels.len() as f64 - 0.5, -0.5);
-        let ticks = (0..).map(f64::from).zip(labels).collect();
+        let wrapped = labels.iter().map(|it| wrap::lines(it, 420.0, TICK_SIZE, false).join("\n"));
+        let ticks = (0..).map(f64::from).zip(wrapped).collect();
         Self { name: String::new(), scale: Scale::Linear, from, to, ticks, fine: Vec::new() }
+    }
+
+    /// The pixels that [`Self::rows`] need for their labels.
+    pub fn height(&self) -> f64 {
+        let lines = self.ticks.iter().map(|(_, label)| label.lines().count()).fold(2, usize::max);
+        (TICK_LINE * lines as f64 + 6.0) * self.ticks.len() as f64
     }
 
     /// From below the median, which so stands free of the axis, to 99.99 %.

@@ -9,7 +9,6 @@ use crate::report::reader::Run;
 
 /// How much of its row a bar fills.
 pub(super) const THICKNESS: f64 = 0.7;
-pub(super) const ROW: f64 = 34.0;
 
 /// The figure, where writes were followed.
 pub(super) fn figures(run: &Run) -> Vec<Figure> {
@@ -33,7 +32,7 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
     let legend = legend(&bars).into_iter().map(|entry| {
         (format!("{}: {}", entry.fate, entry.fate.about()), Sample::Area(colour(entry.fate)))
     });
-    let panel_height = ROW * bars.len() as f64;
+    let panel_height = panel.y.height();
     let figure = Figure::new(&run.info, "ledger".to_string(), TITLE, vec![panel]);
     let notes = vec![ledger::HIDDEN.to_string()];
     vec![Figure { panel_height, legend: legend.collect(), notes, ..figure }]

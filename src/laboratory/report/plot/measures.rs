@@ -2,7 +2,7 @@
 
 use super::axis::Axis;
 use super::figure::{Figure, Sample, lines_legend};
-use super::ledger::{ROW, THICKNESS};
+use super::ledger::THICKNESS;
 use super::panel::{Bar, DataPoint, Panel, Series, share_y};
 use super::percentiles::capital;
 use super::style;
@@ -70,7 +70,7 @@ fn bars(run: &Run, kind: &Measure, groups: &[&Group<'_>]) -> Figure {
     let name = format!("measure-{}", file_name(&kind.name));
     let figure = Figure::new(&run.info, name, &capital(&words(kind)), vec![panel]);
     let notes = vec!["The median trial; in brackets the lowest and the highest.".to_string()];
-    Figure { panel_height: ROW * values.len() as f64, notes, ..figure }
+    Figure { panel_height: figure.panels[0].y.height(), notes, ..figure }
 }
 
 /// `lost_writes` without its unit would be `lost`.

@@ -29,6 +29,7 @@
 //! * The embedded font has Latin letters and some symbols. Others show as boxes in the PNG.
 
 mod amplification;
+mod answer;
 mod axis;
 mod detection;
 mod drawing;
@@ -47,6 +48,7 @@ mod timeline;
 mod visibility;
 mod wrap;
 
+use super::answer::Answer;
 use super::reader::Run;
 use super::{ReportError, files};
 use figure::Figure;
@@ -55,9 +57,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Draws all figures of the run into `dir/plots`, in place of what was there.
-pub(super) fn draw(dir: &Path, run: &Run) -> Result<(), ReportError> {
+pub(super) fn draw(dir: &Path, run: &Run, answer: &Answer) -> Result<(), ReportError> {
     output::register_fonts();
-    let figures = figures(run);
+    let mut figures = figures(run);
+    figures.extend(answer::figure(run, answer));
     let path = dir.join(files::PLOTS);
     let hidden = files::stage(&path)?;
     figures.par_iter().try_for_each(|figure| {

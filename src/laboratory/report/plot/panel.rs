@@ -1,6 +1,6 @@
 //! One pair of axes with lines in it.
 
-use super::axis::Axis;
+use super::axis::{Axis, TICK_LINE, TICK_SIZE};
 use super::drawing::{Anchor, Colour, Drawing, Point, Text};
 use super::style::{self, LineStyle};
 use super::wrap;
@@ -97,7 +97,6 @@ pub(super) struct Frame {
     pub bottom: f64,
 }
 
-const TICK_SIZE: f64 = 12.0;
 const NAME_SIZE: f64 = 13.0;
 const HEADING_LINE: f64 = 17.0;
 /// What a label at the end of an axis keeps from the page's edge.
@@ -124,10 +123,8 @@ impl Panel {
 
     /// Pixels left of the frame that labels and name of the y axis take.
     pub fn left_margin(&self) -> f64 {
-        let label = |(_, label): &(f64, String)| {
-            Text::new(label.clone(), (0.0, 0.0), TICK_SIZE, style::INK).width()
-        };
-        let widest = self.y.ticks.iter().map(label).fold(0.0, f64::max);
+        let width = |line: &str| Text::new(line, (0.0, 0.0), TICK_SIZE, style::INK).width();
+        let widest = self.y.ticks.iter().flat_map(|it| it.1.lines()).map(width).fold(0.0, f64::max);
         if self.show_y { widest + 34.0 } else { 10.0 }
     }
 
@@ -222,8 +219,11 @@ impl Panel {
     fn label_y(&self, page: &mut Drawing, frame: Frame) {
         for (value, label) in &self.y.ticks {
             let y = self.place(frame, self.x.from, *value).1;
-            let text = Text::new(label.clone(), (frame.left - 7.0, y), TICK_SIZE, style::INK);
-            page.text(text.anchored(Anchor::End));
+            let first = y - TICK_LINE * (label.lines().count() as f64 - 1.0) / 2.0;
+            for (number, line) in label.lines().enumerate() {
+                let at = (frame.left - 7.0, first + TICK_LINE * number as f64);
+                page.text(Text::new(line, at, TICK_SIZE, style::INK).anchored(Anchor::End));
+            }
         }
         let at = (frame.left - self.left_margin() + 10.0, (frame.top + frame.bottom) / 2.0);
         let name = Text::new(self.y.name.clone(), at, NAME_SIZE, style::INK);

@@ -156,7 +156,7 @@ fn files_have_names_that_a_file_system_takes_and_no_two_the_same() {
     let names: BTreeSet<&String> = figures.iter().map(|figure| &figure.name).collect();
     assert_eq!(names.len(), figures.len());
     let folder = tempfile::tempdir().unwrap();
-    draw(folder.path(), &run).unwrap();
+    draw(folder.path(), &run, &crate::report::answer::answer(&run.info, &run.trials)).unwrap();
     let files = std::fs::read_dir(folder.path().join("plots")).unwrap().count();
     assert_eq!(files, 2 * figures.len());
 }
@@ -167,4 +167,17 @@ fn a_name_is_kept_where_it_can_be() {
     assert_eq!(free_name("b", &taken), "b");
     assert_eq!(free_name("a", &taken), "a-3");
     assert_eq!(free_name(&"l".repeat(500), &taken), "l".repeat(NAME_LENGTH) + "-2");
+}
+
+#[test]
+fn the_figure_that_was_asked_for_has_a_bar_for_each_choice_at_each_load() {
+    let mut run = long_named();
+    run.info.answer = serde_json::from_str(r#"{"lowest": "read.p50"}"#).unwrap();
+    let said = crate::report::answer::answer(&run.info, &run.trials);
+    let figure = answer::figure(&run, &said).unwrap();
+    let panel = &figure.panels[0];
+    let with_data = panel.y.ticks.iter().filter(|(_, label)| label.ends_with("ms")).count();
+    assert_eq!((panel.y.ticks.len(), with_data), (6, 4));
+    assert_eq!((panel.bars.len(), panel.series.len()), (4, 12));
+    assert_whole("answer", &figure.draw());
 }

@@ -1,0 +1,64 @@
+//! The figure that the experiment asks for: a bar for each choice at each load, and its trials.
+
+use super::axis::Axis;
+use super::figure::{Figure, Sample};
+use super::ledger::THICKNESS;
+use super::panel::{Bar, DataPoint, Panel, Series};
+use super::percentiles::capital;
+use super::style::{self, LineStyle};
+use crate::report::answer::{self, Answer, Table};
+use crate::report::group::is_disturbed;
+use crate::report::reader::Run;
+
+const MEETS: (u8, u8, u8) = (0x56, 0xb4, 0xe9);
+const MISSES: (u8, u8, u8) = (0xc9, 0xcd, 0xd1);
+/// More rows are a table.
+const MOST_ROWS: usize = 40;
+
+/// None without an `answer`, and for offered rates, which have figures of their own.
+pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
+    let (asked, table) =
+        (run.info.answer.as_ref()?.goal().ok()?.figure, Table::of(&run.trials, false));
+    if asked == answer::Figure::Rate && table.is_open() {
+        return None;
+    }
+    let (mut labels, mut bars, mut series, mut most) = (Vec::new(), Vec::new(), Vec::new(), 0.0);
+    let dots = LineStyle { colour: style::INK, ..style::line(0) };
+    for (place, load) in table.loads.iter().enumerate() {
+        for judged in &answer.choices {
+            let trials = &table.choices.iter().find(|it| it.name == judged.name)?.at[place];
+            let (values, row) = (table.values(&asked, trials), labels.len() as f64);
+            let middle = asked.middle(&values);
+            let name = format!("{}, {}", table.load_name(load), judged.name);
+            let shown = middle.map_or("no data".to_string(), |it| asked.show(it));
+            labels.push(format!("{}: {shown}", name.trim_start_matches(", ")));
+            let colour = if judged.failures.is_empty() { MEETS } else { MISSES };
+            let y = (row - THICKNESS / 2.0, row + THICKNESS / 2.0);
+            bars.extend(middle.map(|to| Bar { x: (0.0, to), y, colour }));
+            for value in values {
+                let disturbed = is_disturbed(trials);
+                let point = DataPoint { marker: true, disturbed, ..DataPoint::at(value, row) };
+                series.push(Series::new(dots, vec![point], 1.0));
+                most = value.max(most);
+            }
+        }
+    }
+    if !(2..=MOST_ROWS).contains(&labels.len()) {
+        return None;
+    }
+    let mut x = Axis::linear(&asked.title(), most, 4);
+    x.ticks
+        .iter_mut()
+        .skip(1)
+        .for_each(|(value, label)| *label = asked.show(*value).replace(" operations", ""));
+    let kinds =
+        [("not ruled out", MEETS), ("missed a condition at some load, or is untested", MISSES)];
+    let kinds = kinds.into_iter().filter(|(_, colour)| bars.iter().any(|it| it.colour == *colour));
+    let legend = kinds.map(|(name, colour)| (name.to_string(), Sample::Area(colour))).collect();
+    let panel = Panel { y: Axis::rows(labels), bars, ..Panel::new(String::new(), x, series) };
+    let figure = Figure::new(&run.info, "answer".into(), &capital(&asked.title()), vec![panel]);
+    let middle = if asked.is_rare() { "mean" } else { "median" };
+    let how = format!("A dot is a trial that counts; a bar is their {middle}.");
+    let notes = vec![format!("{} {}", answer.sentence, answer.sure), how];
+    Some(Figure { panel_height: figure.panels[0].y.height(), legend, notes, ..figure })
+}
