@@ -84,6 +84,8 @@ pub(super) struct Proposal {
     next_attempt_us: u64,
     /// How long an attempt waits for answers. This doubles each time it was not long enough.
     patience_us: u64,
+    /// Whether it has begun with the patience of one that timed out.
+    inherited: bool,
     attempts: u32,
     /// Reads among them that no majority has answered in time. They have seen no write.
     unanswered: u32,
@@ -180,6 +182,7 @@ impl Proposal {
             next_attempt_us: 0,
             patience_us: (u64::from(timing.hedge_ms) * 1_000)
                 .max(2 * ctx.membership.majority_us[0]),
+            inherited: false,
             attempts: 0,
             unanswered: 0,
             has_turn: false,
@@ -233,7 +236,7 @@ impl Proposal {
         } else if !self.has_turn {
             self.ask(ctx, id, |request| Message::Read { request });
         } else {
-            self.patience_us = self.patience_us.max(2 * ctx.membership.majority_us[1]);
+            self.expect_promises(ctx);
             let stamp = ctx.stamp();
             let number = stamp.time.max(self.highest.number + 1);
             let ballot = Ballot { number, actor: stamp.actor };
@@ -303,7 +306,7 @@ impl Proposal {
             repair.bytes = repair.bytes.max(record.bytes().len());
         }
         if !had_majority && self.quorum.is_met(self.current.answered) {
-            self.note_round_trip(ctx, ctx.now.mono_us - self.current.began_us);
+            self.note_round_trip(ctx);
         }
         self.keep_latest(position, record);
         if phase == Phase::Preparing {

@@ -105,6 +105,8 @@ pub(super) struct Membership {
     /// The same for the answers of a majority about a linearizable key: to any request, and to
     /// a Prepare alone, which waits for disks.
     pub majority_us: [u64; 2],
+    /// The patience of a proposal that got no promises in time. Only the next one inherits it.
+    pub backoff_us: u64,
     random: Xoshiro256PlusPlus,
 }
 
@@ -213,6 +215,7 @@ impl Membership {
             starting: true,
             issued_after_us: 0,
             majority_us: [0; 2],
+            backoff_us: 0,
             random: Xoshiro256PlusPlus::seed_from_u64(settings.seed),
         };
         membership.follow(settings, now);

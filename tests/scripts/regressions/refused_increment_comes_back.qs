@@ -29,4 +29,4 @@ lock/a belongs to n4, n5, n2
     11.700 ms  n1 put lock/a 5: unknown after 0.600 ms: the connection to the coordinator is down
     71.700 ms  n3 add lock/a 1: not done after 60.000 ms: not a valid change for this key: only a value that is a number can be incremented
     72.700 ms  settled
-   436.100 ms  n3 get lock/a: word (quorum, 2 of 3) after 363.400 ms
+   236.100 ms  n3 get lock/a: word (quorum, 2 of 3) after 163.400 ms

@@ -1,7 +1,7 @@
 //! What the average over several loads hides: a choice may win at one, and lose at another.
 
 use super::decide::{Findings, Judged, Outcome, Row};
-use super::statistics::ALPHA;
+use super::statistics::{ALPHA, compare};
 use super::wanted::Order;
 use super::words::{Said, list};
 use crate::report::number;
@@ -17,10 +17,7 @@ pub(super) fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row])
     let is_better = |a: &Vec<f64>, b: &Vec<f64>, by: f64| {
         let (low, high) = if found.goal.order == Order::Highest { (b, a) } else { (a, b) };
         low.iter().all(|low| high.iter().all(|high| low * by < *high))
-            && found
-                .goal
-                .figure
-                .compare(&[low.to_vec()], &[high.to_vec()])
+            && compare(&[low.to_vec()], &[high.to_vec()])
                 .map_or(low.len().min(high.len()) >= 3, |it| it.p() <= level)
     };
     let wins = |a: &Row, b: &Row, by: f64| {

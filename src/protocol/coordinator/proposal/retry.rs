@@ -45,9 +45,17 @@ impl Proposal {
         })
     }
 
+    /// Promises wait for disks, so they may take longer than reads.
+    pub(super) fn expect_promises(&mut self, ctx: &mut StepContext) {
+        let backoff_us = std::mem::take(&mut ctx.membership.backoff_us);
+        self.inherited |= backoff_us > 0;
+        self.patience_us = self.patience_us.max(2 * ctx.membership.majority_us[1]).max(backoff_us);
+    }
+
     /// The next operations need not find out again how long a majority takes.
-    pub(super) fn note_round_trip(&self, ctx: &mut StepContext, took_us: u64) {
+    pub(super) fn note_round_trip(&self, ctx: &mut StepContext) {
         // An answer comes after the patience only if this node itself has stood still.
+        let took_us = ctx.now.mono_us - self.current.began_us;
         let took_us = took_us.min(self.patience_us).min(ctx.attempt_us() / 4);
         for usual_us in &mut ctx.membership.majority_us[..=usize::from(self.has_turn)] {
             *usual_us = took_us.max(*usual_us - *usual_us / 8);
@@ -85,25 +93,27 @@ impl Proposal {
                 _ if !maybe_done && self.highest != Ballot::default() => {
                     Failure::Overloaded { what: OVERTAKEN.to_string() }
                 }
-                _ => {
-                    // As in TCP (Karn and Partridge, 1987), the next one begins as patient.
-                    self.note_round_trip(ctx, self.patience_us / 2);
-                    Failure::TimedOut { acks, needed, maybe_done }
-                }
+                _ => Failure::TimedOut { acks, needed, maybe_done },
             };
+            // Disks may be slow. If patience has not helped, messages were lost instead.
+            let is_unanswered = matches!(failure, Failure::TimedOut { maybe_done: false, .. });
+            if is_unanswered && self.has_turn && !self.inherited {
+                ctx.membership.backoff_us = self.patience_us.min(ctx.attempt_us() / 2);
+            }
             self.conclude(ctx, Reply::Failed(failure));
             return None;
         }
         if self.current.phase != Phase::Queued && now_us >= self.next_attempt_us {
             // Without another coordinator, the cause must be that answers took too long.
-            if !self.current.is_contended && !self.current.asked.is_empty() {
+            let has_majority = self.quorum.is_met(self.current.answered);
+            if !self.current.is_contended && !self.current.asked.is_empty() && !has_majority {
                 self.patience_us = (2 * self.patience_us).min(ctx.attempt_us());
             }
             let is_reading = self.current.phase == Phase::Reading;
             if is_reading && self.repair.is_some() && !self.lacks_owner(ctx) {
                 // A third owner is silent, and a repair has no time to wait for it again.
                 self.stop_reading();
-            } else if is_reading && !self.quorum.is_met(self.current.answered) {
+            } else if is_reading && !has_majority {
                 self.unanswered += 1;
             }
             self.next_attempt_us = u64::MAX;
