@@ -19,16 +19,17 @@ use super::options::Options;
 use super::read::Reader;
 use super::shared::SharedState;
 use super::signals::{Requests, Signals};
+use super::stalls::Stalls;
 use super::throttle::WriteThrottle;
 use super::version_set::VersionSet;
 use crate::disk::Folder;
 use crate::memtable::Memtable;
 use crate::wal::{self, FillSpeed, Log};
+use parking_lot::Mutex;
 use quorate_storage::EngineError;
 use quorate_storage::Stats;
 use quorate_strategies::compaction::Picker;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Instant;
 
 /// A memtable is also flushed when the log has grown by this many times the size of a full
@@ -43,8 +44,7 @@ pub struct Tree {
     pub throttle: WriteThrottle,
     pub flusher: Flusher,
     pub compactor: Compactor,
-    longest_stall_us: AtomicU64,
-    stalled_us: AtomicU64,
+    stalls: Mutex<Stalls>,
 }
 
 impl Tree {
@@ -66,8 +66,7 @@ impl Tree {
             throttle: WriteThrottle::default(),
             flusher: Flusher::default(),
             compactor: Compactor::new(picker, options.compaction_bytes_per_s),
-            longest_stall_us: AtomicU64::new(0),
-            stalled_us: AtomicU64::new(0),
+            stalls: Mutex::default(),
             shared: SharedState { folder, options, versions, signals },
         };
         tree.throttle.adjust(&tree.shared);
@@ -113,11 +112,11 @@ impl Tree {
         if self.shared.options.inline {
             return self.work();
         }
-        let start = Instant::now();
-        self.shared.signals.wait_until(|_| self.may_switch_memtable())?;
-        let stall_us = start.elapsed().as_micros() as u64;
-        self.longest_stall_us.fetch_max(stall_us, Relaxed);
-        self.stalled_us.fetch_add(stall_us, Relaxed);
+        self.stalls.lock().begin(Instant::now());
+        let waited = self.shared.signals.wait_until(|_| self.may_switch_memtable());
+        let mut stalls = self.stalls.lock();
+        *stalls = stalls.ended(Instant::now());
+        waited?;
         Ok(())
     }
 
@@ -173,9 +172,9 @@ impl Tree {
     }
 
     pub fn stats(&self) -> Stats {
-        let longest_stall_us = self.longest_stall_us.load(Relaxed);
+        let Stalls { all_us: stalled_us, longest_us: longest_stall_us, .. } =
+            self.stalls.lock().ended(Instant::now());
         let is_read_only = self.shared.check_writable().is_err();
-        let stalled_us = self.stalled_us.load(Relaxed);
         let mut stats = Stats { longest_stall_us, stalled_us, is_read_only, ..Stats::default() };
         self.commit_log.add_stats(&mut stats);
         self.reader.add_stats(&mut stats);
