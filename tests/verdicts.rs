@@ -573,7 +573,7 @@ fn later_writes_do_not_hide_that_a_restart_has_lost_all() {
     let faults = "faults:\n".to_string() + &stops.collect::<String>();
     let load = "load: {rate: 500}\nphases: {warm_up_s: 0, measure_s: 5}";
     let lines = [load, "measure: [promises]\nexpect: durability", &faults];
-    ends(1, "writes were gone", &[&lines[..], &["cluster: {engine: memory}"]].concat());
+    ends(1, "cannot show durability", &[&lines[..], &["cluster: {engine: memory}"]].concat());
     ends(0, "had no lost writes", &lines);
     let blind = "matrix: {workload: [{field_count: 1, proportions: {update: 1}}]}";
     ends(1, "each key was written first", &[&lines[..], &[blind]].concat());
@@ -584,7 +584,7 @@ fn later_writes_do_not_hide_that_a_restart_has_lost_all() {
     let memory = [load, "measure: [promises]\ncluster: {engine: memory}", &faults];
     ends(3, "No verdict", &[&memory[..], &["answer: {lowest: lost_writes}"]].concat());
     let some = "matrix: {records: [300]}\nexpect: lost_writes < 100";
-    ends(1, "writes were gone", &[&memory[..], &[some]].concat());
+    ends(1, "cannot show durability", &[&memory[..], &[some]].concat());
 }
 
 #[test]
@@ -604,6 +604,8 @@ fn later_writes_do_not_hide_what_a_wrong_clock_has_lost() {
 fn two_trials_that_agree_make_no_median_sure() {
     let quorums = "matrix: {quorum: [[1, 1], [3, 3]]}\nanswer: {lowest: read.p50}";
     ends(3, "fewer than 3 trials", &[OPEN, quorums, "repeats: 2"]);
+    let loads = quorums.replace("{quorum", "{nodes: [3, 4], quorum");
+    ends(3, "fewer than 3 trials", &[OPEN, &loads, "repeats: 2"]);
     let each = ["cluster: {replication: {r: 1}}", "cluster: {replication: {r: 1}, nodes: 9}"];
     let any = "load: {rate: 100, route: any}\nphases: {warm_up_s: 0, measure_s: 1}\nrepeats: 2";
     cannot_guard("read.p50 > 1.5x", "chance cannot be told", &[any], each);
@@ -619,4 +621,24 @@ fn a_choice_must_do_what_is_asked_with_each_list_of_faults() {
     ends(2, "matrix.faults: dead[0].kill.node: found 9", &[OPEN, &axis(9)]);
     ends(2, "that have a name", &[OPEN, "matrix: {faults: [[]]}"]);
     ends(2, "one of the two", &[OPEN, &axis(1), "faults: [kill: {node: 2, at_s: 1}]"]);
+}
+
+#[test]
+fn stale_reads_of_one_forgetful_node_are_no_lost_writes() {
+    let lines = [
+        OPEN,
+        "cluster: {replication: {r: 1, w: 3}}\nmeasure: [promises]\nfaults:",
+        "- disk: {node: 1, ignores_syncs: true, at_s: 0}",
+        "- kill: {node: 1, at_s: 2, restart_after_s: 0.01}",
+        "expect: [durability, stale_reads > 0]",
+    ];
+    ends(0, "had no lost writes", &lines);
+}
+
+#[test]
+fn trials_without_faults_do_not_vouch_for_those_that_mostly_fail() {
+    let dead = "kill: {node: 1, at_s: 0.2}, kill: {node: 2, at_s: 0.2}";
+    let axis = format!("matrix: {{faults: [none: [], dead: [{dead}]]}}");
+    ends(3, "operations with the faults `dead`", &[OPEN, &axis, "answer: {lowest: read.p50}"]);
+    ends(2, "with the faults `none`, nobody dies", &[OPEN, &axis, "measure: [detection]"]);
 }

@@ -106,7 +106,8 @@ pub fn set_faults(source: &Source, spec: &mut Value, named: &Value) -> Result<()
             "replaces `faults`; allowed: one of the two".to_string()
         }
         Some(list) if list.iter().any(|fault| fault.get("random").is_some()) => {
-            "found `random`; allowed: the faults that `--dry-run` draws for it".to_string()
+            "found `random`; allowed: under `faults` alone, where `--dry-run` lists its faults"
+                .to_string()
         }
         Some(list) => {
             spec["faults"] = list.clone().into();

@@ -233,14 +233,8 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
     let finish = |(value, labels, at): (Value, BTreeMap<String, String>, String)| {
         let resolved = source.complete(value, "").map_err(|e| source.error(&at, e.message))?;
         let faults = labels.get("faults").cloned();
-        resolve(source, resolved, &spec.matrix, labels).map_err(|error| {
-            match faults.zip(error.field.strip_prefix("faults")) {
-                Some((name, rest)) => {
-                    source.error("matrix.faults", format!("{name}{rest}: {}", error.message))
-                }
-                None => error,
-            }
-        })
+        resolve(source, resolved, &spec.matrix, labels)
+            .map_err(|error| of_faults(source, faults, error))
     };
     let cells = one_for_paxos(source, partial.into_iter().map(finish).collect::<Result<_, _>>()?)?;
     let settings: Vec<_> = cells.iter().map(setup::effective).collect();
@@ -267,6 +261,18 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
         return Err(source.error("matrix", message));
     }
     Ok(cells)
+}
+
+/// Names the list of an axis of faults that an error is about.
+fn of_faults(source: &Source, faults: Option<String>, error: SpecError) -> SpecError {
+    let Some(name) = faults else { return error };
+    match error.field.strip_prefix("faults") {
+        Some(rest) => source.error("matrix.faults", format!("{name}{rest}: {}", error.message)),
+        None if error.message.contains("`faults`") => {
+            source.error(&error.field, format!("with the faults `{name}`, {}", error.message))
+        }
+        None => error,
+    }
 }
 
 /// `ycsb_a R=1 W=3 strategies.conflict=lww, open loop at 3000/s`.

@@ -11,6 +11,8 @@ pub fn render(dir: &Path) -> Result<Summary, ReportError> {
     csv_files::write(dir, &run)?;
     // Trials may have been run in any order; people compare neighbours.
     run.trials.sort_by(|a, b| by_coordinates(&a.cell, &b.cell));
+    // The baseline of an axis of faults comes first.
+    run.trials.sort_by_key(|it| it.cell.labels.contains_key("faults") && !it.faults.is_empty());
     let summary = Summary::new(dir, run);
     plot::draw(dir, summary.run(), &summary.answer)?;
     files::write_whole(&dir.join(files::SUMMARY), summary.to_string().as_bytes())?;

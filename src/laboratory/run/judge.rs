@@ -1,6 +1,7 @@
 //! What the judges say of a trial's history: which promises were kept, how stale reads were, and
 //! what became of the writes.
 
+use crate::faults::target::cast;
 use crate::load::LoadResult;
 use crate::load::history::loaded;
 use crate::matrix::Planned;
@@ -10,7 +11,7 @@ use crate::report::measure::{
     LOST_WRITES, Measure, PROMISES, STALE_READ_AGE_MS, STALE_READ_VERSIONS, STALE_READS_SHARE,
 };
 use crate::report::trial::{Example, FaultWindow, Hidden, Judged, Ledger, Violation, Visibility};
-use crate::spec::MeasureKind;
+use crate::spec::{Fault, MeasureKind};
 use crate::validate::has_kind;
 use quorate_checks::ledger::{Fate, ledger};
 use quorate_checks::staleness::{self, Reads, Stale};
@@ -19,7 +20,7 @@ use quorate_checks::{
 };
 use quorate_workloads::Kind;
 use rayon::iter::ParallelIterator;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// What the judges found in a history.
@@ -159,9 +160,15 @@ fn hidden(
     let restarts = || faults.iter().filter(|fault| fault.ends_a_node());
     let clocks =
         || faults.iter().filter(|it| planned.is_by_clocks() && it.what.starts_with("clock"));
+    // A write that W nodes have is still there, whatever fewer than W have forgotten.
+    let ended = cast(&planned.faults, planned).into_iter().filter_map(|fault| match fault {
+        Fault::Kill(kill) | Fault::Stop(kill) => Some(kill.node.numbers()),
+        _ => None,
+    });
+    let may_forget = ended.flatten().collect::<BTreeSet<_>>().len() >= planned.cell.w as usize;
     let may_be_lost = |read: &&Stale| {
         let [written_s, read_s] = [read.age_us, 0].map(|us| seconds(read.at_us - us, began_us));
-        restarts().any(|it| written_s <= it.from_s && it.to_s < read_s)
+        may_forget && restarts().any(|it| written_s <= it.from_s && it.to_s < read_s)
             || clocks().any(|it| it.from_s < read_s)
     };
     let missed = reads.stale.iter().filter(may_be_lost).count() as u64;

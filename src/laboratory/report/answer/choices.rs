@@ -64,6 +64,11 @@ pub struct Table<'a> {
 }
 
 impl<'a> Load<'a> {
+    /// The name of its faults, where they are an axis.
+    pub fn faults(&self) -> Option<&'a str> {
+        self.world.get("faults").copied()
+    }
+
     /// The load apart from how much of it is offered.
     pub fn without_rate(&self) -> (&'a str, &BTreeMap<&'a str, &'a str>) {
         (self.workload, &self.world)

@@ -224,17 +224,19 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
     format!("{seen}{which}, wanted {}", bound(limit))
 }
 
-/// Where reads must be fresh, one that misses a write shows that it is gone.
+/// Only a read of all copies that misses a write shows that it is gone.
 pub(super) fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String> {
     let hidden = trials.iter().filter_map(|trial| trial.judged.hidden).max();
-    let are_fresh = trials.iter().all(|it| it.overlaps() && !it.sloppy);
+    let read_all = trials.iter().all(|it| it.cell.r == it.cell.n && !it.sloppy);
     Some(match hidden.filter(|_| *figure == Figure::Measure(LOST_WRITES))? {
         Hidden::Unread => format!("after a fault each key was written first, so {UNDECIDED}"),
-        Hidden::Missed(reads) if are_fresh => {
+        Hidden::Missed(reads) if read_all => {
             format!("writes were gone until later ones hid that: up to {reads} reads missed them")
         }
         Hidden::Missed(reads) => {
-            format!("up to {reads} reads missed writes, as its quorum allows, so {UNDECIDED}")
+            format!(
+                "up to {reads} reads missed writes, which other copies may have had, so {UNDECIDED}"
+            )
         }
     })
 }

@@ -213,9 +213,16 @@ pub(super) fn mostly_fails(
 ) -> Option<Doubt> {
     let (first, even) = (rows.first()?, if rows.len() > 1 { "even " } else { "" });
     let shares = medians(table, choice(table, first)?, &Figure::Failed);
-    let share = Figure::Failed.show(shares.into_iter().reduce(f64::min).filter(|it| *it > MOSTLY)?);
+    let least = |faults| {
+        let with = table.loads.iter().zip(&shares).filter(|(load, _)| load.faults() == faults);
+        with.map(|(_, share)| *share).reduce(f64::min).filter(|it| *it > MOSTLY)
+    };
+    let (share, faults) =
+        table.loads.iter().find_map(|it| Some((least(it.faults())?, it.faults())))?;
+    let share = Figure::Failed.show(share);
+    let with = faults.map_or(String::new(), |name| format!(" with the faults `{name}`"));
     let sentence =
-        format!("No verdict: {even}{} failed {share} of its operations.", first.judged.name);
+        format!("No verdict: {even}{} failed {share} of its operations{with}.", first.judged.name);
     let is_open = asked.allowed_failures().is_none() && rewards_failures(asked, trials);
     is_open.then_some((sentence, SAY_HOW_MUCH))
 }

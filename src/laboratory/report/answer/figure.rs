@@ -206,9 +206,10 @@ impl Figure {
         if matches!(self, Figure::Latency { .. }) { 3 } else { 1 }
     }
 
-    /// [`compare`], if both sides have enough trials for this figure.
+    /// [`compare`], if both sides have enough repeats for this figure. More loads are no repeats.
     pub fn compare(&self, a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
-        let has_enough = |cells: &[Vec<f64>]| cells.iter().flatten().count() >= self.least_trials();
+        let has_enough =
+            |cells: &[Vec<f64>]| cells.iter().any(|it| it.len() >= self.least_trials());
         (has_enough(a) && has_enough(b)).then(|| compare(a, b))?
     }
 

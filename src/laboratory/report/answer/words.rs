@@ -282,7 +282,7 @@ fn disturbed(found: &Findings<'_>) -> String {
 }
 
 fn has_too_few(found: &Findings<'_>) -> bool {
-    found.repeats > 1 && found.repeats * found.loads < found.goal.figure.least_trials()
+    found.repeats > 1 && found.repeats < found.goal.figure.least_trials()
 }
 
 /// Whether disturbed trials are why there is no ratio.

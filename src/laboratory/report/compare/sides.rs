@@ -3,6 +3,7 @@
 use super::{CELL_ALPHA, extremes};
 use crate::report::answer::{ALPHA, Figure, compare, fisher};
 use crate::report::group::{Group, Names};
+use crate::report::measure::OF_EVENTS;
 use crate::report::number;
 
 #[derive(Default)]
@@ -126,6 +127,10 @@ pub(super) fn sides(
         let lacks = group.all.iter().filter(|trial| !trial.cut && figure.of(trial).is_none());
         lacks.count() as f64 / group.all.len() as f64
     };
+    // Cells without stale reads say nothing of how stale those of other cells are.
+    let has_some = |group: &Group<'_>| values(group).iter().any(|value| *value > 0.0);
+    let all_count = OF_EVENTS.iter().all(|(mean, _)| *figure != Figure::Measure(*mean))
+        || !pairs.iter().any(|(old, new)| has_some(old) || has_some(new));
     let mut sides = Sides::default();
     for (old, new) in pairs {
         let (before, after) = (values(old), values(new));
@@ -135,7 +140,8 @@ pub(super) fn sides(
         if let Some(few) = figure.too_few(&old.trials).or_else(|| figure.too_few(&new.trials)) {
             sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
         }
-        if !before.is_empty() && !after.is_empty() {
+        if !before.is_empty() && !after.is_empty() && (has_some(old) || has_some(new) || all_count)
+        {
             sides.names.push(format!("{}, {}", names.line(new.cell), names.load(new.cell)));
             sides.before.push(before);
             sides.after.push(after);

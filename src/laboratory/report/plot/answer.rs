@@ -7,7 +7,7 @@ use super::panel::{Bar, DataPoint, Panel, Series};
 use super::percentiles::capital;
 use super::style::{self, LineStyle};
 use crate::report::answer::{self, Answer, Table};
-use crate::report::group::is_disturbed;
+use crate::report::group::{deciding, is_disturbed};
 use crate::report::reader::Run;
 
 const MEETS: (u8, u8, u8) = (0x56, 0xb4, 0xe9);
@@ -31,7 +31,10 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
             let middle = asked.middle(&values);
             let name = format!("{}, {}", table.load_name(load), judged.name);
             let shown = middle.map_or("no data".to_string(), |it| asked.show(it));
-            labels.push(format!("{}: {shown}", name.trim_start_matches(", ")));
+            let trouble = deciding(trials).into_iter().find_map(|trial| trial.trouble());
+            let marks = trouble.into_iter().chain(judged.failures.first().map(|_| "out"));
+            let marks: String = marks.map(|mark| format!(" ({mark})")).collect();
+            labels.push(format!("{}{marks}: {shown}", name.trim_start_matches(", ")));
             let colour = if judged.failures.is_empty() { MEETS } else { MISSES };
             let y = (row - THICKNESS / 2.0, row + THICKNESS / 2.0);
             bars.extend(middle.map(|to| Bar { x: (0.0, to), y, colour }));
@@ -51,8 +54,10 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
         .iter_mut()
         .skip(1)
         .for_each(|(value, label)| *label = asked.show(*value).replace(" operations", ""));
-    let kinds =
-        [("not ruled out", MEETS), ("missed a condition at some load, or is untested", MISSES)];
+    let kinds = [
+        ("not ruled out", MEETS),
+        ("out: missed a condition at some load, or is untested", MISSES),
+    ];
     let kinds = kinds.into_iter().filter(|(_, colour)| bars.iter().any(|it| it.colour == *colour));
     let legend = kinds.map(|(name, colour)| (name.to_string(), Sample::Area(colour))).collect();
     let panel = Panel { y: Axis::rows(labels), bars, ..Panel::new(String::new(), x, series) };

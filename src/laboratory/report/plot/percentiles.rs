@@ -73,16 +73,23 @@ pub(super) fn legend(groups: &[&Group<'_>], lines: &Lines<'_>, limits: bool) -> 
         entries.push(("target".into(), Sample::Limit));
     }
     if groups.iter().any(|group| group.saturated() > 0) {
-        entries.push(("hollow: SATURATED".into(), Sample::Hollow));
+        entries.push((format!("hollow: {}", trouble(groups.iter().copied())), Sample::Hollow));
     }
     entries
 }
 
+/// The words of the tables for the trials that fell behind their load.
+fn trouble<'a>(groups: impl Iterator<Item = &'a Group<'a>>) -> String {
+    let behind = groups.flat_map(|group| &group.trials).filter(|trial| trial.saturated);
+    group::distinct(behind.filter_map(|trial| trial.trouble())).join(" or ")
+}
+
 fn saturated(groups: &[&&Group<'_>]) -> String {
+    let word = trouble(groups.iter().map(|it| **it));
     match groups.iter().filter(|group| group.saturated() > 0).count() {
         0 => String::new(),
-        count if count == groups.len() => " · SATURATED".into(),
-        count => format!(" · {count} of {} SATURATED", groups.len()),
+        count if count == groups.len() => format!(" · {word}"),
+        count => format!(" · {count} of {} {word}", groups.len()),
     }
 }
 
