@@ -1,4 +1,4 @@
-//! One rule for every queue that is bounded in bytes: large records leave room for smaller ones.
+//! One rule for the queues that all clients share: large records leave room for smaller ones.
 //! Otherwise one client with a few large keys could shut all others out.
 
 use crate::Message;

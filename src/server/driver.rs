@@ -204,7 +204,7 @@ impl Driver {
         let kind = kind_of(&request);
         if kind != Kind::Get && self.node.may_have_waited(begun_us) {
             self.state.stats.writes_refused[kind as usize] += 1;
-            let what = "this node was suspended, and the write may have waited since".to_string();
+            let what = "this node was suspended or too busy, and the write may be old".to_string();
             return self.answer(waiter, Reply::Failed(Failure::Overloaded { what }));
         }
         self.handle_request(waiter, request);

@@ -1,4 +1,5 @@
-//! The driver's inbox: one bounded channel for everything that does not come through its sockets.
+//! The driver's inbox, for everything that does not come through its sockets. What the readers
+//! have found waits apart: a backlog of reads would otherwise leave no place for calls.
 
 use super::peers::Connected;
 use super::socket::Stream;
@@ -16,6 +17,7 @@ use tokio::sync::{mpsc, oneshot};
 
 /// Items that may wait for the driver.
 const CAPACITY: usize = 1024;
+const READS: usize = 256;
 
 /// A client's connection, for as long as it is open.
 pub type SessionId = usize;
@@ -91,10 +93,15 @@ pub struct Gone;
 #[derive(Clone)]
 pub struct Sender {
     queue: mpsc::Sender<Inbound>,
+    reads: mpsc::Sender<Inbound>,
     bell: Arc<Bell>,
 }
 
 impl Sender {
+    pub fn for_readers(&self) -> Sender {
+        Sender { queue: self.reads.clone(), ..self.clone() }
+    }
+
     pub async fn send(&self, inbound: Inbound) -> Result<(), Gone> {
         self.queue.send(inbound).await.map(|()| self.bell.ring()).map_err(|_| Gone)
     }
@@ -130,20 +137,22 @@ impl Bell {
 }
 
 pub struct Receiver {
-    queue: mpsc::Receiver<Inbound>,
+    /// They take turns.
+    queues: [mpsc::Receiver<Inbound>; 2],
     bell: Arc<Bell>,
 }
 
 impl Receiver {
     pub fn try_recv(&mut self) -> Result<Inbound, mpsc::error::TryRecvError> {
-        self.queue.try_recv()
+        self.queues.reverse();
+        self.queues[0].try_recv().or_else(|_| self.queues[1].try_recv())
     }
 
     /// From now on the driver is woken for each item. False: there is one already.
     pub fn sleep(&self) -> bool {
         self.bell.sleeps.store(true, Relaxed);
         fence(SeqCst);
-        self.queue.is_empty()
+        self.queues.iter().all(mpsc::Receiver::is_empty)
     }
 
     /// The driver looks by itself again.
@@ -157,6 +166,22 @@ pub fn channel() -> io::Result<(Poll, Sender, Receiver)> {
     let (poll, (sender, receiver)) = (Poll::new()?, mpsc::channel(CAPACITY));
     let (sleeps, waker) = (AtomicBool::new(false), Waker::new(poll.registry(), Token(0))?);
     let bell = Arc::new(Bell { sleeps, waker });
-    let sender = Sender { queue: sender, bell: Arc::clone(&bell) };
-    Ok((poll, sender, Receiver { queue: receiver, bell }))
+    let (reads, read) = mpsc::channel(READS);
+    let sender = Sender { queue: sender, reads, bell: Arc::clone(&bell) };
+    Ok((poll, sender, Receiver { queues: [receiver, read], bell }))
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+
+    #[test]
+    fn a_backlog_of_reads_neither_refuses_a_call_nor_delays_it() {
+        let (_poll, sender, mut inbox) = channel().unwrap();
+        let readers = sender.for_readers();
+        while readers.try_send(Inbound::Loaded { ticket: 1, result: Ok(None) }).unwrap() {}
+        assert!(!inbox.sleep() && sender.try_send(Inbound::End).unwrap());
+        assert!((0..2).any(|_| matches!(inbox.try_recv(), Ok(Inbound::End))));
+    }
 }

@@ -222,16 +222,16 @@ impl Storage {
             refused: Mutex::default(),
             threads: Mutex::default(),
         });
-        let spawn = |name: String, work: fn(&Storage, &Sender)| {
-            let (storage, inbox) = (Arc::clone(&storage), inbox.clone());
+        let spawn = |name: String, work: fn(&Storage, &Sender), inbox: Sender| {
+            let storage = Arc::clone(&storage);
             thread::Builder::new().name(name).spawn(move || work(&storage, &inbox))
         };
         let mut threads = Vec::with_capacity(READERS + 1);
         if commits == Commits::Threaded {
-            threads.push(spawn("writer".into(), Storage::write)?);
+            threads.push(spawn("writer".into(), Storage::write, inbox.clone())?);
         }
         for number in 0..READERS {
-            threads.push(spawn(format!("reader-{number}"), Storage::read)?);
+            threads.push(spawn(format!("reader-{number}"), Storage::read, inbox.for_readers())?);
         }
         *storage.threads.lock() = threads;
         Ok(storage)
