@@ -117,8 +117,9 @@ pub enum Effect {
     Expire {
         up_to_s: u64,
     },
-    /// Remove a key of the node's own state, in the order of the saves.
+    /// Remove a key. It is ordered and answered like a save.
     Remove {
+        ticket: Ticket,
         key: Bytes,
     },
     Reply {

@@ -72,7 +72,7 @@ pub(super) fn prefix_bytes(storage_key: &[u8]) -> usize {
 }
 
 /// Two storage keys: one before all records, and one after them.
-pub(super) fn all_records() -> (Bytes, Bytes) {
+pub fn all_records() -> (Bytes, Bytes) {
     (Bytes::from_static(&[RECORDS]), Bytes::from_static(&[RECORDS + 1]))
 }
 

@@ -19,9 +19,8 @@
 
 use super::replica::acceptor;
 use super::routing::Routing;
-use super::step_context::StepContext;
 use super::topology::SYSTEM_PREFIX;
-use super::{Settings, storage};
+use super::{Node, Settings, storage};
 use bytes::Bytes;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
@@ -36,12 +35,14 @@ pub(super) fn hash(storage_key: &[u8], record: &[u8]) -> u64 {
 }
 
 /// The hash by which owners compare a record, or 0 if they do not.
-pub(super) fn compared(ctx: &StepContext, storage_key: &[u8], record: &Bytes) -> u64 {
+pub(super) fn compared(settings: &Settings, storage_key: &[u8], record: &Bytes) -> u64 {
     let key = &storage_key[storage::prefix_bytes(storage_key)..];
-    if !ctx.is_linearizable(key) {
+    if key.starts_with(SYSTEM_PREFIX) {
+        return 0;
+    } else if !settings.replication.is_linearizable(key) {
         return hash(storage_key, record);
     }
-    let record = Record::decode(record.clone()).ok().filter(|_| !key.starts_with(SYSTEM_PREFIX));
+    let record = Record::decode(record.clone()).ok();
     let version =
         record.as_ref().and_then(|it| acceptor::versions(it).get(..acceptor::VERSION_BYTES));
     version.map_or(0, |version| hash(storage_key, version))
@@ -125,6 +126,22 @@ impl RecordSummary {
         let shared: Vec<usize> =
             owners.filter(|(_, (_, owners))| owners.contains(&peer)).map(|(at, _)| at).collect();
         (!shared.is_empty()).then(|| hashes.compare(&shared, message))
+    }
+}
+
+impl Node {
+    /// Whether the summary is not that of the records on its disk, although nothing is being saved.
+    /// Anti-entropy would then see differences that are none, and miss others. For checks.
+    pub fn has_wrong_summary(&self, records: &[(Bytes, Bytes)]) -> bool {
+        let is_settled =
+            self.summary.has_read_all() && self.in_flight().saves == 0 && !self.replica.read_only;
+        let mut right = RecordSummary::new(&self.settings, &self.routing);
+        right.counted = None;
+        for (key, record) in records {
+            right.change(key, 0, compared(&self.settings, key, record));
+        }
+        let own = self.settings.id;
+        is_settled && right.compare(own, None) != self.summary.compare(own, None)
     }
 }
 

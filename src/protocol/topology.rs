@@ -353,7 +353,7 @@ impl Node {
         let (_, replica, mut ctx) = self.split(now, out);
         replica.enter_epoch(&mut ctx);
         if has_forgotten {
-            out.push(Effect::Remove { key: crate::storage::BOOTSTRAPPED });
+            out.push(Effect::Remove { ticket: 0, key: crate::storage::BOOTSTRAPPED });
             self.bootstrap = Some(Bootstrap::new(&self.routing, &self.settings, now));
         }
         self.fetch_new_ranges(now, out);

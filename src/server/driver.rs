@@ -353,7 +353,7 @@ impl Driver {
                 self.state.saves.put(ticket, key, record, expires_s);
             }
             Effect::Expire { up_to_s } => self.storage.engine().expire(up_to_s),
-            Effect::Remove { key } => self.state.saves.push(0, Write::Remove { key }),
+            Effect::Remove { ticket, key } => self.state.saves.push(ticket, Write::Remove { key }),
             Effect::Reply { tag, reply } => self.reply(tag, reply),
             Effect::Timer { at_us, timer } => self.state.timers.set(timer, at_us),
             Effect::Topology(members) => self.follow(members),

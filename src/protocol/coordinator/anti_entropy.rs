@@ -189,7 +189,7 @@ impl AntiEntropy {
             }
         }
         let own = found.into_iter().filter_map(|(storage_key, record)| {
-            let hash = compared(ctx, &storage_key, &record);
+            let hash = compared(ctx.settings, &storage_key, &record);
             (hash != 0).then(|| (hash as u32, storage::client_key(&storage_key)))
         });
         let mut own: Vec<(u32, Bytes)> = own.collect();

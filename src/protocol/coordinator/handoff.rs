@@ -259,7 +259,7 @@ impl Handoff {
         }
         if is_done && is_last {
             ctx.counters.hints_done += 1;
-            ctx.out.push(Effect::Remove { key: hint });
+            ctx.out.push(Effect::Remove { ticket: 0, key: hint });
         } else if let Some(pass) = &mut self.present {
             pass.needs_another = true;
         }

@@ -140,7 +140,7 @@ impl StandIns {
                     found.push((key, record));
                 }
                 // The others that took the write have theirs.
-                Err(_) => ctx.out.push(Effect::Remove { key: place }),
+                Err(_) => ctx.out.push(Effect::Remove { ticket: 0, key: place }),
             }
         }
         found

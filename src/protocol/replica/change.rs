@@ -69,7 +69,7 @@ pub(super) fn make_change(
                 ctx.resolver.merge(held, &record)
             }
         }),
-        Job::Collect { hash } => return tombstones::collect(ctx, latch, key, hash),
+        Job::Collect { hash } => return tombstones::collect(ctx, latch, saves, key, hash),
     };
     let record = match made.and_then(|record| bounded(ctx, record, 1)) {
         // Answers with an unchanged record share its memory.
@@ -97,10 +97,10 @@ pub(super) fn make_change(
     if !resolver.needs_record() && !is_old {
         arrivals.note(key, ctx.now.mono_us, held.and_then(version));
     }
-    let (bytes, also) = (record.bytes().len(), Vec::new());
+    let (bytes, request, also) = (record.bytes().len(), Some(change), Vec::new());
     let again = brought.map_or(0, |brought| bytes.saturating_sub(brought));
     (*unsaved, *rewritten) = (*unsaved + bytes, *rewritten + again);
-    latch.last_save = saves.insert(Save { key: key.clone(), bytes, again, request: change, also });
+    latch.last_save = saves.insert(Save { key: key.clone(), bytes, again, request, also });
     save(ctx, latch, key, record, is_linearizable);
 }
 
@@ -133,7 +133,7 @@ fn save(
     is_linearizable: bool,
 ) {
     let (encoded, mut expires_s) = (record.bytes().clone(), 0);
-    let before = std::mem::replace(&mut latch.hash, summary::compared(ctx, key, &encoded));
+    let before = std::mem::replace(&mut latch.hash, summary::compared(ctx.settings, key, &encoded));
     if storage::is_copy(key) {
         ctx.counters.copied_bytes += (key.len() + encoded.len()) as u64;
     } else {

@@ -97,9 +97,16 @@ struct Save {
     bytes: usize,
     /// Of these bytes, those that a new sibling or a promise saves once more.
     again: usize,
-    request: Change,
+    request: Option<Change>,
     /// Later requests whose result is the same record. They are acknowledged with this save.
     also: Vec<Change>,
+}
+
+impl Save {
+    /// Nobody waits for it.
+    fn unasked(key: &Bytes) -> Save {
+        Save { key: key.clone(), bytes: 0, again: 0, request: None, also: Vec::new() }
+    }
 }
 
 /// The answer to send when a change is durable.
@@ -246,15 +253,7 @@ impl Replica {
     pub fn mark_bootstrapped(&mut self, ctx: &mut StepContext) {
         let key = storage::BOOTSTRAPPED;
         self.unsaved_marks += 1;
-        let answer = Confirmation::Stored { newer_version: None };
-        let request = Change { from: ctx.settings.id, id: 0, answer };
-        let ticket = self.saves.open.insert(Save {
-            key: key.clone(),
-            bytes: 0,
-            again: 0,
-            request,
-            also: Vec::new(),
-        });
+        let ticket = self.saves.open.insert(Save::unasked(&key));
         ctx.out.push(Effect::Save { ticket, key, record: Bytes::from_static(b"1"), expires_s: 0 });
     }
 
@@ -341,7 +340,7 @@ impl Replica {
         let waiting = std::iter::once(first).chain(std::mem::take(&mut latch.waiting));
         latch.loading = false;
         if let Ok(Some(record)) = &result {
-            latch.hash = summary::compared(ctx, &key, record);
+            latch.hash = summary::compared(ctx.settings, &key, record);
         }
         match result.and_then(decode) {
             Ok(_) if self.read_only => {
@@ -383,7 +382,7 @@ impl Replica {
         self.saves.rewritten -= save.again;
         self.unsaved_marks -= usize::from(result.is_ok() && save.key == storage::BOOTSTRAPPED);
         self.read_only |= result.is_err();
-        for change in std::iter::once(save.request).chain(save.also) {
+        for change in save.request.into_iter().chain(save.also) {
             match &result {
                 Ok(()) => change.confirm(ctx),
                 Err(error) => {
@@ -391,7 +390,7 @@ impl Replica {
                 }
             }
         }
-        ctx.counters.copies_held += u64::from(storage::is_copy(&save.key));
+        ctx.counters.copies_held += u64::from(save.bytes > 0 && storage::is_copy(&save.key));
         let Entry::Occupied(mut latch) = self.latches.entry(save.key) else { return };
         latch.get_mut().saves -= 1;
         if latch.get().is_idle() {

@@ -46,7 +46,7 @@ impl Replica {
         {
             return;
         }
-        let saved = self.latches.iter().filter(|(_, latch)| latch.saves > 0 && latch.hash != 0);
+        let saved = self.latches.iter().filter(|(key, it)| it.saves > 0 && !storage::is_copy(key));
         let saved = saved.map(|(key, latch)| (key.clone(), latch.hash));
         if let Some((after, until)) = ctx.summary.read_next(saved) {
             let ticket = self.loads.insert(Load::Summary { epoch: ctx.routing.epoch() });
@@ -138,11 +138,11 @@ fn kept(ctx: &mut StepContext, place: &Bytes, record: &Bytes) -> u64 {
         ctx.counters.cleaned_up += 1;
         ctx.reached(Branch::CleanedUp);
         for key in [storage::tombstone_key(place), place.clone()] {
-            ctx.out.push(Effect::Remove { key });
+            ctx.out.push(Effect::Remove { ticket: 0, key });
         }
         return 0;
     }
-    summary::compared(ctx, place, record)
+    summary::compared(ctx.settings, place, record)
 }
 
 fn is_owned(ctx: &StepContext, key: &[u8]) -> bool {

@@ -1,9 +1,11 @@
 //! A replica notes which of its records show no value, so that they are found once they may be
 //! removed.
 
+use super::Save;
 use super::latch::Latch;
 use crate::coordinator::Note;
 use crate::step_context::StepContext;
+use crate::table::Table;
 use crate::{Effect, storage};
 use bytes::Bytes;
 use quorate_strategies::conflict::Record;
@@ -23,18 +25,24 @@ pub fn note(ctx: &mut StepContext, place: &Bytes, before: Option<&Record>, recor
         note.save(ctx, place);
         return note.expires_s;
     } else if long_before.is_some() || before.and_then(Record::ends_at_ms).is_some() {
-        ctx.out.push(Effect::Remove { key: storage::tombstone_key(place) });
+        ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) });
     }
     0
 }
 
 /// Removes a tombstone or an expired value that all owners have, and its note; or the copy of a
-/// stand-in that they have.
-pub fn collect(ctx: &mut StepContext, latch: &mut Latch, place: &Bytes, hash: u64) {
+/// stand-in that they have. The latch stays until then, or the next change would load it again.
+pub fn collect(
+    ctx: &mut StepContext,
+    latch: &mut Latch,
+    saves: &mut Table<Save>,
+    place: &Bytes,
+    hash: u64,
+) {
     if latch.record.as_ref().map_or(0, |_| latch.hash) != hash {
         return;
     }
-    ctx.out.push(Effect::Remove { key: storage::tombstone_key(place) });
+    ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) });
     let is_over = |record: &mut Record| record.ends_at_ms().is_some() || storage::is_copy(place);
     if latch.record.take_if(is_over).is_some() {
         let hash = std::mem::take(&mut latch.hash);
@@ -42,6 +50,8 @@ pub fn collect(ctx: &mut StepContext, latch: &mut Latch, place: &Bytes, hash: u6
             ctx.counters.collected += 1;
             ctx.summary.change(place, hash, 0);
         }
-        ctx.out.push(Effect::Remove { key: place.clone() });
+        latch.saves += 1;
+        latch.last_save = saves.insert(Save::unasked(place));
+        ctx.out.push(Effect::Remove { ticket: latch.last_save, key: place.clone() });
     }
 }

@@ -6,6 +6,7 @@ use super::*;
 fn cluster() -> Cluster {
     let mut settings =
         Settings { conflict: Choice::named("vector_clock").unwrap(), ..settings(3, 3) };
+    settings.repair = Choice::default();
     let timing = &mut settings.timing;
     (timing.read_timeout_ms, timing.write_timeout_ms) = (500, 500);
     (timing.tombstone_grace_ms, timing.max_clock_drift_ms) = (1_000, 100);
@@ -64,4 +65,22 @@ fn large_values_are_collected_a_few_at_a_time() {
         most = (1..=3).map(|node| cluster.node(node).in_flight().reads).fold(most, usize::max);
     }
     assert_eq!((most, cluster.counters(1).collected), (4, 30));
+}
+
+#[test]
+fn a_write_during_the_removal_of_its_tombstone_leaves_the_summary_right() {
+    let mut cluster = cluster();
+    token(cluster.call(1, put("k", "old")));
+    token(cluster.call(1, request("k", Operation::Delete)));
+    cluster.process(3).save_us = 100 * MS;
+    let until_us = cluster.now_us + 10_000 * MS;
+    while cluster.counters(3).collected == 0 {
+        assert!(cluster.advance(until_us));
+    }
+    token(cluster.call(1, put("k", "new")));
+    cluster.settle();
+    let record = cluster.stored(3, "k").unwrap().bytes().clone();
+    let node = cluster.node(3);
+    assert!(!node.has_wrong_summary(&[(node.routing.storage_key(b"k"), record)]));
+    assert!(node.has_wrong_summary(&[]));
 }

@@ -251,7 +251,7 @@ impl Cluster {
                     let found = found.map(|(key, record)| (key.clone(), record.clone())).collect();
                     self.step(id, Input::Scanned { ticket, result: Ok(found) });
                 }
-                Effect::Remove { key } => self.save(id, 0, key, None),
+                Effect::Remove { ticket, key } => self.save(id, ticket, key, None),
                 Effect::Save { ticket, key, record, .. } => {
                     self.save(id, ticket, key, Some(record))
                 }

@@ -113,7 +113,7 @@ impl World {
                 Effect::Save { ticket, key, record, .. } => {
                     self.write(node, ticket, Write::Put { key, value: record });
                 }
-                Effect::Remove { key } => self.write(node, 0, Write::Remove { key }),
+                Effect::Remove { ticket, key } => self.write(node, ticket, Write::Remove { key }),
                 // An operator reads the outcome in the epochs of the nodes.
                 Effect::Reply { tag: OPERATOR, .. } => {}
                 Effect::Reply { tag, reply } => {

@@ -57,7 +57,8 @@ pub enum Invariant {
     /// In a healed cluster, reads at level ALL succeed. A clock that was too fast may still be
     /// ahead, but by less than `max_clock_drift`.
     Availability,
-    /// In a healed cluster, all replicas have equal records after a read at level ALL.
+    /// In a healed cluster, all replicas have equal records after a read at level ALL. At the end,
+    /// what each node would compare with the others is what its disk holds.
     Convergence,
     /// In a healed cluster all queues become empty.
     Quiescence,

@@ -1,10 +1,11 @@
 //! When the checker looks at the world, and what it marks as reached.
 
-use super::{Checker, Violation};
+use super::{Checker, Invariant, Violation};
 use crate::scenario::{Expect, Observer, SentRequest, Statement};
 use crate::world::{SimOutput, World};
 use quorate_api::{Failure, Reply};
-use quorate_protocol::Event;
+use quorate_protocol::{Event, storage};
+use std::ops::Bound::Excluded;
 
 /// Queues are checked every so many events.
 const QUEUE_CHECK_EVERY: u64 = 64;
@@ -37,6 +38,18 @@ fn mark(output: &SimOutput) -> Option<&'static str> {
 }
 
 impl Checker {
+    fn check_summaries(&self, world: &World) -> Result<(), Violation> {
+        let (after, until) = storage::all_records();
+        let is_wrong = |id| {
+            let records = world.disk(id).ok()?.scan(Excluded(&after), Excluded(&until), usize::MAX);
+            Some(!self.is_corrupted(id) && world.node(id)?.has_wrong_summary(&records.ok()?))
+        };
+        world.ids().find(|id| is_wrong(*id) == Some(true)).map_or(Ok(()), |id| {
+            let text = format!("the summary of {id} is not that of its records");
+            Err(Violation::new(Invariant::Convergence, text))
+        })
+    }
+
     fn stop(&mut self, checked: Result<(), Violation>) -> Result<(), String> {
         checked.map_err(|violation| {
             let mut text = violation.to_string();
@@ -78,7 +91,7 @@ impl Observer for Checker {
     }
 
     fn on_end(&mut self, world: &World) -> Result<(), String> {
-        let state = self.check_state(world);
+        let state = self.check_state(world).and_then(|()| self.check_summaries(world));
         let checked = state.and_then(|()| self.linearizable.judge(world, &self.data_loss));
         self.stop(checked)
     }
