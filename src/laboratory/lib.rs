@@ -23,7 +23,7 @@
 //!   removed. A run without a finished trial leaves no folder.
 //! * Everything random follows from the seed: records, operations, arrivals, the order of trials.
 //!   A simulated trial repeats exactly. Real processes and disks do not.
-//! * Trials that differ only in R, W or the offered load share a cluster.
+//! * Each trial has a cluster of its own, unless `fresh` says otherwise.
 //! * No trial disturbs the next one: paused nodes are resumed, and all answers are awaited.
 //!
 //! # Caveats: what is left out, and what it would take

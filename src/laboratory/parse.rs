@@ -253,7 +253,7 @@ fn within_lists(mut value: &Value, steps: &[&str]) -> Result<(), String> {
         value = match (value.as_array(), step.parse::<usize>()) {
             (Some(list), Ok(place)) => list.get(place).ok_or_else(|| {
                 let items = list.len();
-                format!("found place {place}; allowed: below {items}, since places count from 0")
+                format!("found place {place}, but the list has {items} items; places count from 0")
             })?,
             _ => &value[step],
         };
@@ -288,7 +288,7 @@ mod tests {
         let spec = json!({"faults": [{"at_s": 1}]});
         assert_eq!(within_lists(&spec, &["faults", "0", "for_s"]), Ok(()));
         let refused = within_lists(&spec, &["faults", "1", "at_s"]);
-        assert!(refused.is_err_and(|why| why.contains("found place 1; allowed: below 1")));
+        assert!(refused.is_err_and(|why| why.contains("found place 1, but the list has 1")));
     }
 
     #[test]

@@ -152,7 +152,9 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     }
     let [earlier, later] = [&old, &new].map(|it| it.iter().map(|it| it.disturbed).sum::<usize>());
     if earlier + later > 0 {
-        notes.insert(0, format!("disturbed trials: {earlier} before, {later} after"));
+        let unfair = "; some cells have no calm one, so times and CPU may differ for that alone";
+        let unfair = if disturbed == [0; 3] { "" } else { unfair };
+        notes.insert(0, format!("disturbed trials: {earlier} before, {later} after{unfair}"));
     }
     let missing = old.len() - pairs.len();
     if missing > 0 {
@@ -487,6 +489,7 @@ mod tests {
         assert_eq!(fails("cpu_us_per_op > 1.1x", &runs), Ok(true));
         runs[1].trials.iter_mut().for_each(|it| it.disturbed = vec!["a busy core".into()]);
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("no calm trial"));
+        assert!(fails("cpu_us_per_op > 3x", &runs).is_err(), "it may cost less when it is busy");
         runs.reverse();
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("earlier run"));
     }

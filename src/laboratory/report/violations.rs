@@ -18,15 +18,17 @@ pub(super) struct Example {
 /// One for each cell and promise: that of the first repeat that has any.
 pub(super) fn examples(groups: &[Group<'_>], names: &Names) -> Vec<Example> {
     let of_group = |group: &Group<'_>| {
-        let mut first: Vec<&Violation> = Vec::new();
-        for violation in group.all.iter().flat_map(|trial| &trial.violations) {
-            if first.iter().all(|known| known.promise != violation.promise) {
-                first.push(violation);
+        let mut first: Vec<(&str, &Violation)> = Vec::new();
+        for trial in &group.all {
+            for violation in &trial.violations {
+                if first.iter().all(|(_, known)| known.promise != violation.promise) {
+                    first.push((&trial.id, violation));
+                }
             }
         }
         let cell = format!("{}, {}", names.line(group.cell), load_name(group.cell.mode));
-        let example = |it: &Violation| Example {
-            title: format!("{cell}: not `{}`: {}", it.promise, it.reason),
+        let example = |(id, it): (&str, &Violation)| Example {
+            title: format!("{cell}: not `{}`: {} (trial {id})", it.promise, it.reason),
             timeline: it.timeline.clone(),
         };
         first.into_iter().map(example).collect::<Vec<_>>()

@@ -128,6 +128,13 @@ fn ticks(stat: &str) -> Option<Ticks> {
     Some(Ticks { busy: user + nice + system + irq + softirq, idle: idle + wait, stolen })
 }
 
+impl MachineUse {
+    /// Whether other programs disturbed the trial.
+    pub(crate) fn is_crowded(&self) -> bool {
+        self.others > OTHERS || self.others_disk_mib_per_s > DISK_MIB_PER_S
+    }
+}
+
 /// Why a trial's figures are not the store's own, if they are not.
 pub fn disturbances(
     machine: Option<&MachineUse>,

@@ -4,12 +4,13 @@ use super::choices::{Choice, Table};
 use super::conditions::worst_of_each;
 use super::doubts::{self, Doubt};
 use super::effects::{Effect, effects};
+use super::fairness;
 use super::figure::Figure;
 use super::implied;
 use super::luck;
 use super::notes;
 use super::rates::counted;
-use super::statistics::{Comparison, compare, holm};
+use super::statistics::{Comparison, holm};
 use super::wanted::{Goal, Limit, Order};
 use super::words;
 use crate::report::group::{deciding, distinct, is_disturbed};
@@ -122,6 +123,8 @@ pub(super) struct Row {
     /// The same of all trials, calm or not, and whether some load had no calm one.
     pub all_cells: Vec<Vec<f64>>,
     pub is_disturbed: bool,
+    /// The loads at which other programs ran beside most of the trials that count.
+    pub crowded: Vec<usize>,
     /// At some load, most of all its trials missed a condition.
     pub needs_calm: bool,
     score: f64,
@@ -265,7 +268,7 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
         text += &caveats(passing, goal);
     }
     if found.loads < table.loads.len() && !is_of_rates(goal) && found.unfair.is_none() {
-        text += " That leaves out the loads at which no choice had any.";
+        text += " The comparison leaves out the loads at which no choice had any.";
     }
     if table.is_steadied(&goal.figure) {
         text += " CPU is corrected for changes in the speed of the machine; the tables are not.";
@@ -402,6 +405,11 @@ fn judge(
     Row {
         score,
         judged,
+        crowded: counted
+            .iter()
+            .copied()
+            .filter(|it| fairness::is_crowded(&choice.at[*it]))
+            .collect(),
         loads: counted,
         cells,
         all_cells,
@@ -446,16 +454,7 @@ fn compare_to_first(
 ) -> Vec<Option<Comparison>> {
     let Some((first, others)) = rows.split_first_mut() else { return Vec::new() };
     let others = &mut others[..passing.saturating_sub(1)];
-    let fairly = |row: &Row| {
-        let calm = figure.compare(&row.cells, &first.cells);
-        // The luck of having calm trials must not win.
-        let all = compare(&row.all_cells, &first.all_cells).filter(|_| row.is_disturbed);
-        match (calm, all) {
-            (Some(calm), Some(all)) if calm.difference * all.difference <= 0.0 => None,
-            (Some(calm), Some(all)) if calm.p() < all.p() => Some(all),
-            (calm, _) => calm,
-        }
-    };
+    let fairly = |row: &Row| fairness::compare(figure, row, first);
     let compared: Vec<Option<Comparison>> = others.iter().map(fairly).collect();
     let ps: Vec<f64> = compared.iter().map(|it| it.as_ref().map_or(1.0, Comparison::p)).collect();
     for ((row, it), (is_real, level)) in others.iter_mut().zip(&compared).zip(holm(&ps)) {

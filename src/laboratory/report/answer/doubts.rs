@@ -18,6 +18,8 @@ const SAY_HOW_MUCH: &str = "Say in `where` how much may fail: `failed < 1%`.";
 
 const RUN_LONGER: &str = "Run longer, or with more of them.";
 
+const SEE_ERRORS: &str = "Most operations of one kind failed: see the errors in summary.txt.";
+
 const MEET_MORE: &str =
     "Let operations meet at a key: choose fewer `records`, more load, or another workload.";
 
@@ -188,7 +190,9 @@ pub(super) fn untested(
                 let with: Vec<_> = all.iter().copied().filter(|it| faults(it) == name).collect();
                 Some((figure.untested(&with)?, MEET_MORE))
             });
-            untested.or(few.map(|had| (had, RUN_LONGER)))
+            let fails = all.iter().any(|it| Figure::FailedOfKind.of(it) > Some(MOSTLY));
+            let found = untested.or(few.map(|had| (had, RUN_LONGER)));
+            found.map(|(had, next)| (had, if fails { SEE_ERRORS } else { next }))
         };
         let (figure, (had, next)) = asked.iter().find_map(|it| Some((it, lacks(it)?)))?;
         Some((format!("No verdict on {}: {} had {had}.", figure.subject(), choice.name), next))

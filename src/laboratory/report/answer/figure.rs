@@ -103,6 +103,11 @@ pub(super) fn did_you_mean<'a>(found: &str, known: impl Iterator<Item = &'a str>
 }
 
 impl Figure {
+    /// Whether it depends on what else the machine does.
+    pub(crate) fn is_timed(&self) -> bool {
+        matches!(self, Figure::Latency { .. } | Figure::Rate | Figure::Cpu)
+    }
+
     /// # Errors
     /// A sentence that says what is allowed.
     pub fn parse(name: &str) -> Result<Figure, String> {

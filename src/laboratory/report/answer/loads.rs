@@ -64,6 +64,7 @@ pub(super) fn by_load(first: &Judged, others: &[&Judged]) -> String {
     let spread = number::spread(&each).filter(|_| each.len() > others.len());
     spread.map_or(String::new(), |(least, most)| {
         let (least, most) = (number::difference(least), number::difference(most));
-        format!(" That is the average; by load, the medians differ by {least} to {most}.")
+        let range = if least == most { most } else { format!("{least} to {most}") };
+        format!(" That is the average; by load, the medians differ by {range}.")
     })
 }

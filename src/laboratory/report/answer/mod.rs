@@ -38,6 +38,7 @@ mod decide;
 mod doubts;
 mod effects;
 mod expect;
+mod fairness;
 mod figure;
 mod implied;
 mod loads;

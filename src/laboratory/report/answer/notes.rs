@@ -258,7 +258,7 @@ fn without_compactions(trials: &[Trial]) -> Option<String> {
     (strategies.len() > 1 && is_idle).then(|| note.to_string())
 }
 
-/// Names the choices that a busy machine may have made look worse.
+/// Names the choices that a busy machine may have made look worse, or cheaper.
 fn without_calm_trials(trials: &[Trial]) -> Option<String> {
     let all = Table::whole(trials).choices;
     let some = all.iter().filter(|choice| choice.at.iter().any(|trials| is_disturbed(trials)));
@@ -267,5 +267,7 @@ fn without_calm_trials(trials: &[Trial]) -> Option<String> {
         names if names.len() == all.len().max(2) => "every choice".to_string(),
         names => words::list(&names),
     };
-    Some(format!("Mind that disturbed trials count for {names}, at the loads without a calm one."))
+    Some(format!(
+        "Mind that {names} had no calm trial at some load, so disturbed ones count there."
+    ))
 }

@@ -208,7 +208,7 @@ fn disturbed_trials_decide_nothing_while_there_are_calm_ones() {
     trials.iter_mut().for_each(|trial| trial.disturbed = vec!["another program".into()]);
     trials.retain(|trial| trial.cell.repeat > 1);
     let found = asked(FRESH, &trials);
-    assert!(found.sure.contains("disturbed trials count for every choice"), "{found:?}");
+    assert!(found.sure.contains("every choice had no calm trial"), "{found:?}");
 }
 
 #[test]
@@ -218,7 +218,7 @@ fn any_answer_names_the_choices_that_lack_calm_trials() {
     of_one.for_each(|trial| trial.disturbed = vec!["another program".into()]);
     for wanted in [FRESH, "{where: 'read.p99 < 0.001 ms'}", "{lowest: read.p50}"] {
         let sure = asked(wanted, &trials).sure;
-        assert!(sure.contains("disturbed trials count for R=3 W=3,"), "{wanted}: {sure}");
+        assert!(sure.contains("that R=3 W=3 had no calm trial"), "{wanted}: {sure}");
     }
 }
 

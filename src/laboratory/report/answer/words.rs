@@ -251,7 +251,8 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
         }
         None if is_too_busy(found) => {
             let rows = found.rows[..found.passing].iter();
-            let few = rows.filter(|row| row.cells.iter().any(|it| it.len() < 3));
+            let few =
+                rows.filter(|row| row.is_disturbed || row.cells.iter().any(|it| it.len() < 3));
             let few = list(&few.map(|row| &row.judged.name[..]).collect::<Vec<_>>());
             let of = if few.is_empty() { few } else { format!(" of {few}") };
             format!("Too few trials{of} were calm: in all, {}.", disturbed(found))

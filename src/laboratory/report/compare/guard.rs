@@ -76,15 +76,16 @@ impl Guard {
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
         };
-        let is_timed = matches!(self.figure, Figure::Latency { .. } | Figure::Rate | Figure::Cpu);
+        // A busy machine makes larger batches, which may cost less.
+        let is_cpu = self.figure == Figure::Cpu;
         let run = match difference.disturbed.map(|cells| cells > 0) {
             [_, _, true] => Some("each"),
-            [_, true, _] if fails => Some("the later"),
-            [true, _, _] if !fails => Some("the earlier"),
+            [_, true, _] if fails || is_cpu => Some("the later"),
+            [true, _, _] if !fails || is_cpu => Some("the earlier"),
             _ => None,
         };
         // Only calm trials bound a capacity.
-        if let Some(run) = run.filter(|_| is_timed && !line.is_capacity) {
+        if let Some(run) = run.filter(|_| self.figure.is_timed() && !line.is_capacity) {
             let advice = format!("some cell of {run} run has no calm trial; measure it again");
             return Err(format!("{name} went from {before} to {after}, but {advice}"));
         }

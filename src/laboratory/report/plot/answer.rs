@@ -6,10 +6,11 @@ use super::ledger::THICKNESS;
 use super::panel::{Bar, DataPoint, Panel, Series};
 use super::percentiles::capital;
 use super::style::{self, LineStyle};
-use crate::report::answer::{self, Answer, Table};
+use crate::report::answer::{self, Answer, Outcome, Table};
 use crate::report::group::{deciding, is_disturbed};
 use crate::report::reader::Run;
 
+const BEST: (u8, u8, u8) = (0xe6, 0x9f, 0x00);
 const MEETS: (u8, u8, u8) = (0x56, 0xb4, 0xe9);
 const MISSES: (u8, u8, u8) = (0xc9, 0xcd, 0xd1);
 /// More rows are a table.
@@ -25,7 +26,7 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
     let (mut labels, mut bars, mut series, mut most) = (Vec::new(), Vec::new(), Vec::new(), 0.0);
     let dots = LineStyle { colour: style::INK, ..style::line(0) };
     for (place, load) in table.loads.iter().enumerate() {
-        for judged in &answer.choices {
+        for (rank, judged) in answer.choices.iter().enumerate() {
             let trials = &table.choices.iter().find(|it| it.name == judged.name)?.at[place];
             let (values, row) = (table.values(&asked, trials), labels.len() as f64);
             let middle = asked.middle(&values);
@@ -36,6 +37,7 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
             let marks: String = marks.map(|mark| format!(" ({mark})")).collect();
             labels.push(format!("{}{marks}: {shown}", name.trim_start_matches(", ")));
             let colour = if judged.failures.is_empty() { MEETS } else { MISSES };
+            let colour = if rank == 0 && answer.outcome == Outcome::Best { BEST } else { colour };
             let y = (row - THICKNESS / 2.0, row + THICKNESS / 2.0);
             bars.extend(middle.map(|to| Bar { x: (0.0, to), y, colour }));
             for value in values {
@@ -55,6 +57,7 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
         .skip(1)
         .for_each(|(value, label)| *label = asked.show(*value).replace(" operations", ""));
     let kinds = [
+        ("the answer", BEST),
         ("not ruled out", MEETS),
         ("out: missed a condition at some load, or is untested", MISSES),
     ];

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! Run ──► percentiles ─┐                     ┌──► SVG (viewer's font)
+//!         answer ──────┤                     │
 //!         rates ───────┤                     │
 //!         timeline ────┼─► Drawing (shapes) ─┤
 //!         ledger ──────┤   in logical pixels │

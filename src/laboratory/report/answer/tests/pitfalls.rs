@@ -105,6 +105,20 @@ fn disturbed_trials_create_no_verdict() {
 }
 
 #[test]
+fn nobody_wins_because_other_programs_ran_beside_one_side() {
+    for r in [1, 2] {
+        let mut trials = trials(6, [1.0, 2.0, 9.0]);
+        assert_eq!(asked("{where: []}", &trials).outcome, Outcome::Best);
+        for trial in trials.iter_mut().filter(|trial| trial.cell.r == r) {
+            trial.disturbed = vec!["another program".into()];
+            trial.machine = serde_yaml::from_str("{others: 0.9, stolen: 0, waiting: 0}").unwrap();
+        }
+        let found = asked("{where: []}", &trials);
+        assert!(found.sure.starts_with(&format!("Too few trials of R={r}")), "{found:?}");
+    }
+}
+
+#[test]
 fn cpu_is_not_corrected_by_a_probe_that_follows_the_choice() {
     let is_corrected = |by_choice: f64| {
         let mut trials = trials(6, [1.0, 1.5, 2.0]);
