@@ -642,3 +642,39 @@ fn trials_without_faults_do_not_vouch_for_those_that_mostly_fail() {
     ends(3, "operations with the faults `dead`", &[OPEN, &axis, "answer: {lowest: read.p50}"]);
     ends(2, "with the faults `none`, nobody dies", &[OPEN, &axis, "measure: [detection]"]);
 }
+
+#[test]
+fn a_node_that_stays_dead_hides_no_lost_writes() {
+    let faults = "measure: [promises]\nexpect: durability\nfaults:
+- disk: {node: 1, ignores_syncs: true, at_s: 0, for_s: 1.5}
+- partition: {shape: node, node: 1, at_s: 0, for_s: 1.5}
+- kill: {node: 1, at_s: 1}";
+    let load = "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 6}";
+    ends(1, "cannot show durability", &[load, "cluster: {replication: {r: 1, w: 1}}", faults]);
+    ends(0, "had no lost writes", &[load, faults]);
+}
+
+#[test]
+fn one_forgetful_acceptor_is_enough_to_lose_a_linearizable_write() {
+    let lines = [
+        "cluster: {replication: {linearizable: [user]}}\nload: {rate: 200}",
+        "phases: {warm_up_s: 0, measure_s: 25}\nmeasure: [promises]\nexpect: durability\nfaults:",
+        "- partition: {shape: node, node: 3, at_s: 1, for_s: 9}",
+        "- disk: {node: 1, ignores_syncs: true, at_s: 6, for_s: 4}",
+        "- kill: {node: 1, at_s: 9.5, restart_after_s: 1}",
+        "- partition: {shape: node, node: 2, at_s: 10, for_s: 8}",
+    ];
+    ends(1, "reads missed", &lines);
+}
+
+#[test]
+fn a_load_with_tokens_leaves_no_siblings_by_itself_and_deletes_whole_keys() {
+    let cluster = "cluster: {strategies: {conflict: {vector_clock: {max_siblings: MOST}}}}
+phases: {warm_up_s: 0, measure_s: 1}\nmeasure: [promises]\nnetwork: {delay: exponential(2ms)}
+matrix: {workload.proportions: [{read: 0.3, update: 0.5, delete: 0.2}]}
+expect: [durability, read_your_writes, stale_reads = 0, failed = 0]";
+    for (clients, siblings) in [(1, "1"), (8, "100")] {
+        let load = format!("load: {{mode: closed, outstanding: {clients}, context: last_seen}}");
+        ends(0, "had no lost writes", &[&cluster.replace("MOST", siblings), &load]);
+    }
+}

@@ -181,6 +181,8 @@ pub(crate) struct Key<'a> {
     blind: Vec<usize>,
     /// When the last of them may have taken effect.
     blind_until_us: u64,
+    /// When the last delete among them has ended. A delete may read while it lasts.
+    deletes_until_us: u64,
     /// A store that keeps siblings lets no update replace what it had not seen.
     has_siblings: bool,
     /// What each read-modify-write had read.
@@ -201,6 +203,7 @@ impl<'a> Key<'a> {
             contents,
             blind: Vec::new(),
             blind_until_us: 0,
+            deletes_until_us: 0,
             has_siblings: operations.iter().any(|it| matches!(it.action, Action::Sibling(_))),
             origins: BTreeMap::new(),
             answers: Vec::new(),
@@ -228,6 +231,9 @@ impl<'a> Key<'a> {
             |it: Operation| if it.outcome == Outcome::Done { it.ended_us } else { u64::MAX };
         key.blind_until_us =
             key.blind.iter().map(|it| until_us(operations[*it])).max().unwrap_or(0);
+        let deletes = key.blind.iter().map(|it| operations[*it]);
+        let deletes = deletes.filter(|it| it.action == Action::Delete);
+        key.deletes_until_us = deletes.map(|it| it.ended_us).max().unwrap_or(0);
         key
     }
 
@@ -304,7 +310,8 @@ impl<'a> Key<'a> {
                 }
             }
             None if showing().next().is_none() && self.has_rival(place) && !must_stay => {
-                Fate::Overwritten
+                let meets_delete = write.invoked_us < self.deletes_until_us;
+                if meets_delete { Fate::Deleted } else { Fate::Overwritten }
             }
             None if showing().next().is_none() => Fate::Lost,
             _ if showing().any(|answer| answer.len() > 1) => Fate::Sibling,

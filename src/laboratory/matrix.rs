@@ -96,6 +96,7 @@ impl Planned {
         world(self) == world(other)
             && (&self.target, &self.faults) == (&other.target, &other.faults)
             && settings(self) == settings(other)
+            && self.load.context == other.load.context
             && records(self) == records(other)
     }
 }

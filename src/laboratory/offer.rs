@@ -161,6 +161,7 @@ pub enum RouteSpec {
 pub enum ContextUse {
     /// Blind, as in YCSB. Under `vector_clock` each such update leaves a sibling.
     None,
-    /// The newest token that the load has seen for the key. Costs it a map of all keys touched.
+    /// The token of the last answer for the key, or of its loading. Costs the load a map of all
+    /// keys. Deletes take none: they are for the whole key.
     LastSeen,
 }

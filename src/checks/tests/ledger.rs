@@ -54,6 +54,12 @@ fn of_two_updates_of_one_value_one_is_overwritten_unless_both_are_kept() {
 }
 
 #[test]
+fn a_delete_may_have_seen_a_write_that_it_overlaps() {
+    let both = [write(1, 10, 30), done(Action::Delete, 20, 40).by(2)];
+    assert_eq!(fates(&[&both[..], &copy(&[0])].concat()), [(Fate::Deleted, 1)]);
+}
+
+#[test]
 fn an_overwritten_write_is_shown_with_its_rival() {
     let operations = [rivals(), vec![read(7, 50, 51)], copy(&[7])].concat();
     let found = ledger(&History::new(operations.clone()).unwrap());

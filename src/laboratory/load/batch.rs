@@ -166,7 +166,8 @@ mod tests {
 
     fn records(records: u64) -> Records {
         let (workload, replication) = (Workload::default(), Replication::default());
-        Records { workload, records, seed: 1, replication, counts: false, timeout_ms: 1_000 }
+        let (counts, tokens) = Default::default();
+        Records { workload, records, seed: 1, replication, counts, timeout_ms: 1_000, tokens }
     }
 
     fn load(failures: u64, count: u64) -> (Result<bool, String>, usize) {

@@ -2,7 +2,7 @@
 
 use crate::cluster::{Cluster, Member};
 use crate::error::Error;
-use crate::load::Store;
+use crate::load::{Store, Tokens};
 use crate::matrix::Planned;
 use crate::target::{Servers, resolve};
 use std::sync::Arc;
@@ -12,6 +12,7 @@ use tokio::sync::oneshot;
 /// A client whose tasks run on a thread of their own until it is dropped.
 pub struct Connection {
     store: Arc<dyn Store>,
+    pub tokens: Tokens,
     stop: Option<oneshot::Sender<()>>,
     thread: Option<JoinHandle<()>>,
 }
@@ -40,7 +41,8 @@ impl Connection {
         };
         let thread =
             std::thread::Builder::new().name("client".into()).spawn(run).map_err(failed)?;
-        Ok(Connection { store, stop: Some(stop), thread: Some(thread) })
+        let tokens = Tokens::new(planned.load.context);
+        Ok(Connection { store, tokens, stop: Some(stop), thread: Some(thread) })
     }
 
     pub fn store(&self) -> &Arc<dyn Store> {

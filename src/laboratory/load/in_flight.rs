@@ -4,9 +4,9 @@ use super::history::{Asked, Recorded, Write};
 use super::pacer::PacerStats;
 use super::read_back::ReadBack;
 use super::recorder::{Done, LoadResult, Outcome, Recorder};
-use super::{Clock, OPEN_LIMIT, OfferedLoad, Parameters, Store, level_for};
+use super::{Clock, OPEN_LIMIT, OfferedLoad, Parameters, Store, Tokens, level_for};
 use crate::report::trial::Interval;
-use crate::spec::{ContextUse, Levels, RouteSpec};
+use crate::spec::{Levels, RouteSpec};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_api::{Level, Operation as Ask, Reply, Request};
@@ -15,7 +15,6 @@ use quorate_config::Replication;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Answer;
 use quorate_workloads::{Kind, Operation, OperationStream, Verdict, check};
-use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
@@ -44,8 +43,7 @@ pub struct InFlight {
     /// Only the client's thread takes this lock often; the pacer does when it runs out of free
     /// slots.
     results: Mutex<Results>,
-    /// Newest token of each key; None when updates are blind.
-    contexts: Option<Mutex<HashMap<Bytes, Bytes>>>,
+    tokens: Tokens,
     /// None when reads ask for what the workload says.
     read_back: Option<Mutex<ReadBack>>,
     /// None when nothing is judged.
@@ -80,7 +78,6 @@ impl InFlight {
         let Parameters { workload, records, seed, .. } = parameters;
         let stream = OperationStream::new(workload, *records, *seed, 0);
         let warm_up_ns = nanoseconds(parameters.warm_up);
-        let remembers = parameters.context == ContextUse::LastSeen;
         let recorder = Recorder::new(warm_up_ns)
             .beside_faults(&parameters.edges_s, parameters.measure.as_secs_f64());
         let results = Results { recorder, free: (0..limit).collect() };
@@ -104,7 +101,7 @@ impl InFlight {
             slots: (0..limit).map(|_| Mutex::new(None)).collect(),
             count: AtomicUsize::new(0),
             results: Mutex::new(results),
-            contexts: remembers.then(Mutex::default),
+            tokens: parameters.tokens.clone(),
             read_back: parameters.read_back.map(|most| Mutex::new(ReadBack::new(most, *seed))),
             history: parameters.keeps_history.then(Recorded::default),
             own: own.clone(),
@@ -160,7 +157,8 @@ impl InFlight {
         let written = self.read_back.as_ref().filter(|_| kind == Kind::Read);
         let written = written.and_then(|written| written.lock().draw());
         let (number, key) = written.unwrap_or((number, key));
-        let context = self.context_of(kind, &key);
+        // A delete is for the whole key. With a token it would leave the siblings that this lacks.
+        let context = if kind == Kind::Update { self.tokens.of(number) } else { None };
         let (operation, second) = match (kind, value) {
             (Kind::Update | Kind::Insert, Some(value)) => {
                 (put(value, self.ttl_ms, self.counts), None)
@@ -202,11 +200,6 @@ impl InFlight {
             }
             (None, _) => {}
         }
-    }
-
-    fn context_of(&self, kind: Kind, key: &Bytes) -> Option<Bytes> {
-        let contexts = self.contexts.as_ref()?;
-        matches!(kind, Kind::Update | Kind::Delete).then(|| contexts.lock().get(key).cloned())?
     }
 
     fn send(&self, slot: u32, kind: Kind, key: Bytes, operation: Ask, context: Option<Bytes>) {
@@ -272,16 +265,6 @@ impl InFlight {
         self.count.fetch_sub(1, Ordering::Release);
     }
 
-    fn remember(&self, key: &Bytes, reply: &Reply) {
-        let Some(contexts) = &self.contexts else { return };
-        let token = match reply {
-            Reply::Read(answer) => &answer.context,
-            Reply::Written { context, .. } => context,
-            Reply::Failed(_) => return,
-        };
-        contexts.lock().insert(key.clone(), token.clone());
-    }
-
     /// Waits until nothing is in flight, or no answer can come any more.
     pub fn await_answers(&self) {
         let begin = Instant::now();
@@ -317,7 +300,7 @@ impl Sink for InFlight {
         let taken = self.slots.get(slot as usize).and_then(|slot| slot.lock().take());
         // The answer came after the end of the trial, and was counted as missing.
         let Some(mut pending) = taken else { return };
-        self.remember(&pending.key, &reply);
+        self.tokens.remember(pending.number, &reply);
         if let (Some(read_back), Reply::Written { .. }) = (&self.read_back, &reply) {
             read_back.lock().wrote(pending.number, &pending.key);
         }

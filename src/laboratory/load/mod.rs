@@ -56,15 +56,17 @@ mod recorder;
 pub mod records;
 #[cfg(test)]
 mod tests;
+mod tokens;
 
 pub(crate) use clock::Clock;
 pub(crate) use in_flight::InFlight;
 pub(crate) use pacer::PacerStats;
 pub use recorder::LoadResult;
+pub use tokens::Tokens;
 
 use self::pacer::Pacer;
 use crate::report::trial::Interval;
-use crate::spec::{ContextUse, Levels, RouteSpec};
+use crate::spec::{Levels, RouteSpec};
 use quorate_api::{Level, Request};
 use quorate_client::{Route, Sink};
 use quorate_config::Replication;
@@ -110,7 +112,7 @@ pub struct Parameters {
     pub w: u8,
     pub route: RouteSpec,
     pub nodes: Vec<NodeId>,
-    pub context: ContextUse,
+    pub tokens: Tokens,
     /// Whether each write adds 1 to a counter.
     pub counts: bool,
     /// Reads ask for one of so many records that were written last.

@@ -2,7 +2,7 @@
 
 use super::batch::Requests;
 use super::in_flight::put;
-use super::level_for;
+use super::{Tokens, level_for};
 use quorate_api::{Level, Reply, Request};
 use quorate_client::Route;
 use quorate_config::Replication;
@@ -21,6 +21,7 @@ pub struct Records {
     /// Whether they are counters: each begins at 1.
     pub counts: bool,
     pub timeout_ms: u32,
+    pub tokens: Tokens,
 }
 
 impl Requests for Records {
@@ -42,5 +43,7 @@ impl Requests for Records {
         (request, Route::Replica)
     }
 
-    fn answered(&self, _: u64, _: Reply) {}
+    fn answered(&self, number: u64, reply: Reply) {
+        self.tokens.remember(number, &reply);
+    }
 }

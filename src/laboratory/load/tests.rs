@@ -79,7 +79,7 @@ fn parameters(workload: &str, offer: OfferedLoad) -> Parameters {
         w: 3,
         route: RouteSpec::Replica,
         nodes: vec![NodeId(1), NodeId(2)],
-        context: ContextUse::None,
+        tokens: Tokens::default(),
         counts: false,
         read_back: None,
         levels: Levels::default(),
@@ -151,7 +151,7 @@ fn a_read_modify_write_writes_with_what_it_read_and_counts_once() {
 fn tokens_are_remembered_where_that_is_asked_for() {
     let store = FakeStore::new(false);
     let mut offered = parameters("a", OfferedLoad::Closed { outstanding: 1 });
-    offered.context = ContextUse::LastSeen;
+    offered.tokens = Tokens::new(crate::spec::ContextUse::LastSeen);
     run(&store, offered);
     let seen = store.seen.lock();
     // Only the first update of a key that was not read before is blind: there are ten keys.

@@ -160,27 +160,35 @@ fn hidden(
     let restarts = || faults.iter().filter(|fault| fault.ends_a_node());
     let clocks =
         || faults.iter().filter(|it| planned.is_by_clocks() && it.what.starts_with("clock"));
-    // A write that W nodes have is still there, whatever fewer than W have forgotten.
+    // A write that W nodes have is still there, whatever fewer than W have forgotten. But Paxos
+    // lets a majority without it replace the last copy.
     let ended = cast(&planned.faults, planned).into_iter().filter_map(|fault| match fault {
         Fault::Kill(kill) | Fault::Stop(kill) => Some(kill.node.numbers()),
         _ => None,
     });
-    let may_forget = ended.flatten().collect::<BTreeSet<_>>().len() >= planned.cell.w as usize;
+    let copies = if planned.is_by_paxos() { 1 } else { planned.cell.w as usize };
+    let may_forget = ended.flatten().collect::<BTreeSet<_>>().len() >= copies;
     let may_be_lost = |read: &&Stale| {
         let [written_s, read_s] = [read.age_us, 0].map(|us| seconds(read.at_us - us, began_us));
-        may_forget && restarts().any(|it| written_s <= it.from_s && it.to_s < read_s)
+        // While a node is down its writes may be out of reach. That is harmless if they are seen
+        // again.
+        let since_s = |it: &FaultWindow| if read.is_last { it.from_s } else { it.to_s };
+        may_forget && restarts().any(|it| written_s <= it.from_s && since_s(it) < read_s)
             || clocks().any(|it| it.from_s < read_s)
     };
     let missed = reads.stale.iter().filter(may_be_lost).count() as u64;
-    let is_read_first = |of_key: &[Operation], restart: &FaultWindow| {
-        let at = of_key.partition_point(|it| seconds(it.invoked_us, began_us) < restart.to_s);
+    let is_read_first = |of_key: &[Operation], at_s: f64| {
+        let at = of_key.partition_point(|it| seconds(it.invoked_us, began_us) < at_s);
         let last = of_key[..at].iter().rfind(|it| it.writes());
         let next = of_key[at..].iter().find(|it| it.outcome != Outcome::NotDone);
         // A deleted key looks the same if it is lost.
         last.is_some_and(|it| it.action != Action::Delete)
             && next.is_some_and(|it| !it.writes() && it.outcome == Outcome::Done)
     };
-    let is_read = |restart| history.keys().any(|of_key| is_read_first(of_key, restart));
+    let is_read_from = |at_s| history.keys().any(|of_key| is_read_first(of_key, at_s));
+    // What was written while the node was down was not at risk.
+    let is_read =
+        |it: &FaultWindow| is_read_from(it.to_s) && (!may_forget || is_read_from(it.from_s));
     // Only a read shows what a wrong clock has lost, and it can lose something only at such a W.
     let is_blind = reads.fresh == 0 && 2 * planned.cell.w <= planned.cell.n;
     let is_unread = !restarts().all(is_read) || is_blind && clocks().next().is_some();
@@ -231,8 +239,11 @@ mod tests {
 
     #[test]
     fn stale_reads_have_a_share_an_age_and_a_distance() {
-        let stale =
-            [(1_000, 1), (3_000, 4)].map(|(age_us, versions)| Stale { at_us: 0, age_us, versions });
+        let stale = [(1_000, 1), (3_000, 4)].map(|(age_us, versions)| Stale {
+            age_us,
+            versions,
+            ..Stale::default()
+        });
         let found = stale_reads(&Reads { fresh: 6, stale: stale.into() });
         let values: Vec<_> = found.iter().map(|measure| (measure.value, measure.samples)).collect();
         assert_eq!(values, [(0.25, 8), (2.0, 2), (2.5, 2)]);

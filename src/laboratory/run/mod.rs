@@ -389,7 +389,8 @@ impl<'a> Runner<'a> {
             died.is_ok() && !self.interrupt.is_set()
         };
         let (counts, timeout_ms) = (planned.counts(), planned.loading_timeout_ms());
-        let all = Records { workload, records, seed, replication, counts, timeout_ms };
+        let tokens = connection.tokens.clone();
+        let all = Records { workload, records, seed, replication, counts, timeout_ms, tokens };
         let loaded = Batch::begin(Arc::clone(connection.store()), all).wait(&mut watch);
         died?;
         match loaded {
@@ -413,6 +414,7 @@ impl<'a> Runner<'a> {
         let mut bench = TrialRunner {
             cluster: &mut running.cluster,
             store: running.connection.store(),
+            tokens: &running.connection.tokens,
             phases: self.plan.spec.phases,
             faults: &faults,
             targets: &self.plan.spec.targets,

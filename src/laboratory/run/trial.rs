@@ -8,7 +8,7 @@ use crate::faults::schedule::fine_steps;
 use crate::faults::{InjectedFaults, Timeline, impact};
 use crate::load::batch::Batch;
 use crate::load::last_reads::{LastReads, SETTLE};
-use crate::load::{Clock, LoadResult, OfferedLoad, Parameters, Running, Store};
+use crate::load::{Clock, LoadResult, OfferedLoad, Parameters, Running, Store, Tokens};
 use crate::matrix::Planned;
 use crate::prediction::Delays;
 use crate::report::measure::{MOVING_TIME_S, Measure};
@@ -39,6 +39,7 @@ pub struct TrialRunner<'a> {
     pub store: &'a Arc<dyn Store>,
     pub phases: Phases,
     pub faults: &'a [Fault],
+    pub tokens: &'a Tokens,
     pub targets: &'a [Target],
     pub progress: &'a Progress,
     pub interrupt: &'a Interrupt,
@@ -70,7 +71,7 @@ impl TrialRunner<'_> {
         let steps = fine_steps(self.faults, self.phases.measure_s, planned.seed);
         let edges_s = steps.iter().map(|step| step.at_s).collect();
         let parameters = parameters(planned, self.phases, self.cluster.ids());
-        let parameters = Parameters { edges_s, ..parameters };
+        let parameters = Parameters { edges_s, tokens: self.tokens.clone(), ..parameters };
         let load = Running::start(Arc::clone(self.store), parameters)
             .map_err(|error| Error::Client(error.to_string()))?;
         let clock = Clock::Real(load.origin());
@@ -329,7 +330,7 @@ pub fn parameters(planned: &Planned, phases: Phases, nodes: Vec<NodeId>) -> Para
         w: replication.w.needed(replication.n) as u8,
         route: planned.load.route,
         nodes,
-        context: planned.load.context,
+        tokens: Tokens::default(),
         counts: planned.counts(),
         read_back: planned.load.read_back,
         levels: planned.load.levels,

@@ -13,7 +13,7 @@ use crate::faults::{impact, schedule, typical};
 use crate::load::batch::{Batch, RETRY_POLLS, Requests};
 use crate::load::last_reads::{LastReads, SETTLE};
 use crate::load::records::Records;
-use crate::load::{Clock, InFlight, LoadResult, Parameters};
+use crate::load::{Clock, InFlight, LoadResult, Parameters, Tokens};
 use crate::matrix::Planned;
 use crate::prediction::Delays;
 use crate::report::trial::{FaultWindow, Impact, Mode, Trial};
@@ -78,12 +78,13 @@ impl<'a> Bench<'a> {
         let network = harness.world.config().network;
         harness.world.set_network(quorate_faults::Link { loss: 0.0, ..network });
         start(&mut harness, planned)?;
-        load(&mut harness, planned)?;
+        let tokens = Tokens::new(planned.load.context);
+        load(&mut harness, planned, tokens.clone())?;
         harness.world.set_network(network);
         let settled_us = harness.world.now_us() + us(self.phases.settle_s);
         harness.run_to(settled_us)?;
         let faults = cast(&planned.faults, planned);
-        let (mut measured, observed) = self.measure(&mut harness, planned, &faults)?;
+        let (mut measured, observed) = self.measure(&mut harness, planned, &faults, tokens)?;
         let mut windows = schedule::windows(&faults, measured.measured_s, planned.seed);
         for window in &mut windows {
             let noticed_s = noticed_s(window, &faults, planned.cluster.nodes, &observed);
@@ -158,11 +159,12 @@ impl<'a> Bench<'a> {
         harness: &mut Harness,
         planned: &Planned,
         faults: &[Fault],
+        tokens: Tokens,
     ) -> Result<(LoadResult, Observed), TrialError> {
         let nodes = harness.world.ids().collect();
         let steps = schedule::fine_steps(faults, self.phases.measure_s, planned.seed);
         let edges_s = steps.iter().map(|step| step.at_s).collect();
-        let parameters = Parameters { edges_s, ..parameters(planned, self.phases, nodes) };
+        let parameters = Parameters { edges_s, tokens, ..parameters(planned, self.phases, nodes) };
         let limit_us = parameters.answer_limit.as_micros() as u64;
         let origin_us = harness.world.now_us();
         let clock = Clock::Virtual(harness.clock());
@@ -331,7 +333,7 @@ fn all_see_each_other(Harness { world, .. }: &Harness) -> bool {
 }
 
 /// Writes all records, unless there is no load to read them.
-fn load(harness: &mut Harness, planned: &Planned) -> Result<(), TrialError> {
+fn load(harness: &mut Harness, planned: &Planned, tokens: Tokens) -> Result<(), TrialError> {
     if planned.cell.mode == Mode::Idle {
         return Ok(());
     }
@@ -343,7 +345,7 @@ fn load(harness: &mut Harness, planned: &Planned) -> Result<(), TrialError> {
     let (workload, records, seed) = (planned.workload.clone(), planned.records, planned.seed);
     let replication = planned.cluster.replication.clone();
     let (counts, timeout_ms) = (planned.counts(), planned.loading_timeout_ms());
-    let records = Records { workload, records, seed, replication, counts, timeout_ms };
+    let records = Records { workload, records, seed, replication, counts, timeout_ms, tokens };
     let batch = Batch::begin(harness.client.store(), records);
     answer_all(harness, &batch)?.map_err(|message| TrialError::Failed(Error::Loading(message)))
 }
