@@ -597,7 +597,7 @@ fn later_writes_do_not_hide_what_a_wrong_clock_has_lost() {
     ];
     ends(1, "writes were gone", &lines);
     let blind = "matrix: {workload: [{field_count: 1, proportions: {update: 1}}]}";
-    ends(1, "each key was written first", &[&lines[..], &[blind]].concat());
+    ends(1, "a wrong clock can lose writes", &[&lines[..], &[blind]].concat());
 }
 
 #[test]
@@ -640,7 +640,16 @@ fn trials_without_faults_do_not_vouch_for_those_that_mostly_fail() {
     let dead = "kill: {node: 1, at_s: 0.2}, kill: {node: 2, at_s: 0.2}";
     let axis = format!("matrix: {{faults: [none: [], dead: [{dead}]]}}");
     ends(3, "operations with the faults `dead`", &[OPEN, &axis, "answer: {lowest: read.p50}"]);
-    ends(2, "with the faults `none`, nobody dies", &[OPEN, &axis, "measure: [detection]"]);
+}
+
+#[test]
+fn some_loads_may_lack_the_deaths_or_the_writes_that_others_have() {
+    let axis = "matrix: {faults: [none: [], dead: [kill: {node: 1, at_s: 0.2}]], 
+  workload: [{base: a, field_count: 1}, {base: c, field_count: 1}]}
+load: {rate: 50}\nphases: {warm_up_s: 0, measure_s: 15}\nmeasure: [detection]";
+    ends(0, "detection time", &[axis, "answer: {lowest: detection_time_s, where: write.p50 < 1s}"]);
+    ends(2, "with the faults `none`, nobody dies", &[axis, "expect: detection_time_s < 9"]);
+    ends(2, "no workload has operations of the kind `delete`", &[axis, "expect: delete.p50 < 1s"]);
 }
 
 #[test]
@@ -652,19 +661,36 @@ fn a_node_that_stays_dead_hides_no_lost_writes() {
     let load = "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 6}";
     ends(1, "cannot show durability", &[load, "cluster: {replication: {r: 1, w: 1}}", faults]);
     ends(0, "had no lost writes", &[load, faults]);
+    let weak = "cluster: {replication: {r: 1, w: 1}}";
+    let honest = faults.replace("ignores_syncs: true", "slow: constant(1ms)");
+    ends(0, "had no lost writes", &[load, weak, &honest]);
+    let mix = |mix| format!("matrix: {{workload: [{{field_count: 1, proportions: {{{mix}}}}}]}}");
+    ends(1, "enough nodes forgot", &[load, weak, &mix("update: 1"), faults]);
+    ends(1, "wanted none", &[load, weak, &mix("insert: 1"), faults]);
+    let counters = weak.replace("}}", "}, strategies: {conflict: {crdt: {type: g_counter}}}}");
+    let unknown = "- link: {messages: ack, loss: 0.3, at_s: 4}";
+    let far = "matrix: {nodes: [5], load.route: [any]}";
+    ends(1, "losses may be hidden", &[load, &counters, far, faults, unknown]);
+}
+
+#[test]
+fn counters_with_deletes_are_refused_before_they_cannot_be_judged() {
+    let counters = "cluster: {strategies: {conflict: {crdt: {type: g_counter}}}}
+matrix: {workload.proportions: [{update: 0.5, delete: 0.5}]}\nmeasure: [promises]";
+    ends(2, "a counter that is deleted", &[OPEN, counters, "expect: durability"]);
 }
 
 #[test]
 fn one_forgetful_acceptor_is_enough_to_lose_a_linearizable_write() {
     let lines = [
-        "cluster: {replication: {linearizable: [user]}}\nload: {rate: 200}",
+        "cluster: {replication: {linearizable: [user1, user2]}}\nload: {rate: 200}",
         "phases: {warm_up_s: 0, measure_s: 25}\nmeasure: [promises]\nexpect: durability\nfaults:",
         "- partition: {shape: node, node: 3, at_s: 1, for_s: 9}",
         "- disk: {node: 1, ignores_syncs: true, at_s: 6, for_s: 4}",
         "- kill: {node: 1, at_s: 9.5, restart_after_s: 1}",
         "- partition: {shape: node, node: 2, at_s: 10, for_s: 8}",
     ];
-    ends(1, "reads missed", &lines);
+    ends(1, "enough nodes forgot", &lines);
 }
 
 #[test]

@@ -68,7 +68,11 @@ fn durable(operations: &[Operation], settled_us: u64) -> Finding {
         // The ledger also knows what each update had read.
         finding.judge(!is_lost && key.fate(place) != Some(Fate::Lost), || {
             let places = register.source(newest).into_iter().chain([place, newest.place]);
-            Violation::new("an acknowledged write is missing at the end", operations, places)
+            let reason = match write.action {
+                Action::Delete => "an acknowledged delete has left the value there",
+                _ => "an acknowledged write is missing at the end",
+            };
+            Violation::new(reason, operations, places)
         });
     }
     finding

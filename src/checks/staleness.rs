@@ -22,7 +22,7 @@ use rayon::prelude::*;
 use std::ops::Range;
 
 /// By how much a read was stale.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stale {
     /// When the read began.
     pub at_us: u64,
@@ -30,8 +30,6 @@ pub struct Stale {
     pub age_us: u64,
     /// Acknowledged writes that were newer.
     pub versions: u64,
-    /// The key was written next. So no later read can tell if what this one missed was still there.
-    pub is_last: bool,
 }
 
 /// The reads of a history.
@@ -72,16 +70,7 @@ pub fn measure(history: &History, within_us: Range<u64>) -> Reads {
         let is_measured = |read: &Read| within_us.contains(&read.operation.invoked_us);
         for read in register.reads().filter(is_measured) {
             match writes.staleness(&read) {
-                Some(stale) => {
-                    let is_read = |it: &Operation| {
-                        it.outcome == Outcome::Done && matches!(it.action, Action::Read(_))
-                    };
-                    let next =
-                        operations[read.place + 1..].iter().find(|it| it.writes() || is_read(it));
-                    reads
-                        .stale
-                        .push(Stale { is_last: next.is_some_and(Operation::writes), ..stale });
-                }
+                Some(stale) => reads.stale.push(stale),
                 None => reads.fresh += 1,
             }
         }
@@ -112,12 +101,9 @@ fn of_counter(operations: &[Operation], within_us: &Range<u64>) -> Reads {
         let missed = &due[due.partition_point(|(_, sum)| *sum <= number.cast_signed())..];
         let versions = missed.len() as u64;
         match missed.first() {
-            Some((it, _)) => reads.stale.push(Stale {
-                at_us,
-                age_us: at_us - it.ended_us,
-                versions,
-                is_last: false,
-            }),
+            Some((it, _)) => {
+                reads.stale.push(Stale { at_us, age_us: at_us - it.ended_us, versions })
+            }
             None => reads.fresh += 1,
         }
     }
@@ -177,6 +163,6 @@ impl Writes {
         let open = open.take_while(|write| write.latest_end_us >= read_us);
         let open = open.filter(|write| write.ended_us >= read_us).count();
         let (age_us, versions) = (read_us - overwritten_us, (begun - newer - open) as u64);
-        Some(Stale { at_us: read_us, age_us, versions, is_last: false })
+        Some(Stale { at_us: read_us, age_us, versions })
     }
 }

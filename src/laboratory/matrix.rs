@@ -120,14 +120,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     other_build::hold(source, &mut spec)?;
     let drawn = faults::random::draw(source, &mut spec)?;
     let cells = cells(source, &spec)?;
-    for (index, target) in spec.targets.iter().enumerate() {
-        let has_kind =
-            |planned: &Planned| validate::has_kind(&planned.workload, &planned.load, &target.kind);
-        if !cells.iter().any(has_kind) {
-            let message = format!("no workload has operations of the kind `{}`", target.kind);
-            return Err(source.error(&format!("targets[{index}].kind"), message));
-        }
-    }
+    validate::kinds(source, &spec, &cells)?;
     validate::commits(source, &cells, &spec.matrix)?;
     validate::prefixes(source, &cells, &spec.matrix)?;
     let cells = keep(source, cells, &spec.only, "only:")?;

@@ -162,6 +162,6 @@ pub enum ContextUse {
     /// Blind, as in YCSB. Under `vector_clock` each such update leaves a sibling.
     None,
     /// The token of the last answer for the key, or of its loading. Costs the load a map of all
-    /// keys. Deletes take none: they are for the whole key.
+    /// keys. Deletes take none, and remove what their coordinator reads.
     LastSeen,
 }

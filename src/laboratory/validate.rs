@@ -3,7 +3,7 @@
 
 mod answer;
 
-pub use answer::has_kind;
+pub use answer::{has_kind, kinds};
 
 use super::axes::Matrix;
 use super::error::SpecError;
@@ -305,7 +305,7 @@ fn check_measure(
         return Err(source.error(&field, "stands twice; allowed: each measure once"));
     }
     match wanted {
-        MeasureKind::Messages => Ok(()),
+        MeasureKind::Messages | MeasureKind::Detection => Ok(()),
         MeasureKind::Gossip => {
             let starts = |fault: &Fault| match fault {
                 Fault::Kill(kill) | Fault::Stop(kill) => kill.restart_after_s.is_some(),
@@ -347,16 +347,6 @@ fn check_measure(
         MeasureKind::Staleness | MeasureKind::Promises | MeasureKind::Prediction => {
             let fits = history_fits(spec, workload, wanted);
             fits.map_err(|message| source.error(&field, message))
-        }
-        MeasureKind::Detection => {
-            let ends = |fault: &Fault| matches!(fault, Fault::Kill(_) | Fault::Stop(_));
-            let kills = spec.faults.iter().any(ends);
-            let message = "nobody dies whom the others could notice; allowed: with a `kill` under \
-                           `faults`, in a cluster of 2 nodes and more";
-            match kills && spec.cluster.nodes > 1 {
-                true => Ok(()),
-                false => Err(source.error(&field, message)),
-            }
         }
     }
 }

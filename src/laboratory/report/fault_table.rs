@@ -134,7 +134,8 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
             if count == NONE { String::new() } else { count }
         };
         cells.extend(lost.map(|at| judged(&|it| known(at(it))?.stale_reads)));
-        cells.push(lost_writes.map_or(String::new(), |all| number::grouped(all as f64)));
+        let shown = |all| group.lost_at_least().to_string() + &number::grouped(all as f64);
+        cells.push(lost_writes.map_or(String::new(), shown));
         let longest = seen.iter().max_by(|a, b| a.longest_outage_s.total_cmp(&b.longest_outage_s));
         let least = if longest.is_some_and(|it| it.outage_goes_on) { "≥ " } else { "" };
         cells.push(format!("{least}{}", seconds(longest.map_or(0.0, |it| it.longest_outage_s))));

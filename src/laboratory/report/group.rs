@@ -89,6 +89,16 @@ impl<'a> Group<'a> {
         is_disturbed(&self.trials)
     }
 
+    /// What stands before its count of lost writes.
+    pub fn lost_at_least(&self) -> &'static str {
+        if self.all.iter().any(|trial| trial.judged.hidden.is_some()) { "≥ " } else { "" }
+    }
+
+    /// Whether some trial is SATURATED or FAILING.
+    pub fn has_trouble(&self) -> bool {
+        self.trials.iter().any(|trial| trial.trouble().is_some())
+    }
+
     pub fn saturated(&self) -> usize {
         self.trials.iter().filter(|trial| trial.saturated).count()
     }

@@ -34,8 +34,12 @@ pub struct Judged {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Hidden {
-    /// After a restart or beside a wrong clock, each key was written before it was read.
+    /// After a restart each key was written before it was read.
     Unread,
+    /// Enough nodes have forgotten something to lose a write, and keys were written again.
+    Covered,
+    /// The same of a wrong clock, where W is no majority.
+    Clocks,
     /// So many reads missed a write across a restart, or beside a wrong clock.
     Missed(u64),
 }

@@ -17,6 +17,7 @@ pub(super) const HIDDEN: &str =
 pub(super) struct Bar {
     pub choice: String,
     pub load: String,
+    trials: usize,
     writes: u64,
     pub parts: Vec<Part>,
     /// `3.1 % overwritten`.
@@ -81,7 +82,15 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
         let examples = ledgers.iter().find(|ledger| !ledger.examples.is_empty());
         let examples = examples.map(|ledger| ledger.examples.clone()).unwrap_or_default();
         let choice = names.line(group.cell);
-        (writes > 0).then_some(Bar { choice, load, writes, parts, lost, examples })
+        (writes > 0).then_some(Bar {
+            choice,
+            load,
+            trials: ledgers.len(),
+            writes,
+            parts,
+            lost,
+            examples,
+        })
     };
     groups.iter().filter_map(bar).collect()
 }
@@ -141,6 +150,7 @@ pub(super) fn text(groups: &[Group<'_>], names: &Names, width: usize) -> String 
     let mut columns = vec![
         Column::headed("choice", Align::Left),
         Column::headed("load", Align::Left),
+        Column::headed("trials", Align::Right),
         Column::headed("writes", Align::Right),
     ];
     columns.extend(legend.iter().map(|entry| Column::headed(&entry.name, Align::Right)));
@@ -151,7 +161,12 @@ pub(super) fn text(groups: &[Group<'_>], names: &Names, width: usize) -> String 
             let part = bar.parts.iter().find(|part| part.fate == entry.fate);
             number::grouped(part.map_or(0.0, |part| part.writes as f64))
         };
-        let head = [bar.choice.clone(), bar.load.clone(), number::grouped(bar.writes as f64)];
+        let head = [
+            bar.choice.clone(),
+            bar.load.clone(),
+            bar.trials.to_string(),
+            number::grouped(bar.writes as f64),
+        ];
         let cells = head.into_iter().chain(legend.iter().map(part)).chain([bar.lost.clone()]);
         table.row(cells.collect());
     }

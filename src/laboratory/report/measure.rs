@@ -75,7 +75,7 @@ quantities! {
         "acknowledged writes that were newer than what a stale read returned";
     LOST_WRITES: "lost_writes", "writes",
         "acknowledged writes that no newer write had replaced, and that no copy has at the end, \
-         when all nodes run again";
+         when all nodes run again; also deletes that have left the value there";
     LOST_UPDATES: "lost_updates", "updates",
         "acknowledged read-modify-writes that were replaced by one that had not seen their result";
     DIVERGED_KEYS: "diverged_keys", "keys",

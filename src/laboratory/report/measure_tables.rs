@@ -91,7 +91,7 @@ fn measure_table(groups: &[Group<'_>], names: &Names, kinds: &[&Measure]) -> Tex
         }
         let mut cells = coordinates(group, names);
         cells.extend(found.iter().flat_map(|found| match found {
-            Some(found) => [number::significant(found.value), gap_to_expected(found)],
+            Some(found) => [found.number(), gap_to_expected(found)],
             None => [NONE.to_string(), String::new()],
         }));
         table.row(cells);

@@ -12,13 +12,19 @@ pub(super) struct Measured<'a> {
     /// From the smallest repeat to the largest; of a single one the quartiles of its samples.
     pub spread: Option<(f64, f64)>,
     trials: usize,
+    /// Stands before a value that may be higher.
+    least: &'static str,
     pub expected: Option<&'a Expected>,
 }
 
 impl Measured<'_> {
+    pub fn number(&self) -> String {
+        self.least.to_string() + &number::significant(self.value)
+    }
+
     /// `1 (0–3)`: with the lowest and the highest trial.
     pub fn text(&self) -> String {
-        let value = number::significant(self.value);
+        let value = self.number();
         let range = self.spread.filter(|(low, high)| low < high && self.trials > 1);
         let range = range.map(|ends| <[f64; 2]>::from(ends).map(number::significant));
         range.map_or(value.clone(), |[low, high]| format!("{value} ({low}–{high})"))
@@ -59,7 +65,8 @@ pub(super) fn of<'a>(group: &Group<'a>, name: &str) -> Option<Measured<'a>> {
     let mean = values.iter().sum::<f64>() / values.len() as f64;
     let median = number::median(&values)?;
     let value = if name == measure::MISTAKES_PER_PEER_HOUR.name { mean } else { median };
-    Some(Measured { value, spread, trials: all.len(), expected })
+    let least = if name == measure::LOST_WRITES.name { group.lost_at_least() } else { "" };
+    Some(Measured { value, least, spread, trials: all.len(), expected })
 }
 
 /// A cell that ran on two backends.

@@ -120,7 +120,7 @@ impl Summary {
         }
         text.push_str(&measure_tables::text(trials, groups, names, width));
         text.push_str(&ledger::text(groups, names, width));
-        text.push_str(&violations::text(groups, names));
+        text.push_str(&violations::text(&self.run.info, groups, names));
         text.push_str(&stores::text(&self.run, width));
     }
 

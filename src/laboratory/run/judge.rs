@@ -1,7 +1,8 @@
 //! What the judges say of a trial's history: which promises were kept, how stale reads were, and
 //! what became of the writes.
 
-use crate::faults::target::cast;
+mod hidden;
+
 use crate::load::LoadResult;
 use crate::load::history::loaded;
 use crate::matrix::Planned;
@@ -10,9 +11,10 @@ use crate::report::history::pack;
 use crate::report::measure::{
     LOST_WRITES, Measure, PROMISES, STALE_READ_AGE_MS, STALE_READ_VERSIONS, STALE_READS_SHARE,
 };
-use crate::report::trial::{Example, FaultWindow, Hidden, Judged, Ledger, Violation, Visibility};
-use crate::spec::{Fault, MeasureKind};
+use crate::report::trial::{Example, FaultWindow, Judged, Ledger, Violation, Visibility};
+use crate::spec::MeasureKind;
 use crate::validate::has_kind;
+use hidden::hidden;
 use quorate_checks::ledger::{Fate, ledger};
 use quorate_checks::staleness::{self, Reads, Stale};
 use quorate_checks::{
@@ -20,7 +22,7 @@ use quorate_checks::{
 };
 use quorate_workloads::Kind;
 use rayon::iter::ParallelIterator;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// What the judges found in a history.
@@ -149,52 +151,6 @@ fn reads_after_writes(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
     reads.filter(|it| it.invoked_us > first_us && phase_us.contains(&it.invoked_us)).count() as u64
 }
 
-/// Whether the end may hide that a fault has lost writes.
-fn hidden(
-    planned: &Planned,
-    history: &History,
-    reads: &Reads,
-    faults: &[FaultWindow],
-    began_us: u64,
-) -> Option<Hidden> {
-    let restarts = || faults.iter().filter(|fault| fault.ends_a_node());
-    let clocks =
-        || faults.iter().filter(|it| planned.is_by_clocks() && it.what.starts_with("clock"));
-    // A write that W nodes have is still there, whatever fewer than W have forgotten. But Paxos
-    // lets a majority without it replace the last copy.
-    let ended = cast(&planned.faults, planned).into_iter().filter_map(|fault| match fault {
-        Fault::Kill(kill) | Fault::Stop(kill) => Some(kill.node.numbers()),
-        _ => None,
-    });
-    let copies = if planned.is_by_paxos() { 1 } else { planned.cell.w as usize };
-    let may_forget = ended.flatten().collect::<BTreeSet<_>>().len() >= copies;
-    let may_be_lost = |read: &&Stale| {
-        let [written_s, read_s] = [read.age_us, 0].map(|us| seconds(read.at_us - us, began_us));
-        // While a node is down its writes may be out of reach. That is harmless if they are seen
-        // again.
-        let since_s = |it: &FaultWindow| if read.is_last { it.from_s } else { it.to_s };
-        may_forget && restarts().any(|it| written_s <= it.from_s && since_s(it) < read_s)
-            || clocks().any(|it| it.from_s < read_s)
-    };
-    let missed = reads.stale.iter().filter(may_be_lost).count() as u64;
-    let is_read_first = |of_key: &[Operation], at_s: f64| {
-        let at = of_key.partition_point(|it| seconds(it.invoked_us, began_us) < at_s);
-        let last = of_key[..at].iter().rfind(|it| it.writes());
-        let next = of_key[at..].iter().find(|it| it.outcome != Outcome::NotDone);
-        // A deleted key looks the same if it is lost.
-        last.is_some_and(|it| it.action != Action::Delete)
-            && next.is_some_and(|it| !it.writes() && it.outcome == Outcome::Done)
-    };
-    let is_read_from = |at_s| history.keys().any(|of_key| is_read_first(of_key, at_s));
-    // What was written while the node was down was not at risk.
-    let is_read =
-        |it: &FaultWindow| is_read_from(it.to_s) && (!may_forget || is_read_from(it.from_s));
-    // Only a read shows what a wrong clock has lost, and it can lose something only at such a W.
-    let is_blind = reads.fresh == 0 && 2 * planned.cell.w <= planned.cell.n;
-    let is_unread = !restarts().all(is_read) || is_blind && clocks().next().is_some();
-    (missed > 0).then_some(Hidden::Missed(missed)).or(is_unread.then_some(Hidden::Unread))
-}
-
 /// How many measured updates of a key began to read before an earlier one was acknowledged. Refused
 /// ones count: that is how a store keeps them from being lost.
 fn concurrent_updates(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
@@ -239,11 +195,8 @@ mod tests {
 
     #[test]
     fn stale_reads_have_a_share_an_age_and_a_distance() {
-        let stale = [(1_000, 1), (3_000, 4)].map(|(age_us, versions)| Stale {
-            age_us,
-            versions,
-            ..Stale::default()
-        });
+        let stale =
+            [(1_000, 1), (3_000, 4)].map(|(age_us, versions)| Stale { age_us, versions, at_us: 0 });
         let found = stale_reads(&Reads { fresh: 6, stale: stale.into() });
         let values: Vec<_> = found.iter().map(|measure| (measure.value, measure.samples)).collect();
         assert_eq!(values, [(0.25, 8), (2.0, 2), (2.5, 2)]);

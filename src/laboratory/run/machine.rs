@@ -129,9 +129,9 @@ fn ticks(stat: &str) -> Option<Ticks> {
 }
 
 impl MachineUse {
-    /// Whether other programs disturbed the trial.
-    pub(crate) fn is_crowded(&self) -> bool {
-        self.others > OTHERS || self.others_disk_mib_per_s > DISK_MIB_PER_S
+    /// How much other programs did. Above 1 they have disturbed the trial.
+    pub(crate) fn crowd(&self) -> f64 {
+        (self.others / OTHERS).max((1.0 + self.others_disk_mib_per_s / DISK_MIB_PER_S).log2())
     }
 }
 

@@ -2,10 +2,13 @@
 
 use super::require;
 use crate::error::SpecError;
-use crate::matrix::counts;
+use crate::matrix::{Planned, counts};
 use crate::parse::Source;
 use crate::report::answer::{Condition, Figure, figures};
-use crate::report::measure::{LOST_UPDATES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, SESSIONS};
+use crate::report::measure::{
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
+    MOVING_TIME_S, SESSIONS, STALE_READS_SHARE, UNDETECTED_DEATHS,
+};
 use crate::report::trial::{Mode, Target};
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
 use quorate_workloads::shape::Part;
@@ -47,6 +50,38 @@ pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), Sp
         }
     }
     Ok(())
+}
+
+/// What targets, conditions and measures are about must happen in some cell.
+pub fn kinds(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), SpecError> {
+    let goal = spec.answer.as_ref().and_then(|it| it.goal().ok()).map(|it| it.conditions);
+    let expected = spec.expect.as_ref().and_then(|it| it.parse().ok());
+    let targets = spec.targets.iter().enumerate();
+    let mut asked: Vec<_> =
+        targets.map(|(at, it)| (format!("targets[{at}].kind"), &it.kind)).collect();
+    for (field, conditions) in [("answer.where", &goal), ("expect", &expected)] {
+        for figure in conditions.iter().flat_map(|it| figures(it)) {
+            if let Figure::Latency { kind, .. } = figure {
+                asked.push((field.to_string(), kind));
+            }
+        }
+    }
+    for (field, kind) in asked {
+        if !cells.iter().any(|it| has_kind(&it.workload, &it.load, kind)) {
+            return Err(
+                source.error(&field, format!("no workload has operations of the kind `{kind}`"))
+            );
+        }
+    }
+    let has_death = cells.iter().any(|it| ends_a_node(&it.faults) && it.cluster.nodes > 1);
+    let detection = spec.measure.iter().position(|it| *it == MeasureKind::Detection && !has_death);
+    let message = "nobody dies whom the others could notice; allowed: with a `kill` under \
+                   `faults`, in a cluster of 2 nodes and more";
+    detection.map_or(Ok(()), |at| Err(source.error(&format!("measure[{at}]"), message)))
+}
+
+fn ends_a_node(faults: &[Fault]) -> bool {
+    faults.iter().any(|fault| matches!(fault, Fault::Kill(_) | Fault::Stop(_)))
 }
 
 /// A burst or a mix that begins after the trial tests nothing.
@@ -131,9 +166,17 @@ fn is_measured(
     workload: &Workload,
     (field, figure): (&str, &Figure),
 ) -> Result<(), SpecError> {
+    let is_condition = matches!(field, "expect" | "answer.where");
     let missing = match figure {
-        Figure::Latency { kind, .. } if !has_kind(workload, &spec.load, kind) => {
-            format!("{} has no operations of the kind `{kind}`", workload.name)
+        Figure::Measure(DETECTION_TIME_S | DETECTED_BY_ALL_S | UNDETECTED_DEATHS)
+            if is_condition && !ends_a_node(&spec.faults) =>
+        {
+            "nobody dies; allowed: as a condition, if all `faults` have a `kill`".to_string()
+        }
+        // For a condition it is enough that some workload has them.
+        Figure::Latency { kind, .. } if !is_condition && !has_kind(workload, &spec.load, kind) => {
+            let name = &workload.name;
+            format!("{name} has no operations of the kind `{kind}`; allowed: workloads with them")
         }
         Figure::Latency { kind, percentile } => {
             return has_samples(source, spec, workload, field, (kind, *percentile));
@@ -146,6 +189,11 @@ fn is_measured(
         Figure::Measure(it) if SESSIONS.contains(it) && counts(&spec.cluster.strategies) => {
             "promises to a client are not judged of counters; allowed: with another `conflict`"
                 .to_string()
+        }
+        Figure::Measure(LOST_UPDATES | LOST_WRITES | STALE_READS_SHARE)
+            if counts(&spec.cluster.strategies) && has_kind(workload, &spec.load, "delete") =>
+        {
+            "a counter that is deleted cannot be judged; allowed: workloads without deletes".into()
         }
         Figure::Measure(LOST_UPDATES) if !has_kind(workload, &spec.load, "read_modify_write") => {
             let name = &workload.name;
@@ -161,9 +209,7 @@ fn is_measured(
             "there is no load; allowed: figures of what is measured besides".to_string()
         }
         Figure::Cpu | Figure::Memory if spec.backend == Backend::Simulation => {
-            "simulated nodes cost no processor time and no memory of their own; allowed: \
-                 latencies, `rate`, `failed` and what `measure` names"
-                .to_string()
+            "simulated nodes cost no processor time and no memory; allowed: other figures".into()
         }
         Figure::Measure(quantity) if *quantity == MOVING_TIME_S => {
             if spec.faults.iter().any(Fault::moves_data) {

@@ -356,8 +356,8 @@ impl Query {
                     };
                     query.sloppy = Some(value.parse().map_err(|_| refused())?);
                 }
-                "raw" => query.raw = true,
-                "json" => query.json = true,
+                "raw" => query.raw = value != "false",
+                "json" => query.json = value != "false",
                 _ => query.ttl_ms = Some(ttl::parse(value)?),
             }
         }

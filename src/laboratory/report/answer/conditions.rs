@@ -13,8 +13,8 @@ use crate::report::trial::{Hidden, RunInfo, Trial};
 use std::collections::BTreeMap;
 
 pub(super) const UNTESTED: &str = "not judged, or no operation put it to the test";
-const UNDECIDED: &str = "this load cannot show durability: later writes may hide a loss. \
-                         Choose more `records`, or end the trial soon after the fault";
+const UNDECIDED: &str = "this load cannot show durability: later writes may hide a loss";
+const INSERT: &str = "Choose a workload that only inserts, such as `d`";
 /// So many choices that are no answer are named.
 const OUT_SHOWN: usize = 3;
 
@@ -33,7 +33,7 @@ impl Failure {
 impl Judged {
     /// It is out only because nobody knows if it has kept some promise.
     pub(super) fn is_untested(&self) -> bool {
-        let is_open = |it: &Failure| it.what.ends_with(UNTESTED) || it.what.ends_with(UNDECIDED);
+        let is_open = |it: &Failure| it.what.ends_with(UNTESTED) || it.what.contains(UNDECIDED);
         !self.failures.is_empty() && self.failures.iter().all(is_open)
     }
 
@@ -216,7 +216,8 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         let shown = limit.figure.show(value);
         let seems_equal = value != limit.value && shown == limit.figure.show(limit.value);
         let more = if value > limit.value { "just over " } else { "just under " };
-        limit.figure.with_value(&format!("{}{shown}", if seems_equal { more } else { "" }))
+        let least = hidden_losses(&limit.figure, trials).map_or("", |_| "at least ");
+        limit.figure.with_value(&format!("{}{shown}", if seems_equal { more } else { least }))
     });
     let seen = seen.unwrap_or_else(|| format!("{} without data", limit.figure.title()));
     let missed = values.iter().filter(|value| !limit.allows(**value)).count();
@@ -229,14 +230,18 @@ pub(super) fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String
     let hidden = trials.iter().filter_map(|trial| trial.judged.hidden).max();
     let read_all = trials.iter().all(|it| it.cell.r == it.cell.n && !it.sloppy);
     Some(match hidden.filter(|_| *figure == Figure::Measure(LOST_WRITES))? {
-        Hidden::Unread => format!("after a fault each key was written first, so {UNDECIDED}"),
+        Hidden::Unread => {
+            format!("after a fault each key was written first, so {UNDECIDED}. {INSERT}")
+        }
+        Hidden::Covered => {
+            format!("enough nodes forgot data to lose a write, so {UNDECIDED}. {INSERT}")
+        }
+        Hidden::Clocks => format!("a wrong clock can lose writes at this W, so {UNDECIDED}"),
         Hidden::Missed(reads) if read_all => {
-            format!("writes were gone until later ones hid that: up to {reads} reads missed them")
+            format!("writes were gone until later ones hid that: {reads} of the reads missed them")
         }
         Hidden::Missed(reads) => {
-            format!(
-                "up to {reads} reads missed writes, which other copies may have had, so {UNDECIDED}"
-            )
+            format!("{reads} of the reads missed writes that other copies may have, so {UNDECIDED}")
         }
     })
 }

@@ -4,7 +4,7 @@ use super::choices::{Choice, Table};
 use super::conditions::worst_of_each;
 use super::doubts::{self, Doubt};
 use super::effects::{Effect, effects};
-use super::fairness;
+use super::fairness::{self, Crowd};
 use super::figure::Figure;
 use super::implied;
 use super::luck;
@@ -123,8 +123,8 @@ pub(super) struct Row {
     /// The same of all trials, calm or not, and whether some load had no calm one.
     pub all_cells: Vec<Vec<f64>>,
     pub is_disturbed: bool,
-    /// The loads at which other programs ran beside most of the trials that count.
-    pub crowded: Vec<usize>,
+    /// At each load of the table.
+    pub crowds: Vec<Crowd>,
     /// At some load, most of all its trials missed a condition.
     pub needs_calm: bool,
     score: f64,
@@ -270,6 +270,11 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
     if found.loads < table.loads.len() && !is_of_rates(goal) && found.unfair.is_none() {
         text += " The comparison leaves out the loads at which no choice had any.";
     }
+    let is_fair =
+        |row| (0..found.loads).all(|at| fairness::is_fair(&goal.figure, [row, &passing[0]], at));
+    if !passing.iter().all(is_fair) {
+        text += " Loads at which other programs ran beside one side are not compared.";
+    }
     if table.is_steadied(&goal.figure) {
         text += " CPU is corrected for changes in the speed of the machine; the tables are not.";
     }
@@ -405,11 +410,7 @@ fn judge(
     Row {
         score,
         judged,
-        crowded: counted
-            .iter()
-            .copied()
-            .filter(|it| fairness::is_crowded(&choice.at[*it]))
-            .collect(),
+        crowds: choice.at.iter().map(|trials| Crowd::of(trials)).collect(),
         loads: counted,
         cells,
         all_cells,

@@ -200,7 +200,7 @@ pub(super) fn untested(
     let of_losses = |choice: &Choice<'_>| {
         let why = hidden_losses(compared?, &choice.at.concat())?;
         let sentence = format!("No verdict on how many writes {} lost: {why}.", choice.name);
-        Some((sentence, "Ask for `durability` in `where`, or end the trial soon after the fault."))
+        Some((sentence, "Ask for `durability` in `where`."))
     };
     let left = || table.choices.iter().filter(|it| (0..it.at.len()).any(|load| counts(it, load)));
     of_load

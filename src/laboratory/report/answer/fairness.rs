@@ -1,38 +1,48 @@
-//! Compares two choices so that neither wins by what else the machine did. A busy machine makes
-//! requests slower. But it also makes batches larger, and so an operation cheaper.
+//! Compares two choices so that neither wins by what else the machine did. That can work either
+//! way: a busy machine delays requests, but its cores never sleep, and its batches are larger.
 
 use super::decide::Row;
 use super::figure::Figure;
-use super::statistics::{self, ALPHA, Comparison};
+use super::statistics::{self, Comparison};
 use crate::report::group::deciding;
-use crate::report::trial::Trial;
+use crate::report::number;
+use crate::report::trial::{MachineUse, Trial};
 
-/// Whether other programs ran beside most of the trials that count. All other disturbances may come
-/// from the choice itself.
-pub(super) fn is_crowded(trials: &[&Trial]) -> bool {
-    let trials = deciding(trials);
-    let crowded = trials.iter().filter(|it| it.machine.as_ref().is_some_and(|it| it.is_crowded()));
-    2 * crowded.count() > trials.len()
+/// Whether other programs did much more beside some trials than beside the others. All other
+/// disturbances may come from a choice itself.
+pub(super) fn differs(one: Crowd, other: Crowd) -> bool {
+    (one.0 - other.0).abs() > 1.0
+}
+
+/// The median [`MachineUse::crowd`] of the trials that count.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Crowd(f64);
+
+impl Crowd {
+    pub fn of(trials: &[&Trial]) -> Crowd {
+        let crowd = |it: &Trial| it.machine.as_ref().map_or(0.0, MachineUse::crowd);
+        let each: Vec<f64> = deciding(trials).into_iter().map(crowd).collect();
+        Crowd(number::median(&each).unwrap_or_default())
+    }
+}
+
+/// Whether two rows can be compared at this place of their loads.
+pub(super) fn is_fair(figure: &Figure, rows: [&Row; 2], place: usize) -> bool {
+    let [one, other] =
+        rows.map(|row| row.loads.get(place).map(|load| row.crowds[*load]).unwrap_or_default());
+    !(figure.is_timed() && differs(one, other))
 }
 
 /// None if chance cannot be told, or if a disturbance may have made the difference.
 pub(super) fn compare(figure: &Figure, rival: &Row, first: &Row) -> Option<Comparison> {
-    let (calm, is_cpu) = (figure.compare(&rival.cells, &first.cells)?, *figure == Figure::Cpu);
-    let agrees = |other: &Comparison| calm.difference * other.difference > 0.0;
-    let is_fair = |place: &usize| {
-        let is_crowded =
-            |row: &Row| row.loads.get(*place).is_some_and(|it| row.crowded.contains(it));
-        is_crowded(rival) == is_crowded(first) || is_crowded(first) && !is_cpu
+    let fair = |cells: &[Vec<f64>]| -> Vec<Vec<f64>> {
+        let places = (0..cells.len()).filter(|place| is_fair(figure, [rival, first], *place));
+        places.map(|place| cells[place].clone()).collect()
     };
-    let [other, own] = [rival, first].map(|row| {
-        (0..row.cells.len()).filter(is_fair).map(|it| row.cells[it].clone()).collect::<Vec<_>>()
-    });
-    if figure.is_timed() && own.len() < first.cells.len() {
-        figure.compare(&other, &own).filter(|it| agrees(it) && it.p() <= ALPHA)?;
-    }
-    let counts_all = rival.is_disturbed || first.is_disturbed && is_cpu;
-    match statistics::compare(&rival.all_cells, &first.all_cells).filter(|_| counts_all) {
-        Some(all) if !agrees(&all) => None,
+    let calm = figure.compare(&fair(&rival.cells), &fair(&first.cells))?;
+    let all = || statistics::compare(&fair(&rival.all_cells), &fair(&first.all_cells));
+    match (rival.is_disturbed || first.is_disturbed).then(all).flatten() {
+        Some(all) if calm.difference * all.difference <= 0.0 => None,
         Some(all) if calm.p() < all.p() => Some(all),
         _ => Some(calm),
     }

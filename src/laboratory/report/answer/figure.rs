@@ -320,7 +320,8 @@ impl Figure {
             }
             Figure::Measure(quantity) if quantity.unit == "share" => share(value),
             Figure::Measure(quantity) => {
-                let (value, unit) = (number::significant(round(value, 3)), quantity.unit);
+                let value = if self.counts_violations() { value } else { round(value, 3) };
+                let (value, unit) = (number::significant(value), quantity.unit);
                 let one = unit.strip_suffix('s').filter(|it| value == "1" && it.len() > 2);
                 let unit = one.unwrap_or(unit);
                 // `3.8/h` and not `3.8 1/h`.

@@ -21,7 +21,10 @@ pub(super) fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row])
                 .map_or(low.len().min(high.len()) >= 3, |it| it.p() <= level)
     };
     let wins = |a: &Row, b: &Row, by: f64| {
-        a.cells.iter().zip(&b.cells).filter(|(a, b)| is_better(a, b, by)).count()
+        let cells = a.cells.iter().zip(&b.cells).enumerate();
+        let fair =
+            cells.filter(|(at, _)| super::fairness::is_fair(&found.goal.figure, [a, b], *at));
+        fair.filter(|(_, (a, b))| is_better(a, b, by)).count()
     };
     let loses = |row: &Row| row.judged.ratio.is_some_and(|it| it.is_real);
     let loses_too = |rival: &Row| loses(rival) || wins(first, rival, 1.0) > 0;

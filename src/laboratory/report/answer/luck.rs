@@ -8,6 +8,7 @@ use super::choices::{Choice, Table};
 use super::conditions::failures_at;
 use super::decide::{RATE_PRECISION, Row, is_of_rates};
 use super::doubts::choice;
+use super::fairness::{Crowd, differs};
 use super::figure::Figure;
 use super::implied::MOST_FAILED;
 use super::statistics::{ALPHA, fisher};
@@ -57,6 +58,7 @@ pub(super) fn leads_in_every_trial(goal: &Goal, rows: &[Row]) -> bool {
     };
     let is_tied = |row: &Row| !row.judged.ratio.is_some_and(|it| it.is_real);
     rows[1..].iter().any(is_tied)
+        && rows.iter().all(|row| row.is_disturbed == first.is_disturbed)
         && rows[1..].iter().all(|row| first.all_cells.iter().zip(&row.all_cells).all(leads))
 }
 
@@ -93,13 +95,15 @@ impl Rivals<'_> {
         let (own, best) = (&self.own.at[load], &self.best.at[kept]);
         let served = |trials| number::median(&self.table.values(&Figure::Rate, trials));
         let is_far = served(own).map(|it| it * RATE_PRECISION) < served(best);
-        !self.own.kept_up(load) && (is_far || self.part([own, best], |it| it.saturated))
+        !self.own.kept_up(load)
+            && !differs(Crowd::of(own), Crowd::of(best))
+            && (is_far || self.part([own, best], |it| it.saturated))
     }
 
     /// Whether luck explains each limit that the rival has missed at a load. The first choice has
     /// kept them at the load `kept`.
     fn is_luck(&self, load: usize, kept: usize) -> bool {
-        let both @ [own, _] = [&self.own.at[load][..], &self.best.at[kept][..]];
+        let both @ [own, best] = [&self.own.at[load][..], &self.best.at[kept][..]];
         let is_luck = |limit: Limit| {
             let seen: Vec<f64> = own.iter().filter_map(|it| limit.seen(it)).collect();
             let (least, most) = number::spread(&seen).unwrap_or_default();
@@ -117,6 +121,7 @@ impl Rivals<'_> {
                 false if limit.is_promise() && limit.figure.is_of_promises() || seen.is_empty() => {
                     false
                 }
+                _ if limit.figure.is_timed() && differs(Crowd::of(own), Crowd::of(best)) => true,
                 _ => !self.part(both, |it| !limit.holds(it)) && !self.part(both, is_far),
             }
         };

@@ -88,10 +88,7 @@ fn is_behind(found: &Findings<'_>, first: &Row, row: &Row) -> bool {
     let mut by_load = row.judged.values.iter().zip(&first.judged.values);
     !super::decide::is_of_rates(found.goal)
         && by_load.all(|(own, best)| sign * (own - best) > 0.0)
-        && found
-            .goal
-            .figure
-            .compare(&row.cells, &first.cells)
+        && super::fairness::compare(&found.goal.figure, row, first)
             .is_some_and(|it| sign * it.difference > 0.0 && it.p() <= level)
 }
 

@@ -76,12 +76,11 @@ impl Guard {
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
         };
-        // A busy machine makes larger batches, which may cost less.
-        let is_cpu = self.figure == Figure::Cpu;
+        // A busy machine can also make an operation quicker, or cheaper.
         let run = match difference.disturbed.map(|cells| cells > 0) {
             [_, _, true] => Some("each"),
-            [_, true, _] if fails || is_cpu => Some("the later"),
-            [true, _, _] if !fails || is_cpu => Some("the earlier"),
+            [_, true, _] => Some("the later"),
+            [true, _, _] => Some("the earlier"),
             _ => None,
         };
         // Only calm trials bound a capacity.

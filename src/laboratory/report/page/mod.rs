@@ -92,7 +92,7 @@ fn render(run: &Run, answer: &Answer) -> Result<String, minijinja::Error> {
         finding: ledger::finding(&ledger),
         fates: ledger::legend(&ledger),
         ledger,
-        violations: violations::examples(&groups, &names),
+        violations: violations::examples(&run.info, &groups, &names),
     };
     let mut environment = Environment::new();
     environment.set_auto_escape_callback(|_| AutoEscape::Html);

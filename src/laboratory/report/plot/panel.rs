@@ -281,7 +281,7 @@ impl Panel {
             let to = self.place(frame, span.to, self.y.from).0;
             let text = Text::new(span.label.clone(), (0.0, frame.top + 9.0), 11.0, style::INK);
             let width = text.width();
-            let left = ((from + to - width) / 2.0).max(frame.left + 3.0);
+            let left = ((from + to - width) / 2.0).min(from + 3.0).max(frame.left + 3.0);
             let left = left.min(frame.right - width - 2.0);
             if left >= free_from {
                 free_from = left + width + 6.0;

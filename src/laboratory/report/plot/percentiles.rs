@@ -72,21 +72,21 @@ pub(super) fn legend(groups: &[&Group<'_>], lines: &Lines<'_>, limits: bool) -> 
     if limits {
         entries.push(("target".into(), Sample::Limit));
     }
-    if groups.iter().any(|group| group.saturated() > 0) {
+    if groups.iter().any(|group| group.has_trouble()) {
         entries.push((format!("hollow: {}", trouble(groups.iter().copied())), Sample::Hollow));
     }
     entries
 }
 
-/// The words of the tables for the trials that fell behind their load.
+/// The words of the tables for the trials that fell behind their load, or failed.
 fn trouble<'a>(groups: impl Iterator<Item = &'a Group<'a>>) -> String {
-    let behind = groups.flat_map(|group| &group.trials).filter(|trial| trial.saturated);
+    let behind = groups.flat_map(|group| &group.trials);
     group::distinct(behind.filter_map(|trial| trial.trouble())).join(" or ")
 }
 
 fn saturated(groups: &[&&Group<'_>]) -> String {
     let word = trouble(groups.iter().map(|it| **it));
-    match groups.iter().filter(|group| group.saturated() > 0).count() {
+    match groups.iter().filter(|group| group.has_trouble()).count() {
         0 => String::new(),
         count if count == groups.len() => format!(" · {word}"),
         count => format!(" · {count} of {} {word}", groups.len()),
@@ -110,7 +110,7 @@ pub(super) fn latency(group: &Group<'_>, kind: &str, percentile: f64, x: f64) ->
     let us = group::each_at(&group.operations(kind), |it| &it.response, percentile);
     let ms: Vec<f64> = us.into_iter().map(|us| us / 1_000.0).filter(|ms| *ms > 0.0).collect();
     let spread = number::spread(&ms).filter(|_| ms.len() > 1);
-    let (hollow, disturbed) = (group.saturated() > 0, group.is_disturbed());
+    let (hollow, disturbed) = (group.has_trouble(), group.is_disturbed());
     Some(DataPoint { x, y: number::median(&ms)?, spread, marker: true, hollow, disturbed })
 }
 

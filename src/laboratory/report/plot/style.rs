@@ -57,7 +57,7 @@ pub(super) fn line(index: usize) -> LineStyle {
     }
 }
 
-/// Draws a marker; a hollow one says SATURATED.
+/// Draws a marker; a hollow one says SATURATED or FAILING.
 pub(super) fn marker(drawing: &mut Drawing, style: LineStyle, at: Point, hollow: bool) {
     let outline = outline(style.marker, at, 4.2);
     drawing.area(outline.clone(), if hollow { PAPER } else { style.colour }, 1.0);

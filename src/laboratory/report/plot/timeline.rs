@@ -62,7 +62,15 @@ fn figure(run: &Run, name: String, title: &str, trials: &[&Trial]) -> Figure {
         panel.show_y = index % columns == 0;
     }
     let legend = legend(&kinds, trials);
-    Figure { columns, panel_height: 190.0, legend, ..Figure::new(&run.info, name, title, panels) }
+    let notes =
+        vec!["Intervals are shorter where a fault begins or ends, so lines vary more.".to_string()];
+    Figure {
+        columns,
+        panel_height: 190.0,
+        legend,
+        notes,
+        ..Figure::new(&run.info, name, title, panels)
+    }
 }
 
 fn legend(kinds: &[String], trials: &[&Trial]) -> Vec<Entry> {

@@ -115,6 +115,13 @@ fn nobody_wins_because_other_programs_ran_beside_one_side() {
         }
         let found = asked("{where: []}", &trials);
         assert!(found.sure.starts_with(&format!("Too few trials of R={r}")), "{found:?}");
+        for trial in &mut trials {
+            trial.operations[0].response.reset();
+            trial.operations[0].response.record_n(1_000 * u64::from(trial.cell.r), 500).unwrap();
+        }
+        for wanted in ["{lowest: read.p50, where: []}", "{where: read.p50 < 1.5ms}"] {
+            assert_eq!(asked(wanted, &trials).outcome, Outcome::Undecided, "{wanted}");
+        }
     }
 }
 

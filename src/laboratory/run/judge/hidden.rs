@@ -1,0 +1,90 @@
+//! Whether the end of a history may hide that a fault has lost writes. A lost write leaves no trace
+//! once its key is written again.
+//!
+//! If enough nodes forget, or wrong clocks decide, losses are to be expected. Then only a load that
+//! covers none can rule them out. Otherwise it takes a bug, and reads are the witnesses.
+
+use super::seconds;
+use crate::faults::target::cast;
+use crate::matrix::Planned;
+use crate::report::trial::{FaultWindow, Hidden};
+use crate::spec::Fault;
+use quorate_checks::staleness::{Reads, Stale};
+use quorate_checks::{Action, History, LOADER, Operation, Outcome};
+use quorate_config::EngineConfig;
+use rayon::iter::ParallelIterator;
+use std::collections::BTreeSet;
+
+pub(super) fn hidden(
+    planned: &Planned,
+    history: &History,
+    reads: &Reads,
+    faults: &[FaultWindow],
+    began_us: u64,
+) -> Option<Hidden> {
+    let restarts = || faults.iter().filter(|fault| fault.ends_a_node());
+    let clocks =
+        || faults.iter().filter(|it| planned.is_by_clocks() && it.what.starts_with("clock"));
+    let (cell, Copies { all_die, all_forget }) = (&planned.cell, copies(planned));
+    let must_see = cell.r + cell.w > cell.n && !planned.cluster.replication.sloppy;
+    let may_be_lost = |read: &&Stale| {
+        let [written_s, read_s] = [read.age_us, 0].map(|us| seconds(read.at_us - us, began_us));
+        all_die && must_see && restarts().any(|it| written_s <= it.from_s && it.to_s < read_s)
+            || clocks().any(|it| it.from_s < read_s)
+    };
+    let missed = reads.stale.iter().filter(may_be_lost).count() as u64;
+    let first_s = restarts().chain(clocks()).map(|it| it.from_s).fold(f64::MAX, f64::min);
+    let covers = |of_key: &[Operation]| {
+        let mut writes = of_key.iter().filter(|it| it.writes());
+        // Only an increment that was not counted can make up for another one.
+        let may_cover = |it: &Operation| match it.accumulates() {
+            true => it.outcome == Outcome::Unknown,
+            false => it.client != LOADER && seconds(it.ended_us, began_us) >= first_s,
+        };
+        writes.clone().nth(1).is_some() && writes.any(may_cover)
+    };
+    let trusts_clocks = 2 * cell.w <= cell.n && clocks().next().is_some();
+    let is_proven = missed > 0 && cell.r == cell.n;
+    if (all_forget || trusts_clocks) && !is_proven && history.keys().any(covers) {
+        return Some(if all_forget { Hidden::Covered } else { Hidden::Clocks });
+    } else if missed > 0 {
+        return Some(Hidden::Missed(missed));
+    }
+    let is_read_first = |of_key: &[Operation], restart: &FaultWindow| {
+        let at = of_key.partition_point(|it| seconds(it.invoked_us, began_us) < restart.to_s);
+        let last = of_key[..at].iter().rfind(|it| it.writes());
+        let next = of_key[at..].iter().find(|it| it.outcome != Outcome::NotDone);
+        // A deleted key looks the same if it is lost.
+        last.is_some_and(|it| it.action != Action::Delete)
+            && next.is_some_and(|it| !it.writes() && it.outcome == Outcome::Done)
+    };
+    let is_read = |restart| history.keys().any(|of_key| is_read_first(of_key, restart));
+    (!restarts().all(is_read)).then_some(Hidden::Unread)
+}
+
+/// What the faults may do to the nodes that have acknowledged a write.
+struct Copies {
+    all_die: bool,
+    all_forget: bool,
+}
+
+fn copies(planned: &Planned) -> Copies {
+    let [mut ended, mut emptied, mut lying] = [const { BTreeSet::new() }; 3];
+    let is_memory = planned.cluster.engine == EngineConfig::Memory;
+    for fault in cast(&planned.faults, planned) {
+        match fault {
+            Fault::Kill(kill) | Fault::Stop(kill) => {
+                ended.extend(kill.node.numbers());
+                emptied.extend(kill.node.numbers().filter(|_| kill.loses_disk || is_memory));
+            }
+            Fault::Disk(disk) if disk.ignores_syncs => lying.extend(disk.node.numbers()),
+            _ => {}
+        }
+    }
+    let (lying, w) = (&lying & &ended, planned.cell.w as usize);
+    let replication = &planned.cluster.replication;
+    // If one acceptor forgets unawares, a majority without a write can replace its last copy.
+    let breaks_paxos = !replication.linearizable.is_empty()
+        && (!lying.is_empty() || 2 * emptied.len() > replication.n);
+    Copies { all_die: ended.len() >= w, all_forget: breaks_paxos || (&lying | &emptied).len() >= w }
+}
