@@ -128,7 +128,7 @@ impl Coordinator {
                     self.collection.ended(ctx, &key, None);
                 }
             }
-            return;
+            return self.collection.catch_up(ctx);
         }
         let found = self.anti_entropy.found(ctx, ticket, result);
         for (peer, key) in

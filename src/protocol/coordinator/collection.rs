@@ -26,7 +26,7 @@
 //!   nothing is removed while any node is down, or if there are more than 32.
 //! * Linearizable keys keep their tombstones, since these contain the promises of Paxos.
 //! * A node checks at most [`AT_ONCE`] keys, or [`AT_ONCE_BYTES`], between two judgements of the
-//!   failure detectors.
+//!   failure detectors. Only a pass that is late goes as fast as the owners answer.
 
 use super::UNTRACKED;
 use crate::routing::OWNERS_MAX;
@@ -117,6 +117,8 @@ impl Note {
 pub(super) struct Collection {
     /// When the next pass through all notes begins.
     next_us: u64,
+    /// From then on this pass is late.
+    late_us: u64,
     /// The last note that this pass has looked at.
     after: Option<Bytes>,
     is_scanning: bool,
@@ -139,6 +141,7 @@ impl Collection {
         }
         self.is_scanning = true;
         if self.after.is_none() {
+            self.late_us = ctx.now.mono_us + u64::from(ctx.settings.timing.grace_ms()) * 250;
             // Saves since the pass before expire later. So this pass may miss their notes.
             self.expired_s = *ctx.expiry_floor_s;
             *ctx.expiry_floor_s = self.expired_s.max(ctx.wall_ms() / 1_000);
@@ -146,6 +149,13 @@ impl Collection {
         let (first, until) = storage::all_tombstones();
         let (ticket, after) = (TOMBSTONES, self.after.clone().unwrap_or(first));
         ctx.out.push(Effect::Scan { ticket, after, until, limit: NOTES, bytes: 1 << 20 });
+    }
+
+    /// Goes on at once if this pass is late. Otherwise clients could delete faster than it removes.
+    pub fn catch_up(&mut self, ctx: &mut StepContext) {
+        if self.after.is_some() && ctx.now.mono_us > self.late_us {
+            self.go_on(ctx);
+        }
     }
 
     /// Some notes were read. Returns the keys that are to be read from all owners.
@@ -163,6 +173,8 @@ impl Collection {
             self.after = None;
             self.next_us = ctx.now.mono_us + u64::from(ctx.settings.timing.grace_ms()) * 250;
         }
+        // Most places are for clients.
+        let at_once = AT_ONCE.min(ctx.settings.limits.in_flight.div_ceil(4));
         let mut room_bytes = AT_ONCE_BYTES;
         for (place, note) in notes {
             let (key, note) =
@@ -174,7 +186,7 @@ impl Collection {
                 room_bytes = room_bytes.saturating_sub(note.bytes);
                 self.reading.insert(key, note);
             }
-            if self.reading.len() == AT_ONCE || room_bytes == 0 {
+            if self.reading.len() == at_once || room_bytes == 0 {
                 break;
             }
         }

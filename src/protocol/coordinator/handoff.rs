@@ -39,6 +39,9 @@ const AT_ONCE: usize = 64;
 /// Fewer are if their records may have more bytes than this together.
 const AT_ONCE_BYTES: usize = 8 << 20;
 
+/// After so long a pass gives way to that of another node. A slow one must not hold up the others.
+const TURN_US: u64 = 1_000_000;
+
 /// How long a node is left alone that could not be repaired, at first and at most.
 const FIRST_PAUSE_US: u64 = 200_000;
 const LONGEST_PAUSE_US: u64 = 60_000_000;
@@ -63,6 +66,9 @@ pub(crate) struct Handoff {
     /// none of them.
     latest: NodeId,
     present: Option<Pass>,
+    turn_ends_us: u64,
+    /// Passes that have given way.
+    suspended: BTreeMap<NodeId, Pass>,
     /// The hints whose keys are being repaired. False: the node has missed another write meanwhile.
     repairing: BTreeMap<Bytes, bool>,
     /// Nodes that could not be repaired, such as one with a full disk: when to try again, and the
@@ -70,8 +76,6 @@ pub(crate) struct Handoff {
     pauses: BTreeMap<NodeId, (u64, u64)>,
     /// Where their passes go on, so that keys that cannot be repaired block no others.
     stopped_after: BTreeMap<NodeId, Bytes>,
-    /// The size of the largest record that was repaired lately. It halves with each scan.
-    largest_bytes: usize,
 }
 
 /// One way through all hints for a node.
@@ -86,13 +90,24 @@ struct Pass {
     has_skipped: bool,
     /// Other owners that have let a repair wait. This pass goes on without them.
     silent: BTreeSet<NodeId>,
+    /// The size of the largest record that was repaired lately. It halves with each scan.
+    largest_bytes: usize,
 }
 
 impl Pass {
     fn new(node: NodeId) -> Pass {
         let (after, until) = storage::hints_of(node);
         let (is_scanning, needs_another, has_skipped, silent) = Default::default();
-        Pass { node, after, until, is_scanning, needs_another, has_skipped, silent }
+        Pass {
+            node,
+            after,
+            until,
+            is_scanning,
+            needs_another,
+            has_skipped,
+            silent,
+            largest_bytes: 0,
+        }
     }
 }
 
@@ -109,10 +124,11 @@ impl Handoff {
             lacks_space: false,
             latest: NodeId(0),
             present: None,
+            turn_ends_us: 0,
+            suspended: BTreeMap::new(),
             repairing: BTreeMap::new(),
             pauses: BTreeMap::new(),
             stopped_after: BTreeMap::new(),
-            largest_bytes: 0,
         }
     }
 
@@ -143,7 +159,8 @@ impl Handoff {
         }
         self.now_us = ctx.now.mono_us;
         self.nodes.entry(node).or_default().get_or_insert(self.now_us);
-        if let Some(pass) = self.present.as_mut().filter(|pass| pass.node == node) {
+        let present = self.present.as_mut().filter(|pass| pass.node == node);
+        if let Some(pass) = present.or(self.suspended.get_mut(&node)) {
             pass.needs_another = true;
         }
         *self.bytes.entry(node).or_default() += hint.len() as u64;
@@ -159,8 +176,10 @@ impl Handoff {
         if self.is_paused || !self.repairing.is_empty() {
             return;
         }
+        let now_us = ctx.now.mono_us;
+        let over = self.present.take_if(|pass| !pass.is_scanning && now_us >= self.turn_ends_us);
+        self.suspended.extend(over.map(|pass| (pass.node, pass)));
         if self.present.is_none() {
-            let now_us = ctx.now.mono_us;
             let is_due = |node| self.pauses.get(&node).is_none_or(|(until, _)| *until <= now_us);
             let is_up = |node: NodeId| {
                 let health = ctx.membership.health(node);
@@ -169,17 +188,19 @@ impl Handoff {
             // Of a node that has left, the hints are only removed.
             let may_go = |node: NodeId| is_due(node) && (is_up(node) || !is_member(ctx, node));
             let Some(node) = self.next_node(may_go) else { return };
-            (self.latest, self.largest_bytes) = (node, ctx.settings.limits.value_bytes);
+            let resumed = self.suspended.remove(&node);
+            (self.latest, self.turn_ends_us) = (node, now_us + TURN_US);
             let (pass, stopped) = (Pass::new(node), self.stopped_after.remove(&node));
             let needs_another = stopped.is_some() || self.unsaved.contains(&node);
             let after = stopped.unwrap_or_else(|| pass.after.clone());
-            self.present = Some(Pass { after, needs_another, ..pass });
+            let largest_bytes = ctx.settings.limits.value_bytes;
+            self.present = resumed.or(Some(Pass { after, needs_another, largest_bytes, ..pass }));
         }
         let Some(pass) = self.present.as_mut().filter(|pass| !pass.is_scanning) else { return };
         pass.is_scanning = true;
         let (after, until) = (pass.after.clone(), pass.until.clone());
-        let limit = (AT_ONCE_BYTES / self.largest_bytes.max(1)).clamp(1, AT_ONCE);
-        self.largest_bytes /= 2;
+        let limit = (AT_ONCE_BYTES / pass.largest_bytes.max(1)).clamp(1, AT_ONCE);
+        pass.largest_bytes /= 2;
         ctx.out.push(Effect::Scan { ticket: HINTS, after, until, limit, bytes: 1 << 20 });
     }
 
@@ -243,7 +264,9 @@ impl Handoff {
 
     /// A repair has read a record of this size.
     pub fn saw(&mut self, bytes: usize) {
-        self.largest_bytes = self.largest_bytes.max(bytes);
+        if let Some(pass) = &mut self.present {
+            pass.largest_bytes = pass.largest_bytes.max(bytes);
+        }
     }
 
     /// The repair of a key has ended. `is_done`: the node holds what all live owners hold.

@@ -328,7 +328,10 @@ impl Coordinator {
                     self.stand_ins.ended(ctx, &key, is_done);
                     self.stand_ins.go_on(ctx);
                 }
-                (Purpose::Collect, (key, found)) => self.collection.ended(ctx, &key, found),
+                (Purpose::Collect, (key, found)) => {
+                    self.collection.ended(ctx, &key, found);
+                    self.collection.catch_up(ctx);
+                }
                 _ => {}
             }
         }

@@ -84,3 +84,20 @@ fn a_write_during_the_removal_of_its_tombstone_leaves_the_summary_right() {
     assert!(!node.has_wrong_summary(&[(node.routing.storage_key(b"k"), record)]));
     assert!(node.has_wrong_summary(&[]));
 }
+
+#[test]
+fn many_tombstones_are_removed_in_time_and_leave_room_for_clients() {
+    let mut settings = cluster().node(1).settings.clone();
+    settings.limits.in_flight = 16;
+    let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
+    for key in 0..1_500 {
+        let delete = Request { operation: Operation::Delete, ..protection::large(key, 0) };
+        let put = token(cluster.call(1, protection::large(key, 0)));
+        token(cluster.call(1, Request { context: Some(put), ..delete }));
+    }
+    let (until_us, mut most) = (cluster.now_us + 5_000 * MS, 0);
+    while cluster.advance(until_us) {
+        most = cluster.node(1).in_flight().reads.max(most);
+    }
+    assert_eq!((most, cluster.counters(1).collected), (4, 1_500));
+}

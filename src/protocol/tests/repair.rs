@@ -51,3 +51,22 @@ fn a_comparison_that_was_asked_for_lasts_until_the_peer_has_taken_part() {
     cluster.run(5_000 * MS);
     assert!(!cluster.node(1).status().is_comparing && cluster.stored(3, "apple").is_some());
 }
+
+#[test]
+fn the_hints_of_a_slow_node_do_not_hold_up_those_of_a_healthy_one() {
+    let mut cluster = Cluster { logs: false, ..Cluster::start(settings(5, 5)) };
+    cluster.crash(NodeId(5));
+    (0..2_000).for_each(|number| drop(token(cluster.call(1, large(number, 0)))));
+    cluster.run(5_000 * MS);
+    cluster.boot(NodeId(5), 101);
+    cluster.process(5).save_us = 500 * MS;
+    cluster.crash(NodeId(3));
+    token(cluster.call(1, put("apple", "red")));
+    cluster.run(3_000 * MS);
+    cluster.boot(NodeId(3), 101);
+    cluster.run(4_000 * MS);
+    assert!(cluster.stored(3, "apple").is_some());
+    assert!((1..1_500).contains(&cluster.counters(1).hints_done), "n5 is being repaired");
+    cluster.run(30_000 * MS);
+    assert_eq!(cluster.node(1).status().behind, []);
+}

@@ -88,6 +88,9 @@ impl Generator {
             // One record in each page, so that faults meet streaming halfway.
             set("stream_kib_per_s", "4");
         }
+        if seed % 5 == 3 {
+            set("partitioning", "hash_slots");
+        }
         self.times(&mut set);
         self.links(&mut set);
         if self.chance(40) {
