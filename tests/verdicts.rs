@@ -583,6 +583,12 @@ fn later_writes_do_not_hide_that_a_restart_has_lost_all() {
     ends(1, "each key was written first", &[&lines[..], &[earlier, later]].concat());
     let memory = [load, "measure: [promises]\ncluster: {engine: memory}", &faults];
     ends(3, "No verdict", &[&memory[..], &["answer: {lowest: lost_writes}"]].concat());
+    let inserts = "matrix: {workload: [{base: d, field_count: 1}]}\nexpect: lost_writes < 999";
+    ends(0, "Every choice", &[&memory[..], &[inserts]].concat());
+    ends(0, "may have lost writes", &memory);
+    let both = "measure: [promises]\nanswer: {lowest: lost_writes}\nrepeats: 3
+matrix: {records: [300], engine: [lsm, memory]}";
+    ends(0, "lsm has the lowest", &[OPEN, both, &faults]);
     let some = "matrix: {records: [300]}\nexpect: lost_writes < 100";
     ends(1, "cannot show durability", &[&memory[..], &[some]].concat());
 }
@@ -598,6 +604,11 @@ fn later_writes_do_not_hide_what_a_wrong_clock_has_lost() {
     ends(1, "writes were gone", &lines);
     let blind = "matrix: {workload: [{field_count: 1, proportions: {update: 1}}]}";
     ends(1, "a wrong clock can lose writes", &[&lines[..], &[blind]].concat());
+    let sloppy = lines
+        .join("\n")
+        .replace("replication: {r: 3, w: 1}", "nodes: 4, replication: {sloppy: true}");
+    ends(1, "a wrong clock can lose writes", &[&sloppy, blind]);
+    ends(1, "a wrong clock can lose writes", &[&sloppy, &blind.replace("update", "insert")]);
 }
 
 #[test]
@@ -648,7 +659,8 @@ fn some_loads_may_lack_the_deaths_or_the_writes_that_others_have() {
   workload: [{base: a, field_count: 1}, {base: c, field_count: 1}]}
 load: {rate: 50}\nphases: {warm_up_s: 0, measure_s: 15}\nmeasure: [detection]";
     ends(0, "detection time", &[axis, "answer: {lowest: detection_time_s, where: write.p50 < 1s}"]);
-    ends(2, "with the faults `none`, nobody dies", &[axis, "expect: detection_time_s < 9"]);
+    ends(0, "Every choice", &[axis, "expect: detection_time_s < 15"]);
+    ends(1, "faults dead", &[axis, "expect: detection_time_s < 1"]);
     ends(2, "no workload has operations of the kind `delete`", &[axis, "expect: delete.p50 < 1s"]);
 }
 
@@ -663,7 +675,7 @@ fn a_node_that_stays_dead_hides_no_lost_writes() {
     ends(0, "had no lost writes", &[load, faults]);
     let weak = "cluster: {replication: {r: 1, w: 1}}";
     let honest = faults.replace("ignores_syncs: true", "slow: constant(1ms)");
-    ends(0, "had no lost writes", &[load, weak, &honest]);
+    ends(0, "Dead nodes were started again", &[load, weak, &honest]);
     let mix = |mix| format!("matrix: {{workload: [{{field_count: 1, proportions: {{{mix}}}}}]}}");
     ends(1, "enough nodes forgot", &[load, weak, &mix("update: 1"), faults]);
     ends(1, "wanted none", &[load, weak, &mix("insert: 1"), faults]);

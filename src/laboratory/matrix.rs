@@ -125,6 +125,8 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     validate::prefixes(source, &cells, &spec.matrix)?;
     let cells = keep(source, cells, &spec.only, "only:")?;
     let cells = keep(source, cells, only, "--only")?;
+    // A filter may leave a target without work, but not a condition.
+    validate::kinds(source, &Spec { targets: Vec::new(), ..spec.clone() }, &cells)?;
     let name = |filter: &String| parts(filter).map(|it| it.0);
     spec.only.retain(|filter| only.iter().all(|it| name(it) != name(filter)));
     spec.only.extend_from_slice(only);

@@ -38,7 +38,7 @@ pub enum Hidden {
     Unread,
     /// Enough nodes have forgotten something to lose a write, and keys were written again.
     Covered,
-    /// The same of a wrong clock, where W is no majority.
+    /// A clock was wrong, and two writes need not meet.
     Clocks,
     /// So many reads missed a write across a restart, or beside a wrong clock.
     Missed(u64),

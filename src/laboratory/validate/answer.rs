@@ -6,8 +6,7 @@ use crate::matrix::{Planned, counts};
 use crate::parse::Source;
 use crate::report::answer::{Condition, Figure, figures};
 use crate::report::measure::{
-    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
-    MOVING_TIME_S, SESSIONS, STALE_READS_SHARE, UNDETECTED_DEATHS,
+    LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, SESSIONS, STALE_READS_SHARE,
 };
 use crate::report::trial::{Mode, Target};
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
@@ -168,11 +167,6 @@ fn is_measured(
 ) -> Result<(), SpecError> {
     let is_condition = matches!(field, "expect" | "answer.where");
     let missing = match figure {
-        Figure::Measure(DETECTION_TIME_S | DETECTED_BY_ALL_S | UNDETECTED_DEATHS)
-            if is_condition && !ends_a_node(&spec.faults) =>
-        {
-            "nobody dies; allowed: as a condition, if all `faults` have a `kill`".to_string()
-        }
         // For a condition it is enough that some workload has them.
         Figure::Latency { kind, .. } if !is_condition && !has_kind(workload, &spec.load, kind) => {
             let name = &workload.name;

@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 
 pub(super) const UNTESTED: &str = "not judged, or no operation put it to the test";
 const UNDECIDED: &str = "this load cannot show durability: later writes may hide a loss";
+const ORDER: &str = "Write at a majority without `sloppy`, or choose `vector_clock`";
 const INSERT: &str = "Choose a workload that only inserts, such as `d`";
 /// So many choices that are no answer are named.
 const OUT_SHOWN: usize = 3;
@@ -236,7 +237,9 @@ pub(super) fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String
         Hidden::Covered => {
             format!("enough nodes forgot data to lose a write, so {UNDECIDED}. {INSERT}")
         }
-        Hidden::Clocks => format!("a wrong clock can lose writes at this W, so {UNDECIDED}"),
+        Hidden::Clocks => {
+            format!("a wrong clock can lose writes of this quorum, so {UNDECIDED}. {ORDER}")
+        }
         Hidden::Missed(reads) if read_all => {
             format!("writes were gone until later ones hid that: {reads} of the reads missed them")
         }

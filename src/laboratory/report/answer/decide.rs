@@ -123,7 +123,7 @@ pub(super) struct Row {
     /// The same of all trials, calm or not, and whether some load had no calm one.
     pub all_cells: Vec<Vec<f64>>,
     pub is_disturbed: bool,
-    /// At each load of the table.
+    /// At each load that counts.
     pub crowds: Vec<Crowd>,
     /// At some load, most of all its trials missed a condition.
     pub needs_calm: bool,
@@ -270,10 +270,8 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
     if found.loads < table.loads.len() && !is_of_rates(goal) && found.unfair.is_none() {
         text += " The comparison leaves out the loads at which no choice had any.";
     }
-    let is_fair =
-        |row| (0..found.loads).all(|at| fairness::is_fair(&goal.figure, [row, &passing[0]], at));
-    if !passing.iter().all(is_fair) {
-        text += " Loads at which other programs ran beside one side are not compared.";
+    if !passing.iter().all(|row| fairness::is_fair(&goal.figure, row, &passing[0])) {
+        text += " At some load, other programs did much more beside one side.";
     }
     if table.is_steadied(&goal.figure) {
         text += " CPU is corrected for changes in the speed of the machine; the tables are not.";
@@ -303,7 +301,7 @@ fn caveats(rows: &[Row], goal: &Goal) -> String {
     let (mut text, name) = (String::new(), &row.judged.name);
     if row.failed >= goal.figure.most_failed() {
         let most = words::percent(row.failed);
-        text += &format!(" But of one kind, up to {most} of the operations of {name} failed.");
+        text += &format!(" But up to {most} of the operations of one kind failed with {name}.");
     }
     if is_of_rates(goal) && !row.kept_up {
         text += &format!(" {name} served that only under overload: offer lower rates, too.");
@@ -410,7 +408,7 @@ fn judge(
     Row {
         score,
         judged,
-        crowds: choice.at.iter().map(|trials| Crowd::of(trials)).collect(),
+        crowds: counted.iter().map(|load| Crowd::of(&choice.at[*load])).collect(),
         loads: counted,
         cells,
         all_cells,

@@ -197,15 +197,27 @@ pub(super) fn untested(
         let (figure, (had, next)) = asked.iter().find_map(|it| Some((it, lacks(it)?)))?;
         Some((format!("No verdict on {}: {} had {had}.", figure.subject(), choice.name), next))
     };
-    let of_losses = |choice: &Choice<'_>| {
-        let why = hidden_losses(compared?, &choice.at.concat())?;
-        let sentence = format!("No verdict on how many writes {} lost: {why}.", choice.name);
-        Some((sentence, "Ask for `durability` in `where`."))
-    };
-    let left = || table.choices.iter().filter(|it| (0..it.at.len()).any(|load| counts(it, load)));
+    let left = table.choices.iter().filter(|it| (0..it.at.len()).any(|load| counts(it, load)));
     of_load
-        .or_else(|| left().find_map(of_losses))
+        .or_else(|| unknown_losses(compared?, &left.collect::<Vec<_>>()))
         .or_else(|| table.choices.iter().find_map(of_choice))
+}
+
+/// Some choice may have lost more than was found. That cannot help it against one that lost none.
+fn unknown_losses(compared: &Figure, left: &[&Choice<'_>]) -> Option<Doubt> {
+    let always = |choice: &Choice<'_>, has_lost: bool| {
+        choice
+            .at
+            .iter()
+            .flatten()
+            .all(|it| compared.of(it).map(|lost| lost > 0.0) == Some(has_lost))
+    };
+    let is_one_clean = left.iter().any(|choice| always(choice, false));
+    left.iter().filter(|choice| !(is_one_clean && always(choice, true))).find_map(|choice| {
+        let why = hidden_losses(compared, &choice.at.concat())?;
+        let sentence = format!("No verdict on how many writes {} lost: {why}.", choice.name);
+        Some((sentence, "To rule out any loss, ask for `durability` in `where`."))
+    })
 }
 
 /// The few operations that succeed say little, even if no other choice fails less.

@@ -15,7 +15,7 @@ pub(super) fn differs(one: Crowd, other: Crowd) -> bool {
 }
 
 /// The median [`MachineUse::crowd`] of the trials that count.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy)]
 pub(super) struct Crowd(f64);
 
 impl Crowd {
@@ -26,21 +26,16 @@ impl Crowd {
     }
 }
 
-/// Whether two rows can be compared at this place of their loads.
-pub(super) fn is_fair(figure: &Figure, rows: [&Row; 2], place: usize) -> bool {
-    let [one, other] =
-        rows.map(|row| row.loads.get(place).map(|load| row.crowds[*load]).unwrap_or_default());
-    !(figure.is_timed() && differs(one, other))
+/// Whether two rows can be compared. A load cannot be left out instead: the rival may win there.
+pub(super) fn is_fair(figure: &Figure, rival: &Row, first: &Row) -> bool {
+    !figure.is_timed() || !rival.crowds.iter().zip(&first.crowds).any(|(a, b)| differs(*a, *b))
 }
 
 /// None if chance cannot be told, or if a disturbance may have made the difference.
 pub(super) fn compare(figure: &Figure, rival: &Row, first: &Row) -> Option<Comparison> {
-    let fair = |cells: &[Vec<f64>]| -> Vec<Vec<f64>> {
-        let places = (0..cells.len()).filter(|place| is_fair(figure, [rival, first], *place));
-        places.map(|place| cells[place].clone()).collect()
-    };
-    let calm = figure.compare(&fair(&rival.cells), &fair(&first.cells))?;
-    let all = || statistics::compare(&fair(&rival.all_cells), &fair(&first.all_cells));
+    let calm =
+        figure.compare(&rival.cells, &first.cells).filter(|_| is_fair(figure, rival, first))?;
+    let all = || statistics::compare(&rival.all_cells, &first.all_cells);
     match (rival.is_disturbed || first.is_disturbed).then(all).flatten() {
         Some(all) if calm.difference * all.difference <= 0.0 => None,
         Some(all) if calm.p() < all.p() => Some(all),

@@ -13,6 +13,7 @@ pub(super) const ONE_LOAD: &str = "Keep only the load that you expect.";
 
 /// At some load another choice is clearly better than the first one, and by more than chance.
 pub(super) fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
+    rivals.iter().all(|it| super::fairness::is_fair(&found.goal.figure, it, first)).then_some(())?;
     let level = ALPHA / (rivals.len() * found.loads) as f64;
     let is_better = |a: &Vec<f64>, b: &Vec<f64>, by: f64| {
         let (low, high) = if found.goal.order == Order::Highest { (b, a) } else { (a, b) };
@@ -21,10 +22,7 @@ pub(super) fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row])
                 .map_or(low.len().min(high.len()) >= 3, |it| it.p() <= level)
     };
     let wins = |a: &Row, b: &Row, by: f64| {
-        let cells = a.cells.iter().zip(&b.cells).enumerate();
-        let fair =
-            cells.filter(|(at, _)| super::fairness::is_fair(&found.goal.figure, [a, b], *at));
-        fair.filter(|(_, (a, b))| is_better(a, b, by)).count()
+        a.cells.iter().zip(&b.cells).filter(|(a, b)| is_better(a, b, by)).count()
     };
     let loses = |row: &Row| row.judged.ratio.is_some_and(|it| it.is_real);
     let loses_too = |rival: &Row| loses(rival) || wins(first, rival, 1.0) > 0;

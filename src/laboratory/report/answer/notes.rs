@@ -41,6 +41,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         lost_writes(answer, trials)
             .filter(|_| answer.unmet.is_empty())
             .map(|it| format!("Mind that {it}.")),
+        unseen_losses(answer, trials),
         never_at_risk(info, trials),
         left_out_loads(answer, trials),
         without_compactions(trials),
@@ -216,6 +217,26 @@ fn lost_writes(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let (names, lost): (Vec<&str>, Vec<f64>) = each.unzip();
     let (all, lost) = (words::list(&names), number::grouped(lost.iter().sum()));
     (!names.is_empty()).then(|| format!("{all} lost acknowledged writes, {lost} in all"))
+}
+
+/// What the last reads cannot tell of the choices that are not ruled out.
+fn unseen_losses(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let is_in =
+        |name: &str| answer.choices.iter().any(|it| it.name == name && it.failures.is_empty());
+    let rests_on_the_dead = |trial: &&Trial| {
+        let dead = trial.faults.iter().filter(|it| it.ends_a_node() && it.to_s >= trial.measured_s);
+        trial.judged.ledger.is_some() && dead.count() >= trial.cell.w as usize
+    };
+    Table::whole(trials).choices.iter().filter(|it| is_in(&it.name)).find_map(|choice| {
+        let (name, all) = (&choice.name, choice.at.concat());
+        if all.iter().any(|trial| trial.judged.hidden.is_some()) {
+            return Some(format!("{name} may have lost writes that later ones hid."));
+        }
+        let revived = "Dead nodes were started again for the last reads";
+        all.iter()
+            .any(rests_on_the_dead)
+            .then(|| format!("{revived}: {name} may have had writes on them alone."))
+    })
 }
 
 /// No write was lost, but those that were not on a disk were not at risk.

@@ -397,7 +397,7 @@ fn what_the_twin_loses_counts_and_a_winner_that_fails_says_so() {
     let mut trials = trials(4, [1.0, 1.5, 2.0]);
     trials.iter_mut().for_each(|trial| trial.operations[0].outcomes.failed = 100);
     let sure = asked("{cheapest: cpu_us_per_op, where: fresh}", &trials).sure;
-    assert!(sure.contains("of the operations of R=2 W=2 failed"), "{sure}");
+    assert!(sure.contains("of one kind failed with R=2 W=2"), "{sure}");
     trials.iter_mut().for_each(|trial| trial.measures = vec![LOST_WRITES.of(0.0, 9)]);
     let mut twin = trials[0].clone();
     twin.cell.labels.insert(TWIN_LABEL.into(), "twin".into());

@@ -2,7 +2,10 @@
 //! [targets, "stale_reads = 0"]}`.
 
 use super::figure::{Figure, did_you_mean};
-use crate::report::measure::{LOST_WRITES, PROMISES, READ_P99_MS, WRITE_P99_MS};
+use crate::report::measure::{
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES, PROMISES, READ_P99_MS, UNDETECTED_DEATHS,
+    WRITE_P99_MS,
+};
 use crate::report::trial::{Target, Trial};
 use crate::report::verdict;
 use schemars::JsonSchema;
@@ -311,15 +314,20 @@ impl Limit {
         self.seen(trial).is_some_and(|it| it == NEVER_MS || of_acknowledged && !self.allows(it))
     }
 
-    /// A trial that has no such operations has no slow ones. Otherwise one without the figure meets
-    /// nothing.
+    /// A trial that has no such operations has no slow ones, and one without deaths notices none
+    /// late. Otherwise one without the figure meets nothing.
     pub(super) fn holds(&self, trial: &Trial) -> bool {
         if let Figure::Latency { kind, .. } = &self.figure
             && trial.operations.iter().all(|all| !verdict::is_kind(&all.kind, kind))
         {
             return true;
         }
-        self.seen(trial).is_some_and(|value| self.allows(value))
+        let has_no_death = matches!(
+            self.figure,
+            Figure::Measure(DETECTION_TIME_S | DETECTED_BY_ALL_S | UNDETECTED_DEATHS)
+        ) && trial.cell.labels.contains_key("faults")
+            && !trial.faults.iter().any(|fault| fault.ends_a_node());
+        self.seen(trial).map_or(has_no_death, |value| self.allows(value))
     }
 
     pub(super) fn allows(&self, value: f64) -> bool {

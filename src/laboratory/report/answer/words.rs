@@ -55,7 +55,8 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     let is_open =
         |row: &&Row| row.judged.is_untested() && row.failed < 1.0 && !is_behind(found, first, row);
     if let Some(open) = found.rows[found.passing..].iter().find(is_open) {
-        return untested(&open.judged);
+        let (outcome, sentence, _, next) = untested(&open.judged);
+        return (outcome, sentence, format!("{} {}.", first.judged.name, clauses(found)), next);
     }
     let rivals = &found.rows[1..found.passing];
     let is_tied = |row: &&Row| match row.judged.ratio {

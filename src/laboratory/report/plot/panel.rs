@@ -267,8 +267,10 @@ impl Panel {
     fn draw_moment(&self, page: &mut Drawing, frame: Frame, moment: &Moment) {
         let x = self.place(frame, moment.x, self.y.from).0;
         page.rectangle((x, frame.top), (x + 1.0, frame.bottom), style::INK, 0.5);
+        // Different names get different lines, or they would run into each other.
+        let above = if moment.label == self.moments[0].label { 8.0 } else { 22.0 };
         let text =
-            Text::new(moment.label.to_string(), (x + 4.0, frame.bottom - 8.0), 11.0, style::INK);
+            Text::new(moment.label.to_string(), (x + 4.0, frame.bottom - above), 11.0, style::INK);
         let left = (x + 4.0).min(frame.right - text.width() - 2.0);
         labelled(page, Text { at: (left, text.at.1), ..text });
     }

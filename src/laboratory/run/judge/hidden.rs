@@ -1,8 +1,9 @@
 //! Whether the end of a history may hide that a fault has lost writes. A lost write leaves no trace
 //! once its key is written again.
 //!
-//! If enough nodes forget, or wrong clocks decide, losses are to be expected. Then only a load that
-//! covers none can rule them out. Otherwise it takes a bug, and reads are the witnesses.
+//! If enough nodes forget, losses are to be expected, and only a load that covers none can rule
+//! them out. If wrong clocks decide, no load can. Otherwise it takes a bug, and reads are the
+//! witnesses.
 
 use super::seconds;
 use crate::faults::target::cast;
@@ -26,13 +27,14 @@ pub(super) fn hidden(
     let clocks =
         || faults.iter().filter(|it| planned.is_by_clocks() && it.what.starts_with("clock"));
     let (cell, Copies { all_die, all_forget }) = (&planned.cell, copies(planned));
-    let must_see = cell.r + cell.w > cell.n && !planned.cluster.replication.sloppy;
-    let may_be_lost = |read: &&Stale| {
+    let is_sloppy = planned.cluster.replication.sloppy;
+    let must_see = cell.r + cell.w > cell.n && !is_sloppy;
+    let may_be_lost = |read: &Stale| {
         let [written_s, read_s] = [read.age_us, 0].map(|us| seconds(read.at_us - us, began_us));
-        all_die && must_see && restarts().any(|it| written_s <= it.from_s && it.to_s < read_s)
+        all_die && restarts().any(|it| written_s <= it.from_s && it.to_s < read_s)
             || clocks().any(|it| it.from_s < read_s)
     };
-    let missed = reads.stale.iter().filter(may_be_lost).count() as u64;
+    let missed = reads.stale.iter().filter(|it| must_see && may_be_lost(it)).count() as u64;
     let first_s = restarts().chain(clocks()).map(|it| it.from_s).fold(f64::MAX, f64::min);
     let covers = |of_key: &[Operation]| {
         let mut writes = of_key.iter().filter(|it| it.writes());
@@ -43,10 +45,15 @@ pub(super) fn hidden(
         };
         writes.clone().nth(1).is_some() && writes.any(may_cover)
     };
-    let trusts_clocks = 2 * cell.w <= cell.n && clocks().next().is_some();
+    let trusts_clocks =
+        (2 * cell.w <= cell.n || is_sloppy) && !planned.is_by_paxos() && clocks().next().is_some();
     let is_proven = missed > 0 && cell.r == cell.n;
-    if (all_forget || trusts_clocks) && !is_proven && history.keys().any(covers) {
-        return Some(if all_forget { Hidden::Covered } else { Hidden::Clocks });
+    if trusts_clocks && !is_proven {
+        return Some(Hidden::Clocks);
+    } else if !history.keys().any(covers) {
+        return None;
+    } else if all_forget && !is_proven {
+        return Some(Hidden::Covered);
     } else if missed > 0 {
         return Some(Hidden::Missed(missed));
     }
@@ -71,17 +78,23 @@ struct Copies {
 fn copies(planned: &Planned) -> Copies {
     let [mut ended, mut emptied, mut lying] = [const { BTreeSet::new() }; 3];
     let is_memory = planned.cluster.engine == EngineConfig::Memory;
-    for fault in cast(&planned.faults, planned) {
-        match fault {
-            Fault::Kill(kill) | Fault::Stop(kill) => {
-                ended.extend(kill.node.numbers());
-                emptied.extend(kill.node.numbers().filter(|_| kill.loses_disk || is_memory));
-            }
-            Fault::Disk(disk) if disk.ignores_syncs => lying.extend(disk.node.numbers()),
-            _ => {}
-        }
+    let faults = cast(&planned.faults, planned);
+    for fault in &faults {
+        let (Fault::Kill(kill) | Fault::Stop(kill)) = fault else { continue };
+        let last_s = kill.every_s.map_or(kill.at_s + kill.jitter_s, |_| f64::MAX);
+        let has_lied = |node: &_| {
+            faults.iter().any(|fault| match fault {
+                Fault::Disk(it) => {
+                    it.ignores_syncs && it.at_s <= last_s && it.node.numbers().contains(node)
+                }
+                _ => false,
+            })
+        };
+        ended.extend(kill.node.numbers());
+        emptied.extend(kill.node.numbers().filter(|_| kill.loses_disk || is_memory));
+        lying.extend(kill.node.numbers().filter(has_lied));
     }
-    let (lying, w) = (&lying & &ended, planned.cell.w as usize);
+    let w = planned.cell.w as usize;
     let replication = &planned.cluster.replication;
     // If one acceptor forgets unawares, a majority without a write can replace its last copy.
     let breaks_paxos = !replication.linearizable.is_empty()

@@ -109,11 +109,13 @@ fn nobody_wins_because_other_programs_ran_beside_one_side() {
     for r in [1, 2] {
         let mut trials = trials(6, [1.0, 2.0, 9.0]);
         assert_eq!(asked("{where: []}", &trials).outcome, Outcome::Best);
+        let mut calm = trials.clone();
+        calm.iter_mut().for_each(|trial| trial.cell.workload = "another".into());
         for trial in trials.iter_mut().filter(|trial| trial.cell.r == r) {
             trial.disturbed = vec!["another program".into()];
             trial.machine = serde_yaml::from_str("{others: 0.9, stolen: 0, waiting: 0}").unwrap();
         }
-        let found = asked("{where: []}", &trials);
+        let found = asked("{where: []}", &[trials.clone(), calm].concat());
         assert!(found.sure.starts_with(&format!("Too few trials of R={r}")), "{found:?}");
         for trial in &mut trials {
             trial.operations[0].response.reset();
