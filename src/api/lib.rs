@@ -124,6 +124,9 @@ pub enum Message {
     Stored { id: RequestId, newer_version: Option<Bytes> },
     /// Asks for the record of a key.
     Read { request: KeyRequest },
+    /// The same before a tombstone is removed: the replica synchronises its disk before it answers,
+    /// whatever the engine's `sync` says.
+    ReadSynced { request: KeyRequest },
     /// Linearizable keys: asks an owner to promise that it accepts no lower ballot, and to send its
     /// record.
     Prepare { request: KeyRequest, ballot: Ballot },

@@ -73,7 +73,8 @@ impl Node {
             | Message::Prepare { .. }
             | Message::Accept { .. }
             | Message::Collect { .. }
-            | Message::Read { .. } => {
+            | Message::Read { .. }
+            | Message::ReadSynced { .. } => {
                 let (coordinator, replica, mut ctx) = self.split(now, out);
                 let copies_bytes = coordinator.stand_ins.bytes(ctx.counters);
                 replica.request(&mut ctx, (from, sender), message, copies_bytes);

@@ -33,11 +33,16 @@ pub const STREAMED: Bytes = Bytes::from_static(b"nstreamed");
 /// A number that the identity of the node has, too, unless the engine has lost writes.
 pub const CHECKPOINT: Bytes = Bytes::from_static(b"ncheckpoint");
 
+/// Saved only so that all before it is synchronised.
+pub(super) const SYNCED: Bytes = Bytes::from_static(b"nsynced");
+
 /// Whether a save must be synchronised with all before it, whatever the engine's `sync` says. Old
 /// owners remove their records once the mark is saved, and a vote on an epoch is a promise.
 pub fn needs_sync(storage_key: &[u8]) -> bool {
     let key = storage_key.strip_prefix(&[RECORDS]).and_then(|rest| rest.get(PREFIX_BYTES - 1..));
-    *storage_key == BOOTSTRAPPED || key.is_some_and(|key| key.starts_with(SYSTEM_PREFIX))
+    *storage_key == BOOTSTRAPPED
+        || *storage_key == SYNCED
+        || key.is_some_and(|key| key.starts_with(SYSTEM_PREFIX))
 }
 
 /// The storage key for the record of a client's key.

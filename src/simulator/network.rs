@@ -46,7 +46,7 @@ pub(super) fn kind(message: &Message) -> MessageKind {
     match message {
         Message::Apply { .. } | Message::Merge { .. } => MessageKind::Write,
         Message::Applied { .. } | Message::Stored { .. } => MessageKind::Ack,
-        Message::Read { .. } => MessageKind::Read,
+        Message::Read { .. } | Message::ReadSynced { .. } => MessageKind::Read,
         Message::Found { .. } => MessageKind::Answer,
         _ => MessageKind::Other,
     }

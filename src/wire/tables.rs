@@ -127,6 +127,7 @@ enums! {
         16 Compare { epoch, summary },
         17 Records { epoch, range, hashes, lacks },
         18 Collect { request, hash },
+        19 ReadSynced { request },
     }
     Change {
         1 Put(payload),

@@ -77,6 +77,12 @@ impl Coordinator {
         self.collection.go_on(ctx);
     }
 
+    pub(super) fn check_tombstone(&mut self, ctx: &mut StepContext, key: &Bytes, purpose: Purpose) {
+        if !self.read_for(ctx, key, purpose, None) {
+            self.collection.ended(ctx, key, None);
+        }
+    }
+
     /// Compares the records of this node with those of another owner, if it is time.
     pub fn compare_records(&mut self, ctx: &mut StepContext) {
         self.anti_entropy.go_on(ctx);
@@ -124,9 +130,8 @@ impl Coordinator {
         }
         if ticket == TOMBSTONES {
             for key in self.collection.found(ctx, result) {
-                if !self.read_for(ctx, &key, Purpose::Collect, None) {
-                    self.collection.ended(ctx, &key, None);
-                }
+                let epoch = ctx.routing.epoch();
+                self.check_tombstone(ctx, &key, Purpose::Collect { epoch, asked: 0 });
             }
             return self.collection.catch_up(ctx);
         }

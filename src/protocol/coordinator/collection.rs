@@ -9,7 +9,8 @@
 //! No request may take longer than a grace. So all requests have ended that began before the owners
 //! were equal, and nothing is on its way any more that could bring an old value back. If an owner
 //! misses the Collect, it keeps its tombstone. Then a read or anti-entropy gives it to the others
-//! again, and it is collected later.
+//! again, and it is collected later. Owners synchronise their disks before they answer these reads,
+//! so no crash takes a tombstone from one that has confirmed it.
 //!
 //! **Pruning.** A long context is noted, too. After the first read all owners have its latest
 //! timestamp, and create only later ones. The second read finds every earlier version that was
@@ -23,13 +24,12 @@
 //!
 //! * Nothing is removed while an owner is down, or while ranges move. With sloppy quorums every
 //!   node is asked, since an old copy that it holds for an owner would bring the value back. So
-//!   nothing is removed while any node is down, or if there are more than 32.
+//!   nothing is removed while any node is down.
 //! * Linearizable keys keep their tombstones, since these contain the promises of Paxos.
 //! * A node checks at most [`AT_ONCE`] keys, or [`AT_ONCE_BYTES`], between two judgements of the
 //!   failure detectors. Only a pass that is late goes as fast as the owners answer.
 
-use super::UNTRACKED;
-use crate::routing::OWNERS_MAX;
+use super::{Purpose, Read, UNTRACKED};
 use crate::step_context::StepContext;
 use crate::{Branch, Effect, Ticket, storage, summary};
 use bytes::Bytes;
@@ -135,10 +135,6 @@ impl Collection {
         if is_busy || ctx.now.mono_us < self.next_us || ctx.settings.next.is_some() {
             return;
         }
-        // Then nobody could ask all nodes that may have an old copy.
-        if ctx.keeps_copies && ctx.settings.topology.members.len() > OWNERS_MAX {
-            return;
-        }
         self.is_scanning = true;
         if self.after.is_none() {
             self.late_us = ctx.now.mono_us + u64::from(ctx.settings.timing.grace_ms()) * 250;
@@ -191,6 +187,26 @@ impl Collection {
             }
         }
         self.reading.keys().cloned().collect()
+    }
+
+    /// A read has ended. Returns the next one for its key, if more members must be asked.
+    pub fn read(&mut self, ctx: &mut StepContext, read: &Read) -> Option<(Bytes, Purpose)> {
+        let (key, found) = read.result();
+        let Purpose::Collect { epoch, .. } = read.purpose() else { return None };
+        let found = found.filter(|_| epoch == ctx.routing.epoch());
+        // A repair is not synchronised, and that owner may have shown an old value until now.
+        if let Some(note) = self.reading.get_mut(&key).filter(|_| read.has_differed)
+            && matches!(note.found, Found::Equal { .. })
+        {
+            note.found = Found::Nothing;
+            note.save(ctx, &ctx.routing.storage_key(&key));
+        }
+        if let Some(next) = found.and(read.purpose().next(ctx)) {
+            return Some((key, next));
+        }
+        self.ended(ctx, &key, found);
+        self.catch_up(ctx);
+        None
     }
 
     /// A key was read from all owners. `found` is None if some of them did not answer.

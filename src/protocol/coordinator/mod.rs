@@ -298,7 +298,7 @@ impl Coordinator {
         change(pending, ctx);
         let follow_up = pending.take_follow_up();
         let settled = waited && !pending.is_waiting();
-        let (mut ended, mut repair) = (None, None);
+        let (mut ended, mut repair, mut further) = (None, None, None);
         if settled {
             let count = if pending.is_write() { &mut self.writes } else { &mut self.reads };
             *count -= 1;
@@ -328,10 +328,7 @@ impl Coordinator {
                     self.stand_ins.ended(ctx, &key, is_done);
                     self.stand_ins.go_on(ctx);
                 }
-                (Purpose::Collect, (key, found)) => {
-                    self.collection.ended(ctx, &key, found);
-                    self.collection.catch_up(ctx);
-                }
+                (Purpose::Collect { .. }, _) => further = self.collection.read(ctx, read),
                 _ => {}
             }
         }
@@ -344,6 +341,9 @@ impl Coordinator {
         }
         if let Some(pending) = next {
             self.begin(ctx, pending);
+        }
+        if let Some((key, purpose)) = further {
+            self.check_tombstone(ctx, &key, purpose);
         }
         if let Some(key) = ended {
             self.pass_turn(ctx, &key);

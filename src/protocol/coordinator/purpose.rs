@@ -2,10 +2,14 @@
 
 use super::ClientRequest;
 use crate::quorum::Quorum;
-use crate::routing::{Owners, Set};
+use crate::routing::{OWNERS_MAX, Owners, Set};
 use crate::step_context::StepContext;
 use quorate_api::Failure;
+use quorate_config::REPLICAS_MAX;
 use quorate_strategies::NodeId;
+
+/// So many members have room in a read beside the owners.
+const AT_ONCE: usize = OWNERS_MAX - REPLICAS_MAX;
 
 /// What the result of a read is used for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,8 +24,9 @@ pub enum Purpose {
     Handoff { to: NodeId },
     /// The owners get the copy that a stand-in has held for them.
     HandBack,
-    /// If all owners have the same tombstone, it can be removed.
-    Collect,
+    /// If all owners have the same tombstone, it can be removed. Earlier reads in this epoch have
+    /// asked so many members for old copies.
+    Collect { epoch: u64, asked: usize },
 }
 
 impl Purpose {
@@ -31,12 +36,20 @@ impl Purpose {
         let key = &client.key;
         match self {
             Purpose::Reply | Purpose::Delete if client.sloppy => ctx.participants(key),
-            Purpose::Collect if ctx.keeps_copies => {
-                let members = ctx.settings.topology.members.iter().map(|member| member.id);
-                ctx.owners(key).with_stand_ins(members)
+            Purpose::Collect { asked, .. } if ctx.keeps_copies => {
+                let members = ctx.settings.topology.members.iter().skip(asked).take(AT_ONCE);
+                ctx.owners(key).with_stand_ins(members.map(|member| member.id))
             }
             _ => ctx.owners(key),
         }
+    }
+
+    /// The next read of a collection, if more members must be asked than one read can.
+    pub fn next(self, ctx: &StepContext) -> Option<Purpose> {
+        let Purpose::Collect { epoch, asked } = self else { return None };
+        let asked = asked + AT_ONCE;
+        let has_more = ctx.keeps_copies && asked < ctx.settings.topology.members.len();
+        has_more.then_some(Purpose::Collect { epoch, asked })
     }
 
     /// How many owners must take part.
@@ -62,7 +75,7 @@ impl Purpose {
                     Quorum::each_of(alive)
                 }
             },
-            Purpose::Rebuild | Purpose::Collect => Quorum::all(owners),
+            Purpose::Rebuild | Purpose::Collect { .. } => Quorum::all(owners),
             // All that can be reached, and that one certainly. If it owns the key no more, the
             // others.
             Purpose::Handoff { to } => {

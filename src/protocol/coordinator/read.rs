@@ -83,6 +83,8 @@ pub(super) struct Read {
     resend_at_us: u64,
     /// How often it has started over because an owner had a newer version than the merged one.
     overtaken: u32,
+    /// The answers differed, so some owner got a repair.
+    pub has_differed: bool,
     /// An owner lacks the space for a repair; and repairs may use the reserve of its disk.
     met_full_disk: bool,
     uses_reserve: bool,
@@ -136,6 +138,7 @@ impl Read {
             pause_us: TICK_US,
             resend_at_us: u64::MAX,
             overtaken: 0,
+            has_differed: false,
             met_full_disk: false,
             uses_reserve: false,
             follow_up: None,
@@ -196,7 +199,11 @@ impl Read {
         };
         self.asked.insert(position);
         let request = self.request(ctx, id, position);
-        ctx.send(self.owners.at(position), Message::Read { request });
+        let message = match self.purpose {
+            Purpose::Collect { .. } => Message::ReadSynced { request },
+            _ => Message::Read { request },
+        };
+        ctx.send(self.owners.at(position), message);
         true
     }
 
@@ -235,7 +242,7 @@ impl Read {
         if self.state != State::Asking {
             return self.found_late(ctx, id, position, record);
         }
-        if self.purpose == Purpose::Collect
+        if matches!(self.purpose, Purpose::Collect { .. })
             && record.is_some()
             && self.owners.stand_ins().contains(position)
         {
@@ -281,7 +288,7 @@ impl Read {
         if stale.is_empty() {
             return self.finish_or_confirm(ctx, id);
         }
-        self.state = State::Repairing;
+        (self.state, self.has_differed) = (State::Repairing, true);
         ctx.counters.read_repairs += 1;
         for position in stale.positions() {
             self.repair(ctx, id, position);
@@ -392,7 +399,7 @@ impl Read {
             Purpose::Delete => {
                 self.follow_up = Some(FollowUp::Delete { context: answer.context });
             }
-            Purpose::Rebuild | Purpose::Handoff { .. } | Purpose::HandBack | Purpose::Collect => {}
+            _ => {}
         }
     }
 

@@ -84,7 +84,7 @@ pub(super) fn make_change(
             return refuse(ctx, from, id, reason);
         }
     };
-    let promise = promises.then(|| Confirmation::Promised(record.clone()));
+    let promise = promises.then(|| Confirmation::Found(Some(record.clone())));
     let answer = promise.unwrap_or(Confirmation::Stored { newer_version });
     let change = Change { from, id, answer };
     if let Some(token) = token {

@@ -70,8 +70,8 @@ pub const RESTORED: RequestId = 1;
 
 /// Why a record is being loaded.
 enum Load {
-    /// To answer a Read.
-    Read { from: NodeId, id: RequestId, expires_us: u64 },
+    /// To answer a Read, or a ReadSynced.
+    Read { from: NodeId, id: RequestId, expires_us: u64, syncs: bool },
     /// To make a change, and then those that wait in the latch of the key.
     Change { key: Bytes, first: Work },
     /// To answer a Fetch. `is_new`: this node did not have all its data when the scan began.
@@ -119,8 +119,8 @@ struct Change {
 enum Confirmation {
     /// `newer_version`: the token of this replica's version, if it is newer than the merged one.
     Stored { newer_version: Option<Bytes> },
-    /// Linearizable keys: a promise, with the record of this replica.
-    Promised(Record),
+    /// The record of this replica: with a promise of Paxos, or for a ReadSynced.
+    Found(Option<Record>),
 }
 
 impl Change {
@@ -130,7 +130,7 @@ impl Change {
             from,
             match answer {
                 Confirmation::Stored { newer_version } => Message::Stored { id, newer_version },
-                Confirmation::Promised(record) => Message::Found { id, record: Some(record) },
+                Confirmation::Found(record) => Message::Found { id, record },
             },
         );
     }
@@ -180,6 +180,7 @@ impl Replica {
         message: Message,
         copies_bytes: u64,
     ) {
+        let syncs = matches!(message, Message::ReadSynced { .. });
         let (request, job) = match message {
             Message::Apply { request, change, context, attempt } => {
                 (request, Some(Job::Apply { change, context, attempt }))
@@ -192,7 +193,7 @@ impl Replica {
                 (request, Some(Job::Accept { ballot, record }))
             }
             Message::Collect { request, hash } => (request, Some(Job::Collect { hash })),
-            Message::Read { request } => (request, None),
+            Message::Read { request } | Message::ReadSynced { request } => (request, None),
             _ => return,
         };
         let KeyRequest { id, key, epoch, deadline_us, stand_in, for_read } = request;
@@ -210,7 +211,7 @@ impl Replica {
         if !removes_copy && let Err(reason) = self.admit(ctx, &key, epoch, stand_in) {
             return refuse(ctx, from, id, reason);
         }
-        if self.read_only && job.is_some() {
+        if self.read_only && (job.is_some() || syncs) {
             return refuse(ctx, from, id, Refused::ReadOnly);
         }
         let lacks_space = |job: &Job| match self.space {
@@ -235,7 +236,7 @@ impl Replica {
                 self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, job });
             }
             None => {
-                let ticket = self.loads.insert(Load::Read { from, id, expires_us });
+                let ticket = self.loads.insert(Load::Read { from, id, expires_us, syncs });
                 ctx.out.push(Effect::Load { ticket, key: storage_key, expires_us });
             }
         }
@@ -251,9 +252,12 @@ impl Replica {
 
     /// Saves [`storage::BOOTSTRAPPED`].
     pub fn mark_bootstrapped(&mut self, ctx: &mut StepContext) {
-        let key = storage::BOOTSTRAPPED;
         self.unsaved_marks += 1;
-        let ticket = self.saves.open.insert(Save::unasked(&key));
+        self.mark(ctx, storage::BOOTSTRAPPED, None);
+    }
+
+    fn mark(&mut self, ctx: &mut StepContext, key: Bytes, request: Option<Change>) {
+        let ticket = self.saves.open.insert(Save { request, ..Save::unasked(&key) });
         ctx.out.push(Effect::Save { ticket, key, record: Bytes::from_static(b"1"), expires_s: 0 });
     }
 
@@ -311,9 +315,13 @@ impl Replica {
     ) {
         match self.loads.remove(ticket) {
             Some(Load::Change { key, first }) => self.make_waiting_changes(ctx, key, first, result),
-            Some(Load::Read { from, id, expires_us }) => match result.and_then(decode) {
+            Some(Load::Read { from, id, expires_us, syncs }) => match result.and_then(decode) {
                 Err(error) => refuse(ctx, from, id, Refused::Unreadable(error)),
                 Ok(_) if is_expired(ctx, expires_us) => refuse(ctx, from, id, Refused::Expired),
+                Ok(record) if syncs => {
+                    let answer = Confirmation::Found(record);
+                    self.mark(ctx, storage::SYNCED, Some(Change { from, id, answer }));
+                }
                 Ok(record) => ctx.send(from, Message::Found { id, record }),
             },
             Some(Load::Fetch { .. } | Load::Summary { .. }) | None => {}

@@ -101,3 +101,21 @@ fn many_tombstones_are_removed_in_time_and_leave_room_for_clients() {
     }
     assert_eq!((most, cluster.counters(1).collected), (4, 1_500));
 }
+
+#[test]
+fn a_cluster_of_many_nodes_with_stand_ins_removes_tombstones_once_each_has_answered() {
+    let timing = cluster().node(1).settings.timing.clone();
+    let mut settings = Settings { timing, ..settings(34, 3) };
+    settings.replication.sloppy = true;
+    let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
+    let owners = cluster.node(1).routing.owners(b"k").to_vec();
+    let last = (1..=34).map(NodeId).rfind(|id| !owners.contains(id)).unwrap();
+    cluster.lose(move |_, to, it| to == last && matches!(it, Message::ReadSynced { .. }));
+    token(cluster.call(1, put("k", "old")));
+    token(cluster.call(1, request("k", Operation::Delete)));
+    cluster.run(4_000 * MS);
+    assert!(owners.iter().all(|id| cluster.stored(id.0, "k").is_some()));
+    cluster.heal();
+    cluster.run(4_000 * MS);
+    assert!(owners.iter().all(|id| cluster.stored(id.0, "k").is_none()));
+}

@@ -77,6 +77,7 @@ fn describe_message(message: &Message) -> Option<String> {
         Message::Refused { reason, .. } => format!("refused, {reason}"),
         Message::Fetch { .. } => "fetch records that the sender owns".to_string(),
         Message::Fetched { records, .. } => format!("reply to fetch: {} records", records.len()),
+        Message::ReadSynced { request } => format!("sync and read {}", request.key.escape_ascii()),
         Message::Collect { request, .. } => format!("collect {}", request.key.escape_ascii()),
         Message::Compare { .. } => "compare records".to_string(),
         Message::Records { lacks: true, .. } => "hashes of records that it lacks".to_string(),

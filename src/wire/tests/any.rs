@@ -182,6 +182,7 @@ fn about_keys() -> impl Strategy<Value = Message> {
         (any::<u64>(), context())
             .prop_map(|(id, newer_version)| Message::Stored { id, newer_version }),
         request().prop_map(|request| Message::Read { request }),
+        request().prop_map(|request| Message::ReadSynced { request }),
         (request(), any::<u64>()).prop_map(|(request, hash)| Message::Collect { request, hash }),
         (request(), ballot()).prop_map(|(request, ballot)| Message::Prepare { request, ballot }),
         (request(), ballot(), record())
