@@ -13,11 +13,13 @@ use crate::inbox::SessionId;
 use crate::socket::{READ_BYTES, Stream};
 use crate::waiting::{Waiter, detach};
 use crate::{BATCH_REQUESTS, ServeError};
-use mio::{Events, Interest, Token};
+use mio::{Events, Interest, Poll, Token};
 use quorate_api::{Header, Message};
 use quorate_protocol::Input;
 use quorate_wire::Malformed;
 use quorate_wire::frame::{Frame, Kind};
+use rustix::event::{PollFd, PollFlags, Timespec};
+use rustix::io::Errno;
 use std::io;
 use std::time::Duration;
 
@@ -63,6 +65,14 @@ impl Owner {
     }
 }
 
+/// Waits for an event, but does not take it. Returns what is left to wait. `Poll` itself rounds up
+/// to milliseconds, which would make a link with a delay of 0.1 ms ten times as slow.
+fn wait_exactly(poll: &Poll, limit: Duration) -> Duration {
+    let mut sockets = [PollFd::new(poll.registry(), PollFlags::IN)];
+    let waited = Timespec::try_from(limit).map(|it| rustix::event::poll(&mut sockets, Some(&it)));
+    if matches!(waited, Ok(Ok(_) | Err(Errno::INTR))) { Duration::ZERO } else { limit }
+}
+
 impl Driver {
     /// Runs until it is told to end.
     ///
@@ -70,6 +80,9 @@ impl Driver {
     /// If the members of a new epoch cannot be written to disk.
     pub fn run(mut self) -> Result<(), ServeError> {
         let (mut events, mut buffer) = (Events::with_capacity(ROUND), vec![0; READ_BYTES]);
+        // Otherwise the kernel adds up to 50 µs to each delay of a link.
+        #[cfg(target_os = "linux")]
+        let _ = rustix::thread::set_current_timer_slack(std::num::NonZeroU64::new(1_000));
         self.finish_round();
         self.publish_ready();
         while !self.state.ended {
@@ -139,11 +152,15 @@ impl Driver {
     /// Returns whether anything has arrived.
     fn sleep(&mut self, events: &mut Events) -> bool {
         let timer = self.clocks.true_us_of(self.state.timers.next());
-        let next = self.peers.next_delayed_send().map_or(timer, |delayed| delayed.min(timer));
+        let delayed = self.peers.next_delayed_send().filter(|delayed| *delayed < timer);
         let at_once = std::mem::take(&mut self.state.at_once)
             || !(self.state.ready.is_empty() && self.state.saves.is_empty());
         let is_empty = self.inbox.sleep();
-        let limit = if is_empty && !at_once { self.clocks.until(next) } else { Duration::ZERO };
+        let limit = match delayed {
+            _ if !is_empty || at_once => Duration::ZERO,
+            None => self.clocks.until(timer),
+            Some(delayed) => wait_exactly(&self.poll, self.clocks.until(delayed)),
+        };
         let woken = self.poll.poll(events, Some(limit));
         self.inbox.wake();
         if let Err(error) = woken
