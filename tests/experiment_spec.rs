@@ -935,3 +935,20 @@ fn trials_share_a_cluster_only_if_asked_and_never_its_shortened_records() {
     assert!(takes(&["workload=c", shared]) < takes(&["workload=c"]));
     assert_eq!(takes(&[shared]), takes(&[]));
 }
+
+#[test]
+fn a_plan_warns_if_it_cannot_choose() {
+    let warning = |lines: &str| {
+        let text = with(&format!("answer: {{lowest: read.p50}}\n{lines}"));
+        planned(&text, &[], &[]).unwrap().warning().unwrap_or_default()
+    };
+    assert!(warning("matrix: {quorum: [[1, 1], [2, 2]]}").contains("`repeats` below 3"));
+    assert!(warning("matrix: {nodes: [3, 5]}").contains("there is one choice"));
+    assert_eq!(warning("matrix: {quorum: [[1, 1], [2, 2]]}\nrepeats: 3") + &warning(""), "");
+}
+
+#[test]
+fn another_store_runs_once_beside_several_quorums() {
+    let text = with("matrix: {quorum: [[1, 1], [2, 2]], target: [quorate, redis]}");
+    assert_eq!(planned(&text, &[], &[]).unwrap().trials.len(), 3);
+}

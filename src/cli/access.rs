@@ -5,7 +5,7 @@ use bytes::Bytes;
 use quorate_api::Level;
 use quorate_api::token;
 use quorate_api::{Failure, Outcome};
-use quorate_client::{CallOptions, Client, Options, Route};
+use quorate_client::{CallOptions, Client, ClientError, Options, Route};
 use quorate_strategies::NodeId;
 use serde_json::json;
 use std::net::{SocketAddr, ToSocketAddrs};
@@ -96,7 +96,11 @@ impl ClusterArgs {
             options.connect_timeout_ms = options.connect_timeout_ms.min(timeout_ms);
         }
         runtime.block_on(async {
-            let client = Client::connect(&self.cluster, options).await?;
+            let client = Client::connect(&self.cluster, options).await;
+            let client = client.map_err(|error| match error {
+                ClientError::NoSeed { .. } => anyhow::anyhow!("{error}; `--cluster` names others"),
+                _ => error.into(),
+            })?;
             Ok(ask(&client).await)
         })
     }

@@ -142,6 +142,7 @@ fn listing(plan: &Plan) -> String {
         let _ = writeln!(text, "{}", run::title(index + 1, trials.len(), planned));
     }
     let _ = writeln!(text, "about {}", length(run::expected(plan)));
+    text.extend(plan.warning().map(|warning| warning + "\n"));
     if !drawn.is_empty() {
         let _ = write!(text, "faults:\n{drawn}");
     }

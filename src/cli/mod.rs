@@ -60,11 +60,10 @@ use std::process::ExitCode;
 /// A wind tunnel for Dynamo-style key-value stores: the store and the laboratory in one binary.
 #[derive(Debug, Parser)]
 #[command(name = "quorate", version, arg_required_else_help = true)]
-#[command(
-    after_help = "To begin: `quorate experiment experiments/smoke.yaml` measures a small cluster \
+#[command(after_help = "To begin, in the folder of the sources: `quorate experiment \
+                  experiments/smoke.yaml` measures a small cluster \
                   for half a minute.\n\nExit codes: 0 it ran; 1 it ran and failed, or found \
-                  nothing; 2 it could not run, or was asked for what cannot be."
-)]
+                  nothing; 2 it could not run, or was asked for what cannot be.")]
 pub struct Cli {
     #[command(subcommand)]
     command: Command,

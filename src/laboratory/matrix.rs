@@ -232,7 +232,7 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
         resolve(source, resolved, &spec.matrix, labels)
             .map_err(|error| of_faults(source, faults, error))
     };
-    let cells = one_for_paxos(source, partial.into_iter().map(finish).collect::<Result<_, _>>()?)?;
+    let cells = without_equals(source, partial.into_iter().map(finish).collect::<Result<_, _>>()?)?;
     let settings: Vec<_> = cells.iter().map(setup::effective).collect();
     for (at, one) in cells.iter().enumerate() {
         let is_same = |(it, own): &(&Planned, &Vec<_>)| {
@@ -399,11 +399,15 @@ fn resolve(
     Ok(planned)
 }
 
-/// Cells of linearizable keys that differ only in the R and W that they ignore are one.
-fn one_for_paxos(source: &Source, all: Vec<Planned>) -> Result<Vec<Planned>, SpecError> {
+/// Cells that differ only in what they ignore are one: R and W for linearizable keys, and what
+/// only quorate has for another store beside it.
+fn without_equals(source: &Source, all: Vec<Planned>) -> Result<Vec<Planned>, SpecError> {
     let (count, mut cells) = (all.len(), Vec::<Planned>::new());
+    let is_ours = |it: &Planned| it.target.build().copies(it.cluster.nodes).is_none();
+    let has_ours = all.iter().any(is_ours);
     for planned in all {
-        if !planned.is_by_paxos() || cells.iter().all(|it| it.cell != planned.cell) {
+        let ignores = planned.is_by_paxos() || has_ours && !is_ours(&planned);
+        if !ignores || cells.iter().all(|it| it.cell != planned.cell) {
             cells.push(planned);
         }
     }

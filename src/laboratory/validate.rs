@@ -281,6 +281,9 @@ fn load(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
         }
     }
     let (field, what) = match mode {
+        LoadMode::Open if rate.is_none() && outstanding.is_some() => {
+            ("load.mode", "`outstanding` needs `mode: closed`, and an open loop a `rate`")
+        }
         LoadMode::Open if rate.is_none() => {
             ("load.rate", "an open loop needs a rate: operations per second, above 0")
         }

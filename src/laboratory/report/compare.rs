@@ -310,8 +310,9 @@ fn notes(before: &Run, after: &Run) -> Vec<String> {
     let mut notes: Vec<String> =
         differ.map(|(name, old, new)| format!("{name}: {old} before, {new} after")).collect();
     notes.push(
-        "two runs an hour apart may differ by more than two builds do: to compare builds, run them \
-         in turn, several times"
+        "the intervals do not cover what the machine did between the two runs, and that can be \
+         more than a change does, even within a minute: to be sure, make the change an axis of \
+         one experiment (for builds, `binary`), where trials take turns"
             .to_string(),
     );
     notes

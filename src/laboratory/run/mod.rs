@@ -204,6 +204,7 @@ impl<'a> Runner<'a> {
         let plural = if number == 1 { "" } else { "s" };
         self.progress.say(&format!("{}: {}", spec.name, spec.question));
         self.progress.say(&format!("{number} trial{plural}, about {expected}"));
+        self.plan.warning().inspect(|warning| self.progress.say(warning));
         if !drawn.is_empty() {
             self.progress.say(&format!("faults that were drawn:\n{}", drawn.trim_end()));
         }

@@ -2,9 +2,9 @@
 
 use super::require;
 use crate::error::SpecError;
-use crate::matrix::{Planned, counts};
+use crate::matrix::{Plan, Planned, counts};
 use crate::parse::Source;
-use crate::report::answer::{Condition, Figure, figures};
+use crate::report::answer::{Condition, Figure, figures, same_choice};
 use crate::report::measure::{
     LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, SESSIONS, STALE_READS_SHARE,
 };
@@ -49,6 +49,24 @@ pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), Sp
         }
     }
     Ok(())
+}
+
+impl Plan {
+    /// Why the run cannot choose as its `answer` asks, if that is known before it begins.
+    pub fn warning(&self) -> Option<String> {
+        let figure = self.spec.answer.as_ref()?.goal().ok()?.figure;
+        let mut cells = self.trials.iter().map(|it| &it.cell);
+        let first = cells.next()?;
+        if cells.all(|cell| same_choice(cell, first)) {
+            let note = "note: there is one choice, and nothing to compare it with: the other axes \
+                        are loads, at each of which it must do what is asked";
+            return self.spec.matrix.0.iter().any(|it| it.1.len() > 1).then(|| note.to_string());
+        }
+        let least = figure.least_trials();
+        ((self.spec.repeats as usize) < least).then(|| {
+            format!("note: a comparison of latencies gives no verdict with `repeats` below {least}")
+        })
+    }
 }
 
 /// What targets, conditions and measures are about must happen in some cell.

@@ -327,18 +327,14 @@ mod tests {
         }
     }
 
-    /// How far the trials of each cell of a real run lie from their mean, for a column of the row
-    /// of reads.
+    /// How far the calm trials of each cell of a run of `quorum.yaml` lie from their mean.
     fn real_residuals(column: &str) -> Vec<f64> {
-        let path = "../../results/showcase/quorum/trials.csv";
+        let path = "report/answer/tests/real_trials.csv";
         let mut rows = csv::Reader::from_path(path).unwrap();
         let mut cells: BTreeMap<String, Cell> = BTreeMap::new();
         for row in rows.deserialize::<BTreeMap<String, String>>().map(Result::unwrap) {
-            if row["operation"] == "read" && row["disturbed"].is_empty() {
-                let cell = ["workload", "r", "w", "offered_per_s"].map(|name| row[name].as_str());
-                let value: f64 = row[column].parse().unwrap();
-                cells.entry(cell.join(" ")).or_default().push(value.ln());
-            }
+            let value: f64 = row[column].parse().unwrap();
+            cells.entry(row["cell"].clone()).or_default().push(value.ln());
         }
         cells.values().flat_map(residuals).collect()
     }

@@ -50,11 +50,15 @@ impl Panel {
     /// With a line for each trial.
     fn of(trials: &[&Trial], line: impl Fn(&Trial) -> String) -> Panel {
         let [lines, faint] = [true, false].map(|is_calm| {
-            let trials = trials.iter().filter(|trial| trial.disturbed.is_empty() == is_calm);
+            let trials = trials.iter().filter(|trial| is_faint(trial) != is_calm);
             trials.map(|trial| line(trial)).collect()
         });
         Panel { lines, faint, ..Panel::default() }
     }
+}
+
+fn is_faint(trial: &Trial) -> bool {
+    trial.cut || !trial.disturbed.is_empty()
 }
 
 #[derive(Serialize)]
@@ -83,12 +87,11 @@ pub fn charts(columns: &Columns<'_>) -> Vec<Chart> {
         charts.extend(visibility::chart(columns, workload));
         charts.extend(by_time(columns, workload));
     }
-    let is_faint = |it: &Panel| !it.faint.is_empty() || it.dots.iter().any(|dot| dot.is_faint);
+    let has_faint = |it: &Panel| !it.faint.is_empty() || it.dots.iter().any(|dot| dot.is_faint);
     for chart in &mut charts {
-        if chart.rows.iter().flat_map(|row| &row.panels).any(is_faint) {
-            chart
-                .lead
-                .push_str(" Faint: disturbed trials. Medians are of these where none was calm.");
+        if chart.rows.iter().flat_map(|row| &row.panels).any(has_faint) {
+            chart.lead += " Faint: disturbed trials, and those cut short. Medians are of these \
+                           where there is no other.";
         }
     }
     charts.retain(|chart| !chart.rows.is_empty());
@@ -236,7 +239,7 @@ fn dot(
             number::ms(ms * 1_000.0)
         ),
         is_missed: limits(columns, kind, percentile).iter().any(|limit| ms >= *limit),
-        is_faint: !trial.disturbed.is_empty(),
+        is_faint: is_faint(trial),
     }
 }
 

@@ -29,7 +29,7 @@ pub fn chart<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
         y: scale.y(cpu_us(trial)),
         text: format!("trial {}: {:.0} µs", trial.id, cpu_us(trial)),
         is_missed: false,
-        is_faint: !trial.disturbed.is_empty(),
+        is_faint: super::is_faint(trial),
     };
     let panel = |column: &Column<'a>| {
         let trials = by_rate(column).into_iter();
