@@ -135,12 +135,10 @@ impl MachineUse {
     }
 }
 
-/// Why a trial's figures are not the store's own, if they are not. `slowest_ms`: the highest p99 of
-/// its kinds. A late load does not excuse a tail that is far longer: stalls of the store delay the
-/// load, too, and those trials must count.
+/// Why a trial's figures are not the store's own, if they are not.
 pub fn disturbances(
     machine: Option<&MachineUse>,
-    (schedule, slowest_ms): (&ScheduleLag, f64),
+    schedule: &ScheduleLag,
     mode: Mode,
     targets: &[Target],
 ) -> Vec<String> {
@@ -163,8 +161,7 @@ pub fn disturbances(
     let tails = targets.iter().filter(|target| target.percentile >= 99.0);
     let tightest = tails.map(|target| target.below_ms * LATE).reduce(f64::min);
     let late_ms = schedule.lag.value_at_quantile(0.99) as f64 / 1_000.0;
-    let bearable_ms = tightest.unwrap_or(LATE_MS).max(slowest_ms * LATE);
-    if matches!(mode, Mode::Open { .. }) && late_ms > bearable_ms {
+    if matches!(mode, Mode::Open { .. }) && late_ms > tightest.unwrap_or(LATE_MS) {
         found.push(format!("1 % of the requests were sent more than {late_ms:.1} ms late"));
     }
     found
@@ -223,7 +220,7 @@ mod tests {
         let open = Mode::Open { rate: 100.0 };
         let target = Target { kind: "read".into(), percentile: 99.0, below_ms: 50.0 };
         let found = |machine: MachineUse, us, mode, targets: &[Target]| {
-            disturbances(Some(&machine), (&lag(us), 5.0), mode, targets).join("; ")
+            disturbances(Some(&machine), &lag(us), mode, targets).join("; ")
         };
         assert_eq!(found(machine(0.05, 0.0), 300, open, &[]), "");
         assert!(found(machine(0.5, 0.0), 300, open, &[]).contains("took 50 %"));
@@ -233,6 +230,5 @@ mod tests {
         assert!(found(machine(0.0, 0.0), 3_000, open, &[]).contains("3.0 ms late"));
         assert_eq!(found(machine(0.0, 0.0), 3_000, open, std::slice::from_ref(&target)), "");
         assert_eq!(found(machine(0.0, 0.0), 3_000, Mode::Closed { outstanding: 1 }, &[]), "");
-        assert!(disturbances(None, (&lag(3_000), 110.0), open, &[]).is_empty());
     }
 }

@@ -97,8 +97,7 @@ impl TrialRunner<'_> {
         let mut measures = self.measures(planned, &measured, &seen);
         measures.extend(judgement.measures);
         let LoadResult { operations, by_node, series, schedule, .. } = measured;
-        let slowest_us = operations.iter().map(|it| it.response.value_at_quantile(0.99)).max();
-        let (mode, lag) = (planned.cell.mode, (&schedule, slowest_us.unwrap_or(0) as f64 / 1e3));
+        let mode = planned.cell.mode;
         Ok(Some(Trial {
             by_paxos: planned.is_by_paxos(),
             sloppy: planned.cluster.replication.sloppy,
@@ -108,7 +107,7 @@ impl TrialRunner<'_> {
             seed: planned.seed,
             measured_s,
             cut: seen.cut,
-            disturbed: disturbances(seen.machine.as_ref(), lag, mode, self.targets),
+            disturbed: disturbances(seen.machine.as_ref(), &schedule, mode, self.targets),
             operations,
             by_node,
             series,
