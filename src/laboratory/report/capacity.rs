@@ -18,6 +18,16 @@ pub(super) fn is_kept(trials: &[&Trial], is_good: impl Fn(&Trial) -> bool) -> bo
     2 * trials.iter().filter(|trial| is_good(trial)).count() > trials.len()
 }
 
+impl RunInfo {
+    /// Whether a choice kept a rate, by all its trials there: most of those that decide met
+    /// everything at once, and none broke a promise. Search, answer and comparison all ask it.
+    pub fn is_rate_kept(&self, trials: &[&Trial]) -> bool {
+        let Ok(goal) = self.answer.clone().unwrap_or_default().goal() else { return false };
+        is_kept(trials, |trial| self.is_met_by(trial))
+            && !trials.iter().any(|trial| goal.is_broken_by(trial, &self.targets))
+    }
+}
+
 impl Cell {
     /// What the trials of one search have in common.
     pub fn at_any_rate(&self) -> Cell {
@@ -32,10 +42,9 @@ impl Capacity {
         let mut tried = Vec::new();
         for group in groups.iter().filter(|group| group.cell.at_any_rate() == *choice) {
             let Mode::Open { rate } = group.cell.mode else { return None };
-            tried.push((rate, &group.trials[..]));
+            tried.push((rate, &group.all[..]));
         }
-        let is_met = |trials| is_kept(trials, |it| info.is_met_by(it));
-        let kept = tried.iter().map(|(rate, trials)| if is_met(trials) { *rate } else { 0.0 });
+        let kept = tried.iter().map(|(rate, all)| if info.is_rate_kept(all) { *rate } else { 0.0 });
         let trials = tried.iter().flat_map(|(_, trials)| *trials);
         Some(Capacity::above(kept.reduce(f64::max)?, trials.copied()))
     }

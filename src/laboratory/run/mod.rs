@@ -24,7 +24,7 @@ use crate::load::batch::Batch;
 use crate::load::connection::Connection;
 use crate::load::records::Records;
 use crate::matrix::{self, Plan, Planned};
-use crate::report::trial::{Cell, FORMAT, Mode, RunInfo, SIMULATION, Trial};
+use crate::report::trial::{FORMAT, Mode, RunInfo, SIMULATION, Trial};
 use crate::report::{RunWriter, Summary};
 use crate::run::interrupt::Interrupt;
 use crate::run::other_build::Left;
@@ -114,8 +114,8 @@ struct Runner<'a> {
     work: Vec<Planned>,
     /// Trials of an interrupted run, by their ids.
     finished: BTreeMap<String, Trial>,
-    /// What the search for the highest rate has tried for each choice, and whether that was calm.
-    searched: Vec<(Cell, Vec<(search::Tried, bool)>)>,
+    /// What the search for the highest rate has tried. With a shape, a cell has another rate.
+    searched: Vec<(f64, Trial)>,
     options: &'a Options,
     interrupt: &'a Interrupt,
     progress: Progress,
@@ -286,17 +286,15 @@ impl<'a> Runner<'a> {
         let (Mode::Open { .. }, Some(rate)) = (planned.cell.mode, planned.load.rate) else {
             return;
         };
-        let choice = planned.cell.at_any_rate();
-        let tried = self.searched.iter().position(|(known, _)| *known == choice);
-        let tried = tried.unwrap_or_else(|| {
-            self.searched.push((choice, Vec::new()));
-            self.searched.len() - 1
-        });
-        let tried = &mut self.searched[tried].1;
-        tried.push(((rate, self.info.is_met_by(trial)), trial.disturbed.is_empty()));
-        let counting = search::counting(tried, self.plan.spec.retry_disturbed as usize);
-        let Some(rate) = search::next(&counting, self.plan.spec.repeats as usize) else { return };
-        let repeat = tried.iter().filter(|(trial, _)| trial.0 == rate).count() as u32 + 1;
+        let mut trial = trial.clone();
+        trial.judged.history = Vec::new();
+        self.searched.push((rate, trial));
+        let (choice, spec) = (planned.cell.at_any_rate(), &self.plan.spec);
+        let all = self.searched.iter().map(|(rate, trial)| (*rate, trial));
+        let own: Vec<_> = all.filter(|(_, it)| it.cell.at_any_rate() == choice).collect();
+        let next =
+            search::after(&self.info, &own, spec.repeats as usize, spec.retry_disturbed as usize);
+        let Some((rate, repeat)) = next else { return };
         let mut next = planned.clone();
         (next.cell.repeat, next.load.rate) = (repeat, Some(rate));
         next.cell.mode = next.load.offered(self.plan.spec.phases.measure_s);

@@ -6,6 +6,7 @@
 //! below.
 
 use crate::report::answer::RATE_PRECISION as PRECISION;
+use crate::report::trial::{RunInfo, Trial};
 
 /// The first rate, in operations per second.
 pub const FIRST: f64 = 1_000.0;
@@ -15,11 +16,28 @@ const LEAST: f64 = 10.0;
 pub const TRIALS: usize = 10;
 
 /// One trial: the rate that was offered, and whether all conditions were met.
-pub type Tried = (f64, bool);
+type Tried = (f64, bool);
+
+/// The rate and the repeat of the next trial of a choice, from those so far and the rates that
+/// their loads were given. None: the search ends.
+pub fn after(
+    info: &RunInfo,
+    trials: &[(f64, &Trial)],
+    repeats: usize,
+    retries: usize,
+) -> Option<(f64, u32)> {
+    let at = |rate: f64| -> Vec<&Trial> {
+        trials.iter().filter(|it| it.0 == rate).map(|it| it.1).collect()
+    };
+    let tried = |(rate, it): &(f64, &Trial)| ((*rate, info.is_met_by(it)), it.disturbed.is_empty());
+    let tried: Vec<_> = trials.iter().map(tried).collect();
+    let rate = next(&counting(&tried, retries), repeats, |rate| info.is_rate_kept(&at(rate)))?;
+    Some((rate, at(rate).len() as u32 + 1))
+}
 
 /// Leaves out the disturbed trials that are measured again, at most `retries` at each rate. Each
 /// trial comes with whether it was calm.
-pub fn counting(tried: &[(Tried, bool)], retries: usize) -> Vec<Tried> {
+fn counting(tried: &[(Tried, bool)], retries: usize) -> Vec<Tried> {
     let mut again = Vec::new();
     let counts = |((rate, _), is_calm): &&(Tried, bool)| {
         // The answer does not look at it beside a calm one.
@@ -34,16 +52,17 @@ pub fn counting(tried: &[(Tried, bool)], retries: usize) -> Vec<Tried> {
 }
 
 /// The rate of the next trial. None when the answer is found and was seen `repeats` times.
-pub fn next(tried: &[Tried], repeats: usize) -> Option<f64> {
+fn next(tried: &[Tried], repeats: usize, is_met: impl Fn(f64) -> bool) -> Option<f64> {
     let at = |rate: f64| tried.iter().filter(move |trial| trial.0 == rate);
-    let is_met = |rate: f64| 2 * at(rate).filter(|trial| trial.1).count() > at(rate).count();
+    let is_doubtful =
+        |rate| at(rate).filter(|it| !it.1).count() < repeats.min(2) && at(rate).count() < 3;
     let rates = || tried.iter().map(|trial| trial.0);
     let missed = rates().filter(|rate| !is_met(*rate)).reduce(f64::min);
     let below = |rate: &f64| missed.is_none_or(|missed| *rate < missed);
     let met = rates().filter(|rate| is_met(*rate)).filter(below).reduce(f64::max);
     match (met, missed) {
         // One unlucky trial must not become the ceiling.
-        (_, Some(missed)) if at(missed).filter(|it| !it.1).count() < repeats.min(2) => Some(missed),
+        (_, Some(missed)) if is_doubtful(missed) => Some(missed),
         (None, None) => Some(FIRST),
         (Some(met), None) => Some(2.0 * met),
         (None, Some(missed)) => Some(missed / 2.0).filter(|rate| *rate >= LEAST),
@@ -61,7 +80,11 @@ mod tests {
     /// Searches a store that serves up to `capacity`, but not in the trials of `unlucky`.
     fn search(capacity: f64, unlucky: &[usize]) -> Vec<Tried> {
         let mut tried: Vec<Tried> = Vec::new();
-        while let Some(rate) = next(&tried, 3) {
+        let is_met = |tried: &[Tried], rate: f64| {
+            let at = tried.iter().filter(|trial| trial.0 == rate);
+            2 * at.clone().filter(|trial| trial.1).count() > at.count()
+        };
+        while let Some(rate) = next(&tried, 3, |rate| is_met(&tried, rate)) {
             let met = rate <= capacity && !unlucky.contains(&tried.len());
             tried.push((rate, met));
             assert!(tried.len() < 40, "{tried:?}");

@@ -9,12 +9,12 @@ use super::figure::Figure;
 use super::implied;
 use super::luck;
 use super::notes;
-use super::rates::counted;
+use super::rates::{counted, is_offered, without_limit};
 use super::statistics::{Comparison, holm};
 use super::wanted::{Goal, Limit, Order};
 use super::words;
 use crate::report::group::{deciding, distinct, is_disturbed};
-use crate::report::trial::{Mode, RunInfo, Trial};
+use crate::report::trial::{RunInfo, Trial};
 use serde::{Deserialize, Serialize};
 
 /// What a run says to its question.
@@ -192,7 +192,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let asked = goal.clone();
     let limits = implied::complete(&mut goal, &mut table, info, trials);
     let columns = columns(&table, &goal);
-    let judge = |choice| judge(&table, choice, &goal, &limits, &columns);
+    let judge = |choice| judge(info, &table, choice, &goal, &limits, &columns);
     let mut rows: Vec<Row> = table.choices.iter().map(judge).collect();
     skip_empty_loads(&mut rows);
     let sign = if goal.order == Order::Highest { -1.0 } else { 1.0 };
@@ -236,11 +236,9 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         rows: &rows,
     };
     let (outcome, sentence, mut sure, mut next) = words::say(&findings);
-    if is_of_rates(&goal) && passing > 0 && kept_every_rate(info, &table, &rows[0].judged) {
-        sure = format!(
-            "{} kept the most that was offered: its limit is unknown.",
-            rows[0].judged.name
-        );
+    let first = rows[..passing].first().filter(|_| offers_rates);
+    if let Some(open) = first.and_then(|row| without_limit(info, &table, &row.judged)) {
+        sure = open;
         next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
     }
     sure = (sure + &remarks(&findings, outcome)).trim().to_string();
@@ -277,12 +275,6 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
         text += " CPU is corrected for changes in the speed of the machine; the tables are not.";
     }
     text
-}
-
-fn kept_every_rate(info: &RunInfo, table: &Table<'_>, judged: &Judged) -> bool {
-    let choice = table.choices.iter().filter(|choice| choice.name == judged.name);
-    let mut trials = choice.flat_map(|choice| &choice.at).flat_map(|trials| deciding(trials));
-    trials.all(|it| matches!(it.cell.mode, Mode::Open { .. }) && info.is_met_by(it))
 }
 
 /// Where there is nothing to choose, the differences between a few loads are the result.
@@ -373,6 +365,7 @@ fn columns(table: &Table<'_>, goal: &Goal) -> Vec<Vec<usize>> {
 }
 
 fn judge(
+    info: &RunInfo,
     table: &Table<'_>,
     choice: &Choice<'_>,
     goal: &Goal,
@@ -380,10 +373,11 @@ fn judge(
     columns: &[Vec<usize>],
 ) -> Row {
     let values = |load: usize| table.values(&goal.figure, &choice.at[load]);
-    let (counted, failures, headroom) = counted(table, choice, goal, limits, columns);
+    let (counted, failures, headroom) = counted(info, table, choice, goal, limits, columns);
     let missed = |load: usize, trials: &[&Trial]| {
         let limits: Vec<Limit> = limits.iter().map(|limit| limit.at(table, load)).collect();
-        trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial))).count()
+        let is_behind = |it: &Trial| it.saturated && is_offered(goal, it.cell.mode);
+        trials.iter().filter(|it| is_behind(it) || !limits.iter().all(|of| of.holds(it))).count()
     };
     let is_mostly_missed = |it: &usize| 2 * missed(*it, &choice.at[*it]) > choice.at[*it].len();
     let needs_calm = counted.iter().any(is_mostly_missed);

@@ -7,7 +7,6 @@ use super::doubts;
 use super::figure::{Figure, no_write_succeeded};
 use super::wanted::{Condition, Limit};
 use super::words::percent;
-use crate::report::capacity::is_kept;
 use crate::report::group::distinct;
 use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
@@ -88,7 +87,7 @@ fn limits(info: &RunInfo) -> Vec<Limit> {
 fn failures(info: &RunInfo, table: &Table<'_>, choice: &Choice<'_>, all: &[Trial]) -> Vec<Failure> {
     let limits = limits(info);
     let loads = (0..table.loads.len()).filter(|load| !choice.at[*load].is_empty());
-    let is_met = |load: usize| is_kept(&choice.at[load], |trial| info.is_met_by(trial));
+    let is_met = |load: usize| info.is_rate_kept(&choice.at[load]);
     // A search overloads on purpose. What it must not break there are the promises.
     let has_found = info.searched && loads.clone().any(is_met);
     let failures = loads.flat_map(|load| {

@@ -19,6 +19,7 @@
 //!   more than one trial does.
 //! * One trial is enough to miss a condition with `=`, or `fresh`. Any other condition is held
 //!   against the median of the trials at each load; for rare events, the mean.
+//! * A rate is kept by one rule, [`super::trial::RunInfo::is_rate_kept`], here and in the search.
 //! * Only a broken promise rules a rival out by one trial. Any other miss must be more than chance.
 //! * Where chance could have made the difference, the answer is "no verdict", with what would bring
 //!   one.

@@ -2,13 +2,13 @@
 
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
-use super::decide::{Failure, is_of_rates};
+use super::decide::{Failure, Judged, is_of_rates};
 use super::figure::Figure;
 use super::wanted::{Goal, Limit};
 use crate::report::capacity::{Capacity, is_kept};
 use crate::report::group::deciding;
 use crate::report::number;
-use crate::report::trial::{Mode, Trial};
+use crate::report::trial::{Mode, RunInfo, Trial};
 use std::cmp::Ordering;
 
 impl Choice<'_> {
@@ -25,9 +25,41 @@ impl Table<'_> {
     }
 }
 
+/// Whether the highest rate is sought, and this load offers one.
+pub(super) fn is_offered(goal: &Goal, mode: Mode) -> bool {
+    is_of_rates(goal) && matches!(mode, Mode::Open { .. })
+}
+
+/// Says so if a choice has missed no rate.
+pub(super) fn without_limit(info: &RunInfo, table: &Table<'_>, judged: &Judged) -> Option<String> {
+    let Judged { name, missed, trials, .. } = judged;
+    let choice = table.choices.iter().find(|choice| choice.name == *name)?;
+    let mut tried = choice.at.iter().filter(|trials| !trials.is_empty());
+    let some = format!(" {missed} of its {trials} trials missed a condition.");
+    let some = if *missed > 0 { &some } else { "" };
+    tried
+        .all(|trials| info.is_rate_kept(trials))
+        .then(|| format!("{name} kept the most that was offered: its limit is unknown.{some}"))
+}
+
+/// Each limit holds in the median, but too few trials kept all of them and their schedule.
+fn not_at_once(info: &RunInfo, table: &Table<'_>, choice: &Choice<'_>, load: usize) -> Failure {
+    let trials = deciding(&choice.at[load]);
+    let missed = trials.iter().filter(|trial| !info.is_met_by(trial)).count();
+    Failure {
+        what: "missed its rate or some condition".to_string(),
+        load: table.load_name(&table.loads[load]),
+        missed,
+        trials: trials.len(),
+        varies: missed < trials.len(),
+        ..Failure::default()
+    }
+}
+
 /// One load of each column, the limits that are missed at these, and how many times higher the
 /// highest rate may be.
 pub(super) fn counted(
+    info: &RunInfo,
     table: &Table<'_>,
     choice: &Choice<'_>,
     goal: &Goal,
@@ -37,6 +69,9 @@ pub(super) fn counted(
     let middle = |load: usize| {
         number::median(&table.values(&goal.figure, &choice.at[load])).unwrap_or(f64::NAN)
     };
+    let is_missed = |load: usize| {
+        is_offered(goal, table.loads[load].mode) && !info.is_rate_kept(&choice.at[load])
+    };
     let mut failures = Vec::new();
     // Rates that were only tried on the way to the highest one do not count.
     let (mut counted, mut headroom) = (Vec::new(), 1.0);
@@ -45,9 +80,14 @@ pub(super) fn counted(
         let judged = tried.map(|load| (*load, failures_at(table, choice, limits, *load)));
         let judged: Vec<(usize, Vec<(usize, Failure)>)> = judged.collect();
         let passing = judged.iter().filter(|(_, failures)| failures.is_empty());
-        let merit = |load: usize| (choice.kept_up(load), middle(load));
+        let merit = |load: usize| (!is_missed(load), choice.kept_up(load), middle(load));
         match passing.max_by(|a, b| merit(a.0).partial_cmp(&merit(b.0)).unwrap_or(Ordering::Equal))
         {
+            // What was served under overload is told as such.
+            Some((load, _)) if is_missed(*load) && choice.kept_up(*load) => {
+                counted.push(*load);
+                failures.push((limits.len(), not_at_once(info, table, choice, *load)));
+            }
             Some((load, _)) => {
                 counted.push(*load);
                 if let (true, Mode::Open { rate }) = (is_of_rates(goal), table.loads[*load].mode) {

@@ -3,6 +3,7 @@
 
 mod missing;
 mod pitfalls;
+mod rates;
 
 use super::{Answer, Outcome, Wanted, answer};
 use crate::report::measure::{

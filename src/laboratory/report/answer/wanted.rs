@@ -178,6 +178,14 @@ impl Goal {
         limits.all(|limit| limit.holds(trial))
     }
 
+    /// Whether a trial breaks a promise among the conditions. One that was cut is not judged to its
+    /// end.
+    pub fn is_broken_by(&self, trial: &Trial, targets: &[Target]) -> bool {
+        let limits = self.conditions.iter().flat_map(|condition| condition.limits(targets));
+        let mut judged = limits.filter(|limit| !trial.cut || limit.seen(trial).is_some());
+        judged.any(|limit| limit.is_promise() && !limit.holds(trial))
+    }
+
     /// Every figure that must be measured.
     pub fn figures(&self) -> impl Iterator<Item = (&'static str, &Figure)> {
         let field = match self.order {

@@ -1,0 +1,58 @@
+//! The search, the answer and a comparison agree on which rate was kept.
+
+use super::*;
+use crate::report::capacity::Capacity;
+use crate::report::group::groups;
+use crate::run::search;
+
+fn info() -> RunInfo {
+    let wanted = "{highest: rate, where: 'rate > 1 and memory_mib < 20 and lost_writes = 0'}";
+    RunInfo { answer: serde_yaml::from_str(wanted).unwrap(), searched: true, ..sample::info() }
+}
+
+/// Trials at a rate, a letter for each: `m` met all, `s` was saturated, `b` too big, `l` lost a
+/// write. A capital one was disturbed.
+fn at(rate: f64, letters: &str) -> Vec<Trial> {
+    let usual = trials(1, [1.0; 3]).remove(1);
+    let trial = |letter: char| {
+        let is = |wanted: char| letter.eq_ignore_ascii_case(&wanted);
+        let mut trial = Trial { saturated: is('s'), served: Some(rate as u64), ..usual.clone() };
+        trial.cell.mode = Mode::Open { rate };
+        trial.processes[0].resident_peak_mib = if is('b') { 30.0 } else { 10.0 };
+        trial.measures = vec![LOST_WRITES.of(f64::from(is('l')), 100)];
+        trial.disturbed.extend(letter.is_uppercase().then(|| "busy".to_string()));
+        trial
+    };
+    letters.chars().map(trial).collect()
+}
+
+#[test]
+fn the_rate_that_is_told_is_the_one_that_the_search_confirmed() {
+    let cases = [
+        ("bms", 1_000.0),
+        ("BMS", 1_000.0),
+        ("mml", 1_000.0),
+        ("mLmm", 1_000.0),
+        ("sMMMM", 1_000.0),
+        ("mSSSS", 1_050.0),
+        ("smm", 1_050.0),
+    ];
+    for (letters, kept) in cases {
+        let trials = [at(1_000.0, "m"), at(1_090.0, "ss"), at(1_050.0, letters)].concat();
+        let tried: Vec<_> = trials.iter().map(|it| (it.served.unwrap() as f64, it)).collect();
+        let next = search::after(&info(), &tried, 3, 2);
+        assert_eq!(next, (kept == 1_000.0).then_some((kept, 2)), "{letters}");
+        assert_eq!(answer(&info(), &trials).choices[0].values, [kept], "{letters}");
+        let compared = Capacity::of(&info(), &groups(&trials), &trials[0].cell.at_any_rate());
+        assert_eq!(compared.unwrap().kept, kept, "{letters}");
+    }
+}
+
+#[test]
+fn a_saturated_trial_has_missed_its_rate() {
+    let found = answer(&info(), &at(1_000.0, "msm"));
+    assert!(found.sure.contains("limit is unknown. 1 of its 3 trials missed"), "{found:?}");
+    let found = answer(&info(), &at(1_000.0, "bms"));
+    assert_eq!(found.outcome, Outcome::Undecided);
+    assert!(found.sentence.ends_with("its rate or some condition (2 of 3 trials)."), "{found:?}");
+}
