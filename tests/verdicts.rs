@@ -716,3 +716,13 @@ expect: [durability, read_your_writes, stale_reads = 0, failed = 0]";
         ends(0, "had no lost writes", &[&cluster.replace("MOST", siblings), &load]);
     }
 }
+
+#[test]
+fn a_closed_loop_that_waits_from_the_warm_up_to_the_end_is_failing() {
+    let lines = [
+        "load: {mode: closed, outstanding: 8}\nphases: {warm_up_s: 0.2, measure_s: 1}",
+        "network: {delay: exponential(3ms), loss: 0.2}\nmatrix: {quorum: [[3, 1]]}",
+        "expect: read.p50 < 9s",
+    ];
+    ends(1, "FAILING", &lines);
+}

@@ -79,6 +79,7 @@ impl InFlight {
         let stream = OperationStream::new(workload, *records, *seed, 0);
         let warm_up_ns = nanoseconds(parameters.warm_up);
         let recorder = Recorder::new(warm_up_ns)
+            .of_loop(closed)
             .beside_faults(&parameters.edges_s, parameters.measure.as_secs_f64());
         let results = Results { recorder, free: (0..limit).collect() };
         Arc::new_cyclic(|own| InFlight {

@@ -32,7 +32,8 @@
 //!   slot, and their wait counts. What is not sent within [`CATCH_UP`] after the end counts as
 //!   unsent.
 //! * An operation belongs to the measured phase if its intended start does. Its answer is awaited
-//!   after the end. Without an answer, a write counts as unknown and a read as failed.
+//!   after the end. Without an answer, a write counts as unknown and a read as failed. In a closed
+//!   loop, one of the warm-up belongs to it, too, if it holds up its client for 100 ms of it.
 //! * Only acknowledged operations have latencies. The three outcomes are counted apart.
 //! * An answer costs two uncontended locks and no allocation.
 //!

@@ -5,6 +5,7 @@ use super::backlog::Backlog;
 use super::history::Kept;
 use super::pacer::PacerStats;
 use crate::faults::impact::{Completed, Ended};
+use crate::report::answer::STALL_US;
 use crate::report::trial::{
     Interval, Latencies, OperationResult, Outcomes, ScheduleLag, latencies,
 };
@@ -76,6 +77,8 @@ pub struct LoadResult {
 /// measured phase. Its series has every answer that came during that phase.
 pub struct Recorder {
     warm_up_ns: u64,
+    /// Clients wait for their answers.
+    is_closed: bool,
     kinds: BTreeMap<Kind, KindRecord>,
     by_node: Vec<(NodeId, Latencies)>,
     series: Vec<Interval>,
@@ -111,6 +114,7 @@ impl Recorder {
     pub fn new(warm_up_ns: u64) -> Recorder {
         Recorder {
             warm_up_ns,
+            is_closed: false,
             kinds: BTreeMap::new(),
             by_node: Vec::new(),
             series: Vec::new(),
@@ -122,6 +126,12 @@ impl Recorder {
             ended: None,
             backlog: Backlog::new(warm_up_ns),
         }
+    }
+
+    /// A client of a closed loop asks nothing while it waits. So an operation of the warm-up counts
+    /// if it stalls in the measured phase: nothing else would tell of that time.
+    pub fn of_loop(self, is_closed: bool) -> Recorder {
+        Recorder { is_closed, ..self }
     }
 
     /// If there are faults, keeps the time of every answer, 24 bytes each. `edges_s`: when they
@@ -149,8 +159,14 @@ impl Recorder {
         }
     }
 
-    fn is_measured(&self, intended_ns: u64, end_ns: u64) -> bool {
-        (self.warm_up_ns..end_ns).contains(&intended_ns)
+    fn is_measured(&self, intended_ns: u64, answered_ns: u64, end_ns: u64) -> bool {
+        let has_stalled = answered_ns >= end_ns.min(self.warm_up_ns + u64::from(STALL_US) * 1_000);
+        let counts_from_ns = if self.is_closed && has_stalled {
+            intended_ns.max(self.warm_up_ns)
+        } else {
+            intended_ns
+        };
+        (self.warm_up_ns..end_ns).contains(&counts_from_ns)
     }
 
     pub fn record(&mut self, done: &Done, outcome: Outcome<'_>, end_ns: u64) {
@@ -158,7 +174,7 @@ impl Recorder {
         let is_served = matches!(outcome, Outcome::Acknowledged { .. });
         self.served += meanwhile * u64::from(is_served);
         self.backlog.answered(done.intended_ns..done.answered_ns, is_served, end_ns);
-        let is_measured = self.is_measured(done.intended_ns, end_ns);
+        let is_measured = self.is_measured(done.intended_ns, done.answered_ns, end_ns);
         if !is_measured && meanwhile == 0 && done.answered_ns >= self.warm_up_ns {
             return;
         }
@@ -197,14 +213,14 @@ impl Recorder {
 
     /// A value that no one wrote, seen by the read of a read-modify-write.
     pub fn invalid(&mut self, kind: Kind, intended_ns: u64, end_ns: u64) {
-        if self.is_measured(intended_ns, end_ns) {
+        if (self.warm_up_ns..end_ns).contains(&intended_ns) {
             self.kinds.entry(kind).or_insert_with(KindRecord::new).outcomes.invalid += 1;
         }
     }
 
     /// An operation without an answer: a read was certainly not served, a write may have been done.
     pub fn unanswered(&mut self, kind: Kind, intended_ns: u64, end_ns: u64) {
-        if self.is_measured(intended_ns, end_ns) {
+        if self.is_measured(intended_ns, end_ns, end_ns) {
             let record = self.kinds.entry(kind).or_insert_with(KindRecord::new);
             match kind {
                 Kind::Read | Kind::Scan => record.outcomes.failed += 1,
@@ -461,6 +477,20 @@ mod tests {
         assert!((ms(0.99) - 901.0).abs() < 2.0, "{}", ms(0.99));
         assert!((ms(0.999) - 991.0).abs() < 2.0, "{}", ms(0.999));
         assert!(!measured.saturated);
+    }
+
+    #[test]
+    fn what_holds_up_a_closed_loop_counts_though_it_began_in_the_warm_up() {
+        let counted = |is_closed: bool| {
+            let (mut recorder, end_ns) = (Recorder::new(NS_PER_S).of_loop(is_closed), 2 * NS_PER_S);
+            for answered_ms in [900, 1_050, 1_900, 2_500] {
+                recorder.record(&done(Kind::Read, 0, 0, answered_ms * MS), ACKNOWLEDGED, end_ns);
+            }
+            recorder.unanswered(Kind::Read, 0, end_ns);
+            let measured = recorder.measured(end_ns, PacerStats::default(), !is_closed);
+            measured.operations.first().map(|it| (it.outcomes.acknowledged, it.outcomes.failed))
+        };
+        assert_eq!([true, false].map(counted), [Some((2, 1)), None]);
     }
 
     #[test]

@@ -172,6 +172,7 @@ pub(super) fn untested(
     let of_choice = |choice: &Choice<'_>| {
         let used = choice.at.iter().enumerate().filter(|(load, _)| counts(choice, *load));
         let cells: Vec<&[&Trial]> = used.map(|(_, trials)| &trials[..]).collect();
+        cells.first()?;
         let lacks = |figure: &Figure| {
             let mut all = choice.at.iter().flatten().flat_map(|trial| &trial.operations);
             if let Figure::Latency { kind, .. } = figure

@@ -76,6 +76,17 @@ fn a_latency_is_not_kept_for_lack_of_operations() {
 }
 
 #[test]
+fn what_a_choice_that_is_out_lacks_withholds_no_verdict() {
+    let mut trials = trials(3, [1.0, 2.0, 3.0]);
+    for trial in trials.iter_mut().filter(|it| it.cell.r == 3) {
+        trial.operations.truncate(1);
+        trial.operations[0].outcomes.failed = 9_000;
+    }
+    let found = asked("{where: 'update.p50 < 9s'}", &trials);
+    assert!(found.sentence.starts_with("R=1 W=1 is the cheapest"), "{found:?}");
+}
+
+#[test]
 fn reads_are_not_fresh_if_all_of_them_fail() {
     let mut trials = trials(3, [1.0; 3]);
     trials.retain(|trial| trial.cell.r > 1);
