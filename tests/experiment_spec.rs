@@ -945,6 +945,11 @@ fn a_plan_warns_if_it_cannot_choose() {
     assert!(warning("matrix: {quorum: [[1, 1], [2, 2]]}").contains("`repeats` below 3"));
     assert!(warning("matrix: {nodes: [3, 5]}").contains("there is one choice"));
     assert_eq!(warning("matrix: {quorum: [[1, 1], [2, 2]]}\nrepeats: 3") + &warning(""), "");
+    let of_rates = |lines: &str| {
+        planned(&with(&format!("answer: {{highest: rate}}\n{lines}")), &[], &[]).unwrap().warning()
+    };
+    assert!(of_rates("load: {rate: 100}").unwrap().contains("only one rate"));
+    assert_eq!(of_rates("load: {mode: open}"), None);
 }
 
 #[test]

@@ -53,6 +53,11 @@ struct Judged {
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let shown = args.file.display();
+    anyhow::ensure!(
+        !args.file.is_dir(),
+        "{shown} is a folder; allowed: a history, such as trials/001/history.csv.gz of a run with \
+         `measure: [promises]`"
+    );
     let text = history::text(read_bytes(&args.file)?);
     let text = text.with_context(|| format!("cannot judge {shown}"))?;
     let mut imported = import(&text).with_context(|| format!("cannot judge {shown}"))?;

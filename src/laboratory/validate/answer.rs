@@ -57,6 +57,14 @@ impl Plan {
         let figure = self.spec.answer.as_ref()?.goal().ok()?.figure;
         let mut cells = self.trials.iter().map(|it| &it.cell);
         let first = cells.next()?;
+        let is_fixed = matches!(first.mode, Mode::Open { .. })
+            && cells.clone().all(|cell| cell.mode == first.mode);
+        let is_sought = self.spec.answer.as_ref()?.highest.as_deref() == Some("rate");
+        if is_sought && is_fixed && !self.spec.searches_rate() {
+            let note = "note: only one rate is offered, so the highest one stays unknown: list \
+                        several or, on processes, leave `rate` out to search for it";
+            return Some(note.to_string());
+        }
         if cells.all(|cell| same_choice(cell, first)) {
             let note = "note: there is one choice, and nothing to compare it with: the other axes \
                         are loads, at each of which it must do what is asked";

@@ -35,10 +35,18 @@ impl Guard {
         };
         let ratio = text[at + 1..].trim().strip_suffix('x').and_then(|it| it.trim().parse().ok());
         let Some(ratio) = ratio.filter(|ratio: &f64| *ratio > 0.0) else {
-            return Err(format!("`{}` is no ratio; {allowed}", text[at + 1..].trim()));
+            let hint =
+                "`lost_writes > 1x` fails on new losses, and a fixed limit belongs in `expect`";
+            return Err(format!("`{}` is no ratio; {allowed}; {hint}", text[at + 1..].trim()));
         };
         let figure = Figure::parse(text[..at].trim())?;
         Ok(Guard { figure, is_more: text[at..].starts_with('>'), ratio })
+    }
+
+    /// What is said of a guard that has passed.
+    pub fn passed(&self) -> String {
+        let relation = if self.is_more { '>' } else { '<' };
+        format!("the guard against {} {relation} {}x has passed", self.figure.title(), self.ratio)
     }
 
     /// Whether the difference is more than chance and beyond the ratio.

@@ -8,7 +8,7 @@ use super::style;
 use crate::report::files::file_name;
 use crate::report::group::{self, Group, Lines};
 use crate::report::reader::Run;
-use crate::report::trial::{Mode, Target};
+use crate::report::trial::Mode;
 use crate::report::{answer, number, verdict};
 
 const PERCENTILES: [f64; 2] = [50.0, 99.0];
@@ -121,13 +121,22 @@ fn dodge(place: usize, lines: usize) -> f64 {
 }
 
 fn limits(run: &Run, kind: &str, percentile: f64) -> Vec<Limit> {
-    let limit = |target: &&Target| Limit {
-        y: target.below_ms,
-        x: None,
-        label: format!("target {} ms", target.below_ms),
+    let line = |name: &str, ms: f64| Limit { y: ms, x: None, label: format!("{name} {ms} ms") };
+    let asked = |condition: answer::Condition| {
+        let answer::Condition::Limit(limit) = condition else { return None };
+        let answer::Figure::Latency { kind: of, percentile: at } = &limit.figure else {
+            return None;
+        };
+        (verdict::is_kind(kind, of) && *at == percentile).then(|| line("limit", limit.value))
     };
+    let conditions =
+        run.info.answer.iter().flat_map(|it| it.conditions.parse().unwrap_or_default());
     let targets = verdict::targets_of(&run.info.targets, kind);
-    targets.iter().filter(|target| target.percentile == percentile).map(limit).collect()
+    let targets = targets.iter().filter(|target| target.percentile == percentile);
+    let mut all: Vec<Limit> = targets.map(|target| line("target", target.below_ms)).collect();
+    all.extend(conditions.filter_map(asked));
+    all.dedup_by(|a, b| a.y == b.y);
+    all
 }
 
 #[cfg(test)]
