@@ -4,14 +4,12 @@ use super::{FAILED, print, say};
 use quorate_laboratory::error::Error;
 use quorate_laboratory::matrix::{Plan, plan};
 use quorate_laboratory::parse::Source;
-use quorate_laboratory::report::Summary;
 use quorate_laboratory::report::answer::Outcome;
+use quorate_laboratory::report::{Summary, read};
 use quorate_laboratory::run;
 use quorate_laboratory::run::interrupt::{ENDED_BY_SIGINT, Interrupt};
-use quorate_laboratory::run::progress::length;
 use quorate_laboratory::run::provenance::Build;
 use quorate_laboratory::spec::Spec;
-use std::fmt::Write;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -78,7 +76,8 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     settings.extend(args.seed.map(|seed| format!("seed={seed}")));
     let plan = plan(&source, source.parse(&settings)?, &args.only)?;
     if args.dry_run {
-        print(listing(&plan))?;
+        let there = args.resume.as_deref().map(read).transpose()?;
+        print(run::listing(&plan, &there.map(|run| run.trials).unwrap_or_default()))?;
         return Ok(ExitCode::SUCCESS);
     }
     let Args { out, keep_data, resume, .. } = args;
@@ -131,22 +130,6 @@ fn code(is_wrong: bool, interrupted: bool, outcome: Outcome, asked: bool) -> u8 
         (false, Outcome::Undecided | Outcome::NoData) if asked => NO_VERDICT,
         (false, _) => 0,
     }
-}
-
-/// The trials that would run.
-fn listing(plan: &Plan) -> String {
-    let Plan { spec, trials, drawn } = plan;
-    let mut text = format!("{}: {}\n", spec.name, spec.question);
-    for (index, planned) in trials.iter().enumerate() {
-        // Writing to a string cannot fail.
-        let _ = writeln!(text, "{}", run::title(index + 1, trials.len(), planned));
-    }
-    let _ = writeln!(text, "about {}", length(run::expected(plan)));
-    text.extend(plan.warning().map(|warning| warning + "\n"));
-    if !drawn.is_empty() {
-        let _ = write!(text, "faults:\n{drawn}");
-    }
-    text
 }
 
 #[cfg(test)]

@@ -25,6 +25,11 @@ pub enum ReportError {
     #[error("{}: a run in format {found}, written by quorate {version}; expected format \
         {expected}, which this program reads", path.display())]
     OtherFormat { path: PathBuf, found: u32, version: String, expected: u32 },
+    #[error("{}: another quorate is writing this run; wait for its end", path.display())]
+    InUse { path: PathBuf },
+    #[error("{}: cannot go on, since {what} was {was} and is now {is}; the trials of one run must \
+        be alike, so begin a new one", path.display())]
+    NotTheSame { path: PathBuf, what: String, was: String, is: String },
     #[error("trial `{id}` cannot be written: {reason}")]
     InvalidTrial { id: String, reason: String },
     #[error("cannot draw {}: {reason}", path.display())]

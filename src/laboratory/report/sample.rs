@@ -53,6 +53,8 @@ pub(super) fn info() -> RunInfo {
             durability: "always".into(),
         },
         builds: Default::default(),
+        made_with: BTreeMap::new(),
+        resumed_utc: Vec::new(),
     }
 }
 

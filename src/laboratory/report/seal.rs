@@ -58,6 +58,10 @@ pub(super) fn check(dir: &Path) -> Result<(), ReportError> {
     }
 }
 
+pub(super) fn sum(bytes: &[u8]) -> String {
+    Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
 /// The hash of every file of the record, by its path from `dir`.
 fn sums(dir: &Path) -> Result<BTreeMap<String, String>, ReportError> {
     let mut found = BTreeMap::new();
@@ -74,8 +78,7 @@ fn sums(dir: &Path) -> Result<BTreeMap<String, String>, ReportError> {
             }
         } else if path.is_file() {
             let bytes = fs::read(&path).map_err(ReportError::io("read", &path))?;
-            let sum = Sha256::digest(&bytes).iter().map(|byte| format!("{byte:02x}")).collect();
-            found.insert(name, sum);
+            found.insert(name, sum(&bytes));
         }
     }
     Ok(found)

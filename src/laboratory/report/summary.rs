@@ -193,6 +193,10 @@ impl Summary {
              (service)"
                 .into(),
         ));
+        if self.run.trials.iter().flat_map(|it| &it.operations).any(|it| it.outcomes.unknown > 0) {
+            let unknown = "perhaps done; conditions and the answer count these as failed, too";
+            notes.push(("unknown".into(), unknown.into()));
+        }
         if group::groups(&self.run.trials).iter().any(|it| it.saturated() > 0 && it.failing() == 0)
         {
             notes.push((
@@ -275,6 +279,7 @@ impl Summary {
                     p.command
                 ),
             ),
+            line("resumed", info.resumed_utc.join(", ")),
         ];
         lines.into_iter().filter(|(_, text)| !text.is_empty()).collect()
     }

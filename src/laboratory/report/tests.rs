@@ -155,6 +155,33 @@ fn a_trial_that_was_cut_short_is_not_called_finished() {
 }
 
 #[test]
+fn a_run_goes_on_only_as_it_began_with_one_writer_and_tells_when() {
+    let folder = tempfile::tempdir().unwrap();
+    let (dir, trials, mut info) = (folder.path(), small(), sample::info());
+    info.made_with.insert("the build".into(), "old".into());
+    let mut first = RunWriter::create(dir, &info, "seed: 1").unwrap();
+    first.add(&trials[0]).unwrap();
+    let refused = |info: &_| RunWriter::reopen(dir, info).err().unwrap().to_string();
+    assert!(refused(&info).contains("is writing this run"));
+    drop(first);
+
+    let mut other = info.clone();
+    other.made_with.insert("the build".into(), "new".into());
+    assert!(refused(&other).contains("the build was old and is now new"));
+    fs::write(dir.join("spec.yaml"), "seed: 2").unwrap();
+    assert!(refused(&info).contains("the hash of spec.yaml was"));
+    fs::write(dir.join("spec.yaml"), "seed: 1").unwrap();
+
+    info.provenance.started_utc = "2027-01-01T00:00:00Z".into();
+    let (mut second, _) = RunWriter::reopen(dir, &info).unwrap();
+    assert!(refused(&info).contains("is writing this run"));
+    second.add(&trials[1]).unwrap();
+    assert_eq!(read(dir).unwrap().info.resumed_utc.len(), 1, "also if it is killed now");
+    assert!(second.finish(false).unwrap().to_string().contains("resumed    2027-01-01T"));
+    assert!(fs::read_to_string(dir.join("report.html")).unwrap().contains("resumed 2027-01-01T"));
+}
+
+#[test]
 fn an_interrupted_run_says_which_folder_to_resume() {
     let folder = tempfile::tempdir().unwrap();
     write(folder.path(), &small()[..1], true);

@@ -389,6 +389,12 @@ pub struct RunInfo {
     /// The other builds that ran trials, by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub builds: BTreeMap<String, Provenance>,
+    /// What must be the same for the run to go on, by name: its file, builds and machine.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub made_with: BTreeMap<String, String>,
+    /// When it went on after an interruption.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub resumed_utc: Vec<String>,
 }
 
 /// What an answer of a store means, in few words.

@@ -4,13 +4,44 @@ use super::reader::Run;
 use super::trial::{Provenance, RunInfo, Trial};
 use super::{ReportError, Summary, files, hlog, seal};
 use std::collections::BTreeMap;
-use std::fs;
+use std::fs::{self, File, TryLockError};
 use std::path::{Path, PathBuf};
 
 /// The folder of a run that is going on.
 pub struct RunWriter {
     dir: PathBuf,
     info: RunInfo,
+    /// When it was reopened, until that has brought a trial.
+    reopened_utc: Option<String>,
+    _lock: Lock,
+}
+
+/// Keeps other writers out of a folder, until it is dropped or the process ends.
+struct Lock(File);
+
+impl Lock {
+    fn take(dir: &Path) -> Result<Lock, ReportError> {
+        let folder = File::open(dir).map_err(ReportError::io("open", dir))?;
+        match folder.try_lock() {
+            Err(TryLockError::WouldBlock) => Err(ReportError::InUse { path: dir.to_path_buf() }),
+            // A file system without locks can still hold a run.
+            Ok(()) | Err(TryLockError::Error(_)) => Ok(Lock(folder)),
+        }
+    }
+}
+
+impl Drop for Lock {
+    /// Closing is not enough: a child that is being started may have the folder open, too.
+    fn drop(&mut self) {
+        let _ = self.0.unlock();
+    }
+}
+
+/// [`RunInfo::made_with`], and the file of the experiment.
+fn made_with(info: &RunInfo, spec: &[u8]) -> BTreeMap<String, String> {
+    let mut all = info.made_with.clone();
+    all.insert(format!("the hash of {}", files::SPEC), seal::sum(spec).chars().take(16).collect());
+    all
 }
 
 /// `results/<experiment>/<time>-<commit>`: where a run belongs. Sorted by name is sorted by time.
@@ -39,11 +70,13 @@ impl RunWriter {
         for folder in [dir.to_path_buf(), dir.join(files::TRIALS), dir.join(files::LOGS)] {
             fs::create_dir_all(&folder).map_err(ReportError::io("create", &folder))?;
         }
+        let _lock = Lock::take(dir)?;
+        let made_with = made_with(info, resolved_spec.as_bytes());
         // Until `finish` the honest state of the run is that it did not get to its end.
-        let info = RunInfo { interrupted: true, ..info.clone() };
+        let info = RunInfo { interrupted: true, made_with, ..info.clone() };
         files::write_whole(&dir.join(files::SPEC), resolved_spec.as_bytes())?;
         files::write_json(&dir.join(files::RUN), &info)?;
-        Ok(Self { dir: dir.to_path_buf(), info })
+        Ok(Self { dir: dir.to_path_buf(), info, reopened_utc: None, _lock })
     }
 
     /// Creates the folder of a new run below `results`: [`run_directory`], or where another run
@@ -58,15 +91,28 @@ impl RunWriter {
     }
 
     /// Goes on with a run that did not get to its end. Returns also its finished trials; one that
-    /// was cut is removed, and measured again.
-    pub fn reopen(dir: &Path) -> Result<(Self, Vec<Trial>), ReportError> {
+    /// was cut is removed, and measured again. `now` is what a new run would begin with.
+    ///
+    /// # Errors
+    /// Also if the run is being written, or was made with something else. It is not touched then.
+    pub fn reopen(dir: &Path, now: &RunInfo) -> Result<(Self, Vec<Trial>), ReportError> {
+        let _lock = Lock::take(dir)?;
         let Run { info, mut trials } = super::read(dir)?;
+        let spec = dir.join(files::SPEC);
+        let spec = fs::read(&spec).map_err(ReportError::io("read", &spec))?;
+        for (what, is) in made_with(now, &spec) {
+            let was = info.made_with.get(&what).map_or("not recorded", String::as_str).to_string();
+            if was != is {
+                return Err(ReportError::NotTheSame { path: dir.to_path_buf(), what, was, is });
+            }
+        }
         seal::unseal(dir)?;
         for cut in trials.extract_if(.., |trial| trial.cut) {
             let path = dir.join(files::TRIALS).join(&cut.id);
             fs::remove_dir_all(&path).map_err(ReportError::io("remove", &path))?;
         }
-        Ok((Self { dir: dir.to_path_buf(), info }, trials))
+        let reopened_utc = Some(now.provenance.started_utc.clone());
+        Ok((Self { dir: dir.to_path_buf(), info, reopened_utc, _lock }, trials))
     }
 
     /// The folder of the run.
@@ -94,6 +140,11 @@ impl RunWriter {
         let path = self.dir.join(files::TRIALS).join(&trial.id);
         if path.exists() {
             return Err(invalid(trial, "a trial of this id was written before"));
+        }
+        if let Some(time) = self.reopened_utc.take() {
+            self.info.resumed_utc.push(time);
+            self.info.interrupted = true;
+            files::write_json(&self.dir.join(files::RUN), &self.info)?;
         }
         let hidden = files::stage(&path)?;
         files::write_json(&hidden.join(files::TRIAL), trial)?;

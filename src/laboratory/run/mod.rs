@@ -5,6 +5,7 @@ pub mod closed_form;
 mod estimate;
 pub mod interrupt;
 pub mod judge;
+mod listing;
 pub mod machine;
 pub mod measures;
 pub mod other_build;
@@ -17,6 +18,7 @@ pub(crate) mod setup;
 pub mod trial;
 
 pub use self::estimate::expected;
+pub use self::listing::listing;
 use crate::cluster::Cluster;
 use crate::error::Error;
 use crate::faults;
@@ -61,16 +63,19 @@ pub struct Options {
 /// If nothing could be measured, and also if an error ends the run after some trials:
 /// those are then kept and drawn, and the record says that the run was interrupted.
 pub fn run(plan: &Plan, options: &Options, interrupt: &Interrupt) -> Result<Summary, Error> {
-    let scratch = Scratch::create(&options.out.join(&plan.spec.name))?;
+    // The nodes of a resumed run use the disk that the earlier ones had.
+    let beside = options.resume.as_ref().map(|dir| dir.join(".."));
+    let scratch = Scratch::create(&beside.unwrap_or_else(|| options.out.join(&plan.spec.name)))?;
     interrupt.will_remove(scratch.path());
     let mut runner = Runner::new(plan, options, interrupt, scratch);
-    if let Some(dir) = &options.resume {
-        let reopened = RunWriter::reopen(dir).map_err(|error| Error::Report(error.to_string()))?;
-        runner.writer = Some(reopened.0);
-        runner.finished = reopened.1.into_iter().map(|trial| (trial.id.clone(), trial)).collect();
-        runner.progress.say(&format!("{} trials are there already", runner.finished.len()));
-    }
     runner.check_builds()?;
+    if let Some(dir) = &options.resume {
+        let reopened = RunWriter::reopen(dir, &runner.info);
+        let (writer, trials) = reopened.map_err(|error| Error::Report(error.to_string()))?;
+        runner.progress.say(&format!("trials that are there already: {}", trials.len()));
+        runner.writer = Some(writer);
+        runner.finished = trials.into_iter().map(|trial| (trial.id.clone(), trial)).collect();
+    }
     runner.announce();
     let outcome = runner.run_trials();
     runner.end_cluster();
@@ -151,7 +156,7 @@ impl<'a> Runner<'a> {
             format: FORMAT,
             experiment: spec.name.clone(),
             question: spec.question.clone(),
-            backend: backends(plan),
+            backend: setup::backends(plan),
             setup: setup::describe(&plan.trials),
             targets: setup::targets(plan),
             answer: spec.answer.clone(),
@@ -168,7 +173,10 @@ impl<'a> Runner<'a> {
                 scratch.path(),
             ),
             builds: BTreeMap::new(),
+            made_with: BTreeMap::new(),
+            resumed_utc: Vec::new(),
         };
+        info.made_with = provenance::made_with(&info.provenance, &plan.trials);
         if info.backend == SIMULATION {
             info.provenance.file_system = "simulated disks".to_string();
         }
@@ -201,9 +209,11 @@ impl<'a> Runner<'a> {
         let Plan { spec, trials, drawn } = self.plan;
         let number = trials.len();
         let expected = length(expected(self.plan));
-        let plural = if number == 1 { "" } else { "s" };
+        let (one, many) =
+            if spec.searches_rate() { ("search", "searches") } else { ("trial", "trials") };
+        let what = if number == 1 { one } else { many };
         self.progress.say(&format!("{}: {}", spec.name, spec.question));
-        self.progress.say(&format!("{number} trial{plural}, about {expected}"));
+        self.progress.say(&format!("{number} {what}, about {expected}"));
         self.plan.warning().inspect(|warning| self.progress.say(warning));
         if !drawn.is_empty() {
             self.progress.say(&format!("faults that were drawn:\n{}", drawn.trim_end()));
@@ -480,14 +490,6 @@ impl<'a> Runner<'a> {
 /// Names the folder of a trial by its place in the plan.
 fn id(index: usize) -> String {
     format!("{:03}", index + 1)
-}
-
-/// The backend of all trials, or both in words.
-fn backends(plan: &Plan) -> String {
-    let mut names: Vec<&str> = plan.trials.iter().map(|planned| planned.backend.name()).collect();
-    names.sort_unstable();
-    names.dedup();
-    names.join(" and ")
 }
 
 /// `trial 3/30 ycsb_a R=1 W=3, open loop at 3000/s`.

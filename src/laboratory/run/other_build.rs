@@ -25,7 +25,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 /// The running program: it starts the other one so that this one cannot be outlived.
-const PROGRAM: &str = "/proc/self/exe";
+pub(super) const PROGRAM: &str = "/proc/self/exe";
 const POLL: Duration = Duration::from_millis(50);
 /// As many lines of what the other build said go into an error.
 const LINES: usize = 12;
@@ -34,7 +34,7 @@ const LINES: usize = 12;
 #[derive(Clone, Debug)]
 pub struct OtherBuild {
     pub name: String,
-    program: PathBuf,
+    pub(super) program: PathBuf,
     spec: Box<Spec>,
 }
 

@@ -1,9 +1,11 @@
 //! Where a result comes from: program, machine and settings, so that others can repeat it.
 
+use super::other_build::PROGRAM;
 use crate::matrix::Planned;
 use crate::report::trial::Provenance;
+use crate::spec::Backend;
 use quorate_config::SyncPolicy;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -59,6 +61,29 @@ pub fn collect(
             false => Vec::from_iter(durabilities).join(" or "),
         },
     }
+}
+
+/// The builds and the machine of a run, so that it is not finished with other ones.
+pub(super) fn made_with(own: &Provenance, trials: &[Planned]) -> BTreeMap<String, String> {
+    let Provenance { version, commit, profile, compiler, cpu, cores, .. } = own;
+    let mut build = format!("quorate {version} commit {commit} ({profile}, {compiler})");
+    // Such a commit does not tell two builds apart.
+    if commit.ends_with("-dirty") || *commit == unknown() {
+        build += &format!(", {}", stamp(Path::new(PROGRAM)));
+    }
+    let mut all = BTreeMap::from([("the build".to_string(), build)]);
+    let others = trials.iter().filter_map(|planned| planned.other_build.as_ref());
+    all.extend(others.map(|it| (format!("the build `{}`", it.name), stamp(&it.program))));
+    if trials.iter().any(|planned| planned.backend == Backend::Processes) {
+        all.insert("the machine".to_string(), format!("{cpu} with {cores} cores"));
+    }
+    all
+}
+
+/// `1234 bytes of 2026-01-31T23:59:59Z`.
+fn stamp(program: &Path) -> String {
+    let file = fs::metadata(program).and_then(|it| Ok((it.len(), it.modified()?)));
+    file.map_or_else(|_| unknown(), |(bytes, time)| format!("{bytes} bytes of {}", utc(time)))
 }
 
 /// Whether the experiment starts the servers of a trial, and so knows their settings.

@@ -122,3 +122,11 @@ fn leaves(path: &str, value: &Value) -> Vec<(String, String)> {
         other => vec![(path.to_string(), other.to_string())],
     }
 }
+
+/// The backend of all trials, or both in words.
+pub fn backends(plan: &Plan) -> String {
+    let mut names: Vec<&str> = plan.trials.iter().map(|planned| planned.backend.name()).collect();
+    names.sort_unstable();
+    names.dedup();
+    names.join(" and ")
+}
