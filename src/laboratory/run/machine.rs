@@ -13,7 +13,7 @@ const OTHERS: f64 = 0.10;
 const STOLEN: f64 = 0.03;
 /// The same for what other programs read from disks and wrote to them.
 const DISK_MIB_PER_S: f64 = 2.0;
-/// The parent of the kernel's threads. What they write is everybody's.
+/// The parent of the kernel's threads. What they do is everybody's.
 const KERNEL: u32 = 2;
 /// A load that is sent this much later than a target allows in all has made the latencies itself.
 const LATE: f64 = 0.1;
@@ -28,6 +28,15 @@ struct Ticks {
     stolen: f64,
 }
 
+/// What processes have used, together with their children that have ended (proc(5), stat and io).
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+struct Used {
+    /// Processor time.
+    ticks: i64,
+    /// Moved to and from disks.
+    bytes: i64,
+}
+
 /// The state of the machine when a measured phase began.
 #[derive(Clone, Debug)]
 pub struct Watch {
@@ -36,21 +45,15 @@ pub struct Watch {
     waited_s: f64,
     /// The processes of this run, without their children.
     ours: Vec<u32>,
-    disk_bytes: i64,
+    others: Used,
 }
 
 impl Watch {
     /// `servers`: processes under load that this one has not started.
     pub fn begin(servers: impl Iterator<Item = u32>) -> Watch {
         let ours: Vec<u32> = servers.chain([std::process::id(), KERNEL]).collect();
-        let disk_bytes = others_bytes(&processes(), &ours);
-        Watch {
-            begin: Instant::now(),
-            ticks: ticks(&stat()),
-            waited_s: waited_s(),
-            ours,
-            disk_bytes,
-        }
+        let others = used_by_others(&processes(), &ours);
+        Watch { begin: Instant::now(), ticks: ticks(&stat()), waited_s: waited_s(), ours, others }
     }
 
     /// `ours_s`: the processor time that the nodes and the load have used since. None where the
@@ -62,9 +65,11 @@ impl Watch {
         let all = busy + stolen + end.idle - begin.idle;
         let waited_s = waited_s() - self.waited_s;
         let lasted_s = self.begin.elapsed().as_secs_f64();
-        let disk_bytes = (others_bytes(&processes(), &self.ours) - self.disk_bytes).max(0);
+        let now = used_by_others(&processes(), &self.ours);
+        let disk_bytes = (now.bytes - self.others.bytes).max(0);
+        let seen = sees_all().then_some(now.ticks - self.others.ticks);
         (all > 0.0).then(|| MachineUse {
-            others: ((busy - ours_s * per_second) / all).clamp(0.0, 1.0),
+            others: (others_ticks(seen, busy - ours_s * per_second) / all).clamp(0.0, 1.0),
             stolen: (stolen / all).clamp(0.0, 1.0),
             waiting: (waited_s / lasted_s).clamp(0.0, 1.0),
             others_disk_mib_per_s: disk_bytes as f64 / f64::from(1 << 20) / lasted_s,
@@ -73,13 +78,31 @@ impl Watch {
     }
 }
 
-/// By its id, the parent of each process and the bytes that it has moved to and from disks. These
-/// include what its children that have ended did (proc(5), io).
-fn processes() -> BTreeMap<u32, (u32, i64)> {
+/// `seen` in the other processes is exact. The `rest` of the machine's time is not: the kernel
+/// only samples it, and it includes the kernel's work for the nodes. It must do where processes
+/// are hidden, or where one has ended and taken its time with it.
+fn others_ticks(seen: Option<i64>, rest: f64) -> f64 {
+    seen.filter(|ticks| *ticks >= 0).map_or(rest, |ticks| ticks as f64)
+}
+
+/// A container, or `hidepid`, hides the kernel's threads with the processes of others.
+fn sees_all() -> bool {
+    fs::read_to_string(format!("/proc/{KERNEL}/comm")).is_ok_and(|name| name == "kthreadd\n")
+}
+
+/// The parent of a process, and its ticks: fields 4, and 14 to 17 (proc(5), stat).
+fn parent_and_ticks(stat: &str) -> Option<(u32, i64)> {
+    let mut fields = stat.rsplit_once(')')?.1.split_whitespace();
+    let parent = fields.nth(1)?.parse().ok()?;
+    Some((parent, fields.skip(9).take(4).filter_map(|it| it.parse::<i64>().ok()).sum()))
+}
+
+/// By its id, the parent of each process and what it has used.
+fn processes() -> BTreeMap<u32, (u32, Used)> {
     let process = |entry: fs::DirEntry| {
         let id = entry.file_name().to_str()?.parse().ok()?;
         let stat = fs::read_to_string(entry.path().join("stat")).ok()?;
-        let parent = stat.rsplit_once(')')?.1.split_whitespace().nth(1)?.parse().ok()?;
+        let (parent, ticks) = parent_and_ticks(&stat)?;
         let io = fs::read_to_string(entry.path().join("io")).unwrap_or_default();
         let bytes = |name: &str| {
             let count =
@@ -87,18 +110,23 @@ fn processes() -> BTreeMap<u32, (u32, i64)> {
             io.lines().find_map(count).unwrap_or(0_i64)
         };
         // A file that is soon removed never gets there.
-        Some((id, (parent, bytes("read") + bytes("write") - bytes("cancelled_write"))))
+        let bytes = bytes("read") + bytes("write") - bytes("cancelled_write");
+        Some((id, (parent, Used { ticks, bytes })))
     };
     fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(process).collect()
 }
 
 /// Of all processes that are none of `ours` and descend from none.
-fn others_bytes(processes: &BTreeMap<u32, (u32, i64)>, ours: &[u32]) -> i64 {
+fn used_by_others(processes: &BTreeMap<u32, (u32, Used)>, ours: &[u32]) -> Used {
     let is_ours = |id: u32| {
         let line = std::iter::successors(Some(id), |id| Some(processes.get(id)?.0));
         line.take(processes.len()).any(|id| ours.contains(&id))
     };
-    processes.iter().filter(|(id, _)| !is_ours(**id)).map(|(_, (_, bytes))| bytes).sum()
+    let others = processes.iter().filter(|(id, _)| !is_ours(**id));
+    others.fold(Used::default(), |sum, (_, (_, it))| Used {
+        ticks: sum.ticks + it.ticks,
+        bytes: sum.bytes + it.bytes,
+    })
 }
 
 fn stat() -> String {
@@ -183,24 +211,21 @@ mod tests {
     }
 
     #[test]
-    fn the_disk_of_others_is_that_of_all_who_do_not_descend_from_us() {
+    fn the_use_of_others_is_that_of_all_who_do_not_descend_from_us() {
         let all =
             [(1, (0, 1)), (10, (1, 20)), (11, (10, 300)), (12, (11, 4_000)), (20, (1, 50_000))];
-        assert_eq!(others_bytes(&all.into(), &[10]), 50_001);
+        let all = all.map(|(id, (parent, it))| (id, (parent, Used { ticks: 2 * it, bytes: it })));
+        assert_eq!(used_by_others(&all.into(), &[10]), Used { ticks: 100_002, bytes: 50_001 });
         let parent = std::os::unix::process::parent_id();
         assert_eq!(processes()[&std::process::id()].0, parent);
     }
 
     #[test]
-    fn work_that_is_not_ours_is_seen() {
-        let watch = Watch::begin(std::iter::empty());
-        let begin = ticks(&stat()).unwrap();
-        // Burns until the kernel has counted some of it.
-        while ticks(&stat()).unwrap().busy - begin.busy < 20.0 {
-            std::hint::black_box((0..1_000_000u64).sum::<u64>());
-        }
-        let found = watch.end(0.0, None).unwrap();
-        assert!(found.others > 0.0 && found.waiting >= 0.0, "{found:?}");
+    fn the_time_of_others_is_that_of_their_processes_where_those_are_seen() {
+        let stat = "7 (a) b) S 5 7 7 0 -1 4194304 90 80 70 60 1 20 300 4000 20 0 1 0";
+        assert_eq!(parent_and_ticks(stat), Some((5, 4_321)));
+        let found = [Some(12), Some(-900), None].map(|seen| others_ticks(seen, 64.0));
+        assert_eq!(found, [12.0, 64.0, 64.0]);
     }
 
     #[test]
