@@ -1,7 +1,9 @@
 //! What else the machine did during a trial: time that other programs and other virtual machines
 //! took, their use of disks, and waiting for a processor.
 
-use crate::report::trial::{MachineUse, Mode, ScheduleLag, Target};
+use crate::report::answer::Condition;
+use crate::report::trial::{MachineUse, Mode, ScheduleLag};
+use crate::spec::Spec;
 use std::collections::BTreeMap;
 use std::fs;
 use std::time::Instant;
@@ -15,9 +17,9 @@ const STOLEN: f64 = 0.03;
 const DISK_MIB_PER_S: f64 = 2.0;
 /// The parent of the kernel's threads. What they do is everybody's.
 const KERNEL: u32 = 2;
-/// A load that is sent this much later than a target allows in all has made the latencies itself.
+/// A load that is late by this share of a limit has made the latencies itself.
 const LATE: f64 = 0.1;
-/// The same where no target says what matters, in milliseconds.
+/// The same where no limit says what matters, in milliseconds.
 const LATE_MS: f64 = 2.0;
 
 /// Processor time of the whole machine since it started, in ticks.
@@ -161,6 +163,37 @@ impl MachineUse {
     pub(crate) fn crowd(&self) -> f64 {
         (self.others / OTHERS).max((1.0 + self.others_disk_mib_per_s / DISK_MIB_PER_S).log2())
     }
+
+    /// What of all that has disturbed the trial.
+    pub(crate) fn disturbances(&self) -> Vec<String> {
+        let MachineUse { others, stolen, others_disk_mib_per_s: disk, .. } = *self;
+        let mut found = Vec::new();
+        if others > OTHERS {
+            found.push(format!("other programs took {:.0} % of the processors", others * 100.0));
+        }
+        if disk > DISK_MIB_PER_S {
+            found.push(format!("other programs moved {disk:.0} MiB/s to or from disks"));
+        }
+        if stolen > STOLEN {
+            let what = "for other machines or for the disk of this one";
+            found.push(format!(
+                "the hypervisor took {:.0} % of the processors, {what}",
+                stolen * 100.0
+            ));
+        }
+        found
+    }
+}
+
+/// How late the load may be, in milliseconds. That follows from what the experiment asks, never
+/// from what a trial measured: else only the trials of the quicker choice would be left out.
+pub fn bearable_lag_ms(spec: &Spec) -> f64 {
+    let Ok(mut goal) = spec.answer.clone().unwrap_or_default().goal() else { return LATE_MS };
+    let expected = spec.expect.iter().filter_map(|it| it.parse().ok()).flatten();
+    goal.conditions.extend(expected.chain([Condition::Targets]));
+    let (limits_ms, is_each_limited) = goal.tail_limits(&spec.targets);
+    let bearable = limits_ms.into_iter().map(|ms| ms * LATE);
+    bearable.chain((!is_each_limited).then_some(LATE_MS)).reduce(f64::min).unwrap_or(LATE_MS)
 }
 
 /// Why a trial's figures are not the store's own, if they are not.
@@ -168,28 +201,11 @@ pub fn disturbances(
     machine: Option<&MachineUse>,
     schedule: &ScheduleLag,
     mode: Mode,
-    targets: &[Target],
+    bearable_lag_ms: f64,
 ) -> Vec<String> {
-    let mut found = Vec::new();
-    if let Some(MachineUse { others, stolen, others_disk_mib_per_s: disk, .. }) = machine {
-        if *others > OTHERS {
-            found.push(format!("other programs took {:.0} % of the processors", others * 100.0));
-        }
-        if *disk > DISK_MIB_PER_S {
-            found.push(format!("other programs moved {disk:.0} MiB/s to or from disks"));
-        }
-        if *stolen > STOLEN {
-            let what = "for other machines or for the disk of this one";
-            found.push(format!(
-                "the hypervisor took {:.0} % of the processors, {what}",
-                stolen * 100.0
-            ));
-        }
-    }
-    let tails = targets.iter().filter(|target| target.percentile >= 99.0);
-    let tightest = tails.map(|target| target.below_ms * LATE).reduce(f64::min);
+    let mut found = machine.map(MachineUse::disturbances).unwrap_or_default();
     let late_ms = schedule.lag.value_at_quantile(0.99) as f64 / 1_000.0;
-    if matches!(mode, Mode::Open { .. }) && late_ms > tightest.unwrap_or(LATE_MS) {
+    if matches!(mode, Mode::Open { .. }) && late_ms > bearable_lag_ms {
         found.push(format!("1 % of the requests were sent more than {late_ms:.1} ms late"));
     }
     found
@@ -243,17 +259,31 @@ mod tests {
             ScheduleLag { lag, unsent: 0 }
         };
         let open = Mode::Open { rate: 100.0 };
-        let target = Target { kind: "read".into(), percentile: 99.0, below_ms: 50.0 };
-        let found = |machine: MachineUse, us, mode, targets: &[Target]| {
-            disturbances(Some(&machine), &lag(us), mode, targets).join("; ")
+        let found = |machine: MachineUse, us, mode| {
+            disturbances(Some(&machine), &lag(us), mode, 2.0).join("; ")
         };
-        assert_eq!(found(machine(0.05, 0.0), 300, open, &[]), "");
-        assert!(found(machine(0.5, 0.0), 300, open, &[]).contains("took 50 %"));
+        assert_eq!(found(machine(0.05, 0.0), 300, open), "");
+        assert!(found(machine(0.5, 0.0), 300, open).contains("took 50 %"));
         let writing = MachineUse { others_disk_mib_per_s: 40.0, ..machine(0.0, 0.0) };
-        assert!(found(writing, 300, open, &[]).contains("40 MiB/s"));
-        assert!(found(machine(0.0, 0.1), 300, open, &[]).contains("the hypervisor"));
-        assert!(found(machine(0.0, 0.0), 3_000, open, &[]).contains("3.0 ms late"));
-        assert_eq!(found(machine(0.0, 0.0), 3_000, open, std::slice::from_ref(&target)), "");
-        assert_eq!(found(machine(0.0, 0.0), 3_000, Mode::Closed { outstanding: 1 }, &[]), "");
+        assert!(found(writing, 300, open).contains("40 MiB/s"));
+        assert!(found(machine(0.0, 0.1), 300, open).contains("the hypervisor"));
+        assert!(found(machine(0.0, 0.0), 3_000, open).contains("3.0 ms late"));
+        assert_eq!(found(machine(0.0, 0.0), 3_000, Mode::Closed { outstanding: 1 }), "");
+    }
+
+    #[test]
+    fn a_late_load_is_judged_by_each_limit_and_by_the_kind_that_is_compared() {
+        for (asked, ms) in [
+            ("", 2.0),
+            ("targets: [{kind: read, percentile: 99, below_ms: 50}]", 5.0),
+            ("expect: read.p99 < 1.25ms", 0.125),
+            ("expect: read.p99 > 1ms and read.p50 < 1ms", 2.0),
+            ("answer: {where: read.p99 < 5ms and write.p99 < 90ms}", 0.5),
+            ("answer: {lowest: update.p99, where: write.p99 < 90ms}", 9.0),
+            ("answer: {lowest: read.p99, where: write.p99 < 90ms}", 2.0),
+        ] {
+            let spec = serde_yaml::from_str(&format!("name: a\nquestion: b\n{asked}")).unwrap();
+            assert_eq!(bearable_lag_ms(&spec), ms, "{asked}");
+        }
     }
 }

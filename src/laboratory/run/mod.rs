@@ -426,7 +426,7 @@ impl<'a> Runner<'a> {
             tokens: &running.connection.tokens,
             phases: self.plan.spec.phases,
             faults: &faults,
-            targets: &self.plan.spec.targets,
+            bearable_lag_ms: machine::bearable_lag_ms(&self.plan.spec),
             progress: &self.progress,
             interrupt: self.interrupt,
         };

@@ -12,6 +12,7 @@ use crate::parse::Source;
 use crate::report::trial::{Provenance, Trial};
 use crate::report::{self, Run, RunWriter};
 use crate::run::interrupt::Interrupt;
+use crate::run::machine::{bearable_lag_ms, disturbances};
 use crate::run::progress::Progress;
 use crate::spec::{Binary, Phases, Spec};
 use quorate_workloads::Workload;
@@ -36,6 +37,8 @@ pub struct OtherBuild {
     pub name: String,
     pub(super) program: PathBuf,
     spec: Box<Spec>,
+    /// It is not told what the answer asks, so its trials are judged here.
+    bearable_lag_ms: f64,
 }
 
 /// What a build left beside its trial.
@@ -130,7 +133,12 @@ impl OtherBuild {
             only: Vec::new(),
             ..cell.clone()
         };
-        Some(OtherBuild { name: name.clone(), program: path.into(), spec: Box::new(spec) })
+        Some(OtherBuild {
+            name: name.clone(),
+            program: path.into(),
+            spec: Box::new(spec),
+            bearable_lag_ms: bearable_lag_ms(cell),
+        })
     }
 
     /// Asks the build whether it understands its trial, without running it.
@@ -183,7 +191,10 @@ impl OtherBuild {
             ))
         })?;
         // One was planned, and a run without a trial is not read.
-        let trial = Trial { id: id.to_string(), cell: planned.cell.clone(), ..trials.remove(0) };
+        let (trial, cell) = (trials.remove(0), planned.cell.clone());
+        let disturbed =
+            disturbances(trial.machine.as_ref(), &trial.schedule, cell.mode, self.bearable_lag_ms);
+        let trial = Trial { id: id.to_string(), cell, disturbed, ..trial };
         let (name, scratch) = (self.name.clone(), dir.to_path_buf());
         let left = Left { id: id.to_string(), name, provenance: info.provenance, run, scratch };
         Ok(Some((trial, left)))

@@ -12,7 +12,7 @@ use crate::load::{Clock, LoadResult, OfferedLoad, Parameters, Running, Store, To
 use crate::matrix::Planned;
 use crate::prediction::Delays;
 use crate::report::measure::{MOVING_TIME_S, Measure};
-use crate::report::trial::{Interval, MachineUse, Mode, ProcessUse, Target, Trial};
+use crate::report::trial::{Interval, MachineUse, Mode, ProcessUse, Trial};
 use crate::run::interrupt::Interrupt;
 use crate::run::judge::judge;
 use crate::run::machine::{Watch, disturbances};
@@ -40,7 +40,7 @@ pub struct TrialRunner<'a> {
     pub phases: Phases,
     pub faults: &'a [Fault],
     pub tokens: &'a Tokens,
-    pub targets: &'a [Target],
+    pub bearable_lag_ms: f64,
     pub progress: &'a Progress,
     pub interrupt: &'a Interrupt,
 }
@@ -107,7 +107,7 @@ impl TrialRunner<'_> {
             seed: planned.seed,
             measured_s,
             cut: seen.cut,
-            disturbed: disturbances(seen.machine.as_ref(), &schedule, mode, self.targets),
+            disturbed: disturbances(seen.machine.as_ref(), &schedule, mode, self.bearable_lag_ms),
             operations,
             by_node,
             series,

@@ -186,6 +186,24 @@ impl Goal {
         judged.any(|limit| limit.is_promise() && !limit.holds(trial))
     }
 
+    /// The ceilings for tails of latency, in milliseconds. And false if a latency is compared
+    /// whose kind has none.
+    pub fn tail_limits(&self, targets: &[Target]) -> (Vec<f64>, bool) {
+        let limits = self.conditions.iter().flat_map(|condition| condition.limits(targets));
+        let tail = |limit: Limit| match &limit.figure {
+            Figure::Latency { kind, percentile: 99.0.. } if !limit.allows(f64::MAX) => {
+                Some((kind.clone(), limit.value))
+            }
+            _ => None,
+        };
+        let (kinds, limits_ms): (Vec<String>, _) = limits.filter_map(tail).unzip();
+        let is_limited = match &self.figure {
+            Figure::Latency { kind, .. } => kinds.iter().any(|it| verdict::is_kind(kind, it)),
+            _ => true,
+        };
+        (limits_ms, is_limited)
+    }
+
     /// Every figure that must be measured.
     pub fn figures(&self) -> impl Iterator<Item = (&'static str, &Figure)> {
         let field = match self.order {
