@@ -7,6 +7,7 @@ use super::effects::{Effect, effects};
 use super::fairness::{self, Crowd};
 use super::figure::Figure;
 use super::implied;
+use super::left_out;
 use super::luck;
 use super::notes;
 use super::rates::{counted, is_offered, without_limit};
@@ -171,7 +172,7 @@ pub const RATE_PRECISION: f64 = 1.1;
 
 /// Answers the question of a run from its trials alone.
 pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
-    let mut answer = best_choice(info, trials).held_against(info, trials);
+    let mut answer = left_out::checked(trials, |it| best_choice(info, it).held_against(info, it));
     answer.sure = notes::beside(&answer, info, trials);
     answer.invalid = notes::invalid_data(trials);
     answer.expected = answer.expected_sentence(info, trials);

@@ -1,6 +1,7 @@
 //! Whole answers, from made-up trials whose truth is known.
 #![allow(clippy::unwrap_used)]
 
+mod disturbed;
 mod missing;
 mod pitfalls;
 mod rates;

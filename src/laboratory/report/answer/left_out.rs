@@ -1,0 +1,60 @@
+//! Whether an answer rests on leaving disturbed trials out.
+//!
+//! A store that takes all cores makes the load late, and a short burst of another program does the
+//! same. No trial tells which it was. So such trials never make a choice win, but they can
+//! withhold a verdict.
+
+use super::decide::{Answer, Outcome};
+use crate::report::group::groups;
+use crate::report::trial::Trial;
+use std::collections::BTreeMap;
+
+const LATE: &str = "The store itself may have taken the cores: try more of them, or a lower rate.";
+
+/// What `decide` answers, with a word if it would answer otherwise from all trials.
+pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> Answer {
+    let mut answer = decide(trials);
+    if groups(trials).iter().all(|it| it.disturbed == 0 || it.is_disturbed()) {
+        return answer;
+    }
+    let counting = |counts: fn(&Trial) -> bool| {
+        let copy = |trial: &Trial| Trial {
+            disturbed: if counts(trial) { Vec::new() } else { trial.disturbed.clone() },
+            // They are large, and no answer reads them.
+            by_node: BTreeMap::new(),
+            ..trial.clone()
+        };
+        decide(&trials.iter().map(copy).collect::<Vec<_>>())
+    };
+    if let Some(best) = best(&answer).filter(|_| trials.iter().any(was_only_late)) {
+        let other = counting(was_only_late);
+        let leads =
+            other.choices.first().is_some_and(|it| it.name == best && it.failures.is_empty());
+        if !leads && other.unmet.is_empty() {
+            let sentence = format!(
+                "No verdict: {best} is the answer only without the trials whose load was late."
+            );
+            let sure = format!("With them: {}", other.sentence);
+            let (outcome, next) = (Outcome::Undecided, Some(LATE.to_string()));
+            return Answer { outcome, sentence, sure, next, ..answer };
+        }
+    }
+    let other = counting(|_| true);
+    let is_open = matches!(answer.outcome, Outcome::Undecided | Outcome::NoData);
+    let differs = answer.outcome != other.outcome || best(&answer) != best(&other);
+    if differs && !(is_open && other.unmet.is_empty()) {
+        let sure = answer.sure.replacen("Sure: the", "In calm trials, the", 1);
+        let with = "Mind that the answer rests on leaving disturbed trials out. With them:";
+        answer.sure = format!("{sure} {with} {}", other.sentence);
+    }
+    answer
+}
+
+fn best(answer: &Answer) -> Option<&str> {
+    answer.choices.first().filter(|_| answer.outcome == Outcome::Best).map(|it| &it.name[..])
+}
+
+/// Its load was late, and nothing else on the machine explains that.
+fn was_only_late(trial: &Trial) -> bool {
+    !trial.disturbed.is_empty() && trial.machine.is_some_and(|it| it.disturbances().is_empty())
+}

@@ -1,0 +1,39 @@
+//! What an answer says of the trials that it leaves out.
+
+use super::*;
+use crate::report::answer::Conditions;
+
+/// R=1 is the cheapest, except in most of its trials, which are disturbed.
+fn with_stalls(others: f64) -> Vec<Trial> {
+    let mut trials = trials(7, [1.0, 1.5, 2.0]);
+    for trial in trials.iter_mut().filter(|it| it.cell.r == 1 && it.cell.repeat > 3) {
+        trial.processes[0].cpu_user_s *= 30.0;
+        trial.processes[0].resident_peak_mib = 99.0;
+        trial.disturbed = vec!["late".into()];
+        let machine = format!("{{others: {others}, stolen: 0, waiting: 0}}");
+        trial.machine = serde_yaml::from_str(&machine).unwrap();
+    }
+    trials
+}
+
+#[test]
+fn no_choice_wins_because_its_own_stalls_made_the_load_late() {
+    let found = asked("{where: []}", &with_stalls(0.0));
+    assert_eq!(found.outcome, Outcome::Undecided);
+    assert!(found.sentence.contains("R=1 W=1 is the answer only without"), "{found:?}");
+}
+
+#[test]
+fn an_answer_says_if_it_rests_on_leaving_trials_out() {
+    let mut trials = with_stalls(0.5);
+    let found = asked("{where: []}", &trials);
+    assert_eq!(found.outcome, Outcome::Best);
+    assert!(found.sure.starts_with("In calm trials, the"), "{found:?}");
+    let expect = Some(Conditions::One("memory_mib < 50".into()));
+    let found = answer(&RunInfo { expect, ..sample::info() }, &with_stalls(0.0));
+    assert!(found.unmet.is_empty() && found.sure.contains("them: Not as expected"), "{found:?}");
+    let stalled = trials.iter_mut().filter(|it| !it.disturbed.is_empty());
+    stalled.for_each(|it| it.processes[0].cpu_user_s /= 30.0);
+    let sure = asked("{where: []}", &trials).sure;
+    assert!(sure.starts_with("Sure: the") && !sure.contains("With them"), "{sure}");
+}
