@@ -258,10 +258,8 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
     if let ([only], false) = (found.rows, is_of_rates(goal)) {
         text += &by_load(table, &only.judged, &goal.figure);
     }
-    let is_tie = outcome == Outcome::Undecided && found.unfair.is_none();
-    if is_tie && luck::leads_in_every_trial(goal, passing) {
-        let name = &passing[0].judged.name;
-        text += &format!(" Yet each trial of {name}, calm or not, beat each of the others.");
+    if matches!(outcome, Outcome::Undecided | Outcome::NoneMeets) && found.unfair.is_none() {
+        text += &luck::lead_in_every_trial(found).unwrap_or_default();
     }
     if goal.figure != Figure::Failed && found.unfair.is_none() {
         text += &caveats(passing, goal);

@@ -6,13 +6,14 @@
 
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
-use super::decide::{RATE_PRECISION, Row, is_of_rates};
+use super::decide::{Findings, RATE_PRECISION, Row, is_of_rates};
 use super::doubts::choice;
 use super::fairness::{Crowd, differs};
 use super::figure::Figure;
 use super::implied::MOST_FAILED;
 use super::statistics::{ALPHA, fisher};
 use super::wanted::{Goal, Limit, Order};
+use super::words::list;
 use crate::report::number;
 use crate::report::trial::{Mode, Trial};
 
@@ -20,6 +21,8 @@ use crate::report::trial::{Mode, Trial};
 const FEW: u64 = 20;
 /// A trial that is so many times better than each of the rival's is not like them.
 const FAR: f64 = 1.5;
+/// Chance puts four trials before four others more seldom than this, and three before four not.
+const SELDOM: f64 = 0.015;
 
 /// The places of the rows that luck may have put out, or behind in a search for the highest rate.
 pub(super) fn unlucky(
@@ -47,19 +50,42 @@ pub(super) fn unlucky(
     (1..rows.len()).filter(|place| is_unlucky(&rows[*place])).collect()
 }
 
-/// Whether at each load, four trials or more of the first row are all better than all of the rest.
-/// One outlier among those can still leave the ratio open.
-pub(super) fn leads_in_every_trial(goal: &Goal, rows: &[Row]) -> bool {
-    let [first, _, ..] = rows else { return false };
-    let sign = if goal.order == Order::Highest { -1.0 } else { 1.0 };
-    let leads = |(own, other): (&Vec<f64>, &Vec<f64>)| {
-        own.len().min(other.len()) >= 4
-            && own.iter().all(|own| other.iter().all(|other| sign * own < sign * other))
+/// Says so if, among the choices without a verdict, one has beaten the others in every trial at
+/// each load. One outlier can still leave the ratio open, and so can a busy machine.
+pub(super) fn lead_in_every_trial(found: &Findings<'_>) -> Option<String> {
+    let is_open = |(place, row): &(usize, &Row)| match found.passing {
+        0 => !row.judged.failures.iter().any(|it| it.is_certain),
+        passing if *place < passing => !row.judged.ratio.is_some_and(|it| it.is_real),
+        _ => found.unlucky.contains(place),
     };
-    let is_tied = |row: &Row| !row.judged.ratio.is_some_and(|it| it.is_real);
-    rows[1..].iter().any(is_tied)
-        && rows.iter().all(|row| row.is_disturbed == first.is_disturbed)
-        && rows[1..].iter().all(|row| first.all_cells.iter().zip(&row.all_cells).all(leads))
+    let open: Vec<&Row> = found.rows.iter().enumerate().filter(is_open).map(|it| it.1).collect();
+    let is_busy = open.iter().any(|row| row.is_disturbed);
+    if open.len() < 2 || found.passing == 0 && !is_busy {
+        return None;
+    }
+    let sign = if found.goal.order == Order::Highest { -1.0 } else { 1.0 };
+    let leads = |own: &Row, other: &Row| {
+        let loads = || own.all_cells.iter().zip(&other.all_cells);
+        let chance = loads().map(|(a, b)| fisher((a.len(), a.len()), (0, b.len())));
+        chance.product::<f64>() < SELDOM
+            && loads().all(|(a, b)| {
+                !a.is_empty()
+                    && !b.is_empty()
+                    && a.iter().all(|a| b.iter().all(|b| sign * a < sign * b))
+            })
+    };
+    open.iter().find_map(|own| {
+        let behind = open.iter().filter(|other| leads(own, other));
+        let behind: Vec<&str> = behind.map(|other| &other.judged.name[..]).collect();
+        let (name, figure) = (&own.judged.name, found.goal.figure.title());
+        let hint = if is_busy { " That is only a hint: a busy machine can do that." } else { "" };
+        (behind.len() + 1 == open.len()).then(|| {
+            let behind = list(&behind);
+            format!(
+                " Yet each trial of {name}, calm or not, beat each of {behind} in {figure}.{hint}"
+            )
+        })
+    })
 }
 
 struct Rivals<'a> {

@@ -37,3 +37,22 @@ fn an_answer_says_if_it_rests_on_leaving_trials_out() {
     let sure = asked("{where: []}", &trials).sure;
     assert!(sure.starts_with("Sure: the") && !sure.contains("With them"), "{sure}");
 }
+
+#[test]
+fn a_busy_run_says_which_way_all_trials_point() {
+    let mut one = trials(3, [1.0, 2.0, 3.0]);
+    for trial in one.iter_mut().filter(|it| it.cell.r > 1) {
+        trial.disturbed = vec!["another program".into()];
+        trial.machine = serde_yaml::from_str("{others: 0.9, stolen: 0, waiting: 0}").unwrap();
+    }
+    assert!(!asked("{where: []}", &one).sure.contains("Yet"), "three trials may be chance");
+    let mut two = one.clone();
+    two.iter_mut().for_each(|trial| trial.cell.workload = "another".into());
+    two.extend(one);
+    for wanted in ["{where: []}", "{where: read.p99 < 0.001ms}"] {
+        let found = asked(wanted, &two);
+        assert_ne!(found.outcome, Outcome::Best);
+        assert!(found.sure.contains("Yet each trial of R=1 W=1"), "{found:?}");
+        assert!(found.sure.contains("only a hint"), "{found:?}");
+    }
+}
