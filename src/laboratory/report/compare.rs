@@ -84,6 +84,9 @@ pub struct Difference {
     pub missing: usize,
     /// Cells that lack a calm trial in the earlier run alone, in the later one alone, and in both.
     pub disturbed: [usize; 3],
+    /// Disturbances left some cell with fewer than three calm trials.
+    #[serde(skip)]
+    lacks_calm: bool,
     pub lines: Vec<Line>,
     /// Circumstances that differ.
     pub notes: Vec<String>,
@@ -161,7 +164,9 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         notes.insert(0, format!("the later run lacks {missing} of {} cells", old.len()));
     }
     let lines = highest.into_iter().chain(lines).collect();
-    Ok(Difference { cells: pairs.len(), missing, disturbed, lines, notes })
+    let is_short = |it: &Group<'_>| it.is_disturbed() || it.disturbed > 0 && it.trials.len() < 3;
+    let lacks_calm = pairs.iter().any(|(old, new)| is_short(old) || is_short(new));
+    Ok(Difference { cells: pairs.len(), missing, disturbed, lacks_calm, lines, notes })
 }
 
 /// The highest rates that were kept, if both runs ask for that, and have the same choices.
@@ -323,6 +328,14 @@ fn ratio(ratio: f64) -> String {
 }
 
 impl Difference {
+    /// What would tell where the runs cannot.
+    fn advice(&self) -> &'static str {
+        match self.lacks_calm {
+            true => "too few trials were calm: find a calmer machine, or raise `retry_disturbed`",
+            false => "measure longer, or with more `repeats`",
+        }
+    }
+
     /// As text for a terminal of `width` columns.
     pub fn text(&self, width: usize) -> String {
         let mut table = TextTable::new(vec![
@@ -351,7 +364,7 @@ impl Difference {
                 verdict = format!("{word} in every trial of a cell");
                 cells.push(format!("{} {}", line.figure, cell.words));
             } else if let Some(cell) = line.worst_cell().filter(|_| !apart[1].1) {
-                cells.push(format!("{} {}; more `repeats` would tell", line.figure, cell.words));
+                cells.push(format!("{} {}; {}", line.figure, cell.words, self.advice()));
             }
             for ((ratio, _), name) in apart.iter().zip(&line.cell_names).filter(|it| it.0.1) {
                 let by = number::difference(ratio - 1.0);
@@ -493,6 +506,17 @@ mod tests {
         assert!(fails("cpu_us_per_op > 3x", &runs).is_err(), "it may cost less when it is busy");
         runs.reverse();
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("earlier run"));
+    }
+
+    #[test]
+    fn a_guard_asks_for_calm_trials_where_those_lack() {
+        for cpu in [1.01, 2.0] {
+            let mut runs = [run(&[500.0], 1.0), run(&[500.0], cpu)];
+            let trials = runs.iter_mut().flat_map(|run| &mut run.trials[1..]);
+            trials.for_each(|it| it.disturbed = vec!["a busy core".into()]);
+            let said = fails("cpu_us_per_op > 1.1x", &runs).unwrap_err();
+            assert!(said.contains("too few trials were calm"), "{said}");
+        }
     }
 
     #[test]

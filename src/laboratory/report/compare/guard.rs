@@ -80,7 +80,7 @@ impl Guard {
             }
             None if !beyond(line.after / line.before) => false,
             _ => {
-                let advice = "chance cannot be told; measure with more `repeats`";
+                let advice = format!("chance cannot be told; {}", difference.advice());
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
         };
@@ -143,6 +143,6 @@ impl Guard {
             }
             _ => return Ok(()),
         };
-        Err(format!("{name} {doubt}; measure longer, or with more `repeats`"))
+        Err(format!("{name} {doubt}; {}", difference.advice()))
     }
 }
