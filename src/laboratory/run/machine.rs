@@ -165,7 +165,7 @@ impl MachineUse {
     }
 
     /// What of all that has disturbed the trial.
-    pub(crate) fn disturbances(&self) -> Vec<String> {
+    fn disturbances(&self) -> Vec<String> {
         let MachineUse { others, stolen, others_disk_mib_per_s: disk, .. } = *self;
         let mut found = Vec::new();
         if others > OTHERS {

@@ -1,15 +1,15 @@
 //! Whether an answer rests on leaving disturbed trials out.
 //!
-//! A store that takes all cores makes the load late, and a short burst of another program does the
-//! same. No trial tells which it was. So such trials never make a choice win, but they can
-//! withhold a verdict.
+//! A store that takes all cores makes the load late, and its syncs make the hypervisor take time.
+//! Bursts of other programs and machines do the same, and no trial tells which it was. So such
+//! trials never make a choice win, but they can withhold a verdict.
 
 use super::decide::{Answer, Outcome};
 use crate::report::group::groups;
 use crate::report::trial::Trial;
 use std::collections::BTreeMap;
 
-const LATE: &str = "The store itself may have taken the cores: try more of them, or a lower rate.";
+const RELIEVE: &str = "Offer a lower rate, or find a calmer machine with more cores.";
 
 /// What `decide` answers, with a word if it would answer otherwise from all trials.
 pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> Answer {
@@ -26,16 +26,17 @@ pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> 
         };
         decide(&trials.iter().map(copy).collect::<Vec<_>>())
     };
-    if let Some(best) = best(&answer).filter(|_| trials.iter().any(was_only_late)) {
-        let other = counting(was_only_late);
+    if let Some(best) = best(&answer).filter(|_| trials.iter().any(may_be_own)) {
+        let other = counting(may_be_own);
         let leads =
             other.choices.first().is_some_and(|it| it.name == best && it.failures.is_empty());
         if !leads && other.unmet.is_empty() {
             let sentence = format!(
-                "No verdict: {best} is the answer only without the trials whose load was late."
+                "No verdict: {best} is the answer only without trials that the store may have \
+                 disturbed itself."
             );
             let sure = format!("With them: {}", other.sentence);
-            let (outcome, next) = (Outcome::Undecided, Some(LATE.to_string()));
+            let (outcome, next) = (Outcome::Undecided, Some(RELIEVE.to_string()));
             return Answer { outcome, sentence, sure, next, ..answer };
         }
     }
@@ -54,7 +55,7 @@ fn best(answer: &Answer) -> Option<&str> {
     answer.choices.first().filter(|_| answer.outcome == Outcome::Best).map(|it| &it.name[..])
 }
 
-/// Its load was late, and nothing else on the machine explains that.
-fn was_only_late(trial: &Trial) -> bool {
-    !trial.disturbed.is_empty() && trial.machine.is_some_and(|it| it.disturbances().is_empty())
+/// It was disturbed, and not by other programs.
+fn may_be_own(trial: &Trial) -> bool {
+    !trial.disturbed.is_empty() && trial.machine.is_some_and(|it| it.crowd() <= 1.0)
 }

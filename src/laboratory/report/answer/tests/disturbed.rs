@@ -10,14 +10,14 @@ fn with_stalls(others: f64) -> Vec<Trial> {
         trial.processes[0].cpu_user_s *= 30.0;
         trial.processes[0].resident_peak_mib = 99.0;
         trial.disturbed = vec!["late".into()];
-        let machine = format!("{{others: {others}, stolen: 0, waiting: 0}}");
+        let machine = format!("{{others: {others}, stolen: 0.07, waiting: 0}}");
         trial.machine = serde_yaml::from_str(&machine).unwrap();
     }
     trials
 }
 
 #[test]
-fn no_choice_wins_because_its_own_stalls_made_the_load_late() {
+fn no_choice_wins_because_it_disturbed_its_own_worst_trials() {
     let found = asked("{where: []}", &with_stalls(0.0));
     assert_eq!(found.outcome, Outcome::Undecided);
     assert!(found.sentence.contains("R=1 W=1 is the answer only without"), "{found:?}");
@@ -33,7 +33,10 @@ fn an_answer_says_if_it_rests_on_leaving_trials_out() {
     let found = answer(&RunInfo { expect, ..sample::info() }, &with_stalls(0.0));
     assert!(found.unmet.is_empty() && found.sure.contains("them: Not as expected"), "{found:?}");
     let stalled = trials.iter_mut().filter(|it| !it.disturbed.is_empty());
-    stalled.for_each(|it| it.processes[0].cpu_user_s /= 30.0);
+    for trial in stalled {
+        trial.processes[0].cpu_user_s /= 30.0;
+        trial.machine = None;
+    }
     let sure = asked("{where: []}", &trials).sure;
     assert!(sure.starts_with("Sure: the") && !sure.contains("With them"), "{sure}");
 }
