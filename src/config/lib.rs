@@ -157,7 +157,8 @@ pub struct Replication {
     /// nodes keep whole records, whatever the `handoff` strategy.
     pub sloppy: bool,
     /// Whether the cluster removes nodes by itself that have failed, so that the others get copies
-    /// of what they had. It takes a `w` of 2 or more. See `timing.failed_after_ms`.
+    /// of what they had. It takes a `w` of 2 or more, and no `sloppy`. See
+    /// `timing.failed_after_ms`.
     pub remove_failed: bool,
     /// Keys that begin with one of these are linearizable registers: their owners agree on each
     /// write by Paxos, and `If-Match` is compare-and-set. `[""]`: all keys.
@@ -464,9 +465,9 @@ impl Replication {
                 return Err(OutOfRange::new(field, level, allowed));
             }
         }
-        if self.remove_failed && self.w.needed(n) == 1 {
-            let allowed =
-                "false, or a `w` of 2 or more: a failed node may be the only one with a write";
+        if self.remove_failed && (self.w.needed(n) == 1 || self.sloppy) {
+            let allowed = "false, or a `w` of 2 or more and no `sloppy`: a failed node may be the \
+                only owner with a write";
             return Err(OutOfRange::new("remove_failed", true, allowed));
         }
         Ok(())
@@ -533,6 +534,7 @@ members:
             (with("{replication: {n: 4}}"), "allowed: 1 to 3"),
             (with("{replication: {n: 2, w: 3}}"), "`cluster.replication.w` is 3"),
             (with("{replication: {w: one, remove_failed: true}}"), "a `w` of 2 or more"),
+            (with("{replication: {sloppy: true, remove_failed: true}}"), "no `sloppy`"),
             (with("{timing: {hedge_ms: 0}}"), "hedge_ms"),
             (with("{timing: {heartbeat_interval_ms: 5000}}"), "between two heartbeats"),
             (with("{timing: {judge_interval_ms: 0}}"), "judge_interval_ms"),

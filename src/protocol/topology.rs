@@ -258,7 +258,9 @@ impl Node {
     /// Refuses to give up on so many owners of a range that they alone may have a write.
     fn keeps_all_writes(&self, lost: &Lost) -> Result<(), Failure> {
         for owners in self.routing.owner_sets().filter(|_| !lost.is_forced) {
-            let down: Vec<_> = owners.intersection(&lost.nodes).map(NodeId::to_string).collect();
+            // With a sloppy quorum any node may have stood in for an owner.
+            let may_hold = |id: &&NodeId| self.settings.replication.sloppy || owners.contains(id);
+            let down: Vec<_> = lost.nodes.iter().filter(may_hold).map(NodeId::to_string).collect();
             if down.len() > bearable_losses(&self.settings, owners.len()) {
                 return Err(Failure::Invalid(format!(
                     "acknowledged writes may be only on nodes that are down: {}. Start them before \
@@ -393,13 +395,14 @@ impl Node {
             self.has_handed_back()
         } else {
             // Those that leave may hold copies for others.
-            let mut members = settings.topology.members.iter().map(|member| member.id);
+            let members = settings.topology.members.iter().map(|member| member.id);
+            let holds = |id: &NodeId| leaves(*id) && self.membership.epoch_of(*id) < epoch;
+            let lost = Lost { nodes: members.filter(holds).collect(), ..settings.lost };
             has_what_it_owns
-                && members.all(|id| {
-                    !leaves(id)
-                        || self.membership.health(id).is_down()
-                        || self.membership.epoch_of(id) >= epoch
-                })
+                && lost.nodes.iter().all(|id| self.membership.health(*id).is_down())
+                && (!settings.replication.sloppy
+                    || lost.nodes.is_empty()
+                    || self.keeps_all_writes(&lost).is_ok())
         };
         if is_complete {
             self.membership.set_complete(epoch);

@@ -68,3 +68,28 @@ fn a_quorum_of_owners_is_given_up_only_by_force() {
         assert_eq!(cluster.node(1).cluster_state().members.len(), 3);
     }
 }
+
+#[test]
+fn with_sloppy_quorums_any_two_nodes_are_given_up_only_by_force() {
+    use crate::topology::TopologyChange;
+    for (sloppy, were_down) in [(false, true), (true, true), (true, false)] {
+        let mut settings = settings(9, 3);
+        settings.replication.sloppy = sloppy;
+        settings.partitioning = serde_json::from_str(r#"{"vnodes": {"per_node": 1}}"#).unwrap();
+        let mut cluster = limited(settings, Limits::default());
+        let routing = Arc::clone(&cluster.node(1).routing);
+        let shares_nothing = |id: &NodeId| {
+            !routing.owner_sets().any(|it| it.contains(id) && it.contains(&NodeId(9)))
+        };
+        let leave = vec![(2..9).map(NodeId).find(shares_nothing).unwrap(), NodeId(9)];
+        leave.iter().for_each(|id| cluster.crash(*id));
+        cluster.run(if were_down { 10_000 * MS } else { 0 });
+        for (tag, force) in [(1_000, false), (1_001, true)] {
+            let change = TopologyChange { leave: leave.clone(), force, ..Default::default() };
+            cluster.step(NodeId(1), Input::Change { tag, change });
+            cluster.run(45_000 * MS);
+            let members = cluster.node(1).cluster_state().members.len();
+            assert_eq!(members, if sloppy && !force { 9 } else { 7 }, "{sloppy} {were_down}");
+        }
+    }
+}
