@@ -18,8 +18,9 @@ const UNSAVED_BYTES: usize = 128 << 20;
 /// that is. So much of it may wait.
 const REWRITTEN_BYTES: usize = 16 << 20;
 
-/// A write that is refused costs as much as a copy of its record. Of records that are so large,
-/// the replica copies so many bytes in vain in a microsecond, and for a second at once.
+/// A write that is refused or changes nothing costs as much as a copy of its record. Of records
+/// that are so large, the replica copies so many bytes in vain in a microsecond, and for a second
+/// at once.
 const LARGE_BYTES: usize = 4 << 10;
 const WASTED_BYTES_PER_US: usize = 256;
 const WASTED_AHEAD_US: u64 = 1_000_000;
@@ -36,6 +37,8 @@ pub(super) fn make_change(
     let held_bytes = latch.record.as_ref().map_or(0, |record| record.bytes().len());
     let is_costly = held_bytes > LARGE_BYTES && matches!(job, Job::Apply { .. });
     let is_flooded = is_costly && *wasted_until_us > ctx.now.mono_us + WASTED_AHEAD_US;
+    let if_wasted_us =
+        ctx.now.mono_us.max(*wasted_until_us) + (held_bytes / WASTED_BYTES_PER_US) as u64;
     if is_expired(ctx, expires_us) {
         return refuse(ctx, from, id, Refused::Expired);
     } else if is_flooded || !has_room(&job, held_bytes, *unsaved, *rewritten) && id != RESTORED {
@@ -78,8 +81,7 @@ pub(super) fn make_change(
             if id == RESTORED {
                 ctx.out.push(Effect::Event(Event::TooLarge { key: storage::client_key(key) }));
             } else if is_costly {
-                let for_us = (held_bytes / WASTED_BYTES_PER_US) as u64;
-                *wasted_until_us = ctx.now.mono_us.max(*wasted_until_us) + for_us;
+                *wasted_until_us = if_wasted_us;
             }
             return refuse(ctx, from, id, reason);
         }
@@ -92,6 +94,9 @@ pub(super) fn make_change(
     }
     if latch.record.as_ref() == Some(&record) {
         ctx.counters.unchanged += 1;
+        if is_costly {
+            *wasted_until_us = if_wasted_us;
+        }
         return confirm_unchanged(ctx, latch, saves, change);
     }
     if !resolver.needs_record() && !is_old {
