@@ -218,10 +218,12 @@ fn idle_connections_shut_out_neither_health_checks_nor_peers() {
     let mut cluster = Cluster::start(1, "replication: {n: 1}");
     let limit = Rlimit { current: Some(200), maximum: Some(200) };
     prlimit(Pid::from_raw(cluster.child(1).id() as i32), Resource::Nofile, limit).unwrap();
-    for port in [cluster.http(1), cluster.grpc(1)] {
+    const HTTP2: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+    let grpc = cluster.grpc(1);
+    for (port, said) in [(cluster.http(1), HTTP2), (grpc, HTTP2), (grpc, b"q"), (grpc, b"")] {
         let ping = |_| {
             let mut stream = std::net::TcpStream::connect(port).ok()?;
-            std::io::Write::write_all(&mut stream, b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n").ok()?;
+            std::io::Write::write_all(&mut stream, said).ok()?;
             Some(stream)
         };
         let _idle: Vec<_> = (0..300).map(ping).collect();

@@ -10,7 +10,8 @@ fn generated_code_is_up_to_date() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let out = tempfile::tempdir().unwrap();
     let files = protox::compile(["quorate.proto"], [root.join("proto")]).unwrap();
-    tonic_prost_build::configure().bytes(".").out_dir(out.path()).compile_fds(files).unwrap();
+    let builder = tonic_prost_build::configure().bytes(".").codec_path("crate::Bounded");
+    builder.out_dir(out.path()).compile_fds(files).unwrap();
     let fresh = std::fs::read_to_string(out.path().join("quorate.v1.rs")).unwrap();
 
     let committed = root.join("src/wire/generated.rs");

@@ -12,6 +12,7 @@
 //! round, except once per epoch for the new members to be on disk.
 
 mod event_loop;
+mod replies;
 mod timers;
 
 use super::ServeError;
@@ -34,7 +35,7 @@ use quorate_api::room::has_room;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_engine::Write;
 use quorate_protocol::topology::ClusterState;
-use quorate_protocol::{ClientTag, Effect, Event, Health, Input, Node, Now, Timer};
+use quorate_protocol::{Effect, Event, Health, Input, Node, Now, Timer};
 use quorate_wire::Malformed;
 use std::sync::Arc;
 use timers::{Pace, Timers};
@@ -83,7 +84,7 @@ pub struct State {
     effects: Vec<Effect>,
     /// An empty buffer that `carry_out` swaps with `effects`, to keep its capacity.
     spare: Vec<Effect>,
-    /// Of the records that this round has loaded by itself.
+    /// Of the records that this round has loaded by itself, or copied for equal reads.
     loaded_bytes: usize,
     saves: Saves,
     stats: DriverStats,
@@ -265,11 +266,11 @@ impl Driver {
             self.state.stats.writes_refused[kind as usize] += 1;
             let what = "the unfinished writes of this node exceed 256 MiB".to_string();
             self.reply(tag, Reply::Failed(Failure::Overloaded { what }));
-        } else if kind == Kind::Get
-            && self.state.waiting.len() < self.node.in_flight_limit()
-            && self.state.waiting.join(tag, &request)
-        {
-            self.state.stats.coalesced += 1;
+        } else if kind == Kind::Get && self.state.waiting.len() < self.node.in_flight_limit() {
+            match self.state.waiting.join(tag, request) {
+                Some(request) => self.step(Input::Client { tag, request }),
+                None => self.state.stats.coalesced += 1,
+            }
         } else {
             self.step(Input::Client { tag, request });
         }
@@ -317,6 +318,10 @@ impl Driver {
             self.step(Input::Disconnected { peer });
             // What follows from it leaves at once, in the next round.
             self.state.at_once = true;
+        }
+        // A message that a link delays must not wait for that commit as well.
+        if !self.state.saves.is_empty() && self.peers.next_delayed_send().is_some() {
+            self.storage.queue(&mut self.state.saves);
         }
         self.state.sessions.flush();
         let resumed = self.state.sessions.resumed.drain(..);
@@ -373,29 +378,6 @@ impl Driver {
         let unmarked = if self.node.has_empty_disk() { self.storage.unmark() } else { Ok(()) };
         let keep = |()| self.identity.keep(self.shared.fingerprint, members).map_err(Into::into);
         self.state.failed = unmarked.map_err(ServeError::from).and_then(keep).err();
-    }
-
-    fn reply(&mut self, mut tag: ClientTag, reply: Reply) {
-        while let Some(Pending { waiter, kind, since_us, .. }) = self.state.waiting.remove(tag) {
-            if !matches!(reply, Reply::Failed(_)) {
-                self.state.stats.latencies[kind as usize].record(self.now.mono_us - since_us);
-            }
-            let Some(next) = self.state.waiting.follower(tag) else {
-                return self.answer(waiter, reply);
-            };
-            self.answer(waiter, reply.clone());
-            tag = next;
-        }
-    }
-
-    fn answer(&mut self, waiter: Waiter, reply: Reply) {
-        match waiter {
-            Waiter::Session { session, tag } => {
-                self.state.sessions.reply(session, tag, reply);
-            }
-            // The caller may have disconnected.
-            Waiter::Once(caller) => drop(caller.send(reply)),
-        }
     }
 
     fn log_event(&mut self, event: Event) {

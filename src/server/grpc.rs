@@ -13,9 +13,9 @@ use super::budget::Budget;
 use super::grpc_port::{GrpcPort, receive};
 use super::handle::STOPPING;
 use super::inbox::Inbound;
+use super::join;
 use super::listener::{FOR_CLIENTS, check_room};
 use super::socket::Stream;
-use super::{BATCH_REQUESTS, join};
 use bounds::exhausted;
 use quorate_api::Failure;
 use quorate_wire::frame::{Batch, Frame, Frames, Kind};
@@ -35,6 +35,9 @@ use tonic::{Request, Response, Status, Streaming};
 
 /// What a decoded request or reply takes beside its value.
 const DECODED_BYTES: usize = 256;
+
+/// After a batch of more requests, other connections have their turn.
+const YIELD_REQUESTS: u64 = 1_024;
 
 /// The way to the client of a session.
 struct Batches {
@@ -151,12 +154,6 @@ async fn read_requests(
     while let Some(next) = closing.run_until_cancelled(requests.message()).await
         && let Some(received) = next?
     {
-        let count = received.requests.len() as u64;
-        if count > BATCH_REQUESTS {
-            return Err(Status::invalid_argument(format!(
-                "{count} requests; allowed: {BATCH_REQUESTS}"
-            )));
-        }
         let mut batch = Batch::new(Kind::Requests);
         let mut refused = Vec::new();
         for request in received.requests {
@@ -175,6 +172,10 @@ async fn read_requests(
         }
         if node.write_all(batch.seal(&received.sent_us)).await.is_err() {
             break;
+        }
+        // Many more batches may have arrived already.
+        if batch.items() > YIELD_REQUESTS {
+            tokio::task::yield_now().await;
         }
     }
     Ok(())

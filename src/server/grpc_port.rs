@@ -20,17 +20,21 @@ use quorate_protocol::Input;
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
 use quorate_wire::{Ask, Told};
 use socket2::{SockRef, TcpKeepalive};
+use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// How long a new connection may take until it says something.
-const FIRST_BYTE: Duration = Duration::from_secs(10);
+/// How long a new connection may take until it has said what it is.
+const FIRST_FRAME: Duration = Duration::from_secs(10);
+
+/// Percent of the open files above which the oldest one that has not makes room for a new one.
+const FOR_STRANGERS: u64 = FOR_CLIENTS.midpoint(FOR_PEERS);
 
 pub struct GrpcPort {
     pub node: Arc<NodeHandle>,
@@ -81,9 +85,20 @@ impl GrpcPort {
         grpc: mpsc::Sender<io::Result<TcpStream>>,
     ) {
         let connections = TaskTracker::new();
+        let mut strangers = VecDeque::<oneshot::Sender<()>>::new();
         let has_room = |new: &TcpStream| check_room(new, FOR_PEERS);
         while let Some(stream) = self.closing.run_until_cancelled(listener.accept(has_room)).await {
-            let serving = Arc::clone(&self).admit(stream, grpc.clone());
+            while strangers.pop_front_if(|it| it.is_closed()).is_some() {}
+            if let Err(error) = check_room(&stream, FOR_STRANGERS)
+                && strangers.pop_front().is_some()
+            {
+                note_refusal(&error);
+                // It must close before the next one comes.
+                tokio::task::yield_now().await;
+            }
+            let (stranger, evicted) = oneshot::channel();
+            strangers.push_back(stranger);
+            let serving = Arc::clone(&self).admit(stream, grpc.clone(), evicted);
             let ended = self.ended.clone();
             connections.spawn(async move { ended.run_until_cancelled(serving).await });
         }
@@ -91,32 +106,50 @@ impl GrpcPort {
         connections.wait().await;
     }
 
-    async fn admit(self: Arc<Self>, stream: TcpStream, grpc: mpsc::Sender<io::Result<TcpStream>>) {
-        let mut first = [0];
-        match tokio::time::timeout(FIRST_BYTE, stream.peek(&mut first)).await {
-            Ok(Ok(1)) if first[0] == MAGIC[0] => {}
-            Ok(Ok(1)) => {
-                if let Err(error) = check_room(&stream, FOR_CLIENTS) {
-                    return note_refusal(&error);
-                }
+    async fn admit(
+        self: Arc<Self>,
+        mut stream: TcpStream,
+        grpc: mpsc::Sender<io::Result<TcpStream>>,
+        evicted: oneshot::Receiver<()>,
+    ) {
+        let mut frames = Frames::default();
+        let first = tokio::select! {
+            biased;
+            first = self.first_frame(&mut stream, &mut frames) => first,
+            _ = tokio::time::timeout(FIRST_FRAME, evicted) => return,
+        };
+        let Some(first) = first.transpose() else {
+            match check_room(&stream, FOR_CLIENTS) {
                 // The node stops if nobody takes it.
-                let _ = grpc.send(Ok(stream)).await;
-                return;
+                Ok(()) => drop(grpc.send(Ok(stream)).await),
+                Err(error) => note_refusal(&error),
             }
-            _ => return,
-        }
+            return;
+        };
         drop(grpc);
-        if let Err(error) = self.serve(stream).await {
+        let served = match first {
+            Ok(first) => self.serve(stream, frames, first).await,
+            Err(error) => refuse(&mut stream, error).await,
+        };
+        if let Err(error) = served {
             tracing::debug!("a connection has ended: {error}");
         }
     }
 
-    async fn serve(&self, mut stream: TcpStream) -> io::Result<()> {
-        let mut frames = Frames::default();
-        let first = match receive(&mut stream, &mut frames, Some(&self.node.bodies)).await {
-            Ok(first) => first,
-            Err(error) => return refuse(&mut stream, error).await,
-        };
+    /// None: the connection speaks gRPC.
+    async fn first_frame(
+        &self,
+        stream: &mut TcpStream,
+        frames: &mut Frames,
+    ) -> io::Result<Option<Frame>> {
+        let mut first = [0];
+        if stream.peek(&mut first).await? == 1 && first[0] != MAGIC[0] {
+            return Ok(None);
+        }
+        receive(stream, frames, Some(&self.node.bodies)).await.map(Some)
+    }
+
+    async fn serve(&self, mut stream: TcpStream, frames: Frames, first: Frame) -> io::Result<()> {
         match first.kind {
             Kind::Messages => {
                 let stream = loop_stream(stream)?;

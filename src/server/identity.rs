@@ -25,13 +25,16 @@ use quorate_protocol::topology::ClusterState;
 use quorate_protocol::{Boot, Settings};
 use quorate_strategies::NodeId;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
+use xxhash_rust::xxh3::xxh3_64;
 
 /// The folder of the engine's files within the data folder.
 pub const ENGINE: &str = "engine";
 const FILE: &str = "identity.json";
+const CHECKSUM: &str = "checksum";
 const LOCK: &str = "identity.lock";
 
 /// Of everything in the folder. It grows whenever an older version could misread the data. Files
@@ -324,7 +327,9 @@ impl Stored {
         let new = folder.join("identity.json.new");
         let write = || -> io::Result<()> {
             let mut file = File::create(&new)?;
-            file.write_all(&serde_json::to_vec(self)?)?;
+            let mut fields = serde_json::to_value(self)?;
+            fields[CHECKSUM] = checksum(&fields).into();
+            file.write_all(&serde_json::to_vec(&fields)?)?;
             file.sync_all()?;
             fs::rename(&new, &path)?;
             File::open(folder)?.sync_all()
@@ -399,11 +404,23 @@ fn read(path: &Path, wall_s: u64) -> Result<Option<Stored>, IdentityError> {
         return Err(IdentityError::OtherFormat { path: path.display().to_string(), found });
     }
     let stored: Stored = serde_json::from_slice(&bytes).map_err(malformed)?;
+    let fields: Value = serde_json::from_slice(&bytes).map_err(malformed)?;
+    // Earlier versions wrote none.
+    if fields.get(CHECKSUM).is_some_and(|written| *written != checksum(&fields)) {
+        return Err(damaged("it does not match its checksum".to_string()));
+    }
     if stored.incarnation > wall_s.saturating_add(YEAR_S) {
         let (path, incarnation) = (path.display().to_string(), stored.incarnation);
         return Err(IdentityError::AheadOfTime { path, incarnation, wall_s });
     }
     Ok(Some(stored))
+}
+
+/// Of all fields but the incarnation, which an operator may have to correct.
+fn checksum(fields: &Value) -> u32 {
+    let mut fields = fields.as_object().cloned().unwrap_or_default();
+    fields.retain(|name, _| name != CHECKSUM && name != "incarnation");
+    xxh3_64(Value::Object(fields).to_string().as_bytes()) as u32
 }
 
 /// 64 bits of the operating system's randomness; never 0, which would read as "none".
@@ -521,7 +538,8 @@ mod tests {
             fs::write(folder.path().join(FILE), stored).unwrap();
             claim(folder.path(), 1).unwrap_err()
         };
-        for bad in ["", "7", "{\"format\":2}"] {
+        let flipped = good.replace("\"checkpoint\":0", "\"checkpoint\":8");
+        for bad in ["", "7", "{\"format\":2}", &flipped] {
             assert!(matches!(claim(bad), IdentityError::Damaged { .. }), "{bad}");
         }
         let old = claim(r#"{"id":1,"incarnation":7,"actor":1}"#).to_string();

@@ -124,6 +124,11 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
     let stopping = || Status::unavailable(STOPPING);
     let report = node.report().await.ok_or_else(stopping)?;
     let members = report.members;
+    let (named, known) = (asked.leave.len(), members.addresses.len());
+    if named > known {
+        let why = format!("{named} nodes are to leave, but the cluster has {known}");
+        return Err(Status::invalid_argument(why));
+    }
     let mut change =
         TopologyChange { cancel: asked.cancel, force: asked.force, ..TopologyChange::default() };
     let leaving = asked.leave.iter().copied().map(NodeId);

@@ -88,8 +88,5 @@ const MESSAGE_BYTES: usize = 3 << 20;
 /// Calls and sessions of one gRPC connection. Further ones wait in the client.
 const HTTP2_STREAMS: u32 = 128;
 
-/// The most requests of one batch. Nothing else happens while they are taken.
-const BATCH_REQUESTS: u64 = 65_536;
-
 /// How long a stopping node waits for the requests that it has taken.
 const DRAIN: Duration = Duration::from_secs(5);

@@ -233,6 +233,7 @@ impl Running {
             clocks,
             storage: Arc::clone(&storage),
             bodies: Default::default(),
+            large_responses: Default::default(),
             calls: Default::default(),
         });
         tokio::spawn(watch_space(Arc::clone(&node)));

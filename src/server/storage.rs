@@ -78,7 +78,7 @@ pub struct Storage {
     clocks: Clocks,
     /// Since the last slow one.
     quick_commits: AtomicU32,
-    /// The last error of a read of many records, and when it was logged.
+    /// The last error of a read, and when it was logged.
     reported: Mutex<Reported>,
     /// Of commits.
     refused: Mutex<Reported>,
@@ -88,7 +88,12 @@ pub struct Storage {
 /// An error that stays is logged so often.
 const REPORTED_US: u64 = 60_000_000;
 
-/// An error that comes again and again: the same one is logged once in [`REPORTED_US`].
+const IF_DAMAGED: &str = "if a file is damaged, move the node's folder away and keep it. Started \
+    empty, it reads its data from the others, unless one of them is damaged too: then see \
+    docs/operations.md, Backups";
+
+/// An error that comes again and again: the same one is logged once in [`REPORTED_US`], and
+/// different ones once in a second.
 #[derive(Default)]
 struct Reported {
     error: String,
@@ -99,7 +104,8 @@ struct Reported {
 impl Reported {
     fn is_due(&mut self, error: &str, now_us: u64) -> bool {
         self.seen_us = now_us;
-        let is_due = self.error != error || now_us - self.logged_us > REPORTED_US;
+        let pause_us = if self.error == error { REPORTED_US } else { 1_000_000 };
+        let is_due = self.error.is_empty() || now_us.saturating_sub(self.logged_us) > pause_us;
         if is_due {
             (self.error, self.logged_us) = (error.to_string(), now_us);
         }
@@ -247,7 +253,7 @@ impl Storage {
             Ok(Peek::Found(record)) => Some(Ok(Some(record))),
             Ok(Peek::Absent) => Some(Ok(None)),
             Ok(Peek::OnDisk) => None,
-            Err(error) => Some(Err(error.to_string())),
+            Err(error) => Some(Err(self.report(error))),
         }
     }
 
@@ -358,17 +364,14 @@ impl Storage {
                     Inbound::Input(Input::Skipped { ticket })
                 }
                 Read::Record { key, .. } => {
-                    let result = self.engine.get(&key).map_err(|error| error.to_string());
+                    let result = self.engine.get(&key).map_err(|error| self.report(error));
                     if let Some(bytes) = large_bytes(&result) {
                         self.loads.state.lock().work.found_large(key, bytes);
                     }
                     Inbound::Loaded { ticket, result }
                 }
                 Read::Range(range) => {
-                    let result = range.read(self.engine()).map_err(|error| error.to_string());
-                    if let Err(error) = &result {
-                        self.report(error);
-                    }
+                    let result = range.read(self.engine()).map_err(|error| self.report(error));
                     Inbound::Scanned { ticket, result }
                 }
             };
@@ -377,22 +380,20 @@ impl Storage {
     }
 
     /// Logs an error of a read that will be tried again and again: the same one once a minute.
-    fn report(&self, error: &str) {
-        if self.reported.lock().is_due(error, self.clocks.true_us()) {
-            tracing::error!(
-                "cannot read all records, so this node compares and moves none: {error}; if a file \
-                 is damaged, move the data folder away and start the node again"
-            );
+    fn report(&self, error: EngineError) -> String {
+        let error = error.to_string();
+        if self.reported.lock().is_due(&error, self.clocks.true_us()) {
+            tracing::error!("cannot read all records: {error}; {IF_DAMAGED}");
         }
+        error
     }
 
     /// What keeps this node from reading all its records.
     pub fn problem(&self) -> Option<String> {
-        const HELP: &str = "start it with an empty folder, and it reads its data from the others";
         let reported = self.reported.lock();
         let is_new = self.clocks.true_us().saturating_sub(reported.seen_us) < 2 * REPORTED_US;
         let is_there = is_new && !reported.error.is_empty();
-        is_there.then(|| format!("cannot read all its records: {}; {HELP}", reported.error))
+        is_there.then(|| format!("cannot read all its records: {}; {IF_DAMAGED}", reported.error))
     }
 
     /// Lets the writer finish what is queued, and waits for all threads. Blocks.

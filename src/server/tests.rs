@@ -27,6 +27,9 @@ use std::thread;
 use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 
+/// The key that [`Slow`] cannot read.
+const DAMAGED: &[u8] = b"damaged";
+
 /// An engine that has no value in memory, and does each commit only when it is told to. Once nobody
 /// can tell it any more, it does not wait.
 struct Slow {
@@ -65,6 +68,9 @@ impl Engine for Slow {
     }
 
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>, EngineError> {
+        if key == DAMAGED {
+            return Err(EngineError::corrupt("1.table".as_ref(), 0, "a block", "noise"));
+        }
         self.engine.get(key)
     }
 
@@ -417,5 +423,39 @@ async fn few_bytes_of_writes_may_wait_for_longer_than_usual() {
     assert!(matches!(answers.swap_remove(0).await, Ok(Reply::Written { .. })));
     inbox.send(Inbound::End).await.unwrap();
     running.join().unwrap().unwrap();
+    storage.stop();
+}
+
+#[test]
+fn equal_reads_of_a_large_value_take_several_rounds_and_all_get_it() {
+    let engine = Arc::new(Memory::default());
+    let (driver, inbox, storage) = driver_with(engine, "read_timeout_ms: 60000");
+    let running = thread::spawn(move || driver.run());
+    let (mut client, mut frames) = (connect(&inbox), Frames::default());
+    let value = Bytes::from(vec![7; 1 << 20]);
+    let put = Operation::Put { value, content_type: Bytes::new(), flags: 0, ttl_ms: None };
+    client.write_all(&frame(put)).unwrap();
+    replies(&mut client, &mut frames);
+    client.write_all(&frame(Operation::Get).repeat(80)).unwrap();
+    let mut answers = std::iter::repeat_with(|| replies(&mut client, &mut frames)).flatten();
+    assert!(answers.by_ref().take(80).all(|(_, reply)| matches!(reply, Reply::Read(_))));
+    let (reply, status) = oneshot::channel();
+    inbox.blocking_send(Inbound::Status(reply)).unwrap();
+    let reads = status.blocking_recv().unwrap().node.counters.gets.done;
+    assert!(reads >= 3, "{reads}");
+    inbox.blocking_send(Inbound::End).unwrap();
+    running.join().unwrap().unwrap();
+    storage.stop();
+}
+
+#[test]
+fn damage_that_the_read_of_one_key_meets_is_a_problem_of_the_node() {
+    let (_go, slow) = Slow::new(Arc::new(Memory::default()));
+    let (_poll, sender, mut receiver) = inbox::channel().unwrap();
+    let storage = Storage::start(slow, Commits::Threaded, Clocks::start(), &sender).unwrap();
+    assert_eq!(storage.problem(), None);
+    storage.load(7, Bytes::from_static(DAMAGED), u64::MAX);
+    std::iter::repeat_with(|| receiver.try_recv()).find_map(Result::ok);
+    assert!(storage.problem().is_some());
     storage.stop();
 }

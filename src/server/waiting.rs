@@ -79,7 +79,7 @@ pub struct Waiting {
 #[derive(Default)]
 struct Slot {
     /// The read that gets the same reply.
-    follower: Option<ClientTag>,
+    follower: Option<(ClientTag, Request)>,
     uses: u32,
     pending: Option<Pending>,
 }
@@ -98,19 +98,19 @@ impl Waiting {
         (u64::from(slot.uses) << 32) | u64::from(index)
     }
 
-    /// Lets a read wait for the reply of an equal one. False: there is none.
-    pub fn join(&mut self, tag: ClientTag, read: &Request) -> bool {
+    /// Lets a read wait for the reply of an equal one. Returns it if there is none.
+    pub fn join(&mut self, tag: ClientTag, read: Request) -> Option<Request> {
         let hash = xxh3_64(&read.key);
         let equal =
-            self.joinable.iter_mut().find(|(known, other, _)| *known == hash && other == read);
+            self.joinable.iter_mut().find(|(known, other, _)| *known == hash && *other == read);
         if let Some((.., last)) = equal {
-            self.slots[std::mem::replace(last, tag) as u32 as usize].follower = Some(tag);
-            return true;
+            self.slots[std::mem::replace(last, tag) as u32 as usize].follower = Some((tag, read));
+            return None;
         }
         if self.joinable.len() < JOINABLE {
             self.joinable.push((hash, read.clone(), tag));
         }
-        false
+        Some(read)
     }
 
     /// Must be called before any effect of the node is carried out.
@@ -119,8 +119,8 @@ impl Waiting {
     }
 
     /// Who gets the same reply as the tag that was just removed.
-    pub fn follower(&self, tag: ClientTag) -> Option<ClientTag> {
-        self.slots[tag as u32 as usize].follower
+    pub fn follower(&mut self, tag: ClientTag) -> Option<(ClientTag, Request)> {
+        self.slots[tag as u32 as usize].follower.take()
     }
 
     /// Who waits under this tag; nobody the second time.

@@ -23,6 +23,7 @@
 //! Nodes of different frame formats refuse each other, so a cluster must be stopped to change to a
 //! release with another one. To upgrade node by node, two formats would have to be written.
 
+mod bounded;
 mod codec;
 mod convert;
 pub mod frame;
@@ -33,6 +34,7 @@ mod tables;
 #[cfg(test)]
 mod tests;
 
+pub use bounded::{BATCH_REQUESTS, Bounded};
 pub use codec::{Codec, Input};
 pub use convert::{Malformed, decode_reply, decode_request, encode_reply, encode_request};
 pub use generated::*;

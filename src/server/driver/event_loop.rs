@@ -9,15 +9,15 @@
 //! Nothing in a round waits, and no socket can fill one.
 
 use super::{Driver, ROUND};
+use crate::ServeError;
 use crate::inbox::SessionId;
 use crate::socket::{READ_BYTES, Stream};
 use crate::waiting::{Waiter, detach};
-use crate::{BATCH_REQUESTS, ServeError};
 use mio::{Events, Interest, Poll, Token};
 use quorate_api::{Header, Message};
 use quorate_protocol::Input;
-use quorate_wire::Malformed;
 use quorate_wire::frame::{Frame, Kind};
+use quorate_wire::{BATCH_REQUESTS, Malformed};
 use rustix::event::{PollFd, PollFlags, Timespec};
 use rustix::io::Errno;
 use std::io;

@@ -47,12 +47,15 @@ pub async fn get(
     };
     let sizes = answer.values.iter().map(|it| it.payload.value.len() + it.version.0.len());
     let most = JSON_OVERHEAD * (sizes.sum::<usize>() + answer.context.len());
-    let is_large = node.bodies.take(most)?.is_some();
-    let response = response::read(answer, form);
-    if !is_large {
-        return Ok(response);
+    if node.bodies.take(most)?.is_none() {
+        return Ok(response::read(answer, form));
     }
-    let (head, body) = response.into_parts();
+    let (head, body) = {
+        let _share = node.bodies.take(most / JSON_OVERHEAD)?;
+        let _turn = node.large_responses.lock().await;
+        tokio::task::yield_now().await;
+        response::read(answer, form).into_parts()
+    };
     Ok(Response::from_parts(
         head,
         node.bodies.keep(read(&node, body, usize::MAX, 0).await?)?.into(),
@@ -250,6 +253,8 @@ async fn read(node: &NodeHandle, body: Body, most: usize, limit: usize) -> Resul
                 return Err(value_too_large(limit));
             }
             _share = node.bodies.take(all.len())?;
+            // A body may come byte by byte.
+            tokio::task::consume_budget().await;
         }
         Ok(all.into())
     };
