@@ -37,8 +37,7 @@ pub(super) fn make_change(
     let held_bytes = latch.record.as_ref().map_or(0, |record| record.bytes().len());
     let is_costly = held_bytes > LARGE_BYTES && matches!(job, Job::Apply { .. });
     let is_flooded = is_costly && *wasted_until_us > ctx.now.mono_us + WASTED_AHEAD_US;
-    let if_wasted_us =
-        ctx.now.mono_us.max(*wasted_until_us) + (held_bytes / WASTED_BYTES_PER_US) as u64;
+    let costs_us = if is_costly { (held_bytes / WASTED_BYTES_PER_US) as u64 } else { 0 };
     if is_expired(ctx, expires_us) {
         return refuse(ctx, from, id, Refused::Expired);
     } else if is_flooded || !has_room(&job, held_bytes, *unsaved, *rewritten) && id != RESTORED {
@@ -80,9 +79,8 @@ pub(super) fn make_change(
         Err(reason) => {
             if id == RESTORED {
                 ctx.out.push(Effect::Event(Event::TooLarge { key: storage::client_key(key) }));
-            } else if is_costly {
-                *wasted_until_us = if_wasted_us;
             }
+            *wasted_until_us = ctx.now.mono_us.max(*wasted_until_us) + costs_us;
             return refuse(ctx, from, id, reason);
         }
     };
@@ -94,9 +92,7 @@ pub(super) fn make_change(
     }
     if latch.record.as_ref() == Some(&record) {
         ctx.counters.unchanged += 1;
-        if is_costly {
-            *wasted_until_us = if_wasted_us;
-        }
+        *wasted_until_us = ctx.now.mono_us.max(*wasted_until_us) + costs_us;
         return confirm_unchanged(ctx, latch, saves, change);
     }
     if !resolver.needs_record() && !is_old {

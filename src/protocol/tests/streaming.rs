@@ -70,9 +70,11 @@ fn a_quorum_of_owners_is_given_up_only_by_force() {
 }
 
 #[test]
-fn with_sloppy_quorums_any_two_nodes_are_given_up_only_by_force() {
+fn with_sloppy_quorums_any_two_disks_are_given_up_only_by_force() {
     use crate::topology::TopologyChange;
-    for (sloppy, were_down) in [(false, true), (true, true), (true, false)] {
+    let cases =
+        [(false, true, false), (true, true, false), (true, false, false), (true, true, true)];
+    for (sloppy, were_down, is_one_empty) in cases {
         let mut settings = settings(9, 3);
         settings.replication.sloppy = sloppy;
         settings.partitioning = serde_json::from_str(r#"{"vnodes": {"per_node": 1}}"#).unwrap();
@@ -81,15 +83,23 @@ fn with_sloppy_quorums_any_two_nodes_are_given_up_only_by_force() {
         let shares_nothing = |id: &NodeId| {
             !routing.owner_sets().any(|it| it.contains(id) && it.contains(&NodeId(9)))
         };
-        let leave = vec![(2..9).map(NodeId).find(shares_nothing).unwrap(), NodeId(9)];
+        let mut leave = vec![(2..9).map(NodeId).find(shares_nothing).unwrap(), NodeId(9)];
         leave.iter().for_each(|id| cluster.crash(*id));
+        if is_one_empty {
+            let id = leave.remove(0);
+            cluster.disks.insert(id, BTreeMap::new());
+            cluster.boot(id, 101);
+            let (now, mut out) = (cluster.now(id), Vec::new());
+            cluster.processes.get_mut(&id).unwrap().node.bootstrap(now, &mut out);
+            cluster.perform(id, out);
+        }
         cluster.run(if were_down { 10_000 * MS } else { 0 });
         for (tag, force) in [(1_000, false), (1_001, true)] {
             let change = TopologyChange { leave: leave.clone(), force, ..Default::default() };
             cluster.step(NodeId(1), Input::Change { tag, change });
             cluster.run(45_000 * MS);
             let members = cluster.node(1).cluster_state().members.len();
-            assert_eq!(members, if sloppy && !force { 9 } else { 7 }, "{sloppy} {were_down}");
+            assert_eq!(members, if sloppy && !force { 9 } else { 9 - leave.len() }, "{leave:?}");
         }
     }
 }
