@@ -128,3 +128,13 @@ async fn sessions_of_many_connections_share_one_budget() {
     assert_eq!((refused.code(), open.len()), (tonic::Code::ResourceExhausted, 31));
     assert_eq!(session(&cluster, vec![vec![put(1, "k", "small".into())]]).await.len(), 1);
 }
+
+#[tokio::test]
+async fn a_change_of_the_members_is_small() {
+    let cluster = Cluster::start(1, &format!("replication: {{n: 1}}\n  {MEMORY}"));
+    for (ids, said) in [(1 << 20, "may have 65536 bytes"), (9, "9 nodes are to leave")] {
+        let change = quorate_wire::MembersChange { leave: vec![1; ids], ..Default::default() };
+        let status = connect(&cluster).await.change_members(change).await.unwrap_err();
+        assert!(status.message().contains(said), "{status}");
+    }
+}

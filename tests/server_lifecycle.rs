@@ -226,13 +226,19 @@ fn idle_connections_shut_out_neither_health_checks_nor_peers() {
             std::io::Write::write_all(&mut stream, said).ok()?;
             Some(stream)
         };
-        let _idle: Vec<_> = (0..300).map(ping).collect();
+        let idle: Vec<_> = (0..300).map(ping).collect();
         common::until("some are refused", || cluster.log(1).contains("too many connections"));
         cluster.wait_for(1, "/health/live", 200);
         // It comes in as a peer does.
         let mut status = Command::new(env!("CARGO_BIN_EXE_quorate"));
         status.args(["status", "--cluster", &cluster.grpc(1).to_string()]);
         common::until("there is room for peers", || status.output().unwrap().status.success());
+        if said != HTTP2 {
+            let mut newest = idle.last().unwrap().as_ref().unwrap();
+            newest.set_nonblocking(true).unwrap();
+            let read = std::io::Read::read(&mut newest, &mut [0]);
+            assert!(read.is_err(), "the oldest made room, and the newest is open: {read:?}");
+        }
     }
 }
 

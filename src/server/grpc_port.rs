@@ -26,7 +26,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -85,18 +85,21 @@ impl GrpcPort {
         grpc: mpsc::Sender<io::Result<TcpStream>>,
     ) {
         let connections = TaskTracker::new();
-        let mut strangers = VecDeque::<oneshot::Sender<()>>::new();
-        let has_room = |new: &TcpStream| check_room(new, FOR_PEERS);
-        while let Some(stream) = self.closing.run_until_cancelled(listener.accept(has_room)).await {
+        let mut strangers = VecDeque::<mpsc::Sender<()>>::new();
+        while let Some(stream) = self.closing.run_until_cancelled(listener.accept(|_| Ok(()))).await
+        {
             while strangers.pop_front_if(|it| it.is_closed()).is_some() {}
             if let Err(error) = check_room(&stream, FOR_STRANGERS)
-                && strangers.pop_front().is_some()
+                && let Some(oldest) = strangers.pop_front()
             {
                 note_refusal(&error);
-                // It must close before the next one comes.
-                tokio::task::yield_now().await;
+                let _ = oldest.try_send(());
+                oldest.closed().await;
             }
-            let (stranger, evicted) = oneshot::channel();
+            if check_room(&stream, FOR_PEERS).inspect_err(note_refusal).is_err() {
+                continue;
+            }
+            let (stranger, evicted) = mpsc::channel(1);
             strangers.push_back(stranger);
             let serving = Arc::clone(&self).admit(stream, grpc.clone(), evicted);
             let ended = self.ended.clone();
@@ -110,14 +113,15 @@ impl GrpcPort {
         self: Arc<Self>,
         mut stream: TcpStream,
         grpc: mpsc::Sender<io::Result<TcpStream>>,
-        evicted: oneshot::Receiver<()>,
+        mut evicted: mpsc::Receiver<()>,
     ) {
         let mut frames = Frames::default();
         let first = tokio::select! {
             biased;
             first = self.first_frame(&mut stream, &mut frames) => first,
-            _ = tokio::time::timeout(FIRST_FRAME, evicted) => return,
+            _ = tokio::time::timeout(FIRST_FRAME, evicted.recv()) => return,
         };
+        drop(evicted);
         let Some(first) = first.transpose() else {
             match check_room(&stream, FOR_CLIENTS) {
                 // The node stops if nobody takes it.

@@ -426,24 +426,31 @@ async fn few_bytes_of_writes_may_wait_for_longer_than_usual() {
     storage.stop();
 }
 
-#[test]
-fn equal_reads_of_a_large_value_take_several_rounds_and_all_get_it() {
+#[tokio::test]
+async fn equal_reads_of_a_large_value_take_several_rounds_and_all_get_it() {
     let engine = Arc::new(Memory::default());
     let (driver, inbox, storage) = driver_with(engine, "read_timeout_ms: 60000");
     let running = thread::spawn(move || driver.run());
-    let (mut client, mut frames) = (connect(&inbox), Frames::default());
-    let value = Bytes::from(vec![7; 1 << 20]);
-    let put = Operation::Put { value, content_type: Bytes::new(), flags: 0, ttl_ms: None };
-    client.write_all(&frame(put)).unwrap();
-    replies(&mut client, &mut frames);
-    client.write_all(&frame(Operation::Get).repeat(80)).unwrap();
-    let mut answers = std::iter::repeat_with(|| replies(&mut client, &mut frames)).flatten();
-    assert!(answers.by_ref().take(80).all(|(_, reply)| matches!(reply, Reply::Read(_))));
+    put(&inbox, 1, &vec![7; 4 << 20].into()).await.await.unwrap();
+    let get = || {
+        let (key, operation) = (Bytes::from_static(b"1"), Operation::Get);
+        let request =
+            Request { key, operation, level: None, context: None, timeout_ms: None, sloppy: None };
+        let (reply, answered) = oneshot::channel();
+        (Inbound::Call { request, begun_us: u64::MAX, reply }, answered)
+    };
+    let (calls, answers): (Vec<_>, Vec<_>) = std::iter::repeat_with(get).take(200).unzip();
+    for call in calls {
+        inbox.send(call).await.unwrap();
+    }
+    for answer in answers {
+        assert!(matches!(answer.await, Ok(Reply::Read(_))));
+    }
     let (reply, status) = oneshot::channel();
-    inbox.blocking_send(Inbound::Status(reply)).unwrap();
-    let reads = status.blocking_recv().unwrap().node.counters.gets.done;
-    assert!(reads >= 3, "{reads}");
-    inbox.blocking_send(Inbound::End).unwrap();
+    inbox.send(Inbound::Status(reply)).await.unwrap();
+    let reads = status.await.unwrap().node.counters.gets.done;
+    assert!(reads >= 200 / 9, "{reads} reads, of which each serves 32 MiB and one more");
+    inbox.send(Inbound::End).await.unwrap();
     running.join().unwrap().unwrap();
     storage.stop();
 }

@@ -32,7 +32,9 @@ impl Driver {
     /// Begins a read, and all that follow it, anew in what is left of its time.
     fn read_again(&mut self, tag: ClientTag, mut request: Request, since_us: u64) {
         let waited_ms = ((self.now.mono_us - since_us) / 1_000) as u32;
-        let left_ms = self.node.timeout_ms(&request).saturating_sub(waited_ms);
+        // No longer than usual: a client that has gone must not leave an hour of work behind.
+        let timeout_ms = self.node.timeout_ms(&request).min(self.node.usual_timeout_ms());
+        let left_ms = timeout_ms.saturating_sub(waited_ms);
         if left_ms == 0 {
             let what = "too many reads ask for this large value at once".to_string();
             return self.reply(tag, Reply::Failed(Failure::Overloaded { what }));

@@ -1,7 +1,7 @@
 //! Bounds the memory of all gRPC calls together. HTTP/2 bounds only that of each connection.
 
 use crate::HTTP2_STREAM_BYTES;
-use crate::budget::{Budget, Share};
+use crate::budget::{Budget, SMALL_BYTES, Share};
 use crate::handle::NodeHandle;
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -63,7 +63,15 @@ pub async fn count(
         return Status::resource_exhausted("too many gRPC calls and sessions are open").into_http();
     };
     let (budget, mut buffer) = (node.bodies.clone(), Buffer::default());
-    let received = move |part: Bytes| buffer.count(&part, &budget).map(|()| part);
+    // Its list of ids takes eight times as much once it is decoded.
+    let must_be_small = request.uri().path().ends_with("/ChangeMembers");
+    let received = move |part: Bytes| {
+        buffer.count(&part, &budget)?;
+        match must_be_small && buffer.largest > SMALL_BYTES {
+            true => Err(Failure::Invalid(format!("a change may have {SMALL_BYTES} bytes"))),
+            false => Ok(part),
+        }
+    };
     let response = next.run(request.map(|body| each_part(body, received))).await;
     let sent = move |part| {
         let _until_the_end = &call;
