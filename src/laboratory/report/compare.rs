@@ -25,6 +25,9 @@ use sides::{Change, Sides, parted, sides};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+/// An interval that reaches beyond this ratio does not say that two figures are alike.
+const NEAR: f64 = 1.25;
+
 /// A cell so far outside the interval of the mean is shown.
 const APART: f64 = 1.1;
 
@@ -402,7 +405,9 @@ impl Line {
             }
             None if self.before == self.after => "equal".to_string(),
             None => "cannot tell".to_string(),
-            Some(_) if !self.is_real && self.high > 4.0 * self.low => "cannot tell".to_string(),
+            Some(_) if !self.is_real && self.high.max(1.0 / self.low) > NEAR => {
+                "cannot tell".into()
+            }
             Some(_) if !self.is_real => "no difference seen".to_string(),
             Some(ratio) => number::difference(ratio - 1.0),
         }

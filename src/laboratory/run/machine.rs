@@ -15,6 +15,8 @@ const OTHERS: f64 = 0.10;
 const STOLEN: f64 = 0.03;
 /// The same for what other programs read from disks and wrote to them.
 const DISK_MIB_PER_S: f64 = 2.0;
+/// The rest of the machine's time is not wrong by this share. So much must be of unseen processes.
+const UNSEEN: f64 = 0.2;
 /// The parent of the kernel's threads. What they do is everybody's.
 const KERNEL: u32 = 2;
 /// A load that is late by this share of a limit has made the latencies itself.
@@ -71,7 +73,7 @@ impl Watch {
         let disk_bytes = (now.bytes - self.others.bytes).max(0);
         let seen = sees_all().then_some(now.ticks - self.others.ticks);
         (all > 0.0).then(|| MachineUse {
-            others: (others_ticks(seen, busy - ours_s * per_second) / all).clamp(0.0, 1.0),
+            others: (others_ticks(seen, busy - ours_s * per_second, all) / all).clamp(0.0, 1.0),
             stolen: (stolen / all).clamp(0.0, 1.0),
             waiting: (waited_s / lasted_s).clamp(0.0, 1.0),
             others_disk_mib_per_s: disk_bytes as f64 / f64::from(1 << 20) / lasted_s,
@@ -82,9 +84,10 @@ impl Watch {
 
 /// `seen` in the other processes is exact. The `rest` of the machine's time is not: the kernel
 /// only samples it, and it includes the kernel's work for the nodes. It must do where processes
-/// are hidden, or where one has ended and taken its time with it.
-fn others_ticks(seen: Option<i64>, rest: f64) -> f64 {
-    seen.filter(|ticks| *ticks >= 0).map_or(rest, |ticks| ticks as f64)
+/// are hidden, or where some have ended and taken their time with them.
+fn others_ticks(seen: Option<i64>, rest: f64, all: f64) -> f64 {
+    let seen = seen.map(|ticks| ticks as f64);
+    seen.filter(|seen| *seen >= 0.0 && rest - seen < UNSEEN * all).unwrap_or(rest)
 }
 
 /// A container, or `hidepid`, hides the kernel's threads with the processes of others.
@@ -240,8 +243,9 @@ mod tests {
     fn the_time_of_others_is_that_of_their_processes_where_those_are_seen() {
         let stat = "7 (a) b) S 5 7 7 0 -1 4194304 90 80 70 60 1 20 300 4000 20 0 1 0";
         assert_eq!(parent_and_ticks(stat), Some((5, 4_321)));
-        let found = [Some(12), Some(-900), None].map(|seen| others_ticks(seen, 64.0));
+        let found = [Some(12), Some(-900), None].map(|seen| others_ticks(seen, 64.0, 400.0));
         assert_eq!(found, [12.0, 64.0, 64.0]);
+        assert_eq!(others_ticks(Some(12), 190.0, 400.0), 190.0, "nobody waited for them");
     }
 
     #[test]

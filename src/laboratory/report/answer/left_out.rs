@@ -4,7 +4,7 @@
 //! Bursts of other programs and machines do the same, and no trial tells which it was. So such
 //! trials never make a choice win, but they can withhold a verdict.
 
-use super::decide::{Answer, Outcome};
+use super::decide::{Answer, Judged, Outcome};
 use crate::report::group::groups;
 use crate::report::trial::Trial;
 use std::collections::BTreeMap;
@@ -28,9 +28,9 @@ pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> 
     };
     if let Some(best) = best(&answer).filter(|_| trials.iter().any(may_be_own)) {
         let other = counting(may_be_own);
-        let leads =
-            other.choices.first().is_some_and(|it| it.name == best && it.failures.is_empty());
-        if !leads && other.unmet.is_empty() {
+        // An `expect` that only these trials miss withholds no verdict, unless another leads.
+        let stands = |it: &Judged| it.failures.is_empty() || !other.unmet.is_empty();
+        if !other.choices.first().is_some_and(|it| it.name == best && stands(it)) {
             let sentence = format!(
                 "No verdict: {best} is the answer only without trials that the store may have \
                  disturbed itself."

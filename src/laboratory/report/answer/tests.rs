@@ -129,6 +129,7 @@ fn what_chance_may_have_made_is_no_verdict() {
     let found = asked(FRESH, &trials(4, [1.0, 1.001, 2.0]));
     assert_eq!(found.outcome, Outcome::Undecided);
     assert!(found.sentence.starts_with("No verdict between R=1 W=1 and R=2 W=2: both met"));
+    assert!(found.sure.contains("Clearly behind R=1 W=1: R=3 W=3."), "{}", found.sure);
     assert!(found.next.unwrap().contains("as good as equal"));
     let found = asked(FRESH, &trials(3, [1.0, 1.03, 2.0]));
     assert!(found.next.unwrap().contains("repeats would show a difference of 5.0 %"));

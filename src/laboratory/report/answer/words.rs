@@ -270,7 +270,18 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
         None if found.repeats > 1 => "Some values are 0 or missing: there is no ratio.".to_string(),
         None => "With a single trial of a choice, chance is unknown.".to_string(),
     };
-    (Outcome::Undecided, sentence, sure, Some(advice(found, tied)))
+    (Outcome::Undecided, sentence, sure + &behind(found, &names), Some(advice(found, tied)))
+}
+
+/// What a run without a verdict has shown all the same. `tied` begins with the first choice.
+fn behind(found: &Findings<'_>, tied: &[&str]) -> String {
+    let passing = found.rows[..found.passing].iter().map(|row| &row.judged);
+    let is_behind = |it: &&Judged| it.ratio.is_some_and(|ratio| ratio.is_real);
+    let names = passing.filter(is_behind).map(|it| &it.name[..]).filter(|it| !tied.contains(it));
+    match names.collect::<Vec<_>>() {
+        names if names.is_empty() => String::new(),
+        names => format!(" Clearly behind {}: {}.", tied[0], list(&names)),
+    }
 }
 
 fn disturbed(found: &Findings<'_>) -> String {

@@ -49,6 +49,8 @@ struct Page<'a> {
     decision: Decision,
     /// The columns of the charts.
     choices: Vec<String>,
+    /// The plot of the figure that was asked for, as SVG.
+    asked: Option<String>,
     charts: Vec<Chart>,
     promises: Sheet,
     fairness: Vec<Fact>,
@@ -63,15 +65,16 @@ struct Page<'a> {
     violations: Vec<Example>,
 }
 
-/// Writes the page of a run into its folder.
+/// Writes the page of a run into its folder, after the plots.
 pub(super) fn write(dir: &Path, run: &Run, answer: &Answer) -> Result<(), ReportError> {
     let path = dir.join(files::PAGE);
-    let text = render(run, answer)
+    let asked = std::fs::read_to_string(dir.join(files::PLOTS).join("answer.svg")).ok();
+    let text = render(run, answer, asked)
         .map_err(|error| ReportError::Draw { path: path.clone(), reason: format!("{error:#}") })?;
     files::write_whole(&path, text.as_bytes())
 }
 
-fn render(run: &Run, answer: &Answer) -> Result<String, minijinja::Error> {
+fn render(run: &Run, answer: &Answer, asked: Option<String>) -> Result<String, minijinja::Error> {
     let columns = tables::Columns::of(run, answer);
     let (groups, names) = (group::groups(&run.trials), Names::of(&run.trials));
     let ledger = ledger::bars(&groups, &names);
@@ -82,6 +85,7 @@ fn render(run: &Run, answer: &Answer) -> Result<String, minijinja::Error> {
         is_simulated: run.info.backend == SIMULATION,
         decision: tables::decision(&columns, answer),
         choices: columns.shown.iter().map(|column| column.name.clone()).collect(),
+        asked,
         charts: charts::charts(&columns),
         promises: tables::promises(run),
         fairness: tables::fairness(run),
@@ -118,7 +122,7 @@ mod tests {
         });
         let mut run = Run { info: sample::info(), trials };
         change(&mut run);
-        render(&run, &answer(&run.info, &run.trials)).unwrap()
+        render(&run, &answer(&run.info, &run.trials), None).unwrap()
     }
 
     #[test]

@@ -222,7 +222,14 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     }
     let clear = answer.outcome == Outcome::Best;
     let Some(ratio) = judged.ratio else {
-        return if clear && place == 0 { "The answer" } else { "Did what was asked" }.to_string();
+        let said = match place {
+            0 if clear => "The answer",
+            0 if answer.choices.iter().any(|it| it.ratio.is_some()) => {
+                "No winner; the others are compared with it"
+            }
+            _ => "Did what was asked",
+        };
+        return said.to_string();
     };
     let change = number::difference(ratio.ratio - 1.0);
     let (low, high) = (number::difference(ratio.low - 1.0), number::difference(ratio.high - 1.0));
