@@ -9,14 +9,16 @@ seed: 19
 backend: processes
 cluster:
   nodes: 3
+  data_centers: 1
   threads: 1
-  fresh: when_needed
+  fresh: per_trial
   replication:
     "n": 3
     r: quorum
     w: quorum
     read_fanout: needed
-    hinted_handoff: true
+    sloppy: false
+    remove_failed: false
     linearizable: []
   strategies:
     partitioning:
@@ -39,6 +41,13 @@ cluster:
         interval_ms: 1000
         suspect_after_ms: 2000
         down_after_ms: 3000
+    handoff:
+      coordinator:
+        window_ms: 10800000
+    repair:
+      merkle:
+        depth: 16
+        interval_ms: 60000
   engine:
     lsm:
       sync: never
@@ -64,14 +73,21 @@ cluster:
     write_timeout_ms: 2000
     hedge_ms: 50
     heartbeat_interval_ms: 1000
+    heartbeat_peers: 32
+    failed_after_ms: 600000
     judge_interval_ms: 100
     pause_guard_intervals: 1
     gossip_interval_ms: 1000
     max_clock_drift_ms: 10000
+    tombstone_grace_ms: 3600000
   limits:
     key_bytes: 256
     value_bytes: 1048576
     in_flight: 65536
+    key_requests_per_s: 0
+    disk_reserve_mib: 256
+    hints_mib: 1024
+    stream_kib_per_s: 51200
 workload:
   base: f
   field_count: 1
@@ -94,7 +110,9 @@ matrix:
   strategies.conflict:
   - lww
   - vector_clock
-repeats: 5
+  - crdt:
+      type: g_counter
+repeats: 3
 retry_disturbed: 2
 targets: []
 faults:
