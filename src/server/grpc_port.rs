@@ -33,7 +33,7 @@ use tokio_util::task::TaskTracker;
 /// How long a new connection may take until it has said what it is.
 const FIRST_FRAME: Duration = Duration::from_secs(10);
 
-/// Percent of the open files above which the oldest one that has not makes room for a new one.
+/// Above this percent of the open files, a new connection evicts the oldest such one.
 const FOR_STRANGERS: u64 = FOR_CLIENTS.midpoint(FOR_PEERS);
 
 pub struct GrpcPort {

@@ -4,7 +4,8 @@
 //! is recognised.
 //!
 //! Equal reads share one reply if all of them have arrived before any replica was read. A later
-//! read must not join: a write may have been acknowledged in between.
+//! read must not join: a write may have been acknowledged in between. Where a round has
+//! no time to copy a large reply for all, the rest is read again, within the usual timeout.
 
 use super::inbox::SessionId;
 use bytes::Bytes;

@@ -19,8 +19,8 @@ const UNSAVED_BYTES: usize = 128 << 20;
 const REWRITTEN_BYTES: usize = 16 << 20;
 
 /// A write that is refused or changes nothing costs as much as a copy of its record. Of records
-/// that are so large, the replica copies so many bytes in vain in a microsecond, and for a second
-/// at once.
+/// that are so large, the replica may waste copies of so many bytes in a microsecond, and for a
+/// second at once.
 const LARGE_BYTES: usize = 4 << 10;
 const WASTED_BYTES_PER_US: usize = 256;
 const WASTED_AHEAD_US: u64 = 1_000_000;
