@@ -123,12 +123,7 @@ impl Bootstrap {
     /// For a node whose disk is empty.
     pub fn new(routing: &Routing, settings: &Settings, now: Now) -> Self {
         let begins_us = now.mono_us + u64::from(settings.timing.write_timeout_ms) * 1_000;
-        let mut groups = &routing.owned(settings.id) | &routing.gained(settings.id);
-        // Any node may have stood in, and have the only other copy of a write of the lost disk.
-        let all: BTreeSet<NodeId> = settings.topology.members.iter().map(|it| it.id).collect();
-        if settings.replication.sloppy && all.contains(&settings.id) {
-            groups.insert(Group { before: all.clone(), after: all });
-        }
+        let groups = &routing.owned(settings.id) | &routing.gained(settings.id);
         // The node may just have asked for gained ranges alone. Those answers must not count.
         let asked = now.wall_us | 1 << 60;
         Bootstrap { is_new: true, begins_us, asked, ..Bootstrap::of(groups, settings, now) }
@@ -159,11 +154,7 @@ impl Bootstrap {
         let sources = others.collect::<BTreeSet<_>>().into_iter().map(source).collect();
         let range = |owners: Group| {
             let n = owners.before.len();
-            let is_all = settings.replication.sloppy && n == settings.topology.members.len();
-            let bearable = match settings.lost.is_forced {
-                true => n,
-                false => bearable_losses(settings, if is_all { settings.replication.n } else { n }),
-            };
+            let bearable = if settings.lost.is_forced { n } else { bearable_losses(settings, n) };
             Range { owners, needed: n - written(settings, n) + 1, bearable }
         };
         let ranges = groups.into_iter().map(range).collect();

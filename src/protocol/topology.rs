@@ -255,21 +255,32 @@ impl Node {
         self.keeps_all_writes(&state.lost).map(|()| state)
     }
 
-    /// Refuses to give up on so many owners of a range that they alone may have a write.
+    /// Whether quorums count nodes that own nothing of a key. Then nobody knows of which writes a
+    /// node that is down has the last copy.
+    fn counts_stand_ins(&self) -> bool {
+        let Settings { replication, topology, .. } = &self.settings;
+        replication.sloppy && topology.members.len() > replication.n
+    }
+
+    /// Refuses to give up on nodes that alone may have a write.
     fn keeps_all_writes(&self, lost: &Lost) -> Result<(), Failure> {
-        for owners in self.routing.owner_sets().filter(|_| !lost.is_forced) {
-            // With a sloppy quorum any node may have stood in for an owner.
-            let may_hold = |id: &&NodeId| self.settings.replication.sloppy || owners.contains(id);
-            let down: Vec<_> = lost.nodes.iter().filter(may_hold).map(NodeId::to_string).collect();
-            if down.len() > bearable_losses(&self.settings, owners.len()) {
-                return Err(Failure::Invalid(format!(
-                    "acknowledged writes may be only on nodes that are down: {}. Start them before \
-                     they leave, or accept the loss with `quorate cluster leave --force`",
-                    down.join(", ")
-                )));
-            }
+        let too_many = |owners: &BTreeSet<NodeId>| {
+            let down = owners & &lost.nodes;
+            (down.len() > bearable_losses(&self.settings, owners.len())).then_some(down)
+        };
+        let (down, why) = match self.counts_stand_ins() {
+            true => (Some(lost.nodes.clone()), "with `sloppy`, "),
+            false => (self.routing.owner_sets().find_map(too_many), ""),
+        };
+        let down: Vec<_> = down.iter().flatten().map(NodeId::to_string).collect();
+        if down.is_empty() || lost.is_forced {
+            return Ok(());
         }
-        Ok(())
+        Err(Failure::Invalid(format!(
+            "{why}acknowledged writes may be only on nodes that are down: {}. Start them before \
+             they leave, or accept the loss with `quorate cluster leave --force`",
+            down.join(", ")
+        )))
     }
 
     fn propose(
@@ -397,12 +408,9 @@ impl Node {
             // Those that leave may hold copies for others.
             let members = settings.topology.members.iter().map(|member| member.id);
             let holds = |id: &NodeId| leaves(*id) && self.membership.epoch_of(*id) < epoch;
-            let lost = Lost { nodes: members.filter(holds).collect(), ..settings.lost };
-            has_what_it_owns
-                && lost.nodes.iter().all(|id| self.membership.health(*id).is_down())
-                && (!settings.replication.sloppy
-                    || lost.nodes.is_empty()
-                    || self.keeps_all_writes(&lost).is_ok())
+            let may_be_lost = settings.lost.is_forced || !self.counts_stand_ins();
+            let is_lost = |id| may_be_lost && self.membership.health(id).is_down();
+            has_what_it_owns && members.filter(holds).all(is_lost)
         };
         if is_complete {
             self.membership.set_complete(epoch);

@@ -16,7 +16,8 @@
 //!   creates none, and except under `lww` a write needs an owner that is up.
 //! * A stand-in cannot tell a coordinator of a newer version. So under `lww` a write may lose to an
 //!   older one from a clock that was ahead, if no owner is up.
-//! * Removing a node that is down also removes the copies that it holds for others.
+//! * Removing a node that is down also removes the copies that it holds for others. So that
+//!   takes an operator who forces it.
 //! * A delete without a context deletes what its quorum has, so it may miss such a write.
 //! * Stand-ins are chosen among all members, without regard to racks and data centres.
 //! * Keys that are linearizable have no stand-ins, nor has any key while ranges move.

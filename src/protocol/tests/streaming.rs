@@ -70,11 +70,12 @@ fn a_quorum_of_owners_is_given_up_only_by_force() {
 }
 
 #[test]
-fn with_sloppy_quorums_any_two_disks_are_given_up_only_by_force() {
+fn with_sloppy_quorums_a_node_that_is_down_is_given_up_only_by_force() {
     use crate::topology::TopologyChange;
-    let cases =
-        [(false, true, false), (true, true, false), (true, false, false), (true, true, true)];
-    for (sloppy, were_down, is_one_empty) in cases {
+    // How many leave: the last one is down, and the other one is down or has lost its disk.
+    let sloppy = [(true, false, 1), (false, false, 1), (true, true, 1), (true, true, 2)];
+    let cases = sloppy.map(|it| (true, it)).into_iter().chain([(false, (true, false, 2))]);
+    for (sloppy, (were_down, is_one_empty, count)) in cases {
         let mut settings = settings(9, 3);
         settings.replication.sloppy = sloppy;
         settings.partitioning = serde_json::from_str(r#"{"vnodes": {"per_node": 1}}"#).unwrap();
@@ -84,9 +85,11 @@ fn with_sloppy_quorums_any_two_disks_are_given_up_only_by_force() {
             !routing.owner_sets().any(|it| it.contains(id) && it.contains(&NodeId(9)))
         };
         let mut leave = vec![(2..9).map(NodeId).find(shares_nothing).unwrap(), NodeId(9)];
+        let id = leave[0];
+        leave.drain(..2 - count);
         leave.iter().for_each(|id| cluster.crash(*id));
         if is_one_empty {
-            let id = leave.remove(0);
+            cluster.crash(id);
             cluster.disks.insert(id, BTreeMap::new());
             cluster.boot(id, 101);
             let (now, mut out) = (cluster.now(id), Vec::new());

@@ -3,7 +3,7 @@ cluster nodes=5 n=3 seed=1 sloppy=on
 crash n2
 tick 5s
 put n1 apple red
-leave n2
+force_leave n2
 tick 10min
 status n1
 ---
@@ -17,13 +17,13 @@ status n1
   5001.850 ms  n3 lives in epoch 2
   5001.850 ms  n4 lives in epoch 2
   5001.850 ms  n5 lives in epoch 2
- 35100.000 ms  n1 has read its data from the other owners
- 35100.000 ms  n3 has read its data from the other owners
- 35100.000 ms  n4 has read its data from the other owners
- 35100.000 ms  n5 has read its data from the other owners
- 35301.100 ms  n1 lives in epoch 3
- 35301.300 ms  n3 lives in epoch 3
- 35301.300 ms  n4 lives in epoch 3
- 35301.300 ms  n5 lives in epoch 3
+  7500.800 ms  n1 has read its data from the other owners
+  7500.800 ms  n3 has read its data from the other owners
+  7500.800 ms  n4 has read its data from the other owners
+  7500.800 ms  n5 has read its data from the other owners
+  7701.100 ms  n1 lives in epoch 3
+  7701.300 ms  n3 lives in epoch 3
+  7701.300 ms  n4 lives in epoch 3
+  7701.300 ms  n5 lives in epoch 3
 n1 runs, ready, epoch 3; sees n3 up, n4 up, n5 up
 n1 counts read repairs 1, repair merges 1, hints 1, hints done 1, writes saved for owners that were down 1, copies handed back 1, late answers 2, unchanged 2

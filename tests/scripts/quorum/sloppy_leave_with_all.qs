@@ -6,7 +6,7 @@ crash n2
 tick 5s
 put n1 apple red
 tick 20s
-leave n2
+force_leave n2
 tick 60s
 status n1
 status n4
@@ -27,14 +27,14 @@ apple belongs to n2, n5, n3
  25501.850 ms  n3 lives in epoch 2
  25501.850 ms  n4 lives in epoch 2
  25501.850 ms  n5 lives in epoch 2
- 55600.000 ms  n1 has read its data from the other owners
- 55600.000 ms  n3 has read its data from the other owners
- 55600.000 ms  n4 has read its data from the other owners
- 55600.000 ms  n5 has read its data from the other owners
- 55801.100 ms  n1 lives in epoch 3
- 55801.300 ms  n3 lives in epoch 3
- 55801.300 ms  n4 lives in epoch 3
- 55801.300 ms  n5 lives in epoch 3
+ 28000.950 ms  n1 has read its data from the other owners
+ 28001.200 ms  n3 has read its data from the other owners
+ 28001.200 ms  n4 has read its data from the other owners
+ 28001.200 ms  n5 has read its data from the other owners
+ 28201.100 ms  n1 lives in epoch 3
+ 28201.300 ms  n3 lives in epoch 3
+ 28201.300 ms  n4 lives in epoch 3
+ 28201.300 ms  n5 lives in epoch 3
 n1 runs, ready, epoch 3; sees n3 up, n4 up, n5 up
 n1 counts hints 1, hints done 1, writes saved for owners that were down 1, copies handed back 1, late answers 2, unchanged 1
 n4 runs, ready, epoch 3; sees n1 up, n3 up, n5 up

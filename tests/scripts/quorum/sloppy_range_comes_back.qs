@@ -14,7 +14,7 @@ join n7
 tick 5s
 crash n7
 tick 4s
-leave n7
+force_leave n7
 tick 6s
 heal
 tick 910ms
@@ -85,19 +85,19 @@ get n5 k4 level=all
  13602.800 ms  n2 lives in epoch 4
  13701.900 ms  n4 lives in epoch 4
  13701.900 ms  n6 lives in epoch 4
+ 16100.950 ms  n5 has read its data from the other owners
  19700.400 ms  n1 hears n4 n6, n2 hears n4 n6, n3 hears n4 n6
  19700.600 ms  n4 hears n1 n2 n3, n6 hears n1 n2 n3
- 20512.450 ms  n5 put k4 c: done (quorum, 2 of 3) after 0.950 ms
- 43700.000 ms  n1 has read its data from the other owners
- 43700.000 ms  n2 has read its data from the other owners
- 43700.000 ms  n3 has read its data from the other owners
- 43700.000 ms  n5 has read its data from the other owners
- 49700.200 ms  n4 has read its data from the other owners
- 49700.200 ms  n6 has read its data from the other owners
- 49901.100 ms  n1 lives in epoch 5
- 49901.300 ms  n2 lives in epoch 5
- 49901.300 ms  n3 lives in epoch 5
- 49901.300 ms  n4 lives in epoch 5
- 49901.300 ms  n5 lives in epoch 5
- 49901.300 ms  n6 lives in epoch 5
- 80512.850 ms  n5 get k4: siblings a and b and c (all, 3 of 3) after 0.400 ms
+ 20100.800 ms  n1 has read its data from the other owners
+ 20100.800 ms  n2 has read its data from the other owners
+ 20100.800 ms  n3 has read its data from the other owners
+ 20201.000 ms  n4 has read its data from the other owners
+ 20201.000 ms  n6 has read its data from the other owners
+ 20401.100 ms  n1 lives in epoch 5
+ 20401.300 ms  n2 lives in epoch 5
+ 20401.300 ms  n3 lives in epoch 5
+ 20401.300 ms  n4 lives in epoch 5
+ 20401.300 ms  n5 lives in epoch 5
+ 20401.300 ms  n6 lives in epoch 5
+ 20512.050 ms  n5 put k4 c: done (quorum, 2 of 3) after 0.550 ms
+ 80512.450 ms  n5 get k4: siblings a and b and c (all, 3 of 3) after 0.400 ms

@@ -10,7 +10,7 @@ restart n2
 restart n5
 restart n6
 tick 40s
-leave n1
+force_leave n1
 tick 10s
 delete n3 apple
 tick 60s
@@ -44,17 +44,17 @@ get n3 apple level=all
  80001.850 ms  n4 lives in epoch 2
  80001.850 ms  n5 lives in epoch 2
  80001.850 ms  n6 lives in epoch 2
+ 82500.800 ms  n3 has read its data from the other owners
+ 82500.800 ms  n4 has read its data from the other owners
+ 82501.000 ms  n2 has read its data from the other owners
+ 82501.000 ms  n5 has read its data from the other owners
+ 82501.000 ms  n6 has read its data from the other owners
+ 83001.650 ms  n2 lives in epoch 3
+ 83001.850 ms  n3 lives in epoch 3
+ 83001.850 ms  n4 lives in epoch 3
+ 83001.850 ms  n5 lives in epoch 3
+ 83001.850 ms  n6 lives in epoch 3
  90001.100 ms  n3 delete apple: done (quorum, 2 of 3) after 0.550 ms
-110100.000 ms  n3 has read its data from the other owners
-110100.000 ms  n4 has read its data from the other owners
-110100.200 ms  n6 has read its data from the other owners
-110100.550 ms  n2 has read its data from the other owners
-110100.550 ms  n5 has read its data from the other owners
-111001.650 ms  n2 lives in epoch 3
-111001.850 ms  n3 lives in epoch 3
-111001.850 ms  n4 lives in epoch 3
-111001.850 ms  n5 lives in epoch 3
-111001.850 ms  n6 lives in epoch 3
 150001.500 ms  n3 get apple: nothing (all, 3 of 3) after 0.400 ms
 150001.900 ms  n1 lives in epoch 3
 155001.900 ms  n3 get apple: nothing (all, 3 of 3) after 0.400 ms

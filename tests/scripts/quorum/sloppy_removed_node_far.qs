@@ -12,7 +12,7 @@ restart n2
 restart n5
 restart n6
 tick 30s
-leave n1
+force_leave n1
 tick 10s
 delete n3 apple
 tick 60s
@@ -55,17 +55,17 @@ get n3 apple level=all
  63580.300 ms  n4 lives in epoch 2
  63580.300 ms  n5 lives in epoch 2
  63580.300 ms  n6 lives in epoch 2
+ 66240.000 ms  n3 has read its data from the other owners
+ 66240.000 ms  n4 has read its data from the other owners
+ 66260.150 ms  n2 has read its data from the other owners
+ 66260.150 ms  n5 has read its data from the other owners
+ 66260.150 ms  n6 has read its data from the other owners
+ 67360.450 ms  n2 lives in epoch 3
+ 67420.450 ms  n3 lives in epoch 3
+ 67420.450 ms  n4 lives in epoch 3
+ 67420.450 ms  n5 lives in epoch 3
+ 67420.450 ms  n6 lives in epoch 3
  73240.300 ms  n3 delete apple: done (quorum, 2 of 3) after 120.150 ms
- 93600.000 ms  n3 has read its data from the other owners
- 93600.000 ms  n4 has read its data from the other owners
- 93620.150 ms  n2 has read its data from the other owners
- 93620.150 ms  n5 has read its data from the other owners
- 93620.150 ms  n6 has read its data from the other owners
- 94360.450 ms  n2 lives in epoch 3
- 94420.450 ms  n3 lives in epoch 3
- 94420.450 ms  n4 lives in epoch 3
- 94420.450 ms  n5 lives in epoch 3
- 94420.450 ms  n6 lives in epoch 3
 133360.300 ms  n3 get apple: nothing (all, 3 of 3) after 120.000 ms
 133480.300 ms  n1 lives in epoch 3
 138480.300 ms  n3 get apple: nothing (all, 3 of 3) after 120.000 ms
