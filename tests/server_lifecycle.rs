@@ -226,19 +226,41 @@ fn idle_connections_shut_out_neither_health_checks_nor_peers() {
             std::io::Write::write_all(&mut stream, said).ok()?;
             Some(stream)
         };
-        let idle: Vec<_> = (0..300).map(ping).collect();
+        let _idle: Vec<_> = (0..300).map(ping).collect();
         common::until("some are refused", || cluster.log(1).contains("too many connections"));
         cluster.wait_for(1, "/health/live", 200);
         // It comes in as a peer does.
         let mut status = Command::new(env!("CARGO_BIN_EXE_quorate"));
         status.args(["status", "--cluster", &cluster.grpc(1).to_string()]);
         common::until("there is room for peers", || status.output().unwrap().status.success());
-        if said != HTTP2 {
-            let mut newest = idle.last().unwrap().as_ref().unwrap();
-            newest.set_nonblocking(true).unwrap();
-            let read = std::io::Read::read(&mut newest, &mut [0]);
-            assert!(read.is_err(), "the oldest made room, and the newest is open: {read:?}");
-        }
+    }
+}
+
+/// However many came before, the oldest make room and the newest are open.
+#[cfg(target_os = "linux")]
+#[test]
+fn each_new_connection_takes_the_place_of_an_idle_one() {
+    use quorate_wire::Ask;
+    use rustix::process::{Pid, Resource, Rlimit, prlimit};
+    use std::io::{Read, Write};
+    let settings = "{replication: {n: 1}, timing: {read_timeout_ms: 50, write_timeout_ms: 50}}";
+    let mut cluster = Cluster::start(1, settings);
+    let limit = Rlimit { current: Some(100), maximum: Some(100) };
+    prlimit(Pid::from_raw(cluster.child(1).id() as i32), Resource::Nofile, limit).unwrap();
+    let mut idle = Vec::new();
+    for _ in 0..150 {
+        until("a health check is answered", || {
+            let mut stream = std::net::TcpStream::connect(cluster.http(1)).ok()?;
+            stream.write_all(b"GET /health/live HTTP/1.1\r\nHost: x\r\n\r\n").ok()?;
+            stream.read_exact(&mut [0]).ok().map(|()| idle.push(stream))
+        });
+    }
+    idle.clear();
+    let ask = quorate_wire::frame::single(quorate_wire::frame::Kind::Ask, &Ask::Status);
+    idle.extend((0..150).map(|_| std::net::TcpStream::connect(cluster.grpc(1)).unwrap()));
+    for stream in idle.iter_mut().rev().take(4) {
+        stream.write_all(&ask).unwrap();
+        stream.read_exact(&mut [0]).unwrap();
     }
 }
 

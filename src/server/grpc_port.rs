@@ -14,7 +14,7 @@ use super::budget::Budget;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::join;
-use super::listener::{FOR_CLIENTS, FOR_PEERS, Listener, check_room, note_refusal};
+use super::listener::{FOR_CLIENTS, FOR_PEERS, Listener, check_room, move_down, note_refusal};
 use super::socket::Stream;
 use quorate_protocol::Input;
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
@@ -32,9 +32,6 @@ use tokio_util::task::TaskTracker;
 
 /// How long a new connection may take until it has said what it is.
 const FIRST_FRAME: Duration = Duration::from_secs(10);
-
-/// Above this percent of the open files, a new connection evicts the oldest such one.
-const FOR_STRANGERS: u64 = FOR_CLIENTS.midpoint(FOR_PEERS);
 
 pub struct GrpcPort {
     pub node: Arc<NodeHandle>,
@@ -85,20 +82,9 @@ impl GrpcPort {
         grpc: mpsc::Sender<io::Result<TcpStream>>,
     ) {
         let connections = TaskTracker::new();
-        let mut strangers = VecDeque::<mpsc::Sender<()>>::new();
-        while let Some(stream) = self.closing.run_until_cancelled(listener.accept(|_| Ok(()))).await
-        {
-            while strangers.pop_front_if(|it| it.is_closed()).is_some() {}
-            if let Err(error) = check_room(&stream, FOR_STRANGERS)
-                && let Some(oldest) = strangers.pop_front()
-            {
-                note_refusal(&error);
-                let _ = oldest.try_send(());
-                oldest.closed().await;
-            }
-            if check_room(&stream, FOR_PEERS).inspect_err(note_refusal).is_err() {
-                continue;
-            }
+        let mut strangers = VecDeque::new();
+        while let Some(stream) = self.closing.run_until_cancelled(listener.accept()).await {
+            let Ok(stream) = make_room(&mut strangers, stream).await else { continue };
             let (stranger, evicted) = mpsc::channel(1);
             strangers.push_back(stranger);
             let serving = Arc::clone(&self).admit(stream, grpc.clone(), evicted);
@@ -201,6 +187,22 @@ impl GrpcPort {
 
     pub async fn tell(&self, news: Inbound) -> io::Result<()> {
         self.node.inbox.send(news).await.map_err(|_| io::Error::other(STOPPING))
+    }
+}
+
+/// Without room for `new`, evicts the oldest connection that has not yet said what it is.
+async fn make_room(
+    strangers: &mut VecDeque<mpsc::Sender<()>>,
+    mut new: TcpStream,
+) -> io::Result<TcpStream> {
+    loop {
+        while strangers.pop_front_if(|it| it.is_closed()).is_some() {}
+        let Err(full) = check_room(&new, FOR_PEERS) else { return Ok(new) };
+        note_refusal(&full);
+        let oldest = strangers.pop_front().ok_or(full)?;
+        let _ = oldest.try_send(());
+        oldest.closed().await;
+        new = move_down(new)?;
     }
 }
 

@@ -36,22 +36,17 @@ impl Listener {
         Listener { socket }
     }
 
-    /// The next connection for which `admit` has room.
-    pub async fn accept(
-        &mut self,
-        mut admit: impl FnMut(&TcpStream) -> io::Result<()>,
-    ) -> TcpStream {
+    pub async fn accept(&mut self) -> TcpStream {
         loop {
-            let accepted = self.socket.accept().await;
-            if accepted.is_err() {
-                tokio::time::sleep(PAUSE).await;
-            }
-            match accepted.and_then(|(stream, _)| admit(&stream).map(|()| stream)) {
-                Ok(stream) => {
+            match self.socket.accept().await {
+                Ok((stream, _)) => {
                     tune(&stream);
                     return stream;
                 }
-                Err(error) => note_refusal(&error),
+                Err(error) => {
+                    note_refusal(&error);
+                    tokio::time::sleep(PAUSE).await;
+                }
             }
         }
     }
@@ -72,6 +67,12 @@ pub fn raise_limit() {
     if let Err(error) = setrlimit(Resource::Nofile, Rlimit { current, maximum }) {
         tracing::debug!("cannot raise the limit of open files: {error}");
     }
+}
+
+/// Gives a connection the descriptor of one that was closed for it. Otherwise the next connection
+/// would find that one free, and make no room.
+pub fn move_down(stream: TcpStream) -> io::Result<TcpStream> {
+    TcpStream::from_std(stream.into_std()?.try_clone()?)
 }
 
 /// A new descriptor has the lowest free number, so at least as many files are open.

@@ -2,7 +2,7 @@
 //! so that a pool that leaks does not lock out health checks and other clients.
 
 use crate::clocks::Clocks;
-use crate::listener::{FOR_CLIENTS, FOR_PEERS, Listener, check_room};
+use crate::listener::{FOR_CLIENTS, FOR_PEERS, Listener, check_room, move_down, note_refusal};
 use futures_util::task::AtomicWaker;
 use std::io::{self, IoSlice};
 use std::pin::Pin;
@@ -45,36 +45,33 @@ impl Connections {
             1_000 * (u64::from(timing.read_timeout_ms) + u64::from(timing.write_timeout_ms));
         Connections { listener, clocks: Clocks::start(), open: Vec::new(), idle_us }
     }
-}
 
-/// A connection may go if it has been idle since `idle_since_us`.
-fn make_room(
-    open: &mut Vec<Weak<Activity>>,
-    new: &TcpStream,
-    idle_since_us: u64,
-) -> io::Result<()> {
-    open.retain(|activity| activity.strong_count() > 0);
-    let full = match open.len() {
-        MOST.. => io::Error::other(format!("{MOST} are open over HTTP")),
-        _ => match check_room(new, FOR_CLIENTS) {
-            Ok(()) => return Ok(()),
-            Err(error) => error,
-        },
-    };
-    check_room(new, FOR_PEERS + 5)?;
-    let latest_us = |it: &Weak<Activity>| it.upgrade().map_or(0, |it| it.latest_us.load(SeqCst));
-    let idlest = open.iter().map(latest_us).zip(0..).min();
-    match idlest.filter(|(latest_us, _)| *latest_us < idle_since_us) {
-        _ if open.len() < LEAST => {}
-        None => return Err(full),
-        Some((_, place)) => {
-            if let Some(idle) = open.swap_remove(place).upgrade() {
+    /// Without room for `new`, evicts the connection that has been idle longest.
+    async fn make_room(&mut self, mut new: TcpStream) -> io::Result<TcpStream> {
+        self.open.retain(|activity| activity.strong_count() > 0);
+        let full = match self.open.len() {
+            MOST.. => io::Error::other(format!("{MOST} are open over HTTP")),
+            _ => match check_room(&new, FOR_CLIENTS) {
+                Ok(()) => return Ok(new),
+                Err(error) => error,
+            },
+        };
+        if self.open.len() >= LEAST {
+            let latest_us =
+                |it: &Weak<Activity>| it.upgrade().map_or(0, |it| it.latest_us.load(SeqCst));
+            let idle_since_us = self.clocks.true_us().saturating_sub(self.idle_us);
+            let idlest = self.open.iter().map(latest_us).zip(0..).min();
+            let (_, place) = idlest.filter(|(us, _)| *us < idle_since_us).ok_or(full)?;
+            if let Some(idle) = self.open.swap_remove(place).upgrade() {
                 idle.is_evicted.store(true, SeqCst);
                 idle.task.wake();
             }
+            // Its task closes it.
+            tokio::task::yield_now().await;
+            new = move_down(new)?;
         }
+        check_room(&new, FOR_PEERS + 5).map(|()| new)
     }
-    Ok(())
 }
 
 impl axum::serve::Listener for Connections {
@@ -82,12 +79,16 @@ impl axum::serve::Listener for Connections {
     type Addr = ();
 
     async fn accept(&mut self) -> (Connection, ()) {
-        let (open, clocks) = (&mut self.open, self.clocks);
-        let idle_since_us = || clocks.true_us().saturating_sub(self.idle_us);
-        let stream = self.listener.accept(|new| make_room(open, new, idle_since_us())).await;
+        let stream = loop {
+            let new = self.listener.accept().await;
+            if let Ok(stream) = self.make_room(new).await.inspect_err(note_refusal) {
+                break stream;
+            }
+        };
+        let clocks = self.clocks;
         let activity =
             Arc::new(Activity { latest_us: clocks.true_us().into(), ..Activity::default() });
-        open.push(Arc::downgrade(&activity));
+        self.open.push(Arc::downgrade(&activity));
         (Connection { stream, clocks, activity }, ())
     }
 
