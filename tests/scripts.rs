@@ -5,7 +5,7 @@
 
 use quorate_simulator::Log;
 use quorate_simulator::explore::Checker;
-use quorate_simulator::scenario::{NoObserver, Player, ScenarioError, Script};
+use quorate_simulator::scenario::{NoObserver, Observer, Player, ScenarioError, Script, Setup};
 use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -30,13 +30,20 @@ fn scenarios() -> Vec<(String, String)> {
 
 /// The file as it should be.
 fn played(name: &str, text: &str) -> String {
+    observed(name, text, |_| NoObserver)
+}
+
+fn observed<O: Observer>(name: &str, text: &str, observer: fn(&Setup) -> O) -> String {
     let script = Script::parse(text).unwrap_or_else(|bad| panic!("tests/scripts/{name}: {bad}"));
     let mut fresh = String::new();
-    let mut player = Player::new(&script.setup(), NoObserver, Log::Off).unwrap();
-    if let Err(error) = script.play(&mut player, |block| fresh.push_str(block)) {
+    let mut player = Player::new(&script.setup(), observer(&script.setup()), Log::Off).unwrap();
+    let played = script.play(&mut player, |block| fresh.push_str(block)).map_err(|error| {
         let last = script.statements().last();
         assert_eq!(Some(&*error.statement), last, "{name}: what follows is not played: {error}");
-    }
+        error.error
+    });
+    let violated = played.and_then(|()| player.finish());
+    assert!(!matches!(violated, Err(ScenarioError::Violated(_))), "{name}: {violated:?}");
     fresh
 }
 
@@ -80,13 +87,14 @@ fn a_read_that_outlasts_an_epoch_does_not_count_in_the_next() {
     assert!(gets().all(|line| line.contains(": nothing")), "{:?}", gets().next());
 }
 
+/// The invariants of random exploration hold in them, too.
 #[test]
 fn scenarios_have_the_output_in_their_files() {
     let mut problems = Vec::new();
     let scenarios = scenarios();
     assert!(scenarios.len() >= 14, "{} scenarios", scenarios.len());
     for (name, text) in scenarios {
-        let fresh = played(&name, &text);
+        let fresh = observed(&name, &text, |setup| Checker::new(&setup.config().unwrap()));
         if fresh == text {
             continue;
         }
@@ -98,20 +106,6 @@ fn scenarios_have_the_output_in_their_files() {
     }
     let advice = "If this is intended: QUORATE_REGENERATE=1 cargo test --test all scripts";
     assert!(problems.is_empty(), "\n{}\n{advice}\n", problems.join("\n"));
-}
-
-/// The invariants of random exploration also hold in these scenarios.
-#[test]
-fn scenarios_keep_the_invariants() {
-    for (name, text) in scenarios() {
-        let script = Script::parse(&text).unwrap();
-        let setup = script.setup();
-        let checker = Checker::new(&setup.config().unwrap());
-        let mut player = Player::new(&setup, checker, Log::Off).unwrap();
-        let played = script.play(&mut player, |_| {}).map_err(|error| error.error);
-        let violated = played.and_then(|()| player.finish());
-        assert!(!matches!(violated, Err(ScenarioError::Violated(_))), "{name}: {violated:?}");
-    }
 }
 
 #[test]
