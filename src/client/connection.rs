@@ -34,6 +34,9 @@ use tokio_util::sync::CancellationToken;
 const BATCH_REQUESTS: usize = 1024;
 /// A batch with this many bytes takes no further request.
 const BATCH_BYTES: usize = 1 << 20;
+
+/// A larger request could end the session, and the other requests with it.
+const REQUEST_BYTES: usize = quorate_wire::frame::CLIENT_BODY_BYTES / 4 * 3;
 /// A send queue attracts further requests until it has so many, or so many bytes.
 const ATTRACTS_REQUESTS: usize = 64;
 const ATTRACTS_BYTES: usize = 16 << 10;
@@ -149,6 +152,10 @@ impl Connection {
                 return Err((entry, Failure::Disconnected { maybe_done: false }));
             }
             let bytes = size(&request);
+            if bytes > REQUEST_BYTES {
+                let why = format!("a request of {bytes} bytes is larger than any node takes");
+                return Err((entry, Failure::Invalid(why)));
+            }
             if state.queued_bytes + bytes > QUEUE_BYTES {
                 return Err((entry, self.overloaded()));
             }

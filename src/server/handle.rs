@@ -28,8 +28,9 @@ pub struct NodeHandle {
     pub clocks: super::clocks::Clocks,
     pub storage: Arc<super::storage::Storage>,
     pub bodies: super::budget::Budget,
-    /// Large HTTP responses are made one at a time, and small ones pass between them.
-    pub large_responses: tokio::sync::Mutex<()>,
+    /// Large HTTP responses are made and large gRPC messages are decoded one at a time. Small ones
+    /// pass between them.
+    pub large_messages: Arc<tokio::sync::Mutex<()>>,
     /// Open calls of gRPC and HTTP. Large bodies leave room for them.
     pub calls: super::budget::Budget,
 }

@@ -265,7 +265,7 @@ impl Peers {
     pub fn receive_close(&mut self, number: usize, buffer: &mut [u8]) -> Option<NodeId> {
         let link = self.links.iter_mut().find(|link| link.number == number)?;
         let (socket, _) = link.socket.as_mut()?;
-        let end = match socket.receive(buffer).and_then(|_| socket.next_frame()) {
+        let end = match socket.receive(buffer).and_then(|_| Ok(socket.frames.next_frame()?)) {
             Ok(None) => return None,
             Ok(Some(frame)) => match frame.open::<String>() {
                 Ok((reason, _)) => format!("the peer closed it: {reason}"),
@@ -296,7 +296,7 @@ impl Peers {
 
     /// The next frame that was received.
     pub fn next_frame(&mut self, slot: usize) -> io::Result<Option<Frame>> {
-        self.incoming.get_mut(slot).map_or(Ok(None), |it| it.socket.next_frame())
+        self.incoming.get_mut(slot).map_or(Ok(None), |it| Ok(it.socket.frames.next_frame()?))
     }
 
     /// Closes a connection of a peer, and says why. Returns who that was.

@@ -4,7 +4,7 @@ use super::inbox::SessionId;
 use super::outbox::Outbox;
 use super::socket::Socket;
 use quorate_api::{Failure, Reply};
-use quorate_wire::frame::{Batch, Frame, Kind};
+use quorate_wire::frame::{Batch, CLIENT_BODY_BYTES, Frame, Kind};
 use slab::Slab;
 
 /// If more replies than this wait for a client to read them, its requests are not read either.
@@ -118,8 +118,8 @@ impl Sessions {
 
     /// The next frame that was received.
     pub fn next_frame(&mut self, id: SessionId) -> Option<Frame> {
-        let frame = self.open.get_mut(id).filter(|session| !session.closing)?.socket.next_frame();
-        frame.unwrap_or_else(|error| {
+        let session = self.open.get_mut(id).filter(|session| !session.closing)?;
+        session.socket.frames.next_frame_up_to(CLIENT_BODY_BYTES).unwrap_or_else(|error| {
             self.stop(id, &error.to_string());
             None
         })
@@ -260,7 +260,7 @@ mod tests {
     /// The replies of the next frame; None if there is no frame.
     fn replies(client: &mut Socket) -> Option<Vec<(u64, Reply)>> {
         client.receive(&mut vec![0; 1 << 20]).unwrap();
-        let ((), mut items) = client.next_frame().unwrap()?.open().unwrap();
+        let ((), mut items) = client.frames.next_frame().unwrap()?.open().unwrap();
         let mut replies = Vec::new();
         while items.next_item().unwrap() {
             replies.push(items.rest().unwrap());

@@ -4,7 +4,7 @@
 use super::outbox::Outbox;
 use mio::event::Source;
 use mio::net::{TcpStream, UnixStream};
-use quorate_wire::frame::{Batch, Frame, Frames};
+use quorate_wire::frame::{Batch, Frames};
 use std::io::{self, Read, Write};
 
 /// The most bytes of one read from a socket.
@@ -41,7 +41,7 @@ impl Stream {
 
 pub struct Socket {
     stream: Stream,
-    frames: Frames,
+    pub frames: Frames,
     /// The frame that is being sent, and how much of it the socket has taken.
     frame: Batch,
     sent: usize,
@@ -68,11 +68,6 @@ impl Socket {
             Err(error) if error.kind() == io::ErrorKind::Interrupted => Ok(true),
             Err(error) => Err(error),
         }
-    }
-
-    /// The next frame that was received.
-    pub fn next_frame(&mut self) -> io::Result<Option<Frame>> {
-        Ok(self.frames.next_frame()?)
     }
 
     /// Sends what waits, as far as the socket takes it. `stamp` seals each frame when it leaves.

@@ -233,7 +233,7 @@ impl Running {
             clocks,
             storage: Arc::clone(&storage),
             bodies: Default::default(),
-            large_responses: Default::default(),
+            large_messages: Default::default(),
             calls: Default::default(),
         });
         tokio::spawn(watch_space(Arc::clone(&node)));

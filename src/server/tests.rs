@@ -285,6 +285,22 @@ fn replies(stream: &mut UnixStream, frames: &mut Frames) -> Vec<(u64, Reply)> {
 }
 
 #[test]
+fn a_frame_above_any_value_ends_its_session_before_it_is_received() {
+    let (driver, inbox, storage) = driver(Arc::new(Memory::default()));
+    let running = thread::spawn(move || driver.run());
+    let value = Bytes::from(vec![0; quorate_wire::frame::CLIENT_BODY_BYTES]);
+    let put = Operation::Put { value, content_type: Bytes::new(), flags: 0, ttl_ms: None };
+    let (mut client, mut said) = (connect(&inbox), Vec::new());
+    client.set_read_timeout(Some(std::time::Duration::from_secs(60))).unwrap();
+    client.write_all(&frame(put)[..100]).unwrap();
+    client.read_to_end(&mut said).unwrap();
+    assert!(String::from_utf8_lossy(&said).contains("allowed: 33554432"), "{said:?}");
+    inbox.blocking_send(Inbound::End).unwrap();
+    running.join().unwrap().unwrap();
+    storage.stop();
+}
+
+#[test]
 fn a_client_that_reads_nothing_delays_no_other_and_gets_every_reply_later() {
     const GETS: usize = 100;
     let (driver, inbox, storage) = driver(Arc::new(Memory::default()));

@@ -33,6 +33,9 @@ const HEADER_BYTES: usize = 16;
 /// The largest body. Batches are cut far below it; only a single item may come near.
 const BODY_BYTES: usize = 256 << 20;
 
+/// The same for what a client sends: twice the largest value that a node can be set to take.
+pub const CLIENT_BODY_BYTES: usize = 32 << 20;
+
 /// What a reader has room for before it asks its socket.
 const ROOM_BYTES: usize = 64 << 10;
 
@@ -95,8 +98,8 @@ pub enum BadFrame {
     OtherFormat(u8),
     #[error("frames of kind {0}, which this version of quorate does not know")]
     OtherKind(u8),
-    #[error("a frame of {0} bytes; allowed: {BODY_BYTES}")]
-    TooLong(usize),
+    #[error("a frame of {0} bytes; allowed: {1}")]
+    TooLong(usize, usize),
     #[error("a frame was damaged on its way")]
     Damaged,
 }
@@ -263,6 +266,14 @@ impl Frames {
     /// # Errors
     /// If there is none, or a damaged one. Then nothing that follows can be read either.
     pub fn next_frame(&mut self) -> Result<Option<Frame>, BadFrame> {
+        self.next_frame_up_to(BODY_BYTES)
+    }
+
+    /// The same for a body of at most so many bytes.
+    ///
+    /// # Errors
+    /// Also if it is longer, as soon as its header is there.
+    pub fn next_frame_up_to(&mut self, most: usize) -> Result<Option<Frame>, BadFrame> {
         let given = self.buffer.len().min(MAGIC.len());
         if self.buffer[..given] != MAGIC[..given] {
             let found = &self.buffer[..self.buffer.len().min(HEADER_BYTES)];
@@ -279,8 +290,8 @@ impl Frames {
         }
         let kind = Kind::ALL.into_iter().find(|kind| *kind as u8 == header[3]);
         let kind = kind.ok_or(BadFrame::OtherKind(header[3]))?;
-        if length > BODY_BYTES {
-            return Err(BadFrame::TooLong(length));
+        if length > most {
+            return Err(BadFrame::TooLong(length, most));
         }
         if self.buffer.len() < HEADER_BYTES + length {
             return Ok(None);

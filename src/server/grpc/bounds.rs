@@ -1,7 +1,7 @@
 //! Bounds the memory of all gRPC calls together. HTTP/2 bounds only that of each connection.
 
 use crate::HTTP2_STREAM_BYTES;
-use crate::budget::{Budget, SMALL_BYTES, Share};
+use crate::budget::SMALL_BYTES;
 use crate::handle::NodeHandle;
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -11,6 +11,7 @@ use bytes::Bytes;
 use http_body_util::{BodyStream, StreamBody};
 use quorate_api::Failure;
 use std::sync::Arc;
+use tokio::sync::Mutex;
 use tokio_stream::StreamExt;
 use tonic::Status;
 
@@ -24,11 +25,12 @@ struct Buffer {
     received: usize,
     length: u32,
     largest: usize,
-    share: Option<Share>,
 }
 
 impl Buffer {
-    fn count(&mut self, mut part: &[u8], budget: &Budget) -> Result<(), Failure> {
+    /// Returns the size of the largest message that ends in this part.
+    fn follow(&mut self, mut part: &[u8]) -> usize {
+        let mut ended = 0;
         while let Some(byte) = part.first() {
             let mut taken = 1;
             if self.received < PREFIX_BYTES {
@@ -39,12 +41,10 @@ impl Buffer {
             (self.received, part) = (self.received + taken, &part[taken..]);
             self.largest = self.largest.max(self.received);
             if self.received == PREFIX_BYTES + self.length as usize {
-                self.received = 0;
+                ended = ended.max(std::mem::take(&mut self.received));
             }
         }
-        self.share = None;
-        self.share = budget.take(self.largest)?;
-        Ok(())
+        ended
     }
 }
 
@@ -62,17 +62,21 @@ pub async fn count(
     let Ok(call) = node.calls.take(HTTP2_STREAM_BYTES as usize) else {
         return Status::resource_exhausted("too many gRPC calls and sessions are open").into_http();
     };
-    let (budget, mut buffer) = (node.bodies.clone(), Buffer::default());
+    let (budget, mut buffer, mut share) = (node.bodies.clone(), Buffer::default(), None);
     // Its list of ids takes eight times as much once it is decoded.
     let must_be_small = request.uri().path().ends_with("/ChangeMembers");
     let received = move |part: Bytes| {
-        buffer.count(&part, &budget)?;
+        buffer.follow(&part);
+        drop(share.take());
+        share = budget.take(buffer.largest)?;
         match must_be_small && buffer.largest > SMALL_BYTES {
             true => Err(Failure::Invalid(format!("a change may have {SMALL_BYTES} bytes"))),
             false => Ok(part),
         }
     };
-    let response = next.run(request.map(|body| each_part(body, received))).await;
+    let request =
+        request.map(|body| in_turns(each_part(body, received), node.large_messages.clone()));
+    let response = next.run(request).await;
     let sent = move |part| {
         let _until_the_end = &call;
         node.bodies.keep(part)
@@ -82,6 +86,22 @@ pub async fn count(
         true => response,
         false => response.map(|body| each_part(body, sent)),
     }
+}
+
+/// A message is decoded as soon as its last part is read. That of a large one waits for its turn.
+fn in_turns(body: Body, turns: Arc<Mutex<()>>) -> Body {
+    let mut buffer = Buffer::default();
+    Body::new(StreamBody::new(BodyStream::new(body).then(move |frame| {
+        let part = frame.as_ref().ok().and_then(|it| it.data_ref());
+        let turns = part.is_some_and(|it| buffer.follow(it) > SMALL_BYTES).then(|| turns.clone());
+        async move {
+            if let Some(turns) = turns {
+                let _turn = turns.lock().await;
+                tokio::task::yield_now().await;
+            }
+            frame
+        }
+    })))
 }
 
 fn each_part(
@@ -101,15 +121,34 @@ fn each_part(
 mod tests {
     use super::*;
 
+    fn message(length: u32) -> Vec<u8> {
+        [&[0][..], &length.to_be_bytes(), &vec![9; length as usize]].concat()
+    }
+
     #[test]
     fn the_largest_message_counts_wherever_the_stream_is_cut() {
-        let message =
-            |length: u32| [&[0][..], &length.to_be_bytes(), &vec![9; length as usize]].concat();
         let stream = [0, 300, 0, 7].map(message).concat();
         for size in 1..stream.len() {
             let mut buffer = Buffer::default();
-            assert!(stream.chunks(size).all(|it| buffer.count(it, &Budget::default()).is_ok()));
+            assert_eq!(stream.chunks(size).map(|it| buffer.follow(it)).max(), Some(305));
             assert_eq!((buffer.largest, buffer.received), (305, 0), "{size}");
         }
+    }
+
+    #[tokio::test]
+    async fn small_messages_pass_between_large_ones_that_end_together() {
+        let (turns, (ended, mut order)) = (Arc::default(), tokio::sync::mpsc::unbounded_channel());
+        for length in [1 << 20, 1 << 20, 1 << 20, 9] {
+            let (body, ended) =
+                (in_turns(message(length).into(), Arc::clone(&turns)), ended.clone());
+            tokio::spawn(async move {
+                // As if it came by the socket a moment later.
+                if length == 9 {
+                    tokio::task::yield_now().await;
+                }
+                axum::body::to_bytes(body, usize::MAX).await.map(|_| ended.send(length))
+            });
+        }
+        assert!([order.recv().await, order.recv().await].contains(&Some(9)));
     }
 }

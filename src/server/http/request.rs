@@ -52,7 +52,7 @@ pub async fn get(
     }
     let (head, body) = {
         let _share = node.bodies.take(most / JSON_OVERHEAD)?;
-        let _turn = node.large_responses.lock().await;
+        let _turn = node.large_messages.lock().await;
         tokio::task::yield_now().await;
         response::read(answer, form).into_parts()
     };
