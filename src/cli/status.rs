@@ -101,9 +101,10 @@ fn as_text(view: &StatusReply, answers: &Answers) -> String {
     let damaged = running().filter(|(_, it)| !it.problem.is_empty());
     let problems: String = damaged.map(|(id, it)| format!("\n{id} {}\n", it.problem)).collect();
     format!(
-        "{} nodes, {} replicas of each key, epoch {}, as {id} sees them (quorate {})\n\
+        "{} nodes, {} replicas of each key, epoch {}, as {id} sees them (quorate {})\n\n\
+         {table}{problems}\n\
          partitioning  {}\nconflict      {}\ncompaction    {}\ndetection     {}\n\
-         handoff       {}\nrepair        {}\nengine        {}\n{}\n{table}{problems}",
+         handoff       {}\nrepair        {}\nengine        {}\n{}",
         view.members.len(),
         view.replicas,
         view.epoch,
