@@ -13,7 +13,7 @@
 //!
 //! A judge uses no clock, node or file. It knows what clients know: when an operation was sent,
 //! when it was answered, and what the answer was. So it judges real and simulated clusters alike,
-//! and stores of others, too.
+//! and stores of others, too. [`statistics`] judges whether a difference is more than chance.
 //!
 //! # Invariants
 //!
@@ -40,6 +40,7 @@ pub mod linearizable;
 mod register;
 mod sessions;
 pub mod staleness;
+pub mod statistics;
 #[cfg(test)]
 mod tests;
 mod updates;

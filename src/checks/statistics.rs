@@ -329,12 +329,11 @@ mod tests {
 
     /// How far the calm trials of each cell of a run of `quorum.yaml` lie from their mean.
     fn real_residuals(column: &str) -> Vec<f64> {
-        let path = "report/answer/tests/real_trials.csv";
-        let mut rows = csv::Reader::from_path(path).unwrap();
-        let mut cells: BTreeMap<String, Cell> = BTreeMap::new();
-        for row in rows.deserialize::<BTreeMap<String, String>>().map(Result::unwrap) {
-            let value: f64 = row[column].parse().unwrap();
-            cells.entry(row["cell"].clone()).or_default().push(value.ln());
+        let mut rows = include_str!("tests/real_trials.csv").lines().map(|row| row.split(','));
+        let at = rows.next().unwrap().position(|name| name == column).unwrap();
+        let mut cells: BTreeMap<&str, Cell> = BTreeMap::new();
+        for row in rows.map(Vec::from_iter) {
+            cells.entry(row[0]).or_default().push(row[at].parse::<f64>().unwrap().ln());
         }
         cells.values().flat_map(residuals).collect()
     }

@@ -49,7 +49,6 @@ mod luck;
 mod notes;
 mod rates;
 mod samples;
-mod statistics;
 #[cfg(test)]
 mod tests;
 mod wanted;
@@ -61,5 +60,6 @@ pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer
 pub use effects::Effect;
 pub use figure::{Figure, KINDS, STALL_US};
 pub(super) use implied::MOST_OUTAGE;
+use quorate_checks::statistics;
 pub use statistics::{ALPHA, Comparison, compare, fisher, holm};
 pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};
