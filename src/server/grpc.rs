@@ -36,9 +36,6 @@ use tonic::{Request, Response, Status, Streaming};
 /// What a decoded request or reply takes beside its value.
 const DECODED_BYTES: usize = 256;
 
-/// After a batch of more requests, other connections have their turn.
-const YIELD_REQUESTS: u64 = 1_024;
-
 /// The way to the client of a session.
 struct Batches {
     stream: mpsc::Sender<Result<ReplyBatch, Status>>,
@@ -172,10 +169,6 @@ async fn read_requests(
         }
         if node.write_all(batch.seal(&received.sent_us)).await.is_err() {
             break;
-        }
-        // Many more batches may have arrived already.
-        if batch.items() > YIELD_REQUESTS {
-            tokio::task::yield_now().await;
         }
     }
     Ok(())

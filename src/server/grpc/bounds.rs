@@ -18,6 +18,9 @@ use tonic::Status;
 /// A flag and a length of four bytes stand before each message.
 const PREFIX_BYTES: usize = 5;
 
+/// What a stream may have decoded between two turns. Two bytes can be a request.
+const TURN_BYTES: usize = 512;
+
 /// Follows the messages of a stream. Its buffer grows to the largest one, and stays so.
 #[derive(Default)]
 struct Buffer {
@@ -28,7 +31,7 @@ struct Buffer {
 }
 
 impl Buffer {
-    /// Returns the size of the largest message that ends in this part.
+    /// Returns the size of the messages that end in this part.
     fn follow(&mut self, mut part: &[u8]) -> usize {
         let mut ended = 0;
         while let Some(byte) = part.first() {
@@ -41,7 +44,7 @@ impl Buffer {
             (self.received, part) = (self.received + taken, &part[taken..]);
             self.largest = self.largest.max(self.received);
             if self.received == PREFIX_BYTES + self.length as usize {
-                ended = ended.max(std::mem::take(&mut self.received));
+                ended += std::mem::take(&mut self.received);
             }
         }
         ended
@@ -88,12 +91,15 @@ pub async fn count(
     }
 }
 
-/// A message is decoded as soon as its last part is read. That of a large one waits for its turn.
+/// A message is decoded as soon as its last part is read. So that part waits for its turn, and
+/// all other work of the node passes between two turns.
 fn in_turns(body: Body, turns: Arc<Mutex<()>>) -> Body {
-    let mut buffer = Buffer::default();
+    let (mut buffer, mut bytes) = (Buffer::default(), 0);
     Body::new(StreamBody::new(BodyStream::new(body).then(move |frame| {
         let part = frame.as_ref().ok().and_then(|it| it.data_ref());
-        let turns = part.is_some_and(|it| buffer.follow(it) > SMALL_BYTES).then(|| turns.clone());
+        bytes += part.map_or(0, |it| buffer.follow(it));
+        let turns = (bytes >= TURN_BYTES).then(|| turns.clone());
+        bytes %= TURN_BYTES;
         async move {
             if let Some(turns) = turns {
                 let _turn = turns.lock().await;
@@ -130,7 +136,7 @@ mod tests {
         let stream = [0, 300, 0, 7].map(message).concat();
         for size in 1..stream.len() {
             let mut buffer = Buffer::default();
-            assert_eq!(stream.chunks(size).map(|it| buffer.follow(it)).max(), Some(305));
+            assert_eq!(stream.chunks(size).map(|it| buffer.follow(it)).sum::<usize>(), 327);
             assert_eq!((buffer.largest, buffer.received), (305, 0), "{size}");
         }
     }
@@ -138,7 +144,7 @@ mod tests {
     #[tokio::test]
     async fn small_messages_pass_between_large_ones_that_end_together() {
         let (turns, (ended, mut order)) = (Arc::default(), tokio::sync::mpsc::unbounded_channel());
-        for length in [1 << 20, 1 << 20, 1 << 20, 9] {
+        for length in [1_000, 1_000, 1_000, 9] {
             let (body, ended) =
                 (in_turns(message(length).into(), Arc::clone(&turns)), ended.clone());
             tokio::spawn(async move {
