@@ -23,6 +23,8 @@ pub struct KeyDir {
     ordered: Option<BTreeSet<Box<[u8]>>>,
     files: HashMap<u32, OpenFile>,
     key_bytes: u64,
+    /// The size of the entries that were replaced or removed since the store last set this to 0.
+    pub dead_bytes: u64,
 }
 
 pub struct OpenFile {
@@ -105,6 +107,7 @@ impl KeyDir {
     }
 
     fn mark_dead(&mut self, old: Location) {
+        self.dead_bytes += u64::from(old.bytes);
         self.update_file(old.file, |file| file.live_bytes -= u64::from(old.bytes));
     }
 

@@ -6,7 +6,8 @@
 //! tombstone.
 //!
 //! A merge does not fill the disk. It begins only if the live entries fit, and stops if commits
-//! have taken that space. It is tried again when the next file is closed.
+//! have taken that space. It is tried again when the next file is closed, or when entries of a
+//! quarter of its size have died.
 
 use super::file::{CHUNK_BYTES, DataFile, Entry, Location, Reader, data_name};
 use super::hint;

@@ -202,6 +202,12 @@ impl Store {
             let change = wal::Change::from(write);
             keydir.apply(change.key, change.item.kind, location);
         }
+        // Deletes free much, and take long to fill a file.
+        if keydir.dead_bytes >= self.options.file_bytes / 4 {
+            keydir.dead_bytes = 0;
+            drop(keydir);
+            self.signal(|signals| signals.is_due = true);
+        }
         Ok(bytes)
     }
 

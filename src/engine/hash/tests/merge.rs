@@ -37,6 +37,19 @@ fn filler(name: &str) -> impl Iterator<Item = Write> {
 }
 
 #[test]
+fn removals_give_space_back_before_they_fill_a_file() {
+    let disk = Simulated::new(1);
+    let engine = open(&disk);
+    for name in ["a", "b", "c"] {
+        engine.commit(filler(name).collect()).unwrap();
+    }
+    engine.commit(vec![put("last", "begins a file")]).unwrap();
+    let before = names(&disk, ".log");
+    engine.commit((0..20).map(|n| remove(format!("a{n}"))).collect()).unwrap();
+    assert_eq!(names(&disk, ".log"), before[1..]);
+}
+
+#[test]
 fn a_removal_stays_while_an_older_file_has_the_key() {
     let disk = Simulated::new(1);
     let engine = open(&disk);
