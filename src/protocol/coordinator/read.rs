@@ -26,8 +26,8 @@
 //! counts on the damaged copy any more. Client reads that need the copy wait, too.
 //!
 //! If W or more copies are damaged, a write may be lost from all others. Then the copies are not
-//! replaced, and reads that need them fail. The exception is a single damaged copy. It is always
-//! replaced, even if W is 1, because waiting would not bring it back.
+//! replaced, and reads that need them fail. So with W = 1 no copy is ever replaced: it may be the
+//! only one, and the error may pass.
 
 mod enough;
 mod moments;

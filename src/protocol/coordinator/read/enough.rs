@@ -40,10 +40,10 @@ impl Read {
                 && self.may_rebuild(ctx))
     }
 
-    /// Whether damaged copies may be replaced: fewer than W are damaged, or only one is.
+    /// Whether damaged copies may be replaced: fewer than W are damaged.
     pub(super) fn may_rebuild(&self, ctx: &StepContext) -> bool {
         let w = ctx.settings.replication.w.needed(ctx.settings.replication.n);
-        self.unreadable.len() < w.max(2)
+        self.unreadable.len() < w
     }
 
     /// An owner refuses or is slow. A handoff goes on with the others.
