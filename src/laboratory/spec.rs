@@ -105,6 +105,11 @@ pub struct Spec {
 }
 
 impl Spec {
+    /// How many servers are started. Another store may have more or fewer than `cluster.nodes`.
+    pub fn servers(&self) -> u16 {
+        self.target.build().servers(self.cluster.nodes)
+    }
+
     /// Whether the run finds the highest rate itself: it is asked for, and no rate is given.
     pub fn searches_rate(&self) -> bool {
         let asked = self.answer.as_ref().and_then(|answer| answer.highest.as_deref());

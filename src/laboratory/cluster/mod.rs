@@ -261,11 +261,11 @@ impl Cluster {
         delays
     }
 
-    /// SIGSTOP or SIGCONT to a node, counted from 1. No effect on one that has ended.
-    pub fn signal(&mut self, node: u16, signal: Signal) {
-        if let Some(node) = self.nodes.get_mut(node as usize - 1) {
-            node.signal(signal);
-        }
+    /// SIGSTOP or SIGCONT to a node, counted from 1. False if it does not run.
+    pub fn signal(&mut self, node: u16, signal: Signal) -> bool {
+        let Some(node) = self.nodes.get_mut(node as usize - 1) else { return false };
+        node.signal(signal);
+        node.ended.is_none()
     }
 
     /// The process of a node, counted from 1. None if it has ended.

@@ -64,7 +64,7 @@ pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
 }
 
 fn nodes(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
-    let nodes = spec.cluster.nodes;
+    let nodes = spec.servers();
     let named = match fault {
         Fault::Pause(pause) => vec![("node", Some(pause.node))],
         Fault::Kill(kill) | Fault::Stop(kill) => vec![("node", Some(kill.node))],
@@ -76,7 +76,11 @@ fn nodes(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError>
         Fault::Join(_) | Fault::Random(_) => Vec::new(),
         Fault::Link(link) => vec![("node", link.node), ("from", link.from), ("to", link.to)],
     };
-    let allowed = format!("1 to the number of nodes, {nodes}");
+    let is_as_asked = nodes == spec.cluster.nodes;
+    let allowed = match is_as_asked {
+        true => format!("1 to the number of nodes, {nodes}"),
+        false => format!("1 to the number of servers of `{}`, {nodes}", spec.target.name()),
+    };
     let data_centers = spec.cluster.data_centers;
     let needs_one = match fault {
         Fault::Leave(_) => true,
@@ -90,6 +94,7 @@ fn nodes(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError>
                 place.require(field, node, (1..=nodes).contains(&node), &allowed)?;
             }
             Some(node @ Node::DataCenter(DataCenter(number))) => {
+                place.require(field, node, is_as_asked, &allowed)?;
                 place.require(field, node, !needs_one, "one node")?;
                 let allowed = match data_centers {
                     1 => "with `cluster.data_centers`, which is 1".to_string(),

@@ -116,55 +116,64 @@ impl<'a> Timeline<'a> {
         while let Some(step) = self.steps.get(self.next).filter(|step| step.at_s <= now_s).copied()
         {
             self.next += 1;
-            let fault = &self.faults[step.fault];
-            if step.begins || !fault.moves_data() {
+            if step.begins || !self.faults[step.fault].moves_data() {
                 self.record(step, now_s);
             }
-            match (fault, step.begins) {
-                (Fault::Pause(pause), begins) => {
-                    let signal = if begins { Signal::STOP } else { Signal::CONT };
-                    pause.node.numbers().for_each(|node| cluster.signal(node, signal));
-                }
-                (Fault::Cpu(cpu), true) => {
-                    let processes = cpu.node.numbers().filter_map(|node| cluster.process(node));
-                    let throttle = |process| (step.fault, Throttle::start(process, cpu.share));
-                    self.throttles.extend(processes.map(throttle));
-                }
-                (Fault::Cpu(_), false) => self.throttles.retain(|(it, _)| *it != step.fault),
-                (Fault::Kill(kill) | Fault::Stop(kill), true) => {
-                    let is_kill = matches!(fault, Fault::Kill(_));
-                    let signal = if is_kill { Signal::KILL } else { Signal::TERM };
-                    let ended = kill.node.numbers().filter_map(|node| cluster.end(node, signal));
-                    if let Some(ended_at) = ended.last() {
-                        self.watch(step.fault, now_s, ended_at, cluster);
-                    }
-                }
-                (Fault::Kill(kill) | Fault::Stop(kill), false) => {
-                    self.end_watch(step.fault);
-                    for node in kill.node.numbers() {
-                        match kill.loses_disk {
-                            true => self.moving.push((step.fault, cluster.replace_disk(node)?)),
-                            false => cluster.restart(node)?,
-                        }
-                    }
-                }
-                (Fault::Join(_), _) => self.moving.push((step.fault, cluster.join()?)),
-                (Fault::Leave(leave), _) => {
-                    for node in leave.node.numbers() {
-                        self.moving.push((step.fault, cluster.leave(node)?));
-                    }
-                }
-                (Fault::Partition(_), true) => {
-                    self.order(cluster)?;
-                    self.watch(step.fault, now_s, Instant::now(), cluster);
-                }
-                _ => {
-                    self.end_watch(step.fault);
-                    self.order(cluster)?;
-                }
+            if !self.inject(step, now_s, cluster)? && step.begins {
+                self.active.pop();
             }
         }
         Ok(())
+    }
+
+    /// Carries out a step. False if there was no process to do it to, as of a node that has left.
+    fn inject(&mut self, step: Step, now_s: f64, cluster: &mut Cluster) -> Result<bool, Error> {
+        let fault = &self.faults[step.fault];
+        match (fault, step.begins) {
+            (Fault::Pause(pause), begins) => {
+                let signal = if begins { Signal::STOP } else { Signal::CONT };
+                let hit = pause.node.numbers().filter(|node| cluster.signal(*node, signal));
+                return Ok(hit.count() > 0);
+            }
+            (Fault::Cpu(cpu), true) => {
+                let processes = cpu.node.numbers().filter_map(|node| cluster.process(node));
+                let throttle = |process| (step.fault, Throttle::start(process, cpu.share));
+                self.throttles.extend(processes.map(throttle));
+                return Ok(self.throttles.iter().any(|(it, _)| *it == step.fault));
+            }
+            (Fault::Cpu(_), false) => self.throttles.retain(|(it, _)| *it != step.fault),
+            (Fault::Kill(kill) | Fault::Stop(kill), true) => {
+                let is_kill = matches!(fault, Fault::Kill(_));
+                let signal = if is_kill { Signal::KILL } else { Signal::TERM };
+                let ended = kill.node.numbers().filter_map(|node| cluster.end(node, signal));
+                let Some(ended_at) = ended.last() else { return Ok(false) };
+                self.watch(step.fault, now_s, ended_at, cluster);
+            }
+            (Fault::Kill(kill) | Fault::Stop(kill), false) => {
+                self.end_watch(step.fault);
+                for node in kill.node.numbers() {
+                    match kill.loses_disk {
+                        true => self.moving.push((step.fault, cluster.replace_disk(node)?)),
+                        false => cluster.restart(node)?,
+                    }
+                }
+            }
+            (Fault::Join(_), _) => self.moving.push((step.fault, cluster.join()?)),
+            (Fault::Leave(leave), _) => {
+                for node in leave.node.numbers() {
+                    self.moving.push((step.fault, cluster.leave(node)?));
+                }
+            }
+            (Fault::Partition(_), true) => {
+                self.order(cluster)?;
+                self.watch(step.fault, now_s, Instant::now(), cluster);
+            }
+            _ => {
+                self.end_watch(step.fault);
+                self.order(cluster)?;
+            }
+        }
+        Ok(true)
     }
 
     fn watch(&mut self, fault: usize, from_s: f64, lost_at: Instant, cluster: &Cluster) {
@@ -213,7 +222,9 @@ impl<'a> Timeline<'a> {
         self.ended.sort_by(|a, b| a.from_s.total_cmp(&b.from_s));
         for fault in self.faults {
             if let Fault::Pause(pause) = fault {
-                pause.node.numbers().for_each(|node| cluster.signal(node, Signal::CONT));
+                for node in pause.node.numbers() {
+                    cluster.signal(node, Signal::CONT);
+                }
             }
         }
         self.orders = None;
@@ -266,4 +277,25 @@ pub fn typical(noticed_s: Vec<Option<f64>>) -> Option<f64> {
     let mut all: Vec<f64> = noticed_s.into_iter().flatten().collect();
     all.sort_by(f64::total_cmp);
     all.get(half.checked_sub(1)?).copied()
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+
+    #[test]
+    fn a_fault_that_hits_no_process_is_not_recorded() {
+        let faults: Vec<Fault> = serde_json::from_value(serde_json::json!([
+            {"kill": {"node": 1, "at_s": 1}},
+            {"pause": {"node": 2, "first_at_s": 1, "every_s": 9, "for_s": 1}},
+            {"cpu": {"node": 3, "at_s": 1, "share": 0.5}},
+        ]))
+        .unwrap();
+        let (mut timeline, mut cluster) =
+            (Timeline::new(&faults, 5.0, 1, false), Cluster::default());
+        timeline.advance(3.0, &mut cluster).unwrap();
+        timeline.resume_all(5.0, &mut cluster);
+        assert_eq!(timeline.finish().windows, []);
+    }
 }

@@ -99,7 +99,7 @@ pub fn draw(source: &Source, spec: &mut Spec) -> Result<String, SpecError> {
 fn schedule(asked: &Random, spec: &Spec) -> Vec<Fault> {
     let mut random = Xoshiro256PlusPlus::seed_from_u64(asked.seed);
     let measure_s = spec.phases.measure_s;
-    let is_alone = spec.cluster.nodes < 2;
+    let is_alone = spec.servers() < 2;
     let possible = |kind: &Kind| match kind {
         Kind::Partition | Kind::Link => !is_alone,
         Kind::Disk => spec.cluster.engine != EngineConfig::Memory,
@@ -133,7 +133,7 @@ fn hundredths(s: f64) -> f64 {
 }
 
 fn one(kind: Kind, at_s: f64, for_s: f64, spec: &Spec, random: &mut Xoshiro256PlusPlus) -> Fault {
-    let nodes = spec.cluster.nodes;
+    let nodes = spec.servers();
     let node = Node::Number(random.random_range(1..=nodes));
     let kill = Kill {
         node,
