@@ -169,7 +169,7 @@ impl<'a> Runner<'a> {
             provenance: provenance::collect(
                 &options.build,
                 spec.seed,
-                plan.trials.iter().filter(provenance::is_started).map(provenance::durability_of),
+                plan.trials.iter().map(provenance::durability_of),
                 scratch.path(),
             ),
             builds: BTreeMap::new(),

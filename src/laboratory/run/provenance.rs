@@ -36,7 +36,6 @@ pub fn collect(
     durabilities: impl IntoIterator<Item = String>,
     data: &Path,
 ) -> Provenance {
-    let durabilities: BTreeSet<String> = durabilities.into_iter().collect();
     let uname = rustix::system::uname();
     Provenance {
         command: std::env::args().map(|it| quoted(&it)).collect::<Vec<_>>().join(" "),
@@ -56,10 +55,17 @@ pub fn collect(
         memory_gib: memory_gib().unwrap_or_default(),
         file_system: file_system(data).unwrap_or_else(unknown),
         seed,
-        durability: match durabilities.is_empty() {
-            true => unknown(),
-            false => Vec::from_iter(durabilities).join(" or "),
-        },
+        durability: together(durabilities.into_iter().collect()),
+    }
+}
+
+/// The durabilities of a run. One that is unknown is not known to differ from the others.
+fn together(mut all: BTreeSet<String>) -> String {
+    let has_unknown = all.remove(&unknown());
+    match Vec::from_iter(all).join(" or ") {
+        known if known.is_empty() => unknown(),
+        known if has_unknown => format!("{known}, unknown of `servers`"),
+        known => known,
     }
 }
 
@@ -113,8 +119,11 @@ pub fn durability(engine: &quorate_config::EngineConfig) -> String {
     }
 }
 
-/// The same of whichever store a trial starts.
+/// The same of the store of a trial.
 pub fn durability_of(planned: &Planned) -> String {
+    if !is_started(&planned) {
+        return unknown();
+    }
     let target = planned.target.build();
     let syncs = target.program().map(|_| target.syncs().to_string());
     syncs.unwrap_or_else(|| durability(&planned.cluster.engine))
@@ -213,6 +222,12 @@ mod tests {
             ..quorate_config::HashConfig::default()
         };
         assert_eq!(durability(&quorate_config::EngineConfig::Hash(hash)), "never");
+    }
+
+    #[test]
+    fn the_durability_of_one_store_is_not_claimed_for_another() {
+        assert_eq!(together([unknown(), "always".into()].into()), "always, unknown of `servers`");
+        assert_eq!(together([unknown()].into()), "unknown");
     }
 
     #[test]
