@@ -1,11 +1,14 @@
 //! Every bad experiment is one message with place and what is allowed; every good one is a plan.
 
 use quorate_laboratory::error::SpecError;
+use quorate_laboratory::faults::ranges::KeyRanges;
 use quorate_laboratory::matrix::{Plan, plan};
 use quorate_laboratory::parse::Source;
 use quorate_laboratory::report::answer::same_choice;
 use quorate_laboratory::report::trial::Mode;
 use quorate_laboratory::run::expected;
+use quorate_laboratory::run::provenance::durability_of;
+use quorate_laboratory::target::promises;
 use quorate_workloads::Workload;
 use std::fs;
 use std::path::Path;
@@ -956,4 +959,62 @@ fn a_plan_warns_if_it_cannot_choose() {
 fn another_store_runs_once_beside_several_quorums() {
     let text = with("matrix: {quorum: [[1, 1], [2, 2]], target: [quorate, redis]}");
     assert_eq!(planned(&text, &[], &[]).unwrap().trials.len(), 3);
+}
+
+#[test]
+fn a_fault_names_a_server_that_each_store_has() {
+    let both = "matrix: {target: [redis_cluster, redis]}\nfaults:";
+    let random = "[random: {seed: 1, mean_gap_s: 0.2, kinds: [kill]}]";
+    let allowed = "allowed: 1 to the number of servers of `redis`, 1";
+    for faults in [
+        "[kill: {node: 2, at_s: 1}]",
+        "[cpu: {node: 3, at_s: 1, share: 0.5}]",
+        "[stop: {node: dc2, at_s: 1}]\ncluster: {nodes: 3, data_centers: 3}",
+        random,
+    ] {
+        check(&[(&format!("{both} {faults}"), allowed)]);
+    }
+    planned(&with(&format!("target: redis\nfaults: {random}")), &[], &[]).unwrap();
+}
+
+#[test]
+fn an_axis_that_a_store_ignores_is_refused() {
+    for (target, axis, is_followed) in [
+        ("redis", "engine.lsm.sync: [always, never]", false),
+        ("redis", "nodes: [3, 5]", false),
+        ("etcd", "replication.n: [1, 3]", false),
+        ("etcd", "load: [{context: none}, {context: last_seen}]", false),
+        ("http", "load.connections: [1, 2]", false),
+        ("{http: {servers: ['a:1']}}", "threads: [1, 2]", false),
+        ("http", "engine.lsm.sync: [always, never]", true),
+        ("etcd", "nodes: [3, 5]", true),
+        ("redis", "timing: [{read_timeout_ms: 3000}, {read_timeout_ms: 4000}]", true),
+    ] {
+        let text = with(&format!("matrix: {{target: [quorate, {target}], {axis}}}"));
+        match is_followed {
+            true => assert_eq!(planned(&text, &[], &[]).unwrap().trials.len(), 4),
+            false => assert!(refused(&text).contains("does not follow"), "{}", refused(&text)),
+        }
+    }
+}
+
+#[test]
+fn what_a_store_promises_holds_for_all_its_trials() {
+    let text = with("matrix: {target: [quorate, http], engine.lsm.sync: [always, never]}");
+    let stores = promises(&planned(&text, &[], &[]).unwrap());
+    assert_eq!(stores[0].write, "disk synchronised: never or on disk, synchronised");
+    assert_eq!([&stores[0].asks, &stores[1].asks], ["a live replica", "any live server"]);
+    let running = planned(&with("target: {redis: {servers: ['a:1']}}"), &[], &[]).unwrap();
+    assert_eq!(durability_of(&running.trials[0]), "unknown");
+}
+
+#[test]
+fn the_keys_of_each_store_fall_into_its_own_ranges() {
+    let targets = "matrix: {target: [quorate, http, redis_cluster, redis, etcd]}";
+    let plan = planned(&with(&format!("cluster: {{replication: {{n: 1}}}}\n{targets}")), &[], &[]);
+    let count = |planned| {
+        let mut ranges = KeyRanges::of(planned);
+        (0..100).map(|record| ranges.number(record) + 1).max().unwrap()
+    };
+    assert_eq!(plan.unwrap().trials.iter().map(count).collect::<Vec<_>>(), [3, 3, 3, 1, 1]);
 }

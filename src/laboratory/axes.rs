@@ -49,6 +49,25 @@ impl Matrix {
         self.0.is_empty()
     }
 
+    /// Each field by which an axis names trials, behind that axis. Copies and quorums are not among
+    /// them where the trial itself tells those.
+    pub fn named_fields(&self) -> Vec<(&str, String)> {
+        let mut all = Vec::new();
+        for (axis, values) in &self.0 {
+            let (axis, path) = (axis.as_str(), path(axis));
+            let names = values.iter().filter_map(Value::as_object).flat_map(|map| map.keys());
+            let names = names.filter(|name| !["n", "r", "w"].contains(&name.as_str()));
+            match axis {
+                "quorum" => {}
+                "load" | "replication" | "timing" => {
+                    all.extend(names.map(|name| (axis, format!("{path}.{name}"))));
+                }
+                _ => all.push((axis, path)),
+            }
+        }
+        all
+    }
+
     /// Where a field has its value from: its axis if the matrix has one, else the field itself.
     pub fn place(&self, field: &str) -> String {
         let gives = |axis: &str, values: &[Value]| {

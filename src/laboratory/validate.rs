@@ -53,6 +53,7 @@ pub fn cell(
 ) -> Result<(), SpecError> {
     compaction(source, spec, axes)?;
     target(source, spec, workload, axes)?;
+    followed(source, spec, axes)?;
     world(source, spec, axes)?;
     load(source, spec, axes)?;
     let place = axes.place("workload");
@@ -193,6 +194,23 @@ fn target(
         }
         _ => Ok(()),
     }
+}
+
+/// A trial must not be named after a setting that its store does not have.
+fn followed(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
+    let target = spec.target.build();
+    let has_its_nodes = target.running().is_empty() && spec.servers() == spec.cluster.nodes;
+    let is_ignored =
+        |field: &str| !target.follows(field) || field == "cluster.nodes" && !has_its_nodes;
+    let Some((axis, field)) = axes.named_fields().into_iter().find(|it| is_ignored(&it.1)) else {
+        return Ok(());
+    };
+    let message = format!(
+        "`{}` does not follow `{field}`, but its trials would be named after it; allowed: axes \
+         that every `target` follows",
+        spec.target.name()
+    );
+    Err(source.error(&format!("matrix.{axis}"), message))
 }
 
 /// The network and the disks of a simulation. Where some cells run in processes, those go without.

@@ -7,7 +7,7 @@ use super::pacer::PacerStats;
 use crate::faults::impact::{Completed, Ended};
 use crate::report::answer::STALL_US;
 use crate::report::trial::{
-    Interval, Latencies, OperationResult, Outcomes, ScheduleLag, latencies,
+    Interval, Latencies, OTHER_MESSAGES, OperationResult, Outcomes, ScheduleLag, latencies,
 };
 use quorate_api::Failure;
 use quorate_checks::Operation;
@@ -19,7 +19,6 @@ use std::ops::Range;
 /// So many different error messages are kept for each kind of operation; the rest are counted
 /// together.
 const MESSAGES: usize = 20;
-const OTHER_MESSAGES: &str = "other messages";
 /// The rows of all kinds of operation together.
 const ALL: &str = "all";
 const NO_ANSWER: &str = "no answer before the trial ended";

@@ -28,7 +28,7 @@ pub(super) fn promises(run: &Run) -> Promises {
         std::iter::once(name.to_string()).chain(cells).collect()
     };
     let headings = all("", &|store, _| store.store.clone());
-    let rows = vec![
+    let mut rows: Vec<Vec<String>> = vec![
         all("version", &|store, _| store.version.clone()),
         all("copies written at the answer", &|store, trials| {
             if store.write == Promise::UNKNOWN {
@@ -53,6 +53,13 @@ pub(super) fn promises(run: &Run) -> Promises {
             cost.map_or(NONE.into(), |us| format!("{us:.1} µs{whose}"))
         }),
     ];
+    // The clients differ, too. Older runs have not recorded how.
+    if stores.iter().any(|store| !store.asks.is_empty()) {
+        rows.push(all("the load asks", &|store, _| store.asks.clone()));
+        let has_faults = run.trials.iter().any(|trial| !trial.faults.is_empty());
+        let waits = || all("requests to a silent server", &|store, _| store.waits.clone());
+        rows.extend(has_faults.then(waits));
+    }
     let rows = if measured.is_empty() { Vec::new() } else { rows };
     Promises { headings, rows }
 }
@@ -90,6 +97,7 @@ mod tests {
             info.stores.push(Promise {
                 store: name.to_string(),
                 write: format!("{name} writes"),
+                asks: format!("some {name}"),
                 ..Promise::default()
             });
         }
@@ -99,6 +107,7 @@ mod tests {
         let words = |line: &str| line.split_whitespace().collect::<Vec<_>>().join(" ");
         assert_eq!(words(line("copies")), "copies written at the answer 1 of 3 2 of 3", "{text}");
         assert!(line("each of them").contains("redis writes") && text.contains("etcd writes"));
+        assert_eq!(words(line("the load")), "the load asks some redis some etcd");
         // Nobody knows what servers cost whose processes are not known.
         assert!(line("CPU").contains("µs") && line("CPU").ends_with(NONE), "{text}");
     }

@@ -7,7 +7,9 @@ use super::group::{self, Group, Names};
 use super::reader::Run;
 use super::stores;
 use super::text::{Align, Column, TextTable, wrap};
-use super::trial::{BACKEND_LABEL, Mode, OperationResult, Provenance, SIMULATION, Target, Trial};
+use super::trial::{
+    BACKEND_LABEL, Mode, OTHER_MESSAGES, OperationResult, Provenance, SIMULATION, Target, Trial,
+};
 use super::verdict::{self, Verdict};
 use super::violations;
 use super::{ledger, measure_tables};
@@ -169,14 +171,15 @@ impl Summary {
                 *counts.entry(message).or_default() += count;
             }
         }
+        let unnamed = counts.remove(OTHER_MESSAGES).unwrap_or_default();
         let mut counts: Vec<_> = counts.into_iter().collect();
         counts.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
         let line = |(message, count): &(&str, u64)| {
             ("errors".to_string(), format!("{} × {message}", number::grouped(*count as f64)))
         };
-        let others = counts.iter().skip(5).map(|(_, count)| count).sum();
+        let others = unnamed + counts.iter().skip(5).map(|(_, count)| count).sum::<u64>();
         counts.truncate(5);
-        counts.extend((others > 0).then_some(("other messages", others)));
+        counts.extend((others > 0).then_some((OTHER_MESSAGES, others)));
         counts.iter().map(line).collect()
     }
 

@@ -426,3 +426,13 @@ fn runs_of_the_same_second_get_folders_of_their_own() {
     let first = "20260301T120000Z-0123456789ab-dirty";
     assert_eq!(names, [first.to_string(), format!("{first}-2"), format!("{first}-3")]);
 }
+
+#[test]
+fn errors_that_are_not_named_have_one_line() {
+    let mut trials = small();
+    let messages = ["a", "b", "c", "d", "e", "f", super::trial::OTHER_MESSAGES];
+    trials[0].operations[0].errors = messages.map(str::to_string).into_iter().zip(1..).collect();
+    let text = write(&tempfile::tempdir().unwrap().path().join("run"), &trials[..1], false);
+    assert_eq!(text.matches("other messages").count(), 1, "{text}");
+    assert!(text.contains(" 8 × other messages"), "{text}");
+}

@@ -411,6 +411,12 @@ pub struct Promise {
     pub memory: String,
     /// Sizes of what is written.
     pub payload: String,
+    /// Whom the load sends a request to.
+    #[serde(default)]
+    pub asks: String,
+    /// What becomes of the requests that a silent server has got.
+    #[serde(default)]
+    pub waits: String,
 }
 
 impl Promise {
@@ -418,6 +424,8 @@ impl Promise {
     pub const UNKNOWN: &str = "as configured there";
 }
 
+/// Stands for the error messages that are counted together.
+pub const OTHER_MESSAGES: &str = "other messages";
 /// The backend of real processes.
 pub const PROCESSES: &str = "processes";
 /// The backend of virtual time.

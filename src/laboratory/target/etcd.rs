@@ -3,8 +3,8 @@
 //! Of its API only three calls are needed. Their messages stand here: the client library would
 //! want a compiler for protobuf.
 
-use super::tasks::{Ask, Tasks, failed, found, no_counter, written};
-use super::{Connecting, Servers, Target, check_servers};
+use super::tasks::{Ask, Lost, Tasks, failed, found, no_counter, written};
+use super::{Connecting, Owners, Servers, Target, check_servers};
 use crate::cluster::Member;
 use crate::report::trial::Promise;
 use crate::spec::ClusterSpec;
@@ -15,12 +15,13 @@ use quorate_schema::of;
 use quorate_strategies::{Entry, read};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::error::Error;
 use std::path::Path;
 use std::time::Duration;
 use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::{Channel, Endpoint};
-use tonic::{Code, Status};
+use tonic::{Code, ConnectError, Status};
 use tonic_prost::ProstCodec;
 
 pub(super) const ENTRY: Entry<dyn Target> = Entry {
@@ -85,6 +86,10 @@ impl Target for Etcd {
         Some((all, majority, majority))
     }
 
+    fn owners(&self, _: &ClusterSpec) -> Owners {
+        Box::new(|_| Vec::new())
+    }
+
     /// Leases are shared by many keys: another thing.
     fn expires(&self) -> bool {
         false
@@ -125,7 +130,7 @@ struct Connection(Channel);
 
 impl Connection {
     async fn await_leader(&self) {
-        while self.call::<_, Found>(GET, Key { key: Bytes::from_static(b"a") }).await.is_err() {
+        while !self.is_back().await {
             tokio::time::sleep(POLL).await;
         }
     }
@@ -136,7 +141,7 @@ impl Connection {
         A: Message + Default + 'static,
     {
         let mut grpc = Grpc::new(self.0.clone());
-        grpc.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
+        grpc.ready().await.map_err(|error| Status::from_error(error.into()))?;
         let (path, codec) = (PathAndQuery::from_static(path), ProstCodec::default());
         let answer = grpc.unary(tonic::Request::new(question), path, codec).await?;
         Ok(answer.into_inner())
@@ -144,30 +149,35 @@ impl Connection {
 }
 
 impl Ask for Connection {
-    async fn ask(&self, request: Request) -> Reply {
+    /// A member answers a read only if it has a leader.
+    async fn is_back(&self) -> bool {
+        self.call::<_, Found>(GET, Key { key: Bytes::from_static(b"a") }).await.is_ok()
+    }
+
+    async fn ask(&self, request: Request) -> Result<Reply, Lost> {
         let Request { key, operation, .. } = request;
         let answer = match operation {
             Operation::Get => match self.call::<_, Found>(GET, Key { key }).await {
-                Ok(mut answer) => return found(answer.values.pop().map(|found| found.value)),
-                Err(status) => return failed(describe(&status), false),
+                Ok(mut answer) => return Ok(found(answer.values.pop().map(|found| found.value))),
+                Err(status) => return failure(&status, false),
             },
             Operation::Put { value, .. } => self.call::<_, Done>(PUT, Put { key, value }).await,
             Operation::Delete => self.call::<_, Done>(DELETE, Key { key }).await,
-            Operation::Increment(_) => return no_counter(),
+            Operation::Increment(_) => return Ok(no_counter()),
         };
-        match answer {
-            Ok(_) => written(),
-            Err(status) => {
-                let is_refused =
-                    matches!(status.code(), Code::InvalidArgument | Code::ResourceExhausted);
-                failed(describe(&status), !is_refused)
-            }
-        }
+        answer.map_or_else(|status| failure(&status, true), |_| Ok(written()))
     }
 }
 
-fn describe(status: &Status) -> String {
-    format!("{}: {}", status.code(), status.message())
+/// A status that a member has sent has no source.
+fn failure(status: &Status, writes: bool) -> Result<Reply, Lost> {
+    if status.source().is_some() {
+        let mut causes = std::iter::successors(status.source(), |&cause| cause.source());
+        let is_unsent = causes.any(|cause| cause.is::<ConnectError>());
+        return Err(if is_unsent { Lost::Unsent } else { Lost::Broken });
+    }
+    let is_refused = matches!(status.code(), Code::InvalidArgument | Code::ResourceExhausted);
+    Ok(failed(format!("{}: {}", status.code(), status.message()), writes && !is_refused))
 }
 
 const GET: &str = "/etcdserverpb.KV/Range";
@@ -206,4 +216,16 @@ struct Found {
 struct KeyValue {
     #[prost(bytes = "bytes", tag = "5")]
     value: Bytes,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::target::tasks::tests::write;
+
+    #[tokio::test]
+    async fn a_write_whose_connection_is_refused_was_not_sent() {
+        let connection = Connection(Endpoint::from_static("http://127.0.0.1:1").connect_lazy());
+        assert_eq!(connection.ask(write()).await, Err(Lost::Unsent));
+    }
 }

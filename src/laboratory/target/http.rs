@@ -1,14 +1,14 @@
 //! Our own cluster, through its HTTP API.
 
-use super::quorate::promise;
-use super::tasks::{Ask, Tasks, failed, found, no_counter, written};
-use super::{Connecting, Servers, Target, check_servers};
+use super::quorate::{owners, promise};
+use super::tasks::{Ask, Lost, Tasks, failed, found, no_counter, written};
+use super::{Connecting, Owners, Servers, Target, check_servers, is_for_all};
 use crate::report::trial::Promise;
 use crate::spec::ClusterSpec;
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
-use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::TokioExecutor;
 use quorate_api::{Operation, Reply, Request};
 use quorate_schema::of;
@@ -46,6 +46,18 @@ impl Target for Http {
         &self.settings.servers
     }
 
+    fn owners(&self, cluster: &ClusterSpec) -> Owners {
+        owners(cluster)
+    }
+
+    /// Levels travel with each request. The client opens the connections that it needs.
+    fn follows(&self, field: &str) -> bool {
+        let is_level = field.starts_with("load.levels")
+            || ["cluster.replication.r", "cluster.replication.w"].contains(&field);
+        let is_of_nodes = field.starts_with("cluster.") && self.running().is_empty();
+        is_level || is_of_nodes || is_for_all(field) && field != "load.connections"
+    }
+
     fn promise(&self, cluster: &ClusterSpec) -> Promise {
         promise(cluster)
     }
@@ -63,11 +75,7 @@ impl Target for Http {
                 .map(|address| Node { address, client: client.clone() })
                 .collect();
             for node in &nodes {
-                let answer = node.send(Method::GET, "/health/ready", Bytes::new()).await;
-                let (status, _) = answer.map_err(|error| format!("{}: {error}", node.address))?;
-                if status != StatusCode::OK {
-                    return Err(format!("{}: /health/ready answers {status}", node.address));
-                }
+                node.ready().await.map_err(|error| format!("{}: {error}", node.address))?;
             }
             // HTTP/1.1 has one request in flight on a connection: the client opens what it needs.
             Ok(Tasks::store(nodes, 1, servers.timeout_ms()))
@@ -84,6 +92,13 @@ struct Node {
 type Failed = Box<dyn std::error::Error + Send + Sync>;
 
 impl Node {
+    async fn ready(&self) -> Result<(), Failed> {
+        match self.send(Method::GET, "/health/ready", Bytes::new()).await?.0 {
+            StatusCode::OK => Ok(()),
+            status => Err(format!("/health/ready answers {status}").into()),
+        }
+    }
+
     async fn send(
         &self,
         method: Method,
@@ -101,7 +116,11 @@ impl Node {
 }
 
 impl Ask for Node {
-    async fn ask(&self, request: Request) -> Reply {
+    async fn is_back(&self) -> bool {
+        self.ready().await.is_ok()
+    }
+
+    async fn ask(&self, request: Request) -> Result<Reply, Lost> {
         let Request { key, operation, level, .. } = request;
         let mut path = "/v1/kv/".to_string();
         for byte in &key {
@@ -123,9 +142,9 @@ impl Ask for Node {
                 (Method::PUT, value)
             }
             Operation::Delete => (Method::DELETE, Bytes::new()),
-            Operation::Increment(_) => return no_counter(),
+            Operation::Increment(_) => return Ok(no_counter()),
         };
-        match self.send(method, &path, body).await {
+        Ok(match self.send(method, &path, body).await {
             Ok((StatusCode::OK | StatusCode::NO_CONTENT, _)) if !reads => written(),
             Ok((StatusCode::OK, value)) => found(Some(value)),
             Ok((StatusCode::NOT_FOUND, _)) => found(None),
@@ -134,7 +153,24 @@ impl Ask for Node {
                 let maybe_done = !reads && !text.contains("not_done") && status.is_server_error();
                 failed(format!("{status} {text}"), maybe_done)
             }
-            Err(error) => failed(error, !reads),
-        }
+            Err(error) if error.is::<http::Error>() => failed(error, false),
+            Err(error) => {
+                let is_unsent = error.downcast_ref().is_some_and(legacy::Error::is_connect);
+                return Err(if is_unsent { Lost::Unsent } else { Lost::Broken });
+            }
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::target::tasks::tests::write;
+
+    #[tokio::test]
+    async fn a_write_whose_connection_is_refused_was_not_sent() {
+        let client = Client::builder(TokioExecutor::new()).build_http();
+        let node = Node { address: ([127, 0, 0, 1], 1).into(), client };
+        assert_eq!(node.ask(write()).await, Err(Lost::Unsent));
     }
 }

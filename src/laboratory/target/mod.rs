@@ -14,8 +14,11 @@
 //!   the load more processor time than our own client does, and the servers nothing.
 //! * Levels of consistency, tokens of versions and content types are our own. Others get the key,
 //!   the value and the time to live.
+//! * Only our own client knows the replicas of a key, and gives up the requests to a silent server
+//!   before their timeout. The sheet of promises says so.
 
 mod etcd;
+mod health;
 mod http;
 mod quorate;
 mod redis;
@@ -26,8 +29,9 @@ use crate::cluster::Member;
 use crate::load::Store;
 use crate::matrix::{Plan, Planned};
 use crate::report::trial::{Promise, TARGET_LABEL};
-use crate::spec::{ClusterSpec, Load};
-use quorate_strategies::{Choice, Entry, Family, Invalid};
+use crate::spec::{ClusterSpec, Load, RouteSpec};
+use quorate_strategies::{Choice, Entry, Family, Invalid, NodeId};
+use std::collections::BTreeSet;
 use std::future::Future;
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::path::{Path, PathBuf};
@@ -85,6 +89,24 @@ pub trait Target: Send + Sync {
         None
     }
 
+    /// Who holds each key on the servers that are started.
+    fn owners(&self, cluster: &ClusterSpec) -> Owners;
+
+    /// Whether it does what this field of an experiment says, such as `cluster.engine.lsm.sync`.
+    fn follows(&self, field: &str) -> bool {
+        is_for_all(field)
+    }
+
+    /// Whom the load sends a request to, in few words.
+    fn asks(&self, route: RouteSpec) -> &'static str {
+        any_server(route)
+    }
+
+    /// What becomes of requests that were sent to a server that is silent.
+    fn waits(&self) -> &'static str {
+        "wait for the timeout"
+    }
+
     /// When its servers synchronise, if they are not nodes of this program.
     fn syncs(&self) -> &'static str {
         "always"
@@ -100,6 +122,26 @@ pub trait Target: Send + Sync {
 
     /// Connects to servers that accept connections. Runs inside the runtime of the client.
     fn connect<'a>(&'a self, servers: &'a Servers<'a>) -> Connecting<'a>;
+}
+
+/// The servers that hold a key. None are named where each holds all keys.
+pub type Owners = Box<dyn Fn(&[u8]) -> Vec<NodeId>>;
+
+/// Whether a field means something to every store.
+fn is_for_all(field: &str) -> bool {
+    match field.strip_prefix("cluster.") {
+        Some(rest) => {
+            ["nodes", "timing.read_timeout_ms", "timing.write_timeout_ms"].contains(&rest)
+        }
+        None => {
+            !["load.levels", "load.context", "load.route"].iter().any(|it| field.starts_with(it))
+        }
+    }
+}
+
+/// Whom a client asks that does not know the owners of a key.
+fn any_server(route: RouteSpec) -> &'static str {
+    if route == RouteSpec::Any { "each server in turn" } else { "any live server" }
 }
 
 /// A client, or why no server answers.
@@ -124,15 +166,41 @@ impl Servers<'_> {
 
 /// What the stores of a plan promise. Nothing where our own cluster is alone.
 pub fn promises(plan: &Plan) -> Vec<Promise> {
-    let mut all: Vec<Promise> = Vec::new();
+    if plan.trials.iter().all(|planned| planned.target == TargetChoice::default()) {
+        return Vec::new();
+    }
+    let mut stores: Vec<Vec<&Planned>> = Vec::new();
     for planned in &plan.trials {
-        let store = store_name(planned);
-        if !all.iter().any(|known| known.store == store) {
-            all.push(promise(store, planned));
+        match stores.iter_mut().find(|trials| store_name(trials[0]) == store_name(planned)) {
+            Some(trials) => trials.push(planned),
+            None => stores.push(vec![planned]),
         }
     }
-    let is_alone = plan.trials.iter().all(|planned| planned.target == TargetChoice::default());
-    if is_alone { Vec::new() } else { all }
+    stores.iter().map(|trials| of_store(trials)).collect()
+}
+
+/// Where the trials of a store differ, it names what each of them has.
+fn of_store(trials: &[&Planned]) -> Promise {
+    let each: Vec<Promise> = trials.iter().copied().map(promise).collect();
+    let all = |part: fn(&Promise) -> &str| {
+        Vec::from_iter(each.iter().map(part).collect::<BTreeSet<_>>()).join(" or ")
+    };
+    let target = trials[0].target.build();
+    let version = match (target.program(), target.running()) {
+        (None, []) => env!("CARGO_PKG_VERSION").to_string(),
+        (Some(program), []) => find(program).and_then(version).unwrap_or_default(),
+        _ => "unknown".to_string(),
+    };
+    Promise {
+        store: store_name(trials[0]),
+        version,
+        write: all(|it| &it.write),
+        read: all(|it| &it.read),
+        memory: all(|it| &it.memory),
+        payload: all(|it| &it.payload),
+        asks: all(|it| &it.asks),
+        waits: target.waits().to_string(),
+    }
 }
 
 /// What tables call the store of a trial.
@@ -141,13 +209,9 @@ pub fn store_name(planned: &Planned) -> String {
     label.unwrap_or_else(|| planned.target.name().to_string())
 }
 
-fn promise(store: String, planned: &Planned) -> Promise {
+fn promise(planned: &Planned) -> Promise {
     let target = planned.target.build();
-    let version = match (target.program(), target.running()) {
-        (None, []) => env!("CARGO_PKG_VERSION").to_string(),
-        (Some(program), []) => find(program).and_then(version).unwrap_or_default(),
-        _ => "unknown".to_string(),
-    };
+    let asks = target.asks(planned.load.route).to_string();
     let (workload, bytes) = (&planned.workload, planned.workload.record_bytes());
     let payload = match workload.update_bytes() {
         _ if workload.least_bytes() < bytes => format!("up to {bytes} B"),
@@ -155,10 +219,10 @@ fn promise(store: String, planned: &Planned) -> Promise {
         _ => format!("{bytes} B"),
     };
     if target.running().is_empty() {
-        return Promise { store, version, payload, ..target.promise(&planned.cluster) };
+        return Promise { payload, asks, ..target.promise(&planned.cluster) };
     }
     let [write, read, memory] = [Promise::UNKNOWN; 3].map(str::to_string);
-    Promise { store, version, payload, write, read, memory }
+    Promise { payload, asks, write, read, memory, ..Promise::default() }
 }
 
 /// The first number with a dot that a program says of itself.

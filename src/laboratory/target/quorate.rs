@@ -1,10 +1,10 @@
 //! Our own cluster, through its client library.
 
-use super::{Connecting, Servers, Target};
+use super::{Connecting, Owners, Servers, Target};
 use crate::load::{OPEN_LIMIT, Store};
 use crate::report::trial::Promise;
 use crate::run::provenance::durability;
-use crate::spec::ClusterSpec;
+use crate::spec::{ClusterSpec, RouteSpec};
 use quorate_api::Request;
 use quorate_client::{Client, Options, Route, Sink};
 use quorate_config::EngineConfig;
@@ -23,6 +23,26 @@ pub(super) const ENTRY: Entry<dyn Target> = Entry {
 struct Quorate;
 
 impl Target for Quorate {
+    fn owners(&self, cluster: &ClusterSpec) -> Owners {
+        owners(cluster)
+    }
+
+    fn follows(&self, _: &str) -> bool {
+        true
+    }
+
+    fn asks(&self, route: RouteSpec) -> &'static str {
+        match route {
+            RouteSpec::Replica => "a live replica",
+            RouteSpec::Any => "each server in turn",
+            RouteSpec::NonReplica => "a live non-replica, if any",
+        }
+    }
+
+    fn waits(&self) -> &'static str {
+        "may fail before timeout"
+    }
+
     fn promise(&self, cluster: &ClusterSpec) -> Promise {
         promise(cluster)
     }
@@ -47,6 +67,13 @@ impl Store for Client {
     fn submit(&self, tag: u64, request: Request, route: Route, sink: &Arc<dyn Sink>) {
         Client::submit(self, tag, request, route, sink);
     }
+}
+
+/// The replicas of each key, whichever way the nodes are asked.
+pub(super) fn owners(cluster: &ClusterSpec) -> Owners {
+    let partitioner = cluster.strategies.partitioning.build();
+    let placement = partitioner.place(&cluster.topology(), cluster.replication.n);
+    Box::new(move |key| placement.owners(partitioner.token(key)).to_vec())
 }
 
 /// What a node promises, whichever way it is asked.

@@ -1,17 +1,17 @@
 //! Redis, or a store that speaks its protocol: one server.
 
-use super::tasks::{Ask, Tasks, failed, found, no_counter, written};
-use super::{Connecting, Servers, Target, check_servers, redis_cluster};
+use super::tasks::{Ask, Lost, Tasks, failed, found, no_counter, written};
+use super::{Connecting, Owners, Servers, Target, any_server, check_servers, redis_cluster};
 use crate::cluster::Member;
 use crate::report::trial::Promise;
-use crate::spec::ClusterSpec;
+use crate::spec::{ClusterSpec, RouteSpec};
 use bytes::Bytes;
 use quorate_api::{Operation, Reply, Request};
 use quorate_config::SyncPolicy;
 use quorate_schema::of;
 use quorate_strategies::{Entry, Invalid, read};
-use redis::Cmd;
 use redis::aio::{ConnectionLike, ConnectionManager, ConnectionManagerConfig};
+use redis::{Cmd, ErrorKind, RedisError, ServerErrorKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -129,6 +129,14 @@ impl Target for Redis {
         Some((1, 1, 1))
     }
 
+    fn owners(&self, cluster: &ClusterSpec) -> Owners {
+        redis_cluster::owners(self.servers(cluster.nodes))
+    }
+
+    fn asks(&self, route: RouteSpec) -> &'static str {
+        if self.is_cluster { "the server of the key" } else { any_server(route) }
+    }
+
     fn promise(&self, _: &ClusterSpec) -> Promise {
         self.settings.promise()
     }
@@ -160,13 +168,24 @@ pub(super) async fn open(address: &str) -> redis::RedisResult<ConnectionManager>
 }
 
 impl Ask for ConnectionManager {
-    async fn ask(&self, request: Request) -> Reply {
-        ask(&mut self.clone(), request).await
+    async fn is_back(&self) -> bool {
+        redis::cmd("PING").query_async::<()>(&mut self.clone()).await.is_ok()
+    }
+
+    async fn ask(&self, request: Request) -> Result<Reply, Lost> {
+        let lost = |error: RedisError| match error.is_connection_refusal() {
+            true => Lost::Unsent,
+            false => Lost::Broken,
+        };
+        ask(&mut self.clone(), request).await.map_err(lost)
     }
 }
 
-/// A request as a command, and its answer.
-pub(super) async fn ask(connection: &mut impl ConnectionLike, request: Request) -> Reply {
+/// A request as a command, and its answer. An error: the connection is down.
+pub(super) async fn ask(
+    connection: &mut impl ConnectionLike,
+    request: Request,
+) -> redis::RedisResult<Reply> {
     let Request { key, operation, .. } = request;
     let command = |name: &str| {
         let mut command = Cmd::with_capacity(5, name.len() + key.len());
@@ -188,10 +207,15 @@ pub(super) async fn ask(connection: &mut impl ConnectionLike, request: Request) 
             command.query_async::<()>(connection).await.map(|()| written())
         }
         Operation::Delete => command("DEL").query_async::<i64>(connection).await.map(|_| written()),
-        Operation::Increment(_) => return no_counter(),
+        Operation::Increment(_) => return Ok(no_counter()),
     };
-    answer.unwrap_or_else(|error| {
-        let was_sent = !matches!(error.kind(), redis::ErrorKind::Server(_));
-        failed(error, was_sent && !reads)
+    answer.or_else(|error| match error.kind() {
+        _ if error.is_connection_dropped() => Err(error),
+        // Without its slot, which would make a message of each.
+        ErrorKind::Server(ServerErrorKind::Moved | ServerErrorKind::Ask) => {
+            Ok(failed("the server of the key is down, or its slot has moved", false))
+        }
+        ErrorKind::Server(_) => Ok(failed(error, false)),
+        _ => Ok(failed(error, !reads)),
     })
 }

@@ -1,13 +1,17 @@
 //! Redis Cluster: each key on one of several servers.
+//!
+//! The client library chooses the server. Without a connection to that of a key it asks another
+//! one, is told `MOVED`, and fetches the table of slots anew, while all other requests wait. So it
+//! also finds a replica that has taken over. The servers that are started here have none.
 
 use super::redis::{Redis, Settings, ask, open};
-use super::tasks::{Ask, Tasks};
-use super::{Servers, Target};
+use super::tasks::{Ask, Lost, Tasks};
+use super::{Owners, Servers, Target};
 use crate::cluster::Member;
 use crate::load::Store;
 use quorate_api::{Reply, Request};
 use quorate_schema::of;
-use quorate_strategies::Entry;
+use quorate_strategies::{Choice, Entry, NodeId, Partitioning};
 use redis::cluster::ClusterClient;
 use redis::cluster_async::ClusterConnection;
 use std::sync::Arc;
@@ -48,12 +52,29 @@ pub(super) async fn connect(servers: &Servers<'_>) -> Result<Arc<dyn Store>, Str
     Ok(Tasks::store(connections, for_each, servers.timeout_ms()))
 }
 
-/// Makes a cluster of servers that were just started: an equal share of the slots for each.
+/// Each server has an equal share of the slots. This is the first of one, counted from 0.
+fn first_slot(server: usize, servers: usize) -> usize {
+    server * SLOTS / servers
+}
+
+/// Which of so many servers has the slot of a key.
+pub(super) fn owners(servers: u16) -> Owners {
+    let slots = Choice::<Partitioning>::named("hash_slots").expect("it is a strategy").build();
+    let servers = usize::from(servers);
+    Box::new(move |key| {
+        // Its slots are those of Redis, and stand in the highest bits of a token.
+        let slot = (slots.token(key).0 >> (u64::BITS - SLOTS.ilog2())) as usize;
+        let begun = (0..servers).filter(|server| first_slot(*server, servers) <= slot);
+        vec![NodeId(begun.count() as u64)]
+    })
+}
+
+/// Makes a cluster of servers that were just started.
 async fn join(servers: &[Member]) -> redis::RedisResult<()> {
     let mut connections = Vec::new();
     for (index, server) in servers.iter().enumerate() {
         let mut connection = open(&server.grpc.to_string()).await?;
-        let slot = |index: usize| index * SLOTS / servers.len();
+        let slot = |index: usize| first_slot(index, servers.len());
         let mut command = redis::cmd("CLUSTER");
         command.arg("ADDSLOTSRANGE").arg(slot(index)).arg(slot(index + 1) - 1);
         command.query_async::<()>(&mut connection).await?;
@@ -83,7 +104,25 @@ async fn join(servers: &[Member]) -> redis::RedisResult<()> {
 }
 
 impl Ask for ClusterConnection {
-    async fn ask(&self, request: Request) -> Reply {
-        ask(&mut self.clone(), request).await
+    /// It stands for all servers, so there is no other to prefer.
+    async fn is_back(&self) -> bool {
+        true
+    }
+
+    /// A refusal may be that of another connection than the one that took the request.
+    async fn ask(&self, request: Request) -> Result<Reply, Lost> {
+        ask(&mut self.clone(), request).await.map_err(|_| Lost::Broken)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_is_on_the_server_of_its_slot() {
+        // `CLUSTER KEYSLOT` says 5061, 7365 and 12182.
+        let found = [&b"bar"[..], b"c", b"foo"].map(owners(3));
+        assert_eq!(found, [1, 2, 3].map(|server| vec![NodeId(server)]));
     }
 }

@@ -1,5 +1,6 @@
 //! Lets a client library that answers with a future serve as a [`Store`].
 
+use super::health::{Health, Standing};
 use crate::load::Store;
 use bytes::Bytes;
 use quorate_api::{Failure, Operation, Reply, Request};
@@ -8,18 +9,35 @@ use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Answer, Payload, Shown, Version};
 use std::future::Future;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
+use tokio::time::{timeout, timeout_at};
+
+/// From one question whether a server is back to the next.
+const PROBE_PAUSE: Duration = Duration::from_millis(50);
+const PROBE_LIMIT: Duration = Duration::from_secs(1);
 
 /// A connection to a server. Clones share it.
 pub trait Ask: Clone + Send + Sync + 'static {
-    fn ask(&self, request: Request) -> impl Future<Output = Reply> + Send;
+    fn ask(&self, request: Request) -> impl Future<Output = Result<Reply, Lost>> + Send;
+
+    /// Whether a server that was down or silent takes requests again.
+    fn is_back(&self) -> impl Future<Output = bool> + Send;
+}
+
+/// How a connection has failed a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lost {
+    /// It could not be made, so the server has seen nothing.
+    Unsent,
+    Broken,
 }
 
 /// Connections, each server's beside each other. A request is a task of the client's runtime.
 pub struct Tasks<A> {
     connections: Vec<A>,
     for_each: usize,
+    health: Health,
     limit: Duration,
     runtime: Handle,
 }
@@ -29,33 +47,81 @@ impl<A: Ask> Tasks<A> {
     /// more, `for_each` server.
     pub fn store(connections: Vec<A>, for_each: usize, limit_ms: u32) -> Arc<dyn Store> {
         let (limit, runtime) = (Duration::from_millis(limit_ms.into()), Handle::current());
-        Arc::new(Tasks { connections, for_each, limit, runtime })
+        let servers = connections.len() / for_each;
+        let health = Health::new(servers);
+        let tasks = Arc::new(Tasks { connections, for_each, health, limit, runtime });
+        for server in (0..servers).filter(|_| servers > 1) {
+            tokio::spawn(Arc::clone(&tasks).watch(server));
+        }
+        Arc::new(tasks)
     }
-}
 
-impl<A> Tasks<A> {
+    /// Asks a server that is avoided whether it is back, so that the load need not try it. Ends
+    /// with the runtime.
+    async fn watch(self: Arc<Self>, server: usize) {
+        loop {
+            tokio::time::sleep(PROBE_PAUSE).await;
+            if self.health.is_avoided(server, Instant::now())
+                && timeout(PROBE_LIMIT, self.connection(server, 0).is_back()).await == Ok(true)
+            {
+                self.health.heard(server, Instant::now());
+            }
+        }
+    }
+
     /// A connection to a server, counted from 0.
-    fn to_server(&self, server: usize, tag: u64) -> usize {
-        (server * self.for_each + tag as usize % self.for_each) % self.connections.len()
+    fn connection(&self, server: usize, tag: u64) -> &A {
+        &self.connections[server * self.for_each + tag as usize % self.for_each]
+    }
+
+    /// The reply, and whose it is. A request that could not be sent goes to another server, if its
+    /// route allows that. Nothing is sent twice.
+    async fn ask(&self, tag: u64, request: Request, route: Route) -> (usize, Reply) {
+        let servers = self.connections.len() / self.for_each;
+        let (usual, mut others) = match route {
+            // A tag is the number of a slot, so a closed loop keeps each connection equally busy.
+            Route::Replica | Route::NonReplica => (tag as usize / self.for_each, servers - 1),
+            Route::Node(NodeId(node)) => ((node as usize).saturating_sub(1), 0),
+            Route::Owner(place) => (place.into(), 0),
+        };
+        let limit = request.timeout_ms.map_or(self.limit, |ms| Duration::from_millis(ms.into()));
+        let (deadline, writes) = (Instant::now() + limit, request.operation != Operation::Get);
+        let (mut server, is_free) = (usual % servers, others > 0);
+        loop {
+            if is_free {
+                server = self.health.choose(server, Instant::now());
+            }
+            self.health.asked(server, Instant::now());
+            let asking = self.connection(server, tag).ask(request.clone());
+            let answer = timeout_at(deadline.into(), asking).await;
+            let (standing, failure) = match answer {
+                Ok(Ok(reply)) => {
+                    self.health.ended(server, Standing::Well, Instant::now());
+                    return (server, reply);
+                }
+                Ok(Err(lost)) => {
+                    let maybe_done = writes && lost == Lost::Broken;
+                    (Standing::Down, Failure::Disconnected { maybe_done })
+                }
+                Err(_) => {
+                    (Standing::Silent, Failure::TimedOut { acks: 0, needed: 0, maybe_done: writes })
+                }
+            };
+            self.health.ended(server, standing, Instant::now());
+            if answer != Ok(Err(Lost::Unsent)) || others == 0 {
+                return (server, Reply::Failed(failure));
+            }
+            others -= 1;
+        }
     }
 }
 
-impl<A: Ask> Store for Tasks<A> {
-    /// A tag is the number of a slot, so a closed loop keeps each connection equally busy.
+impl<A: Ask> Store for Arc<Tasks<A>> {
     fn submit(&self, tag: u64, request: Request, route: Route, sink: &Arc<dyn Sink>) {
-        let at = match route {
-            Route::Replica | Route::NonReplica => tag as usize % self.connections.len(),
-            Route::Node(NodeId(node)) => self.to_server((node as usize).saturating_sub(1), tag),
-            Route::Owner(place) => self.to_server(place.into(), tag),
-        };
-        let node = NodeId((at / self.for_each) as u64 + 1);
-        let (connection, sink) = (self.connections[at].clone(), Arc::clone(sink));
-        let limit = request.timeout_ms.map_or(self.limit, |ms| Duration::from_millis(ms.into()));
-        let maybe_done = request.operation != Operation::Get;
+        let (tasks, sink) = (Arc::clone(self), Arc::clone(sink));
         self.runtime.spawn(async move {
-            let reply = tokio::time::timeout(limit, connection.ask(request)).await;
-            let late = Failure::TimedOut { acks: 0, needed: 0, maybe_done };
-            sink.complete(tag, node, reply.unwrap_or(Reply::Failed(late)));
+            let (server, reply) = tasks.ask(tag, request, route).await;
+            sink.complete(tag, NodeId(server as u64 + 1), reply);
         });
     }
 }
@@ -76,10 +142,69 @@ pub fn written() -> Reply {
 /// An error of a server, or of the way there: then a write may have been done.
 pub fn failed(reason: impl ToString, maybe_done: bool) -> Reply {
     let reason = reason.to_string();
-    Reply::Failed(Failure::Refused { acks: 0, needed: 1, reason, maybe_done })
+    Reply::Failed(Failure::Refused { acks: 0, needed: 0, reason, maybe_done })
 }
 
 /// Counters are not part of any workload.
 pub fn no_counter() -> Reply {
     Reply::Failed(Failure::Invalid("this store has no counters".to_string()))
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+    use parking_lot::Mutex;
+    use tokio::sync::mpsc;
+
+    pub fn write() -> Request {
+        let (key, operation) = (Bytes::from_static(b"k"), Operation::Delete);
+        Request { key, operation, level: None, context: None, timeout_ms: None, sloppy: None }
+    }
+
+    /// A server, and what is wrong with the way there.
+    #[derive(Clone, Default)]
+    struct Server(Arc<Mutex<Option<Lost>>>);
+
+    impl Ask for Server {
+        async fn ask(&self, _: Request) -> Result<Reply, Lost> {
+            self.0.lock().map_or(Ok(written()), Err)
+        }
+
+        async fn is_back(&self) -> bool {
+            self.0.lock().is_none()
+        }
+    }
+
+    struct Replies(mpsc::UnboundedSender<(u64, Reply)>);
+
+    impl Sink for Replies {
+        fn complete(&self, _: u64, node: NodeId, reply: Reply) {
+            self.0.send((node.0, reply)).unwrap();
+        }
+    }
+
+    #[tokio::test]
+    async fn a_dead_server_is_avoided_until_it_is_back() {
+        let servers = [Server::default(), Server::default(), Server::default()];
+        let store = Tasks::store(servers.to_vec(), 1, 60_000);
+        let (sender, mut replies) = mpsc::unbounded_channel();
+        let sink: Arc<dyn Sink> = Arc::new(Replies(sender));
+        let mut ask = async |tag, route| {
+            store.submit(tag, write(), route, &sink);
+            replies.recv().await.unwrap()
+        };
+        let down = |maybe_done| Reply::Failed(Failure::Disconnected { maybe_done });
+        *servers[0].0.lock() = Some(Lost::Unsent);
+        *servers[1].0.lock() = Some(Lost::Broken);
+        assert_eq!(ask(1, Route::Replica).await, (2, down(true)));
+        for tag in 0..6 {
+            assert_eq!(ask(tag, Route::Replica).await, (3, written()));
+        }
+        assert_eq!(ask(0, Route::Node(NodeId(1))).await, (1, down(false)));
+        *servers[0].0.lock() = None;
+        while ask(0, Route::Replica).await.0 != 1 {
+            tokio::time::sleep(PROBE_PAUSE).await;
+        }
+    }
 }
