@@ -73,7 +73,7 @@ pub struct Line {
     pub by_cell: [f64; 2],
     /// The names of these two cells, where they are known.
     pub cell_names: [Option<String>; 2],
-    /// Of the highest rates. Its interval comes from the rates that were offered, not from chance.
+    /// Of the highest rates. Its interval reaches from rates that were kept to some that were not.
     pub is_capacity: bool,
     #[serde(skip)]
     shown: [String; 2],
@@ -180,13 +180,13 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         old.zip(new)
     });
     let both: Vec<_> = both.collect::<Option<_>>()?;
-    let mean = |value: fn(Capacity, Capacity) -> f64| {
-        let sum: f64 = both.iter().map(|(old, new)| value(*old, *new).ln()).sum();
+    let mean = |value: fn(&Capacity<'_>, &Capacity<'_>) -> f64| {
+        let sum: f64 = both.iter().map(|(old, new)| value(old, new).ln()).sum();
         (sum / both.len() as f64).exp()
     };
     let (before, after) = (mean(|old, _| old.kept), mean(|_, new| new.kept));
     let (low, high) = (mean(|old, new| new.by(old).0), mean(|old, new| new.by(old).1));
-    let each = || both.iter().map(|(old, new)| new.by(*old));
+    let each = || both.iter().map(|(old, new)| new.by(old));
     // No choice is shown to be good by the others.
     let alone = each().fold([low, high], |[low, high], it| [low.min(it.0), high.max(it.1)]);
     Some(Line {
@@ -457,6 +457,36 @@ mod tests {
         assert_eq!(fails("cpu_us_per_op > 1.6x", &runs), Ok(true));
         runs[1].trials.iter_mut().filter(is_first).for_each(|trial| trial.processes.clear());
         assert!(fails("cpu_us_per_op > 1.6x", &runs).is_err());
+    }
+
+    #[test]
+    fn a_rate_that_chance_may_have_missed_is_no_ceiling() {
+        // How many trials miss each rate, of so many.
+        let sweep = |missed: [(u32, u32); 4]| {
+            let rates = [500.0, 700.0, 1_000.0, 1_400.0];
+            let mut run = run(&rates, 1.0);
+            run.info.answer = serde_yaml::from_str("highest: rate").unwrap();
+            run.info.targets.clear();
+            run.trials.retain_mut(|trial| {
+                let at =
+                    rates.iter().position(|rate| trial.cell.mode == Mode::Open { rate: *rate });
+                let (missed, all) = missed[at.unwrap()];
+                trial.saturated = trial.cell.repeat <= missed;
+                trial.cell.repeat <= all
+            });
+            run
+        };
+        let lucky = [(0, 3), (0, 3), (1, 3), (1, 3)];
+        let unlucky = [(0, 3), (2, 3), (2, 3), (3, 3)];
+        let guard = |runs: [_; 2]| fails("rate < 0.9x", &runs.map(sweep)).ok();
+        assert_eq!(guard([lucky, unlucky]), None);
+        assert!(!difference(&sweep(unlucky), &sweep(lucky), &[]).unwrap().lines[0].is_real);
+        assert_eq!(guard([unlucky, lucky]), Some(false));
+        assert_eq!(guard([unlucky, [(0, 3), (0, 3), (3, 3), (3, 3)]]), None, "it may keep 1,399");
+        assert_eq!(guard([[(0, 3); 4], [(0, 2), (1, 2), (0, 0), (0, 0)]]), None, "a tie");
+        // A search tries a rate that it keeps once, and one that it misses twice.
+        let halved = [(0, 1), (0, 3), (2, 2), (0, 0)];
+        assert_eq!(guard([[(0, 1), (0, 1), (0, 2), (0, 3)], halved]), Some(true));
     }
 
     #[test]

@@ -15,7 +15,7 @@ use super::statistics::{ALPHA, fisher};
 use super::wanted::{Goal, Limit, Order};
 use super::words::list;
 use crate::report::number;
-use crate::report::trial::{Mode, Trial};
+use crate::report::trial::{Mode, RunInfo, Trial};
 
 /// Fewer failures rule nobody out unasked, unless they are a large share.
 const FEW: u64 = 20;
@@ -123,7 +123,7 @@ impl Rivals<'_> {
         let is_far = served(own).map(|it| it * RATE_PRECISION) < served(best);
         !self.own.kept_up(load)
             && !differs(Crowd::of(own), Crowd::of(best))
-            && (is_far || self.part([own, best], |it| it.saturated))
+            && (is_far || part([own, best], self.table.loads.len(), |it| it.saturated))
     }
 
     /// Whether luck explains each limit that the rival has missed at a load. The first choice has
@@ -132,12 +132,6 @@ impl Rivals<'_> {
         let both @ [own, best] = [&self.own.at[load][..], &self.best.at[kept][..]];
         let is_luck = |limit: Limit| {
             let seen: Vec<f64> = own.iter().filter_map(|it| limit.seen(it)).collect();
-            let (least, most) = number::spread(&seen).unwrap_or_default();
-            let is_like_its = |value: f64| match limit.allows(f64::MAX) {
-                true => value <= most * FAR,
-                false => value >= least / FAR,
-            };
-            let is_far = |it: &Trial| !limit.holds(it) && limit.seen(it).is_none_or(is_like_its);
             let outcomes = own.iter().flat_map(|it| &it.operations).map(|it| &it.outcomes);
             let is_few = outcomes.map(|it| it.failed + it.unknown).sum::<u64>() < FEW
                 && seen.iter().all(|share| *share < 5.0 * MOST_FAILED);
@@ -148,18 +142,40 @@ impl Rivals<'_> {
                     false
                 }
                 _ if limit.figure.is_timed() && differs(Crowd::of(own), Crowd::of(best)) => true,
-                _ => !self.part(both, |it| !limit.holds(it)) && !self.part(both, is_far),
+                _ => !part_at(&limit, both, self.table.loads.len()),
             }
         };
         let missed = failures_at(self.table, self.own, self.limits, load);
         missed.iter().all(|(place, _)| is_luck(self.limits[*place].at(self.table, load)))
     }
+}
 
-    /// Whether more of the first trials miss something than of the second, by more than chance.
-    /// Every load is one more chance, unless all of the first miss it and none of the second.
-    fn part(&self, both: [&[&Trial]; 2], misses: impl Fn(&Trial) -> bool) -> bool {
-        let [own, best] = both.map(|all| (all.iter().filter(|it| misses(it)).count(), all.len()));
-        let chances = if own.0 == own.1 && best.0 == 0 { 1 } else { self.table.loads.len() };
-        fisher(own, best) * chances as f64 <= ALPHA * 1.001
-    }
+/// Whether the first trials have missed a rate by more than chance, against the second ones, which
+/// are of another run.
+pub(crate) fn is_sure_miss(info: &RunInfo, both: [&[&Trial]; 2], loads: usize) -> bool {
+    let Ok(goal) = info.answer.clone().unwrap_or_default().goal() else { return false };
+    let mut limits = goal.conditions.iter().flat_map(|it| it.limits(&info.targets));
+    !differs(Crowd::of(both[0]), Crowd::of(both[1]))
+        && (part(both, loads, |it| !info.is_met_by(it))
+            || limits.any(|limit| part_at(&limit, both, loads)))
+}
+
+/// Whether the trials [`part`] at a limit, or far beyond it.
+fn part_at(limit: &Limit, both: [&[&Trial]; 2], loads: usize) -> bool {
+    let seen: Vec<f64> = both[0].iter().filter_map(|it| limit.seen(it)).collect();
+    let (least, most) = number::spread(&seen).unwrap_or_default();
+    let is_like_its = |value: f64| match limit.allows(f64::MAX) {
+        true => value <= most * FAR,
+        false => value >= least / FAR,
+    };
+    let is_far = |it: &Trial| !limit.holds(it) && limit.seen(it).is_none_or(is_like_its);
+    part(both, loads, |it| !limit.holds(it)) || part(both, loads, is_far)
+}
+
+/// Whether more of the first trials miss something than of the second, by more than chance.
+/// Every load is one more chance, unless all of the first miss it and none of the second.
+fn part(both: [&[&Trial]; 2], loads: usize, misses: impl Fn(&Trial) -> bool) -> bool {
+    let [own, best] = both.map(|all| (all.iter().filter(|it| misses(it)).count(), all.len()));
+    let chances = if own.0 == own.1 && best.0 == 0 { 1 } else { loads };
+    fisher(own, best) * chances as f64 <= ALPHA * 1.001
 }

@@ -60,6 +60,7 @@ pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer
 pub use effects::Effect;
 pub use figure::{Figure, KINDS, STALL_US};
 pub(super) use implied::MOST_OUTAGE;
+pub(super) use luck::is_sure_miss;
 use quorate_checks::statistics;
 pub use statistics::{ALPHA, Comparison, compare, fisher, holm};
 pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};

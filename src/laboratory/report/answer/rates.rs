@@ -5,7 +5,7 @@ use super::conditions::failures_at;
 use super::decide::{Failure, Judged, is_of_rates};
 use super::figure::Figure;
 use super::wanted::{Goal, Limit};
-use crate::report::capacity::{Capacity, is_kept};
+use crate::report::capacity::{always_missed, is_kept};
 use crate::report::group::deciding;
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
@@ -92,8 +92,8 @@ pub(super) fn counted(
                 counted.push(*load);
                 if let (true, Mode::Open { rate }) = (is_of_rates(goal), table.loads[*load].mode) {
                     let trials = column.iter().flat_map(|load| &choice.at[*load]).copied();
-                    let Capacity { kept, missed } = Capacity::above(rate, trials);
-                    headroom *= (missed / kept).powf(1.0 / columns.len() as f64);
+                    let missed = always_missed(info, rate, &trials.collect::<Vec<_>>());
+                    headroom *= (missed / rate).powf(1.0 / columns.len() as f64);
                 }
             }
             None => {

@@ -18,7 +18,7 @@ const MANY_TIMES: f64 = 3.0;
 const MANY_REPEATS: f64 = 200.0;
 
 const BETWEEN_RATES: &str =
-    "Each limit lies between a rate that was kept and the next one offered.";
+    "Only the offered rates were tried, and near a limit chance decides which are kept.";
 
 const LONGER: &str = "Longer trials or more `repeats` would tell; so would other limits.";
 

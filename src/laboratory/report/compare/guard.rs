@@ -70,7 +70,8 @@ impl Guard {
             // Rates above the highest one fail, and two searches try different ones.
             Some(_) if line.is_capacity && !beyond(worst) => return Ok(false),
             _ if line.is_capacity => {
-                let advice = "the rates that calm trials kept and missed leave its limit open";
+                let advice = "the rates that calm trials kept and missed leave its limit open; \
+                              more `repeats` or other rates may tell";
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
             Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),

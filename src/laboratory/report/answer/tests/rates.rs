@@ -43,8 +43,9 @@ fn the_rate_that_is_told_is_the_one_that_the_search_confirmed() {
         let next = search::after(&info(), &tried, 3, 2);
         assert_eq!(next, (kept == 1_000.0).then_some((kept, 2)), "{letters}");
         assert_eq!(answer(&info(), &trials).choices[0].values, [kept], "{letters}");
-        let compared = Capacity::of(&info(), &groups(&trials), &trials[0].cell.at_any_rate());
-        assert_eq!(compared.unwrap().kept, kept, "{letters}");
+        let choice = trials[0].cell.at_any_rate();
+        let compared = Capacity::of(&info(), &groups(&trials), &choice).unwrap().kept;
+        assert_eq!(compared, kept, "{letters}");
     }
 }
 
