@@ -4,8 +4,8 @@ use crate::report::group::{Group, distinct};
 use crate::report::trial::{Cell, Mode};
 use std::collections::BTreeMap;
 
-/// The values of one cell by name. A label with settings, `phi_accrual threshold 8`, is split: the
-/// strategy is `phi_accrual` and `threshold` is 8.
+/// The values of one cell by name. A label whose settings vary, `phi_accrual threshold 8`, is
+/// split: the strategy is `phi_accrual` and `threshold` is 8.
 pub(super) type Coordinates = BTreeMap<String, String>;
 
 /// Cells with their coordinates.
@@ -15,7 +15,7 @@ type Cells<'a, 'b> = Vec<(&'b Group<'a>, Coordinates)>;
 const COMMON: [&str; 5] = ["workload", "N", "R", "W", OUTSTANDING];
 const OUTSTANDING: &str = "outstanding operations";
 
-pub(super) fn of(cell: &Cell) -> Coordinates {
+fn of(cell: &Cell, among: &[&Group<'_>]) -> Coordinates {
     let mut all = Coordinates::new();
     all.insert("workload".into(), cell.workload.clone());
     for (name, value) in [("N", cell.n), ("R", cell.r), ("W", cell.w)] {
@@ -33,7 +33,11 @@ pub(super) fn of(cell: &Cell) -> Coordinates {
     for (label, value) in &cell.labels {
         let last = label.rsplit('.').next().unwrap_or(label);
         let name = if all.contains_key(last) { label } else { last };
-        for (name, value) in split_settings(name, value) {
+        let mut others = among.iter().filter_map(|group| group.cell.labels.get(label));
+        let varies =
+            others.any(|it| it != value && it.split(' ').next() == value.split(' ').next());
+        let pairs = if varies { split_settings(name, value) } else { vec![(name, &value[..])] };
+        for (name, value) in pairs {
             all.insert(name.to_string(), value.to_string());
         }
     }
@@ -74,8 +78,9 @@ impl<'a, 'b> Sweep<'a, 'b> {
         'a: 'b,
     {
         let mut by_names: Vec<(Vec<String>, Cells<'a, 'b>)> = Vec::new();
-        for group in groups {
-            let at = of(group.cell);
+        let groups: Vec<&Group<'_>> = groups.collect();
+        for &group in &groups {
+            let at = of(group.cell, &groups);
             let names: Vec<String> = at.keys().cloned().collect();
             match by_names.iter_mut().find(|(known, _)| *known == names) {
                 Some((_, cells)) => cells.push((group, at)),
@@ -189,6 +194,14 @@ mod tests {
         let lines = ["loss 0", "loss 0.05"].map(String::from).to_vec();
         assert_eq!(sweeps(&cells), [("nodes".to_string(), lines)]);
         assert_eq!(sweeps(&cells[..1]), []);
+    }
+
+    #[test]
+    fn a_setting_that_does_not_vary_makes_no_sweep_of_its_own() {
+        let conflicts = ["lww", "crdt type g_counter"];
+        let at = |nodes| conflicts.map(|it| cell(&[("nodes", nodes), ("strategies.conflict", it)]));
+        let lines = conflicts.map(String::from).to_vec();
+        assert_eq!(sweeps(&[at("3"), at("5")].concat()), [("nodes".to_string(), lines)]);
     }
 
     #[test]
