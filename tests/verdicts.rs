@@ -302,7 +302,7 @@ fn a_shape_is_a_load_and_no_choice() {
         "answer: {lowest: read.p50}",
         "matrix: {load: [{shape: [{line: [[0, 2]]}]}, {shape: [{line: [[0, 3]]}]}]}",
     ];
-    ends(0, "One choice at several loads", &lines);
+    ends(0, "Read p50: ", &lines);
 }
 
 #[test]

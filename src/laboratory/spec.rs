@@ -76,7 +76,7 @@ pub struct Spec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<Order>,
     /// How often a trial is measured again that other programs, other machines or a late load
-    /// disturbed. It stays in the record, and counts only if none was calm. Each makes a run at
+    /// disturbed. It stays in the record, and counts only if too few were calm. Each makes a run at
     /// most a sixth longer, or one trial.
     #[serde(default = "two")]
     #[schemars(range(max = 10))]

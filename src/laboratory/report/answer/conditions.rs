@@ -90,14 +90,19 @@ impl Answer {
         Answer { outcome, sentence, ..self }
     }
 
-    /// Why the choices that are no answer are none, each in a sentence. Empty where none is one,
-    /// and where chance decided about them.
-    pub fn ruled_out(&self) -> Vec<String> {
-        let is_open = |judged: &Judged| match self.outcome {
+    /// Whether a choice has missed something, and the lack of a verdict does not leave that open.
+    pub fn is_out(&self, judged: &Judged) -> bool {
+        let is_open = match self.outcome {
             Outcome::NoData => judged.is_untested(),
             outcome => outcome == Outcome::Undecided && judged.is_by_chance(),
         };
-        let out = self.choices.iter().filter(|it| !it.failures.is_empty() && !is_open(it));
+        !judged.failures.is_empty() && !is_open
+    }
+
+    /// Why the choices that are no answer are none, each in a sentence. Empty where none is one,
+    /// and where chance decided about them.
+    pub fn ruled_out(&self) -> Vec<String> {
+        let out = self.choices.iter().filter(|it| self.is_out(it));
         let reason = |judged: &Judged| format!("{}: {}", judged.name, judged.reasons());
         let is_said = matches!(self.outcome, Outcome::NoneMeets | Outcome::NotAsExpected);
         if is_said { Vec::new() } else { out.map(reason).collect() }

@@ -8,6 +8,7 @@ use super::fairness::{self, Crowd};
 use super::figure::Figure;
 use super::implied;
 use super::left_out;
+use super::loads;
 use super::luck;
 use super::notes;
 use super::rates::{counted, is_offered, without_limit};
@@ -166,6 +167,13 @@ pub(super) struct Findings<'a> {
     pub unlucky: Vec<usize>,
 }
 
+impl Findings<'_> {
+    /// Whether its comparison with the first row is of all trials, since too few were calm.
+    pub fn needs_disturbed(&self, row: &Row) -> bool {
+        fairness::with_disturbed(&self.goal.figure, row, &self.rows[0]).is_some()
+    }
+}
+
 /// The search for the highest rate ends when the next higher one that was missed is not this much
 /// higher. So nearer rates count as equal.
 pub const RATE_PRECISION: f64 = 1.1;
@@ -255,8 +263,9 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
 fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
     let table = found.table;
     let (goal, passing, mut text) = (found.goal, &found.rows[..found.passing], String::new());
-    if let ([only], false) = (found.rows, is_of_rates(goal)) {
-        text += &by_load(table, &only.judged, &goal.figure);
+    if outcome != Outcome::Best || loads::at_each_load(found).is_none() {
+        let each = loads::of_only_choice(found);
+        text.extend(each.map(|each| format!(" One choice at several loads: {each}.")));
     }
     if matches!(outcome, Outcome::Undecided | Outcome::NoneMeets) && found.unfair.is_none() {
         text += &luck::lead_in_every_trial(found).unwrap_or_default();
@@ -270,20 +279,14 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
     if !passing.iter().all(|row| fairness::is_fair(&goal.figure, row, &passing[0])) {
         text += " At some load, other programs did much more beside one side.";
     }
+    if passing.iter().skip(1).any(|row| found.needs_disturbed(row)) {
+        text += " Mind that too few trials were calm to tell chance, so disturbed ones count for \
+                 that. The calm ones agree.";
+    }
     if table.is_steadied(&goal.figure) {
         text += " CPU is corrected for changes in the speed of the machine; the tables are not.";
     }
     text
-}
-
-/// Where there is nothing to choose, the differences between a few loads are the result.
-fn by_load(table: &Table<'_>, only: &Judged, figure: &Figure) -> String {
-    if only.values.len() != table.loads.len() || !(2..=6).contains(&table.loads.len()) {
-        return String::new();
-    }
-    let each = table.loads.iter().zip(&only.values);
-    let each = each.map(|(load, it)| format!("{}: {}", table.load_name(load), figure.show(*it)));
-    format!(" One choice at several loads; {}.", each.collect::<Vec<_>>().join(", "))
 }
 
 /// Warnings about the first choice, and about those that it is compared with.

@@ -3,26 +3,38 @@
 
 use super::decide::Row;
 use super::figure::Figure;
-use super::statistics::{self, Comparison};
+use super::statistics::{self, ALPHA, Comparison};
 use crate::report::group::deciding;
 use crate::report::number;
 use crate::report::trial::{MachineUse, Trial};
 
+/// Fewer calm trials say little of chance.
+const ENOUGH: usize = 3;
+
 /// Whether other programs did much more beside some trials than beside the others. All other
 /// disturbances may come from a choice itself.
 pub(super) fn differs(one: Crowd, other: Crowd) -> bool {
-    (one.0 - other.0).abs() > 1.0
+    (one.deciding - other.deciding).abs() > 1.0
 }
 
-/// The median [`MachineUse::crowd`] of the trials that count.
+/// The median [`MachineUse::crowd`] of the trials that decide, and of all.
 #[derive(Clone, Copy)]
-pub(super) struct Crowd(f64);
+pub(super) struct Crowd {
+    deciding: f64,
+    all: f64,
+}
 
 impl Crowd {
     pub fn of(trials: &[&Trial]) -> Crowd {
-        let crowd = |it: &Trial| it.machine.as_ref().map_or(0.0, MachineUse::crowd);
-        let each: Vec<f64> = deciding(trials).into_iter().map(crowd).collect();
-        Crowd(number::median(&each).unwrap_or_default())
+        let crowd = |it: &&Trial| it.machine.as_ref().map_or(0.0, MachineUse::crowd);
+        let median = |trials: &[&Trial]| {
+            number::median(&trials.iter().map(crowd).collect::<Vec<_>>()).unwrap_or_default()
+        };
+        Crowd { deciding: median(&deciding(trials)), all: median(trials) }
+    }
+
+    fn of_all(self) -> Crowd {
+        Crowd { deciding: self.all, ..self }
     }
 }
 
@@ -33,6 +45,36 @@ pub(super) fn is_fair(figure: &Figure, rival: &Row, first: &Row) -> bool {
 
 /// None if chance cannot be told, or if a disturbance may have made the difference.
 pub(super) fn compare(figure: &Figure, rival: &Row, first: &Row) -> Option<Comparison> {
+    with_disturbed(figure, rival, first).or_else(|| of_deciding(figure, rival, first))
+}
+
+/// The difference in all trials, where too few were calm to show one. A disturbance may have made
+/// it, so those that decide must bear it out: at each load they all point its way, and even the
+/// nearest of them are as far apart as its interval says at least.
+pub(super) fn with_disturbed(figure: &Figure, rival: &Row, first: &Row) -> Option<Comparison> {
+    let is_short = |row: &Row| {
+        let mut loads = row.cells.iter().zip(&row.all_cells);
+        loads.any(|(calm, all)| calm.len() < all.len().min(ENOUGH))
+    };
+    let is_even = |(a, b): (&Crowd, &Crowd)| !differs(*a, *b) && !differs(a.of_all(), b.of_all());
+    let is_fair = !figure.is_timed() || rival.crowds.iter().zip(&first.crowds).all(is_even);
+    let is_real = |it: &Comparison| it.p() <= ALPHA;
+    let is_shown = || of_deciding(figure, rival, first).as_ref().is_some_and(is_real);
+    if !(is_short(rival) || is_short(first)) || !is_fair || is_shown() {
+        return None;
+    }
+    let all = figure.compare(&rival.all_cells, &first.all_cells).filter(is_real)?;
+    let (low, high) = all.interval(ALPHA);
+    let (more, less, least) =
+        if all.difference > 0.0 { (rival, first, low) } else { (first, rival, 1.0 / high) };
+    let gap = |(more, less): (&Vec<f64>, &Vec<f64>)| {
+        Some(number::spread(more)?.0 / number::spread(less)?.1).filter(|gap| *gap > 1.0)
+    };
+    let gaps: Option<f64> = more.cells.iter().zip(&less.cells).map(gap).product();
+    (gaps?.powf(1.0 / more.cells.len() as f64) >= least).then_some(all)
+}
+
+fn of_deciding(figure: &Figure, rival: &Row, first: &Row) -> Option<Comparison> {
     let calm =
         figure.compare(&rival.cells, &first.cells).filter(|_| is_fair(figure, rival, first))?;
     let all = || statistics::compare(&rival.all_cells, &first.all_cells);

@@ -1,6 +1,7 @@
 //! What the average over several loads hides: a choice may win at one, and lose at another.
 
-use super::decide::{Findings, Judged, Outcome, Row};
+use super::conditions::clauses;
+use super::decide::{Findings, Judged, Outcome, Row, is_of_rates};
 use super::statistics::{ALPHA, compare};
 use super::wanted::Order;
 use super::words::{Said, list};
@@ -51,6 +52,29 @@ fn leaders(found: &Findings<'_>) -> String {
     };
     let each: Vec<String> = rows.iter().filter_map(leads).collect();
     list(&each.iter().map(String::as_str).collect::<Vec<_>>())
+}
+
+/// Where there is nothing to choose, the differences between a few loads are the result:
+/// `0.50 ms (nodes 3) and 0.61 ms (nodes 5)`.
+pub(super) fn of_only_choice(found: &Findings<'_>) -> Option<String> {
+    let ([only], loads) = (found.rows, &found.table.loads) else { return None };
+    let values = &only.judged.values;
+    if is_of_rates(found.goal) || values.len() != loads.len() || !(2..=6).contains(&loads.len()) {
+        return None;
+    }
+    let each = loads.iter().zip(values).map(|(load, value)| {
+        format!("{} ({})", found.goal.figure.show(*value), found.table.load_name(load))
+    });
+    Some(list(&each.collect::<Vec<_>>().iter().map(String::as_str).collect::<Vec<_>>()))
+}
+
+/// The same as the answer, if the experiment asks for that figure.
+pub(super) fn at_each_load(found: &Findings<'_>) -> Option<String> {
+    let each = of_only_choice(found).filter(|_| found.is_asked)?;
+    let (mut figure, did) = (found.goal.figure.title(), clauses(found));
+    figure.get_mut(..1)?.make_ascii_uppercase();
+    let did = if did.is_empty() { did } else { format!("; each {did}") };
+    Some(format!("{figure}: {each}{did}."))
 }
 
 /// By which share the median of the first choice is above that of each other one, at each load.

@@ -26,6 +26,7 @@
 //! * What a closed loop hides can withhold a verdict. It never makes another choice win.
 //! * A disturbed trial decides nothing while a calm one of the same cell exists. It can still break
 //!   a promise. And if a rival has no calm one, the best choice must win with all its trials, too.
+//!   Where the calm ones are too few to tell chance, all trials may confirm what these show.
 //!   An answer that rests on leaving trials out says so: `left_out.rs`.
 //!
 //! # Caveats: what is left out, and what it would take

@@ -4,7 +4,7 @@ use super::conditions::{UNTESTED, clauses};
 use super::decide::{Answer, Findings, Judged, Outcome, Ratio, Row};
 use super::doubts::Doubt;
 use super::figure::Figure;
-use super::loads::{ONE_LOAD, by_load, depends_on_load, differences};
+use super::loads::{ONE_LOAD, at_each_load, by_load, depends_on_load, differences};
 use super::statistics::ALPHA;
 use super::wanted::Order;
 use crate::report::number;
@@ -110,12 +110,12 @@ fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Sa
     let next = rivals.first().filter(|row| row.judged.ratio.is_none())?;
     let (name, other, figure) = (&first.judged.name, &next.judged.name, &found.goal.figure);
     let (own, sure) = match first.cells.iter().flatten().all(|value| *value == 0.0) {
-        true => ("none".to_string(), "None in each of its trials, and some in each of all others."),
-        false => (value(figure, first), "Each of its trials was over twice as good as any other."),
+        true => ("none".to_string(), "had none, and each of all others had some"),
+        false => (value(figure, first), "was over twice as good as any other"),
     };
     let sentence =
         format!("{name} {}: {own}. {other}: {}.", is_the_best(found), value(figure, next));
-    Some((Outcome::Best, sentence, sure.to_string(), None))
+    Some((Outcome::Best, sentence, format!("Each trial of {name} {sure}."), None))
 }
 
 /// A run without a choice to judge.
@@ -155,6 +155,9 @@ pub(super) fn nothing(info: &RunInfo, trials: &[Trial], has_goal: bool) -> Answe
 fn best(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Said {
     let name = &first.judged.name;
     let (all, passing) = (found.rows.len(), found.passing);
+    if let Some(sentence) = at_each_load(found) {
+        return (Outcome::Best, sentence, sure(found, first, rivals), None);
+    }
     let did = clauses(found);
     let value = value(&found.goal.figure, first);
     let sentence = match rivals.first().and_then(|row| Some((&row.judged.name, row.judged.ratio?)))
@@ -202,8 +205,11 @@ fn too_few_trials(found: &Findings<'_>, first: &Judged, tied: &[&Judged], out: &
     let sure: Vec<String> =
         (*missed > 0).then_some(own).into_iter().chain(out.iter().map(reason)).collect();
     let sure = sure.join(" ");
+    let mut all = found.table.choices.iter().flat_map(|choice| &choice.at).flatten();
     let next = match found.disturbed {
-        _ if found.repeats < 3 => "Measure with more `repeats`: it takes 3 at least.".to_string(),
+        _ if all.all(|trial| trial.cell.repeat < 3) => {
+            "Measure with more `repeats`: it takes 3 at least.".to_string()
+        }
         0 => LONGER.to_string(),
         _ => format!("More `repeats` would tell; so would a calmer machine: {}.", disturbed(found)),
     };
@@ -332,6 +338,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
             "Longer trials may show it: see what `measures.csv` has.".to_string()
         }
         None => "Measure each choice several times: `repeats: 5`.".to_string(),
+        Some(_) if found.offers_rates && found.rows[0].is_disturbed => CALMER.to_string(),
         Some(_) if found.offers_rates => {
             "Offer rates in between; those within a tenth count as equal.".to_string()
         }
@@ -427,8 +434,11 @@ fn trials(found: &Findings<'_>) -> String {
         format!("; two equal clusters differed by {}", percent(floor - 1.0))
     });
     let sure = (1.0 - ALPHA) * 100.0;
-    let repeats = found.repeats;
-    let most = found.rows[..found.passing].iter().flat_map(|row| &row.cells).map(Vec::len).max();
+    let rows = &found.rows[..found.passing];
+    let is_of_all = rows.get(1).is_some_and(|row| found.needs_disturbed(row));
+    let cells = rows.iter().flat_map(|row| if is_of_all { &row.all_cells } else { &row.cells });
+    let counts = cells.map(Vec::len);
+    let (repeats, most) = (counts.clone().min().unwrap_or_default(), counts.max());
     let most = most.filter(|it| *it > repeats).map_or(String::new(), |it| format!(" to {it}"));
     format!(" ({sure:.0} % interval, {repeats}{most} repeats{loads}{floor})")
 }

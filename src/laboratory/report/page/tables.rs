@@ -182,7 +182,7 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
             name: format!("{}{marks}", judged.name),
             verdict: verdict(answer, place, judged),
             is_best: place == 0 && answer.outcome == Outcome::Best,
-            is_out: !judged.failures.is_empty(),
+            is_out: answer.is_out(judged),
             figure: asked.as_ref().map(|it| range(it, &judged.values)).unwrap_or_default(),
             latencies: kinds.iter().map(|kind| [at(kind, 50.0), at(kind, 99.0)]).collect(),
             cpu: cpu.map(|us| format!("{us:.0} µs")).unwrap_or_default(),
@@ -215,7 +215,8 @@ fn range(figure: &Figure, values: &[f64]) -> String {
 /// In words: the best one, how much worse, or what it did not do.
 fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     if !judged.failures.is_empty() {
-        return judged.failures.iter().map(Failure::sentence).collect::<Vec<_>>().join("; ");
+        let missed = judged.failures.iter().map(Failure::sentence).collect::<Vec<_>>().join("; ");
+        return if answer.is_out(judged) { missed } else { format!("In doubt: {missed}") };
     }
     if answer.outcome == Outcome::NotAsExpected {
         return "Missed nothing that was judged".to_string();
@@ -227,7 +228,8 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
             0 if answer.choices.iter().any(|it| it.ratio.is_some()) => {
                 "No winner; the others are compared with it"
             }
-            _ => "Did what was asked",
+            _ if clear => "Behind the answer",
+            _ => "Not ruled out",
         };
         return said.to_string();
     };

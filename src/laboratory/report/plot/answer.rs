@@ -33,10 +33,12 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
             let name = format!("{}, {}", table.load_name(load), judged.name);
             let shown = middle.map_or("no data".to_string(), |it| asked.show(it));
             let trouble = deciding(trials).into_iter().find_map(|trial| trial.trouble());
-            let marks = trouble.into_iter().chain(judged.failures.first().map(|_| "out"));
+            let is_out = answer.is_out(judged);
+            let missed = judged.failures.first().map(|_| if is_out { "out" } else { "in doubt" });
+            let marks = trouble.into_iter().chain(missed);
             let marks: String = marks.map(|mark| format!(" ({mark})")).collect();
             labels.push(format!("{}{marks}: {shown}", name.trim_start_matches(", ")));
-            let colour = if judged.failures.is_empty() { MEETS } else { MISSES };
+            let colour = if is_out { MISSES } else { MEETS };
             let colour = if rank == 0 && answer.outcome == Outcome::Best { BEST } else { colour };
             let y = (row - THICKNESS / 2.0, row + THICKNESS / 2.0);
             bars.extend(middle.map(|to| Bar { x: (0.0, to), y, colour }));

@@ -59,3 +59,56 @@ fn a_busy_run_says_which_way_all_trials_point() {
         assert!(found.sure.contains("only a hint"), "{found:?}");
     }
 }
+
+/// Three trials of two choices, of which only the first is calm. Those of R=2 cost so many times
+/// more, calm and disturbed, and other programs did so much beside its disturbed ones.
+fn hardly_calm(more: [f64; 2], others: f64) -> Answer {
+    let mut trials = trials(3, [1.0; 3]);
+    trials.retain(|trial| trial.cell.r < 3);
+    for trial in &mut trials {
+        let is_disturbed = trial.cell.repeat > 1;
+        trial.disturbed.extend(is_disturbed.then(|| "late".to_string()));
+        if trial.cell.r == 2 {
+            trial.processes[0].cpu_user_s *= more[usize::from(is_disturbed)];
+            let machine = format!("{{others: {others}, stolen: 0, waiting: 0}}");
+            trial.machine = is_disturbed.then(|| serde_yaml::from_str(&machine).unwrap());
+        }
+    }
+    asked("{where: []}", &trials)
+}
+
+#[test]
+fn all_trials_confirm_what_too_few_calm_ones_show() {
+    let found = hardly_calm([3.0, 3.2], 0.0);
+    assert_eq!(found.outcome, Outcome::Best, "{found:?}");
+    assert!(found.sure.contains(", 3 repeats)"), "{found:?}");
+    assert!(found.sure.contains("disturbed ones count"), "{found:?}");
+    assert_eq!(hardly_calm([3.0, 3.2], 0.9).outcome, Outcome::Undecided, "beside one side");
+    assert_eq!(hardly_calm([0.98, 1.2], 0.0).outcome, Outcome::Undecided);
+}
+
+#[test]
+fn a_calm_trial_that_contradicts_withholds_the_verdict() {
+    for (calm, outcome) in [(0.9, Outcome::Undecided), (3.0, Outcome::Best)] {
+        let mut trials = trials(8, [1.0, 3.0, 9.0]);
+        for trial in trials.iter_mut().filter(|trial| trial.cell.r == 2) {
+            match trial.cell.repeat {
+                1 => trial.processes[0].cpu_user_s *= calm / 3.0,
+                _ => trial.disturbed = vec!["late".into()],
+            }
+        }
+        assert_eq!(asked("{where: []}", &trials).outcome, outcome);
+    }
+}
+
+#[test]
+fn trials_that_were_disturbed_were_repeats_all_the_same() {
+    let mut trials = trials(3, [1.0, 2.0, 3.0]);
+    trials[0].processes[0].resident_peak_mib = 99.0;
+    let last = trials.iter_mut().filter(|trial| trial.cell.repeat == 3);
+    last.for_each(|trial| trial.disturbed = vec!["late".into()]);
+    let found = asked("{where: memory_mib < 20}", &trials);
+    assert!(found.next.as_ref().unwrap().contains("a calmer machine"), "{found:?}");
+    let missed = found.choices.last().unwrap();
+    assert!(!missed.failures.is_empty() && !found.is_out(missed), "{found:?}");
+}

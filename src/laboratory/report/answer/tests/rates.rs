@@ -57,3 +57,19 @@ fn a_saturated_trial_has_missed_its_rate() {
     assert_eq!(found.outcome, Outcome::Undecided);
     assert!(found.sentence.ends_with("its rate or some condition (2 of 3 trials)."), "{found:?}");
 }
+
+#[test]
+fn a_search_without_calm_trials_asks_for_those() {
+    let one = [at(1_000.0, "MMM"), at(1_090.0, "SS")].concat();
+    let mut other = one.clone();
+    other.iter_mut().for_each(|trial| trial.cell.r = 3);
+    let found = answer(&info(), &[one, other].concat());
+    assert!(found.next.as_ref().unwrap().contains("calmer machine"), "{found:?}");
+}
+
+#[test]
+fn one_choice_at_several_loads_is_answered_with_its_figure_at_each() {
+    let found = asked("{lowest: memory_mib, where: []}", &[at(5.0, "m"), at(7.0, "b")].concat());
+    assert!(found.sentence.ends_with(": 10 MiB (at 5/s) and 30 MiB (at 7/s)."), "{found:?}");
+    assert!(!format!("{} {}", found.sentence, found.sure).contains("R="), "{found:?}");
+}
