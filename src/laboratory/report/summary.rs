@@ -214,7 +214,7 @@ impl Summary {
             notes.push((
                 "disturbed".into(),
                 format!(
-                    "{all} of the trials; figures are of them only where none was calm. Trial {}: {}",
+                    "{all} of the trials; figures use them only if none was calm. Trial {}: {}",
                     first.id,
                     first.disturbed.join(", ")
                 ),
