@@ -249,10 +249,10 @@ mod tests {
         let answers = vec![(NodeId(1), Ok(status(1))), (NodeId(2), Err(gone))];
         let text = as_text(answers[0].1.as_ref().unwrap(), &answers);
         let lines: Vec<_> = text.lines().collect();
-        assert_eq!(lines[1], "partitioning  {vnodes: {per_node: 8}}");
-        assert!(lines[10].starts_with("n1    127.0.0.1:7101  up             yes"), "{text}");
-        assert!(lines[11].starts_with("n2    127.0.0.1:7102  down           ?"), "{text}");
-        assert!(lines[12].starts_with("n3    127.0.0.1:7103  suspect (9.2)  ?"), "{text}");
+        assert_eq!(lines[7], "partitioning  {vnodes: {per_node: 8}}");
+        assert!(lines[3].starts_with("n1    127.0.0.1:7101  up             yes"), "{text}");
+        assert!(lines[4].starts_with("n2    127.0.0.1:7102  down           ?"), "{text}");
+        assert!(lines[5].starts_with("n3    127.0.0.1:7103  suspect (9.2)  ?"), "{text}");
     }
 
     #[test]
