@@ -120,7 +120,7 @@ impl Target for Etcd {
             let first = connections.first().ok_or("no member is named")?;
             let led = tokio::time::timeout(ELECTION_LIMIT, first.await_leader()).await;
             led.map_err(|_| "the members have no leader")?;
-            Ok(Tasks::store(connections, for_each, servers.timeout_ms()))
+            Ok(Tasks::store(connections, for_each, servers.timeouts_ms()))
         })
     }
 }

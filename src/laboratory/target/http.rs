@@ -78,7 +78,7 @@ impl Target for Http {
                 node.ready().await.map_err(|error| format!("{}: {error}", node.address))?;
             }
             // HTTP/1.1 has one request in flight on a connection: the client opens what it needs.
-            Ok(Tasks::store(nodes, 1, servers.timeout_ms()))
+            Ok(Tasks::store(nodes, 1, [servers.timeout_ms(); 2]))
         })
     }
 }

@@ -158,7 +158,12 @@ pub struct Servers<'a> {
 }
 
 impl Servers<'_> {
-    /// How long the load waits for an answer.
+    /// The timeouts of reads and writes, for servers that have none of their own.
+    fn timeouts_ms(&self) -> [u32; 2] {
+        [self.cluster.timing.read_timeout_ms, self.cluster.timing.write_timeout_ms]
+    }
+
+    /// How long the load waits for an answer at most.
     fn timeout_ms(&self) -> u32 {
         self.cluster.timing.read_timeout_ms.max(self.cluster.timing.write_timeout_ms)
     }

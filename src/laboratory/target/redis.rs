@@ -116,7 +116,9 @@ impl Target for Redis {
         if self.is_cluster {
             let port = server.http.port().to_string();
             let cluster = ["--cluster-enabled", "yes", "--cluster-port", &port];
-            arguments.extend(cluster.map(str::to_string));
+            // Otherwise one dead server stops all others after 15 s.
+            let partial = ["--cluster-require-full-coverage", "no"];
+            arguments.extend(cluster.into_iter().chain(partial).map(str::to_string));
         }
         arguments
     }
@@ -154,7 +156,7 @@ impl Target for Redis {
                     connections.push(connection.map_err(|it| format!("{address}: {it}"))?);
                 }
             }
-            Ok(Tasks::store(connections, for_each, servers.timeout_ms()))
+            Ok(Tasks::store(connections, for_each, servers.timeouts_ms()))
         })
     }
 }

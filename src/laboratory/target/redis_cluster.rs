@@ -49,7 +49,7 @@ pub(super) async fn connect(servers: &Servers<'_>) -> Result<Arc<dyn Store>, Str
         connections.push(client.get_async_connection().await.map_err(refused)?);
     }
     let for_each = connections.len();
-    Ok(Tasks::store(connections, for_each, servers.timeout_ms()))
+    Ok(Tasks::store(connections, for_each, servers.timeouts_ms()))
 }
 
 /// Each server has an equal share of the slots. This is the first of one, counted from 0.

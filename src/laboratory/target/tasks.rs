@@ -9,6 +9,7 @@ use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Answer, Payload, Shown, Version};
 use std::future::Future;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 use tokio::time::{timeout, timeout_at};
@@ -38,18 +39,21 @@ pub struct Tasks<A> {
     connections: Vec<A>,
     for_each: usize,
     health: Health,
-    limit: Duration,
+    /// Of reads, and of writes.
+    limits_ms: [u32; 2],
+    /// Requests that could choose their server.
+    turn: AtomicUsize,
     runtime: Handle,
 }
 
 impl<A: Ask> Tasks<A> {
     /// Must be called inside the runtime that is to run the requests. There is one connection or
     /// more, `for_each` server.
-    pub fn store(connections: Vec<A>, for_each: usize, limit_ms: u32) -> Arc<dyn Store> {
-        let (limit, runtime) = (Duration::from_millis(limit_ms.into()), Handle::current());
+    pub fn store(connections: Vec<A>, for_each: usize, limits_ms: [u32; 2]) -> Arc<dyn Store> {
+        let (turn, runtime) = (AtomicUsize::new(0), Handle::current());
         let servers = connections.len() / for_each;
         let health = Health::new(servers);
-        let tasks = Arc::new(Tasks { connections, for_each, health, limit, runtime });
+        let tasks = Arc::new(Tasks { connections, for_each, health, limits_ms, turn, runtime });
         for server in (0..servers).filter(|_| servers > 1) {
             tokio::spawn(Arc::clone(&tasks).watch(server));
         }
@@ -79,13 +83,14 @@ impl<A: Ask> Tasks<A> {
     async fn ask(&self, tag: u64, request: Request, route: Route) -> (usize, Reply) {
         let servers = self.connections.len() / self.for_each;
         let (usual, mut others) = match route {
-            // A tag is the number of a slot, so a closed loop keeps each connection equally busy.
-            Route::Replica | Route::NonReplica => (tag as usize / self.for_each, servers - 1),
+            // Not by the tag: a closed loop would keep each client with one server.
+            Route::Replica | Route::NonReplica => (self.turn.fetch_add(1, Relaxed), servers - 1),
             Route::Node(NodeId(node)) => ((node as usize).saturating_sub(1), 0),
             Route::Owner(place) => (place.into(), 0),
         };
-        let limit = request.timeout_ms.map_or(self.limit, |ms| Duration::from_millis(ms.into()));
-        let (deadline, writes) = (Instant::now() + limit, request.operation != Operation::Get);
+        let writes = request.operation != Operation::Get;
+        let limit_ms = request.timeout_ms.unwrap_or(self.limits_ms[usize::from(writes)]);
+        let deadline = Instant::now() + Duration::from_millis(limit_ms.into());
         let (mut server, is_free) = (usual % servers, others > 0);
         loop {
             if is_free {
@@ -184,10 +189,46 @@ pub(super) mod tests {
         }
     }
 
+    #[derive(Clone)]
+    struct Mute;
+
+    impl Ask for Mute {
+        async fn ask(&self, _: Request) -> Result<Reply, Lost> {
+            std::future::pending().await
+        }
+
+        async fn is_back(&self) -> bool {
+            false
+        }
+    }
+
+    #[tokio::test]
+    async fn a_write_has_the_timeout_of_writes() {
+        let (sender, mut replies) = mpsc::unbounded_channel();
+        let sink: Arc<dyn Sink> = Arc::new(Replies(sender));
+        let store = Tasks::store(vec![Mute], 1, [10_000, 1]);
+        store.submit(0, Request { operation: Operation::Get, ..write() }, Route::Replica, &sink);
+        tokio::time::sleep(Duration::from_millis(5)).await;
+        store.submit(1, write(), Route::Replica, &sink);
+        let unknown = Failure::TimedOut { acks: 0, needed: 0, maybe_done: true };
+        assert_eq!(replies.recv().await.unwrap().1, Reply::Failed(unknown));
+    }
+
+    #[tokio::test]
+    async fn a_single_client_asks_all_servers_in_turn() {
+        let (sender, mut replies) = mpsc::unbounded_channel();
+        let sink: Arc<dyn Sink> = Arc::new(Replies(sender));
+        let store = Tasks::store(vec![Server::default(); 3], 1, [60_000; 2]);
+        for server in [1, 2, 3, 1] {
+            store.submit(0, write(), Route::Replica, &sink);
+            assert_eq!(replies.recv().await.unwrap().0, server);
+        }
+    }
+
     #[tokio::test]
     async fn a_dead_server_is_avoided_until_it_is_back() {
         let servers = [Server::default(), Server::default(), Server::default()];
-        let store = Tasks::store(servers.to_vec(), 1, 60_000);
+        let store = Tasks::store(servers.to_vec(), 1, [60_000; 2]);
         let (sender, mut replies) = mpsc::unbounded_channel();
         let sink: Arc<dyn Sink> = Arc::new(Replies(sender));
         let mut ask = async |tag, route| {

@@ -259,6 +259,8 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     Answer { outcome, sentence, sure, next, invalid, expected, unmet, figure, choices, effects }
 }
 
+pub(super) const UNEVEN: &str = " At some load, other programs did much more beside one side.";
+
 /// What is said after how sure the answer is.
 fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
     let table = found.table;
@@ -277,7 +279,7 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
         text += " The comparison leaves out the loads at which no choice had any.";
     }
     if !passing.iter().all(|row| fairness::is_fair(&goal.figure, row, &passing[0])) {
-        text += " At some load, other programs did much more beside one side.";
+        text += UNEVEN;
     }
     if passing.iter().skip(1).any(|row| found.needs_disturbed(row)) {
         text += " Mind that too few trials were calm to tell chance, so disturbed ones count for \

@@ -4,7 +4,7 @@
 //! Bursts of other programs and machines do the same, and no trial tells which it was. So such
 //! trials never make a choice win, but they can withhold a verdict.
 
-use super::decide::{Answer, Judged, Outcome};
+use super::decide::{Answer, Judged, Outcome, UNEVEN};
 use crate::report::group::groups;
 use crate::report::trial::Trial;
 use std::collections::BTreeMap;
@@ -47,6 +47,9 @@ pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> 
         let sure = answer.sure.replacen("Sure: the", "In calm trials, the", 1);
         let with = "Mind that the answer rests on leaving disturbed trials out. With them:";
         answer.sure = format!("{sure} {with} {}", other.sentence);
+        if other.sure.contains(UNEVEN) {
+            answer.sure += UNEVEN;
+        }
     }
     answer
 }

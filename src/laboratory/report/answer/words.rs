@@ -274,6 +274,12 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             "A latency varies too much for fewer than 3 trials.".to_string()
         }
         None if found.repeats > 1 => "Some values are 0 or missing: there is no ratio.".to_string(),
+        None if found.disturbed > 0 => {
+            format!(
+                "Only one trial of a choice counts, so chance is unknown: {}.",
+                disturbed(found)
+            )
+        }
         None => "With a single trial of a choice, chance is unknown.".to_string(),
     };
     (Outcome::Undecided, sentence, sure + &behind(found, &names), Some(advice(found, tied)))
