@@ -20,7 +20,7 @@
 //!   Sloppy quorums need all others. An empty node also waits for every owner that keeps answering.
 //! * An owner that gives a range away is read in any case: it alone may have a write of level ONE.
 //! * Nodes that leave and stay down are not waited for, unless W owners of a range would be lost or
-//!   empty then. That takes an operator who forces it.
+//!   empty then, or quorums count stand-ins. That takes an operator who forces it.
 //! * What is read was there after all writes had ended that may have counted on the lost disk. An
 //!   attempt of a write ends after `write_timeout_ms`, so reading begins that late. When a cluster
 //!   starts for the first time all disks are empty, and nothing needs to be waited for.
@@ -69,7 +69,7 @@ fn written(settings: &Settings, n: usize) -> usize {
 
 /// How many of `n` owners may be given up unasked. Whoever sets W = 1 has accepted one.
 pub(super) fn bearable_losses(settings: &Settings, n: usize) -> usize {
-    written(settings, n).max(2).min(n) - 1
+    if settings.counts_stand_ins() { 0 } else { written(settings, n).max(2).min(n) - 1 }
 }
 
 struct Range {

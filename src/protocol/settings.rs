@@ -82,6 +82,12 @@ pub enum BadSettings {
 }
 
 impl Settings {
+    /// Whether quorums count nodes that own nothing of a key. Then nobody knows of which writes a
+    /// node that is down has the last copy.
+    pub(crate) fn counts_stand_ins(&self) -> bool {
+        self.replication.sloppy && self.topology.members.len() > self.replication.n
+    }
+
     /// Creates the settings from the configuration. `seed` is used if the configuration has none.
     pub fn from_config(config: &NodeConfig, seed: u64) -> Settings {
         let address = |member: &quorate_config::MemberConfig| Address {

@@ -255,20 +255,13 @@ impl Node {
         self.keeps_all_writes(&state.lost).map(|()| state)
     }
 
-    /// Whether quorums count nodes that own nothing of a key. Then nobody knows of which writes a
-    /// node that is down has the last copy.
-    fn counts_stand_ins(&self) -> bool {
-        let Settings { replication, topology, .. } = &self.settings;
-        replication.sloppy && topology.members.len() > replication.n
-    }
-
     /// Refuses to give up on nodes that alone may have a write.
     fn keeps_all_writes(&self, lost: &Lost) -> Result<(), Failure> {
         let too_many = |owners: &BTreeSet<NodeId>| {
             let down = owners & &lost.nodes;
             (down.len() > bearable_losses(&self.settings, owners.len())).then_some(down)
         };
-        let (down, why) = match self.counts_stand_ins() {
+        let (down, why) = match self.settings.counts_stand_ins() {
             true => (Some(lost.nodes.clone()), "with `sloppy`, "),
             false => (self.routing.owner_sets().find_map(too_many), ""),
         };
@@ -408,7 +401,7 @@ impl Node {
             // Those that leave may hold copies for others.
             let members = settings.topology.members.iter().map(|member| member.id);
             let holds = |id: &NodeId| leaves(*id) && self.membership.epoch_of(*id) < epoch;
-            let may_be_lost = settings.lost.is_forced || !self.counts_stand_ins();
+            let may_be_lost = settings.lost.is_forced || !settings.counts_stand_ins();
             let is_lost = |id| may_be_lost && self.membership.health(id).is_down();
             has_what_it_owns && members.filter(holds).all(is_lost)
         };

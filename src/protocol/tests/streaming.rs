@@ -70,6 +70,24 @@ fn a_quorum_of_owners_is_given_up_only_by_force() {
 }
 
 #[test]
+fn with_sloppy_quorums_a_leave_waits_for_a_node_that_goes_down_before_it_was_read() {
+    let mut settings = settings(5, 3);
+    settings.replication.sloppy = true;
+    let mut cluster = limited(settings, Limits::default());
+    cluster.lose(|_, to, message| to == NodeId(5) && matches!(message, Message::Fetch { .. }));
+    let change = crate::topology::TopologyChange { leave: vec![NodeId(5)], ..Default::default() };
+    cluster.step(NodeId(1), Input::Change { tag: 1_000, change });
+    cluster.run(5_000 * MS);
+    cluster.crash(NodeId(5));
+    cluster.run(45_000 * MS);
+    assert_eq!(cluster.node(1).cluster_state().members.len(), 5);
+    cluster.heal();
+    cluster.boot(NodeId(5), 200);
+    cluster.run(10_000 * MS);
+    assert_eq!(cluster.node(1).cluster_state().members.len(), 4);
+}
+
+#[test]
 fn with_sloppy_quorums_a_node_that_is_down_is_given_up_only_by_force() {
     use crate::topology::TopologyChange;
     // How many leave: the last one is down, and the other one is down or has lost its disk.
