@@ -362,7 +362,7 @@ impl Node {
             replicas: self.settings.replication.n,
             members: self.membership.status(&self.settings, self.routing.shares()),
             in_flight: self.in_flight(),
-            behind: self.coordinator.handoff.behind(),
+            behind: self.coordinator.behind(self.stepped_us),
             unacknowledged: self.coordinator.unacknowledged(self.stepped_us),
             space: self.replica.space,
             has_empty_disk: self.has_empty_disk(),

@@ -12,12 +12,20 @@ use bytes::Bytes;
 use quorate_api::Message;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
+use std::collections::BTreeMap;
 
 impl Coordinator {
     /// Repairs owners that missed writes, if some are up again.
     pub fn hand_off(&mut self, ctx: &mut StepContext) {
         self.handoff.go_on(ctx);
         self.stand_ins.go_on(ctx);
+    }
+
+    /// Nodes that may lack writes, by the hints and the copies on this one, and for how long.
+    pub fn behind(&self, now_us: u64) -> Vec<(NodeId, u64)> {
+        let lacking =
+            self.stand_ins.lacking.iter().map(|(id, us)| (*id, now_us.saturating_sub(*us)));
+        lacking.chain(self.handoff.behind()).collect::<BTreeMap<_, _>>().into_iter().collect()
     }
 
     /// Whether this node holds nothing for other ones.
@@ -90,6 +98,7 @@ impl Coordinator {
 
     /// Compares the records with those of all other owners, without waiting for the time of each.
     pub fn compare_all(&mut self, peers: impl Iterator<Item = NodeId>) {
+        self.handoff.end_pauses();
         self.anti_entropy.hurry(peers);
     }
 

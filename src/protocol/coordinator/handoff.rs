@@ -262,6 +262,11 @@ impl Handoff {
         self.pauses.insert(node, (self.now_us + pause_us - jitter_us, next_us));
     }
 
+    /// An operator waits for the repairs.
+    pub fn end_pauses(&mut self) {
+        self.pauses.clear();
+    }
+
     /// A repair has read a record of this size.
     pub fn saw(&mut self, bytes: usize) {
         if let Some(pass) = &mut self.present {

@@ -324,8 +324,7 @@ impl Coordinator {
                     self.handoff.go_on(ctx);
                 }
                 (Purpose::HandBack, (key, found)) => {
-                    let is_done = found.is_some() && stand_ins::may_go(ctx, &key);
-                    self.stand_ins.ended(ctx, &key, is_done);
+                    self.stand_ins.ended(ctx, &key, found.is_some());
                     self.stand_ins.go_on(ctx);
                 }
                 (Purpose::Collect { .. }, _) => further = self.collection.read(ctx, read),

@@ -28,9 +28,9 @@ use crate::step_context::StepContext;
 use crate::{Counters, Effect, Ticket, storage, summary};
 use bytes::Bytes;
 use quorate_api::{KeyRequest, Message};
-use quorate_strategies::Topology;
 use quorate_strategies::conflict::Record;
-use std::collections::BTreeMap;
+use quorate_strategies::{NodeId, Topology};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The ticket of the scan for copies.
 pub const COPIES: Ticket = 3;
@@ -63,11 +63,16 @@ pub(crate) struct StandIns {
     is_scanning: bool,
     /// The keys whose copies are being handed back, with the hashes of these.
     returning: BTreeMap<Bytes, u64>,
+    /// Members that may lack what a copy has, and since when.
+    pub lacking: BTreeMap<NodeId, u64>,
+    /// Those of them that are down, and those that have taken all that this pass had for them.
+    down: BTreeSet<NodeId>,
+    served: BTreeSet<NodeId>,
 }
 
 /// Whether a copy can go that all owners have which are up. The level of the write may have counted
 /// on all of them, so none may be down; but a node that leaves cannot wait for that.
-pub fn may_go(ctx: &StepContext, key: &[u8]) -> bool {
+fn may_go(ctx: &StepContext, key: &[u8]) -> bool {
     let (owners, own) = (ctx.owners(key), ctx.settings.id);
     let stays = |next: &Topology| next.members.iter().any(|member| member.id == own);
     ctx.membership.alive(&owners) == owners.all()
@@ -87,11 +92,28 @@ impl StandIns {
         found + counters.copied_bytes - copied
     }
 
+    /// A member that is down may own the keys of the copies. When it is back, the pause ends.
+    fn watch_members(&mut self, ctx: &StepContext) {
+        let members = ctx.settings.topology.members.iter().map(|member| member.id);
+        for id in members.filter(|id| *id != ctx.settings.id) {
+            if !ctx.membership.health(id).is_alive() {
+                self.lacking.entry(id).or_insert(ctx.now.mono_us);
+                self.down.insert(id);
+                self.served.remove(&id);
+            } else if self.down.remove(&id) {
+                (self.next_us, self.pause_us) = (0, 0);
+            }
+        }
+    }
+
     /// Reads the next copies.
     pub fn go_on(&mut self, ctx: &mut StepContext) {
         if self.epoch != ctx.routing.epoch() {
             // This node may own some of the keys by now.
             (self.epoch, self.next_us, self.settled_at) = (ctx.routing.epoch(), 0, None);
+        }
+        if self.bytes(ctx.counters) > 0 {
+            self.watch_members(ctx);
         }
         let is_busy = self.is_scanning || !self.returning.is_empty();
         // A node that was removed may hold what was deleted since.
@@ -105,6 +127,8 @@ impl StandIns {
         let (first, until) = storage::all_copies();
         if self.after.is_none() {
             self.begun_at = ctx.counters.copies_held;
+            self.served =
+                self.lacking.keys().filter(|id| !self.down.contains(id)).copied().collect();
             self.pass_bytes = (ctx.counters.copied_bytes, 0);
         }
         self.is_scanning = true;
@@ -119,11 +143,17 @@ impl StandIns {
         copies: Result<Vec<(Bytes, Bytes)>, String>,
     ) -> Vec<(Bytes, Record)> {
         self.is_scanning = false;
-        self.has_failed |= copies.is_err();
+        if copies.is_err() {
+            self.has_failed = true;
+            self.served.clear();
+        }
         let copies = copies.unwrap_or_default();
         let Some((last, _)) = copies.last() else {
             let has_failed = std::mem::take(&mut self.has_failed);
             self.settled_at = (!has_failed).then_some(self.begun_at);
+            let is_settled = self.settled_at == Some(ctx.counters.copies_held);
+            self.lacking
+                .retain(|id, _| !is_settled && !self.served.contains(id) && is_member(ctx, *id));
             self.counted_bytes = if has_failed { self.pass_bytes } else { (self.pass_bytes.0, 0) };
             let pause_us = if has_failed { 2 * self.pause_us } else { 0 };
             self.pause_us = pause_us.clamp(FIRST_PAUSE_US, LONGEST_PAUSE_US);
@@ -147,8 +177,14 @@ impl StandIns {
         found
     }
 
-    /// `is_done`: the owners have all that the copy has. So it can go, unless it has changed since.
-    pub fn ended(&mut self, ctx: &mut StepContext, key: &Bytes, is_done: bool) {
+    /// `is_taken`: the owners that are up have all that the copy has. It does not go if it has
+    /// changed since.
+    pub fn ended(&mut self, ctx: &mut StepContext, key: &Bytes, is_taken: bool) {
+        if !is_taken {
+            let owners = ctx.owners(key);
+            self.served.retain(|id| owners.position(*id).is_none());
+        }
+        let is_done = is_taken && may_go(ctx, key);
         let Some(hash) = self.returning.remove(key).filter(|_| is_done) else {
             self.has_failed = true;
             return;

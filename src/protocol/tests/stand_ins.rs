@@ -61,6 +61,28 @@ fn writes_go_on_without_any_owner_and_come_back_to_them() {
 }
 
 #[test]
+fn owners_are_behind_until_the_stand_ins_have_handed_back() {
+    let (mut cluster, owners) = sloppy("lww");
+    let other = lose(&mut cluster, &owners);
+    token(cluster.call(other, put("apple", "red")));
+    cluster.run(18_000 * MS);
+    owners[1..].iter().for_each(|id| cluster.boot(NodeId(*id), 200));
+    let is_behind = |cluster: &Cluster, owner: u64| {
+        let others = (1..=6).filter(|id| *id != owners[0]);
+        others.flat_map(|id| cluster.node(id).status().behind).any(|(id, _)| id.0 == owner)
+    };
+    for _ in 0..400 {
+        cluster.run(10 * MS);
+        assert!(
+            owners
+                .iter()
+                .all(|id| is_behind(&cluster, *id) || cluster.stored(*id, "apple").is_some())
+        );
+    }
+    assert!(owners[1..].iter().all(|id| !is_behind(&cluster, *id)));
+}
+
+#[test]
 fn an_owner_that_is_down_for_longer_gets_the_write_too() {
     let (mut cluster, owners) = sloppy("lww");
     let other = lose(&mut cluster, &owners);

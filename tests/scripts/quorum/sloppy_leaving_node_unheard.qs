@@ -36,17 +36,17 @@ status n4
  36000.950 ms  n2 hears n1 n3 n4 n5
  36001.150 ms  n1 hears n2, n3 hears n2, n4 hears n2, n5 hears n2
  36001.750 ms  n2 has read its data from the other owners
- 41601.100 ms  n1 lives in epoch 3
- 41601.300 ms  n2 lives in epoch 3
- 41601.300 ms  n3 lives in epoch 3
- 41601.300 ms  n5 lives in epoch 3
- 41700.400 ms  n4 lives in epoch 3
- 43700.000 ms  n4 suspects n2, score 2.10
- 43700.000 ms  n4 suspects n3, score 2.10
- 43700.000 ms  n4 suspects n5, score 2.10
- 44700.000 ms  n4 marks n2 down
- 44700.000 ms  n4 marks n3 down
- 44700.000 ms  n4 marks n5 down
+ 36501.100 ms  n1 lives in epoch 3
+ 36501.300 ms  n2 lives in epoch 3
+ 36501.300 ms  n3 lives in epoch 3
+ 36501.300 ms  n5 lives in epoch 3
+ 36600.400 ms  n4 lives in epoch 3
+ 38600.000 ms  n4 suspects n2, score 2.10
+ 38600.000 ms  n4 suspects n3, score 2.10
+ 38600.000 ms  n4 suspects n5, score 2.10
+ 39600.000 ms  n4 marks n2 down
+ 39600.000 ms  n4 marks n3 down
+ 39600.000 ms  n4 marks n5 down
 102000.950 ms  n3 get k20: red (quorum, 1 of 1) after 0.400 ms
 n4 runs, not ready, epoch 3; sees n1 down, n2 down, n3 down, n5 down
 n4 counts read repairs 1, repair merges 1, writes saved for owners that were down 1, copies handed back 1
