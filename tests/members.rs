@@ -81,18 +81,26 @@ fn wait_for_members(cluster: &Cluster, node: usize, expected: &[u64]) {
 #[test]
 fn a_node_joins_and_another_leaves_and_no_key_is_lost() {
     let mut cluster = three_and_one();
+    let seeds = cluster.grpc(2).to_string();
+    let wait = |node: &str, ms: &str| {
+        let output = quorate(&["cluster", "wait", node, "--cluster", &seeds, "--timeout-ms", ms]);
+        (output.status.code(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+    };
     (1..=3).for_each(|node| cluster.spawn(node));
-    (1..=3).for_each(|node| cluster.wait_ready(node));
+    assert!(wait("n1", "60000").1.contains("ready: n1, n2, n3\n"));
     write_all(&cluster, 1, "before");
+    assert_eq!(
+        wait("n4", "900"),
+        (Some(1), "quorate: not ready after 900 ms: n4 is no member\n".into())
+    );
 
     cluster.spawn(4);
-    for node in 1..=4 {
-        wait_for_members(&cluster, node, &[1, 2, 3, 4]);
-    }
+    assert!(wait("n4", "60000").1.contains("ready: n1, n2, n3, n4\n"));
+    let status = cluster.request(1, "GET", "/v1/status", &[], b"").text();
+    assert!(!status.contains("joining"), "{status}");
     assert_all(&cluster, 4, "before");
     write_all(&cluster, 4, "with n4");
 
-    let seeds = cluster.grpc(2).to_string();
     let left = quorate(&["cluster", "leave", "n1", "--cluster", &seeds]);
     let said = String::from_utf8(left.stdout).unwrap();
     assert!(left.status.success(), "{said}{}", String::from_utf8_lossy(&left.stderr));

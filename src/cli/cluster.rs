@@ -34,6 +34,7 @@ enum Command {
     Cancel(Cancel),
     Repair(Repair),
     Status(status::Args),
+    Wait(super::wait::Args),
 }
 
 /// Take back the change of the members that is going on
@@ -88,6 +89,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         Command::Join(new) => join::run(new, None),
         Command::Replace { lost, new } => join::run(new, Some(lost)),
         Command::Status(args) => status::run(args),
+        Command::Wait(args) => super::wait::run(args),
         Command::Leave(leave) => run_leave(leave),
         Command::Cancel(Cancel { access }) => cancel(&access),
         Command::Repair(Repair { access }) => repair(&access),
@@ -111,7 +113,7 @@ fn run_leave(Leave { nodes, no_wait, force, access }: Leave) -> anyhow::Result<E
     let state = if no_wait { "leaving" } else { "left" };
     let text = match no_wait {
         true => {
-            format!("{}: leaving; `quorate status` shows when it has ended\n", names.join(", "))
+            format!("{}: leaving; `quorate cluster wait` waits for the end\n", names.join(", "))
         }
         false => format!("{}: no member any more, and can be stopped\n", names.join(", ")),
     };

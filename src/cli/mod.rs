@@ -50,6 +50,7 @@ mod sim;
 mod status;
 mod text;
 mod tied;
+mod wait;
 
 use anyhow::Context;
 use clap::{Parser, Subcommand};

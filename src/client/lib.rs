@@ -258,7 +258,7 @@ impl Client {
             return Err(ClientError::NotAMember { node: id, known: known.join(", ") });
         };
         let timeout = Duration::from_millis(self.shared.options.connect_timeout_ms.into());
-        tasks::status_of(node, timeout).await
+        tasks::status_of(id, node.address(), timeout).await
     }
 
     /// Takes members out of the cluster. The others agree on that at once; then the ranges move,
@@ -315,10 +315,19 @@ impl Client {
         futures_util::future::join_all(asked).await
     }
 
-    /// The status of every member. All are asked at the same time.
+    /// The status of every member, and of every node that is joining.
     pub async fn status_all(&self) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
         let asked = self.members().into_iter().map(async |id| (id, self.status(id).await));
-        futures_util::future::join_all(asked).await
+        let mut all = futures_util::future::join_all(asked).await;
+        let newest = all.iter().filter_map(|(_, it)| it.as_ref().ok()).max_by_key(|it| it.epoch);
+        let members = newest.into_iter().flat_map(|status| &status.members);
+        let timeout = Duration::from_millis(self.shared.options.connect_timeout_ms.into());
+        let new = members.filter(|it| all.iter().all(|(id, _)| id.0 != it.id)).map(async |it| {
+            (NodeId(it.id), tasks::status_of(NodeId(it.id), &it.grpc, timeout).await)
+        });
+        let new = futures_util::future::join_all(new).await;
+        all.extend(new);
+        all
     }
 }
 

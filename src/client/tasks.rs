@@ -5,6 +5,7 @@ use super::connection::{self, Connection, SessionContext};
 use super::routing::{ClusterLayout, Node, Routing};
 use super::{ClientError, Options, Shared};
 use quorate_api::Reply;
+use quorate_strategies::NodeId;
 use quorate_wire::frame::{Frames, Kind, single};
 use quorate_wire::{Ask, MembersChange, StatusReply, Told};
 use std::io;
@@ -102,7 +103,8 @@ pub(super) async fn refresh(shared: Arc<Shared>, context: SessionContext) {
 async fn update_layout(shared: &Shared, context: &SessionContext) {
     let routing = shared.routing.load_full();
     for node in routing.nodes.iter().filter(|node| node.is_up()) {
-        let Ok(status) = status_of(node, context.connect_timeout).await else { continue };
+        let status = status_at(node.address(), context.connect_timeout).await;
+        let Ok(status) = status else { continue };
         let Ok(layout) = ClusterLayout::of(&status) else { continue };
         if layout.epoch() >= routing.layout.epoch() && layout != routing.layout {
             install(shared, &routing, layout, context).await;
@@ -150,10 +152,13 @@ pub(super) async fn first_status(
     Err(ClientError::NoSeed { tried: tried.join(", ") })
 }
 
-pub(super) async fn status_of(node: &Node, timeout: Duration) -> Result<StatusReply, ClientError> {
-    let address = node.address().to_string();
-    let answer = status_at(&address, timeout).await;
-    answer.map_err(|cause| ClientError::Unreachable { node: node.id, address, cause })
+pub(super) async fn status_of(
+    node: NodeId,
+    address: &str,
+    timeout: Duration,
+) -> Result<StatusReply, ClientError> {
+    let answer = status_at(address, timeout).await;
+    answer.map_err(|cause| ClientError::Unreachable { node, address: address.to_string(), cause })
 }
 
 pub(super) async fn change(node: &Node, change: MembersChange) -> Result<(), ClientError> {

@@ -116,9 +116,9 @@ impl ClusterState {
                 return Ok(ClusterState { epoch: self.epoch + 1, ..self.clone() });
             }
             let what =
-                "ranges still move since the last change of the members (if a node is down, \
-                        start it, run `quorate cluster cancel`, or name all that leave \
-                        with `--force`)"
+                "ranges still move since the last change of the members (`quorate cluster wait` \
+                 waits for that; if a node is down, start it, run `quorate cluster cancel`, or \
+                 name all that leave with `--force`)"
                     .to_string();
             return Err(Failure::Overloaded { what });
         }

@@ -1,0 +1,78 @@
+//! `quorate cluster wait`: returns when the cluster is at rest.
+
+use super::access::{ClusterArgs, node_id};
+use super::{FAILED, print_result, say};
+use quorate_client::{Client, ClientError, Options};
+use quorate_strategies::NodeId;
+use quorate_wire::StatusReply;
+use serde_json::json;
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+/// Wait until all members are ready, and none joins or leaves
+///
+/// For scripts: after the start of nodes, and between two changes of the members.
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// Nodes that must be members, such as one that was just started to join
+    #[arg(value_name = "ID", value_parser = node_id)]
+    nodes: Vec<NodeId>,
+    #[command(flatten)]
+    access: ClusterArgs,
+}
+
+const POLL: Duration = Duration::from_millis(100);
+/// So often the command says what it waits for.
+const WORD: Duration = Duration::from_secs(5);
+
+pub fn run(Args { nodes, access }: Args) -> anyhow::Result<ExitCode> {
+    let (started, mut said) = (Instant::now(), Instant::now());
+    loop {
+        let options = Options { awaits_sessions: false, ..Options::default() };
+        let answers = access.with_options(options, async |it: &Client| it.status_all().await);
+        let why = match answers.map_err(|it| it.to_string()).and_then(|it| at_rest(&it, &nodes)) {
+            Ok(members) => {
+                let text = || format!("ready: {}\n", members.join(", "));
+                print_result(access.json, || json!({ "ready": members }), text)?;
+                return Ok(ExitCode::SUCCESS);
+            }
+            Err(why) => why,
+        };
+        if let Some(ms) = access.timeout_ms
+            && started.elapsed().as_millis() >= ms.into()
+        {
+            say(format!("quorate: not ready after {ms} ms: {why}"));
+            return Ok(ExitCode::from(FAILED));
+        }
+        if said.elapsed() >= WORD {
+            say(format!("still waiting: {why}"));
+            said = Instant::now();
+        }
+        std::thread::sleep(POLL);
+    }
+}
+
+/// The members, or the first thing that is missing.
+fn at_rest(
+    answers: &[(NodeId, Result<StatusReply, ClientError>)],
+    wanted: &[NodeId],
+) -> Result<Vec<String>, String> {
+    let running = || answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
+    let view = running().max_by_key(|view| view.epoch).ok_or("no node answers")?;
+    if let Some(id) = wanted.iter().find(|id| view.members.iter().all(|it| it.id != id.0)) {
+        return Err(format!("{id} is no member"));
+    }
+    let ready = view.members.iter().map(|member| {
+        let id = NodeId(member.id);
+        let own = running().find(|it| it.id == member.id);
+        let own = own.ok_or_else(|| format!("{id} does not answer"))?;
+        match own.members.iter().find(|it| it.verdict != "up" || !it.change.is_empty()) {
+            _ if !own.problem.is_empty() && !own.ready => Err(format!("{id} {}", own.problem)),
+            Some(it) if !it.change.is_empty() => Err(format!("{} is {}", NodeId(it.id), it.change)),
+            Some(it) => Err(format!("{} is {} to {id}", NodeId(it.id), it.verdict)),
+            None if !own.ready || own.epoch != view.epoch => Err(format!("{id} is not ready")),
+            None => Ok(id.to_string()),
+        }
+    });
+    ready.collect()
+}
