@@ -31,6 +31,8 @@ pub struct NodeHandle {
     /// Large HTTP responses are made and large gRPC messages are decoded one at a time. Small ones
     /// pass between them.
     pub large_messages: Arc<tokio::sync::Mutex<()>>,
+    /// The same for the batches of sessions, which take far longer: nobody else waits for them.
+    pub large_batches: Arc<tokio::sync::Mutex<()>>,
     /// Open calls of gRPC and HTTP. Large bodies leave room for them.
     pub calls: super::budget::Budget,
 }

@@ -234,6 +234,7 @@ impl Running {
             storage: Arc::clone(&storage),
             bodies: Default::default(),
             large_messages: Default::default(),
+            large_batches: Default::default(),
             calls: Default::default(),
         });
         tokio::spawn(watch_space(Arc::clone(&node)));

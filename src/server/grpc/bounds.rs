@@ -77,8 +77,9 @@ pub async fn count(
             false => Ok(part),
         }
     };
-    let request =
-        request.map(|body| in_turns(each_part(body, received), node.large_messages.clone()));
+    let is_session = request.uri().path().ends_with("/Session");
+    let turns = if is_session { &node.large_batches } else { &node.large_messages };
+    let request = request.map(|body| in_turns(each_part(body, received), turns.clone()));
     let response = next.run(request).await;
     let sent = move |part| {
         let _until_the_end = &call;
