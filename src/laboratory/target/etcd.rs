@@ -1,6 +1,6 @@
 //! etcd: a Raft group over gRPC.
 //!
-//! Of its API only three calls are needed. Their messages stand here: the client library would
+//! Of its API only five calls are needed. Their messages stand here: the client library would
 //! want a compiler for protobuf.
 
 use super::tasks::{Ask, Lost, Tasks, failed, found, no_counter, written};
@@ -26,7 +26,7 @@ use tonic_prost::ProstCodec;
 
 pub(super) const ENTRY: Entry<dyn Target> = Entry {
     name: "etcd",
-    about: "as many members of etcd as there are nodes; each holds all keys",
+    about: "as many members of etcd as there are nodes; each holds all keys, and n1 leads",
     paper: "etcd.io; Ongaro and Ousterhout, USENIX ATC 2014",
     schema: of::<Settings>,
     build: |settings| {
@@ -118,7 +118,14 @@ impl Target for Etcd {
                 }
             }
             let first = connections.first().ok_or("no member is named")?;
-            let led = tokio::time::timeout(ELECTION_LIMIT, first.await_leader()).await;
+            let led = async {
+                // What a fault costs depends on whether it hits the leader.
+                let is_ours = !servers.started.is_empty();
+                while !first.is_back().await || is_ours && !first.leads(&connections).await {
+                    tokio::time::sleep(POLL).await;
+                }
+            };
+            let led = tokio::time::timeout(ELECTION_LIMIT, led).await;
             led.map_err(|_| "the members have no leader")?;
             Ok(Tasks::store(connections, for_each, servers.timeouts_ms()))
         })
@@ -129,10 +136,16 @@ impl Target for Etcd {
 struct Connection(Channel);
 
 impl Connection {
-    async fn await_leader(&self) {
-        while !self.is_back().await {
-            tokio::time::sleep(POLL).await;
+    /// Whether this member is the leader. If not, the leader among `all` is asked to hand over.
+    async fn leads(&self, all: &[Connection]) -> bool {
+        let status = self.call::<_, State>(STATUS, Done {}).await;
+        let Ok(State { header: Some(Header { member }), leader }) = status else { return false };
+        for other in all.iter().filter(|_| leader != member) {
+            if other.call::<_, Done>(MOVE_LEADER, Successor { member }).await.is_ok() {
+                break;
+            }
         }
+        leader == member
     }
 
     async fn call<Q, A>(&self, path: &'static str, question: Q) -> Result<A, Status>
@@ -183,6 +196,8 @@ fn failure(status: &Status, writes: bool) -> Result<Reply, Lost> {
 const GET: &str = "/etcdserverpb.KV/Range";
 const PUT: &str = "/etcdserverpb.KV/Put";
 const DELETE: &str = "/etcdserverpb.KV/DeleteRange";
+const STATUS: &str = "/etcdserverpb.Maintenance/Status";
+const MOVE_LEADER: &str = "/etcdserverpb.Maintenance/MoveLeader";
 
 // Messages of etcd/api/etcdserverpb/rpc.proto, without the fields that nobody needs here.
 
@@ -201,7 +216,7 @@ struct Put {
     value: Bytes,
 }
 
-/// `PutResponse` and `DeleteRangeResponse`.
+/// Any message of which no field is needed.
 #[derive(Clone, PartialEq, Message)]
 struct Done {}
 
@@ -216,6 +231,28 @@ struct Found {
 struct KeyValue {
     #[prost(bytes = "bytes", tag = "5")]
     value: Bytes,
+}
+
+/// `StatusResponse`.
+#[derive(Clone, PartialEq, Message)]
+struct State {
+    #[prost(message, optional, tag = "1")]
+    header: Option<Header>,
+    #[prost(uint64, tag = "4")]
+    leader: u64,
+}
+
+#[derive(Clone, PartialEq, Message)]
+struct Header {
+    #[prost(uint64, tag = "2")]
+    member: u64,
+}
+
+/// `MoveLeaderRequest`.
+#[derive(Clone, PartialEq, Message)]
+struct Successor {
+    #[prost(uint64, tag = "1")]
+    member: u64,
 }
 
 #[cfg(test)]
