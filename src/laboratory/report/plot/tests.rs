@@ -116,6 +116,15 @@ fn no_text_is_cut_however_long_the_names_are() {
 }
 
 #[test]
+fn a_timeline_counts_what_failed_after_its_end() {
+    let mut run = long_named();
+    let notes = |run: &Run| timeline::figures(run)[0].notes.concat();
+    assert!(!notes(&run).contains("after the end"));
+    run.trials.iter_mut().for_each(|trial| trial.operations[0].outcomes.unknown += 1_234);
+    assert!(notes(&run).contains("after the end (1,234; "), "{}", notes(&run));
+}
+
+#[test]
 fn a_long_label_stands_in_the_title_whole() {
     let run = long_named();
     let figures = figures(&run);

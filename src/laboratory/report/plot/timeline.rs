@@ -7,6 +7,7 @@ use super::percentiles::capital;
 use super::style::{self, LineStyle};
 use crate::report::files::file_name;
 use crate::report::group::{self, Lines};
+use crate::report::number;
 use crate::report::reader::Run;
 use crate::report::trial::{FaultWindow, Interval, Trial};
 
@@ -62,8 +63,8 @@ fn figure(run: &Run, name: String, title: &str, trials: &[&Trial]) -> Figure {
         panel.show_y = index % columns == 0;
     }
     let legend = legend(&kinds, trials);
-    let notes =
-        vec!["Intervals are shorter where a fault begins or ends, so lines vary more.".to_string()];
+    let uneven = "Intervals are shorter where a fault begins or ends, so lines vary more.";
+    let notes = [uneven.to_string()].into_iter().chain(lost_later(trials)).collect();
     Figure {
         columns,
         panel_height: 190.0,
@@ -71,6 +72,20 @@ fn figure(run: &Run, name: String, title: &str, trials: &[&Trial]) -> Figure {
         notes,
         ..Figure::new(&run.info, name, title, panels)
     }
+}
+
+/// Operations that were still waiting at the end are in no interval.
+fn lost_later(trials: &[&Trial]) -> Option<String> {
+    let count = |trial: &&Trial| {
+        let all = trial.operations.iter().map(|it| it.outcomes.failed + it.outcomes.unknown);
+        let drawn = trial.operations.iter().flat_map(|it| intervals(trial, &it.kind));
+        all.sum::<u64>().saturating_sub(drawn.map(|it| it.failed + it.unknown).sum())
+    };
+    let each: Vec<String> = trials.iter().map(|it| number::grouped(count(it) as f64)).collect();
+    trials.iter().any(|it| count(it) > 0).then(|| {
+        let each = each.join("; ");
+        format!("Not drawn: operations that failed or timed out after the end ({each}).")
+    })
 }
 
 fn legend(kinds: &[String], trials: &[&Trial]) -> Vec<Entry> {
