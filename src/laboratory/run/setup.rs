@@ -1,5 +1,6 @@
 //! What all trials of a run have in common, for the report.
 
+use crate::axes;
 use crate::matrix::{Plan, Planned};
 use crate::report::number;
 use crate::report::trial::{Mode, Target};
@@ -43,7 +44,35 @@ pub(super) fn describe(trials: &[Planned]) -> String {
     let mut each = trials.iter().map(facts);
     let mut shared = each.next().unwrap_or_default();
     each.for_each(|other| shared.retain(|fact| other.contains(fact)));
+    shared.extend(
+        trials.iter().find_map(unnamed_type).filter(|_| !shared.concat().contains(".type")),
+    );
     shared.join(", ")
+}
+
+/// What a conflict strategy on an axis merges, where its name does not say so.
+fn unnamed_type(planned: &Planned) -> Option<String> {
+    let conflict = &planned.cluster.strategies.conflict;
+    let (name, kind) = (conflict.name(), conflict.settings().get("type")?.as_str()?);
+    let is_named = planned.cell.labels.values().any(|label| label.contains(kind));
+    (!is_named).then(|| format!("{name} of type {kind}"))
+}
+
+/// The experiment as `spec.yaml` has it. The values of an axis stay as they were written, since
+/// they name the trials; comments spell them out.
+pub(super) fn spelled_out(plan: &Plan) -> String {
+    let mut text = serde_yaml::to_string(&plan.spec).expect("a specification is YAML");
+    for (axis, values) in &plan.spec.matrix.0 {
+        let pointer = format!("/{}", axes::path(axis).replace('.', "/"));
+        for Planned { cluster, target, network, disk, .. } in &plan.trials {
+            let all =
+                json!({"cluster": cluster, "target": target, "network": network, "disk": disk});
+            let whole = all.pointer(&pointer).filter(|it| it.is_object() && !values.contains(it));
+            let line = whole.map(|it| format!("# matrix.{axis} with its defaults: {it}\n"));
+            text.extend(line.filter(|line| !text.contains(line)));
+        }
+    }
+    text
 }
 
 fn facts(planned: &Planned) -> Vec<String> {
@@ -129,4 +158,20 @@ pub fn backends(plan: &Plan) -> String {
     names.sort_unstable();
     names.dedup();
     names.join(" and ")
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+    use crate::parse::Source;
+
+    #[test]
+    fn the_defaults_of_a_strategy_on_an_axis_are_told() {
+        let text = "{name: x, question: y, matrix: {strategies.conflict: [lww, crdt]}}";
+        let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
+        let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+        assert!(describe(&plan.trials).contains("crdt of type lww_register"));
+        assert_eq!(spelled_out(&plan).matches(r#"{"crdt":{"type":"lww_register""#).count(), 1);
+    }
 }
