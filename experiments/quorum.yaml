@@ -26,7 +26,7 @@ matrix:
     - {base: a, field_count: 1, field_length: 100}
     - {base: b, field_count: 1, field_length: 100}
   quorum: [[1, 1], [2, 2], [1, 3], [3, 1], [3, 3]]
-  rate: [2000, 6000]
+  rate: [2000, 4000]
 targets:
   - {kind: read, percentile: 50, below_ms: 2}
   - {kind: read, percentile: 99, below_ms: 20}
