@@ -437,7 +437,7 @@ impl<'a> Runner<'a> {
     fn record(&mut self, trial: &Trial) -> Result<(), Error> {
         let failed = |error: crate::report::ReportError| Error::Report(error.to_string());
         if self.writer.is_none() {
-            let spec = setup::spelled_out(&self.plan);
+            let spec = setup::spelled_out(self.plan);
             let writer = RunWriter::create_in(&self.options.out, &self.info, &spec);
             self.writer = Some(writer.map_err(failed)?);
         }
