@@ -168,7 +168,8 @@ mod tests {
 
     #[test]
     fn the_defaults_of_a_strategy_on_an_axis_are_told() {
-        let text = "{name: x, question: y, matrix: {strategies.conflict: [lww, crdt]}}";
+        let text =
+            "{name: x, question: y, load: {rate: 9}, matrix: {strategies.conflict: [lww, crdt]}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
         let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
         assert!(describe(&plan.trials).contains("crdt of type lww_register"));
