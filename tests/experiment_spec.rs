@@ -356,6 +356,7 @@ fn an_answer_is_about_what_is_measured() {
         ("measure: [promises]\nexpect: no_lost_updates", "has no read-modify-writes to lose"),
         ("expect: targets", "allowed: where the file has `targets`"),
         ("expect: fresh\nfaults: [{kill: {node: 1, at_s: 1}}]", "with `measure: [staleness]`"),
+        ("expect: fresh\ntarget: {redis: {servers: ['a:1']}}", "`fresh` of another store"),
         ("backend: simulation\nmatrix: {engine: [lsm, btree]}", "run no storage engine"),
         ("answer: {cheapest: money}", "answer.cheapest: `money` is no figure of a trial; allowed:"),
         ("answer: {cheapest: rate, highest: rate}", "answer.highest: stands beside another goal"),

@@ -154,7 +154,7 @@ fn target(
 ) -> Result<(), SpecError> {
     let (name, target) = (spec.target.name(), spec.target.build());
     let refuse = |field: &str, message: String| Err(source.error(field, message));
-    let is_other = target.program().is_some() || !target.running().is_empty();
+    let is_other = target.is_other();
     if name != Targets::DEFAULT && spec.backend == Backend::Simulation {
         let message = format!("found `{name}`, but only `quorate` can be simulated");
         return refuse(&axes.place(TARGET_LABEL), message);

@@ -68,6 +68,11 @@ pub trait Target: Send + Sync {
         &[]
     }
 
+    /// Whether the experiment's own nodes are not what is under load.
+    fn is_other(&self) -> bool {
+        self.program().is_some() || !self.running().is_empty()
+    }
+
     /// The program of its servers, looked for on the PATH. None: they are nodes of this program.
     fn program(&self) -> Option<&'static str> {
         None

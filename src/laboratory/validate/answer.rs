@@ -133,9 +133,13 @@ fn freshness(
 ) -> Result<(), SpecError> {
     let has_levels = Kind::ALL.iter().any(|kind| spec.load.levels.of(*kind).is_some());
     let follows = spec.faults.is_empty() && !spec.cluster.replication.sloppy && !has_levels;
-    let is_known = follows || spec.measure.iter().any(|kind| kind.judges_reads());
-    let found = "`fresh` beside faults, `sloppy` or `load.levels`, where R + W > N is no proof";
+    let is_other = spec.target.build().is_other();
+    let is_known = follows && !is_other || spec.measure.iter().any(|kind| kind.judges_reads());
     let holds = is_known || !conditions.contains(&Condition::Fresh);
+    let found = match is_other {
+        true => "`fresh` of another store, of which R + W > N says nothing",
+        false => "`fresh` beside faults, `sloppy` or `load.levels`, where R + W > N is no proof",
+    };
     require(source, field, &found, holds, "with `measure: [staleness]`")
 }
 
