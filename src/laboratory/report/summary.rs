@@ -313,7 +313,7 @@ fn latency_table(groups: &[Group<'_>], names: &Names, targets: &[Target]) -> Tex
         Column::new("", "targets", Align::Left, 0),
         Column::new("", "failed", Align::Right, 2 * u8::from(is_all_done)),
         Column::new("", "unknown", Align::Right, 2 * u8::from(is_all_done)),
-        Column::new("not", "found", Align::Right, 2),
+        Column::new("not", "found", Align::Right, 0),
         Column::new("", "load", Align::Left, 0),
     ]);
     for (index, group) in groups.iter().enumerate() {
