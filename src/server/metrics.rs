@@ -310,6 +310,7 @@ fn engine(registry: &mut Registry, of: &Stats) {
             ("engine_wal_syncs", "Disk synchronisations of the log", of.wal_syncs),
             ("engine_flushes", "Memtables flushed", of.flushes),
             ("engine_flushed_bytes", "Bytes of flushed tables", of.flushed_bytes),
+            ("engine_flush_input_bytes", "Bytes committed to them", of.flush_input_bytes),
             ("engine_compactions", "Compactions done", of.compactions),
             ("engine_compaction_read_bytes", "Bytes they read", of.compaction_read_bytes),
             ("engine_compaction_written_bytes", "Bytes they wrote", of.compaction_written_bytes),
@@ -328,6 +329,8 @@ fn engine(registry: &mut Registry, of: &Stats) {
         [
             ("engine_memtable_bytes", "Bytes in memtables", of.memtable_bytes as f64),
             ("engine_table_bytes", "Bytes in sorted tables", of.table_bytes as f64),
+            ("engine_value_bytes", "Bytes in files of large values", of.value_bytes as f64),
+            ("engine_dead_value_bytes", "Those that no table uses", of.dead_value_bytes as f64),
             ("engine_spare_bytes", "Files kept for new tables", of.spare_bytes as f64),
             ("engine_table_entries", "Entries in sorted tables", of.table_entries as f64),
             ("engine_table_memory_bytes", "Filters and indexes outside the cache", memory),

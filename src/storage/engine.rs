@@ -32,6 +32,8 @@ pub struct Stats {
     pub flushes: u64,
     /// Bytes that flushes have written.
     pub flushed_bytes: u64,
+    /// The keys and values that were committed to the flushed memtables, also those replaced there.
+    pub flush_input_bytes: u64,
     pub compactions: u64,
     /// The sizes of the SSTables that compactions have merged.
     pub compaction_read_bytes: u64,
@@ -43,6 +45,10 @@ pub struct Stats {
     pub tables: u64,
     /// The current size of all SSTables.
     pub table_bytes: u64,
+    /// The current size of the files of large values.
+    pub value_bytes: u64,
+    /// The part of them to which no SSTable points any more.
+    pub dead_value_bytes: u64,
     /// The current size of obsolete files that will be reused for new SSTables.
     pub spare_bytes: u64,
     /// The output of running compactions. They give it up before the disk is full.

@@ -36,6 +36,7 @@ pub struct Flusher {
     done_bytes: AtomicU64,
     flushes: AtomicU64,
     written_bytes: AtomicU64,
+    committed_bytes: AtomicU64,
 }
 
 impl Default for Flusher {
@@ -48,6 +49,7 @@ impl Default for Flusher {
             done_bytes: AtomicU64::new(0),
             flushes: AtomicU64::new(0),
             written_bytes: AtomicU64::new(0),
+            committed_bytes: AtomicU64::new(0),
         }
     }
 }
@@ -92,6 +94,7 @@ impl Flusher {
         )?;
         self.flushes.fetch_add(1, Relaxed);
         self.written_bytes.fetch_add(files.bytes(), Relaxed);
+        self.committed_bytes.fetch_add(memtable.committed_bytes(), Relaxed);
         let spare_bytes = shared.versions.table_bytes() / TABLES_TO_LOG_SPARES;
         wal::retire(log, memtable.last_sequence(), spare_bytes)?;
         self.rate.measure(memtable.bytes(), start.elapsed());
@@ -136,6 +139,7 @@ impl Flusher {
     pub fn add_stats(&self, stats: &mut Stats) {
         stats.flushes = self.flushes.load(Relaxed);
         stats.flushed_bytes = self.written_bytes.load(Relaxed);
+        stats.flush_input_bytes = self.committed_bytes.load(Relaxed);
     }
 }
 

@@ -149,6 +149,9 @@ impl VersionSet {
         stats.bytes_per_level = version.bytes_per_level();
         stats.tables = stats.tables_per_level.iter().sum();
         stats.table_bytes = stats.bytes_per_level.iter().sum();
+        stats.value_bytes = version.blobs.files().map(|file| file.bytes()).sum();
+        stats.dead_value_bytes =
+            stats.value_bytes.saturating_sub(version.live_blob_bytes().values().sum());
         stats.table_entries = version.entries_per_level().iter().sum();
         stats.table_memory_bytes =
             version.tables().map(|table| table.table.memory_bytes() as u64).sum();

@@ -74,6 +74,7 @@ pub struct Memtable {
     order: RwLock<Order>,
     scans: Scans,
     bytes: AtomicU64,
+    committed_bytes: AtomicU64,
     last_sequence: AtomicU64,
 }
 
@@ -89,11 +90,13 @@ impl Pin<'_> {
     pub fn apply<'c>(&self, changes: impl Iterator<Item = (u64, &'c [u8], Item<'c>)>) {
         let memtable = self.memtable;
         let (_held_off, scans) = memtable.scans.hold_off();
-        let mut taken = 0;
+        let (mut taken, mut committed) = (0, 0);
         for (sequence, key, item) in changes {
+            committed += key.len() + item.value.len();
             let hash = memtable.hash.hash_one(Raw(key));
             taken += memtable.shard(hash).write().put(scans, hash, sequence, key, item);
         }
+        memtable.committed_bytes.fetch_add(committed as u64, Relaxed);
         if taken > 0 {
             memtable.bytes.fetch_add(taken as u64, Relaxed);
         }
@@ -170,6 +173,11 @@ impl Memtable {
     /// The memory for all entries, including memory that is wasted.
     pub fn bytes(&self) -> u64 {
         self.bytes.load(Relaxed)
+    }
+
+    /// The keys and values of all changes, including those that later ones have replaced.
+    pub fn committed_bytes(&self) -> u64 {
+        self.committed_bytes.load(Relaxed)
     }
 
     /// The last sequence number. Only for an immutable memtable.

@@ -106,9 +106,11 @@ quantities! {
     WRITE_P99_MS: "write_p99_ms", "ms",
         "service time of writes at the 99th percentile";
     WRITE_AMPLIFICATION: "write_amplification", "bytes by byte",
-        "bytes that flushes and compactions wrote to tables, per byte that was flushed";
-    SPACE_AMPLIFICATION: "space_amplification", "entries by record",
-        "entries in the tables of all nodes, per record and replica; sampled once a second; \
+        "bytes that flushes and compactions wrote, per byte of keys and values that was committed \
+         to the flushed memtables; the log is not in it";
+    SPACE_AMPLIFICATION: "space_amplification", "copies by record",
+        "how many times the tables and large values hold each record of a replica, counting old \
+         versions; it is no size, so compression leaves it as it is; sampled once a second; \
          missing below 1, and where the workload inserts or deletes";
     FALSE_POSITIVE_SHARE: "reads_in_vain_share", "share",
         "tables that were read because of a false positive of their filter, as a share of the \
@@ -127,9 +129,9 @@ quantities! {
         "from the death of a node until another one marks it as down; a sample is one \
          observer";
     UNDETECTED_DEATHS: "undetected_deaths", "deaths",
-        "deaths that were not noticed when the node was back, or the trial over; a simulation \
-         counts each once for every observer (a last one that had no time to be noticed is left \
-         out); the detection time lacks them, so it is too low and decides nothing";
+        "deaths that were not noticed when the node was back, or the trial over; each counts \
+         once for every observer (a last one that had no time to be noticed is left out); \
+         the detection time lacks them, so it is too low and decides nothing";
     DETECTED_BY_ALL_S: "detected_by_all_s", "s",
         "from the death of a node until every other one has marked it as down";
     MOVING_TIME_S: "moving_time_s", "s",

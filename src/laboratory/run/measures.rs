@@ -19,7 +19,8 @@ pub struct Observed<'a> {
     pub acknowledged: u64,
     /// How much the nodes' counters grew over the measured phase.
     pub counters: &'a BTreeMap<String, f64>,
-    /// Entries in the SSTables of all nodes together, one sample each second.
+    /// Entries in the SSTables of all nodes together, one sample each second. Dead large values
+    /// count as the entries that would take the same space.
     pub table_entries: &'a [f64],
     pub noticed: &'a [Detection],
 }
@@ -39,7 +40,11 @@ impl GaugeSamples {
             return;
         }
         self.next_s = now_s.floor() + 1.0;
-        self.table_entries.push(engine_gauges(&gauges(), "table_entries").sum());
+        let nodes = gauges();
+        let sum = |what| engine_gauges(&nodes, what).sum::<f64>();
+        let dead = sum("dead_value_bytes");
+        let used = sum("table_bytes") + sum("value_bytes") - dead;
+        self.table_entries.push(sum("table_entries") * (1.0 + dead / used.max(1.0)));
     }
 }
 
@@ -107,8 +112,7 @@ fn storage(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     let grown = |what: &str| {
         seen.counters.get(&format!("quorate_engine_{what}_total")).copied().unwrap_or_default()
     };
-    let flushed = grown("flushed_bytes");
-    let written = flushed + grown("compaction_written_bytes");
+    let written = grown("flushed_bytes") + grown("compaction_written_bytes");
     let false_positives = grown("bloom_false_positives");
     let copies = (planned.records * planned.cluster.replication.n as u64) as f64;
     let space: Vec<f64> = seen.table_entries.iter().map(|entries| entries / copies).collect();
@@ -116,7 +120,7 @@ fn storage(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     let is_known = planned.workload.share(|it| it.insert + it.delete) == 0.0;
     let stalled_ms = (grown("stalled_us") + grown("slowed_us")) / 1e3;
     [
-        WRITE_AMPLIFICATION.ratio(written, flushed as u64),
+        WRITE_AMPLIFICATION.ratio(written, grown("flush_input_bytes") as u64),
         SPACE_AMPLIFICATION.mean(&space).filter(|it| is_known && it.value >= 1.0),
         FALSE_POSITIVE_SHARE
             .ratio(false_positives, (false_positives + grown("bloom_negatives")) as u64),
@@ -166,15 +170,16 @@ mod tests {
     }
 
     #[test]
-    fn storage_is_measured_per_flushed_byte_and_per_record() {
+    fn storage_is_measured_per_committed_byte_and_per_record() {
         let named = |pairs: &[(&str, f64)]| -> BTreeMap<String, f64> {
             pairs.iter().map(|(name, value)| (format!("quorate_engine_{name}"), *value)).collect()
         };
         let planned = planned("storage");
         let counters = named(&[
             ("stalled_us_total", 40_000.0 * f64::from(planned.cluster.nodes)),
-            ("flushed_bytes_total", 100.0),
-            ("compaction_written_bytes_total", 250.0),
+            ("flush_input_bytes_total", 100.0),
+            ("flushed_bytes_total", 60.0),
+            ("compaction_written_bytes_total", 290.0),
             ("bloom_negatives_total", 99.0),
             ("bloom_false_positives_total", 1.0),
         ]);
@@ -194,6 +199,17 @@ mod tests {
             samples.sample(now_s, || vec![node.clone(), node]);
         }
         assert_eq!(samples.table_entries, [4.0, 8.0, 10.0]);
+    }
+
+    #[test]
+    fn dead_large_values_count_as_space() {
+        let node = [("table_entries", 10.0), ("table_bytes", 100.0)]
+            .into_iter()
+            .chain([("value_bytes", 1_400.0), ("dead_value_bytes", 500.0)])
+            .map(|(name, value)| (format!("quorate_engine_{name}"), value));
+        let mut samples = GaugeSamples::default();
+        samples.sample(0.0, || vec![node.collect()]);
+        assert_eq!(samples.table_entries, [15.0]);
     }
 
     #[test]

@@ -209,6 +209,23 @@ fn a_large_job_gives_back_its_inputs_slice_by_slice() {
 }
 
 #[test]
+fn what_was_committed_and_what_is_dead_are_counted() {
+    let dir = folder();
+    let options = Options { separate_bytes: 1_000, ..options() };
+    let lsm = open_with(options, dir.path(), Box::new(Eager { at: 2 })).unwrap();
+    for keys in ["aabcd", "a"] {
+        for key in keys.bytes() {
+            lsm.commit(vec![put([key], [7; 1_999])]).unwrap();
+        }
+        lsm.flush().unwrap();
+    }
+    lsm.settle().unwrap();
+    let stats = lsm.stats();
+    assert_eq!((stats.flush_input_bytes, stats.value_bytes / 1_999), (6 * 2_000, 5));
+    assert_eq!(stats.dead_value_bytes / 1_999, 1);
+}
+
+#[test]
 fn expired_values_stay_until_they_may_go_and_then_free_their_table() {
     use quorate_strategies::{Choice, Compaction};
     let dir = folder();
