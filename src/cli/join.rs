@@ -41,11 +41,12 @@ fn address(text: &str) -> Result<Address, String> {
 pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
     let Args { id, like, grpc, http, weight, rack, data_center } = args;
     let like = NodeConfig::load(&like)?;
+    let others = like.members.into_iter().filter(|member| member.id != id);
     let config = NodeConfig {
         id,
         data: id.to_string().into(),
         members: vec![MemberConfig { id, grpc, http, weight, rack, data_center }],
-        join: like.members.into_iter().map(|member| member.grpc).chain(like.join).collect(),
+        join: others.map(|member| member.grpc).chain(like.join).collect(),
         replaces,
         listen: Default::default(),
         seed: None,
