@@ -345,6 +345,11 @@ impl Node {
         self.bootstrap.as_ref().is_some_and(|it| it.is_new)
     }
 
+    /// Whether it has yet to read the range of this key.
+    pub fn lacks(&self, key: &[u8]) -> bool {
+        self.bootstrap.as_ref().is_some_and(|it| it.lacks(self.routing.owners(key)))
+    }
+
     /// Whether this node holds no copy for an owner that was down.
     pub fn has_handed_back(&self) -> bool {
         self.coordinator.has_handed_back(&self.counters, self.routing.epoch())

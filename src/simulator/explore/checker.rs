@@ -411,6 +411,11 @@ impl Checker {
         self.faulty.note(&self.active_faults, now_us);
         self.data_loss.apply(now_us, statement);
         self.incarnations.apply(&self.data_loss, statement);
+        if let Statement::Start { node, options } = *statement
+            && options.empty
+        {
+            self.linearizable.note_empty_disks(world, &self.data_loss, node);
+        }
         match *statement {
             Statement::Pause { node } => self.paused(now_us, node),
             Statement::Suspend { node } => {

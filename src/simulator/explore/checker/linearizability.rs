@@ -1,6 +1,6 @@
 //! Checks the histories of linearizable keys at the end of a scenario.
 
-use super::data_loss::DataLoss;
+use super::data_loss::{DataLoss, Lost};
 use super::invariant::{Invariant, Violation};
 use crate::scenario::SentRequest;
 use crate::world::World;
@@ -32,6 +32,8 @@ struct KeyHistory {
     texts: BTreeMap<Value, String>,
     /// All owners so far.
     owners: BTreeSet<NodeId>,
+    /// The most owners that had an empty disk at the same time.
+    emptied: usize,
 }
 
 impl KeyHistory {
@@ -133,6 +135,16 @@ impl Histories {
         }
     }
 
+    /// `node` gets an empty disk. Those that have read a key again since theirs do not add to it.
+    pub fn note_empty_disks(&mut self, world: &World, data_loss: &DataLoss, node: NodeId) {
+        self.note_owners(world);
+        for (key, history) in &mut self.0 {
+            let lacks = |id: &NodeId| *id == node || world.node(*id).is_none_or(|it| it.lacks(key));
+            let lacking: Vec<NodeId> = history.owners.iter().copied().filter(lacks).collect();
+            history.emptied = history.emptied.max(data_loss.of(&lacking, 0).emptied);
+        }
+    }
+
     /// Checks all keys. Skips a key if fewer than a majority of the copies of an acknowledged write
     /// may be left.
     pub fn judge(&mut self, world: &World, data_loss: &DataLoss) -> Result<(), Violation> {
@@ -141,7 +153,7 @@ impl Histories {
             let n = world.owners(key).len();
             let majority = n / 2 + 1;
             let owners: Vec<NodeId> = history.owners.iter().copied().collect();
-            let lost = data_loss.of(&owners, 0);
+            let lost = Lost { emptied: history.emptied, ..data_loss.of(&owners, 0) };
             if lost.left(majority, n) < majority {
                 continue;
             }
