@@ -144,8 +144,15 @@ pub enum Message {
     Fetch { id: RequestId, epoch: u64, after: Bytes, only_gained: bool },
     /// Answer to Fetch: some records with their keys. `next` is the storage key for the next Fetch,
     /// or None if there are no more records. `is_new`: this replica does not have all its data yet,
-    /// because its own disk was empty.
-    Fetched { id: RequestId, records: Vec<(Bytes, Record)>, next: Option<Bytes>, is_new: bool },
+    /// because its own disk was empty. `is_blank`: it has none at all, and takes no writes yet for
+    /// the ranges that both own.
+    Fetched {
+        id: RequestId,
+        records: Vec<(Bytes, Record)>,
+        next: Option<Bytes>,
+        is_new: bool,
+        is_blank: bool,
+    },
     /// Anti-entropy: a summary of the records that both nodes own. Its format is that of the repair
     /// strategy.
     Compare { epoch: u64, summary: Bytes },

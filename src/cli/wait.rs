@@ -71,8 +71,35 @@ fn at_rest(
             Some(it) if !it.change.is_empty() => Err(format!("{} is {}", NodeId(it.id), it.change)),
             Some(it) => Err(format!("{} is {} to {id}", NodeId(it.id), it.verdict)),
             None if !own.ready || own.epoch != view.epoch => Err(format!("{id} is not ready")),
-            None => Ok(id.to_string()),
+            // The next change would be refused.
+            None => match own.members.iter().find(|it| own.epoch > 1 && it.epoch < own.epoch) {
+                Some(it) => Err(format!("{} still looks for what it gave away", NodeId(it.id))),
+                None => Ok(id.to_string()),
+            },
         }
     });
     ready.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_wire::MemberStatus;
+
+    #[test]
+    fn a_member_that_has_not_cleaned_up_is_waited_for() {
+        let at = |epoch| {
+            let member = MemberStatus { id: 1, verdict: "up".into(), epoch, ..Default::default() };
+            let own = StatusReply {
+                id: 1,
+                epoch: 3,
+                ready: true,
+                members: vec![member],
+                ..Default::default()
+            };
+            at_rest(&[(NodeId(1), Ok(own))], &[])
+        };
+        assert_eq!(at(2), Err("n1 still looks for what it gave away".to_string()));
+        assert_eq!(at(3), Ok(vec!["n1".to_string()]));
+    }
 }

@@ -23,7 +23,8 @@
 //!   empty then, or quorums count stand-ins. That takes an operator who forces it.
 //! * What is read was there after all writes had ended that may have counted on the lost disk. An
 //!   attempt of a write ends after `write_timeout_ms`, so reading begins that late. When a cluster
-//!   starts for the first time all disks are empty, and nothing needs to be waited for.
+//!   starts for the first time nothing needs to be waited for: all other owners of a range say that
+//!   they have no record and do not answer yet for any range that they share with this node.
 //!
 //! # Caveats
 //!
@@ -107,6 +108,8 @@ struct Source {
     /// It was asked before reading began, so its answer may lack writes.
     is_early: bool,
     patience_us: u64,
+    /// It said then that it has nothing and takes no writes.
+    is_blank: bool,
     /// It has sent all that it holds.
     is_read: bool,
     /// Since when it is down and leaves the cluster.
@@ -143,6 +146,7 @@ impl Bootstrap {
             after: storage::all_records().0,
             open: None,
             is_early: false,
+            is_blank: false,
             patience_us: PATIENCE_US,
             is_read: false,
             lost_since_us: None,
@@ -207,6 +211,9 @@ impl Bootstrap {
 
     fn is_complete(&self, Range { owners, needed, bearable }: &Range) -> bool {
         let others = || self.sources.iter().filter(|source| owners.before.contains(&source.id));
+        if others().all(|source| source.is_blank) {
+            return true;
+        }
         let whole = others().filter(|it| it.is_read && it.is_new == Some(false)).count();
         let unread = || others().filter(|source| !source.is_read);
         // It alone may have a write of a lower level than W.
@@ -232,8 +239,15 @@ impl Bootstrap {
         range.is_some_and(|range| !self.is_complete(range))
     }
 
+    /// Whether this node is new, and answers for no range that it shares with `peer`.
+    pub fn lacks_all_of(&self, peer: NodeId) -> bool {
+        let is_shared =
+            |it: &&Range| [&it.owners.before, &it.owners.after].iter().any(|it| it.contains(&peer));
+        self.is_new && !self.ranges.iter().filter(is_shared).any(|range| self.is_complete(range))
+    }
+
     /// Asks every source that owes no answer. Before reading begins each is asked once, whether it
-    /// is new as well. All records that have come must be durable.
+    /// is blank as well. All records that have come must be durable.
     pub fn ask(&mut self, now: Now, epoch: u64, out: &mut Vec<Effect>) {
         if std::mem::take(&mut self.has_news) {
             let whole = self.sources.iter().filter(|source| source.is_new == Some(false));
@@ -289,7 +303,7 @@ impl Bootstrap {
         &mut self,
         (from, id): (NodeId, u64),
         next: Option<Bytes>,
-        is_new: bool,
+        (is_new, is_blank): (bool, bool),
     ) -> bool {
         let source = self.sources.iter_mut().find(|source| source.id == from);
         let Some(source) = source.filter(|it| it.open.is_some_and(|(open, _)| open == id)) else {
@@ -297,7 +311,8 @@ impl Bootstrap {
         };
         (source.open, source.patience_us) = (None, PATIENCE_US);
         source.is_new = Some(is_new || source.is_new == Some(true));
-        if source.is_early && !is_new {
+        if source.is_early {
+            source.is_blank = is_blank;
             return false;
         }
         match next {

@@ -100,9 +100,9 @@ impl Node {
                 let (_, replica, mut ctx) = self.split(now, out);
                 replica.fetch(&mut ctx, (from, id), after, only_gained);
             }
-            Message::Fetched { id, records, next, is_new } => {
+            Message::Fetched { id, records, next, is_new, is_blank } => {
                 if let Some(bootstrap) = &mut self.bootstrap
-                    && bootstrap.answered((from, id), next, is_new)
+                    && bootstrap.answered((from, id), next, (is_new, is_blank))
                 {
                     let bytes = records.iter().map(|(key, it)| key.len() + it.bytes().len()).sum();
                     bootstrap.received(now, bytes, &self.settings);

@@ -136,6 +136,7 @@ fn member_status(status: &quorate_protocol::MemberStatus) -> MemberStatus {
         data_center,
         owns_first: status.share.primary,
         owns_any: status.share.replica,
+        epoch: status.epoch,
         change: match status.change {
             MemberChange::Stays => String::new(),
             MemberChange::Joins => "joining".to_string(),

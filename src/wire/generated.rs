@@ -318,6 +318,9 @@ pub struct MemberStatus {
     /// While ranges move: `joining` or `leaving`.
     #[prost(string, tag = "12")]
     pub change: ::prost::alloc::string::String,
+    /// The latest epoch for which it has read its ranges, and removed those that it gave away.
+    #[prost(uint64, tag = "13")]
+    pub epoch: u64,
 }
 /// Generated client implementations.
 pub mod store_client {

@@ -101,7 +101,7 @@ structs! {
     HotKey { key, share }
     MemberStatus {
         id, incarnation, grpc, http, verdict, score, weight, rack, data_center, owns_first,
-        owns_any, change
+        owns_any, change, epoch
     }
     MembersChange { join, settings, leave, cancel, force }
     MembersReply { state, fingerprint }
@@ -120,7 +120,7 @@ enums! {
         9 Gossip { digests },
         10 GossipReply { members, wanted },
         11 Fetch { id, epoch, after, only_gained },
-        12 Fetched { id, records, next, is_new },
+        12 Fetched { id, records, next, is_new, is_blank },
         13 Prepare { request, ballot },
         14 Accept { request, ballot, record },
         15 Topology { state },

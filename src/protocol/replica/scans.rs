@@ -124,7 +124,8 @@ impl Replica {
                 records.push((key, record));
             }
         }
-        ctx.send(from, Message::Fetched { id, records, next, is_new });
+        let is_blank = next.is_none() && ctx.bootstrap.is_some_and(|it| it.lacks_all_of(from));
+        ctx.send(from, Message::Fetched { id, records, next, is_new, is_blank });
     }
 }
 

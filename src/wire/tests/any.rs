@@ -193,8 +193,14 @@ fn about_keys() -> impl Strategy<Value = Message> {
         (any::<(u64, u64, bool)>(), bytes()).prop_map(|((id, epoch, only_gained), after)| {
             Message::Fetch { id, epoch, after, only_gained }
         }),
-        (any::<(u64, bool)>(), vec((bytes(), record()), 0..3), context()).prop_map(
-            |((id, is_new), records, next)| Message::Fetched { id, records, next, is_new }
+        (any::<(u64, bool, bool)>(), vec((bytes(), record()), 0..3), context()).prop_map(
+            |((id, is_new, is_blank), records, next)| Message::Fetched {
+                id,
+                records,
+                next,
+                is_new,
+                is_blank
+            }
         ),
     ]
 }

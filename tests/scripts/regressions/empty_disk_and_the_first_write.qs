@@ -1,0 +1,43 @@
+# n2 and n3 have no record and wait for n5, but they take writes. The empty n1 must wait for those.
+cluster nodes=5 n=3
+tick 1s
+crash n5
+crash n2
+tick 2s
+restart n2 empty
+tick 5s
+crash n3
+tick 2s
+restart n3 empty
+tick 10s
+hold n4 -> n2
+cut n4 -> n3
+put n4 k1 new &
+tick 10ms
+crash n1
+tick 1050ms
+restart n1 empty
+tick 500ms
+release n4 -> n2
+tick 5s
+stored n1 k1
+---
+     0.400 ms  all nodes hear each other
+  3000.400 ms  n1 hears n2, n2 hears n1 n3 n4, n3 hears n2, n4 hears n2
+  3100.000 ms  n1 suspects n5, score 2.10
+  3100.000 ms  n3 suspects n5, score 2.10
+  3100.000 ms  n4 suspects n5, score 2.10
+  4000.000 ms  n2 marks n5 down
+  4100.000 ms  n1 marks n5 down
+  4100.000 ms  n3 marks n5 down
+  4100.000 ms  n4 marks n5 down
+ 10000.400 ms  n1 hears n3, n2 hears n3, n3 hears n1 n2 n4, n4 hears n3
+ 11000.000 ms  n3 marks n5 down
+ 21060.400 ms  n1 hears n2 n3 n4
+ 21060.600 ms  n2 hears n1, n3 hears n1, n4 hears n1
+ 21560.350 ms  n4 put k1 new: done (quorum, 2 of 3) after 1560.350 ms
+ 22060.000 ms  n1 marks n5 down
+ 22100.000 ms  n3 suspects n4, score 2.10
+ 23100.000 ms  n3 marks n4 down
+ 23200.200 ms  n4 learns that n3 does not hear it
+n1 holds k1: new (n4 at 20000.000 ms); record f926
