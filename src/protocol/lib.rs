@@ -222,6 +222,8 @@ impl Node {
         membership.start(&mut ctx);
         node.fetch_new_ranges(now, out);
         node.load_progress(out);
+        let (coordinator, _, mut ctx) = node.split(now, out);
+        coordinator.survey(&mut ctx);
         Ok(node)
     }
 

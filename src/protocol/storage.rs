@@ -104,6 +104,16 @@ pub(super) fn hints_of(node: NodeId) -> (Bytes, Bytes) {
     (hint_key(node, b""), hint_key(node, &[u8::MAX]))
 }
 
+/// Before the first hint, and after the last one.
+pub(super) fn all_hints() -> (Bytes, Bytes) {
+    (Bytes::from_static(&[HINTS]), Bytes::from_static(&[HINTS + 1]))
+}
+
+/// The node of a hint. It stands where a record has its token.
+pub(super) fn hinted_node(hint: &[u8]) -> NodeId {
+    NodeId(token(hint).0)
+}
+
 /// The client's key of a hint.
 pub(super) fn hinted_key(hint: &Bytes) -> Bytes {
     client_key(&hint.slice(PREFIX_BYTES.min(hint.len())..))

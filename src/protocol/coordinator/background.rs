@@ -7,7 +7,7 @@ use super::proposal::Repair;
 use super::stand_ins::COPIES;
 use super::{ClientRequest, Coordinator, Kind, Pending, Proposal, Purpose, Read};
 use crate::step_context::StepContext;
-use crate::{Counters, Ticket};
+use crate::{Counters, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_strategies::NodeId;
@@ -15,6 +15,12 @@ use quorate_strategies::conflict::Record;
 use std::collections::BTreeMap;
 
 impl Coordinator {
+    /// Looks for hints and copies of earlier incarnations. Until then all members may be behind.
+    pub fn survey(&mut self, ctx: &mut StepContext) {
+        self.handoff.survey(ctx, storage::all_hints().0);
+        self.stand_ins.survey(ctx);
+    }
+
     /// Repairs owners that missed writes, if some are up again.
     pub fn hand_off(&mut self, ctx: &mut StepContext) {
         self.handoff.go_on(ctx);
@@ -36,6 +42,9 @@ impl Coordinator {
     /// Hints were read: repairs their keys.
     fn hints(&mut self, ctx: &mut StepContext, result: Result<Vec<(Bytes, Bytes)>, String>) {
         let hints = result.ok().map(|found| found.into_iter().map(|(hint, _)| hint).collect());
+        if self.handoff.is_surveying {
+            return self.handoff.surveyed(ctx, hints);
+        }
         let Some((node, keys)) = self.handoff.found(hints) else { return };
         let has_left = !handoff::is_member(ctx, node);
         for key in keys {
@@ -128,6 +137,9 @@ impl Coordinator {
     ) {
         if ticket == HINTS {
             return self.hints(ctx, result);
+        }
+        if ticket == COPIES && self.stand_ins.is_surveying {
+            return self.stand_ins.surveyed(result.is_ok_and(|copies| copies.is_empty()));
         }
         if ticket == COPIES {
             for (key, copy) in self.stand_ins.found(ctx, result) {

@@ -50,6 +50,8 @@ pub(crate) struct Handoff {
     /// Nodes for which this one has hints, and since when. None: an earlier incarnation may have
     /// left some.
     nodes: BTreeMap<NodeId, Option<u64>>,
+    /// Whether it still looks for whom earlier incarnations have left hints. No pass begins before.
+    pub is_surveying: bool,
     /// At least the bytes of the hints that this incarnation keeps for each node.
     bytes: BTreeMap<NodeId, u64>,
     /// The nodes of the hints that are being saved, oldest first. A scan does not find these yet.
@@ -116,6 +118,7 @@ impl Handoff {
     pub fn new(now_us: u64, seed: u64, members: impl IntoIterator<Item = NodeId>) -> Self {
         Handoff {
             nodes: members.into_iter().map(|id| (id, None)).collect(),
+            is_surveying: false,
             bytes: BTreeMap::new(),
             unsaved: VecDeque::new(),
             seed,
@@ -134,8 +137,27 @@ impl Handoff {
 
     /// Nodes that may lack writes.
     pub fn behind(&self) -> Vec<(NodeId, u64)> {
-        let since = self.nodes.iter().filter_map(|(id, since_us)| Some((*id, (*since_us)?)));
-        since.map(|(id, since_us)| (id, self.now_us - since_us)).collect()
+        let for_us = |since_us: &Option<u64>| since_us.map_or(0, |us| self.now_us - us);
+        self.nodes.iter().map(|(id, since_us)| (*id, for_us(since_us))).collect()
+    }
+
+    /// Reads the first hint after a storage key. One for each node tells who is behind, also while
+    /// that node is down.
+    pub fn survey(&mut self, ctx: &mut StepContext, after: Bytes) {
+        self.is_surveying = true;
+        let until = storage::all_hints().1;
+        ctx.out.push(Effect::Scan { ticket: HINTS, after, until, limit: 1, bytes: 1 << 20 });
+    }
+
+    /// That hint was read. None: the disk could not read it, so the passes must find out.
+    pub fn surveyed(&mut self, ctx: &mut StepContext, hints: Option<Vec<Bytes>>) {
+        (self.is_surveying, self.now_us) = (false, ctx.now.mono_us);
+        let Some(hints) = hints else { return };
+        let Some(node) = hints.first().map(|hint| storage::hinted_node(hint)) else {
+            return self.nodes.retain(|_, since_us| since_us.is_some());
+        };
+        self.nodes.entry(node).or_default().get_or_insert(self.now_us);
+        self.survey(ctx, storage::hints_of(node).1);
     }
 
     /// A node has missed a write. That is noted unless there are too many hints for it.
@@ -173,7 +195,7 @@ impl Handoff {
     /// Reads the next hints, if there may be some for a node that is up.
     pub fn go_on(&mut self, ctx: &mut StepContext) {
         self.now_us = ctx.now.mono_us;
-        if self.is_paused || !self.repairing.is_empty() {
+        if self.is_paused || self.is_surveying || !self.repairing.is_empty() {
             return;
         }
         let now_us = ctx.now.mono_us;

@@ -61,6 +61,8 @@ pub(crate) struct StandIns {
     /// The last copy that this pass has looked at.
     after: Option<Bytes>,
     is_scanning: bool,
+    /// Whether it still looks whether earlier incarnations have left copies. No pass begins before.
+    pub is_surveying: bool,
     /// The keys whose copies are being handed back, with the hashes of these.
     returning: BTreeMap<Bytes, u64>,
     /// Members that may lack what a copy has, and since when.
@@ -92,6 +94,24 @@ impl StandIns {
         found + counters.copied_bytes - copied
     }
 
+    /// Reads the first copy. Any other member may lack what an earlier incarnation has left.
+    pub fn survey(&mut self, ctx: &mut StepContext) {
+        let members = ctx.settings.topology.members.iter().map(|member| member.id);
+        let others = members.filter(|id| *id != ctx.settings.id);
+        self.lacking = others.map(|id| (id, ctx.now.mono_us)).collect();
+        self.is_surveying = true;
+        let (after, until) = storage::all_copies();
+        ctx.out.push(Effect::Scan { ticket: COPIES, after, until, limit: 1, bytes: 1 << 20 });
+    }
+
+    /// If there may be copies, the passes find out who lacks them.
+    pub fn surveyed(&mut self, has_none: bool) {
+        self.is_surveying = false;
+        if has_none {
+            self.lacking.clear();
+        }
+    }
+
     /// A member that is down may own the keys of the copies. When it is back, the pause ends.
     fn watch_members(&mut self, ctx: &StepContext) {
         let members = ctx.settings.topology.members.iter().map(|member| member.id);
@@ -108,11 +128,14 @@ impl StandIns {
 
     /// Reads the next copies.
     pub fn go_on(&mut self, ctx: &mut StepContext) {
+        if self.is_surveying {
+            return;
+        }
         if self.epoch != ctx.routing.epoch() {
             // This node may own some of the keys by now.
             (self.epoch, self.next_us, self.settled_at) = (ctx.routing.epoch(), 0, None);
         }
-        if self.bytes(ctx.counters) > 0 {
+        if self.bytes(ctx.counters) > 0 || !self.lacking.is_empty() {
             self.watch_members(ctx);
         }
         let is_busy = self.is_scanning || !self.returning.is_empty();

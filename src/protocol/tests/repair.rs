@@ -35,6 +35,26 @@ fn a_silent_owner_delays_a_handoff_once() {
 }
 
 #[test]
+fn a_node_that_restarts_knows_for_whom_it_has_hints() {
+    let mut cluster = Cluster::start(settings(5, 5));
+    [3, 5].into_iter().for_each(|id| cluster.crash(NodeId(id)));
+    token(cluster.call(1, put("apple", "red")));
+    cluster.run(5_000 * MS);
+    let behind = |node: &Node| node.status().behind.iter().map(|it| it.0.0).collect::<Vec<_>>();
+    let (boot, now) = (Boot { incarnation: 101, actor: 1 }, cluster.now(NodeId(1)));
+    let unread = Node::new(cluster.settings.clone(), boot, now, &mut Vec::new()).unwrap();
+    assert_eq!(behind(&unread), [1, 2, 3, 4, 5], "it has not looked yet");
+    cluster.boot(NodeId(1), 101);
+    assert_eq!(behind(cluster.node(1)), [3, 5]);
+    cluster.boot(NodeId(3), 101);
+    cluster.run(5_000 * MS);
+    assert!(cluster.stored(3, "apple").is_some());
+    assert_eq!(behind(cluster.node(1)), [5]);
+    cluster.boot(NodeId(2), 101);
+    assert_eq!(cluster.node(2).status().behind, []);
+}
+
+#[test]
 fn a_comparison_that_was_asked_for_lasts_until_the_peer_has_taken_part() {
     let (handoff, repair) = (Choice::named("none").unwrap(), Choice::named("merkle").unwrap());
     let settings = Settings { handoff, repair, ..settings(3, 3) };

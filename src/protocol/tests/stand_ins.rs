@@ -83,6 +83,30 @@ fn owners_are_behind_until_the_stand_ins_have_handed_back() {
 }
 
 #[test]
+fn owners_are_behind_also_after_the_stand_ins_have_restarted() {
+    let (mut cluster, owners) = sloppy("lww");
+    let other = lose(&mut cluster, &owners);
+    token(cluster.call(other, put("apple", "red")));
+    cluster.run(10 * MS);
+    // The copies alone must tell.
+    let (first, last) = storage::all_hints();
+    cluster.disks.values_mut().for_each(|disk| disk.retain(|key, _| *key < first || *key > last));
+    (1..=6).for_each(|id| cluster.crash(NodeId(id)));
+    (1..=6).for_each(|id| cluster.boot(NodeId(id), 200));
+    let behind = |cluster: &Cluster| -> Vec<u64> {
+        (1..=6).flat_map(|id| cluster.node(id).status().behind).map(|(id, _)| id.0).collect()
+    };
+    for _ in 0..400 {
+        let behind = behind(&cluster);
+        assert!(
+            owners.iter().all(|id| behind.contains(id) || cluster.stored(*id, "apple").is_some())
+        );
+        cluster.run(10 * MS);
+    }
+    assert!(behind(&cluster).is_empty() && copies(&cluster) == 0);
+}
+
+#[test]
 fn an_owner_that_is_down_for_longer_gets_the_write_too() {
     let (mut cluster, owners) = sloppy("lww");
     let other = lose(&mut cluster, &owners);

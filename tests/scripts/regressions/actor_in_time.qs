@@ -22,5 +22,5 @@ get n2 x
     53.100 ms  n1 add x 3: done (quorum, 2 of 3) after 32.550 ms
     57.900 ms  n4 add x 2: done (quorum, 2 of 3) after 15.350 ms
   2685.400 ms  n5 get x: 10 (all, 3 of 3) after 2649.850 ms
-  3052.550 ms  settled
-  3057.950 ms  n2 get x: 10 (quorum, 2 of 3) after 5.400 ms
+  2752.550 ms  settled
+  2757.950 ms  n2 get x: 10 (quorum, 2 of 3) after 5.400 ms
