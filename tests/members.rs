@@ -6,6 +6,7 @@ mod kills;
 use crate::common;
 use crate::common::Cluster;
 use std::fs;
+use std::os::unix::fs::FileExt;
 use std::process::{Command, Output};
 
 const QUICK: &str = "timing: {heartbeat_interval_ms: 100, gossip_interval_ms: 100, \
@@ -164,6 +165,33 @@ fn owners_that_do_not_hear_each_other_are_not_called_equal() {
     let output = quorate(&["cluster", "repair", "--cluster", &cluster.grpc(1).to_string()]);
     let said = String::from_utf8_lossy(&output.stderr);
     assert!(!output.status.success() && said.contains("could not compare its records"), "{said}");
+}
+
+/// The summaries in memory stay equal.
+#[test]
+fn a_repair_meets_damage_on_a_disk() {
+    let settings = format!("{QUICK}\n  engine: {{lsm: {{memtable_mib: 1, cache_mib: 0}}}}");
+    let cluster = Cluster::start(3, &settings);
+    for key in 0..30 {
+        let put = cluster.request(1, "PUT", &format!("/v1/kv/{key}?w=all"), &[], &[7; 50_000]);
+        assert_eq!(put.status, 200, "{}", put.text());
+    }
+    let repair = || quorate(&["cluster", "repair", "--cluster", &cluster.grpc(1).to_string()]);
+    assert!(repair().status.success());
+    common::until("a repair meets the damage", || {
+        for file in fs::read_dir(cluster.data_path(3).join("engine")).unwrap() {
+            let path = file.unwrap().path();
+            if path.extension().is_some_and(|it| it == "table")
+                && let Ok(file) = fs::OpenOptions::new().write(true).open(path)
+            {
+                let middle = file.metadata().unwrap().len() / 2;
+                file.write_all_at(b"damage", middle).unwrap();
+            }
+        }
+        let output = repair();
+        let said = String::from_utf8_lossy(&output.stderr);
+        !output.status.success() && said.contains("n3 cannot read all its records")
+    });
 }
 
 /// n3 misses all writes, and nobody keeps hints for it.

@@ -51,7 +51,8 @@ struct Cancel {
 /// Compare the records of all owners now, and repair what differs
 ///
 /// Nodes do this by themselves from time to time, as their `repair` strategy says. Returns when a
-/// comparison of everything finds nothing that differs.
+/// comparison of everything finds nothing that differs. Each node also reads all its records once,
+/// and the command fails if one meets damage.
 #[derive(Debug, clap::Args)]
 struct Repair {
     #[command(flatten)]
@@ -157,6 +158,12 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
             if let Some(why) = running.iter().find_map(|it| not_compared(it, &running)) {
                 return Ok(Err(why));
             }
+            // Once, and after all that fails quickly. The next round waits for its end.
+            if round == 1
+                && let Err(why) = scrub(client, &running).await
+            {
+                return Ok(Err(why));
+            }
             let differing = running.iter().map(|status| status.differing_keys);
             let sum = differing.sum::<u64>();
             let begun = asked.iter().filter_map(|(_, it)| Some(it.as_ref().ok()?.differing_keys));
@@ -187,6 +194,13 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
         }
     }
     Ok(ExitCode::from(FAILED))
+}
+
+/// Lets the nodes that run read all their records: equal summaries say nothing of the disks.
+async fn scrub(client: &Client, running: &[StatusReply]) -> Result<(), String> {
+    let answers = client.scrub().await.into_iter();
+    let mut answers = answers.filter(|(id, _)| running.iter().any(|status| status.id == id.0));
+    answers.try_for_each(|(_, answer)| answer.map(drop).map_err(|error| error.to_string()))
 }
 
 /// Why a node has not compared its records with all others that run.
@@ -226,7 +240,7 @@ async fn settled(client: &Client) -> Vec<StatusReply> {
             return running;
         }
         if poll == POLLS_UNTIL_WORD {
-            say("still repairing; a node that has just started must first read all its records");
+            say("still repairing; each node must read all its records");
             say("if this lasts, some node may take no writes: see its log");
         }
     }

@@ -302,6 +302,15 @@ impl Client {
         futures_util::future::join_all(asked).await
     }
 
+    /// Asks every member to read all its records. Its status says `comparing` until it has, and has
+    /// a `problem` if it has met damage.
+    pub async fn scrub(&self) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
+        let routing = self.shared.routing.load_full();
+        let asked =
+            routing.nodes.iter().map(async |node| (node.id, tasks::order(node, &Ask::Scrub).await));
+        futures_util::future::join_all(asked).await
+    }
+
     /// Pauses or resumes hinted handoff on every member, until it restarts. Returns their status
     /// after that.
     pub async fn pause_hints(

@@ -55,6 +55,8 @@ pub enum Input {
     },
     /// An operator asks the node to compare its records with those of all other owners now.
     CompareRecords,
+    /// An operator asks the node to read all its records, so that damage is met.
+    Scrub,
     /// Pause or resume hinted handoff: nodes that missed writes are repaired only by reads
     /// meanwhile. Hints are still saved.
     PauseHints(bool),

@@ -239,6 +239,7 @@ impl Node {
                 let members = self.settings.topology.members.iter().map(|member| member.id);
                 self.coordinator.compare_all(members.filter(|id| *id != self.settings.id));
             }
+            Input::Scrub => self.coordinator.scrub.begin(),
             Input::PauseHints(pause) => self.coordinator.handoff.is_paused = pause,
             Input::ReadOnly => self.replica.read_only = true,
             Input::Space(space) => {

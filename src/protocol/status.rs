@@ -80,7 +80,7 @@ pub struct Status {
     pub space: crate::Space,
     /// Whether it still reads all its data from the others.
     pub has_empty_disk: bool,
-    /// Whether it compares its records with those of others at the moment.
+    /// Whether it compares its records with those of others at the moment, or scrubs them.
     pub is_comparing: bool,
     pub counters: Counters,
 }

@@ -170,14 +170,17 @@ impl GrpcPort {
         let ask = frame.open::<Ask>()?.0;
         match ask {
             Ask::Repair => self.tell(Inbound::Input(Input::CompareRecords)).await?,
+            Ask::Scrub => self.tell(Inbound::Input(Input::Scrub)).await?,
             Ask::Hints { pause } => self.tell(Inbound::Input(Input::PauseHints(pause))).await?,
             _ => {}
         }
         Ok(match ask {
-            Ask::Status | Ask::Repair | Ask::Hints { .. } => match self.node.report().await {
-                Some(report) => Told::Status(self.node.status(&report)),
-                None => Told::Refused(STOPPING.to_string()),
-            },
+            Ask::Status | Ask::Repair | Ask::Scrub | Ask::Hints { .. } => {
+                match self.node.report().await {
+                    Some(report) => Told::Status(self.node.status(&report)),
+                    None => Told::Refused(STOPPING.to_string()),
+                }
+            }
             Ask::Members(change) => match join::change(&self.node, change).await {
                 Ok(members) => Told::Members(members),
                 Err(status) => Told::Refused(status.message().to_string()),

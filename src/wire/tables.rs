@@ -68,6 +68,8 @@ pub enum Ask {
     Hints {
         pause: bool,
     },
+    /// Read all records, so that damage is met. The answer is the status.
+    Scrub,
 }
 
 /// The answer to an [`Ask`].
@@ -182,6 +184,7 @@ enums! {
         2 Members(change),
         3 Repair,
         4 Hints { pause },
+        5 Scrub,
     }
     Told {
         1 Status(status),

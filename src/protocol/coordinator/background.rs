@@ -4,6 +4,7 @@
 use super::collection::TOMBSTONES;
 use super::handoff::{self, HINTS};
 use super::proposal::Repair;
+use super::scrub::SCRUB;
 use super::stand_ins::COPIES;
 use super::{ClientRequest, Coordinator, Kind, Pending, Proposal, Purpose, Read};
 use crate::step_context::StepContext;
@@ -103,6 +104,7 @@ impl Coordinator {
     /// Compares the records of this node with those of another owner, if it is time.
     pub fn compare_records(&mut self, ctx: &mut StepContext) {
         self.anti_entropy.go_on(ctx);
+        self.scrub.go_on(ctx);
     }
 
     /// Compares the records with those of all other owners, without waiting for the time of each.
@@ -112,7 +114,7 @@ impl Coordinator {
     }
 
     pub fn is_comparing(&self) -> bool {
-        self.anti_entropy.is_hurrying()
+        self.anti_entropy.is_hurrying() || self.scrub.is_running()
     }
 
     /// A peer compares its records with those of this node.
@@ -149,6 +151,9 @@ impl Coordinator {
             }
             return self.stand_ins.go_on(ctx);
         }
+        if ticket == SCRUB {
+            return self.scrub.found(result);
+        }
         if ticket == TOMBSTONES {
             for key in self.collection.found(ctx, result) {
                 let epoch = ctx.routing.epoch();
@@ -166,6 +171,6 @@ impl Coordinator {
 
     /// Whether the result of a scan is for the coordinator.
     pub fn has_asked(&self, ticket: Ticket) -> bool {
-        [HINTS, TOMBSTONES, COPIES].contains(&ticket) || self.anti_entropy.reads(ticket)
+        [HINTS, TOMBSTONES, COPIES, SCRUB].contains(&ticket) || self.anti_entropy.reads(ticket)
     }
 }

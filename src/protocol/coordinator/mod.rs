@@ -31,6 +31,7 @@ mod purpose;
 mod read;
 mod register;
 mod request;
+mod scrub;
 mod stand_ins;
 mod turns;
 mod write;
@@ -83,6 +84,7 @@ pub(super) struct Coordinator {
     rebuild: RequestId,
     pub handoff: Handoff,
     anti_entropy: AntiEntropy,
+    pub scrub: scrub::Scrub,
     collection: Collection,
     pub stand_ins: StandIns,
     /// Used by `sweep` alone. It is stored here to reuse its memory.
@@ -104,6 +106,7 @@ impl Coordinator {
             rebuild: UNTRACKED,
             handoff: Handoff::new(now_us, sequence, members),
             anti_entropy: AntiEntropy::new(sequence),
+            scrub: scrub::Scrub::default(),
             collection: Collection::default(),
             stand_ins: StandIns::default(),
             due: Vec::new(),
