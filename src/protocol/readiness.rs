@@ -3,7 +3,8 @@
 use crate::{Node, Settings};
 use quorate_api::READ_ONLY;
 
-const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
+/// Why a node that was removed is not ready.
+pub const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
 const SUPERSEDED: &str = "the others have heard a later start of this node, and ignore this one; \
     stop any other process with its id, check its clock, and restart it";
 pub(super) const CLOCK_AHEAD: &str = "the wall clock of this node is more than \

@@ -3,6 +3,7 @@
 use super::faults::Faults;
 use super::handle::STARTING;
 use parking_lot::Mutex;
+use quorate_protocol::HAS_LEFT;
 use quorate_strategies::NodeId;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -51,6 +52,7 @@ impl Shared {
     pub fn why_closed(&self) -> String {
         match self.why_not_ready() {
             None | Some(STARTING) => STARTING.to_string(),
+            Some(HAS_LEFT) => HAS_LEFT.to_string(),
             Some(why) => format!("{STARTING} and has its data ({why}); see `quorate status`"),
         }
     }
@@ -86,5 +88,18 @@ impl Shared {
     /// None: the node can serve every key.
     pub fn why_not_ready(&self) -> Option<&'static str> {
         if self.is_stopping() { Some("stopping") } else { *self.why_not_ready.lock() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_has_left_does_not_ask_clients_to_wait() {
+        let shared = Shared::new(NodeId(1), 0, None);
+        assert_eq!(shared.why_closed(), STARTING);
+        shared.set_ready(Some(HAS_LEFT));
+        assert_eq!(shared.why_closed(), HAS_LEFT);
     }
 }
