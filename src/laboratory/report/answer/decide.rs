@@ -7,6 +7,7 @@ use super::effects::{Effect, effects};
 use super::fairness::{self, Crowd};
 use super::figure::Figure;
 use super::implied;
+use super::late;
 use super::left_out;
 use super::loads;
 use super::luck;
@@ -78,6 +79,9 @@ pub struct Judged {
     /// Against the first choice of the list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ratio: Option<Ratio>,
+    /// The rate that only late sends made it miss. Then its values are lower bounds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late_at: Option<f64>,
 }
 
 /// A condition that a choice did not meet, at the load where most trials missed it.
@@ -230,7 +234,11 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         repeats: compared.map(Vec::len).min().unwrap_or_default(),
         loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
-        unlucky: luck::unlucky(&asked, &table, &limits, &rows),
+        unlucky: late::with_those_out(
+            luck::unlucky(&asked, &table, &limits, &rows),
+            &rows,
+            passing,
+        ),
         unfair: match passing {
             0 => doubts::all_fail(&asked, &table, &limits, trials)
                 .or_else(|| doubts::never_ended(&asked, &table)),
@@ -244,17 +252,17 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
         rows: &rows,
     };
-    let (outcome, sentence, mut sure, mut next) = words::say(&findings);
+    let (outcome, mut sentence, mut sure, mut next) = words::say(&findings);
     let first = rows[..passing].first().filter(|_| offers_rates);
     if let Some(open) = first.and_then(|row| without_limit(info, &table, &row.judged)) {
         sure = open;
         next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
     }
+    late::tell(&rows, &mut sentence, &mut sure);
     sure = (sure + &remarks(&findings, outcome)).trim().to_string();
     findings.unlucky.into_iter().for_each(|place| rows[place].judged.leave_open());
     let choices = rows.into_iter().map(|row| row.judged).collect();
-    let effects = effects(&table, &goal.figure);
-    let figure = goal.figure.words();
+    let (effects, figure) = (effects(&table, &goal.figure), goal.figure.words());
     let (invalid, expected, unmet) = Default::default();
     Answer { outcome, sentence, sure, next, invalid, expected, unmet, figure, choices, effects }
 }
@@ -392,6 +400,7 @@ fn judge(
     // Such a trial misses its rate without any backlog.
     let is_failing = |trial: &Trial| trial.is_failing() || Figure::Failed.of(trial) > Some(0.1);
     let saturated = trials.clone().filter(|it| it.saturated && !is_failing(it)).count();
+    let mut searched = columns.iter().filter(|_| is_of_rates(goal));
     let judged = Judged {
         name: choice.name.clone(),
         failures: worst_of_each(failures),
@@ -399,6 +408,7 @@ fn judge(
         trials: trials.count(),
         values: cells.iter().filter_map(|values| goal.figure.middle(values)).collect(),
         ratio: None,
+        late_at: searched.find_map(|column| late::missed_rate(info, table, choice, column)),
     };
     let all_cells = counted.iter().map(|load| all_values(table, goal, &choice.at[*load])).collect();
     let is_disturbed = counted.iter().any(|load| is_disturbed(&choice.at[*load]));
@@ -464,7 +474,7 @@ fn compare_to_first(
             let (low, high) = (low / first.headroom, (high * row.headroom).min(most));
             Ratio { ratio: it.ratio(), low, high, is_real }
         };
-        row.judged.ratio = it.as_ref().map(ratio);
+        row.judged.ratio = it.as_ref().filter(|_| row.judged.late_at.is_none()).map(ratio);
     }
     compared
 }

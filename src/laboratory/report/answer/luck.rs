@@ -60,7 +60,8 @@ pub(super) fn lead_in_every_trial(found: &Findings<'_>) -> Option<String> {
     };
     let open: Vec<&Row> = found.rows.iter().enumerate().filter(is_open).map(|it| it.1).collect();
     let is_busy = open.iter().any(|row| row.is_disturbed);
-    if open.len() < 2 || found.passing == 0 && !is_busy {
+    let is_late = open.iter().any(|row| row.judged.late_at.is_some());
+    if open.len() < 2 || is_late || found.passing == 0 && !is_busy {
         return None;
     }
     let sign = if found.goal.order == Order::Highest { -1.0 } else { 1.0 };

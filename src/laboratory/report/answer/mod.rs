@@ -20,6 +20,7 @@
 //! * One trial is enough to miss a condition with `=`, or `fresh`. Any other condition is held
 //!   against the median of the trials at each load; for rare events, the mean.
 //! * A rate is kept by one rule, [`super::trial::RunInfo::is_rate_kept`], here and in the search.
+//! * A rate that late sends have limited is a lower bound: `late.rs`.
 //! * Only a broken promise rules a rival out by one trial. Any other miss must be more than chance.
 //! * Where chance could have made the difference, the answer is "no verdict", with what would bring
 //!   one.
@@ -44,6 +45,7 @@ mod expect;
 mod fairness;
 mod figure;
 mod implied;
+mod late;
 mod left_out;
 mod loads;
 mod luck;

@@ -178,12 +178,14 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
         let cpu = middle(cpu.filter(|us| *us > 0.0).collect());
         let marks = marks(&trials).join(", ").to_lowercase();
         let marks = if marks.is_empty() { marks } else { format!(" ({marks})") };
+        let figure = asked.as_ref().map(|it| range(it, &judged.values)).unwrap_or_default();
+        let is_bound = judged.late_at.is_some() && judged.failures.is_empty();
         Row {
             name: format!("{}{marks}", judged.name),
             verdict: verdict(answer, place, judged),
             is_best: place == 0 && answer.outcome == Outcome::Best,
             is_out: answer.is_out(judged),
-            figure: asked.as_ref().map(|it| range(it, &judged.values)).unwrap_or_default(),
+            figure: if is_bound { format!("at least {figure}") } else { figure },
             latencies: kinds.iter().map(|kind| [at(kind, 50.0), at(kind, 99.0)]).collect(),
             cpu: cpu.map(|us| format!("{us:.0} µs")).unwrap_or_default(),
             met: format!("{} of {}", judged.trials - judged.missed, judged.trials),

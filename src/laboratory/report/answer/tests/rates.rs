@@ -73,3 +73,33 @@ fn one_choice_at_several_loads_is_answered_with_its_figure_at_each() {
     assert!(found.sentence.ends_with(": 10 MiB (at 5/s) and 30 MiB (at 7/s)."), "{found:?}");
     assert!(!format!("{} {}", found.sentence, found.sure).contains("R="), "{found:?}");
 }
+
+#[test]
+fn a_rate_that_late_sends_have_limited_is_a_lower_bound() {
+    let told = |kept: &str, missed: &str, is_served_slowly: bool, has_rival: bool| {
+        let mut late = at(1_090.0, missed);
+        for operation in late.iter_mut().flat_map(|trial| &mut trial.operations) {
+            operation.response.record_n(500_000, 100).unwrap();
+            if is_served_slowly {
+                operation.service = operation.response.clone();
+            }
+        }
+        let mut rival = [at(9_000.0, "mmm"), at(9_500.0, "sss")].concat();
+        rival.iter_mut().for_each(|trial| trial.cell.r = 3);
+        rival.retain(|_| has_rival);
+        asked(
+            "{highest: rate, where: 'read.p99 < 100ms'}",
+            &[at(1_000.0, kept), late, rival].concat(),
+        )
+    };
+    let bound = "Late sends of the load set the limit: R=2 W=2 keeps at least 1,000 operations/s.";
+    let found = told("mmm", "MMM", false, true);
+    assert_eq!((found.outcome, found.choices[1].ratio), (Outcome::Undecided, None), "{found:?}");
+    assert!(found.sentence.starts_with(bound) && found.sure.contains("at 1,090/s"), "{found:?}");
+    assert!(told("mmm", "MMM", false, false).sentence.starts_with(bound));
+    let found = told("", "MMM", false, true);
+    assert!(found.outcome == Outcome::Undecided && found.ruled_out().is_empty(), "{found:?}");
+    for found in [told("mmm", "MMM", true, true), told("mmm", "mmm", false, true)] {
+        assert!(found.outcome == Outcome::Best && !found.sentence.contains("Late"), "{found:?}");
+    }
+}
