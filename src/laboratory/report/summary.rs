@@ -8,7 +8,8 @@ use super::reader::Run;
 use super::stores;
 use super::text::{Align, Column, TextTable, wrap};
 use super::trial::{
-    BACKEND_LABEL, Mode, OTHER_MESSAGES, OperationResult, Provenance, SIMULATION, Target, Trial,
+    BACKEND_LABEL, Mode, OTHER_MESSAGES, OperationResult, Provenance, RunInfo, SIMULATION, Target,
+    Trial,
 };
 use super::verdict::{self, Verdict};
 use super::violations;
@@ -110,7 +111,7 @@ impl Summary {
         let trials = &self.run.trials;
         if trials.iter().any(|trial| !trial.operations.is_empty()) {
             text.push('\n');
-            text.push_str(&latency_table(groups, names, &self.run.info.targets).render(width));
+            text.push_str(&latency_table(groups, names, &self.run.info).render(width));
         }
         if trials.iter().any(|trial| !trial.processes.is_empty()) {
             text.push_str("\nWhat it cost, and how well the load kept its schedule\n");
@@ -209,6 +210,10 @@ impl Summary {
                     .into(),
             ));
         }
+        if group::groups(&self.run.trials).iter().any(|it| is_missed(it, &self.run.info)) {
+            let missed = "the rate does not count as kept: see `where`, or else the targets";
+            notes.push(("MISSED".into(), missed.into()));
+        }
         if let Some(first) = self.run.trials.iter().find(|trial| !trial.disturbed.is_empty()) {
             let all = self.run.trials.iter().filter(|trial| !trial.disturbed.is_empty()).count();
             notes.push((
@@ -294,7 +299,7 @@ fn target_name(target: &Target) -> String {
     format!("{} {percentile} < {} ms", target.kind, target.below_ms)
 }
 
-fn latency_table(groups: &[Group<'_>], names: &Names, targets: &[Target]) -> TextTable {
+fn latency_table(groups: &[Group<'_>], names: &Names, info: &RunInfo) -> TextTable {
     let mut operations = groups.iter().flat_map(|it| &it.trials).flat_map(|it| &it.operations);
     let is_all_done = operations.all(|it| it.outcomes.failed + it.outcomes.unknown == 0);
     let has_closed = groups.iter().any(|it| matches!(it.cell.mode, Mode::Closed { .. }));
@@ -323,8 +328,8 @@ fn latency_table(groups: &[Group<'_>], names: &Names, targets: &[Target]) -> Tex
         }
         for (row, kind) in group.kinds().into_iter().enumerate() {
             let mut cells = coordinates(group, names, row == 0);
-            cells.extend(measures(group, kind, targets));
-            cells.push(saturation(group, row == 0));
+            cells.extend(measures(group, kind, &info.targets));
+            cells.push(saturation(group, info, row == 0));
             table.row(cells);
             if group.trials.len() > 1 {
                 table.row(spreads(group, kind, row == 0));
@@ -431,8 +436,16 @@ fn verdict_words(operations: &[&OperationResult], targets: &[Target]) -> String 
     }
 }
 
+/// The highest rate is sought, this one does not count as kept, and no other word says so.
+fn is_missed(group: &Group<'_>, info: &RunInfo) -> bool {
+    info.answer.as_ref().is_some_and(|it| it.highest.as_deref() == Some("rate"))
+        && matches!(group.cell.mode, Mode::Open { .. })
+        && group.trials.iter().any(|trial| trial.trouble().is_none() && !trial.cut)
+        && !info.is_rate_kept(&group.all)
+}
+
 /// Whether the schedule was kept, and whether the time was served.
-fn saturation(group: &Group<'_>, first: bool) -> String {
+fn saturation(group: &Group<'_>, info: &RunInfo, first: bool) -> String {
     let all = group.trials.len();
     let of_all = |word: &str, count: usize| match count {
         0 => None,
@@ -442,9 +455,10 @@ fn saturation(group: &Group<'_>, first: bool) -> String {
     if !first {
         return String::new();
     }
-    let saturated = of_all("FAILING", group.failing())
-        .or_else(|| of_all("SATURATED", group.saturated()))
-        .unwrap_or_else(|| "kept".into());
+    let saturated =
+        of_all("FAILING", group.failing()).or_else(|| of_all("SATURATED", group.saturated()));
+    let missed = is_missed(group, info).then(|| "MISSED".to_string());
+    let kept = (saturated.is_none() && missed.is_none()).then(|| "kept".to_string());
     let cut = of_all("CUT", group.cut());
     let disturbed = (group.disturbed > 0).then(|| match group.disturbed {
         all_of_them if group.is_disturbed() => {
@@ -452,5 +466,5 @@ fn saturation(group: &Group<'_>, first: bool) -> String {
         }
         left_out => format!("{left_out} disturbed left out"),
     });
-    std::iter::once(saturated).chain(cut).chain(disturbed).collect::<Vec<_>>().join(", ")
+    [kept, saturated, missed, cut, disturbed].into_iter().flatten().collect::<Vec<_>>().join(", ")
 }

@@ -436,3 +436,16 @@ fn errors_that_are_not_named_have_one_line() {
     assert_eq!(text.matches("other messages").count(), 1, "{text}");
     assert!(text.contains(" 8 × other messages"), "{text}");
 }
+
+#[test]
+fn a_rate_that_missed_a_condition_is_not_called_kept() {
+    let words = |wanted: &str| {
+        let mut info = sample::info();
+        info.answer = serde_yaml::from_str(wanted).unwrap();
+        let run = super::reader::Run { info, trials: small()[..1].to_vec() };
+        let text = super::summary::Summary::new("run".as_ref(), run).text(120);
+        ["  kept\n", "  MISSED\n", "\nMISSED "].map(|word| text.contains(word))
+    };
+    assert_eq!(words("{highest: rate, where: 'read.p99 < 0.001ms'}"), [false, true, true]);
+    assert_eq!(words("{highest: rate, where: 'read.p99 < 10s'}"), [true, false, false]);
+}
