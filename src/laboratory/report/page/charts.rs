@@ -296,15 +296,26 @@ fn by_percentile<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
     })
 }
 
-/// One trial of each choice at the busiest load, second by second, where faults were injected.
+/// By failed operations, and among equals by the p99. Of two in the middle, the worse one.
+fn median_trial<'a>(trials: &[&'a Trial]) -> Option<&'a Trial> {
+    let mut trials = deciding(trials);
+    trials.sort_by_cached_key(|trial| {
+        let all = trial.operations.iter();
+        let failed: u64 = all.clone().map(|it| it.outcomes.failed + it.outcomes.unknown).sum();
+        (failed, all.map(|it| it.response.value_at_quantile(0.99)).max())
+    });
+    trials.get(trials.len() / 2).copied()
+}
+
+/// The median trial of each choice at the busiest load, second by second, if it had faults.
 fn by_time<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
     let (mode, load) = columns.busiest(workload)?;
-    let first = |column: &Column<'a>| -> Option<&'a Trial> {
+    let median = |column: &Column<'a>| -> Option<&'a Trial> {
         let mut trials = column.of(workload);
         trials.retain(|trial| trial.cell.mode == mode && !trial.faults.is_empty());
-        deciding(&trials).first().copied()
+        median_trial(&trials)
     };
-    let trials: Vec<Option<&Trial>> = columns.shown.iter().map(first).collect();
+    let trials: Vec<Option<&Trial>> = columns.shown.iter().map(median).collect();
     let length_s = trials.iter().flatten().map(|trial| trial.measured_s).reduce(f64::max);
     // A single second makes no line.
     let length_s = length_s.filter(|length_s| *length_s > 1.0)?;
@@ -345,8 +356,9 @@ fn by_time<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
     Some(Chart {
         title: title(columns, "What users saw while a fault lasted", workload),
         lead: format!(
-            "One trial {load}. Seconds to the right; shaded: the fault. Above, acknowledged \
-             operations a second; below, their p99. A line that ends is a second without an answer."
+            "The median trial {load}, by failed operations and then by p99. Seconds to the \
+             right; shaded: the fault. Above, acknowledged operations a second; below, their p99. \
+             A line that ends is a second without an answer."
         ),
         rows: vec![
             row("served", "1/s", |it| it.per_s(it.acknowledged), false),

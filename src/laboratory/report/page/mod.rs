@@ -183,4 +183,19 @@ mod tests {
         let text = page(|run| run.trials.iter_mut().for_each(|it| it.faults = vec![fault.clone()]));
         assert!(text.contains(title) && text.contains("kill n2"));
     }
+
+    #[test]
+    fn the_timeline_is_of_the_median_trial() {
+        let text = page(|run| {
+            for trial in &mut run.trials {
+                let (what, node) = ("kill".into(), format!("n{}", trial.cell.repeat));
+                trial.faults =
+                    vec![FaultWindow { what, node, from_s: 1.0, to_s: 2.0, impact: None }];
+                trial.operations[0].outcomes.failed = [90, 1, 5][trial.cell.repeat as usize - 1];
+            }
+        });
+        let shown = ["n1", "n2", "n3"].map(|node| text.contains(&format!("<title>kill {node}<")));
+        assert_eq!(shown, [false, false, true]);
+        assert!(text.contains("The median trial at 2,000 operations"));
+    }
 }
