@@ -38,6 +38,11 @@ impl Judged {
         !self.failures.is_empty() && self.failures.iter().all(is_open)
     }
 
+    /// It is worse than the first choice by more than chance.
+    pub(super) fn is_behind(&self) -> bool {
+        self.trails.is_some() || self.ratio.is_some_and(|ratio| ratio.is_real)
+    }
+
     /// Luck may have put it out, or behind.
     pub(super) fn leave_open(&mut self) {
         self.failures.iter_mut().for_each(|failure| failure.varies = true);

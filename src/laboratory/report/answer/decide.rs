@@ -82,6 +82,9 @@ pub struct Judged {
     /// The rate that only late sends made it miss. Then its values are lower bounds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub late_at: Option<f64>,
+    /// Its ratio is open, but each of its trials was worse than each of this clear loser's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trails: Option<String>,
 }
 
 /// A condition that a choice did not meet, at the load where most trials missed it.
@@ -222,6 +225,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let offers_rates = is_of_rates(&goal) && table.is_open();
     let precision = if offers_rates { RATE_PRECISION } else { 1.0 };
     let comparisons = compare_to_first(&mut rows, passing, &goal.figure, floor, precision);
+    luck::mark_trailing(&mut rows[..passing], &goal);
     let compared = rows[..passing].iter().flat_map(|row| &row.cells);
     let findings = Findings {
         goal: &goal,
@@ -283,6 +287,7 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
     if goal.figure != Figure::Failed && found.unfair.is_none() {
         text += &caveats(passing, goal);
     }
+    text.extend(found.unfair.is_none().then(|| luck::trailing(passing)));
     if found.loads < table.loads.len() && !is_of_rates(goal) && found.unfair.is_none() {
         text += " The comparison leaves out the loads at which no choice had any.";
     }
@@ -408,6 +413,7 @@ fn judge(
         trials: trials.count(),
         values: cells.iter().filter_map(|values| goal.figure.middle(values)).collect(),
         ratio: None,
+        trails: None,
         late_at: searched.find_map(|column| late::missed_rate(info, table, choice, column)),
     };
     let all_cells = counted.iter().map(|load| all_values(table, goal, &choice.at[*load])).collect();

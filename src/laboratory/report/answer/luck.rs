@@ -8,7 +8,7 @@ use super::choices::{Choice, Table};
 use super::conditions::failures_at;
 use super::decide::{Findings, RATE_PRECISION, Row, is_of_rates};
 use super::doubts::choice;
-use super::fairness::{Crowd, differs};
+use super::fairness::{Crowd, differs, is_fair};
 use super::figure::Figure;
 use super::implied::MOST_FAILED;
 use super::statistics::{ALPHA, fisher};
@@ -55,7 +55,7 @@ pub(super) fn unlucky(
 pub(super) fn lead_in_every_trial(found: &Findings<'_>) -> Option<String> {
     let is_open = |(place, row): &(usize, &Row)| match found.passing {
         0 => !row.judged.failures.iter().any(|it| it.is_certain),
-        passing if *place < passing => !row.judged.ratio.is_some_and(|it| it.is_real),
+        passing if *place < passing => !row.judged.is_behind(),
         _ => found.unlucky.contains(place),
     };
     let open: Vec<&Row> = found.rows.iter().enumerate().filter(is_open).map(|it| it.1).collect();
@@ -87,6 +87,38 @@ pub(super) fn lead_in_every_trial(found: &Findings<'_>) -> Option<String> {
             )
         })
     })
+}
+
+/// One very bad trial widens the interval of a ratio, but it makes no choice a candidate. A choice
+/// is behind, too, if at each load all its trials, three at least, are worse than all of the first
+/// choice and of one that is clearly behind that.
+pub(super) fn mark_trailing(rows: &mut [Row], goal: &Goal) {
+    let sign = if goal.order == Order::Highest { -1.0 } else { 1.0 };
+    let is_worse = |own: &Row, other: &Row| {
+        let is_apart = |(own, other): (&Vec<f64>, &Vec<f64>)| {
+            own.len().min(other.len()) >= 3
+                && own.iter().all(|a| other.iter().all(|b| sign * a > sign * b))
+        };
+        is_fair(&goal.figure, own, other)
+            && own.all_cells.iter().zip(&other.all_cells).all(is_apart)
+    };
+    let is_clear = |row: &Row| row.judged.ratio.is_some_and(|it| it.is_real);
+    // Offered rates do not vary among trials.
+    for place in (1..rows.len()).filter(|_| !is_of_rates(goal)) {
+        let own = &rows[place];
+        let ahead = rows[..place].iter().find(|it| is_clear(it) && is_worse(own, it));
+        let ahead = ahead.filter(|_| !is_clear(own) && is_worse(own, &rows[0]));
+        rows[place].judged.trails = ahead.map(|it| it.judged.name.clone());
+    }
+}
+
+/// Says why each of those is behind.
+pub(super) fn trailing(rows: &[Row]) -> String {
+    let said = |Row { judged, .. }: &Row| {
+        let ahead = judged.trails.as_ref()?;
+        Some(format!(" Each trial of {} was worse than each of {ahead}.", judged.name))
+    };
+    rows.iter().filter_map(said).collect()
 }
 
 struct Rivals<'a> {

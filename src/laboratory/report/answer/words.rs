@@ -60,7 +60,8 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
     }
     let rivals = &found.rows[1..found.passing];
     let is_tied = |row: &&Row| match row.judged.ratio {
-        Some(ratio) => !ratio.is_real,
+        _ if row.judged.is_behind() => false,
+        Some(_) => true,
         None => !is_far_behind(found, first, row),
     };
     let tied: Vec<&Judged> = rivals.iter().filter(is_tied).map(|row| &row.judged).collect();
@@ -288,7 +289,7 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
 /// What a run without a verdict has shown all the same. `tied` begins with the first choice.
 fn behind(found: &Findings<'_>, tied: &[&str]) -> String {
     let passing = found.rows[..found.passing].iter().map(|row| &row.judged);
-    let is_behind = |it: &&Judged| it.ratio.is_some_and(|ratio| ratio.is_real);
+    let is_behind = |it: &&Judged| it.is_behind();
     let names = passing.filter(is_behind).map(|it| &it.name[..]).filter(|it| !tied.contains(it));
     match names.collect::<Vec<_>>() {
         names if names.is_empty() => String::new(),

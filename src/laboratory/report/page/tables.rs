@@ -223,6 +223,9 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     if answer.outcome == Outcome::NotAsExpected {
         return "Missed nothing that was judged".to_string();
     }
+    if let Some(ahead) = &judged.trails {
+        return format!("Each trial worse than each of {ahead}");
+    }
     let clear = answer.outcome == Outcome::Best;
     let Some(ratio) = judged.ratio else {
         let said = match place {

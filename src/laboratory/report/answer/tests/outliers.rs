@@ -1,0 +1,20 @@
+//! What one very bad trial does to an answer.
+
+use super::*;
+
+#[test]
+fn one_very_bad_trial_makes_no_choice_a_candidate() {
+    let with = |cpu: [f64; 3], factors: [f64; 3]| {
+        let mut trials = trials(3, cpu);
+        for (trial, factor) in trials.iter_mut().filter(|it| it.cell.r == 3).zip(factors) {
+            trial.processes[0].cpu_user_s *= factor;
+        }
+        asked("{where: []}", &trials)
+    };
+    let found = with([1.0, 1.5, 2.0], [1.0, 1.0, 400.0]);
+    assert_eq!(found.outcome, Outcome::Best, "{found:?}");
+    assert!(found.sure.contains("of R=3 W=3 was worse than each of R=2 W=2."), "{found:?}");
+    assert_eq!(with([1.0, 1.5, 2.0], [0.6, 1.0, 400.0]).outcome, Outcome::Undecided);
+    let found = with([1.0, 1.001, 2.0], [1.0, 1.0, 400.0]);
+    assert_eq!(found.choices[2].trails, None, "nobody is clearly behind");
+}
