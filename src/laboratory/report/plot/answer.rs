@@ -15,6 +15,9 @@ const MEETS: (u8, u8, u8) = (0x56, 0xb4, 0xe9);
 const MISSES: (u8, u8, u8) = (0xc9, 0xcd, 0xd1);
 /// More rows are a table.
 const MOST_ROWS: usize = 40;
+/// A dot beyond so many times the longest bar would leave no room for the bars.
+const OFF_SCALE: f64 = 5.0;
+const OFF_SCALE_NOTE: &str = " A hollow dot at the edge is off scale: its row has the value.";
 
 /// None without an `answer`, and for offered rates, which have figures of their own.
 pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
@@ -23,7 +26,7 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
     if asked == answer::Figure::Rate && table.is_open() {
         return None;
     }
-    let (mut labels, mut bars, mut series, mut most) = (Vec::new(), Vec::new(), Vec::new(), 0.0);
+    let (mut labels, mut bars, mut series) = (Vec::new(), Vec::new(), Vec::new());
     let dots = LineStyle { colour: style::INK, ..style::line(0) };
     for (place, load) in table.loads.iter().enumerate() {
         for (rank, judged) in answer.choices.iter().enumerate() {
@@ -46,14 +49,15 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
                 let disturbed = is_disturbed(trials);
                 let point = DataPoint { marker: true, disturbed, ..DataPoint::at(value, row) };
                 series.push(Series::new(dots, vec![point], 1.0));
-                most = value.max(most);
             }
         }
     }
     if !(2..=MOST_ROWS).contains(&labels.len()) {
         return None;
     }
-    let mut x = Axis::linear(&asked.title(), most, 4);
+    let mut x = Axis::linear(&asked.title(), most_on_scale(&bars, &series), 4);
+    let off =
+        if mark_off_scale(&asked, x.to, &mut series, &mut labels) { OFF_SCALE_NOTE } else { "" };
     x.ticks
         .iter_mut()
         .skip(1)
@@ -68,7 +72,29 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
     let panel = Panel { y: Axis::rows(labels), bars, ..Panel::new(String::new(), x, series) };
     let figure = Figure::new(&run.info, "answer".into(), &capital(&asked.title()), vec![panel]);
     let middle = if asked.is_rare() { "mean" } else { "median" };
-    let how = format!("A dot is a trial that counts; a bar is their {middle}.");
+    let how = format!("A dot is a trial that counts; a bar is their {middle}.{off}");
     let notes = vec![format!("{} {}", answer.sentence, answer.sure), how];
     Some(Figure { panel_height: figure.panels[0].y.height(), legend, notes, ..figure })
+}
+
+fn most_on_scale(bars: &[Bar], dots: &[Series]) -> f64 {
+    let longest = bars.iter().map(|bar| bar.x.1).fold(0.0, f64::max);
+    let values = dots.iter().flat_map(|it| &it.points).map(|point| point.x);
+    values.filter(|it| longest == 0.0 || *it <= OFF_SCALE * longest).fold(longest, f64::max)
+}
+
+/// Makes the dots beyond `end` hollow, and adds their values to their rows. False: there is none.
+fn mark_off_scale(
+    asked: &answer::Figure,
+    end: f64,
+    dots: &mut [Series],
+    rows: &mut [String],
+) -> bool {
+    let mut has_any = false;
+    // The axis may end a rounding error below the highest value.
+    for point in dots.iter_mut().flat_map(|it| &mut it.points).filter(|it| it.x > end * 1.001) {
+        rows[point.y as usize] += &format!("; off scale: {}", asked.show(point.x));
+        (point.hollow, has_any) = (true, true);
+    }
+    has_any
 }

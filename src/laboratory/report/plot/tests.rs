@@ -190,3 +190,17 @@ fn the_figure_that_was_asked_for_has_a_bar_for_each_choice_at_each_load() {
     assert_eq!((panel.bars.len(), panel.series.len()), (4, 12));
     assert_whole("answer", &figure.draw());
 }
+
+#[test]
+fn one_very_bad_trial_is_off_scale_and_leaves_room_for_the_bars() {
+    let levels = &[(1, 1), (3, 3)];
+    let matrix = Matrix { levels, workloads: &["ycsb_a"], rates: &[500.0], repeats: 3, seconds: 1 };
+    let mut run = Run { info: sample::info(), trials: sample::trials(&matrix) };
+    run.info.answer = serde_json::from_str(r#"{"lowest": "read.p50"}"#).unwrap();
+    run.trials[5].operations[0].response.record_n(748_000, 1_000).unwrap();
+    let said = crate::report::answer::answer(&run.info, &run.trials);
+    let panel = &answer::figure(&run, &said).unwrap().panels[0];
+    assert!(panel.bars.iter().all(|bar| panel.x.position(bar.x.1) > 0.3), "{:?}", panel.x);
+    assert!(panel.y.ticks[1].1.ends_with("off scale: 748 ms"), "{:?}", panel.y);
+    assert_eq!(panel.series.iter().filter(|it| it.points[0].hollow).count(), 1);
+}
