@@ -12,6 +12,8 @@ use crate::report::verdict::{at, targets_of};
 use serde::Serialize;
 
 const HEIGHT: f64 = 130.0;
+/// What the label of a rate needs, in per cent of the width of all panels.
+const LABEL_WIDTH: f64 = 4.5;
 /// The rare ones need as much room as the many: each step is a tenth of the requests before it.
 const PERCENTILES: [f64; 4] = [50.0, 90.0, 99.0, 99.9];
 
@@ -163,9 +165,28 @@ fn rates(columns: &Columns<'_>, workload: &str) -> Option<Vec<f64>> {
     (rates.len() > 1).then_some(rates)
 }
 
+/// Of ascending rates, in per cent of the width: equal ratios are equally far apart.
+fn log_places(rates: &[f64]) -> Vec<f64> {
+    let (low, high) = number::spread(rates).unwrap_or((1.0, 10.0));
+    rates.iter().map(|rate| round(8.0 + 84.0 * (rate / low).ln() / (high / low).ln())).collect()
+}
+
+/// The lowest rate, the highest one, and those between that have room in one of so many panels.
+fn rate_ticks(x: &[f64], rates: &[f64], panels: usize) -> Vec<Tick> {
+    let (room, end) = (LABEL_WIDTH * panels as f64, x.last().copied().unwrap_or_default());
+    let mut ticks: Vec<Tick> = Vec::new();
+    for (place, (at, rate)) in x.iter().zip(rates).enumerate() {
+        let has_room = ticks.last().is_none_or(|last| (at - last.at).min(end - at) >= room);
+        if has_room || place + 1 == x.len() {
+            ticks.push(Tick { at: *at, text: short(*rate) });
+        }
+    }
+    ticks
+}
+
 fn by_rate(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
     let rates = rates(columns, workload)?;
-    let x = places(rates.len());
+    let x = log_places(&rates);
 
     let line = |column: &Column<'_>, kind: &str, percentile: f64, scale: &Scale| {
         let y = |wanted: &f64| {
@@ -203,12 +224,11 @@ fn by_rate(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
         };
         latency_row(kind, &scale, columns.shown.iter().map(panel).collect())
     };
-    let tick = |(at, rate): (&f64, &f64)| Tick { at: *at, text: short(*rate) };
     Some(Chart {
         title: title(columns, "Latency against offered rate", workload),
         lead: format!(
-            "Operations a second to the right, response time upward. A dot is a trial, a line \
-             joins the medians: the p99 above, the p50 below.{}{}",
+            "Operations a second to the right, response time upward, both on log scales. A dot \
+             is a trial, a line joins the medians: the p99 above, the p50 below.{}{}",
             match columns.run.info.targets.iter().any(|target| target.percentile == 99.0) {
                 true => " Dashed, where trials come near it: what the p99 must stay below.",
                 false => "",
@@ -216,7 +236,7 @@ fn by_rate(columns: &Columns<'_>, workload: &str) -> Option<Chart> {
             columns.legend()
         ),
         rows: columns.kinds(workload).iter().map(row).collect(),
-        x: x.iter().zip(&rates).map(tick).collect(),
+        x: rate_ticks(&x, &rates, columns.shown.len()),
     })
 }
 

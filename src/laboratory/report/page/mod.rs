@@ -198,4 +198,17 @@ mod tests {
         assert_eq!(shown, [false, false, true]);
         assert!(text.contains("The median trial at 2,000 operations"));
     }
+
+    #[test]
+    fn rates_stand_on_a_log_scale_and_their_labels_apart() {
+        let text = page(|run| {
+            for (trial, rate) in run.trials.iter_mut().zip([1e3, 2e3, 15e3, 16e3].iter().cycle()) {
+                trial.cell.mode = crate::report::trial::Mode::Open { rate: *rate };
+            }
+        });
+        for label in ["8.0%\">1k<", "29.0%\">2k<", "92.0%\">16k<"] {
+            assert!(text.contains(label), "{label}");
+        }
+        assert!(!text.contains(">15k<"));
+    }
 }

@@ -1,9 +1,11 @@
 //! Processor time against offered rate, where the experiment asks for it.
 
-use super::{Chart, Dot, HEIGHT, Panel, Row, middle, path, places, rate, rates, short, title};
+use super::{
+    Chart, Dot, HEIGHT, Panel, Row, log_places, middle, path, rate, rate_ticks, rates, title,
+};
 use crate::report::answer::Figure;
 use crate::report::group::{deciding, server_cpu_per_operation_us as cpu_us};
-use crate::report::page::scale::{Scale, Tick};
+use crate::report::page::scale::Scale;
 use crate::report::page::tables::{Column, Columns};
 use crate::report::trial::Trial;
 
@@ -12,7 +14,7 @@ pub fn chart<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
     let all = columns.trials(workload);
     let is_asked = goal.figure == Figure::Cpu && all.iter().any(|trial| cpu_us(trial) > 0.0);
     let rates = rates(columns, workload).filter(|_| is_asked)?;
-    let (x, scale) = (places(rates.len()), Scale::linear(all.into_iter().map(cpu_us), HEIGHT));
+    let (x, scale) = (log_places(&rates), Scale::linear(all.into_iter().map(cpu_us), HEIGHT));
     let by_rate = |column: &Column<'a>| -> Vec<(f64, Vec<&'a Trial>)> {
         let at = |wanted: &f64| {
             let trials = column.of(workload).into_iter();
@@ -41,8 +43,8 @@ pub fn chart<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
     Some(Chart {
         title: title(columns, "CPU against offered rate", workload),
         lead: format!(
-            "Operations a second to the right, processor time of all nodes per operation upward. \
-             A dot is a trial, a line joins the medians.{}",
+            "Operations a second to the right on a log scale, processor time of all nodes per \
+             operation upward. A dot is a trial, a line joins the medians.{}",
             columns.legend()
         ),
         rows: vec![Row {
@@ -52,6 +54,6 @@ pub fn chart<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
             y: scale.ticks(),
             panels,
         }],
-        x: x.iter().zip(&rates).map(|(at, rate)| Tick { at: *at, text: short(*rate) }).collect(),
+        x: rate_ticks(&x, &rates, columns.shown.len()),
     })
 }
