@@ -200,6 +200,20 @@ fn exploration_tells_what_it_did_and_refuses_what_no_cluster_has() {
 }
 
 #[test]
+fn a_register_may_start_with_a_value() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("history.txt");
+    let text = "1 :invoke :read nil\n1 :ok :read 0\n0 :invoke :cas [0 1]\n0 :ok :cas [0 1]\n";
+    std::fs::write(&path, text).unwrap();
+    let check = |more: &[&str]| run(&[&["check", path.to_str().unwrap()], more].concat());
+    let (code, _, said) = check(&[]);
+    assert!(code == Some(1) && said.contains("give --initial"), "{said}");
+    assert_eq!(["0", "1", "nil"].map(|it| check(&["--initial", it]).0), [0, 1, 1].map(Some));
+    std::fs::write(&path, format!("{text}1 :invoke :read nil\n1 :ok :read 0\n")).unwrap();
+    assert_eq!(check(&["--initial", "0"]).0, Some(1), "it was overwritten");
+}
+
+#[test]
 fn a_history_is_judged_and_the_exit_code_says_whether_all_promises_were_kept() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("history.txt");

@@ -31,6 +31,9 @@ pub struct Args {
     /// Judge only these promises, such as linearizable,monotonic_reads
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = check)]
     promise: Vec<&'static Check>,
+    /// What each key of a history of Jepsen holds at first, such as 0; otherwise nothing
+    #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
+    initial: Option<String>,
     /// Configurations that the search for an order may visit, for each key
     #[arg(long, value_name = "NUMBER", default_value_t = Settings::default().budget)]
     budget: usize,
@@ -51,6 +54,15 @@ struct Judged {
     ledger: Ledger,
 }
 
+impl Judged {
+    fn has_unwritten_value(&self) -> bool {
+        let mut examples = self.promises.iter().flat_map(|(_, finding)| &finding.example);
+        examples.any(|violation| violation.reason.starts_with("nobody had written"))
+    }
+}
+
+const OWN_START: &str = "in place of --initial, give it writes of the client `before`";
+
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let shown = args.file.display();
     anyhow::ensure!(
@@ -61,6 +73,10 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let text = history::text(read_bytes(&args.file)?);
     let text = text.with_context(|| format!("cannot judge {shown}"))?;
     let mut imported = import(&text).with_context(|| format!("cannot judge {shown}"))?;
+    if let Some(value) = &args.initial {
+        anyhow::ensure!(!imported.is_table(), "{shown} is a table: {OWN_START}");
+        imported.start_with(value);
+    }
     let history = History::new(std::mem::take(&mut imported.operations))?;
     let settings = Settings { budget: args.budget, ..Settings::default() };
     let has_ledger = args.promise.is_empty() && history.settled_us() > 0;
@@ -73,6 +89,11 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     };
     print_result(args.json, || as_json(&judged), || as_text(&imported, &history, &judged))?;
     if judged.promises.iter().any(|(_, finding)| finding.broken > 0) {
+        if args.initial.is_none() && !imported.is_table() && judged.has_unwritten_value() {
+            say(format!(
+                "quorate: {shown}: keys start empty; if yours do not, give --initial VALUE"
+            ));
+        }
         return Ok(ExitCode::from(FAILED));
     }
     // A key without last reads is no failure of the search.

@@ -19,7 +19,7 @@ pub mod table;
 #[cfg(test)]
 mod tests;
 
-use crate::history::{Action, Operation, Outcome, Suffix, Value};
+use crate::history::{Action, LOADER, Operation, Outcome, Suffix, Value};
 use edn::Form;
 use event::{Event, Kind};
 use std::collections::BTreeMap;
@@ -56,14 +56,38 @@ pub struct Imported<'a> {
     lines: Vec<usize>,
 }
 
-impl Imported<'_> {
+impl<'a> Imported<'a> {
+    /// Whether it was a table of ours, which says itself what was there before.
+    pub fn is_table(&self) -> bool {
+        self.lines.is_empty()
+    }
+
+    /// Lets each key of a history of others hold a value before the first event.
+    pub fn start_with(&mut self, text: &'a str) {
+        let content = if text == "nil" { "" } else { text.trim_matches('"') };
+        let value = Value::of(content.as_bytes());
+        self.values.entry(value).or_insert(text);
+        let loaded = |key| Operation {
+            client: LOADER,
+            key,
+            action: Action::Write(value),
+            version: None,
+            is_update: false,
+            invoked_us: 0,
+            ended_us: 0,
+            outcome: Outcome::Done,
+        };
+        let keys = (0..self.keys.len() as u32).filter(|_| value != Value::NOTHING);
+        self.operations.extend(keys.map(loaded));
+    }
+
     /// Empty where the history has a single key without a name.
     pub fn key(&self, key: u32) -> String {
         self.keys.get(key as usize).map_or_else(|| key.to_string(), |name| name.to_string())
     }
 
     pub fn value(&self, value: Value) -> String {
-        if self.lines.is_empty() {
+        if self.is_table() {
             return value.to_string();
         }
         let text = self.values.get(&value).copied();
@@ -71,11 +95,12 @@ impl Imported<'_> {
     }
 
     pub fn time(&self, at_us: u64) -> String {
-        if self.lines.is_empty() {
+        if self.is_table() {
             return format!("{:.3} ms", at_us as f64 / 1e3);
         }
         let line = (at_us as usize).checked_sub(1).and_then(|event| self.lines.get(event));
-        line.map_or("the end".to_string(), |line| format!("line {line}"))
+        let outside = if at_us == 0 { "the start" } else { "the end" };
+        line.map_or(outside.to_string(), |line| format!("line {line}"))
     }
 }
 
