@@ -319,10 +319,12 @@ fn caveats(rows: &[Row], goal: &Goal) -> String {
         text += &format!(" But {name} did not reach the offered rate in {some} of {all} trials.");
     }
     let behind = others.iter().filter(|other| other.saturated > 0 && !is_of_rates(goal));
-    let behind: Vec<&str> = behind.map(|other| other.judged.name.as_str()).collect();
+    let some =
+        |it: &Row| format!("{} of {} trials of {}", it.saturated, it.judged.trials, it.judged.name);
+    let behind: Vec<String> = behind.map(some).collect();
     if !behind.is_empty() && matches!(goal.figure, Figure::Latency { .. }) {
-        let names = words::list(&behind);
-        text += &format!(" The latency of {names} is that of a backlog in saturated trials.");
+        let trials = words::list(&behind.iter().map(String::as_str).collect::<Vec<_>>());
+        text += &format!(" In {trials}, latency is that of a backlog.");
     }
     text
 }

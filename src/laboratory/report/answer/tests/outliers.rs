@@ -18,3 +18,11 @@ fn one_very_bad_trial_makes_no_choice_a_candidate() {
     let found = with([1.0, 1.001, 2.0], [1.0, 1.0, 400.0]);
     assert_eq!(found.choices[2].trails, None, "nobody is clearly behind");
 }
+
+#[test]
+fn a_backlog_is_said_of_the_trials_that_had_one() {
+    let mut trials = trials(3, [1.0; 3]);
+    trials[8].saturated = true;
+    let sure = asked("{lowest: read.p50, where: []}", &trials).sure;
+    assert!(sure.contains("In 1 of 3 trials of R=3 W=3, latency is that of a backlog."), "{sure}");
+}
