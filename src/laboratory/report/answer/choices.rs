@@ -4,7 +4,7 @@ use super::figure::Figure;
 use super::statistics::{compare, slope};
 use crate::report::group::{deciding, distinct, labelled};
 use crate::report::number;
-use crate::report::trial::{BACKEND_LABEL, Cell, Mode, TWIN_LABEL, Trial};
+use crate::report::trial::{BACKEND_LABEL, Cell, Mode, TARGET_LABEL, TWIN_LABEL, Trial};
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -238,10 +238,13 @@ fn steadying(table: &Table<'_>) -> Option<(f64, f64)> {
 fn name(choice: &Decision<'_>, all: &[Decision<'_>]) -> String {
     let mut parts = Vec::new();
     let (n, r, w) = choice.quorum;
-    if all.iter().any(|other| other.quorum.0 != n) {
+    // The name of a store is enough, unless it runs with several quorums.
+    let store = choice.labels.get(TARGET_LABEL);
+    let alike = || all.iter().filter(|other| other.labels.get(TARGET_LABEL) == store);
+    if alike().any(|other| other.quorum.0 != n) {
         parts.push(format!("N={n}"));
     }
-    if all.len() == 1 || all.iter().any(|other| other.quorum != choice.quorum) {
+    if all.len() == 1 || alike().any(|other| other.quorum != choice.quorum) {
         parts.push(format!("R={r} W={w}"));
     }
     let names: BTreeSet<&str> = all.iter().flat_map(|it| it.labels.keys().copied()).collect();

@@ -461,3 +461,15 @@ fn a_lucky_load_does_not_make_it_depend_on_the_load() {
     let found = asked(FRESH, &[noisy, other].concat());
     assert!(found.sentence.starts_with("No verdict between"), "{found:?}");
 }
+
+#[test]
+fn a_store_with_one_quorum_is_named_by_its_target_alone() {
+    let mut trials = trials(3, [1.0, 1.5, 2.0]);
+    for trial in &mut trials {
+        let (n, store) = if trial.cell.r == 1 { (1, "redis") } else { (3, "quorate") };
+        trial.cell.n = n;
+        trial.cell.labels.insert("target".into(), store.into());
+    }
+    let names: Vec<_> = asked(FRESH, &trials).choices.into_iter().map(|it| it.name).collect();
+    assert_eq!(names, ["redis", "R=2 W=2 quorate", "R=3 W=3 quorate"]);
+}
