@@ -64,7 +64,7 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
         .for_each(|(value, label)| *label = asked.show(*value).replace(" operations", ""));
     let kinds = [
         ("the answer", BEST),
-        ("not ruled out", MEETS),
+        ("met the conditions", MEETS),
         ("out: missed a condition at some load, or is untested", MISSES),
     ];
     let kinds = kinds.into_iter().filter(|(_, colour)| bars.iter().any(|it| it.colour == *colour));
