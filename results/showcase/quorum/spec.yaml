@@ -123,7 +123,7 @@ matrix:
     - 3
   rate:
   - 2000
-  - 6000
+  - 4000
 repeats: 3
 retry_disturbed: 2
 targets:
