@@ -342,3 +342,33 @@ fn a_node_that_has_lost_the_end_of_its_log_does_not_vote() {
     cluster.spawn(2);
     until("the write is read", || (read(&cluster).text() == "on two disks").then_some(()));
 }
+
+#[test]
+fn a_node_that_gets_an_earlier_folder_back_reads_what_it_has_acknowledged_since() {
+    let mut cluster = Cluster::start(3, QUICK);
+    assert_eq!(put(&cluster, 1, "/v1/kv/k?w=3", "old").status, 200);
+    let (data, aside) = (cluster.data_path(3), cluster.data_path(3).with_extension("aside"));
+    terminate(&mut cluster, 3);
+    fs::rename(&data, &aside).unwrap();
+    cluster.spawn(3);
+    cluster.wait_ready(3);
+    terminate(&mut cluster, 2);
+    until("n3 acknowledges", || (put(&cluster, 1, "/v1/kv/k", "new").status == 200).then_some(()));
+    terminate(&mut cluster, 3);
+    fs::remove_dir_all(&data).unwrap();
+    fs::rename(&aside, &data).unwrap();
+    cluster.spawn(3);
+    until("n3 is told", || cluster.log(3).contains("on another data folder").then_some(()));
+
+    // It does not forget that, and n2 alone cannot give it the write.
+    terminate(&mut cluster, 3);
+    terminate(&mut cluster, 1);
+    [2, 3].into_iter().for_each(|node| cluster.spawn(node));
+    let read = |cluster: &Cluster| cluster.request(2, "GET", "/v1/kv/k", &[], b"");
+    cluster.wait_ready(2);
+    assert!(read(&cluster).status >= 500, "{}", cluster.log(3));
+    cluster.spawn(1);
+    cluster.wait_ready(3);
+    terminate(&mut cluster, 1);
+    until("the write is read", || (read(&cluster).text() == "new").then_some(()));
+}

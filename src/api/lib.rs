@@ -62,6 +62,8 @@ pub struct Header {
     pub sequence: u64,
     /// The newest batch that the sender has received from the receiver.
     pub heard: LastHeard,
+    /// Whether the sender answers for some range as a replica.
+    pub votes: bool,
 }
 
 /// Identifies the newest batch that a node has received from a peer.
@@ -73,6 +75,8 @@ pub struct LastHeard {
     pub sent_us: u64,
     /// For how long the sender had had it when it sent this one, in microseconds.
     pub held_us: u64,
+    /// The latest incarnation in which the peer was heard to vote. 0: none.
+    pub voted: u64,
 }
 
 /// Identifies a request at its coordinator. Replicas return it with their answers. If the
@@ -144,15 +148,8 @@ pub enum Message {
     Fetch { id: RequestId, epoch: u64, after: Bytes, only_gained: bool },
     /// Answer to Fetch: some records with their keys. `next` is the storage key for the next Fetch,
     /// or None if there are no more records. `is_new`: this replica does not have all its data yet,
-    /// because its own disk was empty. `is_blank`: it has none at all, and takes no writes yet for
-    /// the ranges that both own.
-    Fetched {
-        id: RequestId,
-        records: Vec<(Bytes, Record)>,
-        next: Option<Bytes>,
-        is_new: bool,
-        is_blank: bool,
-    },
+    /// because its own disk was empty.
+    Fetched { id: RequestId, records: Vec<(Bytes, Record)>, next: Option<Bytes>, is_new: bool },
     /// Anti-entropy: a summary of the records that both nodes own. Its format is that of the repair
     /// strategy.
     Compare { epoch: u64, summary: Bytes },

@@ -67,7 +67,7 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
             say(format!("wrote {file}; starting {id}, as {again} does from now on"));
         }
     }
-    serve::run_node(file.as_ref(), false, false).inspect_err(|error| {
+    serve::run_node(file.as_ref(), false, Default::default()).inspect_err(|error| {
         let is_refused =
             matches!(error.downcast_ref(), Some(ServeError::Bind { .. } | ServeError::Join(_)));
         if is_new && is_refused {

@@ -2,6 +2,7 @@
 
 use anyhow::Context;
 use quorate_config::NodeConfig;
+use quorate_server::UnderTest;
 use rustix::process::{Pid, Signal, getppid, set_parent_process_death_signal};
 use std::env;
 use std::os::unix::process::CommandExt;
@@ -28,6 +29,9 @@ pub struct Args {
     /// `PUT /v1/faults`. Experiments start their nodes so; never do it with data that you need.
     #[arg(long)]
     allow_faults: bool,
+    /// For experiments and tests: this node has never run, so it need not wait for open writes.
+    #[arg(long, hide = true)]
+    first_start: bool,
     /// Be killed when the process that started this one ends, however it ends. With a process id:
     /// do not even start if that process is not the parent any more.
     #[arg(long, value_name = "PID", num_args = 0..=1, require_equals = true)]
@@ -43,14 +47,11 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
     if let Some(parent) = args.die_with_parent {
         die_with_parent(parent)?;
     }
-    run_node(&file, args.log_json, args.allow_faults)
+    let Args { allow_faults, first_start, .. } = args;
+    run_node(&file, args.log_json, UnderTest { allow_faults, first_start })
 }
 
-pub(super) fn run_node(
-    file: &Path,
-    log_json: bool,
-    allow_faults: bool,
-) -> anyhow::Result<ExitCode> {
+pub(super) fn run_node(file: &Path, log_json: bool, test: UnderTest) -> anyhow::Result<ExitCode> {
     start_log(log_json)?;
     let config = NodeConfig::load(file)?;
     if config.cluster.huge_pages
@@ -58,7 +59,7 @@ pub(super) fn run_node(
     {
         tracing::warn!("goes on without huge pages: {error}");
     }
-    quorate_server::run(config, allow_faults, stop_signal())?;
+    quorate_server::run(config, test, stop_signal())?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -22,9 +22,10 @@
 //! * Nodes that leave and stay down are not waited for, unless W owners of a range would be lost or
 //!   empty then, or quorums count stand-ins. That takes an operator who forces it.
 //! * What is read was there after all writes had ended that may have counted on the lost disk. An
-//!   attempt of a write ends after `write_timeout_ms`, so reading begins that late. When a cluster
-//!   starts for the first time nothing needs to be waited for: all other owners of a range say that
-//!   they have no record and do not answer yet for any range that they share with this node.
+//!   attempt of a write ends after `write_timeout_ms`, so reading begins that late. What others
+//!   say cannot shorten this. Only whoever starts the node may know that it has lost no disk.
+//! * A disk that knows nothing of a start in which this node voted counts as empty. Peers remember
+//!   such a start while they run, and tell it in front of every batch.
 //!
 //! # Caveats
 //!
@@ -108,8 +109,6 @@ struct Source {
     /// It was asked before reading began, so its answer may lack writes.
     is_early: bool,
     patience_us: u64,
-    /// It said then that it has nothing and takes no writes.
-    is_blank: bool,
     /// It has sent all that it holds.
     is_read: bool,
     /// Since when it is down and leaves the cluster.
@@ -146,7 +145,6 @@ impl Bootstrap {
             after: storage::all_records().0,
             open: None,
             is_early: false,
-            is_blank: false,
             patience_us: PATIENCE_US,
             is_read: false,
             lost_since_us: None,
@@ -211,9 +209,6 @@ impl Bootstrap {
 
     fn is_complete(&self, Range { owners, needed, bearable }: &Range) -> bool {
         let others = || self.sources.iter().filter(|source| owners.before.contains(&source.id));
-        if others().all(|source| source.is_blank) {
-            return true;
-        }
         let whole = others().filter(|it| it.is_read && it.is_new == Some(false)).count();
         let unread = || others().filter(|source| !source.is_read);
         // It alone may have a write of a lower level than W.
@@ -239,15 +234,8 @@ impl Bootstrap {
         range.is_some_and(|range| !self.is_complete(range))
     }
 
-    /// Whether this node is new, and answers for no range that it shares with `peer`.
-    pub fn lacks_all_of(&self, peer: NodeId) -> bool {
-        let is_shared =
-            |it: &&Range| [&it.owners.before, &it.owners.after].iter().any(|it| it.contains(&peer));
-        self.is_new && !self.ranges.iter().filter(is_shared).any(|range| self.is_complete(range))
-    }
-
-    /// Asks every source that owes no answer. Before reading begins each is asked once, whether it
-    /// is blank as well. All records that have come must be durable.
+    /// Asks every source that owes no answer. Before reading begins each is asked once, to see
+    /// whether it answers. All records that have come must be durable.
     pub fn ask(&mut self, now: Now, epoch: u64, out: &mut Vec<Effect>) {
         if std::mem::take(&mut self.has_news) {
             let whole = self.sources.iter().filter(|source| source.is_new == Some(false));
@@ -303,7 +291,7 @@ impl Bootstrap {
         &mut self,
         (from, id): (NodeId, u64),
         next: Option<Bytes>,
-        (is_new, is_blank): (bool, bool),
+        is_new: bool,
     ) -> bool {
         let source = self.sources.iter_mut().find(|source| source.id == from);
         let Some(source) = source.filter(|it| it.open.is_some_and(|(open, _)| open == id)) else {
@@ -312,7 +300,6 @@ impl Bootstrap {
         (source.open, source.patience_us) = (None, PATIENCE_US);
         source.is_new = Some(is_new || source.is_new == Some(true));
         if source.is_early {
-            source.is_blank = is_blank;
             return false;
         }
         match next {
@@ -331,6 +318,38 @@ impl Node {
         self.bootstrap = Some(Bootstrap::new(&self.routing, &self.settings, now));
         self.go_on_bootstrapping(now, out);
         self.load_progress(out);
+    }
+
+    /// The same for a node that has never run, on any disk. No write can have counted on it.
+    pub fn bootstrap_at_once(&mut self, now: Now, out: &mut Vec<Effect>) {
+        let waiting = Bootstrap::new(&self.routing, &self.settings, now);
+        self.bootstrap = Some(Bootstrap { begins_us: 0, ..waiting });
+        self.go_on_bootstrapping(now, out);
+    }
+
+    /// Tells a node whose disk is not empty which incarnation had it last.
+    pub fn follows(&mut self, incarnation: u64) {
+        self.last_on_disk = incarnation;
+    }
+
+    /// A peer has heard this node vote in that incarnation. If it did so with another disk, this
+    /// one lacks writes that were acknowledged.
+    pub(super) fn has_voted(&mut self, now: Now, incarnation: u64, out: &mut Vec<Effect>) {
+        if incarnation <= self.last_on_disk || incarnation >= self.boot.incarnation {
+            return;
+        }
+        self.last_on_disk = self.boot.incarnation;
+        for key in [storage::STREAMED, storage::BOOTSTRAPPED] {
+            out.push(Effect::Remove { ticket: 0, key });
+        }
+        self.bootstrap = Some(Bootstrap::new(&self.routing, &self.settings, now));
+        out.push(Effect::Event(Event::OutdatedDisk));
+    }
+
+    /// Whether it answers for some range as a replica.
+    pub(super) fn votes(&self) -> bool {
+        let empty = self.bootstrap.as_ref().filter(|it| it.is_new);
+        empty.is_none_or(|it| it.ranges.iter().any(|range| it.is_complete(range)))
     }
 
     /// An earlier incarnation may have read a part of the data.

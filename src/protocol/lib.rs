@@ -144,6 +144,8 @@ pub struct Node {
     /// The latest incarnation of this node that a peer has heard. If that is a later one, the peer
     /// ignores this one.
     heard_incarnation: u64,
+    /// The disk has what this node did in the incarnations up to this one.
+    last_on_disk: u64,
     /// The time of the latest step.
     stepped_us: u64,
     /// The wall clock minus the monotonic one, in that step.
@@ -210,6 +212,7 @@ impl Node {
             newest_epoch: settings.topology.epoch,
             epoch_of_strangers: 0,
             heard_incarnation: 0,
+            last_on_disk: boot.incarnation,
             stepped_us: now.mono_us,
             wall_offset_us: now.wall_us.wrapping_sub(now.mono_us) as i64,
             sweep_at_us: None,
@@ -335,8 +338,8 @@ impl Node {
         let (from, epoch) = (self.settings.id, self.routing.epoch());
         let (clock, incarnation) = (self.clock.peek(now.wall_us), self.boot.incarnation);
         let Now { mono_us: sent_us, wall_us } = now;
-        let heard = self.peer_clocks.heard(to, sent_us);
-        Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard }
+        let (heard, votes) = (self.peer_clocks.heard(to, sent_us), self.votes());
+        Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes }
     }
 
     /// Whether this node is still reading its data from the other owners.

@@ -51,6 +51,8 @@ const OVERTAKEN: usize = 1024;
 #[derive(Default)]
 pub(super) struct PeerClocks {
     clocks: BTreeMap<NodeId, PeerClock>,
+    /// The latest incarnation in which each peer answered as a replica.
+    voted: BTreeMap<NodeId, u64>,
     starts_until_us: u64,
     /// When it was last noticed that this node's clock had stood still.
     woken_us: u64,
@@ -160,7 +162,7 @@ impl Sender {
 impl PeerClocks {
     /// `starts_until_us`: when all peers should have heard of this node.
     pub fn new(starts_until_us: u64) -> Self {
-        PeerClocks { clocks: BTreeMap::new(), starts_until_us, woken_us: 0 }
+        PeerClocks { starts_until_us, ..PeerClocks::default() }
     }
 
     /// Handles the header of a batch. Returns None if the batch is a duplicate. `own` is the
@@ -231,12 +233,18 @@ impl PeerClocks {
         (recent.clone().filter(is_behind).count(), recent.count())
     }
 
+    pub fn note_voter(&mut self, peer: NodeId, incarnation: u64) {
+        let voted = self.voted.entry(peer).or_default();
+        *voted = incarnation.max(*voted);
+    }
+
     /// The newest batch that was received from a peer, for the headers of messages to it.
     pub fn heard(&self, peer: NodeId, mono_us: u64) -> LastHeard {
         let heard = |peer_clock: &PeerClock| LastHeard {
             incarnation: peer_clock.incarnation,
             sent_us: peer_clock.sent_us,
             held_us: mono_us.saturating_sub(peer_clock.received_us),
+            voted: self.voted.get(&peer).copied().unwrap_or_default(),
         };
         self.clocks.get(&peer).map_or(LastHeard::default(), heard)
     }
@@ -315,9 +323,19 @@ mod tests {
         // It has had our latest batch for a second.
         let held_us = SECOND;
         let heard_us = sent_us.wrapping_add_signed(offset_us) - held_us;
-        let heard = LastHeard { incarnation: 1, sent_us: heard_us, held_us };
-        let header =
-            Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard };
+        let heard = LastHeard { incarnation: 1, sent_us: heard_us, held_us, voted: 0 };
+        let header = Header {
+            from,
+            to,
+            epoch,
+            clock,
+            incarnation,
+            sent_us,
+            wall_us,
+            sequence,
+            heard,
+            votes: true,
+        };
         let sender = peer_clocks.observe(header, 1, received_us);
         sender.expect("no copy").own_us(sent_us + SECOND)
     }
@@ -349,14 +367,24 @@ mod tests {
         let (epoch, clock, wall_us, sequence, incarnation) = (1, 0, 0, 1, 1);
         let (own, sent_us) = (9, 500 * SECOND);
         // Sent two milliseconds after ours of the tenth second had come; held for eight seconds.
-        let heard = LastHeard { incarnation: own, sent_us: 10 * SECOND, held_us: 0 };
-        let header =
-            Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard };
+        let heard = LastHeard { incarnation: own, sent_us: 10 * SECOND, held_us: 0, voted: 0 };
+        let header = Header {
+            from,
+            to,
+            epoch,
+            clock,
+            incarnation,
+            sent_us,
+            wall_us,
+            sequence,
+            heard,
+            votes: true,
+        };
         let sender = peer_clocks.observe(header, own, 18 * SECOND).expect("no copy");
         assert!(sender.knows_us);
         let deadline_us = sender.own_us(sent_us + SECOND);
         assert_eq!(deadline_us, 11 * SECOND + SLACK_US as u64);
-        let heard = LastHeard { incarnation, sent_us, held_us: 2 * SECOND };
+        let heard = LastHeard { incarnation, sent_us, held_us: 2 * SECOND, voted: 0 };
         assert_eq!(peer_clocks.heard(from, 20 * SECOND), heard);
         let restarted = peer_clocks.observe(Header { sequence: 2, ..header }, 10, 18 * SECOND);
         assert!(!restarted.expect("no copy").knows_us);
@@ -376,8 +404,18 @@ mod tests {
         let mut peer_clocks = PeerClocks::default();
         let (from, to, heard) = (NodeId(2), NodeId(1), LastHeard::default());
         let (epoch, clock, wall_us, sequence, incarnation, sent_us) = (1, 0, 0, 1, 1, SECOND);
-        let header =
-            Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard };
+        let header = Header {
+            from,
+            to,
+            epoch,
+            clock,
+            incarnation,
+            sent_us,
+            wall_us,
+            sequence,
+            heard,
+            votes: true,
+        };
         let sender = peer_clocks.observe(header, 1, SECOND).expect("no copy");
         assert_eq!(sender.own_us(1_000 * SECOND), 0);
     }

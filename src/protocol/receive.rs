@@ -36,6 +36,11 @@ impl Node {
         if membership::is_plausible(header.heard.incarnation, now) {
             self.heard_incarnation = self.heard_incarnation.max(header.heard.incarnation);
         }
+        self.has_voted(now, header.heard.voted, out);
+        // Only a peer that has heard this node has been told of its earlier votes.
+        if header.votes && header.heard.incarnation == self.boot.incarnation {
+            self.peer_clocks.note_voter(header.from, header.incarnation);
+        }
         self.newest_epoch = self.newest_epoch.max(header.epoch);
         self.notice_missed_time(now, &header, out);
         let Some(sender) = self.peer_clocks.observe(header, self.boot.incarnation, now.mono_us)
@@ -100,9 +105,9 @@ impl Node {
                 let (_, replica, mut ctx) = self.split(now, out);
                 replica.fetch(&mut ctx, (from, id), after, only_gained);
             }
-            Message::Fetched { id, records, next, is_new, is_blank } => {
+            Message::Fetched { id, records, next, is_new } => {
                 if let Some(bootstrap) = &mut self.bootstrap
-                    && bootstrap.answered((from, id), next, (is_new, is_blank))
+                    && bootstrap.answered((from, id), next, is_new)
                 {
                     let bytes = records.iter().map(|(key, it)| key.len() + it.bytes().len()).sum();
                     bootstrap.received(now, bytes, &self.settings);

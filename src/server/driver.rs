@@ -415,6 +415,9 @@ impl Driver {
             Event::Bootstrapped => {
                 tracing::info!("received all data that this node owns from the others")
             }
+            Event::OutdatedDisk => tracing::warn!(
+                "this node has run on another data folder since; reading all data from the others"
+            ),
             Event::NewerSelfSeen { incarnation: it } if self.state.newer_self == Some(*it) => {}
             Event::NewerSelfSeen { incarnation } => {
                 self.state.newer_self = Some(*incarnation);

@@ -142,6 +142,8 @@ pub enum IdentityError {
 pub struct Identity {
     folder: PathBuf,
     stored: Mutex<Stored>,
+    /// The incarnation that had the folder before this one.
+    pub earlier: Option<u64>,
     _lock: Lock,
 }
 
@@ -191,8 +193,8 @@ impl Identity {
             members,
             checkpoint,
         };
-        let identity =
-            Identity { folder: folder.to_path_buf(), stored: stored.into(), _lock: lock };
+        let (stored, earlier) = (stored.into(), before.map(|it| it.incarnation));
+        let identity = Identity { folder: folder.to_path_buf(), stored, earlier, _lock: lock };
         identity.stored.lock().write(folder)?;
         Ok(identity)
     }

@@ -71,7 +71,7 @@ mod waiting;
 
 pub use identity::{ENGINE, IdentityError, checkpoint_of, copy_identity, mark_incomplete};
 pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, STREAMED};
-pub use start::{ServeError, run};
+pub use start::{ServeError, UnderTest, run};
 
 use std::time::Duration;
 

@@ -74,14 +74,22 @@ fn hint(source: &io::Error) -> &'static str {
     }
 }
 
+/// What only experiments and tests ask of a node.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct UnderTest {
+    /// Whoever reaches it over HTTP may spoil its links, its disk and its clocks.
+    pub allow_faults: bool,
+    /// It has never run, so it need not wait for writes that counted on a lost disk.
+    pub first_start: bool,
+}
+
 /// Runs a node until `stop` completes, then stops it gracefully. Blocks, with a runtime of its own.
-/// `allow_faults`: whoever reaches it over HTTP may spoil its links, its disk and its clocks.
 ///
 /// # Errors
 /// If the node cannot start, if a listener fails, or if the engine cannot be closed.
 pub fn run(
     config: NodeConfig,
-    allow_faults: bool,
+    test: UnderTest,
     stop: impl Future<Output = ()>,
 ) -> Result<(), ServeError> {
     listener::raise_limit();
@@ -98,7 +106,7 @@ pub fn run(
         tokio::pin!(stop);
         // A node that joins may have to wait for the others.
         let running = tokio::select! {
-            running = Running::start(config, allow_faults) => running?,
+            running = Running::start(config, test) => running?,
             () = &mut stop => return Ok(()),
         };
         running.until(stop).await
@@ -173,7 +181,7 @@ fn refuse_files(config: &NodeConfig) -> Result<(), ServeError> {
 }
 
 impl Running {
-    async fn start(config: NodeConfig, allow_faults: bool) -> Result<Running, ServeError> {
+    async fn start(config: NodeConfig, test: UnderTest) -> Result<Running, ServeError> {
         if config.join.is_empty() {
             Settings::from_config(&config, 0).check()?;
         }
@@ -184,7 +192,7 @@ impl Running {
         let mut settings = Settings::from_config(&config, boot.actor ^ boot.incarnation);
         identity.apply(&mut settings)?;
         let picker = config.cluster.strategies.compaction.build();
-        let (clocks, disk, faults) = faults::start(allow_faults, config.id.0);
+        let (clocks, disk, faults) = faults::start(test.allow_faults, config.id.0);
         let engine =
             quorate_engine::open_on(disk, engine_config, &config.data.join(ENGINE), picker)?;
         let (poll, inbox, receiver) = inbox::channel().map_err(ServeError::Threads)?;
@@ -197,8 +205,11 @@ impl Running {
         tracing::info!(id = %config.id, boot.incarnation, seed = settings.seed, "starting");
         let mut effects = Vec::new();
         let mut node = Node::new(settings, boot, clocks.now(), &mut effects)?;
-        if !is_whole {
-            node.bootstrap(clocks.now(), &mut effects);
+        let is_founder = test.first_start && config.join.is_empty();
+        match identity.earlier {
+            Some(earlier) if is_whole => node.follows(earlier),
+            None if is_founder => node.bootstrap_at_once(clocks.now(), &mut effects),
+            _ => node.bootstrap(clocks.now(), &mut effects),
         }
         let fingerprint = identity.fingerprint().unwrap_or_else(|| fingerprint(&config));
         let shared = Arc::new(Shared::new(config.id, fingerprint, faults.clone()));

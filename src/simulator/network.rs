@@ -234,8 +234,18 @@ mod tests {
         let (epoch, clock, incarnation, sent_us) = (1, 0, 1, 0);
         let (from, to, wall_us, sequence) = (ONE, TWO, 0, 1);
         let heard = LastHeard::default();
-        let header =
-            Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard };
+        let header = Header {
+            from,
+            to,
+            epoch,
+            clock,
+            incarnation,
+            sent_us,
+            wall_us,
+            sequence,
+            heard,
+            votes: true,
+        };
         Packet {
             header,
             messages: vec![Message::Heartbeat { incarnation: 1, hears: 0, unscheduled: false }],

@@ -80,7 +80,7 @@ impl Kind {
     const fn front_bytes(self) -> usize {
         match self {
             Kind::Requests => 8,
-            Kind::Messages => 12 * 8,
+            Kind::Messages => 13 * 8 + 1,
             _ => 0,
         }
     }

@@ -83,8 +83,8 @@ pub enum Told {
 }
 
 structs! {
-    Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard }
-    LastHeard { incarnation, sent_us, held_us }
+    Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes }
+    LastHeard { incarnation, sent_us, held_us, voted }
     KeyRequest { id, key, epoch, deadline_us, stand_in, for_read }
     Ballot { number, actor }
     TokenRange { start, end }
@@ -122,7 +122,7 @@ enums! {
         9 Gossip { digests },
         10 GossipReply { members, wanted },
         11 Fetch { id, epoch, after, only_gained },
-        12 Fetched { id, records, next, is_new, is_blank },
+        12 Fetched { id, records, next, is_new },
         13 Prepare { request, ballot },
         14 Accept { request, ballot, record },
         15 Topology { state },

@@ -90,11 +90,13 @@ impl Cluster {
     }
 
     pub fn spawn(&mut self, node: usize) {
+        let first_start = (!self.log_path(node).exists()).then_some("--first-start");
         let log = File::options().create(true).append(true).open(self.log_path(node)).unwrap();
         let child = Command::new(env!("CARGO_BIN_EXE_quorate"))
             .args(["serve", "--die-with-parent", "--config"])
             .arg(self.config_path(node))
             .args(&self.arguments)
+            .args(first_start)
             .stdin(Stdio::null())
             .stdout(log.try_clone().unwrap())
             .stderr(log)

@@ -373,7 +373,10 @@ impl Node {
         arguments.push(file.into());
         // Otherwise plain disks and clocks are measured, without a layer that could spoil them.
         arguments.extend(allow_faults.then(|| "--allow-faults".into()));
-        Node::start(member, arguments, dir, true)
+        arguments.push("--first-start".into());
+        let mut node = Node::start(member, arguments, dir, true)?;
+        node.arguments.pop();
+        Ok(node)
     }
 
     /// Starts this program, which may turn into another one.

@@ -75,15 +75,7 @@ enum Load {
     /// To make a change, and then those that wait in the latch of the key.
     Change { key: Bytes, first: Work },
     /// To answer a Fetch. `is_new`: this node did not have all its data when the scan began.
-    /// `was_idle`: nor did it take writes for any range of `from`.
-    Fetch {
-        from: NodeId,
-        id: RequestId,
-        epoch: u64,
-        is_new: bool,
-        was_idle: bool,
-        only_gained: bool,
-    },
+    Fetch { from: NodeId, id: RequestId, epoch: u64, is_new: bool, only_gained: bool },
     /// To fill the summary of all records, which is a new one in each epoch.
     Summary { epoch: u64 },
 }

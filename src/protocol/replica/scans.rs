@@ -69,9 +69,7 @@ impl Replica {
         }
         let is_new = ctx.bootstrap.is_some_and(|bootstrap| bootstrap.is_new);
         let epoch = ctx.routing.epoch();
-        let was_idle = ctx.bootstrap.is_some_and(|bootstrap| bootstrap.lacks_all_of(from));
-        let load = Load::Fetch { from, id, epoch, is_new, was_idle, only_gained };
-        let ticket = self.loads.insert(load);
+        let ticket = self.loads.insert(Load::Fetch { from, id, epoch, is_new, only_gained });
         let (_, until) = storage::all_records();
         // Clients wait while a page is handled. So it is no larger than the throttle needs.
         let page_bytes = (ctx.settings.limits.stream_kib_per_s << 10) / PAGES_PER_S;
@@ -103,14 +101,13 @@ impl Replica {
             });
             ctx.summary.add(hashes);
             // The removals must be durable before the others hear of them.
-            if ctx.summary.has_read_all() && ctx.counters.cleaned_up > 0 {
+            let is_whole = !ctx.bootstrap.is_some_and(|bootstrap| bootstrap.is_new);
+            if is_whole && ctx.summary.has_read_all() && ctx.counters.cleaned_up > 0 {
                 self.mark_bootstrapped(ctx);
             }
             return;
         }
-        let Some(Load::Fetch { from, id, epoch, is_new, was_idle, only_gained }) = load else {
-            return;
-        };
+        let Some(Load::Fetch { from, id, epoch, is_new, only_gained }) = load else { return };
         let Some(entries) = result.ok().filter(|_| epoch == ctx.routing.epoch()) else { return };
         let next = entries.last().map(|entry| entry.0.clone());
         let mut records = Vec::new();
@@ -128,8 +125,7 @@ impl Replica {
                 records.push((key, record));
             }
         }
-        let is_blank = was_idle && next.is_none();
-        ctx.send(from, Message::Fetched { id, records, next, is_new, is_blank });
+        ctx.send(from, Message::Fetched { id, records, next, is_new });
     }
 }
 

@@ -19,8 +19,18 @@ fn tell(cluster: &mut Cluster, from: u64, to: u64, message: Message) {
     cluster.sequence += 1;
     let (incarnation, sent_us, wall_us, sequence) = (100, 0, 0, cluster.sequence);
     let heard = LastHeard::default();
-    let header =
-        Header { from, to, epoch: 1, clock: 0, incarnation, sent_us, wall_us, sequence, heard };
+    let header = Header {
+        from,
+        to,
+        epoch: 1,
+        clock: 0,
+        incarnation,
+        sent_us,
+        wall_us,
+        sequence,
+        heard,
+        votes: true,
+    };
     cluster.step(to, Input::Peer { header, messages: vec![message] });
 }
 
@@ -322,8 +332,18 @@ fn a_batch_for_somebody_else_is_dropped() {
     let (from, to) = (NodeId(2), NodeId(3));
     let (incarnation, sent_us, wall_us, sequence) = (1, 0, 0, 1);
     let heard = LastHeard::default();
-    let header =
-        Header { from, to, epoch: 1, clock: 0, incarnation, sent_us, wall_us, sequence, heard };
+    let header = Header {
+        from,
+        to,
+        epoch: 1,
+        clock: 0,
+        incarnation,
+        sent_us,
+        wall_us,
+        sequence,
+        heard,
+        votes: true,
+    };
     let messages = vec![Message::Heartbeat { incarnation: 999, hears: 100, unscheduled: false }];
     cluster.step(NodeId(1), Input::Peer { header, messages });
     assert_eq!(cluster.counters(1).misdirected, 1);

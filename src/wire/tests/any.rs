@@ -193,14 +193,8 @@ fn about_keys() -> impl Strategy<Value = Message> {
         (any::<(u64, u64, bool)>(), bytes()).prop_map(|((id, epoch, only_gained), after)| {
             Message::Fetch { id, epoch, after, only_gained }
         }),
-        (any::<(u64, bool, bool)>(), vec((bytes(), record()), 0..3), context()).prop_map(
-            |((id, is_new, is_blank), records, next)| Message::Fetched {
-                id,
-                records,
-                next,
-                is_new,
-                is_blank
-            }
+        (any::<(u64, bool)>(), vec((bytes(), record()), 0..3), context()).prop_map(
+            |((id, is_new), records, next)| Message::Fetched { id, records, next, is_new }
         ),
     ]
 }
@@ -246,9 +240,25 @@ pub fn message() -> impl Strategy<Value = Message> {
 pub fn header() -> impl Strategy<Value = Header> {
     any::<([u64; 5], [u64; 5])>().prop_map(
         |([from, to, epoch, clock, incarnation], [sent_us, wall_us, sequence, heard, heard_us])| {
-            let heard = LastHeard { incarnation: heard, sent_us: heard_us, held_us: heard_us / 2 };
+            let heard = LastHeard {
+                incarnation: heard,
+                sent_us: heard_us,
+                held_us: heard_us / 2,
+                voted: heard / 3,
+            };
             let (from, to) = (NodeId(from), NodeId(to));
-            Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard }
+            Header {
+                from,
+                to,
+                epoch,
+                clock,
+                incarnation,
+                sent_us,
+                wall_us,
+                sequence,
+                heard,
+                votes: clock % 2 == 0,
+            }
         },
     )
 }
