@@ -226,9 +226,6 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     if let Some(ahead) = &judged.trails {
         return format!("Each trial worse than each of {ahead}");
     }
-    if let Some(ahead) = &judged.trails {
-        return format!("Behind {ahead} in every trial");
-    }
     let clear = answer.outcome == Outcome::Best;
     let Some(ratio) = judged.ratio else {
         let said = match place {
