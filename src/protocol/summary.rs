@@ -15,6 +15,9 @@
 //! The record of a key that is still being saved may be missing in what is read. So such keys count
 //! as changed when reading begins.
 //!
+//! The hash of a damaged record is unknown, so it cannot be taken out when the record is replaced.
+//! Then the summary begins anew.
+//!
 //! Of a linearizable key only the value counts. Its ballots may differ by the rules of Paxos.
 
 use super::replica::acceptor;
@@ -22,10 +25,10 @@ use super::routing::Routing;
 use super::topology::SYSTEM_PREFIX;
 use super::{Node, Settings, storage};
 use bytes::Bytes;
-use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::repair::{Comparison, Summary};
+use quorate_strategies::{Choice, NodeId, Repair};
 use std::collections::BTreeMap;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
@@ -57,6 +60,8 @@ pub(super) struct RecordSummary {
     counted: Option<Bytes>,
     /// While records are being read: the hashes of keys that have changed since.
     changed: Option<BTreeMap<Bytes, u64>>,
+    /// The records that are being read were asked for before the summary began anew.
+    is_read_in_vain: bool,
 }
 
 impl RecordSummary {
@@ -69,7 +74,18 @@ impl RecordSummary {
         // In the first epoch a node has nothing that it does not own.
         let is_read = !moves && (hashes.is_some() || settings.topology.epoch > 1);
         let counted = is_read.then(|| storage::all_records().0);
-        RecordSummary { hashes, ranges, counted, changed: None }
+        RecordSummary { hashes, ranges, counted, changed: None, is_read_in_vain: false }
+    }
+
+    /// A damaged record is about to be replaced. If it was counted, all records are read again.
+    pub fn forget(&mut self, repair: &Choice<Repair>, storage_key: &Bytes) {
+        let is_counted = self.counted.as_ref().is_none_or(|counted| storage_key <= counted);
+        if self.hashes.is_some() && is_counted && !storage::is_copy(storage_key) {
+            let bounds: Vec<TokenRange> = self.ranges.iter().map(|(range, _)| *range).collect();
+            self.hashes = repair.build().summary(&bounds);
+            self.counted = Some(storage::all_records().0);
+            self.is_read_in_vain = self.changed.is_some();
+        }
     }
 
     /// A record was changed on this node. The hashes are 0 if there is no record.
@@ -99,6 +115,7 @@ impl RecordSummary {
     /// Adds the records that were read: their storage keys and hashes. If there are none, all
     /// records were read. None: the disk could not read them.
     pub fn add(&mut self, read: Option<Vec<(Bytes, u64)>>) {
+        let read = if std::mem::take(&mut self.is_read_in_vain) { None } else { read };
         let (Some(mut changed), Some(read)) = (self.changed.take(), read) else { return };
         self.counted = read.last().map(|(key, _)| key.clone());
         let Some(hashes) = &mut self.hashes else { return };
@@ -114,7 +131,7 @@ impl RecordSummary {
         }
     }
 
-    /// Whether this node has read all its records since the topology has changed.
+    /// Whether this node has read all its records since the summary began.
     pub fn has_read_all(&self) -> bool {
         self.counted.is_none()
     }
@@ -149,7 +166,7 @@ impl Node {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use quorate_strategies::{Choice, Repair, Token};
+    use quorate_strategies::Token;
 
     fn summary() -> RecordSummary {
         let all = TokenRange { start: Token(0), end: Token(u64::MAX) };
@@ -158,6 +175,7 @@ mod tests {
             ranges: vec![(all, vec![NodeId(1), NodeId(2)])],
             counted: Some(storage::all_records().0),
             changed: None,
+            is_read_in_vain: false,
         }
     }
 
@@ -196,6 +214,20 @@ mod tests {
         expected.add(Some(Vec::new()));
         let begun = summary.compare(NodeId(2), None).unwrap().reply.unwrap();
         assert_eq!(expected.compare(NodeId(2), Some(&begun)), Some(Comparison::default()));
+    }
+
+    #[test]
+    fn reading_begins_anew_if_a_damaged_record_was_counted() {
+        let mut summary = summary();
+        let next = |summary: &mut RecordSummary| summary.read_next(std::iter::empty()).unwrap().0;
+        let first = next(&mut summary);
+        summary.add(Some(vec![(key(1), 1)]));
+        summary.forget(&Choice::default(), &key(2));
+        assert_eq!(next(&mut summary), key(1), "it was not counted");
+        summary.forget(&Choice::default(), &key(1));
+        summary.add(Some(vec![(key(2), 2)]));
+        assert_eq!(next(&mut summary), first);
+        assert!(!summary.is_read_in_vain);
     }
 
     #[test]

@@ -374,6 +374,7 @@ impl Replica {
                     if latch.record.is_none() {
                         ctx.reached(Branch::NewActor);
                         ctx.clock.renew_actor();
+                        ctx.summary.forget(&ctx.settings.repair, &key);
                     }
                     make_change(ctx, latch, &mut self.saves, &key, work);
                 }

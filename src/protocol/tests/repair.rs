@@ -90,3 +90,26 @@ fn the_hints_of_a_slow_node_do_not_hold_up_those_of_a_healthy_one() {
     cluster.run(30_000 * MS);
     assert_eq!(cluster.node(1).status().behind, []);
 }
+
+/// Writes keys to all owners, and damages the copies of n3.
+fn damaged(count: usize) -> Cluster {
+    let settings = Settings { repair: Choice::named("merkle").unwrap(), ..settings(3, 3) };
+    let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
+    cluster.run(500 * MS);
+    for key in (0..count).map(|number| Bytes::from(number.to_string())) {
+        let place = cluster.node(3).routing.storage_key(&key);
+        token(cluster.call(1, at(Level::All, Request { key, ..put("", "red") })));
+        cluster.disks.get_mut(&NodeId(3)).unwrap().insert(place, Bytes::from_static(b"\xff"));
+    }
+    cluster
+}
+
+#[test]
+fn a_rebuilt_record_leaves_the_summary_right() {
+    let mut cluster = damaged(1);
+    assert_eq!(values(cluster.call(1, at(Level::All, get("0")))), ["red"]);
+    cluster.settle();
+    let (node, record) = (cluster.node(3), cluster.stored(3, "0").unwrap().bytes().clone());
+    assert!(node.summary.has_read_all());
+    assert!(!node.has_wrong_summary(&[(node.routing.storage_key(b"0"), record)]));
+}

@@ -42,7 +42,7 @@ impl Checker {
         let (after, until) = storage::all_records();
         let is_wrong = |id| {
             let records = world.disk(id).ok()?.scan(Excluded(&after), Excluded(&until), usize::MAX);
-            Some(!self.is_corrupted(id) && world.node(id)?.has_wrong_summary(&records.ok()?))
+            Some(world.node(id)?.has_wrong_summary(&records.ok()?))
         };
         world.ids().find(|id| is_wrong(*id) == Some(true)).map_or(Ok(()), |id| {
             let text = format!("the summary of {id} is not that of its records");
