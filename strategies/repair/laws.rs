@@ -84,6 +84,26 @@ fn what_differs_in_shared_ranges_is_found_and_nothing_else() {
 }
 
 #[test]
+fn differences_that_last_do_not_hide_others() {
+    let shared = SHARED.map(|at| ranges()[at]);
+    let has = |range: &TokenRange, token: u64| (range.start.0..=range.end.0).contains(&token);
+    for ((name, mut one), (_, other)) in summaries().into_iter().zip(summaries()) {
+        let mut hidden = records(5_000);
+        fill(one.as_mut(), &hidden);
+        hidden.retain(|token, _| shared.iter().any(|range| has(range, *token)));
+        for _ in 0..20 {
+            for range in compare([one.as_ref(), other.as_ref()]).0 {
+                let found = hidden.range(range.start.0..=range.end.0).map(|(token, _)| *token);
+                for token in found.collect::<Vec<_>>() {
+                    hidden.remove(&token);
+                }
+            }
+        }
+        assert_eq!(hidden.len(), 0, "{name}");
+    }
+}
+
+#[test]
 fn damaged_messages_are_ignored() {
     for (name, mut one) in summaries() {
         fill(one.as_mut(), &records(100));

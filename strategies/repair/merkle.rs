@@ -17,8 +17,8 @@
 //!
 //! * While clients write, owners differ for a moment. So a comparison may name parts that are equal
 //!   a moment later.
-//! * One message names at most 1,024 nodes of the tree. If more differ, later comparisons find the
-//!   others.
+//! * One message names at most 1,024 nodes of the tree. If more differ, it begins at another one
+//!   each time. So differences that last do not hide the others from later comparisons.
 
 use super::{Comparison, Repairer, Summary};
 use crate::partitioning::TokenRange;
@@ -27,6 +27,8 @@ use bytes::{Buf, BufMut, BytesMut};
 use quorate_schema::of;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::cell::Cell;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 pub(super) const ENTRY: Entry<dyn Repairer> = Entry {
     name: "merkle",
@@ -72,7 +74,12 @@ impl Repairer for Merkle {
             Divided { bounds: *bounds, first: first - parts, parts }
         });
         let ranges = divided.collect();
-        Some(Box::new(Tree { ranges, hashes: vec![0; first], pending: Vec::new() }))
+        Some(Box::new(Tree {
+            ranges,
+            hashes: vec![0; first],
+            pending: Vec::new(),
+            cuts: Cell::new(0),
+        }))
     }
 
     fn interval_ms(&self) -> u64 {
@@ -91,6 +98,8 @@ struct Tree {
     hashes: Vec<u64>,
     /// What must still be added to the hashes of some tokens' parts.
     pending: Vec<(Token, u64)>,
+    /// How many messages had no room for all nodes that differed.
+    cuts: Cell<u64>,
 }
 
 /// A range that is divided into equal parts.
@@ -145,7 +154,7 @@ impl Summary for Tree {
         }
         match level.checked_sub(1) {
             _ if differing.is_empty() => Comparison::default(),
-            Some(below) => levels.next(below.into(), &differing),
+            Some(below) => levels.next(below.into(), &self.some_of(level, differing)),
             None => {
                 let differing = self.parts_at(shared, &differing);
                 Comparison { reply: None, differing }
@@ -166,6 +175,19 @@ fn add(changes: &[(Token, u64)], ranges: &[Divided], hashes: &mut [u64]) {
 }
 
 impl Tree {
+    /// As many of these nodes of a level as one message has room for, ascending.
+    fn some_of(&self, level: u8, mut nodes: Vec<usize>) -> Vec<usize> {
+        if nodes.len() > NODES_MAX {
+            // Fixed steps could fall in with the turns of the peers, and always skip the same.
+            let drawn = xxh3_64_with_seed(&[level], self.cuts.replace(self.cuts.get() + 1));
+            let first = (drawn % nodes.len() as u64) as usize;
+            nodes.rotate_left(first);
+            nodes.truncate(NODES_MAX);
+            nodes.sort_unstable();
+        }
+        nodes
+    }
+
     /// The parts with these positions among those of the shared ranges, ascending.
     fn parts_at(&self, shared: &[usize], positions: &[usize]) -> Vec<TokenRange> {
         let (mut found, mut first, mut rest) = (Vec::new(), 0, positions);
@@ -218,7 +240,7 @@ impl Levels {
     fn next(&self, level: u32, parents: &[usize]) -> Comparison {
         let mut message = BytesMut::new();
         message.put_u8(level as u8);
-        for parent in parents.iter().take(NODES_MAX) {
+        for parent in parents {
             message.put_u32(*parent as u32);
             for node in self.children(level, *parent) {
                 message.put_u64(self.hash(level, node));

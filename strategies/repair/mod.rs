@@ -15,6 +15,7 @@
 //!
 //! * Summaries of equal records never differ, in whatever order the records came.
 //! * If records differ, a comparison ends with ranges that contain some of them.
+//! * Differences that last do not hide others from later comparisons.
 //! * A damaged message is ignored.
 
 #[cfg(test)]
