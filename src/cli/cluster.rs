@@ -168,7 +168,8 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
             let sum = differing.sum::<u64>();
             let begun = asked.iter().filter_map(|(_, it)| Some(it.as_ref().ok()?.differing_keys));
             let first = *first.get_or_insert(begun.sum::<u64>());
-            // A difference may be found only after all comparisons have begun.
+            // A difference may be found only after all comparisons have begun. One that was cut
+            // short counts as a difference, so an unchanged sum is that of complete ones.
             if before.replace(sum) == Some(sum) {
                 return Ok(Ok(sum.saturating_sub(first)));
             }

@@ -174,7 +174,7 @@ pub struct Counters {
     pub comparisons: u64,
     /// The bytes of all summaries and hashes that this node has sent.
     pub comparison_bytes: u64,
-    /// Keys whose owners differed in a comparison.
+    /// Keys whose owners differed in a comparison. What it left to a later one counts as one key.
     pub differing_keys: u64,
     /// Parts of the token space that differed, by peer: the leaves of a Merkle tree.
     pub differing_parts: BTreeMap<NodeId, u64>,

@@ -154,10 +154,13 @@ impl Summary for Tree {
         }
         match level.checked_sub(1) {
             _ if differing.is_empty() => Comparison::default(),
-            Some(below) => levels.next(below.into(), &self.some_of(level, differing)),
+            Some(below) => Comparison {
+                is_partial: differing.len() > NODES_MAX,
+                ..levels.next(below.into(), &self.some_of(level, differing))
+            },
             None => {
                 let differing = self.parts_at(shared, &differing);
-                Comparison { reply: None, differing }
+                Comparison { differing, ..Comparison::default() }
             }
         }
     }
@@ -246,6 +249,6 @@ impl Levels {
                 message.put_u64(self.hash(level, node));
             }
         }
-        Comparison { reply: Some(message.freeze()), differing: Vec::new() }
+        Comparison { reply: Some(message.freeze()), ..Comparison::default() }
     }
 }

@@ -48,13 +48,15 @@ pub trait Summary: Send {
     fn compare(&self, shared: &[usize], message: Option<&[u8]>) -> Comparison;
 }
 
-/// What to do after one step of a comparison. If both fields are empty, the records are equal.
+/// What to do after one step of a comparison. The default: the records are equal.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Comparison {
     /// What the peer needs for the next step.
     pub reply: Option<Bytes>,
     /// Small ranges in which some records differ.
     pub differing: Vec<TokenRange>,
+    /// More differs than this comparison will name.
+    pub is_partial: bool,
 }
 
 /// Stands for all repair strategies: `Choice<Repair>` is one of them, with its settings. YAML names

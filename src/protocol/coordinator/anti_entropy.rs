@@ -12,6 +12,10 @@
 //! one way to repair a record, and a key that was only being written is found to be equal by then.
 //! A linearizable key is repaired by the rules of Paxos: a copy could break an owner's promise.
 //!
+//! What differs but is left to a later comparison counts as one key that differs. So if a
+//! comparison counts none, it has looked at the records of all ranges that differed. `quorate
+//! cluster repair` relies on that.
+//!
 //! # Caveats
 //!
 //! * A node whose disk cannot read all records does not compare them.
@@ -118,6 +122,7 @@ impl AntiEntropy {
             return;
         }
         let found = ctx.summary.compare(peer, Some(message)).unwrap_or_default();
+        ctx.counters.differing_keys += u64::from(found.is_partial);
         if found.reply.is_none() {
             self.ended(peer);
         }
@@ -158,6 +163,8 @@ impl AntiEntropy {
             ctx.out.push(Effect::Scan { ticket, after, until, limit, bytes });
         } else if self.waiting.len() < WAITING {
             self.waiting.push_back(task);
+        } else {
+            ctx.counters.differing_keys += 1;
         }
     }
 

@@ -113,3 +113,20 @@ fn a_rebuilt_record_leaves_the_summary_right() {
     assert!(node.summary.has_read_all());
     assert!(!node.has_wrong_summary(&[(node.routing.storage_key(b"0"), record)]));
 }
+
+/// `cluster repair` calls the owners equal when this count stands still.
+#[test]
+fn a_comparison_that_is_cut_short_counts_as_a_difference() {
+    let mut cluster = damaged(0);
+    // The summary of n3 has records that no disk has. The leaves are lost, so none is looked for.
+    for number in 0..3_000 {
+        let place = cluster.node(3).routing.storage_key(number.to_string().as_bytes());
+        cluster.process(3).node.summary.change(&place, 0, 1);
+    }
+    cluster.lose(
+        |_, _, it| matches!(it, Message::Compare { summary, .. } if summary.starts_with(&[0])),
+    );
+    cluster.step(NodeId(1), Input::CompareRecords);
+    cluster.run(500 * MS);
+    assert_eq!((1..=3).map(|id| cluster.counters(id).differing_keys).sum::<u64>(), 1);
+}
