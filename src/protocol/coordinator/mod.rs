@@ -69,6 +69,10 @@ const UNTRACKED: RequestId = 0;
 /// client could leave behind an hour of work, and no room for others.
 const PATIENT: usize = 256;
 
+/// The most rebuilds at a time, since each waits for a write timeout. They take no more than a
+/// quarter of `limits.in_flight`.
+const REBUILDS: usize = 64;
+
 pub(super) struct Coordinator {
     pending: Table<Pending>,
     wheel: Wheel,
@@ -80,8 +84,8 @@ pub(super) struct Coordinator {
     lingering: VecDeque<RequestId>,
     /// Linearizable keys with a proposal in progress, each with those that wait for it.
     turns: BTreeMap<Bytes, Waiting>,
-    /// The latest read that rebuilds a damaged copy. There is at most one at a time.
-    rebuild: RequestId,
+    /// The reads that rebuild damaged copies, at most one for each key. Some have ended since.
+    rebuilds: BTreeMap<Bytes, RequestId>,
     pub handoff: Handoff,
     anti_entropy: AntiEntropy,
     pub scrub: scrub::Scrub,
@@ -103,7 +107,7 @@ impl Coordinator {
             writes: 0,
             lingering: VecDeque::new(),
             turns: BTreeMap::new(),
-            rebuild: UNTRACKED,
+            rebuilds: BTreeMap::new(),
             handoff: Handoff::new(now_us, sequence, members),
             anti_entropy: AntiEntropy::new(sequence),
             scrub: scrub::Scrub::default(),
@@ -178,12 +182,15 @@ impl Coordinator {
     }
 
     fn begin(&mut self, ctx: &mut StepContext, pending: Pending) {
-        let rebuilds = matches!(&pending, Pending::Read(it) if it.purpose() == Purpose::Rebuild);
+        let rebuilt = match &pending {
+            Pending::Read(read) if read.purpose() == Purpose::Rebuild => Some(read.result().0),
+            _ => None,
+        };
         let kept_bytes = if let Pending::Write(it) = &pending { it.kept_bytes(ctx) } else { 0 };
         let id = self.insert(pending);
         self.admission.keep(id, kept_bytes);
-        if rebuilds {
-            self.rebuild = id;
+        if let Some(key) = rebuilt {
+            self.rebuilds.insert(key, id);
         }
         match self.waits_for_turn(id) {
             Some(until_us) => self.wheel.insert(id, until_us),
@@ -396,8 +403,11 @@ impl Coordinator {
                 };
                 let client = ClientRequest { level: None, timeout_ms: None, ..client };
                 self.wheel.insert(id, ctx.now.mono_us);
-                let is_free = !self.pending.contains(self.rebuild)
-                    && self.reads + self.writes < ctx.settings.limits.in_flight;
+                self.rebuilds.retain(|_, id| self.pending.contains(*id));
+                let limit = ctx.settings.limits.in_flight;
+                let is_free = !self.rebuilds.contains_key(&client.key)
+                    && self.rebuilds.len() < REBUILDS.min(limit.div_ceil(4))
+                    && self.reads + self.writes < limit;
                 let read = is_free.then(|| Read::new(ctx, client, Purpose::Rebuild))?;
                 read.ok().map(Pending::Read)
             }

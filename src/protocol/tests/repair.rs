@@ -130,3 +130,16 @@ fn a_comparison_that_is_cut_short_counts_as_a_difference() {
     cluster.run(500 * MS);
     assert_eq!((1..=3).map(|id| cluster.counters(id).differing_keys).sum::<u64>(), 1);
 }
+
+#[test]
+fn damaged_copies_are_rebuilt_side_by_side_up_to_a_limit() {
+    let mut cluster = damaged(20);
+    let read =
+        |number: usize| Request { key: number.to_string().into(), ..at(Level::All, get("")) };
+    let tags: Vec<_> = (0..20).map(|number| cluster.send(1, read(number))).collect();
+    cluster.run(500 * MS);
+    assert_eq!(cluster.node(1).in_flight().reads, 20 + 16, "a quarter of `in_flight`");
+    for tag in &tags[..16] {
+        assert_eq!(values(cluster.wait(*tag)), ["red"]);
+    }
+}
