@@ -61,7 +61,7 @@ pub(super) struct RecordSummary {
     /// While records are being read: the hashes of keys that have changed since.
     changed: Option<BTreeMap<Bytes, u64>>,
     /// The records that are being read were asked for before the summary began anew.
-    is_read_in_vain: bool,
+    is_read_outdated: bool,
 }
 
 impl RecordSummary {
@@ -74,7 +74,7 @@ impl RecordSummary {
         // In the first epoch a node has nothing that it does not own.
         let is_read = !moves && (hashes.is_some() || settings.topology.epoch > 1);
         let counted = is_read.then(|| storage::all_records().0);
-        RecordSummary { hashes, ranges, counted, changed: None, is_read_in_vain: false }
+        RecordSummary { hashes, ranges, counted, changed: None, is_read_outdated: false }
     }
 
     /// A damaged record is about to be replaced. If it was counted, all records are read again.
@@ -84,7 +84,7 @@ impl RecordSummary {
             let bounds: Vec<TokenRange> = self.ranges.iter().map(|(range, _)| *range).collect();
             self.hashes = repair.build().summary(&bounds);
             self.counted = Some(storage::all_records().0);
-            self.is_read_in_vain = self.changed.is_some();
+            self.is_read_outdated = self.changed.is_some();
         }
     }
 
@@ -115,7 +115,7 @@ impl RecordSummary {
     /// Adds the records that were read: their storage keys and hashes. If there are none, all
     /// records were read. None: the disk could not read them.
     pub fn add(&mut self, read: Option<Vec<(Bytes, u64)>>) {
-        let read = if std::mem::take(&mut self.is_read_in_vain) { None } else { read };
+        let read = if std::mem::take(&mut self.is_read_outdated) { None } else { read };
         let (Some(mut changed), Some(read)) = (self.changed.take(), read) else { return };
         self.counted = read.last().map(|(key, _)| key.clone());
         let Some(hashes) = &mut self.hashes else { return };
@@ -175,7 +175,7 @@ mod tests {
             ranges: vec![(all, vec![NodeId(1), NodeId(2)])],
             counted: Some(storage::all_records().0),
             changed: None,
-            is_read_in_vain: false,
+            is_read_outdated: false,
         }
     }
 
@@ -227,7 +227,7 @@ mod tests {
         summary.forget(&Choice::default(), &key(1));
         summary.add(Some(vec![(key(2), 2)]));
         assert_eq!(next(&mut summary), first);
-        assert!(!summary.is_read_in_vain);
+        assert!(!summary.is_read_outdated);
     }
 
     #[test]
