@@ -76,6 +76,9 @@ pub struct Judged {
     pub trials: usize,
     /// The figure that was asked for, as the median of its trials at each load.
     pub values: Vec<f64>,
+    /// What some trials had, where all those medians are 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seldom: Option<String>,
     /// Against the first choice of the list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ratio: Option<Ratio>,
@@ -408,12 +411,15 @@ fn judge(
     let is_failing = |trial: &Trial| trial.is_failing() || Figure::Failed.of(trial) > Some(0.1);
     let saturated = trials.clone().filter(|it| it.saturated && !is_failing(it)).count();
     let mut searched = columns.iter().filter(|_| is_of_rates(goal));
+    let values: Vec<f64> = cells.iter().filter_map(|values| goal.figure.middle(values)).collect();
+    let all = counted.iter().flat_map(|load| table.with_twins(&choice.at[*load], *load));
     let judged = Judged {
         name: choice.name.clone(),
         failures: worst_of_each(failures),
         missed,
         trials: trials.count(),
-        values: cells.iter().filter_map(|values| goal.figure.middle(values)).collect(),
+        seldom: goal.figure.seldom(&values, &all.collect::<Vec<_>>()),
+        values,
         ratio: None,
         trails: None,
         late_at: searched.find_map(|column| late::missed_rate(info, table, choice, column)),

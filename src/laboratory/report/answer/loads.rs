@@ -58,12 +58,13 @@ fn leaders(found: &Findings<'_>) -> String {
 /// `0.50 ms (nodes 3) and 0.61 ms (nodes 5)`.
 pub(super) fn of_only_choice(found: &Findings<'_>) -> Option<String> {
     let ([only], loads) = (found.rows, &found.table.loads) else { return None };
-    let values = &only.judged.values;
+    let (values, at) = (&only.judged.values, &found.table.choices.first()?.at);
     if is_of_rates(found.goal) || values.len() != loads.len() || !(2..=6).contains(&loads.len()) {
         return None;
     }
-    let each = loads.iter().zip(values).map(|(load, value)| {
-        format!("{} ({})", found.goal.figure.show(*value), found.table.load_name(load))
+    let each = loads.iter().zip(values).zip(at).map(|((load, value), trials)| {
+        let value = found.goal.figure.show_median(*value, trials);
+        format!("{value} ({})", found.table.load_name(load))
     });
     Some(list(&each.collect::<Vec<_>>().iter().map(String::as_str).collect::<Vec<_>>()))
 }

@@ -56,6 +56,7 @@ mod samples;
 mod tests;
 mod wanted;
 mod words;
+mod zero;
 
 pub use choices::same_choice;
 pub(super) use choices::{Choice, Table};

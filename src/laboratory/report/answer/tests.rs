@@ -6,6 +6,7 @@ mod missing;
 mod outliers;
 mod pitfalls;
 mod rates;
+mod zero;
 
 use super::{Answer, Outcome, Wanted, answer};
 use crate::report::measure::{

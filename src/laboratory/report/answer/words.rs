@@ -7,6 +7,7 @@ use super::figure::Figure;
 use super::loads::{ONE_LOAD, at_each_load, by_load, depends_on_load, differences};
 use super::statistics::ALPHA;
 use super::wanted::Order;
+use super::zero::{alone_at_zero, is_far_behind};
 use crate::report::number;
 use crate::report::trial::{RunInfo, Trial};
 
@@ -92,31 +93,6 @@ fn is_behind(found: &Findings<'_>, first: &Row, row: &Row) -> bool {
         && by_load.all(|(own, best)| sign * (own - best) > 0.0)
         && super::fairness::compare(&found.goal.figure, row, first)
             .is_some_and(|it| sign * it.difference > 0.0 && it.p() <= level)
-}
-
-/// There is no ratio to 0. But chance puts three trials below three others only once in 20 runs,
-/// and more seldom below half of them.
-fn is_far_behind(found: &Findings<'_>, first: &Row, row: &Row) -> bool {
-    let (low, high) = if found.goal.order == Order::Highest { (row, first) } else { (first, row) };
-    let is_below = |(low, high): (&Vec<f64>, &Vec<f64>)| {
-        let ends = number::spread(low).zip(number::spread(high));
-        ends.is_some_and(|((_, most), (least, _))| 2.0 * most < least)
-    };
-    let has_three = |row: &Row| row.cells.iter().flatten().count() >= 3;
-    let has_zero = low.cells.iter().flatten().any(|value| *value == 0.0);
-    has_zero && has_three(low) && has_three(high) && low.cells.iter().zip(&high.cells).all(is_below)
-}
-
-fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
-    let next = rivals.first().filter(|row| row.judged.ratio.is_none())?;
-    let (name, other, figure) = (&first.judged.name, &next.judged.name, &found.goal.figure);
-    let (own, sure) = match first.cells.iter().flatten().all(|value| *value == 0.0) {
-        true => ("none".to_string(), "had none, and each of all others had some"),
-        false => (value(figure, first), "was over twice as good as any other"),
-    };
-    let sentence =
-        format!("{name} {}: {own}. {other}: {}.", is_the_best(found), value(figure, next));
-    Some((Outcome::Best, sentence, format!("Each trial of {name} {sure}."), None))
 }
 
 /// A run without a choice to judge.
@@ -450,7 +426,7 @@ fn trials(found: &Findings<'_>) -> String {
     format!(" ({sure:.0} % interval, {repeats}{most} repeats{loads}{floor})")
 }
 
-fn is_the_best(found: &Findings<'_>) -> String {
+pub(super) fn is_the_best(found: &Findings<'_>) -> String {
     match found.goal.order {
         Order::Cheapest => "is the cheapest".to_string(),
         Order::Lowest => format!("has the lowest {}", found.goal.figure.title()),
@@ -459,12 +435,13 @@ fn is_the_best(found: &Findings<'_>) -> String {
 }
 
 /// `95.4 µs of CPU per operation`; of several loads the least and the most.
-fn value(figure: &Figure, row: &Row) -> String {
+pub(super) fn value(figure: &Figure, row: &Row) -> String {
     let Some((low, high)) = number::spread(&row.judged.values) else { return "no data".into() };
     let range = match (figure.show(low), figure.show(high)) {
         (low, high) if low == high => low,
         (low, high) => format!("{} to {high}", low.split(' ').next().unwrap_or_default()),
     };
+    let range = row.judged.seldom.clone().unwrap_or(range);
     match figure {
         Figure::Cpu => format!("{range} of CPU per operation"),
         Figure::Rate => range,

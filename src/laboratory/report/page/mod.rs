@@ -140,6 +140,15 @@ mod tests {
     }
 
     #[test]
+    fn the_table_does_not_say_0_of_what_some_trial_had() {
+        let text = page(|run| {
+            run.info.answer = serde_yaml::from_str("{lowest: failed}").unwrap();
+            run.trials[0].operations[0].outcomes.failed = 1;
+        });
+        assert!(text.contains("% in 1 of 6 trials</td>"));
+    }
+
+    #[test]
     fn several_networks_are_not_pooled() {
         let text = page(|run| {
             let near = run.trials.clone();

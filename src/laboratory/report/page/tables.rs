@@ -178,7 +178,8 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
         let cpu = middle(cpu.filter(|us| *us > 0.0).collect());
         let marks = marks(&trials).join(", ").to_lowercase();
         let marks = if marks.is_empty() { marks } else { format!(" ({marks})") };
-        let figure = asked.as_ref().map(|it| range(it, &judged.values)).unwrap_or_default();
+        let shown = |it| judged.seldom.clone().unwrap_or_else(|| range(it, &judged.values));
+        let figure = asked.as_ref().map(shown).unwrap_or_default();
         let is_bound = judged.late_at.is_some() && judged.failures.is_empty();
         Row {
             name: format!("{}{marks}", judged.name),

@@ -34,7 +34,7 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
             let (values, row) = (table.values(&asked, trials), labels.len() as f64);
             let middle = asked.middle(&values);
             let name = format!("{}, {}", table.load_name(load), judged.name);
-            let shown = middle.map_or("no data".to_string(), |it| asked.show(it));
+            let shown = middle.map_or("no data".to_string(), |it| asked.show_median(it, trials));
             let trouble = deciding(trials).into_iter().find_map(|trial| trial.trouble());
             let is_out = answer.is_out(judged);
             let missed = judged.failures.first().map(|_| if is_out { "out" } else { "in doubt" });

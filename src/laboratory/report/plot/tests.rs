@@ -204,3 +204,15 @@ fn one_very_bad_trial_is_off_scale_and_leaves_room_for_the_bars() {
     assert!(panel.y.ticks[1].1.ends_with("off scale: 748 ms"), "{:?}", panel.y);
     assert_eq!(panel.series.iter().filter(|it| it.points[0].hollow).count(), 1);
 }
+
+#[test]
+fn a_bar_of_0_says_what_some_trial_had() {
+    let levels = &[(1, 1), (3, 3)];
+    let matrix = Matrix { levels, workloads: &["ycsb_a"], rates: &[500.0], repeats: 3, seconds: 1 };
+    let mut run = Run { info: sample::info(), trials: sample::trials(&matrix) };
+    run.info.answer = serde_json::from_str(r#"{"lowest": "failed"}"#).unwrap();
+    run.trials[0].operations[0].outcomes.failed = 1;
+    let said = crate::report::answer::answer(&run.info, &run.trials);
+    let rows = &answer::figure(&run, &said).unwrap().panels[0].y;
+    assert!(rows.ticks.iter().any(|(_, label)| label.ends_with("in 1 of 3 trials")), "{rows:?}");
+}
