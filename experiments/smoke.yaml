@@ -1,4 +1,4 @@
-# Question: what does it cost to wait for two copies instead of one?
+# Question: is every write kept, whether it waits for one copy or for two?
 #
 # The smallest experiment, and a test: whether cluster, load, recorder, judges and report work together.
 # It takes well under a minute; CI runs it.
@@ -6,7 +6,7 @@
 # Expected: both cells acknowledge every operation and keep it, no read finds nothing or an invalid value,
 # and neither is saturated. (1,1) is cheaper and answers a little sooner than (2,2).
 name: smoke
-question: Which costs less, to wait for one copy or for two?
+question: Is every write kept, whether it waits for one copy or for two?
 expect: [durability]
 seed: 1
 cluster:

@@ -138,7 +138,7 @@ fn a_full_disk_and_heavy_loss_are_judged() {
         "network: {loss: 0.4}\nmeasure: [promises]\nexpect: durability",
         "faults: [{disk: {node: 1, full: true, at_s: 2}}]",
     ];
-    ends(0, "Every choice had no lost writes", &lines);
+    ends(0, "Passed: every choice had no lost writes", &lines);
 }
 
 #[test]
@@ -353,7 +353,7 @@ fn a_single_simulated_client_sees_its_stale_reads() {
         "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 0.5}",
         "matrix: {quorum: [[1, 1]]}\nmeasure: [staleness]\nexpect: stale_reads = 0",
     ];
-    ends(1, "Not as expected", &lines);
+    ends(1, "Failed: ", &lines);
 }
 
 #[test]
@@ -390,11 +390,11 @@ fn a_target_needs_enough_operations_to_be_met() {
     ends(1, "`insert` in a trial, and it takes 69", &[OPEN, &beside, target]);
     let none = mix("later: [{from_s: 0, proportions: {read: 1}}]");
     ends(1, "write p99: R=2 W=2 had no such operation", &[OPEN, &none, target]);
-    ends(0, "Every choice met all targets", &[OPEN, target]);
+    ends(0, "Passed: every choice met all targets", &[OPEN, target]);
     let only = "matrix: {workload: [{base: a, field_count: 1}, {base: c, field_count: 1}]}\n\
                 only: [workload=c]";
     let both = target.replace("[", "[{kind: read, percentile: 99, below_ms: 500}, ");
-    ends(0, "Every choice met all targets", &[OPEN, only, &both]);
+    ends(0, "Passed: every choice met all targets", &[OPEN, only, &both]);
 }
 
 #[test]
@@ -584,7 +584,7 @@ fn later_writes_do_not_hide_that_a_restart_has_lost_all() {
     let memory = [load, "measure: [promises]\ncluster: {engine: memory}", &faults];
     ends(3, "No verdict", &[&memory[..], &["answer: {lowest: lost_writes}"]].concat());
     let inserts = "matrix: {workload: [{base: d, field_count: 1}]}\nexpect: lost_writes < 999";
-    ends(0, "Every choice", &[&memory[..], &[inserts]].concat());
+    ends(0, "Passed: every choice", &[&memory[..], &[inserts]].concat());
     ends(0, "may have lost writes", &memory);
     let both = "measure: [promises]\nanswer: {lowest: lost_writes}\nrepeats: 3
 matrix: {records: [300], engine: [lsm, memory]}";
@@ -659,7 +659,7 @@ fn some_loads_may_lack_the_deaths_or_the_writes_that_others_have() {
   workload: [{base: a, field_count: 1}, {base: c, field_count: 1}]}
 load: {rate: 50}\nphases: {warm_up_s: 0, measure_s: 15}\nmeasure: [detection]";
     ends(0, "detection time", &[axis, "answer: {lowest: detection_time_s, where: write.p50 < 1s}"]);
-    ends(0, "Every choice", &[axis, "expect: detection_time_s < 15"]);
+    ends(0, "Passed: every choice", &[axis, "expect: detection_time_s < 15"]);
     ends(1, "faults dead", &[axis, "expect: detection_time_s < 1"]);
     ends(2, "no workload has operations of the kind `delete`", &[axis, "expect: delete.p50 < 1s"]);
 }

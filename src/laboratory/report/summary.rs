@@ -66,12 +66,12 @@ impl Summary {
 
     /// The question and its answer, for the first lines of a file and the last ones of a terminal.
     pub fn answer_text(&self, width: usize) -> String {
-        let Answer { sentence, sure, next, expected, .. } = &self.answer;
+        let Answer { outcome, sentence, sure, next, expected, .. } = &self.answer;
         let effects = self.answer.effects_sentence();
         let out = self.answer.ruled_out_sentence();
         let lines = [
             ("question", Some(&self.run.info.question)),
-            ("expected", expected.as_ref()),
+            ("expected", expected.as_ref().filter(|_| *outcome != answer::Outcome::Passed)),
             ("answer", Some(sentence)),
             ("how sure", Some(sure).filter(|text| !text.is_empty())),
             ("ruled out", out.as_ref()),

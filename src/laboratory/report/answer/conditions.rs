@@ -99,6 +99,7 @@ impl Answer {
     pub fn is_out(&self, judged: &Judged) -> bool {
         let is_open = match self.outcome {
             Outcome::NoData => judged.is_untested(),
+            Outcome::Passed => true,
             outcome => outcome == Outcome::Undecided && judged.is_by_chance(),
         };
         !judged.failures.is_empty() && !is_open

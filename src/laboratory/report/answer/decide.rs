@@ -61,6 +61,8 @@ pub enum Outcome {
     NoneMeets,
     /// There is nothing to compare.
     NoData,
+    /// What `expect` asks has held, and nothing else was asked.
+    Passed,
     /// What `expect` asks did not hold.
     NotAsExpected,
 }
@@ -195,9 +197,6 @@ pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     answer.invalid = notes::invalid_data(trials);
     answer.expected = answer.expected_sentence(info, trials);
     answer.effects.retain(|_| info.answer.is_some() || info.expect.is_none());
-    if answer.expected.is_some() && answer.sentence.contains(words::NO_QUESTION) {
-        (answer.sentence, answer.next) = ("As expected. Nothing else was asked.".into(), None);
-    }
     if info.interrupted { answer.so_far() } else { answer.without_skipped(info) }
 }
 

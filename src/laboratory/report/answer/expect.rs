@@ -5,6 +5,7 @@ use super::conditions::{clauses_of, failures_at, worst_of_each};
 use super::decide::{Answer, Failure, Outcome};
 use super::doubts;
 use super::figure::{Figure, no_write_succeeded};
+use super::notes;
 use super::wanted::{Condition, Limit};
 use super::words::percent;
 use crate::report::group::distinct;
@@ -14,7 +15,7 @@ impl Answer {
     /// None: the experiment expects nothing or has not ended, or the answer says what did not hold.
     pub(super) fn expected_sentence(&self, info: &RunInfo, trials: &[Trial]) -> Option<String> {
         let is_kept = info.expect.is_some() && self.unmet.is_empty() && !info.interrupted;
-        let outage = super::notes::outage_in_a_closed_loop(self, trials);
+        let outage = notes::outage_in_a_closed_loop(self, trials);
         let trials = trials.iter().filter(|trial| !info.searched || info.is_met_by(trial));
         let trials: Vec<_> = trials.collect();
         let (limits, all) = (limits(info), trials.len());
@@ -64,14 +65,48 @@ impl Answer {
         let is_in = |choice: &Choice<'_>, _| !out.contains(&&choice.name);
         let untested = doubts::untested(None, &conditions(info), (&table, is_in), info, trials);
         unmet.extend(untested.map(|(sentence, _)| sentence.trim_end_matches('.').to_string()));
+        let is_test = info.expect.is_some() && info.answer.is_none();
+        let invalid = notes::invalid_data(trials).filter(|_| is_test);
+        unmet.extend(invalid.map(|_| "Reads returned values that nobody wrote".to_string()));
         if unmet.is_empty() {
-            return self;
+            return if is_test { self.of_a_test(info, trials) } else { self };
         }
         self.choices.iter_mut().for_each(|judged| judged.ratio = None);
         self.choices.sort_by_key(|judged| !judged.failures.is_empty());
-        let sentence = format!("Not as expected. {}.", unmet.join(". "));
+        let lead = if is_test { "Failed:" } else { "Not as expected." };
+        let sentence = format!("{lead} {}.", unmet.join(". "));
         let (outcome, sure, next) = (Outcome::NotAsExpected, String::new(), None);
         Answer { outcome, sentence, sure, next, unmet, ..self }
+    }
+
+    /// What `expect` asks has held, and nobody has asked which choice is the best.
+    fn of_a_test(mut self, info: &RunInfo, trials: &[Trial]) -> Answer {
+        let Some(held) = self.expected_sentence(info, trials) else { return self };
+        if self.outcome == Outcome::NoneMeets {
+            let why = self.sentence.trim_start_matches("No verdict: ");
+            return Answer { sentence: format!("Failed: {}", self.going_on(why)), ..self };
+        }
+        self.choices.iter_mut().for_each(|judged| (judged.ratio, judged.trails) = (None, None));
+        let missed = self.choices.iter().filter(|it| !it.failures.is_empty());
+        let mut sure: Vec<String> =
+            missed.map(|it| format!("Beside that, {}: {}.", it.name, it.reasons())).collect();
+        let (behind, all) = (trials.iter().filter(|it| it.saturated).count(), trials.len());
+        if behind > 0 && !info.searched {
+            sure.push(format!("{behind} of {all} trials did not reach the offered rate."));
+        }
+        let sentence = format!("Passed: {}.", self.going_on(&held));
+        Answer { outcome: Outcome::Passed, sentence, sure: sure.join(" "), next: None, ..self }
+    }
+
+    /// A sentence as the rest of another. The name of a choice keeps its capital.
+    pub(super) fn going_on(&self, sentence: &str) -> String {
+        let is_name = self.choices.iter().any(|it| sentence.starts_with(&it.name));
+        let mut text = sentence.to_string();
+        let is_word = text.chars().nth(1).is_some_and(char::is_lowercase);
+        if let Some(first) = text.get_mut(..1).filter(|_| is_word && !is_name) {
+            first.make_ascii_lowercase();
+        }
+        text
     }
 }
 

@@ -123,7 +123,21 @@ fn what_was_expected_and_did_not_hold_is_the_answer() {
     let info = RunInfo { expect, ..sample::info() };
     let found = answer(&info, &trials(2, [1.0, 2.0, 3.0]));
     assert_eq!(found.outcome, Outcome::NotAsExpected);
-    assert!(found.sentence.starts_with("Not as expected. R=1 W=1: "), "{}", found.sentence);
+    assert!(found.sentence.starts_with("Failed: R=1 W=1: "), "{}", found.sentence);
+}
+
+#[test]
+fn a_run_that_only_expects_says_first_whether_it_passed() {
+    let expect = serde_yaml::from_str("memory_mib < 50").unwrap();
+    let info = RunInfo { expect, ..sample::info() };
+    let mut trials = trials(1, [1.0; 3]);
+    let found = answer(&info, &trials);
+    assert!(found.sentence.starts_with("Passed: every choice kept memory"), "{found:?}");
+    assert_eq!((found.outcome, found.next), (Outcome::Passed, None));
+    let cut = answer(&RunInfo { interrupted: true, ..info.clone() }, &trials);
+    assert!(!cut.sentence.contains("Passed"), "{cut:?}");
+    trials[0].operations[0].outcomes.invalid = 1;
+    assert!(answer(&info, &trials).sentence.starts_with("Failed: Reads returned"));
 }
 
 #[test]

@@ -25,7 +25,7 @@ const LONGER: &str = "Longer trials or more `repeats` would tell; so would other
 
 const CALMER: &str = "Find a calmer machine, or raise `retry_disturbed` and `repeats`.";
 
-pub(super) const NO_QUESTION: &str = "the experiment does not say what it wants to know";
+const NO_QUESTION: &str = "the experiment does not say what it wants to know";
 
 pub(super) type Said = (Outcome, String, String, Option<String>);
 

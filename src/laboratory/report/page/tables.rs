@@ -217,6 +217,10 @@ fn range(figure: &Figure, values: &[f64]) -> String {
 
 /// In words: the best one, how much worse, or what it did not do.
 fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
+    if answer.outcome == Outcome::Passed {
+        let beside = judged.failures.iter().map(|it| format!("; but {}", it.sentence()));
+        return beside.fold("Passed".to_string(), |text, it| text + &it);
+    }
     if !judged.failures.is_empty() {
         let missed = judged.failures.iter().map(Failure::sentence).collect::<Vec<_>>().join("; ");
         return if answer.is_out(judged) { missed } else { format!("In doubt: {missed}") };

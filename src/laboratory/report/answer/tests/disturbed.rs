@@ -31,7 +31,7 @@ fn an_answer_says_if_it_rests_on_leaving_trials_out() {
     assert!(found.sure.starts_with("In calm trials, the"), "{found:?}");
     let expect = Some(Conditions::One("memory_mib < 50".into()));
     let found = answer(&RunInfo { expect, ..sample::info() }, &with_stalls(0.0));
-    assert!(found.unmet.is_empty() && found.sure.contains("them: Not as expected"), "{found:?}");
+    assert!(found.unmet.is_empty() && found.sure.contains("them: Failed: "), "{found:?}");
     let stalled = trials.iter_mut().filter(|it| !it.disturbed.is_empty());
     for trial in stalled {
         trial.processes[0].cpu_user_s /= 30.0;
