@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 const RELIEVE: &str = "Offer a lower rate, or find a calmer machine with more cores.";
 
-/// What `decide` answers, with a word if it would answer otherwise from all trials.
+/// What `decide` answers, with a word in its sentence if it would answer otherwise from all trials.
 pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> Answer {
     let mut answer = decide(trials);
     if groups(trials).iter().all(|it| it.disturbed == 0 || it.is_disturbed()) {
@@ -44,6 +44,10 @@ pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> 
     let is_open = matches!(answer.outcome, Outcome::Undecided | Outcome::NoData);
     let differs = answer.outcome != other.outcome || best(&answer) != best(&other);
     if differs && !(is_open && other.unmet.is_empty()) {
+        answer.sentence = match answer.sentence.split_once(": ") {
+            Some((end @ ("Passed" | "Failed"), why)) => format!("{end} in the calm trials: {why}"),
+            _ => format!("In the calm trials, {}", answer.going_on(&answer.sentence)),
+        };
         let sure = answer.sure.replacen("Sure: the", "In calm trials, the", 1);
         let with = "Mind that the answer rests on leaving disturbed trials out. With them:";
         answer.sure = format!("{sure} {with} {}", other.sentence);

@@ -29,15 +29,18 @@ fn an_answer_says_if_it_rests_on_leaving_trials_out() {
     let found = asked("{where: []}", &trials);
     assert_eq!(found.outcome, Outcome::Best);
     assert!(found.sure.starts_with("In calm trials, the"), "{found:?}");
+    assert!(found.sentence.starts_with("In the calm trials, R=1 W=1 is the"), "{found:?}");
     let expect = Some(Conditions::One("memory_mib < 50".into()));
     let found = answer(&RunInfo { expect, ..sample::info() }, &with_stalls(0.0));
     assert!(found.unmet.is_empty() && found.sure.contains("them: Failed: "), "{found:?}");
+    assert!(found.sentence.starts_with("Passed in the calm trials: "), "{found:?}");
     let stalled = trials.iter_mut().filter(|it| !it.disturbed.is_empty());
     for trial in stalled {
         trial.processes[0].cpu_user_s /= 30.0;
         trial.machine = None;
     }
-    let sure = asked("{where: []}", &trials).sure;
+    let Answer { sentence, sure, .. } = asked("{where: []}", &trials);
+    assert!(sentence.starts_with("R=1 W=1 is the"), "{sentence}");
     assert!(sure.starts_with("Sure: the") && !sure.contains("With them"), "{sure}");
 }
 
