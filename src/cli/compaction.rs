@@ -307,7 +307,23 @@ fn text(
     text.push_str(&table.to_string());
     text.push('\n');
     text.push_str(&wrap(EXPLANATION, 0, 0, width()));
+    text.extend(too_small(load).map(|note| format!("\n{}", wrap(&note, 0, 0, width()))));
     text
+}
+
+/// Records of fewer memtables than this hardly need more than one level.
+const FEW_MEMTABLES: f64 = 16.0;
+
+/// Strategies differ in how they treat many levels. Says so if the records are too few for that.
+fn too_small(load: &Workload) -> Option<String> {
+    let bytes = load.records as f64 * load.entry_bytes();
+    (bytes < FEW_MEMTABLES * load.memtable_bytes as f64).then(|| {
+        format!(
+            "Mind that the records take only {:.0} MiB, less than {FEW_MEMTABLES} memtables. Few \
+             levels form, so a larger store may rank the strategies otherwise: raise --records.",
+            (bytes / MIB).ceil()
+        )
+    })
 }
 
 fn row(choice: &Choice<Compaction>, outcome: &Outcome) -> Vec<String> {
@@ -438,6 +454,15 @@ mod tests {
         assert_eq!(load(&["--operations", "0", "--records", "1000000"]).unwrap().flushes(), 3);
         let never = load(&["--flushes", "30", "--records", "1000"]).unwrap_err().to_string();
         assert!(never.starts_with("--flushes is 30, but 1000 records never fill"), "{never}");
+    }
+
+    #[test]
+    fn a_store_too_small_for_levels_is_said_to_be() {
+        let said = |records| {
+            text("", &parse(&["--records", records]).unwrap().workload().unwrap(), &[], &[])
+        };
+        assert!(said("3000000").contains("Mind that"));
+        assert!(!said("10000000").contains("Mind that"));
     }
 
     #[test]

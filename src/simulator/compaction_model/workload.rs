@@ -75,7 +75,7 @@ pub(super) struct Class {
 }
 
 impl Workload {
-    pub(super) fn entry_bytes(&self) -> f64 {
+    pub fn entry_bytes(&self) -> f64 {
         (self.key_bytes + self.value_bytes + self.overhead_bytes) as f64
     }
 
