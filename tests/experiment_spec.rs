@@ -83,6 +83,7 @@ fn a_field_outside_of_its_block_is_told_its_path() {
             "found `strategies` outside of its block; allowed: `cluster.strategies`",
         ),
         ("measure_s: 3", "allowed: `phases.measure_s`"),
+        ("matrix: {strategies.engine: [lsm]}", "allowed: `engine`"),
         ("matrix: {conflict: [lww]}", "allowed: its whole path, `strategies.conflict`"),
         ("matrix: {measure_s: [3]}", "unknown axis `measure_s`"),
     ]);

@@ -102,6 +102,10 @@ pub fn known_axis(source: &Source, axis: &str) -> Result<(), SpecError> {
         let message = format!("found the axis `{axis}`; allowed: `faults`, with {NAMED_FAULTS}");
         return Err(source.error(&format!("matrix.{axis}"), message));
     }
+    if let Some(own) = inside(axis).strip_prefix("strategies.").filter(|it| root(it) == "engine") {
+        let message = format!("found the axis `{axis}`; allowed: `{own}`");
+        return Err(source.error(&format!("matrix.{axis}"), message));
+    }
     if AXES.contains(&first.as_str()) {
         return Ok(());
     }
