@@ -588,7 +588,7 @@ fn later_writes_do_not_hide_that_a_restart_has_lost_all() {
     ends(0, "may have lost writes", &memory);
     let both = "measure: [promises]\nanswer: {lowest: lost_writes}\nrepeats: 3
 matrix: {records: [300], engine: [lsm, memory]}";
-    ends(0, "lsm has the lowest", &[OPEN, both, &faults]);
+    ends(0, "answer lsm ", &[OPEN, both, &faults]);
     let some = "matrix: {records: [300]}\nexpect: lost_writes < 100";
     ends(1, "cannot show durability", &[&memory[..], &[some]].concat());
 }
