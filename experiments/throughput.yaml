@@ -4,8 +4,9 @@
 # Every write is on the disks of two nodes before it is acknowledged (`sync: always`). Values have 100
 # bytes; half of the operations write (YCSB A).
 #
-# Expected: the closed loop with 64 operations in flight finds the maximum of two cores. The open loop
-# offers far less, and then has a p99 below 10 ms. A busy machine misses that.
+# Expected: the closed loop shows what 64 operations in flight achieve. That is not the maximum: with
+# 512, batches are larger, and two cores do about twice as much. The open loop offers far less, and
+# then has a p99 below 10 ms. A busy machine misses that.
 name: throughput
 question: How many durable operations a second, and how soon at 14,000 of them?
 answer: {highest: rate, where: "failed < 0.1%"}
