@@ -174,7 +174,7 @@ pub(super) struct Findings<'a> {
     pub disturbed: usize,
     /// Why no choices can be ranked, and why the first one is not the best.
     pub unfair: Option<Doubt>,
-    pub drops_more: Option<Doubt>,
+    pub second_thought: Option<Doubt>,
     /// The rows that chance may have put out.
     pub unlucky: Vec<usize>,
 }
@@ -254,7 +254,8 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
                     doubts::untested_answer(&asked, &table, &rows[..passing], info, trials)
                 }),
         },
-        drops_more: doubts::drops_more(&asked, &table, &rows[..passing]),
+        second_thought: doubts::drops_more(&asked, &table, &rows[..passing])
+            .or_else(|| luck::lucky(&asked, &table, &limits, &rows)),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
         rows: &rows,
     };

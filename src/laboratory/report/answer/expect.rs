@@ -5,6 +5,7 @@ use super::conditions::{clauses_of, failures_at, worst_of_each};
 use super::decide::{Answer, Failure, Outcome};
 use super::doubts;
 use super::figure::{Figure, no_write_succeeded};
+use super::late;
 use super::notes;
 use super::wanted::{Condition, Limit};
 use super::words::percent;
@@ -75,8 +76,8 @@ impl Answer {
         self.choices.sort_by_key(|judged| !judged.failures.is_empty());
         let lead = if is_test { "Failed:" } else { "Not as expected." };
         let sentence = format!("{lead} {}.", unmet.join(". "));
-        let (outcome, sure, next) = (Outcome::NotAsExpected, String::new(), None);
-        Answer { outcome, sentence, sure, next, unmet, ..self }
+        let sure = late::disturbed(self.choices.iter());
+        Answer { outcome: Outcome::NotAsExpected, sentence, sure, next: None, unmet, ..self }
     }
 
     /// What `expect` asks has held, and nobody has asked which choice is the best.

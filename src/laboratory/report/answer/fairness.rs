@@ -33,6 +33,11 @@ impl Crowd {
         Crowd { deciding: median(&deciding(trials)), all: median(trials) }
     }
 
+    /// Whether other programs have disturbed most of the trials that decide.
+    pub fn is_busy(self) -> bool {
+        self.deciding > 1.0
+    }
+
     fn of_all(self) -> Crowd {
         Crowd { deciding: self.all, ..self }
     }

@@ -1,16 +1,17 @@
-//! A search may end where the load could not send in time. Then the rate that was kept is a lower
-//! bound, and no other choice is surely above it.
+//! A search may end where the load could not send in time, or other programs were busy. Then the
+//! rate that was kept is a lower bound, and no other choice is surely above it.
 
 use super::choices::{Choice, Table};
 use super::decide::{Judged, Row};
+use super::fairness::Crowd;
 use super::figure::Figure;
 use super::words::list;
 use crate::report::group::is_disturbed;
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
 
-/// The next rate above one that was kept, if only late sends made the choice miss it: no trial
-/// there was calm, and by their service times they have kept it.
+/// The next rate above one that was kept, if the machine may have made the choice miss it: no
+/// trial there was calm, and other programs were busy or the service times have kept it.
 pub(super) fn missed_rate(
     info: &RunInfo,
     table: &Table<'_>,
@@ -24,11 +25,11 @@ pub(super) fn missed_rate(
     let kept = tried.clone().filter(|it| info.is_rate_kept(it.1)).map(|it| it.0);
     let kept = kept.fold(0.0, f64::max);
     let (rate, trials) = tried.filter(|it| it.0 > kept).min_by(|a, b| a.0.total_cmp(&b.0))?;
-    let is_late = is_disturbed(trials) && {
+    let is_late = || {
         let in_time: Vec<Trial> = trials.iter().copied().map(sent_in_time).collect();
         info.is_rate_kept(&in_time.iter().collect::<Vec<_>>())
     };
-    is_late.then_some(rate)
+    (is_disturbed(trials) && (Crowd::of(trials).is_busy() || is_late())).then_some(rate)
 }
 
 fn sent_in_time(trial: &Trial) -> Trial {
@@ -49,7 +50,7 @@ pub(super) fn with_those_out(mut unlucky: Vec<usize>, rows: &[Row], passing: usi
 /// Says it before the answer, and before how sure that is.
 pub(super) fn tell(rows: &[Row], sentence: &mut String, sure: &mut String) {
     let all = || rows.iter().map(|row| &row.judged);
-    let late: Vec<(&Judged, f64)> = all().filter_map(|it| Some((it, it.late_at?))).collect();
+    let late: Vec<&Judged> = all().filter(|it| it.late_at.is_some()).collect();
     if late.is_empty() {
         return;
     }
@@ -57,19 +58,24 @@ pub(super) fn tell(rows: &[Row], sentence: &mut String, sure: &mut String) {
         let each: Vec<String> = it.values.iter().map(|rate| Figure::Rate.show(*rate)).collect();
         list(&each.iter().map(String::as_str).collect::<Vec<_>>())
     };
-    let bound = |(it, _): &(&Judged, f64)| match it.failures.is_empty() {
+    let bound = |it: &&Judged| match it.failures.is_empty() {
         true => format!("{} keeps at least {}", it.name, rates(it)),
         false => format!("{} may keep what it missed", it.name),
     };
     let bounds = late.iter().map(bound).collect::<Vec<_>>().join("; ");
-    *sentence = format!("Late sends of the load set the limit: {bounds}. {sentence}");
-    let miss = |(it, rate): &(&Judged, f64)| format!("{} at {}/s", it.name, number::count(*rate));
-    let misses: Vec<String> = late.iter().map(miss).collect();
-    let misses = list(&misses.iter().map(String::as_str).collect::<Vec<_>>());
+    *sentence = format!("Disturbed trials set the limit: {bounds}. {sentence}");
     let first = all().next().filter(|it| it.late_at.is_none() && it.failures.is_empty());
     let first = first.map(|it| format!(" {} kept {}.", it.name, rates(it))).unwrap_or_default();
-    *sure = format!(
-        "The trials of {misses} were disturbed, and their service times met the limits.{first} \
-         {sure}"
-    );
+    *sure = format!("{}{first} {sure}", disturbed(all()));
+}
+
+/// Which trials the machine may have made miss their rate. Empty if none.
+pub(super) fn disturbed<'a>(choices: impl Iterator<Item = &'a Judged>) -> String {
+    let miss = |it: &Judged| Some(format!("{} at {}/s", it.name, number::count(it.late_at?)));
+    let misses: Vec<String> = choices.filter_map(miss).collect();
+    if misses.is_empty() {
+        return String::new();
+    }
+    let misses = list(&misses.iter().map(String::as_str).collect::<Vec<_>>());
+    format!("The trials of {misses} ran beside busy programs, or missed only by late sends.")
 }

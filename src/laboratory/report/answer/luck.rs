@@ -1,4 +1,4 @@
-//! Whether chance may be why a rival has missed a limit that the first choice has kept.
+//! Whether chance may be why a rival has missed a limit, or why the first choice has kept it.
 //!
 //! It was no chance if their trials part, by Fisher's exact test: at the limit, or far above it.
 //! One trial never tells, however bad it is. A p99 jumps from 2 ms to 50 ms because 1.1 % of the
@@ -7,15 +7,19 @@
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
 use super::decide::{Findings, RATE_PRECISION, Row, is_of_rates};
-use super::doubts::choice;
+use super::doubts::{Doubt, choice};
 use super::fairness::{Crowd, differs, is_fair};
 use super::figure::Figure;
 use super::implied::MOST_FAILED;
-use super::statistics::{ALPHA, fisher};
-use super::wanted::{Goal, Limit, Order};
-use super::words::list;
+use super::statistics::{ALPHA, compare, fisher};
+use super::wanted::{Goal, Limit, Order, Relation};
+use super::words::{LONGER, list};
+use crate::report::group::deciding;
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
+
+/// A median within this factor of a limit must be clear of it.
+const NEAR: f64 = 1.25;
 
 /// Fewer failures rule nobody out unasked, unless they are a large share.
 const FEW: u64 = 20;
@@ -48,6 +52,38 @@ pub(super) fn unlucky(
         is_behind && !missed.is_empty() && missed.iter().all(is_luck)
     };
     (1..rows.len()).filter(|place| is_unlucky(&rows[*place])).collect()
+}
+
+/// The first choice may have kept a limit by luck: its median is near it, and its trials vary too
+/// much to tell the side. One stall far from the usual figure raises no such doubt.
+pub(super) fn lucky(
+    goal: &Goal,
+    table: &Table<'_>,
+    limits: &[Limit],
+    rows: &[Row],
+) -> Option<Doubt> {
+    let first = choice(table, rows.first()?).filter(|_| rows.len() > 1 && !is_of_rates(goal))?;
+    let asked = limits.iter().filter(|it| !it.is_promise() && !it.is_of_failures());
+    let asked = asked.filter(|it| it.relation != Relation::NearBest && !it.figure.is_rare());
+    let mut all = asked.flat_map(|limit| (0..table.loads.len()).map(move |load| (limit, load)));
+    all.find_map(|(limit, load)| {
+        let (limit, trials) = (limit.at(table, load), deciding(&first.at[load]));
+        let seen: Vec<f64> = trials.iter().filter_map(|it| limit.seen(it)).collect();
+        let ratio = number::median(&seen)? / limit.value;
+        let (least, most) = number::spread(&seen).filter(|_| ratio.max(1.0 / ratio) < NEAR)?;
+        let at_limit = vec![limit.value; seen.len()];
+        compare(&[seen], &[at_limit]).filter(|it| least < most && it.p() > ALPHA)?;
+        let show = |value| limit.figure.show(value);
+        let (name, figure) = (&first.name, limit.figure.words());
+        let sentence = format!(
+            "No verdict: {name} leads, but may have kept a limit by chance. Its {figure} was {} to \
+             {}, and the limit is {}.",
+            show(least),
+            show(most),
+            show(limit.value)
+        );
+        Some((sentence, LONGER))
+    })
 }
 
 /// Says so if, among the choices without a verdict, one has beaten the others in every trial at

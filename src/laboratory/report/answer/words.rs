@@ -21,7 +21,8 @@ const MANY_REPEATS: f64 = 200.0;
 const BETWEEN_RATES: &str =
     "Only the offered rates were tried, and near a limit chance decides which are kept.";
 
-const LONGER: &str = "Longer trials or more `repeats` would tell; so would other limits.";
+pub(super) const LONGER: &str =
+    "Longer trials or more `repeats` would tell; so would other limits.";
 
 const CALMER: &str = "Find a calmer machine, or raise `retry_disturbed` and `repeats`.";
 
@@ -71,7 +72,7 @@ pub(super) fn say(found: &Findings<'_>) -> Said {
         unlucky.filter(|row| !is_behind(found, first, row)).map(|row| &row.judged).collect();
     if !unlucky.is_empty() {
         too_few_trials(found, &first.judged, &tied, &unlucky)
-    } else if let Some(doubt) = found.drops_more.as_ref().filter(|_| tied.is_empty()) {
+    } else if let Some(doubt) = found.second_thought.as_ref().filter(|_| tied.is_empty()) {
         doubted(doubt)
     } else if tied.is_empty() {
         alone_at_zero(found, first, rivals)

@@ -62,9 +62,10 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
         .iter_mut()
         .skip(1)
         .for_each(|(value, label)| *label = asked.show(*value).replace(" operations", ""));
+    let has_doubts = answer.choices.iter().any(|it| !it.failures.is_empty() && !answer.is_out(it));
     let kinds = [
         ("the answer", BEST),
-        ("met the conditions", MEETS),
+        (if has_doubts { "met the conditions, or may have" } else { "met the conditions" }, MEETS),
         ("out: missed a condition at some load, or is untested", MISSES),
     ];
     let kinds = kinds.into_iter().filter(|(_, colour)| bars.iter().any(|it| it.colour == *colour));

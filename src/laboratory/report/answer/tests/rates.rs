@@ -92,7 +92,7 @@ fn a_rate_that_late_sends_have_limited_is_a_lower_bound() {
             &[at(1_000.0, kept), late, rival].concat(),
         )
     };
-    let bound = "Late sends of the load set the limit: R=2 W=2 keeps at least 1,000 operations/s.";
+    let bound = "Disturbed trials set the limit: R=2 W=2 keeps at least 1,000 operations/s.";
     let found = told("mmm", "MMM", false, true);
     assert_eq!((found.outcome, found.choices[1].ratio), (Outcome::Undecided, None), "{found:?}");
     assert!(found.sentence.starts_with(bound) && found.sure.contains("at 1,090/s"), "{found:?}");
@@ -100,6 +100,23 @@ fn a_rate_that_late_sends_have_limited_is_a_lower_bound() {
     let found = told("", "MMM", false, true);
     assert!(found.outcome == Outcome::Undecided && found.ruled_out().is_empty(), "{found:?}");
     for found in [told("mmm", "MMM", true, true), told("mmm", "mmm", false, true)] {
-        assert!(found.outcome == Outcome::Best && !found.sentence.contains("Late"), "{found:?}");
+        assert!(
+            found.outcome == Outcome::Best && !found.sentence.contains("at least"),
+            "{found:?}"
+        );
     }
+}
+
+#[test]
+fn a_rate_that_other_programs_have_limited_is_a_lower_bound() {
+    let mut missed = at(1_090.0, "SSS");
+    for trial in &mut missed {
+        trial.machine = serde_yaml::from_str("{others: 0.4, stolen: 0, waiting: 0}").unwrap();
+    }
+    let found = asked("{highest: rate}", &[at(1_000.0, "mmm"), missed.clone()].concat());
+    assert!(found.sentence.contains("keeps at least 1,000 operations/s"), "{found:?}");
+    let expect = serde_yaml::from_str("memory_mib < 5").unwrap();
+    let found = answer(&RunInfo { expect, ..info() }, &missed);
+    assert_eq!(found.outcome, Outcome::NotAsExpected);
+    assert!(found.sure.contains("beside busy programs"), "{found:?}");
 }
