@@ -350,6 +350,8 @@ fn a_node_that_gets_an_earlier_folder_back_reads_what_it_has_acknowledged_since(
     let (data, aside) = (cluster.data_path(3), cluster.data_path(3).with_extension("aside"));
     terminate(&mut cluster, 3);
     fs::rename(&data, &aside).unwrap();
+    // Starts on different folders are told apart by their second.
+    std::thread::sleep(Duration::from_secs(1));
     cluster.spawn(3);
     cluster.wait_ready(3);
     terminate(&mut cluster, 2);
