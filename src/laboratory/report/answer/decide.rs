@@ -229,6 +229,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let comparisons = compare_to_first(&mut rows, passing, &goal.figure, floor, precision);
     luck::mark_trailing(&mut rows[..passing], &goal);
     let compared = rows[..passing].iter().flat_map(|row| &row.cells);
+    let unlucky = luck::unlucky(&asked, &table, &limits, &rows);
     let findings = Findings {
         goal: &goal,
         table: &table,
@@ -240,11 +241,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         repeats: compared.map(Vec::len).min().unwrap_or_default(),
         loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
-        unlucky: late::with_those_out(
-            luck::unlucky(&asked, &table, &limits, &rows),
-            &rows,
-            passing,
-        ),
+        unlucky: late::with_those_out(unlucky, &rows, passing),
         unfair: match passing {
             0 => doubts::all_fail(&asked, &table, &limits, trials)
                 .or_else(|| doubts::never_ended(&asked, &table)),

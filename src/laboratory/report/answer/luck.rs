@@ -72,7 +72,8 @@ pub(super) fn lucky(
         let ratio = number::median(&seen)? / limit.value;
         let (least, most) = number::spread(&seen).filter(|_| ratio.max(1.0 / ratio) < NEAR)?;
         let at_limit = vec![limit.value; seen.len()];
-        compare(&[seen], &[at_limit]).filter(|it| least < most && it.p() > ALPHA)?;
+        // Only one side of the limit is in question.
+        compare(&[seen], &[at_limit]).filter(|it| least < most && it.p() / 2.0 > ALPHA)?;
         let show = |value| limit.figure.show(value);
         let (name, figure) = (&first.name, limit.figure.words());
         let sentence = format!(
