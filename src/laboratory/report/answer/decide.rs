@@ -419,7 +419,7 @@ fn judge(
         values,
         ratio: None,
         trails: None,
-        late_at: searched.find_map(|column| late::missed_rate(info, table, choice, column)),
+        late_at: searched.find_map(|column| late::missed_rate(info, table, choice, limits, column)),
     };
     let all_cells = counted.iter().map(|load| all_values(table, goal, &choice.at[*load])).collect();
     let is_disturbed = counted.iter().any(|load| is_disturbed(&choice.at[*load]));

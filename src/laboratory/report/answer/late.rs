@@ -2,34 +2,42 @@
 //! rate that was kept is a lower bound, and no other choice is surely above it.
 
 use super::choices::{Choice, Table};
+use super::conditions::failures_at;
 use super::decide::{Judged, Row};
 use super::fairness::Crowd;
 use super::figure::Figure;
+use super::wanted::Limit;
 use super::words::list;
 use crate::report::group::is_disturbed;
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
 
 /// The next rate above one that was kept, if the machine may have made the choice miss it: no
-/// trial there was calm, and other programs were busy or the service times have kept it.
+/// trial there was calm, and other programs were busy or the service times have kept it. No
+/// machine excuses a broken promise.
 pub(super) fn missed_rate(
     info: &RunInfo,
     table: &Table<'_>,
     choice: &Choice<'_>,
+    limits: &[Limit],
     column: &[usize],
 ) -> Option<f64> {
     let tried = column.iter().filter_map(|load| match table.loads[*load].mode {
-        Mode::Open { rate } if !choice.at[*load].is_empty() => Some((rate, &choice.at[*load])),
+        Mode::Open { rate } if !choice.at[*load].is_empty() => Some((rate, *load)),
         _ => None,
     });
-    let kept = tried.clone().filter(|it| info.is_rate_kept(it.1)).map(|it| it.0);
+    let kept = tried.clone().filter(|it| info.is_rate_kept(&choice.at[it.1])).map(|it| it.0);
     let kept = kept.fold(0.0, f64::max);
-    let (rate, trials) = tried.filter(|it| it.0 > kept).min_by(|a, b| a.0.total_cmp(&b.0))?;
+    let (rate, load) = tried.filter(|it| it.0 > kept).min_by(|a, b| a.0.total_cmp(&b.0))?;
+    let trials = &choice.at[load];
+    let mut missed = failures_at(table, choice, limits, load).into_iter().map(|it| &limits[it.0]);
+    let is_of_time = missed.all(|limit| limit.figure.is_timed() || limit.is_of_failures());
     let is_late = || {
         let in_time: Vec<Trial> = trials.iter().copied().map(sent_in_time).collect();
         info.is_rate_kept(&in_time.iter().collect::<Vec<_>>())
     };
-    (is_disturbed(trials) && (Crowd::of(trials).is_busy() || is_late())).then_some(rate)
+    (is_disturbed(trials) && is_of_time && (Crowd::of(trials).is_busy() || is_late()))
+        .then_some(rate)
 }
 
 fn sent_in_time(trial: &Trial) -> Trial {
@@ -63,7 +71,7 @@ pub(super) fn tell(rows: &[Row], sentence: &mut String, sure: &mut String) {
         false => format!("{} may keep what it missed", it.name),
     };
     let bounds = late.iter().map(bound).collect::<Vec<_>>().join("; ");
-    *sentence = format!("Disturbed trials set the limit: {bounds}. {sentence}");
+    *sentence = format!("Disturbed trials may have set the limit: {bounds}. {sentence}");
     let first = all().next().filter(|it| it.late_at.is_none() && it.failures.is_empty());
     let first = first.map(|it| format!(" {} kept {}.", it.name, rates(it))).unwrap_or_default();
     *sure = format!("{}{first} {sure}", disturbed(all()));

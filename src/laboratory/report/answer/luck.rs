@@ -55,7 +55,8 @@ pub(super) fn unlucky(
 }
 
 /// The first choice may have kept a limit by luck: its median is near it, and its trials vary too
-/// much to tell the side. One stall far from the usual figure raises no such doubt.
+/// much to tell the side. One stall far from the usual figure raises no such doubt. Rare events
+/// are judged by their mean, which chance moves much further.
 pub(super) fn lucky(
     goal: &Goal,
     table: &Table<'_>,
@@ -63,15 +64,18 @@ pub(super) fn lucky(
     rows: &[Row],
 ) -> Option<Doubt> {
     let first = choice(table, rows.first()?).filter(|_| rows.len() > 1 && !is_of_rates(goal))?;
-    let asked = limits.iter().filter(|it| !it.is_promise() && !it.is_of_failures());
-    let asked = asked.filter(|it| it.relation != Relation::NearBest && !it.figure.is_rare());
+    let asked = limits.iter().filter(|it| !it.is_promise() && it.relation != Relation::NearBest);
     let mut all = asked.flat_map(|limit| (0..table.loads.len()).map(move |load| (limit, load)));
     all.find_map(|(limit, load)| {
         let (limit, trials) = (limit.at(table, load), deciding(&first.at[load]));
         let seen: Vec<f64> = trials.iter().filter_map(|it| limit.seen(it)).collect();
         let ratio = number::median(&seen)? / limit.value;
-        let (least, most) = number::spread(&seen).filter(|_| ratio.max(1.0 / ratio) < NEAR)?;
-        let at_limit = vec![limit.value; seen.len()];
+        let is_near = ratio.max(1.0 / ratio) < NEAR || limit.figure.is_rare();
+        let (least, most) = number::spread(&seen).filter(|_| is_near)?;
+        // A trial may have 0. So far from that, logarithms are as good as the values themselves.
+        let shifted = |value: &f64| value + 10.0 * limit.value;
+        let at_limit = vec![shifted(&limit.value); seen.len()];
+        let seen = seen.iter().map(shifted).collect();
         // Only one side of the limit is in question.
         compare(&[seen], &[at_limit]).filter(|it| least < most && it.p() / 2.0 > ALPHA)?;
         let show = |value| limit.figure.show(value);

@@ -9,12 +9,14 @@ use crate::report::group::{
     distinct, is_disturbed, kinds_of, load_cpu_per_operation_us, load_cpu_s,
     server_cpu_per_operation_us,
 };
-use crate::report::measure::LOST_WRITES;
+use crate::report::measure::{LOST_WRITES, SPACE_AMPLIFICATION, WRITE_AMPLIFICATION};
 use crate::report::number;
 use crate::report::trial::{FaultWindow, Mode, RunInfo, Trial};
 
 /// A cheaper choice whose median is so many times that of the next one has paid with time.
 const MUCH_SLOWER: f64 = 1.5;
+/// One that writes less and holds so many times as much has paid with space.
+const MUCH_LARGER: f64 = 1.2;
 /// A load that needs this share of a core may be what limits a closed loop.
 const BUSY_LOAD: f64 = 0.4;
 
@@ -33,7 +35,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         kept_by_luck(answer, info, trials),
         info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
         outage_in_a_closed_loop(answer, trials).map(|what| format!("Mind that {what}.")),
-        cheap_but_slow(answer, trials).filter(|_| is_best),
+        price(answer, trials).filter(|_| is_best),
         at_other_rates(answer, trials),
         limited_by_the_load(trials),
         full_of_siblings(trials),
@@ -128,28 +130,35 @@ pub(super) fn outage_in_a_closed_loop(answer: &Answer, trials: &[Trial]) -> Opti
     ))
 }
 
-/// Requests that wait share their work, so a slower store needs less CPU for each.
-fn cheap_but_slow(answer: &Answer, trials: &[Trial]) -> Option<String> {
+/// What the best choice has paid for its figure. A slower store needs less CPU for each request,
+/// and one that puts its compactions off writes less.
+fn price(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let (prices, least, why) = if answer.figure == Figure::Cpu.words() {
+        let kinds = kinds_of(&trials.iter().collect::<Vec<_>>()).into_iter();
+        let medians = kinds.map(|kind| Figure::Latency { kind, percentile: 50.0 });
+        (medians.collect(), MUCH_SLOWER, "requests that wait share work")
+    } else if answer.figure == Figure::Measure(WRITE_AMPLIFICATION).words() {
+        let why = "compactions that were still to come at the end are not counted";
+        (vec![Figure::Measure(SPACE_AMPLIFICATION)], MUCH_LARGER, why)
+    } else {
+        return None;
+    };
     let [best, next, ..] = &answer.choices[..] else { return None };
     let table = Table::of(trials, false);
     let [best, next] = [best, Some(next).filter(|it| it.failures.is_empty())?]
         .map(|judged| table.choices.iter().find(|it| it.name == judged.name));
-    let (best, next) = best.zip(next).filter(|_| answer.figure == Figure::Cpu.words())?;
-    let times = |kind: &String| {
-        let figure = Figure::Latency { kind: kind.clone(), percentile: 50.0 };
+    let (best, next) = best.zip(next)?;
+    let times = |figure: Figure| {
         let median = |trials: &Vec<&Trial>| number::median(&table.values(&figure, trials));
         let loads = best.at.iter().zip(&next.at);
         let ratios: Vec<f64> = loads.filter_map(|(a, b)| Some(median(a)? / median(b)?)).collect();
         Some((number::median(&ratios)?, figure.words()))
     };
-    let kinds = kinds_of(&trials.iter().collect::<Vec<_>>());
-    let (times, figure) = kinds.iter().filter_map(times).max_by(|a, b| a.0.total_cmp(&b.0))?;
-    (times >= MUCH_SLOWER).then(|| {
-        format!(
-            "Its {figure} is {times:.1} times that of {}, though; requests that wait share work.",
-            next.name
-        )
-    })
+    let (times, figure) =
+        prices.into_iter().filter_map(times).max_by(|a, b| a.0.total_cmp(&b.0))?;
+    let next = &next.name;
+    (times >= least)
+        .then(|| format!("Its {figure} is {times:.1} times that of {next}, though; {why}."))
 }
 
 /// In a closed loop, a slow choice has less to do.

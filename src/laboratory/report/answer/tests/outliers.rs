@@ -44,3 +44,29 @@ fn a_limit_that_was_kept_by_luck_makes_no_winner() {
         assert_eq!(with(clear).outcome, Outcome::Best);
     }
 }
+
+#[test]
+fn few_mistakes_by_luck_make_no_winner() {
+    let outcome = |mistakes: [f64; 3]| {
+        let mut trials = trials(3, [1.0, 1.5, 2.0]);
+        let own = trials.iter_mut().filter(|it| it.cell.r == 1).zip(mistakes);
+        own.for_each(|(trial, it)| trial.measures = vec![MISTAKES_PER_PEER_HOUR.of(it, 1)]);
+        let others = trials.iter_mut().filter(|it| it.cell.r > 1);
+        others.for_each(|trial| trial.measures = vec![MISTAKES_PER_PEER_HOUR.of(0.0, 1)]);
+        asked("{where: 'mistakes_per_peer_hour < 7.5'}", &trials).outcome
+    };
+    assert_eq!(outcome([0.0, 3.0, 12.0]), Outcome::Undecided);
+    assert_eq!(outcome([0.0, 1.0, 2.0]), Outcome::Best);
+}
+
+#[test]
+fn a_choice_that_puts_compactions_off_is_said_to() {
+    use crate::report::measure::{SPACE_AMPLIFICATION, WRITE_AMPLIFICATION};
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in &mut trials {
+        let (writes, space) = if trial.cell.r == 1 { (1.0, 1.8) } else { (4.0, 1.2) };
+        trial.measures = vec![WRITE_AMPLIFICATION.of(writes, 1), SPACE_AMPLIFICATION.of(space, 1)];
+    }
+    let sure = asked("{lowest: write_amplification, where: []}", &trials).sure;
+    assert!(sure.contains("space amplification is 1.5 times"), "{sure}");
+}

@@ -92,7 +92,8 @@ fn a_rate_that_late_sends_have_limited_is_a_lower_bound() {
             &[at(1_000.0, kept), late, rival].concat(),
         )
     };
-    let bound = "Disturbed trials set the limit: R=2 W=2 keeps at least 1,000 operations/s.";
+    let bound =
+        "Disturbed trials may have set the limit: R=2 W=2 keeps at least 1,000 operations/s";
     let found = told("mmm", "MMM", false, true);
     assert_eq!((found.outcome, found.choices[1].ratio), (Outcome::Undecided, None), "{found:?}");
     assert!(found.sentence.starts_with(bound) && found.sure.contains("at 1,090/s"), "{found:?}");
@@ -119,4 +120,15 @@ fn a_rate_that_other_programs_have_limited_is_a_lower_bound() {
     let found = answer(&RunInfo { expect, ..info() }, &missed);
     assert_eq!(found.outcome, Outcome::NotAsExpected);
     assert!(found.sure.contains("beside busy programs"), "{found:?}");
+}
+
+#[test]
+fn a_busy_machine_excuses_no_broken_promise() {
+    let mut trials = [at(1_000.0, "LLL"), at(1_000.0, "MMM")].concat();
+    trials[3..].iter_mut().for_each(|trial| trial.cell.r = 3);
+    for trial in &mut trials {
+        trial.machine = serde_yaml::from_str("{others: 0.4, stolen: 0, waiting: 0}").unwrap();
+    }
+    let found = answer(&info(), &trials);
+    assert_eq!((found.outcome, found.ruled_out().len()), (Outcome::Best, 1), "{found:?}");
 }
