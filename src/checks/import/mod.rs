@@ -162,15 +162,10 @@ impl<'a> Importer<'a> {
         }
         let (key, value) = split(event);
         let action = self.action(event, value.as_ref())?;
-        let key = key.map_or("", |key| key.content());
-        let next = self.keys.len() as u32;
-        let index = *self.keys.entry(key).or_insert(next);
-        if index == next {
-            self.imported.keys.push(key);
-        }
+        let key = self.key(key.map_or("", |key| key.content()));
         self.imported.operations.push(Operation {
             client,
-            key: index,
+            key,
             action,
             version: None,
             is_update: false,
@@ -179,6 +174,15 @@ impl<'a> Importer<'a> {
             outcome: Outcome::Unknown,
         });
         Ok(())
+    }
+
+    fn key(&mut self, name: &'a str) -> u32 {
+        let next = self.keys.len() as u32;
+        let index = *self.keys.entry(name).or_insert(next);
+        if index == next {
+            self.imported.keys.push(name);
+        }
+        index
     }
 
     fn end(&mut self, at: u64, client: u32, event: &Event<'a>) -> Result<(), Error> {
@@ -203,6 +207,15 @@ impl<'a> Importer<'a> {
             Kind::Ok => Some(self.action(event, split(event).1.as_ref())?),
             _ => None,
         };
+        // A read may begin with `nil`, and name its key only with its result.
+        match [&begun, event].map(|it| split(it).0.map(|key| key.content())) {
+            [None, Some(key)] => self.imported.operations[place].key = self.key(key),
+            [Some(first), Some(key)] if key != first && event.kind == Kind::Ok => {
+                let allowed = format!("the key {first}, as it began on line {}", begun.line);
+                return Err(Error::unexpected(event.line, key, &allowed));
+            }
+            _ => {}
+        }
         let operation = &mut self.imported.operations[place];
         operation.ended_us = at;
         operation.outcome = match event.kind {

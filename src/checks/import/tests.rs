@@ -169,3 +169,17 @@ fn a_bad_table_is_refused_with_its_line_and_column() {
         assert!(error.starts_with(said), "{text}: {error}");
     }
 }
+
+#[test]
+fn a_read_may_name_its_key_only_with_its_result() {
+    let history = |asked: &str, read: &str| {
+        let events = [(":invoke", ":write", "[1 2]"), (":ok", ":write", "[1 2]")].into_iter();
+        let events = events.chain([(":invoke", ":read", asked), (":ok", ":read", read)]);
+        let line =
+            |(kind, f, value)| format!("{{:process 0 :type {kind} :f {f} :value {value}}}\n");
+        events.map(line).collect::<String>()
+    };
+    assert!(holds(&history("nil", "[1 2]")));
+    assert!(!holds(&history("nil", "[1 nil]")));
+    assert!(import(&history("[3 nil]", "[1 2]")).unwrap_err().problem.contains("the key 3"));
+}
