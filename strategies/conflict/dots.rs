@@ -30,6 +30,10 @@ type Range = [u8; 24];
 /// The actor of a horizon.
 pub(super) const ALL_ACTORS: u64 = 0;
 
+/// Attempts enter a context one by one. A wider range of them was made up, and would keep a
+/// coordinator from ever writing the key again.
+const ATTEMPTS_IN_A_ROW: u64 = 4_096;
+
 /// The counter up to which a context covers the writes of all actors.
 pub(super) fn horizon(context: &[u8]) -> u64 {
     match ranges(context).first().map(parts) {
@@ -68,7 +72,11 @@ pub(super) fn attempt_range(attempt: Attempt) -> Range {
 
 /// Whether the context is from a later attempt of the same write.
 pub(super) fn covers_attempt(context: &[u8], attempt: Attempt) -> bool {
-    attempt != Attempt::default() && covers_dot(context, (actor_of(attempt), attempt.time))
+    attempt != Attempt::default() && names_attempt(context, (actor_of(attempt), attempt.time))
+}
+
+fn names_attempt(context: &[u8], dot: (u64, u64)) -> bool {
+    width_around(context, dot).is_some_and(|width| width <= ATTEMPTS_IN_A_ROW)
 }
 
 /// The actor and the counter of a dot.
@@ -136,18 +144,20 @@ pub(super) fn covers(context: &[u8], version: &[u8]) -> bool {
     dots.is_empty()
         || !rest.is_empty()
         || halves(&dots[0]).1 <= horizon(context)
-        || dots.iter().any(|dot| covers_dot(context, halves(dot)))
+        || width_around(context, halves(&dots[0])).is_some()
+        || dots[1..].iter().any(|dot| names_attempt(context, halves(dot)))
 }
 
-fn covers_dot(context: &[u8], (actor, counter): (u64, u64)) -> bool {
+/// How many counters the range has that contains a dot. None: there is no such range.
+fn width_around(context: &[u8], (actor, counter): (u64, u64)) -> Option<u64> {
     let ranges = ranges(context);
     // The last range that begins below the dot.
     let behind = ranges.partition_point(|range| {
         let (other, after, _) = parts(range);
         (other, after) < (actor, counter)
     });
-    let found = behind.checked_sub(1).map(|index| parts(&ranges[index]));
-    found.is_some_and(|(other, _, last)| other == actor && counter <= last)
+    let (other, after, last) = parts(&ranges[behind.checked_sub(1)?]);
+    (other == actor && counter <= last).then(|| last.saturating_sub(after))
 }
 
 /// The union of two contexts.
@@ -259,8 +269,8 @@ mod tests {
             let left = without(&context, versions.iter().map(Vec::as_slice));
             prop_assert!(is_context(&left));
             for dot in (1..4).flat_map(|actor| (1..15).map(move |at| (actor, at))) {
-                let covered = covers_dot(&context, dot) && !out.contains(&dot);
-                prop_assert_eq!(covers_dot(&left, dot), covered, "{:?}", dot);
+                let covered = width_around(&context, dot).is_some() && !out.contains(&dot);
+                prop_assert_eq!(width_around(&left, dot).is_some(), covered, "{:?}", dot);
             }
         }
 

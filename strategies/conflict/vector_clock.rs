@@ -294,6 +294,15 @@ mod tests {
     }
 
     #[test]
+    fn a_token_that_covers_all_attempts_of_a_coordinator_keeps_nobody_from_writing() {
+        let spoilt = write(None, "evil", &range(!9, 0, 1 << 60), (1, 5));
+        let stamp = Stamp { attempt: Attempt { actor: 9, time: 6 }, ..Stamp::new(2, 7) };
+        assert!(CLOCK.apply(Some(&spoilt), &Change::Delete, None, stamp).is_ok());
+        let elsewhere = CLOCK.apply(None, &put("good"), None, stamp).unwrap().record;
+        assert_eq!(CLOCK.merge(&spoilt, &elsewhere).siblings().count(), 2);
+    }
+
+    #[test]
     fn of_two_attempts_the_second_stays_and_a_delete_that_saw_it_removes_both() {
         let attempt = |time| Attempt { actor: 9, time };
         let stamp = |actor, time| Stamp { attempt: attempt(time), ..Stamp::new(actor, time) };
