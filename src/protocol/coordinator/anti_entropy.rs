@@ -32,6 +32,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The most records in one scan.
 const RECORDS: usize = 4_096;
+/// A scan that ends among the keys of one token is continued, up to so many records.
+const MOST_RECORDS: usize = 4 * RECORDS;
 /// The size after which a scan ends.
 const BYTES: usize = 4 << 20;
 /// Ranges that are read at the same time, and that may wait for their turn.
@@ -57,6 +59,16 @@ struct Task {
     peer: NodeId,
     range: TokenRange,
     reason: Reason,
+    /// If a scan was cut: the last storage key that it found, and the hashes and keys so far.
+    begun: Option<(Bytes, Vec<(u32, Bytes)>)>,
+    /// The range ends earlier than was asked.
+    is_cut: bool,
+}
+
+impl Task {
+    fn new(peer: NodeId, range: TokenRange, reason: Reason) -> Task {
+        Task { peer, range, reason, begun: None, is_cut: false }
+    }
 }
 
 enum Reason {
@@ -128,7 +140,7 @@ impl AntiEntropy {
         }
         send(ctx, peer, found.reply.unwrap_or_default());
         for range in found.differing {
-            self.read(ctx, Task { peer, range, reason: Reason::List });
+            self.read(ctx, Task::new(peer, range, Reason::List));
         }
     }
 
@@ -150,14 +162,15 @@ impl AntiEntropy {
         }
         let hashes = std::iter::from_fn(|| hashes.try_get_u32().ok()).collect();
         let reason = if lacks { Reason::Find(hashes) } else { Reason::Compare(hashes) };
-        self.read(ctx, Task { peer, range, reason });
+        self.read(ctx, Task::new(peer, range, reason));
     }
 
     /// Reads the records of a range, or later if too many are being read. If too many wait, the
     /// next comparison will find the range again.
     fn read(&mut self, ctx: &mut StepContext, task: Task) {
-        if self.reading.len() < AT_ONCE {
-            let (after, until) = storage::records_in(task.range);
+        if self.reading.len() < AT_ONCE || task.begun.is_some() {
+            let (first, until) = storage::records_in(task.range);
+            let after = task.begun.as_ref().map_or(first, |(last, _)| last.clone());
             let ticket = self.reading.insert(task);
             let (limit, bytes) = (RECORDS, BYTES);
             ctx.out.push(Effect::Scan { ticket, after, until, limit, bytes });
@@ -184,22 +197,28 @@ impl AntiEntropy {
             self.read(ctx, next);
         }
         let found = result.ok()?;
-        let Task { peer, mut range, reason } = task;
+        let Task { peer, range, reason, begun, is_cut } = task;
         let size: usize = found.iter().map(|(key, record)| key.len() + record.len()).sum();
-        let is_cut = found.len() >= RECORDS || size >= BYTES;
-        if let (true, Some((last, _))) = (is_cut, found.last()) {
-            let (end, last) = (range.end, storage::token(last));
-            range.end = last;
-            if let (Reason::List, Some(start)) = (&reason, last.0.checked_add(1)) {
-                let range = TokenRange { start: Token(start), end };
-                self.read(ctx, Task { peer, range, reason: Reason::List });
-            }
-        }
-        let own = found.into_iter().filter_map(|(storage_key, record)| {
+        let last = found.last().filter(|_| found.len() >= RECORDS || size >= BYTES);
+        let last = last.map(|(key, _)| key.clone());
+        let mut own = begun.map_or_else(Vec::new, |(_, own)| own);
+        own.extend(found.into_iter().filter_map(|(storage_key, record)| {
             let hash = compared(ctx.settings, &storage_key, &record);
             (hash != 0).then(|| (hash as u32, storage::client_key(&storage_key)))
-        });
-        let mut own: Vec<(u32, Bytes)> = own.collect();
+        }));
+        if let Some(last) = last.as_ref().filter(|_| own.len() < MOST_RECORDS) {
+            // The range ends with that token, of which there may be more keys.
+            let end = storage::token(last);
+            let is_narrowed = end < range.end;
+            if is_narrowed && matches!(reason, Reason::List) {
+                let rest = TokenRange { start: Token(end.0 + 1), ..range };
+                self.read(ctx, Task::new(peer, rest, Reason::List));
+            }
+            let (range, begun) = (TokenRange { end, ..range }, Some((last.clone(), own)));
+            self.read(ctx, Task { peer, range, reason, begun, is_cut: is_cut || is_narrowed });
+            return None;
+        }
+        ctx.counters.differing_keys += u64::from(last.is_some());
         let hashes: BTreeSet<u32> = own.iter().map(|(hash, _)| *hash).collect();
         match reason {
             Reason::List => {
