@@ -359,6 +359,14 @@ fn a_node_that_gets_an_earlier_folder_back_reads_what_it_has_acknowledged_since(
     terminate(&mut cluster, 3);
     fs::remove_dir_all(&data).unwrap();
     fs::rename(&aside, &data).unwrap();
+    // A start that no peer hears of changes nothing.
+    cluster.signal(1, Signal::STOP);
+    let starts = |cluster: &Cluster| cluster.log(3).matches(" starting ").count();
+    let before = starts(&cluster);
+    cluster.spawn(3);
+    until("n3 starts", || (starts(&cluster) > before).then_some(()));
+    cluster.kill(3);
+    cluster.signal(1, Signal::CONT);
     cluster.spawn(3);
     until("n3 is told", || cluster.log(3).contains("on another data folder").then_some(()));
 

@@ -327,18 +327,20 @@ impl Node {
         self.go_on_bootstrapping(now, out);
     }
 
-    /// Tells a node whose disk is not empty which incarnation had it last.
-    pub fn follows(&mut self, incarnation: u64) {
-        self.last_on_disk = incarnation;
+    /// Tells a node which incarnations have run on its disk since that was empty, oldest first.
+    pub fn follows(&mut self, starts: Vec<u64>) {
+        self.starts_on_disk = Some(starts);
     }
 
     /// A peer has heard this node vote in that incarnation. If it did so with another disk, this
     /// one lacks writes that were acknowledged.
     pub(super) fn has_voted(&mut self, now: Now, incarnation: u64, out: &mut Vec<Effect>) {
-        if incarnation <= self.last_on_disk || incarnation >= self.boot.incarnation {
+        let is_missed = |starts: &mut Vec<u64>| {
+            starts.binary_search(&incarnation).is_err_and(|place| 0 < place && place < starts.len())
+        };
+        if self.starts_on_disk.take_if(is_missed).is_none() {
             return;
         }
-        self.last_on_disk = self.boot.incarnation;
         for key in [storage::STREAMED, storage::BOOTSTRAPPED] {
             out.push(Effect::Remove { ticket: 0, key });
         }
@@ -360,6 +362,14 @@ impl Node {
                 key: storage::STREAMED,
                 expires_us: u64::MAX,
             });
+        }
+    }
+
+    /// That progress has come. It does not count if the disk was found to be outdated meanwhile.
+    pub(super) fn resume(&mut self, saved: Result<Option<Bytes>, String>) {
+        let saved = saved.ok().flatten().filter(|_| self.starts_on_disk.is_some());
+        if let (Some(bootstrap), Some(saved)) = (&mut self.bootstrap, saved) {
+            bootstrap.resume(self.routing.epoch(), &saved);
         }
     }
 

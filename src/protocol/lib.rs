@@ -144,8 +144,9 @@ pub struct Node {
     /// The latest incarnation of this node that a peer has heard. If that is a later one, the peer
     /// ignores this one.
     heard_incarnation: u64,
-    /// The disk has what this node did in the incarnations up to this one.
-    last_on_disk: u64,
+    /// The incarnations that ran on this disk, oldest first. It has what those before the first
+    /// one did, or is reading it. None: it was found to be outdated.
+    starts_on_disk: Option<Vec<u64>>,
     /// The time of the latest step.
     stepped_us: u64,
     /// The wall clock minus the monotonic one, in that step.
@@ -212,7 +213,7 @@ impl Node {
             newest_epoch: settings.topology.epoch,
             epoch_of_strangers: 0,
             heard_incarnation: 0,
-            last_on_disk: boot.incarnation,
+            starts_on_disk: Some(Vec::new()),
             stepped_us: now.mono_us,
             wall_offset_us: now.wall_us.wrapping_sub(now.mono_us) as i64,
             sweep_at_us: None,
@@ -260,11 +261,7 @@ impl Node {
                 let (coordinator, _, mut ctx) = self.split(now, out);
                 coordinator.disconnected(&mut ctx, peer);
             }
-            Input::Loaded { ticket: bootstrap::PROGRESS, result } => {
-                if let (Some(bootstrap), Ok(Some(saved))) = (&mut self.bootstrap, result) {
-                    bootstrap.resume(self.routing.epoch(), &saved);
-                }
-            }
+            Input::Loaded { ticket: bootstrap::PROGRESS, result } => self.resume(result),
             Input::Loaded { ticket, result } => {
                 let (_, replica, mut ctx) = self.split(now, out);
                 replica.loaded(&mut ctx, ticket, result);

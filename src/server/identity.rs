@@ -36,6 +36,8 @@ pub const ENGINE: &str = "engine";
 const FILE: &str = "identity.json";
 const CHECKSUM: &str = "checksum";
 const LOCK: &str = "identity.lock";
+/// So many earlier starts are remembered.
+const STARTS: usize = 1_000;
 
 /// Of everything in the folder. It grows whenever an older version could misread the data. Files
 /// without a number are of format 1.
@@ -61,6 +63,10 @@ struct Stored {
     /// The engine had made this checkpoint durable.
     #[serde(default)]
     checkpoint: u64,
+    /// The latest incarnations that ran on this folder since it began to read its data, oldest
+    /// first. If a peer has heard another one in between, the folder lacks writes.
+    #[serde(default)]
+    starts: Vec<u64>,
 }
 
 /// What every format has in common.
@@ -142,8 +148,8 @@ pub enum IdentityError {
 pub struct Identity {
     folder: PathBuf,
     stored: Mutex<Stored>,
-    /// The incarnation that had the folder before this one.
-    pub earlier: Option<u64>,
+    /// No incarnation has had the folder before this one.
+    pub is_first: bool,
     _lock: Lock,
 }
 
@@ -180,8 +186,12 @@ impl Identity {
         // The members of the first configuration stay allowed, whatever was accepted since.
         let layout = earlier.as_ref().filter(|_| has_data).map_or(layout, |it| it.layout.clone());
         let checkpoint = earlier.as_ref().map_or(0, |it| it.checkpoint);
-        let before = earlier.map(|it| Boot { incarnation: it.incarnation, actor: it.actor });
+        let before =
+            earlier.as_ref().map(|it| Boot { incarnation: it.incarnation, actor: it.actor });
         let Boot { incarnation, actor } = Boot::after(before, random(&folder.join(FILE))?, wall_s);
+        let mut starts = earlier.map_or_else(Vec::new, |it| it.starts);
+        starts.drain(..starts.len().saturating_sub(STARTS));
+        starts.push(incarnation);
         let format = FORMAT;
         let stored = Stored {
             format,
@@ -192,9 +202,10 @@ impl Identity {
             fingerprint,
             members,
             checkpoint,
+            starts,
         };
-        let (stored, earlier) = (stored.into(), before.map(|it| it.incarnation));
-        let identity = Identity { folder: folder.to_path_buf(), stored, earlier, _lock: lock };
+        let (stored, is_first) = (stored.into(), before.is_none());
+        let identity = Identity { folder: folder.to_path_buf(), stored, is_first, _lock: lock };
         identity.stored.lock().write(folder)?;
         Ok(identity)
     }
@@ -202,6 +213,16 @@ impl Identity {
     pub fn boot(&self) -> Boot {
         let stored = self.stored.lock();
         Boot { incarnation: stored.incarnation, actor: stored.actor }
+    }
+
+    pub fn starts(&self) -> Vec<u64> {
+        self.stored.lock().starts.clone()
+    }
+
+    /// All data is read anew, so no earlier start counts. The next checkpoint saves this.
+    pub fn forget_starts(&self) {
+        let mut stored = self.stored.lock();
+        stored.starts = vec![stored.incarnation];
     }
 
     pub fn checkpoint(&self) -> u64 {

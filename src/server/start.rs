@@ -205,11 +205,11 @@ impl Running {
         tracing::info!(id = %config.id, boot.incarnation, seed = settings.seed, "starting");
         let mut effects = Vec::new();
         let mut node = Node::new(settings, boot, clocks.now(), &mut effects)?;
-        let is_founder = test.first_start && config.join.is_empty();
-        match identity.earlier {
-            Some(earlier) if is_whole => node.follows(earlier),
-            None if is_founder => node.bootstrap_at_once(clocks.now(), &mut effects),
-            _ => node.bootstrap(clocks.now(), &mut effects),
+        node.follows(identity.starts());
+        if test.first_start && config.join.is_empty() && identity.is_first {
+            node.bootstrap_at_once(clocks.now(), &mut effects);
+        } else if !is_whole {
+            node.bootstrap(clocks.now(), &mut effects);
         }
         let fingerprint = identity.fingerprint().unwrap_or_else(|| fingerprint(&config));
         let shared = Arc::new(Shared::new(config.id, fingerprint, faults.clone()));
