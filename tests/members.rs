@@ -154,6 +154,24 @@ fn hints_are_shown_paused_and_resumed() {
 }
 
 #[test]
+fn writes_that_may_still_leave_a_hint_are_waited_for() {
+    let mut cluster = Cluster::start(3, "timing: {write_timeout_ms: 3000}");
+    let write = |cluster: &Cluster, query: &str, value: &str| {
+        let put = cluster.request(1, "PUT", &format!("/v1/kv/k{query}"), &[], value.as_bytes());
+        assert_eq!(put.status, 200, "{}", put.text());
+    };
+    write(&cluster, "?w=all", "old");
+    cluster.signal(3, rustix::process::Signal::STOP);
+    write(&cluster, "", "new");
+    cluster.kill(3);
+    cluster.spawn(3);
+    cluster.wait_ready(3);
+    let waited = quorate(&["hints", "wait", "--cluster", &cluster.grpc(1).to_string()]);
+    assert!(waited.status.success(), "{}", String::from_utf8_lossy(&waited.stderr));
+    assert_eq!(cluster.request(3, "GET", "/v1/kv/k?r=one", &[], b"").text(), "new");
+}
+
+#[test]
 fn owners_that_do_not_hear_each_other_are_not_called_equal() {
     let mut cluster = Cluster::prepare(3, QUICK);
     cluster.arguments = vec!["--allow-faults"];

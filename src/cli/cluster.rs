@@ -1,6 +1,7 @@
 //! `quorate cluster`: plans and makes changes of the members, and repairs what their data lacks.
 
 use super::access::{ClusterArgs, node_id};
+use super::hints::{PAUSED, POLLS_UNTIL_DOWN, unreached};
 use super::{FAILED, join, plan, print_result, say, status};
 use quorate_client::Client;
 use quorate_strategies::NodeId;
@@ -152,10 +153,11 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
                 return Ok(Err(format!("{} {why}", NodeId(status.id))));
             }
             if asked.iter().any(|(_, it)| it.as_ref().is_ok_and(|it| it.hints_paused)) {
-                return Ok(Err(super::hints::PAUSED.to_string()));
+                return Ok(Err(PAUSED.to_string()));
             }
             let running = settled(client).await;
-            if let Some(why) = running.iter().find_map(|it| not_compared(it, &running)) {
+            let why = running.iter().find_map(|it| not_compared(it, &running));
+            if let Some(why) = why.or_else(|| unreached(running.iter())) {
                 return Ok(Err(why));
             }
             // Once, and after all that fails quickly. The next round waits for its end.
@@ -171,6 +173,8 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
             // A difference may be found only after all comparisons have begun. One that was cut
             // short counts as a difference, so an unchanged sum is that of complete ones.
             if before.replace(sum) == Some(sum) {
+                let down = asked.iter().filter(|(id, _)| running.iter().all(|it| it.id != id.0));
+                down.for_each(|(id, _)| say(format!("{id} does not run, and was not compared")));
                 return Ok(Ok(sum.saturating_sub(first)));
             }
         }
@@ -237,7 +241,9 @@ async fn settled(client: &Client) -> Vec<StatusReply> {
         let running: Vec<_> = answers.into_iter().filter_map(|(_, it)| it.ok()).collect();
         let is_up = |id: u64| running.iter().any(|status| status.id == id);
         let is_busy = |it: &StatusReply| it.comparing || it.behind.iter().any(|id| is_up(*id));
-        if running.iter().any(|it| !it.problem.is_empty()) || !running.iter().any(is_busy) {
+        let is_unsure = poll < POLLS_UNTIL_DOWN && unreached(running.iter()).is_some();
+        let is_settled = !is_unsure && !running.iter().any(is_busy);
+        if is_settled || running.iter().any(|it| !it.problem.is_empty()) {
             return running;
         }
         if poll == POLLS_UNTIL_WORD {

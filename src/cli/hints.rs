@@ -8,7 +8,7 @@ use quorate_strategies::NodeId;
 use quorate_wire::StatusReply;
 use serde_json::{Value, json};
 use std::process::ExitCode;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Show, pause and resume the repair of nodes that have missed writes
 ///
@@ -35,6 +35,8 @@ enum Command {
 const POLL: Duration = Duration::from_millis(200);
 /// After so many times it shows what it waits for.
 const POLLS_UNTIL_WORD: u32 = 25;
+/// By then its peers have noticed that a node has ended.
+pub(super) const POLLS_UNTIL_DOWN: u32 = 50;
 
 pub(super) const PAUSED: &str =
     "hints are paused, so nobody is repaired: see `quorate hints resume`";
@@ -73,15 +75,22 @@ fn order(access: ClusterArgs, pause: bool) -> anyhow::Result<(ClusterArgs, Answe
 }
 
 async fn wait(client: &Client) -> Result<Answers, String> {
-    let mut polls = 0_u32;
+    let (began, mut polls, mut unreached_polls) = (Instant::now(), 0_u32, 0);
     loop {
+        let waited_ms = began.elapsed().as_millis() as u64;
         let answers = client.status_all().await;
         let runs = |id: &u64| answers.iter().any(|(node, it)| node.0 == *id && it.is_ok());
         let mut running = answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
-        if !running.clone().any(|status| status.behind.iter().any(runs)) {
-            return Ok(answers);
+        let has_hints = running.clone().any(|status| status.behind.iter().any(runs));
+        // A write that began before this command may still leave a hint.
+        let is_writing = running.clone().any(|status| status.oldest_write_ms > waited_ms);
+        match unreached(running.clone()) {
+            Some(why) if unreached_polls == POLLS_UNTIL_DOWN => return Err(why),
+            Some(_) => unreached_polls += 1,
+            None if !has_hints && !is_writing => return Ok(answers),
+            None => unreached_polls = 0,
         }
-        if running.any(|status| status.hints_paused) {
+        if has_hints && running.any(|status| status.hints_paused) {
             return Err(PAUSED.to_string());
         }
         polls += 1;
@@ -90,6 +99,17 @@ async fn wait(client: &Client) -> Result<Answers, String> {
         }
         tokio::time::sleep(POLL).await;
     }
+}
+
+/// Names a node that runs, as its peers say, but is not among those that have answered.
+pub(super) fn unreached<'a>(
+    running: impl Iterator<Item = &'a StatusReply> + Clone,
+) -> Option<String> {
+    let members = running.clone().flat_map(|status| &status.members);
+    let mut silent = members.filter(|member| running.clone().all(|it| it.id != member.id));
+    let member = silent.find(|member| member.verdict == "up")?;
+    let (id, at) = (NodeId(member.id), &member.grpc);
+    Some(format!("{id} is up to its peers, but does not answer this command at {at}"))
 }
 
 /// Who knows of whom, and for how many milliseconds.
@@ -138,4 +158,21 @@ fn as_json(answers: &Answers) -> Value {
         "behind": known(answers).map(row).collect::<Vec<_>>(),
         "paused": paused.map(|(id, _)| id.0).collect::<Vec<_>>(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_wire::MemberStatus;
+
+    #[test]
+    fn a_node_that_only_its_peers_reach_is_named() {
+        let found = |verdict: &str| {
+            let member = |id| MemberStatus { id, verdict: verdict.into(), ..Default::default() };
+            let members = vec![member(1), member(3)];
+            unreached([StatusReply { id: 1, members, ..Default::default() }].iter())
+        };
+        assert!(found("up").is_some_and(|why| why.starts_with("n3 is up")));
+        assert_eq!(found("down"), None);
+    }
 }

@@ -95,6 +95,7 @@ impl NodeHandle {
             differing_keys: status.counters.differing_keys,
             behind_for_ms: status.behind.iter().map(|(_, for_us)| for_us / 1_000).collect(),
             hints_paused: status.hints_paused,
+            oldest_write_ms: status.unacknowledged.values().max().map_or(0, |us| us / 1_000 + 1),
             problem: self
                 .storage
                 .problem()

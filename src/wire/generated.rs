@@ -253,6 +253,9 @@ pub struct StatusReply {
     pub hot_keys: ::prost::alloc::vec::Vec<HotKey>,
     #[prost(string, tag = "22")]
     pub handoff: ::prost::alloc::string::String,
+    /// The age of the oldest write that some owner has not acknowledged. It may still leave a hint.
+    #[prost(uint64, tag = "23")]
+    pub oldest_write_ms: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct HotKey {
