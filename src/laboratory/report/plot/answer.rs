@@ -29,6 +29,7 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
     let (mut labels, mut bars, mut series) = (Vec::new(), Vec::new(), Vec::new());
     let dots = LineStyle { colour: style::INK, ..style::line(0) };
     for (place, load) in table.loads.iter().enumerate() {
+        labels.extend((place > 0).then(String::new));
         for (rank, judged) in answer.choices.iter().enumerate() {
             let trials = &table.choices.iter().find(|it| it.name == judged.name)?.at[place];
             let (values, row) = (table.values(&asked, trials), labels.len() as f64);
@@ -52,7 +53,7 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
             }
         }
     }
-    if !(2..=MOST_ROWS).contains(&labels.len()) {
+    if !(2..=MOST_ROWS).contains(&(table.loads.len() * answer.choices.len())) {
         return None;
     }
     let mut x = Axis::linear(&asked.title(), most_on_scale(&bars, &series), 4);
