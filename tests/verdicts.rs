@@ -726,3 +726,28 @@ fn a_closed_loop_that_waits_from_the_warm_up_to_the_end_is_failing() {
     ];
     ends(1, "FAILING", &lines);
 }
+
+#[test]
+fn a_finished_run_can_be_asked_something_else() {
+    let folder = tempfile::tempdir().unwrap();
+    let lines = "repeats: 3\nnetwork: {delay: exponential(2ms)}\nanswer: {lowest: read.p50}
+matrix: {quorum: [[1, 3], [3, 1]]}";
+    let ran = experiment(folder.path(), &format!("{BASE}{OPEN}\n{lines}")).output().unwrap();
+    assert!(String::from_utf8_lossy(&ran.stdout).contains("R=1 W=3 has the lowest read p50"));
+    let ask = |answer: &str| {
+        let mut report = Command::new(PROGRAM);
+        report.arg("report").arg(folder.path().join("results/x")).args(["--answer", answer]);
+        let output = report.output().unwrap();
+        String::from_utf8_lossy(&output.stdout).into_owned() + &stderr(&output)
+    };
+    let said = ask("{cheapest: update.p50}");
+    assert!(said.contains("R=3 W=1 is the cheapest"), "{said}");
+    let said = ask("{lowest: lost_writes}");
+    assert!(said.contains("measure") && !said.contains("how sure"), "{said}");
+}
+
+#[test]
+fn what_no_node_starts_with_is_not_simulated() {
+    let matrix = "matrix: {timing.heartbeat_interval_ms: [500, 9000]}";
+    ends(2, "every node for down between two heartbeats", &[OPEN, matrix]);
+}

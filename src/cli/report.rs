@@ -1,6 +1,8 @@
 //! `quorate report`: shows a finished run again, and redraws its tables and plots.
 
 use super::{print, text};
+use quorate_laboratory::matrix::plan;
+use quorate_laboratory::parse::Source;
 use quorate_laboratory::report::{self, Summary, listing::Listed};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -12,11 +14,36 @@ pub struct Args {
     /// stands for the newest run in it
     #[arg(value_name = "DIR")]
     run: PathBuf,
+    /// Ask the same trials something else, such as '{lowest: read.p99}', and change no file. Mind
+    /// that among many questions chance answers one
+    #[arg(long, value_name = "YAML")]
+    answer: Option<String>,
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
-    show(&report::render(&newest(&args.run))?)?;
+    let dir = newest(&args.run);
+    match args.answer {
+        Some(answer) => ask(&dir, &answer)?,
+        None => show(&report::render(&dir)?)?,
+    }
     Ok(ExitCode::SUCCESS)
+}
+
+fn ask(dir: &Path, answer: &str) -> anyhow::Result<()> {
+    let mut run = report::read(dir)?;
+    anyhow::ensure!(
+        !run.info.searched,
+        "the rates of this run were searched for its own `answer`; another one takes a new run"
+    );
+    // What the trials cannot tell is refused as it would have been in the file.
+    let source = Source::read(&dir.join("spec.yaml"))?;
+    let plan = plan(&source, source.parse(&[format!("answer={answer}")])?, &[])?;
+    (run.info.question, run.info.answer) = (answer.to_string(), plan.spec.answer);
+    print(Summary::new(dir, run).answer_text(width()))
+}
+
+fn width() -> usize {
+    text::terminal_width().map_or(120, |width| width.clamp(80, 160))
 }
 
 /// The newest run in the folder of an experiment. Any other folder is itself.
@@ -29,8 +56,7 @@ pub(super) fn newest(dir: &Path) -> PathBuf {
 
 /// Prints the evidence as wide as the terminal, where the files are, and last the answer.
 pub(super) fn show(summary: &Summary) -> anyhow::Result<()> {
-    let width = text::terminal_width().map_or(120, |width| width.clamp(80, 160));
-    let (text, answer) = (summary.text(width), summary.answer_text(width));
+    let (text, answer) = (summary.text(width()), summary.answer_text(width()));
     let dir = summary.dir.display();
     print(format!("{text}{:<11}{dir}\n{:<11}{dir}/report.html\n\n{answer}", "files", "page"))
 }

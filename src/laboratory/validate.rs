@@ -96,7 +96,7 @@ fn refuse(source: &Source, axes: &Matrix, refused: OutOfRange) -> SpecError {
     source.error(&place, format!("found {name}{found}; allowed: {allowed}"))
 }
 
-/// Each field within its limits, and no more replicas than nodes.
+/// Each field within its limits, and nothing that a node would refuse to start with.
 pub fn fields(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
     let nodes = spec.cluster.nodes;
     let most = spec.backend.most_nodes();
@@ -114,9 +114,8 @@ pub fn fields(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecErr
         let refused = OutOfRange::new("cluster.data_centers", data_centers, allowed);
         return Err(refuse(source, axes, refused));
     }
-    let replication = || spec.cluster.replication.check(nodes.into());
     check(spec)
-        .and_then(|()| replication().map_err(|refused| refused.within("cluster.replication")))
+        .and_then(|()| spec.cluster.config().check(nodes.into()))
         .map_err(|refused| refuse(source, axes, refused))
 }
 

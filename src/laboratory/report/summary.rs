@@ -46,7 +46,8 @@ impl fmt::Display for Summary {
 }
 
 impl Summary {
-    pub(super) fn new(dir: &std::path::Path, run: Run) -> Self {
+    /// Judges a run that was read from `dir`. Writes nothing.
+    pub fn new(dir: &std::path::Path, run: Run) -> Self {
         let missed = verdict::count_missed(&run.trials, &run.info.targets);
         let operations = run.trials.iter().flat_map(|trial| &trial.operations);
         let invalid = operations.map(|operation| operation.outcomes.invalid).sum();
