@@ -23,7 +23,8 @@
 //!
 //! * If a client repeats an increment after an unknown outcome, it may count twice.
 //! * Context tokens contain totals. A client can forge a token, and so change a counter.
-//! * Rows of old actors are never removed.
+//! * Rows of old actors are never removed. Nor are full ones: after 1,000 times 2^64 of
+//!   increments a counter takes no more, until its tombstone is collected.
 //! * If a client adds 0 to a deleted counter, it stays deleted.
 //! * Counters have no content type, and do not expire.
 
@@ -112,7 +113,7 @@ struct Row {
 
 const ROW_BYTES: usize = 48;
 
-/// Tokens do not give a counter more rows than this.
+/// Tokens and full rows do not give a counter more rows than this.
 const MOST_ROWS: usize = 1_000;
 
 impl Row {
@@ -196,18 +197,21 @@ fn join(left: &[Row], right: &[Row]) -> Vec<Row> {
     joined
 }
 
-/// Adds an amount to the actor's latest row.
+/// Adds an amount to the actor's latest row, or to a new one if that is full.
 fn add(mut rows: Vec<Row>, by: i64, stamp: Stamp) -> Result<Vec<Row>, Refusal> {
     let after = rows.iter().map(Row::value).sum::<i128>() + i128::from(by);
     i64::try_from(after).map_err(|_| Refusal::Overflow)?;
     if by == 0 {
         return Ok(rows);
     }
+    let is_full = |row: &Row| row.added.max(row.taken).checked_add(by.unsigned_abs()).is_none();
     let place = match rows.iter().rposition(|row| row.actor == stamp.actor) {
-        Some(place) => place,
-        None => {
-            let place = rows.partition_point(|row| row.actor < stamp.actor);
-            rows.insert(place, Row { actor: stamp.actor, born: stamp.time, ..Row::default() });
+        Some(place) if !is_full(&rows[place]) || rows.len() >= MOST_ROWS => place,
+        latest => {
+            let born = latest.map_or(Some(0), |place| rows[place].born.checked_add(1));
+            let born = born.ok_or(Refusal::Overflow)?.max(stamp.time);
+            let place = rows.partition_point(|row| row.actor <= stamp.actor);
+            rows.insert(place, Row { actor: stamp.actor, born, ..Row::default() });
             place
         }
     };
@@ -278,6 +282,13 @@ mod tests {
     fn a_forged_token_does_not_inflate_a_counter() {
         let rows: Vec<_> = (0..1_001).map(|actor| Row { actor, ..Row::default() }).collect();
         assert!(PN.apply(None, &Change::Delete, Some(&state(&rows)), at(1, 1)).is_err());
+    }
+
+    #[test]
+    fn a_full_row_is_followed_by_a_new_one() {
+        let amounts = [i64::MAX, -i64::MAX].repeat(3).into_iter().chain([5]);
+        let last = amounts.fold(None, |record, by| Some(add(record.as_ref(), by, at(1, 1))));
+        assert_eq!(rows_of(&last.unwrap()).iter().map(Row::value).sum::<i128>(), 5);
     }
 
     fn at(actor: u64, time: u64) -> Stamp {
