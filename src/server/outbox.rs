@@ -7,7 +7,8 @@
 //!
 //! No timer delays a frame: the next one grows while the last one is being sent. Urgent items are
 //! few and small. They go first, and there is always room for them, so that no amount of data makes
-//! a living node look dead.
+//! a living node look dead. Small items go with them if much waits, so that on a narrow link large
+//! values do not make all requests time out.
 
 use quorate_wire::Codec;
 use quorate_wire::frame::{Batch, Kind};
@@ -28,12 +29,14 @@ pub struct Outbox {
     bytes: usize,
     /// Memory of a frame that was sent.
     spare: Batch,
+    /// The last frame was an urgent one, so it is the turn of the others.
+    was_urgent: bool,
 }
 
 impl Outbox {
     pub fn new(kind: Kind) -> Outbox {
         let (urgent, batches, spare) = (Batch::new(kind), VecDeque::new(), Batch::default());
-        Outbox { kind, urgent, batches, bytes: 0, spare }
+        Outbox { kind, urgent, batches, bytes: 0, spare, was_urgent: false }
     }
 
     /// What waits, besides that which is urgent.
@@ -60,6 +63,14 @@ impl Outbox {
         }
     }
 
+    /// The item may overtake those that wait.
+    pub fn push_small(&mut self, item: &impl Codec) {
+        match self.bytes > FRAME_BYTES && self.urgent.len() < FRAME_BYTES / 4 {
+            true => self.urgent.push(item),
+            false => self.push(item),
+        }
+    }
+
     pub fn push_urgent(&mut self, item: &impl Codec) {
         self.urgent.push(item);
     }
@@ -81,7 +92,8 @@ impl Outbox {
         {
             self.bytes += next.prepend(&mut self.urgent);
         }
-        let next = if self.urgent.is_empty() {
+        self.was_urgent = !self.urgent.is_empty() && (!self.was_urgent || self.batches.is_empty());
+        let next = if !self.was_urgent {
             let Some(next) = self.batches.pop_front() else { return false };
             self.bytes -= next.len();
             next
@@ -127,6 +139,17 @@ mod tests {
         (0..2u64).for_each(|item| outbox.push_urgent(&item));
         assert_eq!(frames(&mut outbox), [2, 1], "it does not wait for a large frame");
         assert_eq!((outbox.bytes(), outbox.is_empty()), (0, true));
+    }
+
+    #[test]
+    fn small_items_overtake_large_ones_and_do_not_starve_them() {
+        let (mut outbox, mut frame) = (Outbox::new(Kind::Replies), Batch::default());
+        (0..8).for_each(|_| outbox.push(&"x".repeat(FRAME_BYTES)));
+        let is_small = [(); 4].map(|()| {
+            outbox.push_small(&7u64);
+            outbox.next(&mut frame) && frame.len() < KEPT_BYTES
+        });
+        assert_eq!(is_small, [true, false, true, false]);
     }
 
     #[test]

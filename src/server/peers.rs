@@ -23,7 +23,7 @@ use super::grpc_port::tune;
 use super::inbox::{Inbound, Sender};
 use super::outbox::Outbox;
 use super::socket::{Socket, Stream};
-use quorate_api::room::has_room;
+use quorate_api::room::{has_room, size_class};
 use quorate_api::{Header, Message, Refused};
 use quorate_protocol::{Node, Now};
 use quorate_strategies::NodeId;
@@ -194,6 +194,7 @@ impl Peers {
                     self.send(to, Message::Refused { id, reason: Refused::Overloaded });
                 }
             }
+            _ if size_class(message.data_bytes()) == 0 => link.outbox.push_small(&message),
             _ => link.outbox.push(&message),
         }
     }
