@@ -8,7 +8,7 @@ use quorate_strategies::NodeId;
 use quorate_wire::StatusReply;
 use serde_json::json;
 use std::process::ExitCode;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Plan and make changes of the members, and repair their data
 #[derive(Debug, clap::Args)]
@@ -135,7 +135,7 @@ fn cancel(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
 
 fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
     let rounds = async |client: &Client| {
-        let (mut first, mut before, mut round) = (None, None, 0);
+        let (began, mut first, mut before, mut round) = (Instant::now(), None, None, 0);
         loop {
             round += 1;
             if round == ROUNDS_UNTIL_WORD {
@@ -155,7 +155,7 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
             if asked.iter().any(|(_, it)| it.as_ref().is_ok_and(|it| it.hints_paused)) {
                 return Ok(Err(PAUSED.to_string()));
             }
-            let running = settled(client).await;
+            let running = settled(client, began).await;
             let why = running.iter().find_map(|it| not_compared(it, &running));
             if let Some(why) = why.or_else(|| unreached(running.iter())) {
                 return Ok(Err(why));
@@ -234,13 +234,16 @@ fn not_compared(status: &StatusReply, running: &[StatusReply]) -> Option<String>
 
 /// Waits until all nodes have compared their records and repaired what differed. Returns those that
 /// run.
-async fn settled(client: &Client) -> Vec<StatusReply> {
+async fn settled(client: &Client, began: Instant) -> Vec<StatusReply> {
     for poll in 1.. {
         tokio::time::sleep(POLL).await;
+        let waited_ms = began.elapsed().as_millis() as u64;
         let answers = client.status_all().await;
         let running: Vec<_> = answers.into_iter().filter_map(|(_, it)| it.ok()).collect();
         let is_up = |id: u64| running.iter().any(|status| status.id == id);
-        let is_busy = |it: &StatusReply| it.comparing || it.behind.iter().any(|id| is_up(*id));
+        let is_busy = |it: &StatusReply| {
+            it.comparing || it.oldest_write_ms > waited_ms || it.behind.iter().any(|id| is_up(*id))
+        };
         let is_unsure = poll < POLLS_UNTIL_DOWN && unreached(running.iter()).is_some();
         let is_settled = !is_unsure && !running.iter().any(is_busy);
         if is_settled || running.iter().any(|it| !it.problem.is_empty()) {

@@ -23,7 +23,8 @@ pub struct Args {
 enum Command {
     /// Show which nodes have missed writes, who knows of it, and for how long
     Status(ClusterArgs),
-    /// Repair nobody until `resume`, or until a node restarts; what is missed is still noted
+    /// Deliver no hints until `resume`, or until a node restarts; what is missed is still noted,
+    /// and stand-ins still hand their copies back
     Pause(ClusterArgs),
     /// Go on repairing
     Resume(ClusterArgs),
@@ -82,7 +83,7 @@ async fn wait(client: &Client) -> Result<Answers, String> {
         let runs = |id: &u64| answers.iter().any(|(node, it)| node.0 == *id && it.is_ok());
         let mut running = answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
         let has_hints = running.clone().any(|status| status.behind.iter().any(runs));
-        // A write that began before this command may still leave a hint.
+        // A write that began before this command may still leave a hint, or lie on a stand-in.
         let is_writing = running.clone().any(|status| status.oldest_write_ms > waited_ms);
         match unreached(running.clone()) {
             Some(why) if unreached_polls == POLLS_UNTIL_DOWN => return Err(why),

@@ -373,6 +373,7 @@ impl Node {
             in_flight: self.in_flight(),
             behind: self.coordinator.behind(self.stepped_us),
             unacknowledged: self.coordinator.unacknowledged(self.stepped_us),
+            unseen_copies_us: self.coordinator.stand_ins.unseen_us(&self.counters, self.stepped_us),
             space: self.replica.space,
             has_empty_disk: self.has_empty_disk(),
             hints_paused: self.coordinator.handoff.is_paused,

@@ -76,6 +76,8 @@ pub struct Status {
     pub behind: Vec<(NodeId, u64)>,
     /// For how many microseconds each member has owed the acknowledgement of its oldest write.
     pub unacknowledged: BTreeMap<NodeId, u64>,
+    /// At least the age of the copies for which it has not looked yet who lacks them.
+    pub unseen_copies_us: Option<u64>,
     pub hints_paused: bool,
     pub space: crate::Space,
     /// Whether it still reads all its data from the others.

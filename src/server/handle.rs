@@ -74,6 +74,7 @@ impl NodeHandle {
         let json = |value: serde_json::Result<String>| value.unwrap_or_default();
         let stored = self.storage.engine().stats();
         let hot_keys = report.driver.hot_keys.iter().cloned();
+        let open_us = status.unacknowledged.values().chain(&status.unseen_copies_us);
         StatusReply {
             id: status.id.0,
             incarnation: status.incarnation,
@@ -95,7 +96,7 @@ impl NodeHandle {
             differing_keys: status.counters.differing_keys,
             behind_for_ms: status.behind.iter().map(|(_, for_us)| for_us / 1_000).collect(),
             hints_paused: status.hints_paused,
-            oldest_write_ms: status.unacknowledged.values().max().map_or(0, |us| us / 1_000 + 1),
+            oldest_write_ms: open_us.max().map_or(0, |us| us / 1_000 + 1),
             problem: self
                 .storage
                 .problem()

@@ -127,7 +127,7 @@ pub struct Failure {
     /// A write that may have reached a replica, and may surface later.
     #[prost(bool, tag = "5")]
     pub maybe_done: bool,
-    /// The present version of a linearizable key; empty: it has no value.
+    /// The present version of a linearizable key, or of its delete; empty: it has neither.
     #[prost(bytes = "bytes", tag = "6")]
     pub context: ::prost::bytes::Bytes,
 }
@@ -253,7 +253,7 @@ pub struct StatusReply {
     pub hot_keys: ::prost::alloc::vec::Vec<HotKey>,
     #[prost(string, tag = "22")]
     pub handoff: ::prost::alloc::string::String,
-    /// The age of the oldest write that some owner has not acknowledged. It may still leave a hint.
+    /// At least the age of each write or copy of which it does not know yet who lacks it.
     #[prost(uint64, tag = "23")]
     pub oldest_write_ms: u64,
 }

@@ -110,6 +110,7 @@ impl Coordinator {
     /// Compares the records with those of all other owners, without waiting for the time of each.
     pub fn compare_all(&mut self, peers: impl Iterator<Item = NodeId>) {
         self.handoff.end_pauses();
+        self.stand_ins.end_pause();
         self.anti_entropy.hurry(peers);
     }
 

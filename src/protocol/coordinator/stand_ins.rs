@@ -49,6 +49,9 @@ pub(crate) struct StandIns {
     settled_at: Option<u64>,
     /// How many were saved when the present pass began.
     begun_at: u64,
+    begun_us: u64,
+    /// Both of the last whole pass.
+    passed: (u64, u64),
     /// `copied_bytes` when the present pass began, and the bytes that it has found.
     pass_bytes: (u64, u64),
     /// The same of the last whole pass.
@@ -86,6 +89,16 @@ impl StandIns {
     /// Whether this node holds nothing that the owners lack.
     pub fn is_settled(&self, counters: &Counters, epoch: u64) -> bool {
         self.epoch == epoch && self.settled_at == Some(counters.copies_held)
+    }
+
+    /// At least the age of the copies that no pass has seen. Nobody knows yet who lacks them.
+    pub fn unseen_us(&self, counters: &Counters, now_us: u64) -> Option<u64> {
+        let (seen, begun_us) = self.passed;
+        (seen != counters.copies_held).then(|| now_us.saturating_sub(begun_us))
+    }
+
+    pub fn end_pause(&mut self) {
+        self.next_us = 0;
     }
 
     /// At least the bytes of all copies on this node.
@@ -149,7 +162,7 @@ impl StandIns {
         }
         let (first, until) = storage::all_copies();
         if self.after.is_none() {
-            self.begun_at = ctx.counters.copies_held;
+            (self.begun_at, self.begun_us) = (ctx.counters.copies_held, ctx.now.mono_us);
             self.served =
                 self.lacking.keys().filter(|id| !self.down.contains(id)).copied().collect();
             self.pass_bytes = (ctx.counters.copied_bytes, 0);
@@ -173,6 +186,7 @@ impl StandIns {
         let copies = copies.unwrap_or_default();
         let Some((last, _)) = copies.last() else {
             let has_failed = std::mem::take(&mut self.has_failed);
+            self.passed = (self.begun_at, self.begun_us);
             self.settled_at = (!has_failed).then_some(self.begun_at);
             let is_settled = self.settled_at == Some(ctx.counters.copies_held);
             self.lacking
@@ -206,6 +220,9 @@ impl StandIns {
         if !is_taken {
             let owners = ctx.owners(key);
             self.served.retain(|id| owners.position(*id).is_none());
+            for owner in owners.as_slice().iter().filter(|id| **id != ctx.settings.id) {
+                self.lacking.entry(*owner).or_insert(ctx.now.mono_us);
+            }
         }
         let is_done = is_taken && may_go(ctx, key);
         let Some(hash) = self.returning.remove(key).filter(|_| is_done) else {

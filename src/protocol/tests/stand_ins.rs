@@ -107,6 +107,22 @@ fn owners_are_behind_also_after_the_stand_ins_have_restarted() {
 }
 
 #[test]
+fn a_copy_that_comes_in_a_pause_is_told_until_a_pass_has_seen_it() {
+    let (mut cluster, owners) = sloppy("lww");
+    let other = lose(&mut cluster, &owners);
+    token(cluster.call(other, put("apple", "red")));
+    cluster.run(20_000 * MS);
+    let unseen = |cluster: &Cluster| cluster.node(other).status().unseen_copies_us;
+    assert_eq!(unseen(&cluster), None);
+    token(cluster.call(other, put("apple", "green")));
+    cluster.run(1_000 * MS);
+    assert!(unseen(&cluster) >= Some(1_000 * MS));
+    cluster.step(NodeId(other), Input::CompareRecords);
+    cluster.run(500 * MS);
+    assert_eq!(unseen(&cluster), None, "`cluster repair` ends the pause");
+}
+
+#[test]
 fn an_owner_that_is_down_for_longer_gets_the_write_too() {
     let (mut cluster, owners) = sloppy("lww");
     let other = lose(&mut cluster, &owners);
