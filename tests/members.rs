@@ -441,6 +441,9 @@ fn a_restored_node_does_not_vote_before_it_has_read_what_it_forgot() {
     assert!(engine("restore", &backup, &one) && !engine("restore", &backup, &two));
     let is_sound = |folder: &str| quorate(&["engine", "verify", folder]).status.success();
     assert!(is_sound(&one) && is_sound(&two));
+    let dumped =
+        String::from_utf8(quorate(&["engine", "dump", &one, "--key", "old"]).stdout).unwrap();
+    assert!(dumped.starts_with('r') && dumped.ends_with("old\n"), "{dumped}");
     let files = fs::read_dir(format!("{two}/engine")).unwrap().map(|it| it.unwrap().path());
     let log: Vec<_> = files.filter(|it| it.extension().is_some_and(|it| it == "wal")).collect();
     log.iter().for_each(|path| fs::rename(path, path.with_extension("away")).unwrap());

@@ -70,7 +70,7 @@ mod tests;
 mod waiting;
 
 pub use identity::{ENGINE, IdentityError, checkpoint_of, copy_identity, mark_incomplete};
-pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, STREAMED};
+pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, STREAMED, client_key};
 pub use start::{ServeError, UnderTest, run};
 
 use std::time::Duration;

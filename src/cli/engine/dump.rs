@@ -5,6 +5,7 @@ use super::escape::{bytes, shown};
 use crate::cli::{FAILED, print, say};
 use quorate_engine::EngineError;
 use quorate_engine::inspect::{Content, Entries, Entry};
+use quorate_server::client_key;
 use serde_json::{Value, json};
 use std::ops::Bound;
 use std::process::ExitCode;
@@ -15,12 +16,15 @@ const STEP_BYTES: usize = 64 << 10;
 /// Print live entries in the order of their keys, or all that one file holds
 ///
 /// Columns, with a tab between two: key, what it is, bytes of its value, value. Keys and values are
-/// ASCII with escapes such as \x00.
+/// ASCII with escapes such as \x00. A node puts a letter and the token before the key of a client.
 #[derive(Debug, clap::Args)]
 pub(super) struct Args {
     #[command(flatten)]
     place: Place,
-    /// From this key on; bytes that are not ASCII as \xNN
+    /// Only what is stored under this key of a client. Reads all entries to find it
+    #[arg(long, value_name = "KEY", value_parser = key)]
+    key: Option<Key>,
+    /// From this key on, as the first column has it; bytes that are not ASCII as \xNN
     #[arg(long, value_name = "KEY", value_parser = key)]
     from: Option<Key>,
     /// Up to this key, which is left out
@@ -70,6 +74,8 @@ fn write(entries: Entries<'_>, args: &Args) -> anyhow::Result<Option<EngineError
     let limit = args.limit.map_or(usize::MAX, |limit| usize::try_from(limit).unwrap_or(usize::MAX));
     let mut out = String::from(if args.place.json { "[" } else { "" });
     let mut failed = None;
+    let is_asked = |it: &Entry| args.key.as_ref().is_none_or(|key| client_key(&it.key) == key.0);
+    let entries = entries.filter(|entry| entry.as_ref().map_or(true, is_asked));
     for (index, entry) in entries.take(limit).enumerate() {
         let entry = match entry {
             Ok(entry) => entry,
