@@ -751,3 +751,27 @@ fn what_no_node_starts_with_is_not_simulated() {
     let matrix = "matrix: {timing.heartbeat_interval_ms: [500, 9000]}";
     ends(2, "every node for down between two heartbeats", &[OPEN, matrix]);
 }
+
+#[test]
+fn one_draw_of_tokens_does_not_decide_between_partitionings() {
+    let lines = "cluster: {nodes: 7}\nrepeats: 5\nanswer: {lowest: failed}
+faults: [kill: {node: 1, at_s: 0.5}, kill: {node: 2, at_s: 0.5}]
+matrix: {records: [500], strategies.partitioning: [vnodes, hash_slots]}";
+    ends(
+        3,
+        "No verdict between",
+        &["load: {rate: 500}\nphases: {warm_up_s: 0, measure_s: 3}", lines],
+    );
+}
+
+#[test]
+fn what_a_winner_has_paid_with_is_said() {
+    let rounds = "load: {mode: none}\nphases: {measure_s: 20}\nmeasure: [gossip]
+faults: [kill: {node: 1, at_s: 2, restart_after_s: 2}]\nanswer: {lowest: rounds_to_inform_all}
+matrix: {timing.gossip_interval_ms: [200, 2000]}";
+    ends(3, "fewer may take longer", &[rounds]);
+    let narrow = "network: {bytes_per_s: 50000}\nphases: {warm_up_s: 0, measure_s: 2}\nrepeats: 3
+measure: [staleness]\nanswer: {highest: rate}
+matrix: {rate: [200, 4000], quorum: [[1, 1], [2, 2]]}";
+    ends(0, "of its reads were stale", &[narrow]);
+}

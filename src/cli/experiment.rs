@@ -122,7 +122,7 @@ const NO_VERDICT: u8 = 3;
 
 /// `is_wrong`: a read returned a value that nobody wrote, or what the file expects did not hold.
 /// That counts as a failure, even if the run was interrupted.
-fn code(is_wrong: bool, interrupted: bool, outcome: Outcome, asked: bool) -> u8 {
+pub(super) fn code(is_wrong: bool, interrupted: bool, outcome: Outcome, asked: bool) -> u8 {
     match (interrupted, outcome) {
         _ if is_wrong => FAILED,
         (true, _) => ENDED_BY_SIGINT,

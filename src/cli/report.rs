@@ -4,6 +4,8 @@ use super::{print, text};
 use quorate_laboratory::matrix::plan;
 use quorate_laboratory::parse::Source;
 use quorate_laboratory::report::{self, Summary, listing::Listed};
+use quorate_laboratory::run::machine::{bearable_lag_ms, disturbances};
+use quorate_laboratory::spec::Spec;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -14,8 +16,8 @@ pub struct Args {
     /// stands for the newest run in it
     #[arg(value_name = "DIR")]
     run: PathBuf,
-    /// Ask the same trials something else, such as '{lowest: read.p99}', and change no file. Mind
-    /// that among many questions chance answers one
+    /// Ask the same trials something else, such as '{lowest: read.p99}', and change no file.
+    /// It exits as `experiment` does. Mind that among many questions chance answers one
     #[arg(long, value_name = "YAML")]
     answer: Option<String>,
 }
@@ -23,13 +25,12 @@ pub struct Args {
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let dir = newest(&args.run);
     match args.answer {
-        Some(answer) => ask(&dir, &answer)?,
-        None => show(&report::render(&dir)?)?,
+        Some(answer) => ask(&dir, &answer),
+        None => show(&report::render(&dir)?).map(|()| ExitCode::SUCCESS),
     }
-    Ok(ExitCode::SUCCESS)
 }
 
-fn ask(dir: &Path, answer: &str) -> anyhow::Result<()> {
+fn ask(dir: &Path, answer: &str) -> anyhow::Result<ExitCode> {
     let mut run = report::read(dir)?;
     anyhow::ensure!(
         !run.info.searched,
@@ -38,8 +39,16 @@ fn ask(dir: &Path, answer: &str) -> anyhow::Result<()> {
     // What the trials cannot tell is refused as it would have been in the file.
     let source = Source::read(&dir.join("spec.yaml"))?;
     let plan = plan(&source, source.parse(&[format!("answer={answer}")])?, &[])?;
+    // How late the load may be follows from the question.
+    let lag_ms = bearable_lag_ms(&Spec { expect: None, ..plan.spec.clone() });
+    for it in run.trials.iter_mut().filter(|trial| trial.machine.is_some()) {
+        it.disturbed = disturbances(it.machine.as_ref(), &it.schedule, it.cell.mode, lag_ms);
+    }
     (run.info.question, run.info.answer) = (answer.to_string(), plan.spec.answer);
-    print(Summary::new(dir, run).answer_text(width()))
+    run.info.expect = None;
+    let summary = Summary::new(dir, run);
+    print(summary.answer_text(width()))?;
+    Ok(super::experiment::code(summary.invalid > 0, false, summary.answer.outcome, true).into())
 }
 
 fn width() -> usize {

@@ -20,7 +20,7 @@ pub enum Error {
         .program.trim_end_matches("-server")
     )]
     NoProgram { program: &'static str },
-    #[error("loading the records: {0}")]
+    #[error("loading the records: {0}. If the cluster is too slow, try fewer or smaller records")]
     Loading(String),
     #[error("the load cannot reach the store: {0}")]
     Client(String),

@@ -57,4 +57,5 @@ pub mod report;
 
 // From the question to the answer.
 pub mod error;
+mod rings;
 pub mod run;

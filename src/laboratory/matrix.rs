@@ -146,7 +146,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     let is_shuffled = spec.order.unwrap_or(by_default) == Order::Shuffled;
     let mut trials = Vec::new();
     for repeat in 1..=repeats {
-        let mut round = group(cells.clone());
+        let mut round = group(crate::rings::draw(cells.clone(), repeat));
         if is_shuffled {
             let mut random = Xoshiro256PlusPlus::seed_from_u64(mix(spec.seed, repeat.into()));
             round.iter_mut().for_each(|shared| shared.shuffle(&mut random));

@@ -1,24 +1,27 @@
 //! Makes everything derived from the record of a run.
 
-use super::trial::{Cell, Mode};
+use super::trial::{Cell, Mode, Trial};
 use super::{ReportError, Summary, csv_files, files, page, plot, reader};
 use std::cmp::Ordering;
 use std::path::Path;
 
 /// Reads the run in `dir` and (re)makes its CSV files, `summary.txt` and plots from that alone.
 pub fn render(dir: &Path) -> Result<Summary, ReportError> {
-    let mut run = reader::read(dir)?;
+    let run = reader::read(dir)?;
     csv_files::write(dir, &run)?;
-    // Trials may have been run in any order; people compare neighbours.
-    run.trials.sort_by(|a, b| by_coordinates(&a.cell, &b.cell));
-    // The baseline of an axis of faults comes first.
-    run.trials.sort_by_key(|it| it.cell.labels.contains_key("faults") && !it.faults.is_empty());
     let summary = Summary::new(dir, run);
     plot::draw(dir, summary.run(), &summary.answer)?;
     files::write_whole(&dir.join(files::SUMMARY), summary.to_string().as_bytes())?;
     files::write_json(&dir.join(files::ANSWER), &summary.answer)?;
     page::write(dir, summary.run(), &summary.answer)?;
     Ok(summary)
+}
+
+/// Trials may have been run in any order; people compare neighbours.
+pub(super) fn sort(trials: &mut [Trial]) {
+    trials.sort_by(|a, b| by_coordinates(&a.cell, &b.cell));
+    // The baseline of an axis of faults comes first.
+    trials.sort_by_key(|it| it.cell.labels.contains_key("faults") && !it.faults.is_empty());
 }
 
 /// By workload, then store, then load, then repeat.

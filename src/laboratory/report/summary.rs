@@ -47,7 +47,8 @@ impl fmt::Display for Summary {
 
 impl Summary {
     /// Judges a run that was read from `dir`. Writes nothing.
-    pub fn new(dir: &std::path::Path, run: Run) -> Self {
+    pub fn new(dir: &std::path::Path, mut run: Run) -> Self {
+        super::render::sort(&mut run.trials);
         let missed = verdict::count_missed(&run.trials, &run.info.targets);
         let operations = run.trials.iter().flat_map(|trial| &trial.operations);
         let invalid = operations.map(|operation| operation.outcomes.invalid).sum();

@@ -56,7 +56,7 @@ pub struct Table<'a> {
     /// Only those at which every choice was measured, unless the table is [`Table::whole`].
     pub loads: Vec<Load<'a>>,
     pub choices: Vec<Choice<'a>>,
-    /// The same as the first choice, run beside it to see what chance does.
+    /// The same as the first choice of the file, run beside it to see what chance does.
     pub twin: Option<Choice<'a>>,
     /// How much the processor time per operation follows what a round trip costs on this machine,
     /// and the usual logarithm of that.
@@ -114,6 +114,15 @@ impl<'a> Table<'a> {
         let twins = self.twin.iter().flat_map(|twin| &twin.at[load]);
         let twins = twins.filter(|twin| trials.iter().any(|it| same_choice(&it.cell, &twin.cell)));
         trials.iter().chain(twins).copied().collect()
+    }
+
+    /// The twin, and the choice that it is the same as.
+    pub fn twins(&self) -> Option<[&Choice<'a>; 2]> {
+        let twin = self.twin.as_ref()?;
+        let cell = &twin.at.iter().flatten().next()?.cell;
+        let is_same =
+            |it: &&Choice<'_>| it.at.iter().flatten().any(|it| same_choice(&it.cell, cell));
+        Some([twin, self.choices.iter().find(is_same)?])
     }
 
     /// With `any_rate` a choice needs no trial at the rates of the others.

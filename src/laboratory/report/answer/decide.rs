@@ -222,8 +222,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         rank(a).cmp(&rank(b)).then(nearer).then((sign * a.score).total_cmp(&(sign * b.score)))
     });
     let passing = rows.iter().filter(|row| row.judged.failures.is_empty()).count();
-    let floor = table.twin.as_ref().zip(table.choices.first());
-    let floor = floor.and_then(|(twin, first)| apart([judge(twin), judge(first)]));
+    let floor = table.twins().and_then(|both| apart(both.map(judge)));
     let offers_rates = is_of_rates(&goal) && table.is_open();
     let precision = if offers_rates { RATE_PRECISION } else { 1.0 };
     let comparisons = compare_to_first(&mut rows, passing, &goal.figure, floor, precision);
@@ -310,7 +309,13 @@ fn caveats(rows: &[Row], goal: &Goal) -> String {
     let (mut text, name) = (String::new(), &row.judged.name);
     if row.failed >= goal.figure.most_failed() {
         let most = words::percent(row.failed);
-        text += &format!(" But up to {most} of the operations of one kind failed with {name}.");
+        let worse = others.iter().filter(|it| it.failed > row.failed);
+        let worst = worse.max_by(|a, b| a.failed.total_cmp(&b.failed));
+        let also =
+            |it: &Row| format!(", and {} with {}", words::percent(it.failed), it.judged.name);
+        let also = worst.map_or(String::new(), also);
+        text +=
+            &format!(" But up to {most} of the operations of one kind failed with {name}{also}.");
     }
     if is_of_rates(goal) && !row.kept_up {
         text += &format!(" {name} served that only under overload: offer lower rates, too.");

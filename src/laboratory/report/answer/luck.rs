@@ -11,6 +11,7 @@ use super::doubts::{Doubt, choice};
 use super::fairness::{Crowd, differs, is_fair};
 use super::figure::Figure;
 use super::implied::MOST_FAILED;
+use super::rates::is_offered;
 use super::statistics::{ALPHA, compare, fisher};
 use super::wanted::{Goal, Limit, Order, Relation};
 use super::words::{LONGER, list};
@@ -63,9 +64,12 @@ pub(super) fn lucky(
     limits: &[Limit],
     rows: &[Row],
 ) -> Option<Doubt> {
-    let first = choice(table, rows.first()?).filter(|_| rows.len() > 1 && !is_of_rates(goal))?;
+    let row = rows.first().filter(|_| rows.len() > 1)?;
+    let first = choice(table, row)?;
+    // A search for the highest rate ends near a limit.
+    let loads = || row.loads.iter().copied().filter(|it| !is_offered(goal, table.loads[*it].mode));
     let asked = limits.iter().filter(|it| !it.is_promise() && it.relation != Relation::NearBest);
-    let mut all = asked.flat_map(|limit| (0..table.loads.len()).map(move |load| (limit, load)));
+    let mut all = asked.flat_map(|limit| loads().map(move |load| (limit, load)));
     all.find_map(|(limit, load)| {
         let (limit, trials) = (limit.at(table, load), deciding(&first.at[load]));
         let seen: Vec<f64> = trials.iter().filter_map(|it| limit.seen(it)).collect();

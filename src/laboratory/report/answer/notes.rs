@@ -1,7 +1,7 @@
 //! What a reader must know of a run before he trusts its answer.
 
 use super::choices::Table;
-use super::figure::hidden_outages;
+use super::figure::{self, hidden_outages};
 use super::wanted::Condition;
 use super::{Answer, Figure, Judged, Outcome, words};
 use crate::report::capacity::is_kept;
@@ -9,7 +9,9 @@ use crate::report::group::{
     distinct, is_disturbed, kinds_of, load_cpu_per_operation_us, load_cpu_s,
     server_cpu_per_operation_us,
 };
-use crate::report::measure::{LOST_WRITES, SPACE_AMPLIFICATION, WRITE_AMPLIFICATION};
+use crate::report::measure::{
+    LOST_WRITES, ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, WRITE_AMPLIFICATION,
+};
 use crate::report::number;
 use crate::report::trial::{FaultWindow, Mode, RunInfo, Trial};
 
@@ -19,6 +21,9 @@ const MUCH_SLOWER: f64 = 1.5;
 const MUCH_LARGER: f64 = 1.2;
 /// A load that needs this share of a core may be what limits a closed loop.
 const BUSY_LOAD: f64 = 0.4;
+/// So large a share of stale reads is said unasked.
+const MANY_STALE: f64 = 0.05;
+const INTERVAL: &str = "gossip_interval_ms";
 
 /// How sure the answer is, with all that limits it.
 pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> String {
@@ -43,6 +48,8 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         lost_writes(answer, trials)
             .filter(|_| answer.unmet.is_empty())
             .map(|it| format!("Mind that {it}.")),
+        best.and_then(|it| stale_reads(&it.name, info, trials)),
+        rounds_of_two_lengths(answer, trials),
         unseen_losses(answer, trials),
         never_at_risk(info, trials),
         left_out_loads(answer, trials),
@@ -226,6 +233,24 @@ fn lost_writes(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let (names, lost): (Vec<&str>, Vec<f64>) = each.unzip();
     let (all, lost) = (words::list(&names), number::grouped(lost.iter().sum()));
     (!names.is_empty()).then(|| format!("{all} lost acknowledged writes, {lost} in all"))
+}
+
+/// A store that does not wait for its copies seems to keep any rate, and drops them.
+fn stale_reads(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    info.answer.as_ref()?.goal().ok().filter(super::decide::is_of_rates)?;
+    let choice = Table::whole(trials).choices.into_iter().find(|it| it.name == best)?;
+    let kept = choice.at.iter().filter(|trials| info.is_rate_kept(trials)).flatten();
+    let most = kept.map(|it| figure::stale_reads(it)).fold(0.0, f64::max);
+    let share = words::percent(most);
+    (most >= MANY_STALE).then(|| format!("Mind that up to {share} of its reads were stale."))
+}
+
+fn rounds_of_two_lengths(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let mut labels = trials.iter().flat_map(|trial| &trial.cell.labels);
+    let varies = labels.any(|(name, value)| [name, value].iter().any(|it| it.contains(INTERVAL)));
+    (varies && answer.figure == Figure::Measure(ROUNDS_TO_INFORM_ALL).words()).then(|| {
+        format!("Mind that a round lasts `{INTERVAL}`, which varies: fewer may take longer.")
+    })
 }
 
 /// What the last reads cannot tell of the choices that are not ruled out.

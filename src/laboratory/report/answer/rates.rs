@@ -80,6 +80,15 @@ pub(super) fn counted(
         let judged = tried.map(|load| (*load, failures_at(table, choice, limits, *load)));
         let judged: Vec<(usize, Vec<(usize, Failure)>)> = judged.collect();
         let passing = judged.iter().filter(|(_, failures)| failures.is_empty());
+        // A promise holds at every rate, or not at all.
+        for (load, found) in judged.iter().filter(|_| passing.clone().next().is_some()) {
+            let is_broken = |(place, _): &&(usize, Failure)| {
+                let limit = &limits[*place];
+                let is_safety = limit.figure.is_of_promises() && limit.value == 0.0;
+                is_safety && choice.at[*load].iter().any(|it| limit.seen(it) > Some(0.0))
+            };
+            failures.extend(found.iter().filter(is_broken).cloned());
+        }
         let merit = |load: usize| (!is_missed(load), choice.kept_up(load), middle(load));
         match passing.max_by(|a, b| merit(a.0).partial_cmp(&merit(b.0)).unwrap_or(Ordering::Equal))
         {

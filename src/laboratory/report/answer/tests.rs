@@ -209,6 +209,8 @@ fn a_difference_that_two_equal_clusters_have_is_none() {
     let found = asked(FRESH, &trials);
     assert_eq!(found.outcome, Outcome::Undecided);
     assert!(found.sure.contains("two equal clusters differed by 25 %"), "{}", found.sure);
+    trials.reverse();
+    assert_eq!(asked(FRESH, &trials).sure, found.sure, "whichever choice stands first");
 }
 
 #[test]

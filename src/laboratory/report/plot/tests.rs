@@ -186,7 +186,7 @@ fn the_figure_that_was_asked_for_has_a_bar_for_each_choice_at_each_load() {
     let figure = answer::figure(&run, &said).unwrap();
     let panel = &figure.panels[0];
     let with_data = panel.y.ticks.iter().filter(|(_, label)| label.ends_with("ms")).count();
-    assert_eq!((panel.y.ticks.len(), with_data), (7, 4), "a gap between the loads");
+    assert_eq!((panel.y.ticks.len(), with_data), (8, 4), "a gap between the loads");
     assert_eq!((panel.bars.len(), panel.series.len()), (4, 12));
     assert_whole("answer", &figure.draw());
 }

@@ -132,3 +132,23 @@ fn a_busy_machine_excuses_no_broken_promise() {
     let found = answer(&info(), &trials);
     assert_eq!((found.outcome, found.ruled_out().len()), (Outcome::Best, 1), "{found:?}");
 }
+
+#[test]
+fn a_promise_that_broke_at_one_rate_is_not_kept_at_another() {
+    let mut rival = at(500.0, "mmm");
+    rival.iter_mut().for_each(|trial| trial.cell.r = 3);
+    let found = answer(&info(), &[at(500.0, "mml"), at(1_000.0, "mmm"), rival].concat());
+    assert!(found.sentence.starts_with("R=3 W=2 is the only one"), "{found:?}");
+}
+
+#[test]
+fn a_closed_loop_keeps_no_limit_by_luck_either() {
+    let mut trials = [at(900.0, "mmm"), at(500.0, "mmm")].concat();
+    for (trial, mib) in trials.iter_mut().zip([18.0, 19.5, 21.0, 10.0, 10.0, 10.0]) {
+        (trial.cell.mode, trial.cell.r) =
+            (Mode::Closed { outstanding: 1 }, 2 + u32::from(mib < 11.0));
+        trial.processes[0].resident_peak_mib = mib;
+    }
+    let found = asked("{highest: rate, where: 'memory_mib < 20'}", &trials);
+    assert!(found.sentence.contains("may have kept a limit by chance"), "{found:?}");
+}
