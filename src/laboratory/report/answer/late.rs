@@ -8,6 +8,7 @@ use super::fairness::Crowd;
 use super::figure::Figure;
 use super::wanted::Limit;
 use super::words::list;
+use crate::report::capacity::is_kept;
 use crate::report::group::is_disturbed;
 use crate::report::number;
 use crate::report::trial::{Mode, RunInfo, Trial};
@@ -38,6 +39,13 @@ pub(super) fn missed_rate(
     };
     (is_disturbed(trials) && is_of_time && (Crowd::of(trials).is_busy() || is_late()))
         .then_some(rate)
+}
+
+/// Whether no trial was calm, and most have kept a limit on latency by their service times.
+pub(super) fn explains(limit: &Limit, trials: &[&Trial]) -> bool {
+    matches!(limit.figure, Figure::Latency { .. })
+        && is_disturbed(trials)
+        && is_kept(trials, |trial| limit.holds(&sent_in_time(trial)))
 }
 
 fn sent_in_time(trial: &Trial) -> Trial {

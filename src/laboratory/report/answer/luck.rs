@@ -220,6 +220,7 @@ impl Rivals<'_> {
                     false
                 }
                 _ if limit.figure.is_timed() && differs(Crowd::of(own), Crowd::of(best)) => true,
+                _ if super::late::explains(&limit, own) => true,
                 _ => !part_at(&limit, both, self.table.loads.len()),
             }
         };

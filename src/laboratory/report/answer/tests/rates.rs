@@ -152,3 +152,14 @@ fn a_closed_loop_keeps_no_limit_by_luck_either() {
     let found = asked("{highest: rate, where: 'memory_mib < 20'}", &trials);
     assert!(found.sentence.contains("may have kept a limit by chance"), "{found:?}");
 }
+
+#[test]
+fn late_sends_rule_no_choice_out() {
+    let mut trials = [at(500.0, "MMM"), at(500.0, "mmm")].concat();
+    for trial in &mut trials[..3] {
+        trial.cell.r = 3;
+        trial.operations.iter_mut().for_each(|it| it.response.record_n(500_000, 100).unwrap());
+    }
+    let found = asked("{lowest: memory_mib, where: 'read.p99 < 100ms'}", &trials);
+    assert_eq!((found.outcome, found.ruled_out().len()), (Outcome::Undecided, 0), "{found:?}");
+}
