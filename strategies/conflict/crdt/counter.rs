@@ -200,7 +200,10 @@ fn join(left: &[Row], right: &[Row]) -> Vec<Row> {
 /// Adds an amount to the actor's latest row, or to a new one if that is full.
 fn add(mut rows: Vec<Row>, by: i64, stamp: Stamp) -> Result<Vec<Row>, Refusal> {
     let after = rows.iter().map(Row::value).sum::<i128>() + i128::from(by);
-    i64::try_from(after).map_err(|_| Refusal::Overflow)?;
+    // Concurrent increments may have passed the limit together. The way back is open.
+    if i64::try_from(after).is_err() && (after > 0) == (by > 0) {
+        return Err(Refusal::Overflow);
+    }
     if by == 0 {
         return Ok(rows);
     }
