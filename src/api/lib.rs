@@ -153,8 +153,8 @@ pub enum Message {
     /// Anti-entropy: a summary of the records that both nodes own. Its format is that of the repair
     /// strategy.
     Compare { epoch: u64, summary: Bytes },
-    /// Anti-entropy: the hashes of all records that the sender has in a range, 4 bytes each. Or, if
-    /// it `lacks` some of the receiver's, the hashes of those.
+    /// Anti-entropy: a salt, and the hashes of all records in a range, 4 bytes each. Or, if
+    /// the sender `lacks` some of the receiver's, the hashes of those.
     Records { epoch: u64, range: TokenRange, hashes: Bytes, lacks: bool },
     /// All owners have the record with this hash, and it shows no value any more: the replica
     /// removes it, unless it has another one by now. There is no answer.

@@ -60,7 +60,7 @@ struct Task {
     range: TokenRange,
     reason: Reason,
     /// If a scan was cut: the last storage key that it found, and the hashes and keys so far.
-    begun: Option<(Bytes, Vec<(u32, Bytes)>)>,
+    begun: Option<(Bytes, Vec<(u64, Bytes)>)>,
     /// The range ends earlier than was asked.
     is_cut: bool,
 }
@@ -75,9 +75,21 @@ enum Reason {
     /// The peer needs their hashes.
     List,
     /// The peer has records with these hashes.
-    Compare(BTreeSet<u32>),
+    Compare(Salt, BTreeSet<u32>),
     /// The peer lacks the records with these hashes.
-    Find(BTreeSet<u32>),
+    Find(Salt, BTreeSet<u32>),
+}
+
+/// Stands before a list of hashes, and says how they were shortened. So two that are equal by
+/// chance differ in the next comparison.
+#[derive(Clone, Copy)]
+struct Salt(u32);
+
+impl Salt {
+    fn shorten(self, hash: u64) -> u32 {
+        let odd = (u64::from(self.0) + 1).wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1;
+        (hash.wrapping_mul(odd) >> 32) as u32
+    }
 }
 
 impl AntiEntropy {
@@ -160,8 +172,9 @@ impl AntiEntropy {
         if range.start > range.end {
             return;
         }
+        let Ok(salt) = hashes.try_get_u32().map(Salt) else { return };
         let hashes = std::iter::from_fn(|| hashes.try_get_u32().ok()).collect();
-        let reason = if lacks { Reason::Find(hashes) } else { Reason::Compare(hashes) };
+        let reason = if lacks { Reason::Find(salt, hashes) } else { Reason::Compare(salt, hashes) };
         self.read(ctx, Task::new(peer, range, reason));
     }
 
@@ -204,7 +217,7 @@ impl AntiEntropy {
         let mut own = begun.map_or_else(Vec::new, |(_, own)| own);
         own.extend(found.into_iter().filter_map(|(storage_key, record)| {
             let hash = compared(ctx.settings, &storage_key, &record);
-            (hash != 0).then(|| (hash as u32, storage::client_key(&storage_key)))
+            (hash != 0).then(|| (hash, storage::client_key(&storage_key)))
         }));
         if let Some(last) = last.as_ref().filter(|_| own.len() < MOST_RECORDS) {
             // The range ends with that token, of which there may be more keys.
@@ -219,22 +232,26 @@ impl AntiEntropy {
             return None;
         }
         ctx.counters.differing_keys += u64::from(last.is_some());
-        let hashes: BTreeSet<u32> = own.iter().map(|(hash, _)| *hash).collect();
+        let salt = match reason {
+            Reason::List => Salt(ctx.now.mono_us as u32),
+            Reason::Compare(salt, _) | Reason::Find(salt, _) => salt,
+        };
+        let hashes: BTreeSet<u32> = own.iter().map(|(hash, _)| salt.shorten(*hash)).collect();
         match reason {
             Reason::List => {
-                list(ctx, peer, range, &hashes, false);
+                list(ctx, peer, range, (salt, &hashes), false);
                 return None;
             }
-            Reason::Find(lacking) => own.retain(|(hash, _)| lacking.contains(hash)),
+            Reason::Find(_, lacking) => own.retain(|it| lacking.contains(&salt.shorten(it.0))),
             // Only if nothing is left to do here. Otherwise both would repair the same keys.
-            Reason::Compare(theirs) if hashes.is_subset(&theirs) => {
+            Reason::Compare(_, theirs) if hashes.is_subset(&theirs) => {
                 let lacking: BTreeSet<u32> = theirs.difference(&hashes).copied().collect();
                 if !lacking.is_empty() && !is_cut {
-                    list(ctx, peer, range, &lacking, true);
+                    list(ctx, peer, range, (salt, &lacking), true);
                 }
                 return None;
             }
-            Reason::Compare(theirs) => own.retain(|(hash, _)| !theirs.contains(hash)),
+            Reason::Compare(_, theirs) => own.retain(|it| !theirs.contains(&salt.shorten(it.0))),
         }
         *ctx.counters.differing_parts.entry(peer).or_default() += u64::from(!own.is_empty());
         ctx.counters.differing_keys += own.len() as u64;
@@ -260,12 +277,24 @@ fn list(
     ctx: &mut StepContext,
     peer: NodeId,
     range: TokenRange,
-    records: &BTreeSet<u32>,
+    (salt, records): (Salt, &BTreeSet<u32>),
     lacks: bool,
 ) {
-    let mut hashes = BytesMut::with_capacity(4 * records.len());
-    records.iter().for_each(|hash| hashes.put_u32(*hash));
+    let mut hashes = BytesMut::with_capacity(4 + 4 * records.len());
+    [salt.0].iter().chain(records).for_each(|hash| hashes.put_u32(*hash));
     ctx.counters.comparison_bytes += hashes.len() as u64;
     let (epoch, hashes) = (ctx.routing.epoch(), hashes.freeze());
     ctx.send(peer, Message::Records { epoch, range, hashes, lacks });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hashes_that_are_alike_in_32_bits_are_told_apart() {
+        for other in [7 | 1 << 32, 7 | 1 << 63, 8] {
+            assert!((0..100).all(|it| Salt(it).shorten(7) != Salt(it).shorten(other)));
+        }
+    }
 }
