@@ -136,6 +136,7 @@ fn cancel(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
 fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
     let rounds = async |client: &Client| {
         let (began, mut first, mut before, mut round) = (Instant::now(), None, None, 0);
+        let mut known = Vec::new();
         loop {
             round += 1;
             if round == ROUNDS_UNTIL_WORD {
@@ -160,10 +161,11 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
             if let Some(why) = why.or_else(|| unreached(running.iter())) {
                 return Ok(Err(why));
             }
-            // Once, and after all that fails quickly. The next round waits for its end.
-            if round == 1
-                && let Err(why) = scrub(client, &running).await
-            {
+            // A node may have started since the others compared their records.
+            let starts: Vec<_> = running.iter().map(|it| (it.id, it.incarnation)).collect();
+            let is_same = std::mem::replace(&mut known, starts) == known;
+            // After all that fails quickly. The next round waits for its end.
+            if !is_same && let Err(why) = scrub(client, &running).await {
                 return Ok(Err(why));
             }
             let differing = running.iter().map(|status| status.differing_keys);
@@ -172,7 +174,7 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
             let first = *first.get_or_insert(begun.sum::<u64>());
             // A difference may be found only after all comparisons have begun. One that was cut
             // short counts as a difference, so an unchanged sum is that of complete ones.
-            if before.replace(sum) == Some(sum) {
+            if before.replace(sum) == Some(sum) && is_same {
                 let down = asked.iter().filter(|(id, _)| running.iter().all(|it| it.id != id.0));
                 down.for_each(|(id, _)| say(format!("{id} does not run, and was not compared")));
                 return Ok(Ok(sum.saturating_sub(first)));
