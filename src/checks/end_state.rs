@@ -109,11 +109,18 @@ pub fn convergence(operations: &[Operation], settings: &Settings) -> Finding {
         _ => write.writes(),
     };
     let is_open = operations.iter().any(may_have_landed);
+    let is_last = |value| {
+        operations.iter().any(|it| it.ended_us == settled_us && it.action == Action::Write(value))
+    };
     // Nor do early reads count, if the last two agree, and the last one of each late client.
     let agree = |late_us| {
         let all: Vec<_> = last.clone().collect();
         let [.., before, end] = all[..] else { return false };
         let late = all.iter().filter(|answer| answer[0].invoked_us > late_us);
+        // One late read alone that shows the last write may be of a store that has converged.
+        if late.clone().count() == 1 && end.iter().filter_map(shows).any(|it| is_last(it.0)) {
+            return true;
+        }
         let of_clients: BTreeMap<_, _> = late.map(|answer| (answer[0].client, *answer)).collect();
         of_clients.into_values().chain([before]).all(|it| values(it) == values(end))
     };

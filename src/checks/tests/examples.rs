@@ -150,7 +150,7 @@ fn a_write_without_an_answer_may_land_between_the_last_reads() {
     };
     assert_eq!(by(1), (0, 0, 1));
     assert_eq!(by(crate::LAST_READER), (0, 1, 0), "these reads begin when all has settled");
-    let others = [write(3, 5, 6), read(1, 7, 8), read(3, 9, 10)];
+    let others = [write(3, 5, 6), read(3, 7, 8), read(1, 9, 10)];
     assert_eq!(counts("convergence", &[&writes[..], &others].concat()), (0, 1, 0), "none shows it");
 }
 
@@ -165,6 +165,7 @@ fn without_a_settled_end_convergence_is_judged_by_the_order_of_the_reads() {
     assert_eq!(found(&[(1, 1), (1, 2), (1, 2)]), (0, 0, 1), "one early read was stale");
     assert_eq!(found(&[[(1, 1); 6].as_slice(), &[(1, 2); 2]].concat()), (0, 0, 1), "healed late");
     assert_eq!(found(&[(1, 1), (2, 2), (1, 1), (2, 2), (3, 2)]), (0, 1, 0), "one stays behind");
+    assert_eq!(found(&[(1, 1), (1, 2)]), (0, 0, 1), "stale during the load, and right at the end");
     assert_eq!(found(&[(1, 1)]), (0, 0, 1), "one read agrees with nothing");
 }
 
