@@ -149,6 +149,11 @@ impl Args {
             ttl_s: self.ttl_s,
             memtable_bytes: self.memtable_mib << 20,
         };
+        anyhow::ensure!(
+            load.ttl_s == 0 || load.distribution != Distribution::Sequential,
+            "--ttl-s with sequential keys: their age follows the key, which the model does not \
+             know; allowed: --distribution uniform or zipfian"
+        );
         if let Some(flushes) = self.flushes {
             let Some(each) = load.operations_per_flush() else {
                 let (records, mib) = (self.records, self.memtable_mib);
@@ -454,6 +459,12 @@ mod tests {
         assert_eq!(load(&["--operations", "0", "--records", "1000000"]).unwrap().flushes(), 3);
         let never = load(&["--flushes", "30", "--records", "1000"]).unwrap_err().to_string();
         assert!(never.starts_with("--flushes is 30, but 1000 records never fill"), "{never}");
+    }
+
+    #[test]
+    fn sequential_keys_that_expire_are_refused() {
+        let args = parse(&["--distribution", "sequential", "--ttl-s", "180"]).unwrap();
+        assert!(args.workload().is_err_and(|error| error.to_string().contains("allowed")));
     }
 
     #[test]
