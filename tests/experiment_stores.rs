@@ -129,3 +129,22 @@ fn a_program_that_is_missing_is_named_and_the_others_are_measured() {
         assert!(text.contains(wanted), "{file}: {text}");
     }
 }
+
+#[test]
+fn a_cluster_that_runs_must_be_as_the_file_says() {
+    let cluster = crate::common::Cluster::start(1, "replication: {n: 1}\n  engine: memory");
+    let said = |settings: &str| {
+        let (folder, at) = (tempfile::tempdir().unwrap(), cluster.http(1));
+        let text = format!(
+            "name: x\nquestion: y\nrecords: 10\nload: {{rate: 50}}\nretry_disturbed: 0
+phases: {{settle_s: 0, warm_up_s: 0, measure_s: 0.5}}
+target: {{http: {{servers: ['{at}']}}}}\ncluster: {settings}"
+        );
+        let output = experiment(folder.path(), &text).output().unwrap();
+        (output.status.code() == Some(2), String::from_utf8_lossy(&output.stderr).into_owned())
+    };
+    let (is_refused, why) = said("{}");
+    assert!(is_refused && why.contains("n` is 1 there, and 3 here; `cluster.engine`"), "{why}");
+    let (is_refused, why) = said("{replication: {n: 1}, engine: memory}");
+    assert!(!is_refused, "{why}");
+}

@@ -21,7 +21,9 @@ impl Usage {
     /// None if there is no such process.
     pub fn of(pid: u32) -> Option<Usage> {
         let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
-        let (user_s, system_s) = cpu_seconds(&stat, ticks_per_second())?;
+        // A server's children work for it. Those of this process are the servers.
+        let with_children = pid != std::process::id();
+        let (user_s, system_s) = cpu_seconds(&stat, ticks_per_second(), with_children)?;
         // That of the threads lacks those that have ended.
         let total_s = threads_s(pid).max(user_s + system_s);
         Some(Usage { user_s, system_s, total_s, peak_mib: peak_mib(pid).unwrap_or_default() })
@@ -98,13 +100,13 @@ fn ticks_per_second() -> f64 {
     rustix::param::clock_ticks_per_second() as f64
 }
 
-/// Fields 14 and 15 of proc(5) stat, counted behind the command's closing parenthesis: the command
-/// may itself hold blanks and parentheses.
-fn cpu_seconds(stat: &str, ticks_per_second: f64) -> Option<(f64, f64)> {
+/// Fields 14 to 17 of proc(5) stat: its own time, and that of ended children. They follow the
+/// command's closing parenthesis, since the command may itself hold blanks and parentheses.
+fn cpu_seconds(stat: &str, ticks_per_second: f64, with_children: bool) -> Option<(f64, f64)> {
     let mut fields = stat.rsplit_once(')')?.1.split_whitespace().skip(11);
-    let user: f64 = fields.next()?.parse().ok()?;
-    let system: f64 = fields.next()?.parse().ok()?;
-    Some((user / ticks_per_second, system / ticks_per_second))
+    let mut next = || Some(fields.next()?.parse::<f64>().ok()? / ticks_per_second);
+    let (user, system) = (next()?, next()?);
+    Some(if with_children { (user + next()?, system + next()?) } else { (user, system) })
 }
 
 fn peak_mib(pid: u32) -> Option<f64> {
@@ -121,9 +123,10 @@ mod tests {
 
     #[test]
     fn the_commands_name_does_not_confuse_the_fields() {
-        let stat = "12 (a) b) c) S 1 12 12 0 -1 4194304 100 0 0 0 250 50 0 0 20 0 1 0 99 1 1";
-        assert_eq!(cpu_seconds(stat, 100.0), Some((2.5, 0.5)));
-        assert_eq!(cpu_seconds("12 (a) S 1", 100.0), None);
+        let stat = "12 (a) b) c) S 1 12 12 0 -1 4194304 100 0 0 0 250 50 100 25 20 0 1 0 99 1 1";
+        assert_eq!(cpu_seconds(stat, 100.0, false), Some((2.5, 0.5)));
+        assert_eq!(cpu_seconds(stat, 100.0, true), Some((3.5, 0.75)));
+        assert_eq!(cpu_seconds("12 (a) S 1", 100.0, false), None);
     }
 
     #[test]

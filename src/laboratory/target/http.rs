@@ -15,6 +15,7 @@ use quorate_schema::of;
 use quorate_strategies::{Entry, read};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use std::net::SocketAddr;
 use tonic::codegen::http::{self, Method, StatusCode};
 
@@ -77,9 +78,36 @@ impl Target for Http {
             for node in &nodes {
                 node.ready().await.map_err(|error| format!("{}: {error}", node.address))?;
             }
+            if let Some(node) = nodes.first().filter(|_| !self.running().is_empty()) {
+                let status = node.send(Method::GET, "/v1/status", Bytes::new()).await;
+                let status = status.and_then(|(_, body)| Ok(serde_json::from_slice(&body)?));
+                let status = status.map_err(|error| format!("{}: {error}", node.address))?;
+                is_as_described(&status, servers.cluster)?;
+            }
             // HTTP/1.1 has one request in flight on a connection: the client opens what it needs.
             Ok(Tasks::store(nodes, 1, [servers.timeout_ms(); 2]))
         })
+    }
+}
+
+/// Levels, verdicts and the report rest on what the file says of a cluster that runs.
+fn is_as_described(status: &Value, cluster: &ClusterSpec) -> Result<(), String> {
+    let said = [
+        ("replicas", "replication.n", cluster.replication.n.to_string()),
+        ("conflict", "strategies.conflict", cluster.strategies.conflict.name().to_string()),
+        ("engine", "engine", cluster.engine.name().to_string()),
+    ];
+    let differing = said.into_iter().filter_map(|(name, field, said)| {
+        let found = match &status[name] {
+            Value::Object(choice) => choice.keys().next()?.clone(),
+            Value::String(name) => name.clone(),
+            other => other.to_string(),
+        };
+        (found != said).then(|| format!("`cluster.{field}` is {found} there, and {said} here"))
+    });
+    match differing.collect::<Vec<_>>().join("; ") {
+        none if none.is_empty() => Ok(()),
+        some => Err(format!("{some}. Describe the servers that run under `cluster`")),
     }
 }
 
