@@ -510,7 +510,9 @@ fn data_centers_and_threads_are_axes() {
 fn cells_with_other_nodes_get_a_cluster_of_their_own_and_stay_together() {
     let matrix =
         "matrix:\n  workload: [a, b]\n  strategies.conflict: [lww, vector_clock]\norder: shuffled";
-    let plan = planned(&with(matrix), &[], &[]).unwrap();
+    let plan = planned(&with(matrix), &["repeats=20"], &[]).unwrap();
+    assert!(!plan.trials.chunks(2).all(|it| it[0].shares_cluster(&it[1])), "each has its own");
+    let plan = planned(&with(matrix), &["cluster.fresh=when_needed"], &[]).unwrap();
     let seen: Vec<&str> =
         plan.trials.iter().map(|t| t.cell.labels["strategies.conflict"].as_str()).collect();
     assert!(

@@ -774,4 +774,5 @@ matrix: {timing.gossip_interval_ms: [200, 2000]}";
 measure: [staleness]\nanswer: {highest: rate}
 matrix: {rate: [200, 4000], quorum: [[1, 1], [2, 2]]}";
     ends(0, "of its reads were stale", &[narrow]);
+    ends(0, "updates are blind", &[OPEN, "matrix: {strategies.conflict: [lww, vector_clock]}"]);
 }

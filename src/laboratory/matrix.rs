@@ -146,7 +146,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     let is_shuffled = spec.order.unwrap_or(by_default) == Order::Shuffled;
     let mut trials = Vec::new();
     for repeat in 1..=repeats {
-        let mut round = group(crate::rings::draw(cells.clone(), repeat));
+        let mut round = group(cells.clone(), is_shuffled);
         if is_shuffled {
             let mut random = Xoshiro256PlusPlus::seed_from_u64(mix(spec.seed, repeat.into()));
             round.iter_mut().for_each(|shared| shared.shuffle(&mut random));
@@ -158,6 +158,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
             trials.push(planned);
         }
     }
+    crate::rings::draw(&mut trials);
     Ok(Plan { spec, trials, drawn })
 }
 
@@ -180,11 +181,15 @@ pub fn mix(seed: u64, number: u64) -> u64 {
     SplitMix64::seed_from_u64(seed ^ number.wrapping_mul(0x9E37_79B9_7F4A_7C15)).next_u64()
 }
 
-/// Trials that can share a cluster side by side, in the order of the first of each kind.
-fn group(cells: Vec<Planned>) -> Vec<Vec<Planned>> {
+/// Trials that can share a cluster side by side, in the order of the first of each kind. Those
+/// that get their own anyway are shuffled one by one: a slow minute must not hit one choice alone.
+fn group(cells: Vec<Planned>, is_shuffled: bool) -> Vec<Vec<Planned>> {
     let mut groups: Vec<Vec<Planned>> = Vec::new();
     for cell in cells {
-        match groups.iter_mut().find(|group| group[0].shares_cluster(&cell)) {
+        let is_alone = is_shuffled
+            && cell.backend == Backend::Processes
+            && cell.cluster.fresh == crate::spec::Fresh::PerTrial;
+        match groups.iter_mut().find(|group| !is_alone && group[0].shares_cluster(&cell)) {
             Some(group) => group.push(cell),
             None => groups.push(vec![cell]),
         }

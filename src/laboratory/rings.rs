@@ -5,19 +5,19 @@ use quorate_strategies::Choice;
 
 const SEED: &str = "seed";
 
-/// Gives each repeat other tokens, if the partitioning is compared and no seed is chosen for it.
-pub fn draw(mut cells: Vec<Planned>, repeat: u32) -> Vec<Planned> {
-    let all = || cells.iter().map(|it| &it.cluster.strategies.partitioning);
+/// Gives each trial other tokens, if the partitioning is compared and no seed is chosen for it.
+pub fn draw(trials: &mut [Planned]) {
+    let all = || trials.iter().map(|it| &it.cluster.strategies.partitioning);
     let is_compared = all().any(|it| Some(it) != all().next());
     if !is_compared || all().any(|it| it.settings().get(SEED).is_some_and(|seed| seed != 0)) {
-        return cells;
+        return;
     }
-    for choice in cells.iter_mut().map(|it| &mut it.cluster.strategies.partitioning) {
+    for Planned { cluster, seed, .. } in trials {
+        let choice = &mut cluster.strategies.partitioning;
         let mut settings = choice.settings().clone();
-        settings.entry(SEED).and_modify(|seed| *seed = (repeat - 1).into());
+        settings.entry(SEED).and_modify(|it| *it = (*seed >> 32).into());
         if let Ok(drawn) = Choice::new(choice.name(), settings) {
             *choice = drawn;
         }
     }
-    cells
 }

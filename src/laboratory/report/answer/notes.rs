@@ -43,7 +43,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         price(answer, trials).filter(|_| is_best),
         at_other_rates(answer, trials),
         limited_by_the_load(trials),
-        full_of_siblings(trials),
+        full_of_siblings(trials).or_else(|| blind_updates(info, trials)),
         conflicts(answer, trials),
         lost_writes(answer, trials)
             .filter(|_| answer.unmet.is_empty())
@@ -210,6 +210,16 @@ fn full_of_siblings(trials: &[Trial]) -> Option<String> {
     let note = "Writes were refused because a key had too many siblings. They come from writes \
                 that do not see each other: across a fault, or without `load.context: last_seen`.";
     errors.any(|error| error.contains("siblings of one key")).then(|| note.to_string())
+}
+
+/// What siblings cost may decide a comparison of conflict strategies long before the limit.
+fn blind_updates(info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let labels = || trials.iter().flat_map(|trial| trial.cell.labels.values());
+    let has_context = labels().chain([&info.setup]).any(|it| it.contains("last_seen"));
+    let updates = trials.iter().flat_map(|it| &it.operations).any(|it| it.kind == "update");
+    let note = "Mind that updates are blind, so each leaves a sibling under `vector_clock`: \
+                see `load.context`.";
+    (updates && !has_context && labels().any(|it| it.contains("vector_clock"))).then(|| note.into())
 }
 
 /// A store that refuses a stale update does what it should.

@@ -84,8 +84,10 @@ pub(super) fn counted(
         for (load, found) in judged.iter().filter(|_| passing.clone().next().is_some()) {
             let is_broken = |(place, _): &&(usize, Failure)| {
                 let limit = &limits[*place];
-                let is_safety = limit.figure.is_of_promises() && limit.value == 0.0;
-                is_safety && choice.at[*load].iter().any(|it| limit.seen(it) > Some(0.0))
+                let mut seen = choice.at[*load].iter().filter_map(|it| limit.seen(it));
+                limit.is_promise()
+                    && limit.figure.is_of_promises()
+                    && seen.any(|it| !limit.allows(it))
             };
             failures.extend(found.iter().filter(is_broken).cloned());
         }

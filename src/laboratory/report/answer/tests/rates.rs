@@ -137,8 +137,12 @@ fn a_busy_machine_excuses_no_broken_promise() {
 fn a_promise_that_broke_at_one_rate_is_not_kept_at_another() {
     let mut rival = at(500.0, "mmm");
     rival.iter_mut().for_each(|trial| trial.cell.r = 3);
-    let found = answer(&info(), &[at(500.0, "mml"), at(1_000.0, "mmm"), rival].concat());
-    assert!(found.sentence.starts_with("R=3 W=2 is the only one"), "{found:?}");
+    let mut trials = [at(500.0, "mml"), at(1_000.0, "mmm"), rival].concat();
+    trials[2].measures.push(STALE_READS_SHARE.of(0.03, 100));
+    for promise in ["lost_writes = 0", "lost_writes < 1", "fresh"] {
+        let found = asked(&format!("{{highest: rate, where: '{promise}'}}"), &trials);
+        assert!(found.sentence.starts_with("R=3 W=2 is the only one"), "{found:?}");
+    }
 }
 
 #[test]
