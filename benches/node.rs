@@ -95,7 +95,11 @@ impl Cluster {
                     let result = Ok(self.disks[index].get(&key).cloned());
                     self.inputs.push_back((index, Input::Loaded { ticket, result }));
                 }
-                Effect::Scan { .. } => unreachable!("no node of the bench has an empty disk"),
+                // A node that starts looks for hints and copies, and there are none.
+                Effect::Scan { ticket, .. } => {
+                    let result = Ok(Vec::new());
+                    self.inputs.push_back((index, Input::Scanned { ticket, result }));
+                }
                 Effect::Save { ticket, key, record, .. } => {
                     self.disks[index].insert(key, record);
                     self.inputs.push_back((index, Input::Saved { ticket, result: Ok(()) }));
