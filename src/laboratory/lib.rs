@@ -13,7 +13,7 @@
 //! ```
 //!
 //! An experiment reaches the nodes as any user does, through the client and over HTTP. The nodes do
-//! not know that they are measured.
+//! not know that they are measured. They are told of their first start, which saves them a wait.
 //!
 //! # Invariants
 //!

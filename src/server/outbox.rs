@@ -14,7 +14,7 @@ use quorate_wire::Codec;
 use quorate_wire::frame::{Batch, Kind};
 use std::collections::VecDeque;
 
-/// A frame is cut at this many bytes. What is urgent waits for at most one that is being sent.
+/// A frame is cut at this many bytes. What is urgent waits for at most one of the others.
 const FRAME_BYTES: usize = 1 << 20;
 
 /// The memory of a larger frame is not used again.

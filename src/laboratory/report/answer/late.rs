@@ -1,5 +1,6 @@
 //! A search may end where the load could not send in time, or other programs were busy. Then the
-//! rate that was kept is a lower bound, and no other choice is surely above it.
+//! rate that was kept is a lower bound, and no other choice is surely above it. Nor is a choice out
+//! for a latency that only late sends have made it miss.
 
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
