@@ -49,6 +49,8 @@ use std::collections::BTreeSet;
 /// How long a peer has to answer before it is asked again, at first and at most.
 const PATIENCE_US: u64 = 200_000;
 const PATIENCE_MAX_US: u64 = 1_000_000;
+/// On top of that comes the time of its last page, but no more than a link of 1 Mbit/s needs.
+const SLOWEST_BYTE_US: u64 = 8;
 
 /// A node that leaves, and was down for as long, is not waited for.
 const LOST_US: u64 = 30_000_000;
@@ -109,6 +111,10 @@ struct Source {
     /// It was asked before reading began, so its answer may lack writes.
     is_early: bool,
     patience_us: u64,
+    /// When the open question was first asked, and how long the last page took. Each repeat brings
+    /// the whole page again.
+    asked_us: u64,
+    page_us: u64,
     /// It has sent all that it holds.
     is_read: bool,
     /// Since when it is down and leaves the cluster.
@@ -146,6 +152,8 @@ impl Bootstrap {
             open: None,
             is_early: false,
             patience_us: PATIENCE_US,
+            asked_us: 0,
+            page_us: 0,
             is_read: false,
             lost_since_us: None,
             was_lost: false,
@@ -258,7 +266,10 @@ impl Bootstrap {
             }
             let id = source.open.map_or(self.asked + 1, |(id, _)| id);
             self.asked = self.asked.max(id);
-            source.open = Some((id, now.mono_us + source.patience_us));
+            if source.open.is_none() {
+                source.asked_us = now.mono_us;
+            }
+            source.open = Some((id, now.mono_us + source.patience_us + 2 * source.page_us));
             source.patience_us = (2 * source.patience_us).min(PATIENCE_MAX_US);
             let (after, only_gained) = (source.after.clone(), !self.is_new);
             let message = Message::Fetch { id, epoch, after, only_gained };
@@ -278,7 +289,10 @@ impl Bootstrap {
     }
 
     /// Records have come. The next ones must wait for as long as these take at the allowed rate.
-    pub fn received(&mut self, now: Now, bytes: usize, settings: &Settings) {
+    pub fn received(&mut self, now: Now, from: NodeId, bytes: usize, settings: &Settings) {
+        if let Some(source) = self.sources.iter_mut().find(|source| source.id == from) {
+            source.page_us = (now.mono_us - source.asked_us).min(bytes as u64 * SLOWEST_BYTE_US);
+        }
         // An idle node wakes up only for its judgements, and must make up for that.
         let slept_us = u64::from(settings.timing.judged_every_ms()) * 1_000;
         let take_us = bytes as u64 * 1_000_000 / (settings.limits.stream_kib_per_s << 10);

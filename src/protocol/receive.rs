@@ -48,6 +48,9 @@ impl Node {
             self.counters.copies_dropped += 1;
             return;
         };
+        if sender.newest {
+            self.coordinator.handoff.heard(header.from, header.votes, now.mono_us);
+        }
         if self.is_ahead || now.wall_us.saturating_sub(header.wall_us) > self.clock.drift_max_us {
             self.compare_wall_clocks(now);
         }
@@ -110,7 +113,7 @@ impl Node {
                     && bootstrap.answered((from, id), next, is_new)
                 {
                     let bytes = records.iter().map(|(key, it)| key.len() + it.bytes().len()).sum();
-                    bootstrap.received(now, bytes, &self.settings);
+                    bootstrap.received(now, from, bytes, &self.settings);
                     self.counters.streamed_bytes += bytes as u64;
                     self.restoring += records.len();
                     let (_, replica, mut ctx) = self.split(now, out);

@@ -46,6 +46,9 @@ const TURN_US: u64 = 1_000_000;
 const FIRST_PAUSE_US: u64 = 200_000;
 const LONGEST_PAUSE_US: u64 = 60_000_000;
 
+/// For so long an empty node is believed to be so. It may say nothing more to this one.
+const EMPTY_US: u64 = 5_000_000;
+
 pub(crate) struct Handoff {
     /// Nodes for which this one has hints, and since when. None: an earlier incarnation may have
     /// left some.
@@ -78,6 +81,8 @@ pub(crate) struct Handoff {
     pauses: BTreeMap<NodeId, (u64, u64)>,
     /// Where their passes go on, so that keys that cannot be repaired block no others.
     stopped_after: BTreeMap<NodeId, Bytes>,
+    /// Nodes that still read their data, and until when. Repairs would only take their bandwidth.
+    empty: BTreeMap<NodeId, u64>,
 }
 
 /// One way through all hints for a node.
@@ -132,6 +137,16 @@ impl Handoff {
             repairing: BTreeMap::new(),
             pauses: BTreeMap::new(),
             stopped_after: BTreeMap::new(),
+            empty: BTreeMap::new(),
+        }
+    }
+
+    /// A node says whether it answers as a replica.
+    pub fn heard(&mut self, node: NodeId, votes: bool, now_us: u64) {
+        if votes {
+            self.empty.remove(&node);
+        } else if self.nodes.get(&node).is_some_and(Option::is_some) {
+            self.empty.insert(node, now_us + EMPTY_US);
         }
     }
 
@@ -205,7 +220,8 @@ impl Handoff {
             let is_due = |node| self.pauses.get(&node).is_none_or(|(until, _)| *until <= now_us);
             let is_up = |node: NodeId| {
                 let health = ctx.membership.health(node);
-                health.is_alive() && !ctx.membership.is_flapping(node, now_us)
+                let is_empty = self.empty.get(&node).is_some_and(|until| now_us < *until);
+                health.is_alive() && !is_empty && !ctx.membership.is_flapping(node, now_us)
             };
             // Of a node that has left, the hints are only removed.
             let may_go = |node: NodeId| is_due(node) && (is_up(node) || !is_member(ctx, node));

@@ -34,7 +34,8 @@ pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
         at_most("the context", token.len(), CONTEXT_BYTES)?;
         let latest = ctx.clock.peek(ctx.now.wall_us).saturating_add(CONTEXT_AHEAD);
         if ctx.resolver.latest(token) > latest {
-            let why = "the context names a time that is more than ten years ahead";
+            let why = "the context is none that a read returned: it names a time that is more \
+                       than ten years ahead";
             return Err(Failure::Invalid(why.to_string()));
         }
     }

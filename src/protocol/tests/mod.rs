@@ -82,6 +82,8 @@ struct Cluster {
     disks: BTreeMap<NodeId, BTreeMap<Bytes, Bytes>>,
     agenda: BTreeMap<(u64, u64), SimEvent>,
     sequence: u64,
+    /// How long a byte of a record is on its way.
+    byte_us: u64,
     /// Messages that are lost, and messages that arrive twice.
     loses: Vec<Rule>,
     repeats: Vec<Rule>,
@@ -148,6 +150,7 @@ impl Cluster {
             disks: ids.iter().map(|id| (*id, BTreeMap::new())).collect(),
             agenda: BTreeMap::new(),
             sequence: 0,
+            byte_us: 0,
             loses: Vec::new(),
             repeats: Vec::new(),
             replies: BTreeMap::new(),
@@ -230,10 +233,11 @@ impl Cluster {
                     let meets = |rules: &[Rule]| rules.iter().any(|rule| rule(id, to, &message));
                     let copies =
                         if meets(&self.loses) { 0 } else { 1 + u64::from(meets(&self.repeats)) };
+                    let wire_us = message.data_bytes() as u64 * self.byte_us;
                     for copy in 1..=copies {
                         let message = message.clone();
                         let event = SimEvent::Deliver { header, message };
-                        self.schedule(self.now_us + copy * NETWORK_US, event);
+                        self.schedule(self.now_us + copy * NETWORK_US + wire_us, event);
                     }
                 }
                 Effect::Load { ticket, key, .. } => {

@@ -124,3 +124,37 @@ fn with_sloppy_quorums_a_node_that_is_down_is_given_up_only_by_force() {
         }
     }
 }
+
+#[test]
+fn a_slow_link_to_an_empty_node_carries_few_pages_twice_and_no_repairs() {
+    let mut cluster = limited(settings(3, 3), Limits::default());
+    let id = NodeId(3);
+    cluster.crash(id);
+    (0..4_000).for_each(|number| drop(token(cluster.call(1, large(number, 8)))));
+    cluster.settle();
+    let sent = std::rc::Rc::new(std::cell::Cell::new((0, 0)));
+    let seen = sent.clone();
+    cluster.lose(move |_, _, message| {
+        let (streamed, reads) = seen.get();
+        match message {
+            Message::Fetched { .. } => seen.set((streamed + message.data_bytes(), reads)),
+            Message::Read { .. } | Message::ReadSynced { .. } => seen.set((streamed, reads + 1)),
+            _ => {}
+        }
+        false
+    });
+    cluster.byte_us = 1;
+    cluster.disks.insert(id, BTreeMap::new());
+    cluster.boot(id, 101);
+    let (now, mut out) = (cluster.now(id), Vec::new());
+    cluster.process(3).node.bootstrap(now, &mut out);
+    cluster.perform(id, out);
+    let until_us = cluster.now_us + 60_000 * MS;
+    while cluster.node(3).is_bootstrapping() && cluster.advance(until_us) {}
+    let (streamed, reads) = sent.get();
+    let times = streamed as f64 / cluster.counters(3).streamed_bytes as f64;
+    assert!(times < 2.0 && reads == 0, "{times} {reads}");
+    cluster.byte_us = 0;
+    cluster.run(5_000 * MS);
+    assert_eq!(cluster.counters(1).hints_done, 4_000);
+}
