@@ -233,18 +233,18 @@ impl<'a> Importer<'a> {
         let unexpected = |found: &str, allowed| Err(Error::unexpected(event.line, found, allowed));
         let found = value.map_or("nil", |value| value.text);
         Ok(match event.function {
-            ":read" | ":get" => Action::Read(self.value(value)),
-            ":write" | ":put" => Action::Write(self.value(value)),
+            ":read" | ":get" => Action::Read(self.value(value)?),
+            ":write" | ":put" => Action::Write(self.value(value)?),
             ":delete" => Action::Delete,
             ":cas" => match value.and_then(Form::pair) {
                 Some((expected, new)) => Action::CompareAndSet {
-                    expected: self.value(Some(expected)),
-                    new: self.value(Some(new)),
+                    expected: self.value(Some(expected))?,
+                    new: self.value(Some(new))?,
                 },
                 None => return unexpected(found, "[EXPECTED NEW]"),
             },
             ":append" if found.starts_with('"') => {
-                self.value(value);
+                self.value(value)?;
                 Action::Append(Suffix::of(value.map_or("", Form::content).as_bytes()))
             }
             ":append" => return unexpected(found, "a string"),
@@ -252,11 +252,16 @@ impl<'a> Importer<'a> {
         })
     }
 
-    fn value(&mut self, form: Option<&Form<'a>>) -> Value {
-        let Some(form) = form.filter(|form| !form.is_nil()) else { return Value::NOTHING };
+    fn value(&mut self, form: Option<&Form<'a>>) -> Result<Value, Error> {
+        let Some(form) = form.filter(|form| !form.is_nil()) else { return Ok(Value::NOTHING) };
         let value = Value::of(form.content().as_bytes());
-        self.imported.values.insert(value, form.text);
-        value
+        match self.imported.values.insert(value, form.text) {
+            Some(other) if other.len() != form.text.len() => {
+                let allowed = format!("this or `{}`, which cannot be told apart", shorten(other));
+                Err(Error::unexpected(form.line, form.text, &allowed))
+            }
+            _ => Ok(value),
+        }
     }
 }
 

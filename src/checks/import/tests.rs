@@ -68,7 +68,7 @@ fn keys_stand_beside_the_value_or_in_it() {
                 {:process 1, :type :ok, :f :write, :value [x 1]}\n\
                 {:process 1, :type :invoke, :f :cas, :value [y [1 2]]}\n\
                 {:process 1, :type :fail, :f :cas, :value [y [1 2]]}\n\
-                {:process 1, :type :invoke, :f :put, :key \"x\", :value \"1\"}\n";
+                {:process 1, :type :invoke, :f :put, :key \"x\", :value \"3\"}\n";
     assert_eq!(import(text).unwrap().keys, ["x", "y"]);
     assert_eq!(operations(text).iter().map(|it| it.key).collect::<Vec<_>>(), [0, 1, 0]);
 }
@@ -116,6 +116,7 @@ fn bad_histories_are_refused_with_their_line() {
         ),
         ("{:process 1, :type :ok, :f}", "line 1: `:f` has no value"),
         ("{:process 1, :type :ok}", "line 1: the operation has no :f"),
+        ("0 :invoke :write 1\n0 :ok :write \"1\"\n", "line 2: found `\"1\"`; allowed: this or `1`"),
         ("[1 2]", "line 1: found `1`; allowed: a map such as"),
         (&"[".repeat(99), "line 1: more than 64 collections in each other"),
     ] {
