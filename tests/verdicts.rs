@@ -744,6 +744,8 @@ matrix: {quorum: [[1, 3], [3, 1]]}";
     assert!(said.contains("R=3 W=1 is the cheapest"), "{said}");
     let said = ask("{lowest: lost_writes}");
     assert!(said.contains("measure") && !said.contains("how sure"), "{said}");
+    let said = ask("{lowest: read.max}");
+    assert!(said.contains("--answer: `max` is no percentile"), "{said}");
 }
 
 #[test]

@@ -65,6 +65,11 @@ impl Comparison {
         needed * needed
     }
 
+    /// The same, if a repeat may have had the same luck at each of so many loads.
+    pub fn with_shared_luck(self, loads: usize) -> Comparison {
+        Comparison { error: self.error * (loads as f64).sqrt(), ..self }
+    }
+
     fn limit(&self, alpha: f64) -> f64 {
         let last = self.chance.len().saturating_sub(1);
         let at = ((1.0 - alpha) * self.chance.len() as f64) as usize;
@@ -111,6 +116,15 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
         chance.iter_mut().zip(least).for_each(|(off, least)| *off = off.clamp(least, 2.0 * least));
     }
     Some(Comparison { difference, error, chance })
+}
+
+/// Values whose geometric mean is the arithmetic one of these, and has its standard error (the
+/// delta method). A geometric mean of what adds up would favour the choice that varies more.
+pub fn additive(cells: &[Vec<f64>]) -> Vec<Vec<f64>> {
+    let all = cells.iter().map(mean).sum::<f64>() / cells.len() as f64;
+    let moved = |value: &f64| if *value > 0.0 { all * (value / all - 1.0).exp() } else { 0.0 };
+    let cell = |cell: &Cell| cell.iter().map(moved).collect();
+    if all > 0.0 { cells.iter().map(cell).collect() } else { cells.to_vec() }
 }
 
 /// What each load adds to the variance of the sum of the differences, and from how many degrees of

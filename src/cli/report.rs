@@ -38,7 +38,13 @@ fn ask(dir: &Path, answer: &str) -> anyhow::Result<ExitCode> {
     );
     // What the trials cannot tell is refused as it would have been in the file.
     let source = Source::read(&dir.join("spec.yaml"))?;
-    let plan = plan(&source, source.parse(&[format!("answer={answer}")])?, &[])?;
+    let spec = source.parse(&[format!("answer={answer}")]);
+    let plan = spec.and_then(|spec| plan(&source, spec, &[])).map_err(|mut error| {
+        if error.file.starts_with("--set") || error.field.starts_with("answer") {
+            (error.file, error.line, error.field) = ("--answer".to_string(), None, String::new());
+        }
+        error
+    })?;
     // How late the load may be follows from the question.
     let lag_ms = bearable_lag_ms(&Spec { expect: None, ..plan.spec.clone() });
     for it in run.trials.iter_mut().filter(|trial| trial.machine.is_some()) {

@@ -16,6 +16,8 @@ pub struct SimStats {
     pub request_messages: u64,
     pub heartbeats: u64,
     pub gossip_messages: u64,
+    /// Summaries of anti-entropy. They count among the request messages, too.
+    pub summaries: u64,
     /// Packets that a link lost.
     pub lost: u64,
     /// Bytes of all packets. Counted only where [`SimStats::count_bytes`] was called, since
@@ -33,6 +35,7 @@ impl SimStats {
     pub(super) fn sent(&mut self, packet: &Packet) {
         self.packets += 1;
         for message in &packet.messages {
+            self.summaries += u64::from(matches!(message, Message::Compare { .. }));
             match message {
                 Message::Heartbeat { .. } => self.heartbeats += 1,
                 Message::Gossip { .. } | Message::GossipReply { .. } => self.gossip_messages += 1,

@@ -128,7 +128,7 @@ pub struct ProcessUse {
 }
 
 /// What else the machine did meanwhile, as shares of all its processor time.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct MachineUse {
     /// Processor time of programs that are neither nodes nor the load.
     pub others: f64,

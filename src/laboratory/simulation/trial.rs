@@ -408,6 +408,7 @@ fn counters(observed: &Observed) -> BTreeMap<String, f64> {
         count("heartbeats", |stats| stats.heartbeats),
         count("gossip_messages", |stats| stats.gossip_messages),
         count("request_messages", |stats| stats.request_messages),
+        count("summaries", |stats| stats.summaries),
     ];
     all.into_iter().filter(|(_, count)| *count > 0.0).collect()
 }

@@ -137,6 +137,7 @@ pub(super) struct Row {
     /// The same of all trials, calm or not, and whether some load had no calm one.
     pub all_cells: Vec<Vec<f64>>,
     pub is_disturbed: bool,
+    pub ran_in_a_row: bool,
     /// At each load that counts.
     pub crowds: Vec<Crowd>,
     /// At some load, most of all its trials missed a condition.
@@ -212,7 +213,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let columns = columns(&table, &goal);
     let judge = |choice| judge(info, &table, choice, &goal, &limits, &columns);
     let mut rows: Vec<Row> = table.choices.iter().map(judge).collect();
-    skip_empty_loads(&mut rows);
+    skip_empty_loads(&mut rows, &goal.figure);
     let sign = if goal.order == Order::Highest { -1.0 } else { 1.0 };
     rows.sort_by(|a, b| {
         let failures = |row: &Row| row.judged.failures.len();
@@ -222,7 +223,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         rank(a).cmp(&rank(b)).then(nearer).then((sign * a.score).total_cmp(&(sign * b.score)))
     });
     let passing = rows.iter().filter(|row| row.judged.failures.is_empty()).count();
-    let floor = table.twins().and_then(|both| apart(both.map(judge)));
+    let floor = table.twins().and_then(|both| apart(both.map(judge), &goal.figure));
     let offers_rates = is_of_rates(&goal) && table.is_open();
     let precision = if offers_rates { RATE_PRECISION } else { 1.0 };
     let comparisons = compare_to_first(&mut rows, passing, &goal.figure, floor, precision);
@@ -335,7 +336,7 @@ fn caveats(rows: &[Row], goal: &Goal) -> String {
 }
 
 /// A load at which no choice has the figure, or each has 0, says nothing about their order.
-fn skip_empty_loads(rows: &mut [Row]) {
+fn skip_empty_loads(rows: &mut [Row], figure: &Figure) {
     let loads = rows.iter().map(|row| row.cells.len()).min().unwrap_or_default();
     for load in (0..loads).rev() {
         let is_zero = |row: &Row| row.cells[load].iter().all(|value| *value == 0.0);
@@ -345,7 +346,7 @@ fn skip_empty_loads(rows: &mut [Row]) {
                 row.cells.remove(load);
                 row.all_cells.remove(load);
                 row.loads.remove(load);
-                row.score = score(&row.cells);
+                row.score = score(&figure.to_mean(&row.cells));
             }
         }
     }
@@ -428,9 +429,10 @@ fn judge(
     };
     let all_cells = counted.iter().map(|load| all_values(table, goal, &choice.at[*load])).collect();
     let is_disturbed = counted.iter().any(|load| is_disturbed(&choice.at[*load]));
-    let (kept_up, score) = (counted.iter().all(|load| choice.kept_up(*load)), score(&cells));
     Row {
-        score,
+        score: score(&goal.figure.to_mean(&cells)),
+        kept_up: counted.iter().all(|load| choice.kept_up(*load)),
+        ran_in_a_row: fairness::ran_in_a_row(choice),
         judged,
         crowds: counted.iter().map(|load| Crowd::of(&choice.at[*load])).collect(),
         loads: counted,
@@ -439,7 +441,6 @@ fn judge(
         is_disturbed,
         needs_calm,
         failed,
-        kept_up,
         saturated,
         headroom,
     }
@@ -459,8 +460,8 @@ fn score(cells: &[Vec<f64>]) -> f64 {
 }
 
 /// How far a choice and its twin are apart, in logarithms.
-fn apart(mut twins: [Row; 2]) -> Option<f64> {
-    skip_empty_loads(&mut twins);
+fn apart(mut twins: [Row; 2], figure: &Figure) -> Option<f64> {
+    skip_empty_loads(&mut twins, figure);
     let [one, other] = &twins;
     let has_ratio = twins.iter().flat_map(|it| &it.cells).flatten().all(|value| *value > 0.0);
     let apart = (one.score - other.score).abs() / one.cells.len() as f64;

@@ -1,9 +1,10 @@
 //! Compares two choices so that neither wins by what else the machine did. That can work either
 //! way: a busy machine delays requests, but its cores never sleep, and its batches are larger.
 
+use super::choices::Choice;
 use super::decide::Row;
 use super::figure::Figure;
-use super::statistics::{self, ALPHA, Comparison};
+use super::statistics::{ALPHA, Comparison};
 use crate::report::group::deciding;
 use crate::report::number;
 use crate::report::trial::{MachineUse, Trial};
@@ -68,7 +69,7 @@ pub(super) fn with_disturbed(figure: &Figure, rival: &Row, first: &Row) -> Optio
     if !(is_short(rival) || is_short(first)) || !is_fair || is_shown() {
         return None;
     }
-    let all = figure.compare(&rival.all_cells, &first.all_cells).filter(is_real)?;
+    let all = between(figure, [rival, first], |row| &row.all_cells).filter(is_real)?;
     let (low, high) = all.interval(ALPHA);
     let (more, less, least) =
         if all.difference > 0.0 { (rival, first, low) } else { (first, rival, 1.0 / high) };
@@ -79,10 +80,28 @@ pub(super) fn with_disturbed(figure: &Figure, rival: &Row, first: &Row) -> Optio
     (gaps?.powf(1.0 / more.cells.len() as f64) >= least).then_some(all)
 }
 
+/// Whether each repeat of a choice ran its loads one after the other, on a real machine. Then a
+/// slow minute hits all of them, and no other choice.
+pub(super) fn ran_in_a_row(choice: &Choice<'_>) -> bool {
+    let all = choice.at.concat();
+    let is_in_a_row = |one: &&Trial| {
+        let repeat = all.iter().filter(|it| it.cell.repeat == one.cell.repeat);
+        let places: Vec<f64> = repeat.filter_map(|it| it.id.parse().ok()).collect();
+        number::spread(&places).is_some_and(|(first, last)| last - first < places.len() as f64)
+    };
+    all.iter().all(|it| it.machine.is_some()) && all.iter().all(is_in_a_row)
+}
+
+fn between(figure: &Figure, rows: [&Row; 2], of: fn(&Row) -> &[Vec<f64>]) -> Option<Comparison> {
+    let shares_luck = figure.is_timed() && rows.iter().all(|row| row.ran_in_a_row);
+    let loads = if shares_luck { rows[0].cells.len() } else { 1 };
+    Some(figure.compare(of(rows[0]), of(rows[1]))?.with_shared_luck(loads))
+}
+
 fn of_deciding(figure: &Figure, rival: &Row, first: &Row) -> Option<Comparison> {
-    let calm =
-        figure.compare(&rival.cells, &first.cells).filter(|_| is_fair(figure, rival, first))?;
-    let all = || statistics::compare(&rival.all_cells, &first.all_cells);
+    let calm = between(figure, [rival, first], |row| &row.cells);
+    let calm = calm.filter(|_| is_fair(figure, rival, first))?;
+    let all = || between(figure, [rival, first], |row| &row.all_cells);
     match (rival.is_disturbed || first.is_disturbed).then(all).flatten() {
         Some(all) if calm.difference * all.difference <= 0.0 => None,
         Some(all) if calm.p() < all.p() => Some(all),

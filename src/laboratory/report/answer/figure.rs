@@ -1,7 +1,7 @@
 //! The figures that an answer may be about, by the names that the YAML has for them.
 
 use super::implied::MOST_FAILED;
-use super::statistics::{Comparison, compare};
+use super::statistics::{Comparison, additive, compare};
 use crate::report::measure::{
     BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, OF_EVENTS, QUANTITIES,
     Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
@@ -215,7 +215,18 @@ impl Figure {
     pub fn compare(&self, a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
         let has_enough =
             |cells: &[Vec<f64>]| cells.iter().any(|it| it.len() >= self.least_trials());
-        (has_enough(a) && has_enough(b)).then(|| compare(a, b))?
+        (has_enough(a) && has_enough(b)).then(|| compare(&self.to_mean(a), &self.to_mean(b)))?
+    }
+
+    /// Whether it counts events, or is their share. Then only the sum of the trials matters.
+    pub(super) fn adds_up(&self) -> bool {
+        let is_share = matches!(self, Figure::Measure(it) if it.unit == "share");
+        is_share || *self == Figure::Failed || self.counts_violations() || self.is_rare()
+    }
+
+    /// The values whose geometric mean stands for these.
+    pub(super) fn to_mean(&self, cells: &[Vec<f64>]) -> Vec<Vec<f64>> {
+        if self.adds_up() { additive(cells) } else { cells.to_vec() }
     }
 
     /// What several trials had together. The median would hide events that most of them lack.

@@ -54,6 +54,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         never_at_risk(info, trials),
         left_out_loads(answer, trials),
         without_compactions(trials),
+        without_anti_entropy(trials),
         without_calm_trials(trials),
     ];
     notes.into_iter().flatten().collect::<Vec<_>>().join(" ").trim().to_string()
@@ -321,6 +322,16 @@ fn without_compactions(trials: &[Trial]) -> Option<String> {
     let note = "No compaction ran, so its strategy made no difference: write more, or lower \
                 `cluster.engine.lsm.memtable_mib`.";
     (strategies.len() > 1 && is_idle).then(|| note.to_string())
+}
+
+fn without_anti_entropy(trials: &[Trial]) -> Option<String> {
+    let labels = trials.iter().flat_map(|trial| &trial.cell.labels);
+    let strategies = distinct(labels.filter(|(name, _)| name.rsplit('.').next() == Some("repair")));
+    let counters = ["quorate_comparison_bytes_total", "simulated_summaries_total"];
+    let is_idle = |it: &Trial| !counters.iter().any(|name| it.counters.contains_key(*name));
+    let note = "No owners compared their records while it was measured: run longer, or shorten \
+                the `interval_ms` of `repair`.";
+    (strategies.len() > 1 && trials.iter().all(is_idle)).then(|| note.to_string())
 }
 
 /// Names the choices that a busy machine may have made look worse, or cheaper.

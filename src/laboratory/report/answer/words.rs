@@ -327,7 +327,8 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
             "Offer rates in between; those within a tenth count as equal.".to_string()
         }
         Some((repeats, ratio)) if repeats <= MANY_REPEATS && ratio <= MANY_TIMES => {
-            let repeats = repeats.ceil().max(found.repeats as f64 + 1.0);
+            let ran = found.rows[0].all_cells.iter().map(Vec::len).min().unwrap_or_default();
+            let repeats = repeats.ceil().max(found.repeats.max(ran) as f64 + 1.0);
             format!(
                 "About {repeats} repeats would show a difference of {}{calmer}.",
                 percent(ratio - 1.0)
@@ -395,7 +396,8 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
             && (medians + 1.0 - 1.0 / ratio.ratio).abs() > WORTH_SEEING - 1.0
         {
             let medians = number::difference(medians);
-            text += &format!(" That is of geometric means; the medians differ by {medians}.");
+            let means = if found.goal.figure.adds_up() { "means" } else { "geometric means" };
+            text += &format!(" That is of {means}; the medians differ by {medians}.");
         }
     }
     let Judged { missed, trials, .. } = first.judged;

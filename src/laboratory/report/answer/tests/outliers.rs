@@ -70,3 +70,50 @@ fn a_choice_that_puts_compactions_off_is_said_to() {
     let sure = asked("{lowest: write_amplification, where: []}", &trials).sure;
     assert!(sure.contains("space amplification is 1.5 times"), "{sure}");
 }
+
+#[test]
+fn shares_are_compared_by_their_sums() {
+    let with = |even: f64| {
+        let mut trials = trials(40, [1.0; 3]);
+        trials.retain(|it| it.cell.r < 3);
+        for trial in &mut trials {
+            let uneven = if trial.cell.repeat % 2 == 0 { 0.01 } else { 0.19 };
+            let share = if trial.cell.r == 1 { uneven } else { even };
+            trial.measures = vec![STALE_READS_SHARE.of(share, 1_000)];
+        }
+        asked("{lowest: stale_reads, where: []}", &trials)
+    };
+    assert_eq!(with(0.1).outcome, Outcome::Undecided);
+    let found = with(0.06);
+    assert!(found.sentence.starts_with("R=2 W=2 has the lowest"), "{found:?}");
+    assert!(found.sentence.ends_with("40 % less than R=1 W=1."), "{found:?}");
+}
+
+#[test]
+fn loads_that_ran_in_a_row_do_not_count_as_repeats() {
+    let with = |is_in_a_row: bool| {
+        let mut all = Vec::new();
+        for load in 0..4 {
+            for mut trial in trials(3, [1.0, 1.04, 2.0]) {
+                let Cell { r, repeat, .. } = trial.cell;
+                let place = if is_in_a_row { 4 * r + load } else { 4 * load + r };
+                trial.id = format!("{:03}", 100 * repeat + place);
+                (trial.cell.workload, trial.machine) = (load.to_string(), Some(Default::default()));
+                all.push(trial);
+            }
+        }
+        asked("{where: []}", &all).outcome
+    };
+    assert_eq!([with(false), with(true)], [Outcome::Best, Outcome::Undecided]);
+}
+
+#[test]
+fn a_trial_too_short_for_anti_entropy_is_said_to_be() {
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in &mut trials {
+        trial.cell.labels.insert("strategies.repair".into(), trial.cell.r.to_string());
+    }
+    assert!(asked("{}", &trials).sure.contains("No owners compared"));
+    trials[0].counters.insert("quorate_comparison_bytes_total".into(), 1.0);
+    assert!(!asked("{}", &trials).sure.contains("No owners compared"));
+}
