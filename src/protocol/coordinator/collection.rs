@@ -240,10 +240,11 @@ impl Collection {
 
 /// Since when a record shows no value: the time of its latest version, or of the expiry if that is
 /// later. None: it has a value that stays.
-fn ended_ms(ctx: &StepContext, record: &Record) -> Option<u64> {
+pub(crate) fn ended_ms(ctx: &StepContext, record: &Record) -> Option<u64> {
+    let expires_ms = record.ends_at_ms()?;
     let token = ctx.resolver.answer(record, ctx.wall_ms()).context;
     let written_ms = (ctx.resolver.latest(&token) >> LOGICAL_BITS) / 1_000;
-    Some(record.ends_at_ms()?.max(written_ms))
+    Some(expires_ms.max(written_ms))
 }
 
 /// All owners have a record with a long context. Prunes it as far as the read before allows, and

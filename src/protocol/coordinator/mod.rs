@@ -52,6 +52,7 @@ use admission::Admission;
 use anti_entropy::AntiEntropy;
 use collection::Collection;
 pub use collection::Note;
+pub(crate) use collection::ended_ms;
 pub use handoff::HINTS;
 use handoff::Handoff;
 use pending::{ClientRequest, FollowUp, Kind, Pending, conclude};

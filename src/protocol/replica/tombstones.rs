@@ -3,7 +3,7 @@
 
 use super::Save;
 use super::latch::Latch;
-use crate::coordinator::Note;
+use crate::coordinator::{Note, ended_ms};
 use crate::step_context::StepContext;
 use crate::table::Table;
 use crate::{Effect, storage};
@@ -20,7 +20,7 @@ pub fn note(ctx: &mut StepContext, place: &Bytes, before: Option<&Record>, recor
         if long_before.is_none_or(|before| size(before) < size(record)) {
             Note::after(ctx, 0, record).save(ctx, place);
         }
-    } else if let Some(end_ms) = record.ends_at_ms() {
+    } else if let Some(end_ms) = ended_ms(ctx, record) {
         let note = Note::after(ctx, end_ms, record);
         note.save(ctx, place);
         return note.expires_s;

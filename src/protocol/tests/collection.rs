@@ -119,3 +119,15 @@ fn a_cluster_of_many_nodes_with_stand_ins_removes_tombstones_once_each_has_answe
     cluster.run(4_000 * MS);
     assert!(owners.iter().all(|id| cluster.stored(id.0, "k").is_none()));
 }
+
+#[test]
+fn a_tombstone_from_the_future_lets_other_keys_expire() {
+    let mut cluster = cluster();
+    let now_us = cluster.now(NodeId(1)).wall_us;
+    let ahead = (now_us + 86_400_000 * MS) << quorate_strategies::conflict::LOGICAL_BITS;
+    let forged = [7, ahead - 1, ahead].iter().flat_map(|it| it.to_be_bytes()).collect();
+    token(cluster.call(1, Request { context: Some(forged), ..delete("k") }));
+    cluster.run(20_000 * MS);
+    assert!((1..=3).all(|node| cluster.stored(node, "k").is_some()));
+    assert!((1..=3).all(|node| cluster.process(node).expired_s > now_us / 1_000_000 + 15));
+}
