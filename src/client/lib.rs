@@ -135,6 +135,11 @@ pub enum ClientError {
     NotAMember { node: NodeId, known: String },
     #[error("{node} refuses: {why}")]
     Refused { node: NodeId, why: String },
+    #[error(
+        "no answer from {node}: {cause}. The change may still take place: see `quorate status` in \
+         some seconds"
+    )]
+    Undecided { node: NodeId, cause: String },
     #[error("{node} does not answer at {address}: {cause}")]
     Unreachable { node: NodeId, address: String, cause: String },
 }

@@ -162,8 +162,11 @@ pub(super) async fn status_of(
 }
 
 pub(super) async fn change(node: &Node, change: MembersChange) -> Result<(), ClientError> {
-    let answer = ask(node.address(), &Ask::Members(change), CHANGE_LIMIT).await;
-    answer.map(drop).map_err(|why| ClientError::Refused { node: node.id, why })
+    match ask(node.address(), &Ask::Members(change), CHANGE_LIMIT).await {
+        Ok(Told::Refused(why)) => Err(ClientError::Refused { node: node.id, why }),
+        Ok(_) => Ok(()),
+        Err(cause) => Err(ClientError::Undecided { node: node.id, cause }),
+    }
 }
 
 /// Asks for something whose answer is the status.
@@ -184,6 +187,7 @@ async fn status_after(
 ) -> Result<StatusReply, String> {
     match ask(address, question, timeout).await? {
         Told::Status(status) => Ok(status),
+        Told::Refused(why) => Err(why),
         other => Err(format!("no answer to a question for the status: {other:?}")),
     }
 }
@@ -197,7 +201,6 @@ async fn ask(address: &str, question: &Ask, timeout: Duration) -> Result<Told, S
         io::Result::Ok(frame.open::<Told>()?.0)
     };
     match tokio::time::timeout(timeout, answer).await {
-        Ok(Ok(Told::Refused(why))) => Err(why),
         Ok(Ok(told)) => Ok(told),
         Ok(Err(error)) => Err(error.to_string()),
         Err(_) => Err(format!("no answer within {} ms", timeout.as_millis())),

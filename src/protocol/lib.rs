@@ -132,6 +132,8 @@ pub struct Node {
     settled_us: u64,
     /// The change of the topology that this node has proposed, if there is one.
     proposed: Option<Proposed>,
+    /// When to read whether the next epoch was decided.
+    undecided_us: Option<u64>,
     /// The result of the proposal.
     decided: Option<Reply>,
     counters: Counters,
@@ -205,6 +207,7 @@ impl Node {
             restoring: 0,
             settled_us: 0,
             proposed: None,
+            undecided_us: None,
             decided: None,
             expiry_floor_s: 0,
             counters: Counters::default(),
@@ -227,6 +230,7 @@ impl Node {
         membership.start(&mut ctx);
         node.fetch_new_ranges(now, out);
         node.load_progress(out);
+        node.load_next_epoch(out);
         let (coordinator, _, mut ctx) = node.split(now, out);
         coordinator.survey(&mut ctx);
         Ok(node)
@@ -240,10 +244,7 @@ impl Node {
         match input {
             Input::Client { tag, request } => self.client(now, tag, request, out),
             Input::Change { tag, change } => self.change(now, tag, change, out),
-            Input::CompareRecords => {
-                let members = self.settings.topology.members.iter().map(|member| member.id);
-                self.coordinator.compare_all(members.filter(|id| *id != self.settings.id));
-            }
+            Input::CompareRecords => self.compare_records(),
             Input::Scrub => self.coordinator.scrub.begin(),
             Input::PauseHints(pause) => self.coordinator.handoff.is_paused = pause,
             Input::ReadOnly => self.replica.read_only = true,
@@ -262,6 +263,7 @@ impl Node {
                 coordinator.disconnected(&mut ctx, peer);
             }
             Input::Loaded { ticket: bootstrap::PROGRESS, result } => self.resume(result),
+            Input::Loaded { ticket: topology::NEXT_EPOCH, result } => self.loaded_next(now, result),
             Input::Loaded { ticket, result } => {
                 let (_, replica, mut ctx) = self.split(now, out);
                 replica.loaded(&mut ctx, ticket, result);
@@ -300,6 +302,12 @@ impl Node {
         }
         self.go_on_bootstrapping(now, out);
         self.arm_sweep(out);
+    }
+
+    fn compare_records(&mut self) {
+        self.membership.end_damping();
+        let members = self.settings.topology.members.iter().map(|member| member.id);
+        self.coordinator.compare_all(members.filter(|id| *id != self.settings.id));
     }
 
     fn client(&mut self, now: Now, tag: ClientTag, request: Request, out: &mut Vec<Effect>) {

@@ -75,6 +75,7 @@ impl Node {
         message: Message,
         out: &mut Vec<Effect>,
     ) {
+        self.notice_proposal(now, &message);
         match message {
             Message::Apply { .. }
             | Message::Merge { .. }

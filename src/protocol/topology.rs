@@ -15,12 +15,15 @@
 //! repaired. The nodes that gain ranges read them from the others, and tell by gossip when they
 //! have them. Then the old members decide the next epoch.
 //!
+//! A proposer may die, or miss the answers. So whoever has accepted a value for the next epoch, and
+//! hears no more of it, reads the key. Otherwise the next change would carry it out, months later.
+//!
 //! A node that receives a message of an older epoch sends its own state back. If a replica is in
 //! another epoch, it refuses the request, and the coordinator tries again after a pause.
 
 use super::bootstrap::{Bootstrap, bearable_losses};
 use super::summary::RecordSummary;
-use super::{Address, ClientTag, Effect, Event, Health, Node, Now, Settings};
+use super::{Address, ClientTag, Effect, Event, Health, Node, Now, Settings, Ticket};
 use bytes::Bytes;
 use quorate_api::{Failure, Message, Operation, Reply, Request};
 use quorate_strategies::{Member, NodeId, Topology};
@@ -33,6 +36,9 @@ pub const SYSTEM_PREFIX: &[u8] = b"\0quorate/";
 
 /// Replies with this tag are for the node itself.
 pub(super) const OWN_TAG: ClientTag = ClientTag::MAX;
+
+/// The ticket with which a node that starts loads its own copy of the next epoch.
+pub(super) const NEXT_EPOCH: Ticket = 6;
 
 /// The members of one epoch.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -305,6 +311,38 @@ impl Node {
         coordinator.client(&mut ctx, OWN_TAG, request);
     }
 
+    /// An earlier incarnation may have accepted a value for the next epoch.
+    pub(super) fn load_next_epoch(&self, out: &mut Vec<Effect>) {
+        let key = self.routing.storage_key(&self.next_epoch_key());
+        out.push(Effect::Load { ticket: NEXT_EPOCH, key, expires_us: u64::MAX });
+    }
+
+    pub(super) fn loaded_next(&mut self, now: Now, found: Result<Option<Bytes>, String>) {
+        if found != Ok(None) {
+            self.doubt_next_epoch(now);
+        }
+    }
+
+    pub(super) fn notice_proposal(&mut self, now: Now, message: &Message) {
+        if let Message::Accept { request, record, .. } = message
+            && request.key.starts_with(SYSTEM_PREFIX)
+            && request.key == self.next_epoch_key()
+            && record.ends_at_ms().is_none()
+        {
+            self.doubt_next_epoch(now);
+        }
+    }
+
+    fn next_epoch_key(&self) -> Bytes {
+        epoch_key(self.routing.epoch() + 1)
+    }
+
+    /// The next epoch may have been decided. If nobody tells so in time, this node reads it.
+    fn doubt_next_epoch(&mut self, now: Now) {
+        let timeout_us = u64::from(self.settings.timing.write_timeout_ms) * 1_000;
+        self.undecided_us.get_or_insert(now.mono_us + timeout_us);
+    }
+
     /// What was decided on this node's own proposal.
     pub(super) fn decided(&mut self, now: Now, reply: Reply, out: &mut Vec<Effect>) {
         let Some(Proposed { state, tag }) = self.proposed.take() else { return };
@@ -323,7 +361,10 @@ impl Node {
                     .to_string();
                 (None, Reply::Failed(Failure::Invalid(why)))
             }
-            Reply::Failed(_) => (None, reply),
+            Reply::Failed(_) => {
+                self.doubt_next_epoch(now);
+                (None, reply)
+            }
         };
         if let Some(state) = decided {
             self.adopt(now, state, out);
@@ -340,7 +381,7 @@ impl Node {
             return;
         }
         let write_timeout_us = u64::from(self.settings.timing.write_timeout_ms) * 1_000;
-        self.settled_us = now.mono_us + write_timeout_us;
+        (self.settled_us, self.undecided_us) = (now.mono_us + write_timeout_us, None);
         let (topology, next) = (self.settings.topology.clone(), self.settings.next.clone());
         // No change ends without a node that stays. So this one has lost its disk since, even if it
         // has read all that other empty nodes had.
@@ -415,6 +456,10 @@ impl Node {
     pub(super) fn end_change(&mut self, now: Now, out: &mut Vec<Effect>) {
         if self.proposed.is_some() {
             return;
+        }
+        if self.undecided_us.take_if(|us| *us <= now.mono_us).is_some() {
+            self.proposed = Some(Proposed { state: self.cluster_state(), tag: None });
+            return self.ask(now, self.next_epoch_key(), Operation::Get, None, out);
         }
         let Some(next) = &self.settings.next else { return self.remove_failed(now, out) };
         let (own, epoch) = (self.settings.id, self.routing.epoch());

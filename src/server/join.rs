@@ -181,7 +181,10 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
                 return Err(Status::unavailable(format!("{failure}. {NO_MAJORITY}")));
             }
             Reply::Failed(Failure::Overloaded { what }) => return Err(Status::unavailable(what)),
-            Reply::Failed(failure) => return Err(Status::unavailable(failure.to_string())),
+            Reply::Failed(failure) => {
+                let open = "The change may still take place: see `quorate status` in some seconds";
+                return Err(Status::unavailable(format!("{failure}. {open}")));
+            }
             Reply::Written { .. } | Reply::Read(_) => {}
         }
     }

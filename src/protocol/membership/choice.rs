@@ -22,6 +22,10 @@ impl Membership {
         self.index(id).is_some_and(|index| self.members[index].damped_until_us > now_us)
     }
 
+    pub fn end_damping(&mut self) {
+        self.members.iter_mut().for_each(|member| member.damped_until_us = 0);
+    }
+
     /// For how long a member has been down, in the eyes of those that watch it.
     pub fn down_for_us(&self, id: NodeId, now_us: u64) -> u64 {
         let since_us = self.index(id).and_then(|index| self.members[index].down_since_us);

@@ -158,3 +158,24 @@ fn a_slow_link_to_an_empty_node_carries_few_pages_twice_and_no_repairs() {
     cluster.run(5_000 * MS);
     assert_eq!(cluster.counters(1).hints_done, 4_000);
 }
+
+#[test]
+fn a_change_that_was_accepted_takes_place_although_its_proposer_has_died() {
+    for all_restart in [false, true] {
+        let mut cluster = limited(settings(5, 3), Limits::default());
+        let has_proposed = std::cell::Cell::new(false);
+        cluster.lose(move |_, to, message| {
+            has_proposed.set(has_proposed.get() || matches!(message, Message::Accept { .. }));
+            has_proposed.get() && to == NodeId(1)
+        });
+        let leave = vec![NodeId(5)];
+        let change = crate::topology::TopologyChange { leave, ..Default::default() };
+        cluster.step(NodeId(1), Input::Change { tag: 1_000, change });
+        cluster.run(100 * MS);
+        cluster.heal();
+        (1..=if all_restart { 5 } else { 1 }).for_each(|id| cluster.boot(NodeId(id), 101));
+        assert!((1..=5).all(|id| cluster.node(id).cluster_state().epoch == 1));
+        cluster.run(30_000 * MS);
+        assert_eq!(cluster.node(1).cluster_state().members.len(), 4, "{all_restart}");
+    }
+}

@@ -103,6 +103,8 @@ fn a_node_that_comes_and_goes_is_asked_last() {
         let is_flapping = cluster.node(1).membership.is_flapping(NodeId(3), now_us);
         assert_eq!(is_flapping, incarnation > 101, "{incarnation}");
     }
+    cluster.step(NodeId(2), Input::CompareRecords);
+    assert!(!cluster.node(2).membership.is_flapping(NodeId(3), cluster.now_us), "a repair waits");
     cluster.run(21_000 * MS);
     assert!(!cluster.node(1).membership.is_flapping(NodeId(3), cluster.now_us));
 }
