@@ -73,7 +73,7 @@ impl Fate {
                 "by a write that had seen it, or that began after its acknowledgement"
             }
             Fate::Deleted => "by a client that may have seen it",
-            Fate::Undecided => "its key was not read at the end, or is a counter that cannot tell",
+            Fate::Undecided => "the reads of its key at the end are missing, or cannot tell",
             Fate::Resurrected => "there again after its delete",
             Fate::Overwritten => "by a concurrent write that had not seen it",
             Fate::Lost => "gone, though no write took its place",

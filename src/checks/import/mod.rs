@@ -123,6 +123,7 @@ pub fn import(text: &str) -> Result<Imported<'_>, Error> {
         return Ok(Imported { operations: table::read(text)?, keys, values, lines });
     }
     let events = event::events(text)?;
+    in_order_of_time(&events)?;
     let mut importer = Importer {
         imported: Imported {
             operations: Vec::with_capacity(events.len() / 2),
@@ -141,6 +142,29 @@ pub fn import(text: &str) -> Result<Imported<'_>, Error> {
         }
     }
     Ok(importer.imported)
+}
+
+/// Refuses the logs of several clients one after the other: an operation must not seem to follow
+/// one that, by its `:time`, began only after it had ended.
+fn in_order_of_time(events: &[Event<'_>]) -> Result<(), Error> {
+    // By client: when its open operation began, and the latest one that had ended before that line.
+    let (mut open, mut latest) = (BTreeMap::new(), None);
+    for event in events.iter().filter(|event| event.client.is_some()) {
+        let Some(time) = event.time else { continue };
+        if event.kind == Kind::Invoke {
+            open.insert(event.client, ((time, event.line), latest));
+        } else if let Some((begun, before)) = open.remove(&event.client) {
+            if let Some((start, line)) = before.filter(|(start, _)| time < *start) {
+                let problem = format!(
+                    "the operation ends at {time}, before that of line {line} begins at {start}; \
+                     allowed: lines in the order of `:time`"
+                );
+                return Err(Error::new(event.line, problem));
+            }
+            latest = latest.max(Some(begun));
+        }
+    }
+    Ok(())
 }
 
 struct Importer<'a> {

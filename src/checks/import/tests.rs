@@ -117,6 +117,14 @@ fn bad_histories_are_refused_with_their_line() {
         ("{:process 1, :type :ok, :f}", "line 1: `:f` has no value"),
         ("{:process 1, :type :ok}", "line 1: the operation has no :f"),
         ("0 :invoke :write 1\n0 :ok :write \"1\"\n", "line 2: found `\"1\"`; allowed: this or `1`"),
+        (
+            &format!(
+                "{begun}{{:process 1, :type :ok, :f :read, :time 9}}
+                 {{:process 2, :type :invoke, :f :read, :time 1}}
+                 {{:process 2, :type :ok, :f :read, :time 2}}"
+            ),
+            "line 4: the operation ends at 2, before that of line 1 begins at 9",
+        ),
         ("[1 2]", "line 1: found `1`; allowed: a map such as"),
         (&"[".repeat(99), "line 1: more than 64 collections in each other"),
     ] {
