@@ -59,6 +59,30 @@ fn our_own_nodes_answer_over_http() {
 }
 
 #[test]
+fn http_is_judged_like_our_own_client() {
+    let said = |lines: &str| {
+        let folder = tempfile::tempdir().unwrap();
+        let text = format!(
+            "name: x\nquestion: y\ntarget: http\nrecords: 20\nload: {{rate: 100}}
+retry_disturbed: 0\nphases: {{settle_s: 0, warm_up_s: 0, measure_s: 0.5}}\nmeasure: [promises]\n{lines}"
+        );
+        let output = experiment(folder.path(), &text).output().unwrap();
+        String::from_utf8_lossy(&output.stdout).into_owned() + &stderr(&output)
+    };
+    let diverged = said(
+        "cluster: {nodes: 5, strategies: {handoff: none, repair: none}}\nexpect: convergence
+workload: {proportions: {update: 1}}\nfaults: [link: {to: 5, messages: write, loss: 1, at_s: 0}]",
+    );
+    assert!(diverged.contains("Failed: ") && diverged.contains("diverged"), "{diverged}");
+    for (conflict, workload) in [("vector_clock", "a"), ("{crdt: {type: pn_counter}}", "f")] {
+        let cluster = format!("cluster: {{strategies: {{conflict: {conflict}}}}}");
+        let said =
+            said(&format!("{cluster}\nworkload: {workload}\nexpect: [durability, 'failed < 10%']"));
+        assert!(said.contains("Passed"), "{said}");
+    }
+}
+
+#[test]
 fn redis_and_its_cluster_take_the_same_load() {
     if is_here("redis-server") {
         drives("redis", 1);

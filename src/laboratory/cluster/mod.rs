@@ -17,6 +17,7 @@ use crate::error::Error;
 use crate::prediction::Delays;
 use crate::spec::ClusterSpec;
 use crate::target::Target;
+use http::{PROBE_LIMIT, metrics};
 use ports::{free_members, free_port};
 use quorate_config::{Listen, MemberConfig, NodeConfig};
 use quorate_strategies::NodeId;
@@ -35,7 +36,6 @@ use std::time::{Duration, Instant};
 const START_LIMIT: Duration = Duration::from_secs(30);
 /// A node that was asked to stop is killed after this long.
 const STOP_LIMIT: Duration = Duration::from_secs(5);
-const PROBE_LIMIT: Duration = Duration::from_millis(500);
 /// The running program, even if its file has been rebuilt since: all nodes run the same one.
 const PROGRAM: &str = "/proc/self/exe";
 const POLL: Duration = Duration::from_millis(20);
@@ -166,7 +166,7 @@ impl Cluster {
     pub fn running(servers: &[SocketAddr]) -> Cluster {
         let named = servers.iter().zip(1_u64..).map(|(address, id)| {
             let is_here = address.ip().is_loopback();
-            (NodeId(id), is_here.then(|| listener(address.port())).flatten())
+            (NodeId(id), is_here.then(|| listener(*address)).flatten())
         });
         Cluster { nodes: Vec::new(), named: named.collect() }
     }
@@ -227,7 +227,8 @@ impl Cluster {
 
     /// Lets the peaks of the nodes' memory count from here on.
     pub fn forget_peaks(&self) {
-        self.nodes.iter().for_each(|node| forget_peak(node.child.id()));
+        let started = self.nodes.iter().map(|node| node.child.id());
+        started.chain(self.named_processes()).for_each(forget_peak);
     }
 
     /// Name and log file of every node.
@@ -247,10 +248,12 @@ impl Cluster {
         sums
     }
 
-    /// Gauges of each node that answers.
-    pub fn gauges(&self) -> Vec<BTreeMap<String, f64>> {
-        let alive = self.nodes.iter().filter(|node| node.ended.is_none() && !node.killed);
-        alive.map(|node| http::gauges(&node.metrics())).collect()
+    /// Reads the gauges of each member; none of one that does not answer. That may take long, so
+    /// it is not for the thread that ends faults.
+    pub fn gauges(&self) -> impl FnOnce() -> Vec<BTreeMap<String, f64>> + Send + use<> {
+        let members = self.nodes.iter().filter(|node| !node.has_left);
+        let addresses: Vec<SocketAddr> = members.map(|node| node.member.http).collect();
+        move || addresses.into_iter().map(|at| http::gauges(&metrics(at))).collect()
     }
 
     /// How long messages took so far, of all nodes that answer.
@@ -428,15 +431,8 @@ impl Node {
         http::counters(&self.metrics())
     }
 
-    /// Its page of metrics; empty if it does not answer.
     fn metrics(&self) -> String {
-        if !self.is_ours {
-            return String::new();
-        }
-        match http::get(self.member.http, "/metrics", PROBE_LIMIT) {
-            Ok((200, page)) => page,
-            _ => String::new(),
-        }
+        if self.is_ours { metrics(self.member.http) } else { String::new() }
     }
 
     fn reap(&mut self) {

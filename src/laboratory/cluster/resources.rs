@@ -3,6 +3,7 @@
 use crate::report::trial::ProcessUse;
 use std::collections::BTreeMap;
 use std::fs;
+use std::net::{IpAddr, SocketAddr};
 
 /// What a process has used since its start.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -65,12 +66,16 @@ pub fn used(begin: &Usages, end: Usages) -> Vec<ProcessUse> {
     end.into_iter().map(since).collect()
 }
 
-/// The process that listens at a port of this machine, if this one may know it.
-pub fn listener(port: u16) -> Option<u32> {
+/// The process that listens at an address of this machine, if this one may know it.
+pub fn listener(address: SocketAddr) -> Option<u32> {
     let tables =
         ["/proc/net/tcp", "/proc/net/tcp6"].map(|it| fs::read_to_string(it).unwrap_or_default());
-    let socket =
-        tables.iter().flat_map(|table| table.lines()).find_map(|line| socket(line, port))?;
+    let at = |ip: IpAddr| {
+        let mut sockets = tables.iter().flat_map(|table| table.lines()).filter_map(socket);
+        sockets.find(|(at, _)| *at == SocketAddr::new(ip, address.port())).map(|(_, it)| it)
+    };
+    let any_of_v4 = || at(IpAddr::from([0; 4])).filter(|_| address.is_ipv4());
+    let socket = at(address.ip()).or_else(any_of_v4).or_else(|| at(IpAddr::from([0_u8; 16])))?;
     let wanted = format!("socket:[{socket}]");
     let ids = fs::read_dir("/proc").ok()?.flatten();
     ids.filter_map(|entry| entry.file_name().to_str()?.parse().ok()).find(|pid: &u32| {
@@ -81,12 +86,16 @@ pub fn listener(port: u16) -> Option<u32> {
     })
 }
 
-/// The socket of a line of proc(5) net/tcp, if it listens at this port.
-fn socket(line: &str, port: u16) -> Option<&str> {
+/// The address and the socket of a line of proc(5) net/tcp, if it listens.
+fn socket(line: &str) -> Option<(SocketAddr, &str)> {
     let fields: Vec<&str> = line.split_whitespace().collect();
-    let (_, local) = fields.get(1)?.rsplit_once(':')?;
-    let listens = *fields.get(3)? == "0A" && u16::from_str_radix(local, 16) == Ok(port);
-    fields.get(9).copied().filter(|_| listens)
+    let (host, port) = fields.get(1).filter(|_| fields.get(3) == Some(&"0A"))?.split_once(':')?;
+    // Words of four bytes, each in the order of this machine.
+    let word = |at: usize| u32::from_str_radix(host.get(at..at + 8)?, 16).ok();
+    let bytes: Vec<u8> = (0..).step_by(8).map_while(word).flat_map(u32::to_ne_bytes).collect();
+    let v4 = <[u8; 4]>::try_from(&bytes[..]).map(IpAddr::from);
+    let ip = v4.or_else(|_| <[u8; 16]>::try_from(&bytes[..]).map(IpAddr::from)).ok()?;
+    Some((SocketAddr::new(ip.to_canonical(), u16::from_str_radix(port, 16).ok()?), fields.get(9)?))
 }
 
 /// For how long the threads of a process have run: the first field of their proc(5) schedstat.
@@ -151,10 +160,12 @@ mod tests {
     #[test]
     fn the_process_behind_a_port_is_found() {
         let held = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-        let port = held.local_addr().unwrap().port();
-        assert_eq!(listener(port), Some(std::process::id()));
-        drop(held);
-        assert_eq!(listener(port), None);
+        let address = held.local_addr().unwrap();
+        assert_eq!(listener(address), Some(std::process::id()));
+        assert_eq!(listener(([127, 0, 0, 2], address.port()).into()), None);
+        let any = std::net::TcpListener::bind("0.0.0.0:0").unwrap();
+        let port = any.local_addr().unwrap().port();
+        assert_eq!(listener(([127, 0, 0, 2], port).into()), Some(std::process::id()));
     }
 
     #[test]

@@ -20,14 +20,29 @@ pub struct Connection {
 impl Connection {
     /// Connects to every server of the target.
     pub fn open(cluster: &Cluster, planned: &Planned) -> Result<Connection, Error> {
+        Connection::connect(cluster, planned, false)
+    }
+
+    /// One that can ask each owner of a key. None: the usual one can.
+    pub fn to_owners(cluster: &Cluster, planned: &Planned) -> Result<Option<Connection>, Error> {
+        let is_needed = !planned.target.build().reaches_owners();
+        is_needed.then(|| Connection::connect(cluster, planned, true)).transpose()
+    }
+
+    fn connect(cluster: &Cluster, planned: &Planned, to_owners: bool) -> Result<Connection, Error> {
         let target = planned.target.build();
         let started: Vec<Member> = cluster.members().copied().collect();
         let addresses = match started.is_empty() {
             true => resolve(target.running()).map_err(Error::Client)?,
             false => started.iter().map(|member| member.grpc).collect(),
         };
-        let servers =
-            Servers { addresses, started, cluster: &planned.cluster, load: &planned.load };
+        let servers = Servers {
+            addresses,
+            started,
+            cluster: &planned.cluster,
+            load: &planned.load,
+            to_owners,
+        };
         let failed = |error: std::io::Error| Error::Client(error.to_string());
         let runtime =
             tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(failed)?;

@@ -97,6 +97,9 @@ fn facts(planned: &Planned) -> Vec<String> {
         facts.extend(has_engine.then(|| format!("engine {engine}")));
         facts.push(format!("conflict {}", cluster.strategies.conflict.name()));
     }
+    if planned.target.name() == "http" && !planned.target.build().running().is_empty() {
+        facts.push("other settings of the nodes as the file says (not checked)".to_string());
+    }
     let (network, disk) = (Link::default(), DiskSpeed::default());
     let usual = settings(&ClusterSpec::default(), &network, &disk, &Load::default());
     let tells = |setting: &(String, String)| match setting.0.as_str() {

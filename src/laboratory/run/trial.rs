@@ -7,6 +7,7 @@ use crate::faults::ranges::KeyRanges;
 use crate::faults::schedule::fine_steps;
 use crate::faults::{InjectedFaults, Timeline, impact};
 use crate::load::batch::Batch;
+use crate::load::connection::Connection;
 use crate::load::last_reads::{LastReads, SETTLE};
 use crate::load::{Clock, LoadResult, OfferedLoad, Parameters, Running, Store, Tokens};
 use crate::matrix::Planned;
@@ -52,7 +53,7 @@ struct Observations {
     processes: Vec<ProcessUse>,
     machine: Option<MachineUse>,
     counters: BTreeMap<String, f64>,
-    samples: GaugeSamples,
+    table_entries: Vec<f64>,
     /// Of messages between the nodes.
     delays: Delays,
     faults: InjectedFaults,
@@ -142,8 +143,16 @@ impl TrialRunner<'_> {
         if !self.settle(SETTLE)? {
             return Ok(());
         }
+        let own = match Connection::to_owners(self.cluster, planned) {
+            Ok(own) => own,
+            Err(error) => {
+                self.progress.say(&format!("no copy can be read: {error}"));
+                return Ok(());
+            }
+        };
+        let store = own.as_ref().map_or(self.store, Connection::store);
         for reads in LastReads::batches(measured, planned, &clock) {
-            let batch = Batch::begin(Arc::clone(self.store), reads);
+            let batch = Batch::begin(Arc::clone(store), reads);
             if let Err(message) = batch.wait(&mut |_| !stop()) {
                 self.progress.say(&format!("some copies cannot be read: {message}"));
             }
@@ -162,7 +171,7 @@ impl TrialRunner<'_> {
         let observed = Observed {
             acknowledged: acknowledged.sum(),
             counters: &seen.counters,
-            table_entries: &seen.samples.table_entries,
+            table_entries: &seen.table_entries,
             noticed: &seen.faults.noticed,
         };
         let mut measures = measures(planned, &observed);
@@ -231,7 +240,7 @@ impl TrialRunner<'_> {
             processes,
             machine,
             counters,
-            samples,
+            table_entries: samples.table_entries(),
             delays: delays(self.cluster).since(&earlier),
             faults: timeline.finish(),
         }))
@@ -261,7 +270,7 @@ impl TrialRunner<'_> {
             }
             timeline.advance(now_s - warm_up_s, self.cluster)?;
             if let Some(samples) = &mut samples {
-                samples.sample(now_s - warm_up_s, || self.cluster.gauges());
+                samples.sample(now_s - warm_up_s, self.cluster.gauges());
             }
             if now_s >= end_s {
                 return Ok(true);

@@ -1,23 +1,27 @@
 //! Our own cluster, through its HTTP API.
 
-use super::quorate::{owners, promise};
-use super::tasks::{Ask, Lost, Tasks, failed, found, no_counter, written};
+use super::quorate::{Quorate, owners, promise};
+use super::tasks::{Ask, Lost, Tasks, failed, shown};
 use super::{Connecting, Owners, Servers, Target, check_servers, is_for_all};
 use crate::report::trial::Promise;
 use crate::spec::ClusterSpec;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::TokioExecutor;
-use quorate_api::{Operation, Reply, Request};
+use quorate_api::{Failure, Operation, Reply, Request, token};
 use quorate_schema::of;
+use quorate_strategies::conflict::Answer;
 use quorate_strategies::{Entry, read};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::net::SocketAddr;
-use tonic::codegen::http::{self, Method, StatusCode};
+use tonic::codegen::http::header::{ETAG, HeaderName, IF_MATCH, IF_NONE_MATCH};
+use tonic::codegen::http::{self, Method, Response, StatusCode};
 
 pub(super) const ENTRY: Entry<dyn Target> = Entry {
     name: "http",
@@ -51,9 +55,14 @@ impl Target for Http {
         owners(cluster)
     }
 
-    /// Levels travel with each request. The client opens the connections that it needs.
+    fn reaches_owners(&self) -> bool {
+        false
+    }
+
+    /// Levels and tokens travel with each request. The client opens the connections that it needs.
     fn follows(&self, field: &str) -> bool {
         let is_level = field.starts_with("load.levels")
+            || field == "load.context"
             || ["cluster.replication.r", "cluster.replication.w"].contains(&field);
         let is_of_nodes = field.starts_with("cluster.") && self.running().is_empty();
         is_level || is_of_nodes || is_for_all(field) && field != "load.connections"
@@ -75,14 +84,22 @@ impl Target for Http {
                 .into_iter()
                 .map(|address| Node { address, client: client.clone() })
                 .collect();
+            if let Some(node) = nodes.first().filter(|_| servers.to_owners) {
+                let mut addresses = servers.addresses.clone();
+                if servers.started.is_empty() {
+                    let status = node.status().await?;
+                    let members = status["members"].as_array().into_iter().flatten();
+                    let grpc = members.filter_map(|it| Some(it["grpc"].as_str()?.to_string()));
+                    addresses = super::resolve(&grpc.collect::<Vec<_>>())?;
+                }
+                let started = Vec::new();
+                return Quorate.connect(&Servers { addresses, started, ..*servers }).await;
+            }
             for node in &nodes {
                 node.ready().await.map_err(|error| format!("{}: {error}", node.address))?;
             }
             if let Some(node) = nodes.first().filter(|_| !self.running().is_empty()) {
-                let status = node.send(Method::GET, "/v1/status", Bytes::new()).await;
-                let status = status.and_then(|(_, body)| Ok(serde_json::from_slice(&body)?));
-                let status = status.map_err(|error| format!("{}: {error}", node.address))?;
-                is_as_described(&status, servers.cluster)?;
+                is_as_described(&node.status().await?, servers.cluster)?;
             }
             // HTTP/1.1 has one request in flight on a connection: the client opens what it needs.
             Ok(Tasks::store(nodes, 1, [servers.timeout_ms(); 2]))
@@ -120,8 +137,14 @@ struct Node {
 type Failed = Box<dyn std::error::Error + Send + Sync>;
 
 impl Node {
+    async fn status(&self) -> Result<Value, String> {
+        let status = self.send(Method::GET, "/v1/status", None, Bytes::new()).await;
+        let status = status.and_then(|it| Ok(serde_json::from_slice(it.body())?));
+        status.map_err(|error| format!("{}: {error}", self.address))
+    }
+
     async fn ready(&self) -> Result<(), Failed> {
-        match self.send(Method::GET, "/health/ready", Bytes::new()).await?.0 {
+        match self.send(Method::GET, "/health/ready", None, Bytes::new()).await?.status() {
             StatusCode::OK => Ok(()),
             status => Err(format!("/health/ready answers {status}").into()),
         }
@@ -131,15 +154,16 @@ impl Node {
         &self,
         method: Method,
         path: &str,
+        header: Option<(HeaderName, String)>,
         body: Bytes,
-    ) -> Result<(StatusCode, Bytes), Failed> {
-        let request = http::Request::builder()
-            .method(method)
-            .uri(format!("http://{}{path}", self.address))
-            .body(Full::new(body))?;
-        let answer = self.client.request(request).await?;
-        let status = answer.status();
-        Ok((status, answer.into_body().collect().await?.to_bytes()))
+    ) -> Result<Response<Bytes>, Failed> {
+        let uri = format!("http://{}{path}", self.address);
+        let mut request = http::Request::builder().method(method).uri(uri);
+        if let Some((name, value)) = header {
+            request = request.header(name, value);
+        }
+        let (head, body) = self.client.request(request.body(Full::new(body))?).await?.into_parts();
+        Ok(Response::from_parts(head, body.collect().await?.to_bytes()))
     }
 }
 
@@ -149,7 +173,7 @@ impl Ask for Node {
     }
 
     async fn ask(&self, request: Request) -> Result<Reply, Lost> {
-        let Request { key, operation, level, .. } = request;
+        let Request { key, operation, level, context, .. } = request;
         let mut path = "/v1/kv/".to_string();
         for byte in &key {
             match byte {
@@ -158,36 +182,64 @@ impl Ask for Node {
             }
         }
         let reads = operation == Operation::Get;
-        if let Some(level) = level {
-            path.push_str(&format!("?{}={level}", if reads { "r" } else { "w" }));
-        }
-        let (method, body) = match operation {
-            Operation::Get => (Method::GET, Bytes::new()),
+        let level = level.map(|level| format!("{}={level}", if reads { "r" } else { "w" }));
+        let (method, body, option) = match operation {
+            Operation::Get => (Method::GET, Bytes::new(), Some("raw".to_string())),
             Operation::Put { value, ttl_ms, .. } => {
-                if let Some(ttl_ms) = ttl_ms {
-                    path.push_str(&format!("&ttl={}", ttl_ms as f64 / 1_000.0));
-                }
-                (Method::PUT, value)
+                (Method::PUT, value, ttl_ms.map(|ms| format!("ttl={}", ms as f64 / 1_000.0)))
             }
-            Operation::Delete => (Method::DELETE, Bytes::new()),
-            Operation::Increment(_) => return Ok(no_counter()),
+            Operation::Delete => (Method::DELETE, Bytes::new(), None),
+            Operation::Increment(by) => {
+                path.push_str("/increment");
+                (Method::POST, format!("{{\"by\": {by}}}").into(), None)
+            }
         };
-        Ok(match self.send(method, &path, body).await {
-            Ok((StatusCode::OK | StatusCode::NO_CONTENT, _)) if !reads => written(),
-            Ok((StatusCode::OK, value)) => found(Some(value)),
-            Ok((StatusCode::NOT_FOUND, _)) => found(None),
-            Ok((status, body)) => {
-                let text = String::from_utf8_lossy(&body);
-                let maybe_done = !reads && !text.contains("not_done") && status.is_server_error();
-                failed(format!("{status} {text}"), maybe_done)
-            }
-            Err(error) if error.is::<http::Error>() => failed(error, false),
+        let seen = match context {
+            // Only linearizable keys have no level.
+            Some(none) if none.is_empty() => level.is_none().then(|| (IF_NONE_MATCH, "*".into())),
+            other => other.map(|it| (IF_MATCH, format!("\"{}\"", token::encode(&it)))),
+        };
+        for (mark, part) in ['?', '&'].into_iter().zip(level.iter().chain(&option)) {
+            path.push(mark);
+            path.push_str(part);
+        }
+        match self.send(method, &path, seen, body).await {
+            Ok(answer) => Ok(reply(answer, reads)),
+            Err(error) if error.is::<http::Error>() => Ok(failed(error, false)),
             Err(error) => {
                 let is_unsent = error.downcast_ref().is_some_and(legacy::Error::is_connect);
-                return Err(if is_unsent { Lost::Unsent } else { Lost::Broken });
+                Err(if is_unsent { Lost::Unsent } else { Lost::Broken })
             }
-        })
+        }
     }
+}
+
+fn reply(answer: Response<Bytes>, reads: bool) -> Reply {
+    let tag = answer.headers().get(ETAG).and_then(|tag| tag.to_str().ok());
+    let context = tag.and_then(|tag| token::decode(tag.trim_matches('"')).ok()).unwrap_or_default();
+    let (status, body) = (answer.status(), answer.into_body());
+    let json = || serde_json::from_slice::<Value>(&body).unwrap_or_default();
+    let values: Vec<Bytes> = match status {
+        StatusCode::OK | StatusCode::NO_CONTENT if !reads => {
+            let stand_ins = json()["stand_ins"].as_u64().unwrap_or(0) as _;
+            return Reply::Written { context, stand_ins };
+        }
+        StatusCode::OK => vec![body],
+        StatusCode::NOT_FOUND if reads => Vec::new(),
+        StatusCode::MULTIPLE_CHOICES => {
+            let value = |it: &Value| match it["value"].as_str() {
+                Some(text) => Some(Bytes::copy_from_slice(text.as_bytes())),
+                None => Some(STANDARD.decode(it["value_base64"].as_str()?).ok()?.into()),
+            };
+            json()["siblings"].as_array().into_iter().flatten().filter_map(value).collect()
+        }
+        StatusCode::PRECONDITION_FAILED => return Reply::Failed(Failure::OtherVersion { context }),
+        _ => {
+            let maybe_done = !reads && json()["outcome"] != "not_done" && status.is_server_error();
+            return failed(format!("{status} {}", String::from_utf8_lossy(&body)), maybe_done);
+        }
+    };
+    Reply::Read(Answer { values: values.into_iter().map(shown).collect(), context })
 }
 
 #[cfg(test)]

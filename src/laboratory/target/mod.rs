@@ -97,6 +97,11 @@ pub trait Target: Send + Sync {
     /// Who holds each key on the servers that are started.
     fn owners(&self, cluster: &ClusterSpec) -> Owners;
 
+    /// Whether the client of the load can read each copy of a key.
+    fn reaches_owners(&self) -> bool {
+        true
+    }
+
     /// Whether it does what this field of an experiment says, such as `cluster.engine.lsm.sync`.
     fn follows(&self, field: &str) -> bool {
         is_for_all(field)
@@ -160,6 +165,8 @@ pub struct Servers<'a> {
     pub started: Vec<Member>,
     pub cluster: &'a ClusterSpec,
     pub load: &'a Load,
+    /// The client is for reading each copy: see [`Target::reaches_owners`].
+    pub to_owners: bool,
 }
 
 impl Servers<'_> {

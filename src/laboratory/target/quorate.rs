@@ -20,7 +20,7 @@ pub(super) const ENTRY: Entry<dyn Target> = Entry {
     build: |_| Ok(Box::new(Quorate)),
 };
 
-struct Quorate;
+pub(super) struct Quorate;
 
 impl Target for Quorate {
     fn owners(&self, cluster: &ClusterSpec) -> Owners {

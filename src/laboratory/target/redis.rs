@@ -90,6 +90,10 @@ impl Redis {
     ) -> Result<Box<dyn Target>, Invalid> {
         let settings: Settings = read(settings)?;
         check_servers(&settings.servers)?;
+        if !is_cluster && settings.servers.len() > 1 {
+            let allowed = "one server, or those of a `redis_cluster`";
+            return Err(Invalid::setting("servers", settings.servers.join(", "), allowed));
+        }
         Ok(Box::new(Redis { settings, is_cluster }))
     }
 }

@@ -133,11 +133,11 @@ impl<A: Ask> Store for Arc<Tasks<A>> {
 
 /// What a read found.
 pub fn found(value: Option<Bytes>) -> Reply {
-    let shown = |value| {
-        let payload = Payload { value, ..Payload::default() };
-        Shown { payload, version: Version::default() }
-    };
     Reply::Read(Answer { values: value.map(shown).into_iter().collect(), context: Bytes::new() })
+}
+
+pub fn shown(value: Bytes) -> Shown {
+    Shown { payload: Payload { value, ..Payload::default() }, version: Version::default() }
 }
 
 pub fn written() -> Reply {
