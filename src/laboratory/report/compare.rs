@@ -46,7 +46,7 @@ const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
 pub struct Line {
     pub figure: String,
     /// The geometric mean over the cells of that of their trials, so that the ratio is one of these
-    /// numbers by the other. The plain mean where some value is 0.
+    /// numbers by the other. The plain mean of what adds up, and where some value is 0.
     pub before: f64,
     pub after: f64,
     /// After by before, with its interval. None where chance cannot be told.
@@ -123,7 +123,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     let judged = compared.iter().zip(&comparisons).zip(holm(&ps));
     let lines = judged.map(|(((figure, sides), it), (is_real, level))| {
         let (low, high) = it.as_ref().map_or((f64::NAN, f64::NAN), |it| it.interval(level));
-        let [before, after] = sides.middles();
+        let [before, after] = sides.middles(figure);
         let shown = [before, after].map(|value| figure.show(value));
         let ratio = it.as_ref().map(Comparison::ratio);
         let (by_cell, cell_names) = sides.by_cell(figure);
@@ -153,7 +153,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     notes.extend(compared.iter().filter_map(|(_, sides)| sides.too_few.clone()));
     if pairs.len() > 1 {
         let mean = format!("the geometric mean over those of the {} cells", pairs.len());
-        let zeros = "the plain mean where some value is 0";
+        let zeros = "the plain mean of shares, of broken promises, and where some value is 0";
         notes.insert(0, format!("a figure is {mean} that have it; {zeros}"));
     }
     let [earlier, later] = [&old, &new].map(|it| it.iter().map(|it| it.disturbed).sum::<usize>());
@@ -637,6 +637,24 @@ mod tests {
         assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed operations went"));
         let found = difference(&runs[0], &runs[1], &[]).unwrap();
         assert!(found.lines.iter().all(|line| line.after >= line.before));
+    }
+
+    #[test]
+    fn the_ratio_of_shares_is_that_of_the_means_beside_it() {
+        let runs = [[30, 30], [1, 99]].map(|failed| {
+            let mut run = run(&[500.0, 900.0], 1.0);
+            for trial in &mut run.trials {
+                let at = usize::from(trial.cell.mode == Mode::Open { rate: 900.0 });
+                trial.operations.iter_mut().for_each(|it| it.outcomes.failed = failed[at]);
+            }
+            run
+        });
+        let lines = difference(&runs[0], &runs[1], &[]).unwrap().lines;
+        let failures: Vec<_> = lines.iter().filter(|it| it.figure.contains("failed")).collect();
+        assert!(!failures.is_empty());
+        for Line { before, after, ratio, .. } in failures {
+            assert!(after > before && (ratio.unwrap() - after / before).abs() < 1e-9);
+        }
     }
 
     #[test]

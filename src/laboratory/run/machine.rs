@@ -17,6 +17,8 @@ const STOLEN: f64 = 0.03;
 const DISK_MIB_PER_S: f64 = 2.0;
 /// The rest of the machine's time is not wrong by this share. So much must be of unseen processes.
 const UNSEEN: f64 = 0.2;
+/// A trial itself starts no more threads than this, and as many again every four seconds.
+const OWN_THREADS: f64 = 8.0;
 /// The parent of the kernel's threads. What they do is everybody's.
 const KERNEL: u32 = 2;
 /// A load that is late by this share of a limit has made the latencies itself.
@@ -30,6 +32,8 @@ struct Ticks {
     busy: f64,
     idle: f64,
     stolen: f64,
+    /// No time: the processes and threads that were started.
+    forks: f64,
 }
 
 /// What processes have used, together with their children that have ended (proc(5), stat and io).
@@ -72,8 +76,10 @@ impl Watch {
         let now = used_by_others(&processes(), &self.ours);
         let disk_bytes = (now.bytes - self.others.bytes).max(0);
         let seen = sees_all().then_some(now.ticks - self.others.ticks);
+        let has_strangers = end.forks - begin.forks > OWN_THREADS * (1.0 + lasted_s / 4.0);
+        let others = others_ticks(seen, has_strangers, busy - ours_s * per_second, all);
         (all > 0.0).then(|| MachineUse {
-            others: (others_ticks(seen, busy - ours_s * per_second, all) / all).clamp(0.0, 1.0),
+            others: (others / all).clamp(0.0, 1.0),
             stolen: (stolen / all).clamp(0.0, 1.0),
             waiting: (waited_s / lasted_s).clamp(0.0, 1.0),
             others_disk_mib_per_s: disk_bytes as f64 / f64::from(1 << 20) / lasted_s,
@@ -83,11 +89,12 @@ impl Watch {
 }
 
 /// `seen` in the other processes is exact. The `rest` of the machine's time is not: the kernel
-/// only samples it, and it includes the kernel's work for the nodes. It must do where processes
-/// are hidden, or where some have ended and taken their time with them.
-fn others_ticks(seen: Option<i64>, rest: f64, all: f64) -> f64 {
-    let seen = seen.map(|ticks| ticks as f64);
-    seen.filter(|seen| *seen >= 0.0 && rest - seen < UNSEEN * all).unwrap_or(rest)
+/// only samples it, at ticks that a round rate may hit every time, and it includes the kernel's
+/// work for the nodes. It must do where processes are hidden, or where strangers have come and gone
+/// and taken their time with them.
+fn others_ticks(seen: Option<i64>, has_strangers: bool, rest: f64, all: f64) -> f64 {
+    let is_all = |seen: &f64| *seen >= 0.0 && (!has_strangers || rest - seen < UNSEEN * all);
+    seen.map(|ticks| ticks as f64).filter(is_all).unwrap_or(rest)
 }
 
 /// A container, or `hidepid`, hides the kernel's threads with the processes of others.
@@ -158,7 +165,9 @@ fn ticks(stat: &str) -> Option<Ticks> {
     let [user, nice, system, idle, wait, irq, softirq, stolen] = *all.as_slice() else {
         return None;
     };
-    Some(Ticks { busy: user + nice + system + irq + softirq, idle: idle + wait, stolen })
+    let forks = stat.lines().find_map(|line| line.strip_prefix("processes ")?.parse().ok());
+    let busy = user + nice + system + irq + softirq;
+    Some(Ticks { busy, idle: idle + wait, stolen, forks: forks.unwrap_or_default() })
 }
 
 impl MachineUse {
@@ -222,8 +231,8 @@ mod tests {
 
     #[test]
     fn the_ticks_of_all_processors_are_read() {
-        let stat = "cpu  10 1 5 100 4 1 2 7 0 0\ncpu0 1 1 1 1 1 1 1 1 0 0\n";
-        assert_eq!(ticks(stat), Some(Ticks { busy: 19.0, idle: 104.0, stolen: 7.0 }));
+        let stat = "cpu  10 1 5 100 4 1 2 7 0 0\ncpu0 1 1 1 1 1 1 1 1 0 0\nprocesses 9\n";
+        assert_eq!(ticks(stat), Some(Ticks { busy: 19.0, idle: 104.0, stolen: 7.0, forks: 9.0 }));
         assert_eq!(ticks("cpu 1 2"), None);
         let pressure = "some avg10=35.81 avg60=66.66 avg300=69.53 total=2614251718\nfull total=0\n";
         assert_eq!(total_us(pressure), 2_614_251_718.0);
@@ -243,9 +252,10 @@ mod tests {
     fn the_time_of_others_is_that_of_their_processes_where_those_are_seen() {
         let stat = "7 (a) b) S 5 7 7 0 -1 4194304 90 80 70 60 1 20 300 4000 20 0 1 0";
         assert_eq!(parent_and_ticks(stat), Some((5, 4_321)));
-        let found = [Some(12), Some(-900), None].map(|seen| others_ticks(seen, 64.0, 400.0));
+        let found = [Some(12), Some(-900), None].map(|seen| others_ticks(seen, true, 64.0, 400.0));
         assert_eq!(found, [12.0, 64.0, 64.0]);
-        assert_eq!(others_ticks(Some(12), 190.0, 400.0), 190.0, "nobody waited for them");
+        assert_eq!(others_ticks(Some(12), true, 190.0, 400.0), 190.0, "nobody waited for them");
+        assert_eq!(others_ticks(Some(12), false, 190.0, 400.0), 12.0, "the load hit the ticks");
     }
 
     #[test]

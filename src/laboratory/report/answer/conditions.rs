@@ -123,6 +123,16 @@ impl Answer {
         (!out.is_empty()).then(|| out.join(". "))
     }
 
+    /// The choices that missed a limit, but not in all trials, and that the answer does not name.
+    pub fn open_sentence(&self) -> Option<String> {
+        let is_open = |it: &&Judged| !it.failures.is_empty() && !self.is_out(it);
+        let is_unsaid = |it: &&Judged| !self.sentence.contains(&it.name);
+        let open = self.choices.iter().filter(is_open).filter(is_unsaid);
+        let names = list(&open.map(|it| it.name.as_str()).collect::<Vec<_>>());
+        (self.outcome == Outcome::Undecided && !names.is_empty())
+            .then(|| format!("{names} missed a limit, perhaps by chance."))
+    }
+
     /// `Of the differences in CPU per operation, engine explains 62 % and conflict explains 11 %.`
     pub fn effects_sentence(&self) -> Option<String> {
         let part = |it: &super::Effect| format!("{} explains {}", it.decision, percent(it.share));

@@ -219,9 +219,10 @@ impl Figure {
     }
 
     /// Whether it counts events, or is their share. Then only the sum of the trials matters.
-    pub(super) fn adds_up(&self) -> bool {
+    pub(crate) fn adds_up(&self) -> bool {
         let is_share = matches!(self, Figure::Measure(it) if it.unit == "share");
-        is_share || *self == Figure::Failed || self.counts_violations() || self.is_rare()
+        let fails = matches!(self, Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_));
+        is_share || fails || self.counts_violations() || self.is_rare()
     }
 
     /// The values whose geometric mean stands for these.

@@ -35,6 +35,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
     };
     let notes = [
         Some(answer.sure.clone()),
+        answer.open_sentence(),
         (is_best && info.provenance.syncs_differ()).then(durability),
         best.and_then(|it| targets(&it.name, info, trials)),
         kept_by_luck(answer, info, trials),

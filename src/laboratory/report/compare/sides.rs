@@ -1,7 +1,7 @@
 //! The values of one figure in two runs, cell by cell.
 
 use super::{CELL_ALPHA, extremes};
-use crate::report::answer::{ALPHA, Figure, compare, fisher};
+use crate::report::answer::{ALPHA, Figure, fisher};
 use crate::report::group::{Group, Names};
 use crate::report::measure::OF_EVENTS;
 use crate::report::number;
@@ -77,12 +77,12 @@ impl Sides {
 
     /// Before and after, by the same kind of mean. Each cell counts once, however many of its
     /// trials were calm.
-    pub fn middles(&self) -> [f64; 2] {
-        let has_zeros = self.has_zeros();
-        let scaled = |value: &f64| if has_zeros { *value } else { value.ln() };
+    pub fn middles(&self, figure: &Figure) -> [f64; 2] {
+        let is_plain = self.has_zeros() || figure.adds_up();
+        let scaled = |value: &f64| if is_plain { *value } else { value.ln() };
         [&self.before, &self.after]
             .map(|cells| mean(cells.iter().map(|cell| mean(cell.iter().map(scaled)))))
-            .map(|middle| if has_zeros { middle } else { middle.exp() })
+            .map(|middle| if is_plain { middle } else { middle.exp() })
     }
 
     /// Whether some cell had no violation at all before, and has one now.
@@ -99,7 +99,9 @@ impl Sides {
         let cells = self.before.chunks(1).zip(self.after.chunks(1)).zip(&self.names);
         let cells = cells.filter(|((old, new), _)| old[0].len().min(new[0].len()) >= 3);
         let intervals: Vec<_> = cells
-            .filter_map(|((old, new), name)| Some((compare(new, old)?.interval(alpha), name)))
+            .filter_map(|((old, new), name)| {
+                Some((figure.compare(new, old)?.interval(alpha), name))
+            })
             .collect();
         let [mut low, mut high] = extremes(intervals.iter().map(|(interval, _)| *interval));
         if matches!(figure, Figure::Latency { percentile: 95.0.., .. }) {
