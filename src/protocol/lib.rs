@@ -79,6 +79,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 pub mod topology;
+mod undecided;
 mod wheel;
 
 pub use branch::Branch;
@@ -263,7 +264,9 @@ impl Node {
                 coordinator.disconnected(&mut ctx, peer);
             }
             Input::Loaded { ticket: bootstrap::PROGRESS, result } => self.resume(result),
-            Input::Loaded { ticket: topology::NEXT_EPOCH, result } => self.loaded_next(now, result),
+            Input::Loaded { ticket: undecided::NEXT_EPOCH, result } => {
+                self.loaded_next(now, result)
+            }
             Input::Loaded { ticket, result } => {
                 let (_, replica, mut ctx) = self.split(now, out);
                 replica.loaded(&mut ctx, ticket, result);
@@ -302,12 +305,6 @@ impl Node {
         }
         self.go_on_bootstrapping(now, out);
         self.arm_sweep(out);
-    }
-
-    fn compare_records(&mut self) {
-        self.membership.end_damping();
-        let members = self.settings.topology.members.iter().map(|member| member.id);
-        self.coordinator.compare_all(members.filter(|id| *id != self.settings.id));
     }
 
     fn client(&mut self, now: Now, tag: ClientTag, request: Request, out: &mut Vec<Effect>) {

@@ -66,6 +66,13 @@ impl Node {
         }
     }
 
+    /// An operator waits for a repair, also of nodes that went down again and again.
+    pub(super) fn compare_records(&mut self) {
+        self.membership.end_damping();
+        let members = self.settings.topology.members.iter().map(|member| member.id);
+        self.coordinator.compare_all(members.filter(|id| *id != self.settings.id));
+    }
+
     /// Handles one message, from a peer or from this node itself.
     pub(super) fn message(
         &mut self,

@@ -15,15 +15,12 @@
 //! repaired. The nodes that gain ranges read them from the others, and tell by gossip when they
 //! have them. Then the old members decide the next epoch.
 //!
-//! A proposer may die, or miss the answers. So whoever has accepted a value for the next epoch, and
-//! hears no more of it, reads the key. Otherwise the next change would carry it out, months later.
-//!
 //! A node that receives a message of an older epoch sends its own state back. If a replica is in
 //! another epoch, it refuses the request, and the coordinator tries again after a pause.
 
 use super::bootstrap::{Bootstrap, bearable_losses};
 use super::summary::RecordSummary;
-use super::{Address, ClientTag, Effect, Event, Health, Node, Now, Settings, Ticket};
+use super::{Address, ClientTag, Effect, Event, Health, Node, Now, Settings};
 use bytes::Bytes;
 use quorate_api::{Failure, Message, Operation, Reply, Request};
 use quorate_strategies::{Member, NodeId, Topology};
@@ -36,9 +33,6 @@ pub const SYSTEM_PREFIX: &[u8] = b"\0quorate/";
 
 /// Replies with this tag are for the node itself.
 pub(super) const OWN_TAG: ClientTag = ClientTag::MAX;
-
-/// The ticket with which a node that starts loads its own copy of the next epoch.
-pub(super) const NEXT_EPOCH: Ticket = 6;
 
 /// The members of one epoch.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,7 +77,7 @@ pub(super) struct Proposed {
     tag: Option<ClientTag>,
 }
 
-fn epoch_key(epoch: u64) -> Bytes {
+pub(super) fn epoch_key(epoch: u64) -> Bytes {
     [SYSTEM_PREFIX, format!("epoch/{epoch}").as_bytes()].concat().into()
 }
 
@@ -309,38 +303,6 @@ impl Node {
             Request { key, operation, level: None, context, timeout_ms: None, sloppy: None };
         let (coordinator, _, mut ctx) = self.split(now, out);
         coordinator.client(&mut ctx, OWN_TAG, request);
-    }
-
-    /// An earlier incarnation may have accepted a value for the next epoch.
-    pub(super) fn load_next_epoch(&self, out: &mut Vec<Effect>) {
-        let key = self.routing.storage_key(&self.next_epoch_key());
-        out.push(Effect::Load { ticket: NEXT_EPOCH, key, expires_us: u64::MAX });
-    }
-
-    pub(super) fn loaded_next(&mut self, now: Now, found: Result<Option<Bytes>, String>) {
-        if found != Ok(None) {
-            self.doubt_next_epoch(now);
-        }
-    }
-
-    pub(super) fn notice_proposal(&mut self, now: Now, message: &Message) {
-        if let Message::Accept { request, record, .. } = message
-            && request.key.starts_with(SYSTEM_PREFIX)
-            && request.key == self.next_epoch_key()
-            && record.ends_at_ms().is_none()
-        {
-            self.doubt_next_epoch(now);
-        }
-    }
-
-    fn next_epoch_key(&self) -> Bytes {
-        epoch_key(self.routing.epoch() + 1)
-    }
-
-    /// The next epoch may have been decided. If nobody tells so in time, this node reads it.
-    fn doubt_next_epoch(&mut self, now: Now) {
-        let timeout_us = u64::from(self.settings.timing.write_timeout_ms) * 1_000;
-        self.undecided_us.get_or_insert(now.mono_us + timeout_us);
     }
 
     /// What was decided on this node's own proposal.
