@@ -133,7 +133,7 @@ pub enum ClientError {
     NoMember { tried: String },
     #[error("{node} is no member; members: {known}")]
     NotAMember { node: NodeId, known: String },
-    #[error("{node} refuses: {why}")]
+    #[error("{node} says: {why}")]
     Refused { node: NodeId, why: String },
     #[error(
         "no answer from {node}: {cause}. The change may still take place: see `quorate status` in \

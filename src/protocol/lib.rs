@@ -133,7 +133,7 @@ pub struct Node {
     settled_us: u64,
     /// The change of the topology that this node has proposed, if there is one.
     proposed: Option<Proposed>,
-    /// When to read whether the next epoch was decided.
+    /// When to close the next epoch, which somebody has begun to decide.
     undecided_us: Option<u64>,
     /// The result of the proposal.
     decided: Option<Reply>,

@@ -319,14 +319,12 @@ impl Node {
                 let key = epoch_key(state.epoch);
                 self.proposed = Some(Proposed { state, tag: None });
                 self.ask(now, key, Operation::Get, None, out);
-                let why = "another change of the members came first; look at them and try again"
+                // It may be an earlier attempt at the same one.
+                let what = "another change of the members came first; look at them and try again"
                     .to_string();
-                (None, Reply::Failed(Failure::Invalid(why)))
+                (None, Reply::Failed(Failure::Overloaded { what }))
             }
-            Reply::Failed(_) => {
-                self.doubt_next_epoch(now);
-                (None, reply)
-            }
+            Reply::Failed(_) => (None, reply),
         };
         if let Some(state) = decided {
             self.adopt(now, state, out);
@@ -419,18 +417,15 @@ impl Node {
         if self.proposed.is_some() {
             return;
         }
-        if self.undecided_us.take_if(|us| *us <= now.mono_us).is_some() {
-            self.proposed = Some(Proposed { state: self.cluster_state(), tag: None });
-            return self.ask(now, self.next_epoch_key(), Operation::Get, None, out);
-        }
-        let Some(next) = &self.settings.next else { return self.remove_failed(now, out) };
+        let overdue = self.overdue_epoch(now);
         let (own, epoch) = (self.settings.id, self.routing.epoch());
         let holds = |member: &Member| self.membership.epoch_of(member.id) >= epoch;
-        if self.first_live_member() == Some(own)
-            && next.members.iter().all(holds)
-            && let Some(state) = self.cluster_state().moved()
-        {
-            self.propose(now, state, None, out);
+        let has_moved = self.settings.next.as_ref().is_some_and(|it| it.members.iter().all(holds));
+        let ends = has_moved && (overdue.is_some() || self.first_live_member() == Some(own));
+        match ends.then(|| self.cluster_state().moved()).flatten().or(overdue) {
+            Some(state) => self.propose(now, state, None, out),
+            None if self.settings.next.is_none() => self.remove_failed(now, out),
+            None => {}
         }
     }
 

@@ -1,9 +1,11 @@
-//! Finishes a change of the members that nobody follows any more.
+//! Closes an epoch that somebody has begun to decide.
 //!
-//! A proposer may die, or miss the answers. So whoever has accepted a value for the next epoch, and
-//! hears no more of it, reads the key. Otherwise the next change would carry it out, months later.
+//! A proposer may die, or miss the answers. A value that a minority has accepted would then be
+//! carried out by the next change, months later. But most of the committee have promised before any
+//! has accepted. So whoever has promised, and hears of no result, proposes that all stays as it is.
+//! That either finds the value, or overrules it for ever. A read would not overrule it.
 
-use super::topology::{SYSTEM_PREFIX, epoch_key};
+use super::topology::{ClusterState, SYSTEM_PREFIX, epoch_key};
 use super::{Effect, Node, Now, Ticket};
 use bytes::Bytes;
 use quorate_api::Message;
@@ -12,35 +14,37 @@ use quorate_api::Message;
 pub(super) const NEXT_EPOCH: Ticket = 6;
 
 impl Node {
-    /// An earlier incarnation may have accepted a value for the next epoch.
+    /// An earlier incarnation may have promised.
     pub(super) fn load_next_epoch(&self, out: &mut Vec<Effect>) {
-        let key = self.routing.storage_key(&self.next_epoch_key());
+        let key = self.routing.storage_key(&epoch_key(self.routing.epoch() + 1));
         out.push(Effect::Load { ticket: NEXT_EPOCH, key, expires_us: u64::MAX });
     }
 
     pub(super) fn loaded_next(&mut self, now: Now, found: Result<Option<Bytes>, String>) {
-        if found != Ok(None) {
-            self.doubt_next_epoch(now);
+        if matches!(found, Ok(Some(_))) {
+            self.await_epoch(now);
         }
     }
 
     pub(super) fn notice_proposal(&mut self, now: Now, message: &Message) {
-        if let Message::Accept { request, record, .. } = message
+        if let Message::Prepare { request, .. } | Message::Accept { request, .. } = message
             && request.key.starts_with(SYSTEM_PREFIX)
-            && request.key == self.next_epoch_key()
-            && record.ends_at_ms().is_none()
+            && request.key == epoch_key(self.routing.epoch() + 1)
         {
-            self.doubt_next_epoch(now);
+            self.await_epoch(now);
         }
     }
 
-    pub(super) fn next_epoch_key(&self) -> Bytes {
-        epoch_key(self.routing.epoch() + 1)
+    /// Gives the latest proposal its time. The members wait for unequal times.
+    fn await_epoch(&mut self, now: Now) {
+        let quarter_us = u64::from(self.settings.timing.write_timeout_ms) * 250;
+        self.undecided_us = Some(now.mono_us + quarter_us * (4 + self.settings.id.0 % 5));
     }
 
-    /// The next epoch may have been decided. If nobody tells so in time, this node reads it.
-    pub(super) fn doubt_next_epoch(&mut self, now: Now) {
-        let timeout_us = u64::from(self.settings.timing.write_timeout_ms) * 1_000;
-        self.undecided_us.get_or_insert(now.mono_us + timeout_us);
+    /// What to propose, if that time is over.
+    pub(super) fn overdue_epoch(&mut self, now: Now) -> Option<ClusterState> {
+        self.undecided_us.filter(|us| *us <= now.mono_us)?;
+        self.await_epoch(now);
+        Some(ClusterState { epoch: self.routing.epoch() + 1, ..self.cluster_state() })
     }
 }

@@ -179,3 +179,21 @@ fn a_change_that_was_accepted_takes_place_although_its_proposer_has_died() {
         assert_eq!(cluster.node(1).cluster_state().members.len(), 4, "{all_restart}");
     }
 }
+
+#[test]
+fn a_change_that_only_its_dead_proposer_has_accepted_never_takes_place() {
+    let mut cluster = limited(settings(5, 3), Limits::default());
+    cluster.lose(|_, _, message| matches!(message, Message::Accept { .. }));
+    let leave = vec![NodeId(5)];
+    let change = crate::topology::TopologyChange { leave, force: true, ..Default::default() };
+    cluster.step(NodeId(1), Input::Change { tag: 1_000, change });
+    cluster.run(100 * MS);
+    cluster.crash(NodeId(1));
+    cluster.heal();
+    cluster.run(10_000 * MS);
+    cluster.boot(NodeId(1), 101);
+    cluster.run(30_000 * MS);
+    for state in (1..=5).map(|id| cluster.node(id).cluster_state()) {
+        assert_eq!((state.epoch, state.members.len()), (2, 5));
+    }
+}

@@ -32,18 +32,18 @@ expect n6 holds k0 v
   4100.600 ms  n2 hears n4 n5, n3 hears n4 n5
   5012.450 ms  n2 marks n1 down
   5012.450 ms  n3 marks n1 down
-  6026.100 ms  n3 lives in epoch 2
-  6026.300 ms  n2 lives in epoch 2
-  6026.300 ms  n4 lives in epoch 2
-  6026.300 ms  n5 lives in epoch 2
   6100.000 ms  n4 suspects n1, score 2.10
   6100.000 ms  n5 suspects n1, score 2.10
+  7013.950 ms  n2 lives in epoch 2
+  7014.150 ms  n3 lives in epoch 2
+  7014.150 ms  n4 lives in epoch 2
+  7014.150 ms  n5 lives in epoch 2
   7100.000 ms  n4 marks n1 down
-  7100.000 ms  n4 marks n6 down
   7100.000 ms  n5 marks n1 down
-  7100.000 ms  n5 marks n6 down
-  7112.450 ms  n2 marks n6 down
-  7112.450 ms  n3 marks n6 down
+  8100.000 ms  n4 marks n6 down
+  8100.000 ms  n5 marks n6 down
+  8112.450 ms  n2 marks n6 down
+  8112.450 ms  n3 marks n6 down
   9112.850 ms  n1 hears n2 n3 n4 n5 n6, n2 hears n1 n6, n3 hears n1 n6, n6 hears n1 n2 n3 n4 n5
   9113.050 ms  n4 hears n1 n6, n5 hears n1 n6
  11113.400 ms  n6 has read its data from the other owners
