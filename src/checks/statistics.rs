@@ -83,7 +83,8 @@ type Cell = Vec<f64>;
 /// Compares two choices: for each load, in the same order, the values of their trials.
 ///
 /// None where chance cannot be told: a value that is not above 0, a load without trials, a choice
-/// without a repeat, or fewer than two repeats in all.
+/// without a repeat, or fewer than two repeats in all. Two trials of a coarse figure often tie, so
+/// it takes three to believe that they never vary.
 pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     let positive = |values: &Vec<f64>| !values.is_empty() && values.iter().all(|it| *it > 0.0);
     if a.is_empty() || a.len() != b.len() || !a.iter().chain(b).all(positive) {
@@ -99,6 +100,9 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     let cells = [logs(a), logs(b)].concat();
     let residuals: Vec<f64> = cells.iter().flat_map(residuals).collect();
     let (difference, error) = estimate(&cells)?;
+    if error == 0.0 && [a, b].iter().any(|cells| cells.concat().len() < 3) {
+        return None;
+    }
     let mut random = Xoshiro256PlusPlus::seed_from_u64(SEED);
     let mut resample = || {
         let mut draw = |_: &f64| residuals[random.random_range(0..residuals.len())];
@@ -401,7 +405,8 @@ mod tests {
         assert!(compare(&[vec![1.0]], &[vec![1.2, 1.201]]).is_none());
         assert!(compare(&[vec![0.0, 1.0]], &[vec![2.0, 2.0]]).is_none());
         assert!(compare(&[vec![1.0, 1.0]], &[vec![]]).is_none());
-        let exact = compare(&[vec![1.0, 1.0]], &[vec![2.0, 2.0]]).unwrap();
+        assert!(compare(&[vec![1.0; 2]], &[vec![2.0; 2]]).is_none());
+        let exact = compare(&[vec![1.0; 3]], &[vec![2.0; 3]]).unwrap();
         assert!(exact.p() < ALPHA && (exact.interval(ALPHA).1 - 0.5).abs() < 1e-9);
     }
 

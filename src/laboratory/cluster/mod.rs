@@ -12,7 +12,7 @@ pub mod http;
 mod ports;
 pub mod resources;
 
-use self::resources::{Usage, Usages, forget_peak, listener};
+use self::resources::{Usage, Usages, forget_peak, listener, other_program};
 use crate::error::Error;
 use crate::prediction::Delays;
 use crate::spec::ClusterSpec;
@@ -211,7 +211,10 @@ impl Cluster {
     /// What every node has used since its first start, also in processes that were killed.
     pub fn usage(&self) -> Usages {
         let of = |node: &Node| (node.member.id.to_string(), node.usage());
-        let named = |(id, pid): &(NodeId, Option<u32>)| Some((id.to_string(), Usage::of((*pid)?)?));
+        let named = |&(id, pid): &(NodeId, Option<u32>)| {
+            let name = other_program(pid?).map_or(id.to_string(), |it| format!("{id} ({it})"));
+            Some((name, Usage::of(pid?)?))
+        };
         self.nodes.iter().map(of).chain(self.named.iter().filter_map(named)).collect()
     }
 

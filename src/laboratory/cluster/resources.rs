@@ -86,6 +86,13 @@ pub fn listener(address: SocketAddr) -> Option<u32> {
     })
 }
 
+/// The program of a process, unless it is one of the stores. It may only forward their port.
+pub fn other_program(pid: u32) -> Option<String> {
+    let name = fs::read_to_string(format!("/proc/{pid}/comm")).ok()?;
+    let is_store = ["quorate", "redis", "etcd"].iter().any(|it| name.starts_with(it));
+    (!is_store).then(|| name.trim().to_string())
+}
+
 /// The address and the socket of a line of proc(5) net/tcp, if it listens.
 fn socket(line: &str) -> Option<(SocketAddr, &str)> {
     let fields: Vec<&str> = line.split_whitespace().collect();

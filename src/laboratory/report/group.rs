@@ -253,7 +253,7 @@ pub(super) fn per_second(operations: u64, trial: &Trial) -> f64 {
 }
 
 /// The process that offers the load; every other one is a node.
-const LOAD: &str = "load";
+pub(super) const LOAD: &str = "load";
 
 /// CPU seconds of all nodes, user and system.
 pub(super) fn server_cpu_s(trial: &Trial) -> f64 {

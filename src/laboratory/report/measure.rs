@@ -61,7 +61,7 @@ quantities! {
         "messages between nodes of every kind, heartbeats and gossip included, per \
          acknowledged operation";
     REQUEST_MESSAGES_PER_OPERATION: "request_messages_per_operation", "messages",
-        "messages between nodes that serve requests, heartbeats and gossip left out, per \
+        "messages between nodes for requests and repairs, heartbeats and gossip left out, per \
          acknowledged operation";
     BYTES_PER_OPERATION: "bytes_per_operation", "B",
         "bytes of all messages between nodes as they are encoded, without framing and \
@@ -111,7 +111,7 @@ quantities! {
     SPACE_AMPLIFICATION: "space_amplification", "copies by record",
         "how many times the tables and large values hold each record of a replica, counting old \
          versions; it is no size, so compression leaves it as it is; sampled once a second; \
-         missing below 1, and where the workload inserts or deletes";
+         missing below 1, and where the workload inserts, deletes or has a `ttl_s`";
     FALSE_POSITIVE_SHARE: "reads_in_vain_share", "share",
         "tables that were read because of a false positive of their filter, as a share of the \
          tables that did not hold the key";

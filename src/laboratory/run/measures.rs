@@ -127,8 +127,9 @@ fn storage(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     let false_positives = grown("bloom_false_positives");
     let copies = (planned.records * planned.cluster.replication.n as u64) as f64;
     let space: Vec<f64> = seen.table_entries.iter().map(|entries| entries / copies).collect();
-    // Inserts and deletes change the number of records. Below 1, many are still in memtables.
-    let is_known = planned.workload.share(|it| it.insert + it.delete) == 0.0;
+    // Otherwise the number of records changes. Below 1, many are still in memtables.
+    let workload = &planned.workload;
+    let is_known = workload.share(|it| it.insert + it.delete) == 0.0 && workload.ttl_s.is_none();
     let stalled_ms = (grown("stalled_us") + grown("slowed_us")) / 1e3;
     [
         WRITE_AMPLIFICATION.ratio(written, grown("flush_input_bytes") as u64),

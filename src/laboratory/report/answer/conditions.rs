@@ -43,6 +43,11 @@ impl Judged {
         self.trails.is_some() || self.ratio.is_some_and(|ratio| ratio.is_real)
     }
 
+    /// How many conditions it has missed, and the farthest by how much.
+    pub(super) fn rank(&self) -> (usize, f64) {
+        (self.failures.len(), self.failures.iter().fold(0.0, |most, it| it.distance.max(most)))
+    }
+
     /// Luck may have put it out, or behind.
     pub(super) fn leave_open(&mut self) {
         self.failures.iter_mut().for_each(|failure| failure.varies = true);
@@ -166,6 +171,9 @@ pub(super) fn failures_at(
             }
             _ => missed > 0,
         };
+        // Reads are fresh or not, but some are stale more often.
+        let stale = trials.iter().map(|it| figure::stale_reads(it)).fold(0.0, f64::max);
+        let stale = if limit.figure == Figure::Overlap { stale } else { 0.0 };
         let failure = || Failure {
             what: self::failure(limit, &trials),
             load: table.load_name(&table.loads[load]),
@@ -174,7 +182,8 @@ pub(super) fn failures_at(
             is_certain: limit.figure == Figure::Overlap && trials.iter().all(|it| !it.overlaps()),
             varies: !limit.is_promise() && missed < trials.len(),
             distance: limit.figure.middle(&values).map_or(f64::MAX, |middle| {
-                (middle - limit.value).abs() / if limit.value > 0.0 { limit.value } else { 1.0 }
+                let unit = if limit.value > 0.0 { limit.value } else { 1.0 };
+                (middle - limit.value).abs() / unit + stale
             }),
         };
         fails.then(|| (place, failure()))
@@ -244,7 +253,9 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
     let seen = seen.unwrap_or_else(|| format!("{} without data", limit.figure.title()));
     let missed = values.iter().filter(|value| !limit.allows(**value)).count();
     let which = if limit.is_promise() && missed > 1 { " in the worst trial" } else { "" };
-    format!("{seen}{which}, wanted {}", bound(limit))
+    let is_of_time = limit.figure == Figure::Measure(crate::report::measure::UNDETECTED_DEATHS);
+    let when = if is_of_time { " until the node was back or the trial over" } else { "" };
+    format!("{seen}{when}{which}, wanted {}", bound(limit))
 }
 
 /// Only a read of all copies that misses a write shows that it is gone.

@@ -195,6 +195,7 @@ pub const RATE_PRECISION: f64 = 1.1;
 pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     let mut answer = left_out::checked(trials, |it| best_choice(info, it).held_against(info, it));
     answer.sure = notes::beside(&answer, info, trials);
+    answer.next.take_if(|_| answer.outcome == Outcome::Undecided && notes::idle(trials).is_some());
     answer.invalid = notes::invalid_data(trials);
     answer.expected = answer.expected_sentence(info, trials);
     answer.effects.retain(|_| info.answer.is_some() || info.expect.is_none());
@@ -218,8 +219,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     rows.sort_by(|a, b| {
         let failures = |row: &Row| row.judged.failures.len();
         let rank = |row: &Row| (failures(row), row.score.is_infinite());
-        let distance = |row: &Row| row.judged.failures.iter().fold(0.0, |d, it| it.distance.max(d));
-        let nearer = distance(a).total_cmp(&distance(b));
+        let nearer = a.judged.rank().1.total_cmp(&b.judged.rank().1);
         rank(a).cmp(&rank(b)).then(nearer).then((sign * a.score).total_cmp(&(sign * b.score)))
     });
     let passing = rows.iter().filter(|row| row.judged.failures.is_empty()).count();

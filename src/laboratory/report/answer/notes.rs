@@ -10,7 +10,8 @@ use crate::report::group::{
     server_cpu_per_operation_us,
 };
 use crate::report::measure::{
-    LOST_WRITES, ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, WRITE_AMPLIFICATION,
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES, MISTAKES_PER_PEER_HOUR, ROUNDS_TO_INFORM_ALL,
+    SPACE_AMPLIFICATION, WRITE_AMPLIFICATION,
 };
 use crate::report::number;
 use crate::report::trial::{FaultWindow, Mode, RunInfo, Trial};
@@ -19,6 +20,7 @@ use crate::report::trial::{FaultWindow, Mode, RunInfo, Trial};
 const MUCH_SLOWER: f64 = 1.5;
 /// One that writes less and holds so many times as much has paid with space.
 const MUCH_LARGER: f64 = 1.2;
+const FAR: f64 = 1e6;
 /// A load that needs this share of a core may be what limits a closed loop.
 const BUSY_LOAD: f64 = 0.4;
 /// So large a share of stale reads is said unasked.
@@ -54,8 +56,8 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         unseen_losses(answer, trials),
         never_at_risk(info, trials),
         left_out_loads(answer, trials),
-        without_compactions(trials),
-        without_anti_entropy(trials),
+        idle(trials),
+        of_a_forwarder(answer, trials),
         without_calm_trials(trials),
     ];
     notes.into_iter().flatten().collect::<Vec<_>>().join(" ").trim().to_string()
@@ -142,6 +144,8 @@ pub(super) fn outage_in_a_closed_loop(answer: &Answer, trials: &[Trial]) -> Opti
 /// What the best choice has paid for its figure. A slower store needs less CPU for each request,
 /// and one that puts its compactions off writes less.
 fn price(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let detections = [DETECTION_TIME_S, DETECTED_BY_ALL_S].map(Figure::Measure);
+    let mistakes = Figure::Measure(MISTAKES_PER_PEER_HOUR);
     let (prices, least, why) = if answer.figure == Figure::Cpu.words() {
         let kinds = kinds_of(&trials.iter().collect::<Vec<_>>()).into_iter();
         let medians = kinds.map(|kind| Figure::Latency { kind, percentile: 50.0 });
@@ -149,6 +153,10 @@ fn price(answer: &Answer, trials: &[Trial]) -> Option<String> {
     } else if answer.figure == Figure::Measure(WRITE_AMPLIFICATION).words() {
         let why = "compactions that were still to come at the end are not counted";
         (vec![Figure::Measure(SPACE_AMPLIFICATION)], MUCH_LARGER, why)
+    } else if detections.iter().any(|it| it.words() == answer.figure) {
+        (vec![mistakes], MUCH_SLOWER, "who is quick to call a node dead is more often wrong")
+    } else if answer.figure == mistakes.words() {
+        (detections.to_vec(), MUCH_SLOWER, "who waits longer is less often wrong")
     } else {
         return None;
     };
@@ -158,16 +166,18 @@ fn price(answer: &Answer, trials: &[Trial]) -> Option<String> {
         .map(|judged| table.choices.iter().find(|it| it.name == judged.name));
     let (best, next) = best.zip(next)?;
     let times = |figure: Figure| {
-        let median = |trials: &Vec<&Trial>| number::median(&table.values(&figure, trials));
+        let median = |trials: &Vec<&Trial>| figure.middle(&table.values(&figure, trials));
         let loads = best.at.iter().zip(&next.at);
-        let ratios: Vec<f64> = loads.filter_map(|(a, b)| Some(median(a)? / median(b)?)).collect();
+        let ratios = loads.filter_map(|(a, b)| Some(median(a)? / median(b)?));
+        // Some against none is far more.
+        let ratios: Vec<f64> = ratios.filter(|it| !it.is_nan()).map(|it| it.min(FAR)).collect();
         Some((number::median(&ratios)?, figure.words()))
     };
     let (times, figure) =
         prices.into_iter().filter_map(times).max_by(|a, b| a.0.total_cmp(&b.0))?;
     let next = &next.name;
-    (times >= least)
-        .then(|| format!("Its {figure} is {times:.1} times that of {next}, though; {why}."))
+    let much = if times < FAR { format!("{times:.1} times") } else { "far above".to_string() };
+    (times >= least).then(|| format!("Its {figure} is {much} that of {next}, though; {why}."))
 }
 
 /// In a closed loop, a slow choice has less to do.
@@ -313,6 +323,22 @@ fn left_out_loads(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let names: Vec<String> = out.map(|load| all.load_name(load)).collect();
     let names = words::list(&names.iter().map(String::as_str).collect::<Vec<_>>());
     (!names.is_empty()).then(|| format!("That leaves out {names}, which some choice lacks."))
+}
+
+/// The strategies that are compared had nothing to do. More repeats would not change that.
+pub(super) fn idle(trials: &[Trial]) -> Option<String> {
+    without_compactions(trials).or_else(|| without_anti_entropy(trials))
+}
+
+/// Whoever holds the port of a running server is measured, and named if it is another program.
+fn of_a_forwarder(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    [Figure::Cpu, Figure::Memory].iter().find(|it| it.words() == answer.figure)?;
+    let mut all = trials.iter().flat_map(|trial| &trial.processes);
+    let program = all.find_map(|it| it.name.split_once(" (")?.1.strip_suffix(')'))?;
+    Some(format!(
+        "Mind that `{program}` holds the port of a server, so CPU and memory are its own. If it \
+         only forwards, they say nothing of the store."
+    ))
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {

@@ -6,17 +6,23 @@ use super::implied::MOST_FAILED;
 use super::wanted::{Limit, Relation};
 use crate::report::measure::{
     BROKEN_LINEARIZABILITY, BROKEN_READ_YOUR_WRITES, LOST_UPDATES, Quantity, SESSIONS,
-    STALE_READS_SHARE,
+    SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION,
 };
 use crate::report::trial::Trial;
 use crate::report::{group, number, verdict};
 
 /// That nothing went wrong says something only if it could have so many times.
 const LEAST_CHANCES: u64 = 10;
+/// With fewer flushes a trial sees a part of one cycle of compactions, and each repeat the same.
+const LEAST_FLUSHES: f64 = 30.0;
 
 impl Figure {
-    /// Says so if the usual one of these trials has too few operations for a percentile.
+    /// Says so if the usual one of these trials has too few operations for a percentile, or too few
+    /// flushes for an amplification.
     pub(crate) fn too_few(&self, trials: &[&Trial]) -> Option<String> {
+        if matches!(self, Figure::Measure(WRITE_AMPLIFICATION | SPACE_AMPLIFICATION)) {
+            return too_few_flushes(trials);
+        }
         let Figure::Latency { kind, percentile } = self else { return None };
         // Of so many, the slowest is beyond the percentile in half of the trials.
         let needed = (std::f64::consts::LN_2 * 100.0 / (100.0 - percentile)).floor().max(1.0);
@@ -127,6 +133,17 @@ impl Limit {
         };
         (found > 0 && (found as f64) < needed).then(|| lacks(found, what, needed))
     }
+}
+
+fn too_few_flushes(trials: &[&Trial]) -> Option<String> {
+    let each = |trial: &&Trial| {
+        let nodes = trial.processes.iter().filter(|it| it.name != group::LOAD).count();
+        Some(trial.counters.get("quorate_engine_flushes_total")? / nodes.max(1) as f64)
+    };
+    let usual = number::median(&trials.iter().filter_map(each).collect::<Vec<_>>())?;
+    (usual < LEAST_FLUSHES).then(|| {
+        format!("only {usual:.0} flushes of a node in a trial, and it takes {LEAST_FLUSHES}")
+    })
 }
 
 fn operations(trials: &[&Trial]) -> u64 {

@@ -223,13 +223,18 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
         Some(ratio) if ratio > MANY_TIMES => {
             format!("The trials differ too much among themselves to tell{}.", trials(found))
         }
+        Some(1.0) => "All their trials gave the same value; it may be too coarse.".to_string(),
         Some(ratio) => {
             let (most, trials) = (percent(ratio - 1.0), trials(found));
             let by_load = by_load(&first.judged, tied);
             format!("If they differ at all, then by at most {most}{trials}.{by_load}")
         }
         None if !missing.is_empty() => {
-            format!("No trial of {} had any {}.", list(&missing), found.goal.figure.title())
+            format!(
+                "No trial of {} could measure any {}.",
+                list(&missing),
+                found.goal.figure.title()
+            )
         }
         None if is_too_busy(found) => {
             let rows = found.rows[..found.passing].iter();
@@ -248,9 +253,7 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             let others = if names.len() < found.passing { " All others had some." } else { "" };
             format!("Each of these had none in most trials.{others}")
         }
-        None if has_too_few(found) => {
-            "A latency varies too much for fewer than 3 trials.".to_string()
-        }
+        None if has_too_few(found) => "This may vary too much for fewer than 3 trials.".to_string(),
         None if found.repeats > 1 => "Some values are 0 or missing: there is no ratio.".to_string(),
         None if found.disturbed > 0 => {
             format!(
@@ -282,7 +285,9 @@ fn disturbed(found: &Findings<'_>) -> String {
 }
 
 fn has_too_few(found: &Findings<'_>) -> bool {
-    found.repeats > 1 && found.repeats < found.goal.figure.least_trials()
+    let mut values = found.rows[..found.passing].iter().flat_map(|row| &row.cells).flatten();
+    let least = if values.all(|it| *it > 0.0) { 3 } else { found.goal.figure.least_trials() };
+    found.repeats > 1 && found.repeats < least
 }
 
 /// Whether disturbed trials are why there is no ratio.
@@ -364,13 +369,17 @@ fn none_meets(found: &Findings<'_>, first: &Row) -> Said {
     let sentence = match all {
         1 => format!("{} does not do what was asked: {}.", judged.name, judged.reasons()),
         _ => format!(
-            "None of {all} choices {}. {} came closest: {}.",
+            "None of {all} choices {}. {}{}: {}.",
             clauses(found),
             judged.name,
+            if judged.rank() < found.rows[1].judged.rank() { " came closest" } else { ", for one" },
             judged.reasons()
         ),
     };
-    let next = "Ask for less, offer a lower rate, or try other choices.";
+    let next = match judged.failures.iter().all(|it| it.is_certain) {
+        true => "Try other choices.",
+        false => "Ask for less, offer a lower rate, or try other choices.",
+    };
     let chance = "Some of its trials kept that, so another run may say otherwise.";
     let sure = if judged.may_meet() { chance } else { "" };
     (Outcome::NoneMeets, sentence, sure.to_string(), Some(next.to_string()))
@@ -390,7 +399,10 @@ fn sure(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> String {
         let (low, high, trials) = (percent(low), percent(high), trials(found));
         let low = low.trim_end_matches(" %");
         let range = if high == format!("{low} %") { high } else { format!("{low} to {high}") };
-        text = format!("Sure: the difference is {range}{trials}.");
+        text = match ratio.low == ratio.high {
+            true => format!("The difference is {range} in every repeat: there is no interval."),
+            false => format!("Sure: the difference is {range}{trials}."),
+        };
         text += &by_load(&first.judged, &[&rivals[0].judged]);
         if let [medians] = differences(&first.judged, &[&rivals[0].judged])[..]
             && (medians + 1.0 - 1.0 / ratio.ratio).abs() > WORTH_SEEING - 1.0

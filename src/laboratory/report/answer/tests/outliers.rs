@@ -117,3 +117,48 @@ fn a_trial_too_short_for_anti_entropy_is_said_to_be() {
     trials[0].counters.insert("quorate_comparison_bytes_total".into(), 1.0);
     assert!(!asked("{}", &trials).sure.contains("No owners compared"));
 }
+
+#[test]
+fn a_few_flushes_decide_no_amplification() {
+    let with = |flushes: f64| {
+        let mut trials = trials(3, [1.0; 3]);
+        for trial in &mut trials {
+            let written = f64::from(trial.cell.r) + 0.01 * f64::from(trial.cell.repeat);
+            trial.measures = vec![crate::report::measure::WRITE_AMPLIFICATION.of(written, 9)];
+            trial.counters.insert("quorate_engine_flushes_total".into(), flushes);
+        }
+        asked("{lowest: write_amplification, where: []}", &trials)
+    };
+    assert!(with(3.0).sentence.contains("only 3 flushes of a node"), "{:?}", with(3.0));
+    assert_eq!([with(3.0).outcome, with(30.0).outcome], [Outcome::Undecided, Outcome::Best]);
+}
+
+#[test]
+fn the_closest_to_fresh_has_the_fewest_stale_reads() {
+    let with = |stale: [f64; 2]| {
+        let mut trials = trials(3, [1.0, 2.0, 3.0]);
+        trials.retain(|it| it.cell.r < 3);
+        for trial in &mut trials {
+            trial.cell.r = 1;
+            trial.measures = vec![STALE_READS_SHARE.of(stale[trial.cell.w as usize - 1], 100)];
+        }
+        asked("{where: fresh}", &trials).sentence
+    };
+    assert!(with([0.08, 0.01]).contains("W=2 came closest"), "{}", with([0.08, 0.01]));
+    assert!(!with([0.0, 0.0]).contains("closest"));
+}
+
+#[test]
+fn a_quick_detector_has_paid_with_mistakes_and_a_forwarder_is_named() {
+    let mut trials = trials(3, [1.0, 2.0, 3.0]);
+    for trial in &mut trials {
+        let r = f64::from(trial.cell.r);
+        let time = crate::report::measure::DETECTION_TIME_S.of(r, 2);
+        trial.measures =
+            vec![time, MISTAKES_PER_PEER_HOUR.of(if r < 2.0 { 600.0 } else { 0.0 }, 9)];
+        trial.processes[0].name = "n1 (ssh)".into();
+    }
+    let sure = asked("{lowest: detection_time_s, where: []}", &trials).sure;
+    assert!(sure.contains("far above that of R=2 W=2") && !sure.contains("ssh"), "{sure}");
+    assert!(asked("{where: []}", &trials).sure.contains("`ssh` holds the port"));
+}
