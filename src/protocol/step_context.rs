@@ -109,23 +109,17 @@ impl StepContext<'_> {
         owners
     }
 
-    /// A request for one of the participants.
+    /// A request for one of the participants of that epoch. With a later one, which this node may
+    /// have learnt meanwhile, former owners would count as present ones.
     pub fn request(
-        &self,
+        epoch: u64,
         id: RequestId,
         key: &Bytes,
         deadline_us: u64,
         (participants, position): (&Owners, usize),
     ) -> KeyRequest {
         let stand_in = participants.stand_ins().contains(position);
-        KeyRequest {
-            id,
-            key: key.clone(),
-            epoch: self.routing.epoch(),
-            deadline_us,
-            stand_in,
-            for_read: false,
-        }
+        KeyRequest { id, key: key.clone(), epoch, deadline_us, stand_in, for_read: false }
     }
 
     /// Milliseconds since 1970, for expiry.

@@ -274,14 +274,8 @@ impl Proposal {
         };
         for position in to.positions() {
             let (key, deadline_us) = (self.client.key.clone(), self.ends_us);
-            let request = KeyRequest {
-                id,
-                key,
-                epoch: ctx.routing.epoch(),
-                deadline_us,
-                stand_in: false,
-                for_read,
-            };
+            let request =
+                KeyRequest { id, key, epoch: self.epoch, deadline_us, stand_in: false, for_read };
             ctx.send(self.owners.at(position), message(request));
         }
     }

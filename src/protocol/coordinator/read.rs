@@ -52,6 +52,8 @@ const OVERTAKEN_MAX: u32 = 4;
 pub(super) struct Read {
     client: ClientRequest,
     purpose: Purpose,
+    /// The epoch of the topology that `owners` and `quorum` belong to.
+    epoch: u64,
     owners: Owners,
     quorum: Quorum,
     /// When to ask further owners if some that were asked are still silent.
@@ -120,6 +122,7 @@ impl Read {
         Ok(Read {
             client,
             purpose,
+            epoch: ctx.routing.epoch(),
             owners,
             quorum,
             hedge_at_us: 0,
@@ -187,18 +190,16 @@ impl Read {
         (self.asked, self.answered, self.refused) = Default::default();
         (self.unreadable, self.up_to_date, self.repairing, self.moments) = Default::default();
         (self.merged, self.state) = (self.copy.clone(), State::Asking);
-        self.resume_at_us = u64::MAX;
+        (self.epoch, self.resume_at_us) = (ctx.routing.epoch(), u64::MAX);
     }
 
     /// Asks one more live owner. Returns false if there is none.
     fn ask_another(&mut self, ctx: &mut StepContext, id: RequestId) -> bool {
         let unasked = ctx.membership.alive(&self.owners).minus(self.asked);
-        let Some(position) = ctx.membership.first_choice(&self.owners, unasked, ctx.now.mono_us)
-        else {
-            return false;
-        };
+        let first = ctx.membership.first_choice(&self.owners, unasked, ctx.now.mono_us);
+        let Some(position) = first else { return false };
         self.asked.insert(position);
-        let request = self.request(ctx, id, position);
+        let request = self.request(id, position);
         let message = match self.purpose {
             Purpose::Collect { .. } => Message::ReadSynced { request },
             _ => Message::Read { request },
@@ -207,8 +208,9 @@ impl Read {
         true
     }
 
-    fn request(&self, ctx: &StepContext, id: RequestId, position: usize) -> KeyRequest {
-        let request = ctx.request(id, &self.client.key, self.deadline_us, (&self.owners, position));
+    fn request(&self, id: RequestId, position: usize) -> KeyRequest {
+        let (key, to) = (&self.client.key, (&self.owners, position));
+        let request = StepContext::request(self.epoch, id, key, self.deadline_us, to);
         KeyRequest { for_read: self.uses_reserve, ..request }
     }
 
@@ -306,7 +308,7 @@ impl Read {
             let is_lost = self.merged.is_none();
             ctx.reached(if is_lost { Branch::NothingLeftOfCopy } else { Branch::RebuiltCopy });
         }
-        let request = self.request(ctx, id, position);
+        let request = self.request(id, position);
         ctx.send(self.owners.at(position), Message::Merge { request, record, complete });
     }
 
@@ -346,7 +348,7 @@ impl Read {
         let others = self.answered.minus(Set::one(except)).minus(self.owners.stand_ins());
         for position in others.positions() {
             ctx.counters.repair_merges += 1;
-            let (request, record) = (self.request(ctx, UNTRACKED, position), record.clone());
+            let (request, record) = (self.request(UNTRACKED, position), record.clone());
             ctx.send(self.owners.at(position), Message::Merge { request, record, complete: false });
         }
     }

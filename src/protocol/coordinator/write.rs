@@ -28,13 +28,16 @@
 //!   The coordinator then needs new acknowledgements, because an owner may have lost its disk since
 //!   it sent the first one.
 //! * An owner refuses because it knows another epoch of the topology. The coordinator waits until
-//!   all know the same epoch, and sends the same version to the owners of that epoch.
+//!   all know the same epoch, and sends the same version to the owners of that epoch. If its
+//!   creator is none of them, its record may hold what they have deleted and forgotten since. Then
+//!   it is treated like an owner that has not answered.
 //! * Under `lww`: some owners had a newer version already, and fewer than W took this one. The next
 //!   attempt uses a timestamp above the newer version. This is done only once. If there is a newer
 //!   version even then, it was written after this write began. A write that is older than
 //!   `write_timeout_ms` gets no new timestamp. Its outcome is then unknown.
 
 mod attempt;
+mod epochs;
 
 use super::admission::{Admission, Admitted};
 use super::{ClientRequest, FollowUp, conclude, describe};
@@ -76,6 +79,8 @@ pub(super) struct Write {
     pause_us: u64,
     /// The version that an earlier attempt has created. The next attempt sends it again.
     issued_before: Option<Issued>,
+    /// The owner that has created the latest version, and in which attempt.
+    issued_by: Option<(NodeId, Attempt)>,
     /// Owners that have refused to create the version. They are not asked again.
     declined: Set,
     /// Owners that should have created the version and did not answer. They are asked last.
@@ -143,6 +148,7 @@ impl Write {
             resume_at_us: u64::MAX,
             pause_us: TICK_US,
             issued_before: None,
+            issued_by: None,
             declined: Set::default(),
             silent: Set::default(),
             maybe_done: false,
@@ -165,7 +171,12 @@ impl Write {
         if self.epoch != ctx.routing.epoch() || owners.is_some_and(|it| it != self.owners) {
             self.follow_topology(ctx);
         }
-        if self.issued_before.is_some() && !self.quorum.is_met(ctx.membership.alive(&self.owners)) {
+        if !self.drop_record_of_former_owner(ctx) {
+            let why = "the owner that took it has given the key away meanwhile";
+            self.fail(ctx, self.too_many_refused(why.to_string()));
+        } else if self.issued_before.is_some()
+            && !self.quorum.is_met(ctx.membership.alive(&self.owners))
+        {
             // It would only load the owners that are left. The hedge looks again.
         } else if let Some(issued) = self.issued_before.take() {
             self.send_to_owners(ctx, id, issued);
@@ -176,25 +187,6 @@ impl Write {
         }
         self.hedge_at_us = self.patient_until_us(ctx);
         self.hedge_at_us.min(self.ends_us)
-    }
-
-    fn follow_topology(&mut self, ctx: &StepContext) {
-        self.epoch = ctx.routing.epoch();
-        self.owners = ctx.participants(&self.client.key);
-        let quorum = quorum(ctx, &self.client, &self.owners);
-        self.quorum = quorum.unwrap_or(Quorum::all(&self.owners));
-        (self.declined, self.silent) = Default::default();
-    }
-
-    /// Tries again after a pause, because this node or an owner does not know the newest topology
-    /// yet.
-    fn wait_for_topology(&mut self, ctx: &mut StepContext) {
-        self.issued_before = self.current.issued.take();
-        self.resume_at_us = ctx.now.mono_us + self.pause_us;
-        self.pause_us *= 2;
-        self.follow_up = Some(FollowUp::LookAt(self.resume_at_us));
-        self.hedge_at_us = u64::MAX;
-        ctx.reached(Branch::OtherEpoch);
     }
 
     /// `lww`: creates the version here, and sends it to the owners.
@@ -219,7 +211,7 @@ impl Write {
         self.current.asked.insert(issuer);
         self.current.asked_us = ctx.now.mono_us;
         let (change, context) = (self.change.clone().into(), self.context.clone());
-        let request = self.request(ctx, id, issuer);
+        let request = self.request(id, issuer);
         ctx.send(self.owners.at(issuer), Message::Apply { request, change, context, attempt });
     }
 
@@ -230,8 +222,14 @@ impl Write {
         ctx.membership.alive(&self.owners).intersection(able)
     }
 
-    fn request(&self, ctx: &StepContext, id: RequestId, position: usize) -> KeyRequest {
-        ctx.request(id, &self.client.key, self.ends_us, (&self.owners, position))
+    fn request(&self, id: RequestId, position: usize) -> KeyRequest {
+        StepContext::request(
+            self.epoch,
+            id,
+            &self.client.key,
+            self.ends_us,
+            (&self.owners, position),
+        )
     }
 
     /// An owner has created the version. The coordinator sends it to the other owners at once,
@@ -244,6 +242,7 @@ impl Write {
                 let usual_us = &mut ctx.membership.issued_after_us;
                 *usual_us = took_us.max(*usual_us - *usual_us / 64);
             }
+            self.issued_by = Some((from, self.current.name));
             self.send_to_owners(ctx, id, issued);
         }
     }
@@ -260,7 +259,7 @@ impl Write {
                 && !ctx.membership.health(owner).is_out_of_reach()
             {
                 self.current.asked.insert(position);
-                let (request, record) = (self.request(ctx, id, position), issued.record.clone());
+                let (request, record) = (self.request(id, position), issued.record.clone());
                 ctx.send(owner, Message::Merge { request, record, complete: false });
             }
         }

@@ -126,7 +126,7 @@ impl Read {
         }
         if ctx.now.mono_us >= self.resend_at_us {
             for position in self.silent().positions() {
-                let request = self.request(ctx, id, position);
+                let request = self.request(id, position);
                 ctx.send(self.owners.at(position), Message::Read { request });
             }
             self.repairing.positions().for_each(|position| self.repair(ctx, id, position));

@@ -1,0 +1,39 @@
+//! What a write does when the topology changes under it.
+
+use super::{FollowUp, Write, quorum};
+use crate::Branch;
+use crate::quorum::Quorum;
+use crate::step_context::StepContext;
+
+impl Write {
+    pub(super) fn follow_topology(&mut self, ctx: &StepContext) {
+        self.epoch = ctx.routing.epoch();
+        self.owners = ctx.participants(&self.client.key);
+        let quorum = quorum(ctx, &self.client, &self.owners);
+        self.quorum = quorum.unwrap_or(Quorum::all(&self.owners));
+        (self.declined, self.silent) = Default::default();
+    }
+
+    /// False if another version cannot replace the one in that record.
+    pub(super) fn drop_record_of_former_owner(&mut self, ctx: &StepContext) -> bool {
+        let owners = self.owners.all().minus(self.owners.stand_ins());
+        let owns = |node| self.owners.position(node).is_some_and(|at| owners.contains(at));
+        let Some((_, attempt)) = self.issued_by.filter(|(node, _)| !owns(*node)) else {
+            return true;
+        };
+        (self.issued_by, self.issued_before, self.maybe_done) = (None, None, true);
+        self.current.name = attempt;
+        self.add_attempt_to_context(ctx)
+    }
+
+    /// Tries again after a pause, because this node or an owner does not know the newest topology
+    /// yet.
+    pub(super) fn wait_for_topology(&mut self, ctx: &mut StepContext) {
+        self.issued_before = self.current.issued.take();
+        self.resume_at_us = ctx.now.mono_us + self.pause_us;
+        self.pause_us *= 2;
+        self.follow_up = Some(FollowUp::LookAt(self.resume_at_us));
+        self.hedge_at_us = u64::MAX;
+        ctx.reached(Branch::OtherEpoch);
+    }
+}
