@@ -361,6 +361,17 @@ fn faults_are_done_to_the_nodes_and_written_down() {
     assert!(run.join("data/001").is_dir(), "--keep-data");
 }
 
+#[test]
+fn a_fault_at_0_is_there_before_a_closed_loop_is_measured() {
+    let yaml = "name: short\nquestion: y\nrecords: 20\nworkload: c\nretry_disturbed: 0
+load: {mode: closed, outstanding: 1}\nphases: {settle_s: 0, warm_up_s: 0, measure_s: 1}
+faults: [link: {delay: constant(20ms), at_s: 0}, join: {at_s: 0.1}]";
+    let bench = Bench::new(yaml);
+    let output = bench.run(&[]);
+    let faults = fs::read_to_string(bench.run_folder().join("faults.csv")).unwrap();
+    assert!(faults.contains("link,all,0,"), "{faults}{}", stderr(&output));
+}
+
 /// There is one record, and one copy of it: without its owner nothing is answered.
 #[test]
 fn the_owner_of_the_popular_key_is_slow_and_then_dies() {

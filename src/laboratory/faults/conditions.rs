@@ -7,7 +7,16 @@ use quorate_strategies::NodeId;
 
 /// What is wrong around each node of a cluster while these faults are there. Node 1 comes first.
 pub fn conditions<'a>(active: impl Iterator<Item = &'a Fault>, nodes: u16) -> Vec<Conditions> {
-    let mut all = vec![Conditions::default(); nodes.into()];
+    with_joined(active, nodes, 0)
+}
+
+/// The same, if so many more nodes have joined since a partition began. It keeps its shape.
+pub fn with_joined<'a>(
+    active: impl Iterator<Item = &'a Fault>,
+    nodes: u16,
+    joined: u16,
+) -> Vec<Conditions> {
+    let mut all = vec![Conditions::default(); (nodes + joined).into()];
     for fault in active {
         match fault {
             // Done by signals, or drawn before.
@@ -86,7 +95,7 @@ pub fn is_cut(partition: &Partition, nodes: u16, from: u16, to: u16) -> bool {
             from != node && to != node && first(from) != first(to)
         }
         Shape::MajorityRing => {
-            let apart = from.abs_diff(to);
+            let apart = from.min(nodes).abs_diff(to.min(nodes));
             let majority = nodes / 2 + 1;
             apart.min(nodes - apart) > majority / 2
         }
@@ -96,6 +105,14 @@ pub fn is_cut(partition: &Partition, nodes: u16, from: u16, to: u16) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_node_that_joins_is_on_one_side_of_the_partition() {
+        let node = Node::Number(1);
+        let halves = Partition { shape: Shape::Halves, node, at_s: 0.0, for_s: None };
+        let all = with_joined([Fault::Partition(halves)].iter(), 5, 1);
+        assert_eq!(all.iter().map(|it| it.links.len()).collect::<Vec<_>>(), [4, 4, 2, 2, 2, 2]);
+    }
 
     /// For each node whom it hears, itself included.
     fn hears(shape: Shape, node: u16, nodes: u16) -> Vec<Vec<u16>> {

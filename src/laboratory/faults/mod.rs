@@ -23,7 +23,7 @@ pub mod schedule;
 pub mod target;
 mod throttle;
 
-use self::conditions::{conditions, unheard};
+use self::conditions::{unheard, with_joined};
 use self::detection::{Detection, POLL, SLOW_POLL, Watch};
 use self::kinds::Fault;
 use self::orders::Orders;
@@ -47,6 +47,8 @@ pub struct Timeline<'a> {
     ended: Vec<FaultWindow>,
     /// None before the first fault of a link, a disk or a clock.
     orders: Option<Orders>,
+    /// Nodes that have joined since the latest partition began.
+    joined: u16,
     /// Slow processors, by the place of their fault.
     throttles: Vec<(usize, Throttle)>,
     /// Data that moves, by the place of its fault, and how long it took where that has ended.
@@ -87,6 +89,7 @@ impl<'a> Timeline<'a> {
             active: Vec::new(),
             ended: Vec::new(),
             orders: None,
+            joined: 0,
             throttles: Vec::new(),
             moving: Vec::new(),
             moved_s: Vec::new(),
@@ -98,6 +101,27 @@ impl<'a> Timeline<'a> {
     /// When the next step is due, in seconds since the measured phase began.
     pub fn next_s(&self) -> Option<f64> {
         self.steps.get(self.next).map(|step| step.at_s)
+    }
+
+    /// Injects the faults of links, disks, clocks and processors that are there from the start and
+    /// for a second or more. They take some milliseconds to arrive. A closed loop would meanwhile
+    /// make more requests than in all the slow rest of the trial. False if there is none.
+    ///
+    /// # Errors
+    /// If a node does not follow an order.
+    pub fn begin_early(&mut self, cluster: &mut Cluster) -> Result<bool, Error> {
+        let is_early = |step: &Step| {
+            let fault = &self.faults[step.fault];
+            let ends_soon = |it: &Step| it.fault == step.fault && !it.begins && it.at_s < 1.0;
+            let is_condition = fault.needs_orders() || matches!(fault, Fault::Cpu(_));
+            step.at_s == 0.0 && is_condition && !self.steps.iter().any(ends_soon)
+        };
+        let (early, later): (Vec<Step>, Vec<Step>) = self.steps.iter().copied().partition(is_early);
+        let has_some = !early.is_empty();
+        self.steps = early;
+        self.advance(0.0, cluster)?;
+        (self.steps, self.next) = (later, 0);
+        Ok(has_some)
     }
 
     /// Injects all faults that are due.
@@ -158,13 +182,20 @@ impl<'a> Timeline<'a> {
                     }
                 }
             }
-            (Fault::Join(_), _) => self.moving.push((step.fault, cluster.join()?)),
+            (Fault::Join(_), _) => {
+                self.moving.push((step.fault, cluster.join()?));
+                self.joined += 1;
+                if self.orders.is_some() {
+                    self.order(cluster)?;
+                }
+            }
             (Fault::Leave(leave), _) => {
                 for node in leave.node.numbers() {
                     self.moving.push((step.fault, cluster.leave(node)?));
                 }
             }
             (Fault::Partition(_), true) => {
+                self.joined = 0;
                 self.order(cluster)?;
                 self.watch(step.fault, now_s, Instant::now(), cluster);
             }
@@ -196,9 +227,10 @@ impl<'a> Timeline<'a> {
     /// Tells all nodes what is wrong around them now.
     fn order(&mut self, cluster: &Cluster) -> Result<(), Error> {
         let members = || cluster.members().map(|member| (member.id, member.http));
-        let orders = self.orders.get_or_insert_with(|| Orders::start(members()));
+        let orders = self.orders.get_or_insert_default();
+        orders.reach(members());
         let active = self.active.iter().map(|(fault, _)| &self.faults[*fault]);
-        orders.set(conditions(active, members().count() as u16))
+        orders.set(with_joined(active, members().count() as u16 - self.joined, self.joined))
     }
 
     fn record(&mut self, step: Step, now_s: f64) {

@@ -17,7 +17,7 @@ const LEASE_MS: u32 = 2_000;
 const ANSWER_LIMIT: Duration = Duration::from_millis(500);
 
 /// A thread for each node, so that one that stands still delays no other.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Orders {
     wanted: Arc<Wanted>,
     threads: Vec<JoinHandle<()>>,
@@ -39,14 +39,13 @@ struct State {
 }
 
 impl Orders {
-    pub fn start(nodes: impl Iterator<Item = (NodeId, SocketAddr)>) -> Orders {
-        let wanted = Arc::<Wanted>::default();
+    /// Begins to tell those of all nodes that are new.
+    pub fn reach(&mut self, nodes: impl Iterator<Item = (NodeId, SocketAddr)>) {
         let tell = |(place, (id, address)): (usize, (NodeId, SocketAddr))| {
-            let wanted = Arc::clone(&wanted);
+            let wanted = Arc::clone(&self.wanted);
             std::thread::spawn(move || wanted.tell(place, id, address))
         };
-        let threads = nodes.enumerate().map(tell).collect();
-        Orders { wanted, threads }
+        self.threads.extend(nodes.enumerate().skip(self.threads.len()).map(tell));
     }
 
     /// Replaces the conditions of all nodes.

@@ -34,6 +34,9 @@ const SKEW_DRAWS: u64 = 2_000_000;
 /// More than the client waits after the deadline of a request.
 const ANSWER_GRACE: Duration = Duration::from_secs(2);
 
+/// So long before a closed loop is measured, its faults at 0 s begin.
+const LEAD_S: f64 = 0.05;
+
 /// What a trial needs besides its plan.
 pub struct TrialRunner<'a> {
     pub cluster: &'a mut Cluster,
@@ -73,10 +76,16 @@ impl TrialRunner<'_> {
         let edges_s = steps.iter().map(|step| step.at_s).collect();
         let parameters = parameters(planned, self.phases, self.cluster.ids());
         let parameters = Parameters { edges_s, tokens: self.tokens.clone(), ..parameters };
+        let deaths = planned.measure.contains(&MeasureKind::Detection);
+        let mut timeline = Timeline::new(self.faults, self.phases.measure_s, planned.seed, deaths);
+        let is_closed = matches!(planned.cell.mode, Mode::Closed { .. });
+        if is_closed && self.phases.warm_up_s < LEAD_S && timeline.begin_early(self.cluster)? {
+            std::thread::sleep(Duration::from_secs_f64(LEAD_S));
+        }
         let load = Running::start(Arc::clone(self.store), parameters)
             .map_err(|error| Error::Client(error.to_string()))?;
         let clock = Clock::Real(load.origin());
-        let seen = self.observe(&load, planned);
+        let seen = self.observe(&load, planned, timeline);
         let mut measured = load.finish();
         let mut seen = match seen? {
             Some(seen) if measured.measured_s > 0.0 => seen,
@@ -198,9 +207,14 @@ impl TrialRunner<'_> {
         &mut self,
         load: &Running,
         planned: &Planned,
+        mut timeline: Timeline<'_>,
     ) -> Result<Option<Observations>, Error> {
         let warm_up_s = self.phases.warm_up_s;
         let mut none = Timeline::new(&[], 0.0, 0, false);
+        let is_closed = matches!(planned.cell.mode, Mode::Closed { .. });
+        if is_closed && self.run_until(load, warm_up_s - LEAD_S, &mut none, None)? {
+            timeline.begin_early(self.cluster)?;
+        }
         if !self.run_until(load, warm_up_s, &mut none, None)? {
             return Ok(None);
         }
@@ -213,9 +227,7 @@ impl TrialRunner<'_> {
         let delays =
             |cluster: &Cluster| if predicts { cluster.delays() } else { Delays::default() };
         let earlier = delays(self.cluster);
-        let deaths = planned.measure.contains(&MeasureKind::Detection);
         let measure_s = self.phases.measure_s;
-        let mut timeline = Timeline::new(self.faults, measure_s, planned.seed, deaths);
         let mut samples = GaugeSamples::default();
         let wanted = planned.measure.contains(&MeasureKind::Storage).then_some(&mut samples);
         let outcome = self.run_until(load, warm_up_s + measure_s, &mut timeline, wanted);
