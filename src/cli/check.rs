@@ -72,7 +72,9 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     );
     let text = history::text(read_bytes(&args.file)?);
     let text = text.with_context(|| format!("cannot judge {shown}"))?;
-    let mut imported = import(&text).with_context(|| format!("cannot judge {shown}"))?;
+    // Spreadsheets begin their files with a byte order mark.
+    let text = text.trim_start_matches('\u{feff}');
+    let mut imported = import(text).with_context(|| format!("cannot judge {shown}"))?;
     if let Some(value) = &args.initial {
         anyhow::ensure!(!imported.is_table(), "{shown} is a table: {OWN_START}");
         imported.start_with(value);

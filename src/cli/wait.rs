@@ -73,7 +73,11 @@ fn at_rest(
             None if !own.ready || own.epoch != view.epoch => Err(format!("{id} is not ready")),
             // The next change would be refused.
             None => match own.members.iter().find(|it| own.epoch > 1 && it.epoch < own.epoch) {
-                Some(it) => Err(format!("{} still looks for what it gave away", NodeId(it.id))),
+                Some(it) => {
+                    let stuck = running().find(|own| own.id == it.id && !own.problem.is_empty());
+                    let why = stuck.map_or("still looks for what it gave away", |it| &it.problem);
+                    Err(format!("{} {why}", NodeId(it.id)))
+                }
                 None => Ok(id.to_string()),
             },
         }

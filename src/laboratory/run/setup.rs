@@ -90,6 +90,12 @@ fn facts(planned: &Planned) -> Vec<String> {
             facts.push("which an update replaces by one field".to_string());
         }
     }
+    if planned.cell.mode == Mode::Idle {
+        // No table tells what clients saw of them.
+        let all = planned.faults.iter().flat_map(|fault| leaves("", &json!(fault)));
+        let said = all.filter(|(_, value)| !["null", "false"].contains(&&value[..]));
+        facts.extend(said.map(|(name, value)| format!("{name} {value}")));
+    }
     let is_virtual = planned.backend == Backend::Simulation;
     if ["quorate", "http"].contains(&planned.target.name()) {
         let engine = cluster.engine.name();

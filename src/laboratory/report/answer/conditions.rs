@@ -254,8 +254,8 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
     let missed = values.iter().filter(|value| !limit.allows(**value)).count();
     let which = if limit.is_promise() && missed > 1 { " in the worst trial" } else { "" };
     let is_of_time = limit.figure == Figure::Measure(crate::report::measure::UNDETECTED_DEATHS);
-    let when = if is_of_time { " until the node was back or the trial over" } else { "" };
-    format!("{seen}{when}{which}, wanted {}", bound(limit))
+    let when = if is_of_time { " (the node was back, or the trial over, too soon)" } else { "" };
+    format!("{seen}{which}{when}, wanted {}", bound(limit))
 }
 
 /// Only a read of all copies that misses a write shows that it is gone.

@@ -55,6 +55,9 @@ pub(super) fn complete(
     let limits = |goal: &Goal| -> Vec<Limit> {
         goal.conditions.iter().flat_map(|condition| condition.limits(&info.targets)).collect()
     };
+    if needs_overlap(goal, table) {
+        goal.conditions.push(Condition::Fresh);
+    }
     table.find_contenders(&limits(goal));
     let implied = conditions(goal, table, trials);
     goal.conditions.extend(implied);
@@ -70,7 +73,11 @@ fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition
         let (figure, relation) = (Figure::FailedOfKind, Relation::Below);
         all.push(Condition::Limit(Limit { figure, relation, value: MOST_FAILED }));
     }
-    // A run with few operations may not break it, but only overlapping quorums can keep it.
+    all
+}
+
+/// A run with few operations may not break linearizability, but only overlapping quorums keep it.
+fn needs_overlap(goal: &Goal, table: &Table<'_>) -> bool {
     let linearizable = Figure::Measure(BROKEN_LINEARIZABILITY);
     let is_lucky = |choice: &Choice<'_>| {
         let mut trials = choice.at.iter().flatten();
@@ -78,10 +85,7 @@ fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition
     };
     let is_asked = goal.figures().any(|it| it == ("where", &linearizable))
         && !goal.conditions.iter().any(|it| matches!(it, Condition::Fresh));
-    if is_asked && table.choices.iter().any(is_lucky) {
-        all.push(Condition::Fresh);
-    }
-    all
+    is_asked && table.choices.iter().any(is_lucky)
 }
 
 /// Whether a choice can win by refusing operations. A closed loop runs faster then, too.

@@ -10,8 +10,8 @@ use crate::report::group::{
     server_cpu_per_operation_us,
 };
 use crate::report::measure::{
-    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES, MISTAKES_PER_PEER_HOUR, ROUNDS_TO_INFORM_ALL,
-    SPACE_AMPLIFICATION, WRITE_AMPLIFICATION,
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
+    ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, WRITE_AMPLIFICATION,
 };
 use crate::report::number;
 use crate::report::trial::{FaultWindow, Mode, RunInfo, Trial};
@@ -51,6 +51,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         lost_writes(answer, trials)
             .filter(|_| answer.unmet.is_empty())
             .map(|it| format!("Mind that {it}.")),
+        best.and_then(|it| lost_updates(&it.name, answer, trials)),
         best.and_then(|it| stale_reads(&it.name, info, trials)),
         rounds_of_two_lengths(answer, trials),
         unseen_losses(answer, trials),
@@ -255,6 +256,17 @@ fn lost_writes(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let (names, lost): (Vec<&str>, Vec<f64>) = each.unzip();
     let (all, lost) = (words::list(&names), number::grouped(lost.iter().sum()));
     (!names.is_empty()).then(|| format!("{all} lost acknowledged writes, {lost} in all"))
+}
+
+/// Reads and writes can be linearizable one by one, and a read-modify-write lost all the same.
+fn lost_updates(best: &str, answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let figure = Figure::Measure(LOST_UPDATES);
+    let choice = Table::whole(trials).choices.into_iter().find(|it| it.name == best)?;
+    let lost: f64 = choice.at.iter().flatten().filter_map(|it| figure.of(it)).sum();
+    (lost > 0.0 && !answer.sentence.contains("updates")).then(|| {
+        let lost = number::grouped(lost);
+        format!("Mind that {best} lost updates, {lost} in all: see `no_lost_updates`.")
+    })
 }
 
 /// A store that does not wait for its copies seems to keep any rate, and drops them.

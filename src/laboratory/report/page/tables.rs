@@ -101,7 +101,7 @@ impl<'a> Columns<'a> {
             modes.max_by(|a, b| kept_by(a).cmp(&kept_by(b)).then(much(a).total_cmp(&much(b))))?;
         let load = match most {
             Mode::Open { rate } => format!("at {} operations/s", number::count(rate)),
-            Mode::Closed { outstanding } => format!("with {outstanding} operations in flight"),
+            Mode::Closed { outstanding } => format!("with {outstanding} in flight"),
             Mode::Idle => return None,
         };
         Some((most, load))
@@ -231,6 +231,7 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
     if let Some(ahead) = &judged.trails {
         return format!("Each trial worse than each of {ahead}");
     }
+    let has_none = |it: &Judged| it.values.iter().all(|value| *value == 0.0);
     let clear = answer.outcome == Outcome::Best;
     let Some(ratio) = judged.ratio else {
         let said = match place {
@@ -239,6 +240,9 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
                 "No winner; the others are compared with it"
             }
             _ if clear => "Behind the answer",
+            _ if has_none(&answer.choices[0]) && judged.values.iter().any(|it| *it > 0.0) => {
+                "Usually had some, and the first none"
+            }
             _ => "Not ruled out",
         };
         return said.to_string();

@@ -162,3 +162,17 @@ fn a_quick_detector_has_paid_with_mistakes_and_a_forwarder_is_named() {
     assert!(sure.contains("far above that of R=2 W=2") && !sure.contains("ssh"), "{sure}");
     assert!(asked("{where: []}", &trials).sure.contains("`ssh` holds the port"));
 }
+
+#[test]
+fn a_quorum_that_cannot_be_linearizable_sets_no_standard_for_failures() {
+    let mut trials = trials(3, [1.0, 2.0, 3.0]);
+    trials.retain(|it| it.cell.r < 3);
+    for trial in &mut trials {
+        let lost = crate::report::measure::LOST_UPDATES.of(2.0, 9);
+        trial.measures = vec![BROKEN_LINEARIZABILITY.of(0.0, 10), lost];
+        trial.operations[1].outcomes.failed = 100 * u64::from(trial.cell.r - 1);
+    }
+    let found = asked("{where: linearizable}", &trials);
+    assert!(found.sentence.starts_with("R=2 W=2 is the only one"), "{found:?}");
+    assert!(found.sure.contains("lost updates, 6 in all"), "{found:?}");
+}
