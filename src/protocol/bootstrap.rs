@@ -18,6 +18,8 @@
 //! * A range is complete when N − W + 1 other owners have been read whose own disks were not empty:
 //!   one of them has every write that W owners had acknowledged. Or when all others have been read.
 //!   Sloppy quorums need all others. An empty node also waits for every owner that keeps answering.
+//! * While a range moves, an empty node reads as many of its new owners, too. The change may be
+//!   over for them, and its lost disk may have taken writes with them since.
 //! * An owner that gives a range away is read in any case: it alone may have a write of level ONE.
 //! * Nodes that leave and stay down are not waited for, unless W owners of a range would be lost or
 //!   empty then, or quorums count stand-ins. That takes an operator who forces it.
@@ -88,6 +90,8 @@ pub(super) struct Bootstrap {
     /// The disk was empty. Otherwise this node gains ranges.
     pub is_new: bool,
     ranges: Vec<Range>,
+    /// Of an empty node: the ranges that move, and how many of their new owners must be read.
+    moving: Vec<(Group, usize)>,
     /// With a sloppy quorum, one owner may be the only one that has a write. So all must be read.
     reads_all: bool,
     sources: Vec<Source>,
@@ -127,26 +131,9 @@ struct Source {
     is_new: Option<bool>,
 }
 
-impl Bootstrap {
-    /// For a node whose disk is empty.
-    pub fn new(routing: &Routing, settings: &Settings, now: Now) -> Self {
-        let begins_us = now.mono_us + u64::from(settings.timing.write_timeout_ms) * 1_000;
-        let groups = &routing.owned(settings.id) | &routing.gained(settings.id);
-        // The node may just have asked for gained ranges alone. Those answers must not count.
-        let asked = now.wall_us | 1 << 60;
-        Bootstrap { is_new: true, begins_us, asked, ..Bootstrap::of(groups, settings, now) }
-    }
-
-    /// The same node in a later epoch. It reads again, but does not wait again for the writes that
-    /// counted on its lost disk.
-    pub fn renewed(&self, routing: &Routing, settings: &Settings, now: Now) -> Self {
-        Bootstrap { begins_us: self.begins_us, ..Bootstrap::new(routing, settings, now) }
-    }
-
-    /// For a node that gains ranges. `groups`: who has them.
-    pub fn of(groups: BTreeSet<Group>, settings: &Settings, now: Now) -> Self {
-        let own = settings.id;
-        let source = |id| Source {
+impl Source {
+    fn new(id: NodeId) -> Source {
+        Source {
             id,
             after: storage::all_records().0,
             open: None,
@@ -159,9 +146,41 @@ impl Bootstrap {
             was_lost: false,
             is_gone: false,
             is_new: None,
-        };
+        }
+    }
+}
+
+impl Bootstrap {
+    /// For a node whose disk is empty.
+    pub fn new(routing: &Routing, settings: &Settings, now: Now) -> Self {
+        let begins_us = now.mono_us + u64::from(settings.timing.write_timeout_ms) * 1_000;
+        let groups = &routing.owned(settings.id) | &routing.gained(settings.id);
+        // The node may just have asked for gained ranges alone. Those answers must not count.
+        let asked = now.wall_us | 1 << 60;
+        let mut new = Bootstrap::of(groups, settings, now);
+        for group in routing.moving(settings.id) {
+            let n = group.after.len();
+            new.moving.push((group.clone(), (n - written(settings, n) + 1).min(n - 1)));
+            for id in group.after.iter().filter(|id| **id != settings.id) {
+                if new.sources.iter().all(|source| source.id != *id) {
+                    new.sources.push(Source::new(*id));
+                }
+            }
+        }
+        Bootstrap { is_new: true, begins_us, asked, ..new }
+    }
+
+    /// The same node in a later epoch. It reads again, but does not wait again for the writes that
+    /// counted on its lost disk.
+    pub fn renewed(&self, routing: &Routing, settings: &Settings, now: Now) -> Self {
+        Bootstrap { begins_us: self.begins_us, ..Bootstrap::new(routing, settings, now) }
+    }
+
+    /// For a node that gains ranges. `groups`: who has them.
+    pub fn of(groups: BTreeSet<Group>, settings: &Settings, now: Now) -> Self {
+        let own = settings.id;
         let others = groups.iter().flat_map(|it| &it.before).copied().filter(|id| *id != own);
-        let sources = others.collect::<BTreeSet<_>>().into_iter().map(source).collect();
+        let sources = others.collect::<BTreeSet<_>>().into_iter().map(Source::new).collect();
         let range = |owners: Group| {
             let n = owners.before.len();
             let bearable = if settings.lost.is_forced { n } else { bearable_losses(settings, n) };
@@ -174,6 +193,7 @@ impl Bootstrap {
             own,
             is_new,
             ranges,
+            moving: Vec::new(),
             reads_all,
             sources,
             begins_us,
@@ -216,6 +236,13 @@ impl Bootstrap {
     }
 
     fn is_complete(&self, Range { owners, needed, bearable }: &Range) -> bool {
+        let lacks_later = |(group, needed): &(Group, usize)| {
+            let read = self.sources.iter().filter(|it| it.is_read && group.after.contains(&it.id));
+            group.before == owners.before && read.count() < *needed
+        };
+        if self.moving.iter().any(lacks_later) {
+            return false;
+        }
         let others = || self.sources.iter().filter(|source| owners.before.contains(&source.id));
         let whole = others().filter(|it| it.is_read && it.is_new == Some(false)).count();
         let unread = || others().filter(|source| !source.is_read);

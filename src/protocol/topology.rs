@@ -314,11 +314,17 @@ impl Node {
                 let value = answer.values.first().map(|shown| &shown.payload.value);
                 (value.and_then(|value| serde_json::from_slice(value).ok()), reply)
             }
+            // Another node has finished this proposal.
+            Reply::Failed(_) if self.cluster_state() == state => {
+                (None, Reply::Written { context: Bytes::new(), stand_ins: 0 })
+            }
             Reply::Failed(Failure::OtherVersion { .. }) => {
                 // Another change won this epoch. Until this node has read it, it proposes nothing.
-                let key = epoch_key(state.epoch);
-                self.proposed = Some(Proposed { state, tag: None });
-                self.ask(now, key, Operation::Get, None, out);
+                if self.routing.epoch() < state.epoch {
+                    let key = epoch_key(state.epoch);
+                    self.proposed = Some(Proposed { state, tag: None });
+                    self.ask(now, key, Operation::Get, None, out);
+                }
                 // It may be an earlier attempt at the same one.
                 let what = "another change of the members came first; look at them and try again"
                     .to_string();

@@ -54,6 +54,7 @@ use crate::quorum::Quorum;
 use crate::replica::acceptor::{self, VERSION_BYTES, ballots};
 use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
+use crate::topology::SYSTEM_PREFIX;
 use bytes::Bytes;
 use quorate_api::{Ballot, Failure, KeyRequest, Level, Message, Refused, Reply, RequestId};
 use quorate_strategies::NodeId;
@@ -224,7 +225,11 @@ impl Proposal {
         self.current = CurrentAttempt { began_us: ctx.now.mono_us, ..CurrentAttempt::default() };
         self.ends_us = ctx.attempt_ends_us(self.deadline_us);
         self.attempts += 1;
-        if self.epoch != ctx.routing.epoch() {
+        if self.epoch != ctx.routing.epoch() && self.key().starts_with(SYSTEM_PREFIX) {
+            // That epoch is decided. Its committee may know nothing of it, and decide it again.
+            self.conclude(ctx, Reply::Failed(Failure::OtherVersion { context: Bytes::new() }));
+            return self.deadline_us;
+        } else if self.epoch != ctx.routing.epoch() {
             self.epoch = ctx.routing.epoch();
             self.owners = ctx.routing.write_owners(&self.client.key);
             let all = Quorum::all(&self.owners);

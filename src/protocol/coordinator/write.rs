@@ -79,8 +79,8 @@ pub(super) struct Write {
     pause_us: u64,
     /// The version that an earlier attempt has created. The next attempt sends it again.
     issued_before: Option<Issued>,
-    /// The owner that has created the latest version, and in which attempt.
-    issued_by: Option<(NodeId, Attempt)>,
+    /// The owner that has created the latest version, and in which attempt and epoch.
+    issued_by: Option<(NodeId, Attempt, u64)>,
     /// Owners that have refused to create the version. They are not asked again.
     declined: Set,
     /// Owners that should have created the version and did not answer. They are asked last.
@@ -172,7 +172,7 @@ impl Write {
             self.follow_topology(ctx);
         }
         if !self.drop_record_of_former_owner(ctx) {
-            let why = "the owner that took it has given the key away meanwhile";
+            let why = "the owner that took it may have given the key away meanwhile";
             self.fail(ctx, self.too_many_refused(why.to_string()));
         } else if self.issued_before.is_some()
             && !self.quorum.is_met(ctx.membership.alive(&self.owners))
@@ -242,7 +242,7 @@ impl Write {
                 let usual_us = &mut ctx.membership.issued_after_us;
                 *usual_us = took_us.max(*usual_us - *usual_us / 64);
             }
-            self.issued_by = Some((from, self.current.name));
+            self.issued_by = Some((from, self.current.name, self.epoch));
             self.send_to_owners(ctx, id, issued);
         }
     }

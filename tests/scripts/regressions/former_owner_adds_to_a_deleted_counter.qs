@@ -47,5 +47,5 @@ n2 holds k0: nothing
  86052.250 ms  n1 hears n3, n2 hears n3, n4 hears n3
  86052.450 ms  n3 lives in epoch 3
  86052.450 ms  n3 hears n1 n2 n4
- 86515.000 ms  n3 add k0 1: unknown after 1312.950 ms: too many replicas refused: 0 of 2 answered; the owner that took it has given the key away meanwhile
+ 86515.000 ms  n3 add k0 1: unknown after 1312.950 ms: too many replicas refused: 0 of 2 answered; the owner that took it may have given the key away meanwhile
 106515.400 ms  n4 get k0: nothing (all, 3 of 3) after 0.400 ms

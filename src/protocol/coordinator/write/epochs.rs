@@ -16,11 +16,11 @@ impl Write {
 
     /// False if another version cannot replace the one in that record.
     pub(super) fn drop_record_of_former_owner(&mut self, ctx: &StepContext) -> bool {
-        let owners = self.owners.all().minus(self.owners.stand_ins());
-        let owns = |node| self.owners.position(node).is_some_and(|at| owners.contains(at));
-        let Some((_, attempt)) = self.issued_by.filter(|(node, _)| !owns(*node)) else {
+        let Some((node, attempt, epoch)) = self.issued_by else { return true };
+        // In two epochs it may have given the key away, and be about to get it back.
+        if self.epoch <= epoch + 1 && ctx.owners(&self.client.key).position(node).is_some() {
             return true;
-        };
+        }
         (self.issued_by, self.issued_before, self.maybe_done) = (None, None, true);
         self.current.name = attempt;
         self.add_attempt_to_context(ctx)
