@@ -18,7 +18,7 @@
 //! * A range is complete when N − W + 1 other owners have been read whose own disks were not empty:
 //!   one of them has every write that W owners had acknowledged. Or when all others have been read.
 //!   Sloppy quorums need all others. An empty node also waits for every owner that keeps answering.
-//! * While a range moves, an empty node reads as many of its new owners, too. The change may be
+//! * While a range moves, an empty member must hear as many of its new owners. The change may be
 //!   over for them, and its lost disk may have taken writes with them since.
 //! * An owner that gives a range away is read in any case: it alone may have a write of level ONE.
 //! * Nodes that leave and stay down are not waited for, unless W owners of a range would be lost or
@@ -37,6 +37,8 @@
 //!   key, which must then be deleted.
 //! * A node that leaves counts as lost when most of the others have not heard it for 30 s. Writes
 //!   that only it has, as with W = 1, are lost with it.
+//! * A node that joins votes at once for what it gains. If it has lost a disk since the change
+//!   ended, and reaches only nodes that have missed that end, it votes without those writes.
 //! * Peers read all their records and send those that match. Reading by token range would be less
 //!   work where a cluster has many more nodes than copies.
 
@@ -90,7 +92,7 @@ pub(super) struct Bootstrap {
     /// The disk was empty. Otherwise this node gains ranges.
     pub is_new: bool,
     ranges: Vec<Range>,
-    /// Of an empty node: the ranges that move, and how many of their new owners must be read.
+    /// Of an empty node: the ranges that move, and how many of their new owners must answer.
     moving: Vec<(Group, usize)>,
     /// With a sloppy quorum, one owner may be the only one that has a write. So all must be read.
     reads_all: bool,
@@ -158,7 +160,8 @@ impl Bootstrap {
         // The node may just have asked for gained ranges alone. Those answers must not count.
         let asked = now.wall_us | 1 << 60;
         let mut new = Bootstrap::of(groups, settings, now);
-        for group in routing.moving(settings.id) {
+        let is_member = settings.topology.members.iter().any(|it| it.id == settings.id);
+        for group in routing.moving(settings.id).filter(|_| is_member) {
             let n = group.after.len();
             new.moving.push((group.clone(), (n - written(settings, n) + 1).min(n - 1)));
             for id in group.after.iter().filter(|id| **id != settings.id) {
@@ -236,11 +239,7 @@ impl Bootstrap {
     }
 
     fn is_complete(&self, Range { owners, needed, bearable }: &Range) -> bool {
-        let lacks_later = |(group, needed): &(Group, usize)| {
-            let read = self.sources.iter().filter(|it| it.is_read && group.after.contains(&it.id));
-            group.before == owners.before && read.count() < *needed
-        };
-        if self.moving.iter().any(lacks_later) {
+        if self.may_have_moved(&owners.before) {
             return false;
         }
         let others = || self.sources.iter().filter(|source| owners.before.contains(&source.id));
@@ -258,13 +257,24 @@ impl Bootstrap {
         unread().all(|source| source.is_gone && is_bearable)
     }
 
+    /// Whether too few new owners have answered in this epoch to rule a later one out.
+    fn may_have_moved(&self, before: &BTreeSet<NodeId>) -> bool {
+        self.moving.iter().filter(|(group, _)| group.before == *before).any(|(group, needed)| {
+            let heard = self.sources.iter().filter(|source| source.is_new.is_some());
+            heard.filter(|source| group.after.contains(&source.id)).count() < *needed
+        })
+    }
+
     /// Whether this node does not know yet what it should answer for a key with these owners.
     pub fn lacks(&self, owners: &[NodeId]) -> bool {
-        // While a range moves here, its old owners answer for what it had before.
-        if !self.is_new || !owners.contains(&self.own) {
+        if !self.is_new {
             return false;
         }
         let owners: BTreeSet<NodeId> = owners.iter().copied().collect();
+        // While a range moves here, its old owners answer for what it had before.
+        if !owners.contains(&self.own) {
+            return self.may_have_moved(&owners);
+        }
         let range = self.ranges.iter().find(|range| range.owners.before == owners);
         range.is_some_and(|range| !self.is_complete(range))
     }

@@ -215,7 +215,9 @@ fn an_empty_node_does_not_vote_for_a_moving_range_without_its_new_owners() {
     cluster.perform(id, out);
     cluster.run(10_000 * MS);
     assert_eq!(cluster.node(2).cluster_state().epoch, 2);
-    assert!(cluster.node(2).bootstrap.as_ref().unwrap().lacks(&[2, 3, 4].map(NodeId)));
+    let bootstrap = cluster.node(2).bootstrap.as_ref().unwrap();
+    assert!(bootstrap.lacks(&[2, 3, 4].map(NodeId)), "what it keeps");
+    assert!(bootstrap.lacks(&[1, 3, 4].map(NodeId)), "what it gains");
     cluster.heal();
     cluster.run(10_000 * MS);
     assert_eq!(cluster.node(2).cluster_state().epoch, 3);
