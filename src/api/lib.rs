@@ -150,6 +150,11 @@ pub enum Message {
     /// or None if there are no more records. `is_new`: this replica does not have all its data yet,
     /// because its own disk was empty.
     Fetched { id: RequestId, records: Vec<(Bytes, Record)>, next: Option<Bytes>, is_new: bool },
+    /// A node with an empty disk asks a member of the committee whether it is in this epoch, too.
+    AskEpoch { id: RequestId, epoch: u64 },
+    /// It is. `is_new`: as for Fetched. `is_undecided`: ranges move, and it may have voted on
+    /// the end of that.
+    InEpoch { id: RequestId, is_new: bool, is_undecided: bool },
     /// Anti-entropy: a summary of the records that both nodes own. Its format is that of the repair
     /// strategy.
     Compare { epoch: u64, summary: Bytes },

@@ -128,7 +128,9 @@ fn cancel(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
         say(format!("quorate: {error}"));
         return Ok(ExitCode::from(FAILED));
     }
-    let text = || "the members are those from before the change\n".to_string();
+    let what = "the members are those from before the change; a node that was joining needs \
+                another id to try again";
+    let text = || format!("{what}\n");
     print_result(access.json, || json!({ "state": "cancelled" }), text)?;
     Ok(ExitCode::SUCCESS)
 }

@@ -285,11 +285,17 @@ impl Client {
         self.change(MembersChange { cancel: true, ..MembersChange::default() }).await
     }
 
-    /// Asks a member that is up, and that stays.
+    /// Asks a member that is up, and that stays. One with an empty disk may know no present member.
     async fn change(&self, change: MembersChange) -> Result<(), ClientError> {
         let routing = self.shared.routing.load_full();
         let stays = |node: &&routing::Node| node.is_up() && !change.leave.contains(&node.id.0);
-        let node = routing.nodes.iter().find(stays).ok_or_else(|| ClientError::NoMember {
+        let asked =
+            routing.nodes.iter().filter(stays).map(async |node| {
+                (self.status(node.id).await.map_or(0, |status| status.epoch), node)
+            });
+        let epochs = futures_util::future::join_all(asked).await;
+        let latest = epochs.into_iter().rev().max_by_key(|(epoch, _)| *epoch);
+        let node = latest.map(|(_, node)| node).ok_or_else(|| ClientError::NoMember {
             tried: self.members().iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
         })?;
         tasks::change(node, change).await

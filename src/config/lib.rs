@@ -157,8 +157,8 @@ pub struct Replication {
     /// nodes keep whole records, whatever the `handoff` strategy.
     pub sloppy: bool,
     /// Whether the cluster removes nodes by itself that have failed, so that the others get copies
-    /// of what they had. It takes a `w` of 2 or more, and no `sloppy`. See
-    /// `timing.failed_after_ms`.
+    /// of what they had. It takes a `w` of 2 or more, no `sloppy`, and not `r: one` with `w: all`.
+    /// See `timing.failed_after_ms`.
     pub remove_failed: bool,
     /// Keys that begin with one of these are linearizable registers: their owners agree on each
     /// write by Paxos, and `If-Match` is compare-and-set. `[""]`: all keys.
@@ -166,6 +166,11 @@ pub struct Replication {
 }
 
 impl Replication {
+    /// How many replicas a read asks, if R + W > N makes it fresh.
+    pub fn fresh_read_quorum(&self) -> Option<usize> {
+        Some(self.r.needed(self.n)).filter(|r| r + self.w.needed(self.n) > self.n)
+    }
+
     /// Whether the owners of a key agree on each write.
     #[inline]
     pub fn is_linearizable(&self, key: &[u8]) -> bool {
@@ -470,6 +475,11 @@ impl Replication {
                 only owner with a write";
             return Err(OutOfRange::new("remove_failed", true, allowed));
         }
+        if self.remove_failed && self.fresh_read_quorum() == Some(1) {
+            let allowed = "false, or an `r` of 2 or more: a node that is only cut off would go on \
+                answering reads from old data";
+            return Err(OutOfRange::new("remove_failed", true, allowed));
+        }
         Ok(())
     }
 }
@@ -535,6 +545,7 @@ members:
             (with("{replication: {n: 2, w: 3}}"), "`cluster.replication.w` is 3"),
             (with("{replication: {w: one, remove_failed: true}}"), "a `w` of 2 or more"),
             (with("{replication: {sloppy: true, remove_failed: true}}"), "no `sloppy`"),
+            (with("{replication: {r: one, w: all, remove_failed: true}}"), "an `r` of 2 or more"),
             (with("{timing: {hedge_ms: 0}}"), "hedge_ms"),
             (with("{timing: {heartbeat_interval_ms: 5000}}"), "between two heartbeats"),
             (with("{timing: {judge_interval_ms: 0}}"), "judge_interval_ms"),

@@ -18,8 +18,7 @@
 //! * A range is complete when N − W + 1 other owners have been read whose own disks were not empty:
 //!   one of them has every write that W owners had acknowledged. Or when all others have been read.
 //!   Sloppy quorums need all others. An empty node also waits for every owner that keeps answering.
-//! * While a range moves, an empty member must hear as many of its new owners. The change may be
-//!   over for them, and its lost disk may have taken writes with them since.
+//! * An empty node neither reads nor votes in an epoch that may be over: see `epoch_check`.
 //! * An owner that gives a range away is read in any case: it alone may have a write of level ONE.
 //! * Nodes that leave and stay down are not waited for, unless W owners of a range would be lost or
 //!   empty then, or quorums count stand-ins. That takes an operator who forces it.
@@ -37,17 +36,18 @@
 //!   key, which must then be deleted.
 //! * A node that leaves counts as lost when most of the others have not heard it for 30 s. Writes
 //!   that only it has, as with W = 1, are lost with it.
-//! * A node that joins votes at once for what it gains. If it has lost a disk since the change
-//!   ended, and reaches only nodes that have missed that end, it votes without those writes.
 //! * Peers read all their records and send those that match. Reading by token range would be less
 //!   work where a cluster has many more nodes than copies.
 
+use super::epoch_check::EpochCheck;
 use super::membership::Membership;
 use super::routing::{Group, Routing};
+use super::topology::SYSTEM_PREFIX;
 use super::{Branch, Effect, Event, Node, Now, Settings, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_strategies::NodeId;
+use quorate_strategies::conflict::Record;
 use std::collections::BTreeSet;
 
 /// How long a peer has to answer before it is asked again, at first and at most.
@@ -77,7 +77,12 @@ fn written(settings: &Settings, n: usize) -> usize {
 
 /// How many of `n` owners may be given up unasked. Whoever sets W = 1 has accepted one.
 pub(super) fn bearable_losses(settings: &Settings, n: usize) -> usize {
-    if settings.counts_stand_ins() { 0 } else { written(settings, n).max(2).min(n) - 1 }
+    if settings.counts_stand_ins() {
+        return 0;
+    }
+    // They may only be cut off, and must not answer a fresh read among themselves.
+    let readers = settings.replication.fresh_read_quorum().unwrap_or(n);
+    written(settings, n).max(2).min(n).min(readers) - 1
 }
 
 struct Range {
@@ -92,8 +97,7 @@ pub(super) struct Bootstrap {
     /// The disk was empty. Otherwise this node gains ranges.
     pub is_new: bool,
     ranges: Vec<Range>,
-    /// Of an empty node: the ranges that move, and how many of their new owners must answer.
-    moving: Vec<(Group, usize)>,
+    pub epoch_check: EpochCheck,
     /// With a sloppy quorum, one owner may be the only one that has a write. So all must be read.
     reads_all: bool,
     sources: Vec<Source>,
@@ -159,18 +163,9 @@ impl Bootstrap {
         let groups = &routing.owned(settings.id) | &routing.gained(settings.id);
         // The node may just have asked for gained ranges alone. Those answers must not count.
         let asked = now.wall_us | 1 << 60;
-        let mut new = Bootstrap::of(groups, settings, now);
-        let is_member = settings.topology.members.iter().any(|it| it.id == settings.id);
-        for group in routing.moving(settings.id).filter(|_| is_member) {
-            let n = group.after.len();
-            new.moving.push((group.clone(), (n - written(settings, n) + 1).min(n - 1)));
-            for id in group.after.iter().filter(|id| **id != settings.id) {
-                if new.sources.iter().all(|source| source.id != *id) {
-                    new.sources.push(Source::new(*id));
-                }
-            }
-        }
-        Bootstrap { is_new: true, begins_us, asked, ..new }
+        let epoch_check = EpochCheck::new(routing, settings.id, now);
+        let gaining = Bootstrap::of(groups, settings, now);
+        Bootstrap { is_new: true, begins_us, asked, epoch_check, ..gaining }
     }
 
     /// The same node in a later epoch. It reads again, but does not wait again for the writes that
@@ -196,7 +191,7 @@ impl Bootstrap {
             own,
             is_new,
             ranges,
-            moving: Vec::new(),
+            epoch_check: EpochCheck::default(),
             reads_all,
             sources,
             begins_us,
@@ -235,13 +230,10 @@ impl Bootstrap {
     }
 
     pub fn is_finished(&self) -> bool {
-        self.ranges.iter().all(|range| self.is_complete(range))
+        self.epoch_check.is_passed() && self.ranges.iter().all(|range| self.is_complete(range))
     }
 
     fn is_complete(&self, Range { owners, needed, bearable }: &Range) -> bool {
-        if self.may_have_moved(&owners.before) {
-            return false;
-        }
         let others = || self.sources.iter().filter(|source| owners.before.contains(&source.id));
         let whole = others().filter(|it| it.is_read && it.is_new == Some(false)).count();
         let unread = || others().filter(|source| !source.is_read);
@@ -251,32 +243,25 @@ impl Bootstrap {
             return false;
         }
         if whole >= *needed && !self.reads_all {
-            return unread().all(|it| owners.after.contains(&it.id) || it.was_lost || it.is_gone);
+            let leaving = || unread().filter(|it| !owners.after.contains(&it.id));
+            return leaving().all(|it| it.was_lost || it.is_gone) && leaving().count() <= *bearable;
         }
         let is_bearable = owners.before.len() - whole <= *bearable;
         unread().all(|source| source.is_gone && is_bearable)
     }
 
-    /// Whether too few new owners have answered in this epoch to rule a later one out.
-    fn may_have_moved(&self, before: &BTreeSet<NodeId>) -> bool {
-        self.moving.iter().filter(|(group, _)| group.before == *before).any(|(group, needed)| {
-            let heard = self.sources.iter().filter(|source| source.is_new.is_some());
-            heard.filter(|source| group.after.contains(&source.id)).count() < *needed
-        })
-    }
-
-    /// Whether this node does not know yet what it should answer for a key with these owners.
-    pub fn lacks(&self, owners: &[NodeId]) -> bool {
+    /// Whether this node does not know yet what it should answer for a key.
+    pub fn lacks(&self, routing: &Routing, key: &[u8]) -> bool {
         if !self.is_new {
             return false;
         }
-        let owners: BTreeSet<NodeId> = owners.iter().copied().collect();
-        // While a range moves here, its old owners answer for what it had before.
-        if !owners.contains(&self.own) {
-            return self.may_have_moved(&owners);
+        if !self.epoch_check.is_passed() && !key.starts_with(SYSTEM_PREFIX) {
+            return true;
         }
+        let owners: BTreeSet<NodeId> = routing.owners(key).iter().copied().collect();
+        // While a range moves here, its old owners answer for what it had before.
         let range = self.ranges.iter().find(|range| range.owners.before == owners);
-        range.is_some_and(|range| !self.is_complete(range))
+        owners.contains(&self.own) && range.is_some_and(|range| !self.is_complete(range))
     }
 
     /// Asks every source that owes no answer. Before reading begins each is asked once, to see
@@ -288,10 +273,11 @@ impl Bootstrap {
             let record = serde_json::to_vec(&progress).unwrap_or_default();
             out.push(Effect::note(storage::STREAMED, record.into()));
         }
+        self.epoch_check.ask(now, epoch, out);
         if now.mono_us < self.next_us {
             return;
         }
-        let begins = now.mono_us >= self.begins_us;
+        let begins = now.mono_us >= self.begins_us && self.epoch_check.allows_reading();
         for source in self.sources.iter_mut().filter(|source| !source.is_read) {
             if begins && source.is_early {
                 source.open = None;
@@ -326,7 +312,7 @@ impl Bootstrap {
     }
 
     /// Records have come. The next ones must wait for as long as these take at the allowed rate.
-    pub fn received(&mut self, now: Now, from: NodeId, bytes: usize, settings: &Settings) {
+    fn received(&mut self, now: Now, from: NodeId, bytes: usize, settings: &Settings) {
         if let Some(source) = self.sources.iter_mut().find(|source| source.id == from) {
             source.page_us = (now.mono_us - source.asked_us).min(bytes as u64 * SLOWEST_BYTE_US);
         }
@@ -421,6 +407,24 @@ impl Node {
         let saved = saved.ok().flatten().filter(|_| self.starts_on_disk.is_some());
         if let (Some(bootstrap), Some(saved)) = (&mut self.bootstrap, saved) {
             bootstrap.resume(self.routing.epoch(), &saved);
+        }
+    }
+
+    /// Stores a page of records.
+    pub(super) fn restore(
+        &mut self,
+        now: Now,
+        from: NodeId,
+        records: Vec<(Bytes, Record)>,
+        out: &mut Vec<Effect>,
+    ) {
+        let bytes = records.iter().map(|(key, it)| key.len() + it.bytes().len()).sum();
+        self.bootstrap.iter_mut().for_each(|it| it.received(now, from, bytes, &self.settings));
+        self.counters.streamed_bytes += bytes as u64;
+        self.restoring += records.len();
+        let (_, replica, mut ctx) = self.split(now, out);
+        for (key, record) in records {
+            replica.restore(&mut ctx, &key, record);
         }
     }
 

@@ -61,6 +61,7 @@ mod branch;
 mod clock;
 mod coordinator;
 mod delays;
+mod epoch_check;
 mod io;
 mod membership;
 mod peer_clocks;
@@ -356,7 +357,7 @@ impl Node {
 
     /// Whether it has yet to read the range of this key.
     pub fn lacks(&self, key: &[u8]) -> bool {
-        self.bootstrap.as_ref().is_some_and(|it| it.lacks(self.routing.owners(key)))
+        self.bootstrap.as_ref().is_some_and(|it| it.lacks(&self.routing, key))
     }
 
     /// Whether this node holds no copy for an owner that was down.
@@ -381,6 +382,7 @@ impl Node {
             unseen_copies_us: self.coordinator.stand_ins.unseen_us(&self.counters, self.stepped_us),
             space: self.replica.space,
             has_empty_disk: self.has_empty_disk(),
+            outdated: self.outdated(),
             hints_paused: self.coordinator.handoff.is_paused,
             is_comparing: self.coordinator.is_comparing(),
             counters: self.counters.clone(),

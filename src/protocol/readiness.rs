@@ -33,7 +33,7 @@ impl Node {
             replication.sloppy && alive() > replication.n / 2 || self.routing.has_quorum(is_alive);
         if self.settings.removed.contains(&self.settings.id) {
             Some(HAS_LEFT)
-        } else if self.is_outdated() {
+        } else if self.outdated().is_some() {
             Some(OUTDATED)
         } else if self.replica.read_only {
             Some(READ_ONLY)
@@ -56,14 +56,14 @@ impl Node {
 
     /// A whole change of the members has passed this node by. If all that it knows of are as empty
     /// as it is, they would be a second cluster.
-    fn is_outdated(&self) -> bool {
-        self.epoch_of_strangers >= self.routing.epoch() + 2
+    pub(super) fn outdated(&self) -> Option<&'static str> {
+        (self.epoch_of_strangers >= self.routing.epoch() + 2).then_some(OUTDATED)
     }
 
     /// Why no request is taken. A node that has left coordinates for as long as it hears others.
     pub(super) fn refusal(&self) -> Option<&'static str> {
         let is_alone = self.settings.removed.contains(&self.settings.id)
             && !self.routing.has_quorum(|id| self.health(id).is_alive());
-        if is_alone { Some(HAS_LEFT) } else { self.is_outdated().then_some(OUTDATED) }
+        if is_alone { Some(HAS_LEFT) } else { self.outdated() }
     }
 }

@@ -1,6 +1,7 @@
 //! Hands each message to the part of the node that it is for.
 
 use crate::clock::Drift;
+use crate::epoch_check::Answer;
 use crate::membership::{self, Beat};
 use crate::peer_clocks::Sender;
 use crate::{Effect, Event, Node, Now, replica};
@@ -116,21 +117,18 @@ impl Node {
                 let (_, replica, mut ctx) = self.split(now, out);
                 replica.fetch(&mut ctx, (from, id), after, only_gained);
             }
+            Message::Fetch { .. } => {}
             Message::Fetched { id, records, next, is_new } => {
-                if let Some(bootstrap) = &mut self.bootstrap
-                    && bootstrap.answered((from, id), next, is_new)
-                {
-                    let bytes = records.iter().map(|(key, it)| key.len() + it.bytes().len()).sum();
-                    bootstrap.received(now, from, bytes, &self.settings);
-                    self.counters.streamed_bytes += bytes as u64;
-                    self.restoring += records.len();
-                    let (_, replica, mut ctx) = self.split(now, out);
-                    for (key, record) in records {
-                        replica.restore(&mut ctx, &key, record);
-                    }
+                let bootstrap = self.bootstrap.as_mut();
+                if bootstrap.is_some_and(|it| it.answered((from, id), next, is_new)) {
+                    self.restore(now, from, records, out);
                 }
             }
-            Message::Fetch { .. } => {}
+            Message::AskEpoch { id, epoch } => self.tell_epoch(from, (id, epoch), out),
+            Message::InEpoch { id, is_new, is_undecided } => {
+                let answer = Answer { is_new, is_undecided };
+                self.bootstrap.iter_mut().for_each(|it| it.epoch_check.answered(from, id, answer));
+            }
             Message::Compare { .. } | Message::Records { .. } => {
                 let (coordinator, _, mut ctx) = self.split(now, out);
                 coordinator.compared(&mut ctx, from, message);

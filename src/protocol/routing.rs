@@ -305,11 +305,6 @@ impl Routing {
         self.groups.iter().filter(gains).cloned().collect()
     }
 
-    /// The owners of all ranges that move, and that a node owns afterwards.
-    pub(super) fn moving(&self, id: NodeId) -> impl Iterator<Item = &Group> {
-        self.groups.iter().filter(move |it| it.before != it.after && it.after.contains(&id))
-    }
-
     /// Whether a majority of every range's owners satisfies `is_alive`.
     pub fn has_quorum(&self, is_alive: impl Fn(NodeId) -> bool) -> bool {
         self.groups.iter().flat_map(|it| [&it.before, &it.after]).all(|group| {

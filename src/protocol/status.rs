@@ -82,6 +82,8 @@ pub struct Status {
     pub space: crate::Space,
     /// Whether it still reads all its data from the others.
     pub has_empty_disk: bool,
+    /// What to do, if the members have changed, and this node knows none of the present ones.
+    pub outdated: Option<&'static str>,
     /// Whether it compares its records with those of others at the moment, or scrubs them.
     pub is_comparing: bool,
     pub counters: Counters,

@@ -269,11 +269,18 @@ impl Node {
         if down.is_empty() || lost.is_forced {
             return Ok(());
         }
-        Err(Failure::Invalid(format!(
-            "{why}acknowledged writes may be only on nodes that are down: {}. Start them before \
-             they leave, or accept the loss with `quorate cluster leave --force`",
-            down.join(", ")
-        )))
+        let (down, replication) = (down.join(", "), &self.settings.replication);
+        let reads_alone = replication.n > 1 && replication.fresh_read_quorum() == Some(1);
+        Err(Failure::Invalid(match reads_alone && why.is_empty() {
+            true => format!(
+                "with `r: 1`, a node that is only cut off would go on answering reads from old \
+                 data: {down}. Start it. If it is stopped for good: `quorate cluster leave --force`"
+            ),
+            false => format!(
+                "{why}acknowledged writes may be only on nodes that are down: {down}. Start them \
+                 before they leave, or accept the loss with `quorate cluster leave --force`"
+            ),
+        }))
     }
 
     fn propose(

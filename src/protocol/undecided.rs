@@ -13,17 +13,27 @@ use quorate_api::Message;
 /// The ticket with which a node that starts loads its own copy of the next epoch.
 pub(super) const NEXT_EPOCH: Ticket = 6;
 
+/// In place of a time: that copy is not loaded yet.
+const UNKNOWN_US: u64 = u64::MAX;
+
 impl Node {
     /// An earlier incarnation may have promised.
-    pub(super) fn load_next_epoch(&self, out: &mut Vec<Effect>) {
+    pub(super) fn load_next_epoch(&mut self, out: &mut Vec<Effect>) {
+        self.undecided_us = Some(UNKNOWN_US);
         let key = self.routing.storage_key(&epoch_key(self.routing.epoch() + 1));
         out.push(Effect::Load { ticket: NEXT_EPOCH, key, expires_us: u64::MAX });
     }
 
     pub(super) fn loaded_next(&mut self, now: Now, found: Result<Option<Bytes>, String>) {
+        self.undecided_us.take_if(|us| *us == UNKNOWN_US);
         if matches!(found, Ok(Some(_))) {
             self.await_epoch(now);
         }
+    }
+
+    /// Whether this node may have promised something for the next epoch. None: it cannot tell yet.
+    pub(super) fn is_undecided(&self) -> Option<bool> {
+        (self.undecided_us != Some(UNKNOWN_US)).then_some(self.undecided_us.is_some())
     }
 
     pub(super) fn notice_proposal(&mut self, now: Now, message: &Message) {

@@ -370,7 +370,7 @@ impl Driver {
     /// node does not return to an epoch older than one that it has told others about.
     fn follow(&mut self, members: ClusterState) {
         if !members.has(self.shared.id()) {
-            tracing::warn!("this node has left the cluster; it can be stopped");
+            tracing::warn!("this node has left the cluster; stop it, or join with another id");
         }
         let addresses = members.addresses.iter().map(|(id, at)| (*id, at.grpc.clone()));
         self.peers.set_members(&addresses.collect());
@@ -412,6 +412,7 @@ impl Driver {
                      `one` and write it with that version, or delete it"
                 )
             }
+            Event::Bootstrapped if !self.node.cluster_state().has(self.shared.id()) => {}
             Event::Bootstrapped => {
                 tracing::info!("received all data that this node owns from the others")
             }

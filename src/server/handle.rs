@@ -109,6 +109,9 @@ impl NodeHandle {
 }
 
 fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
+    if let Some(what) = status.outdated {
+        return Some(format!("is outdated: {what}"));
+    }
     let unheard = status.members.iter().find(|it| it.health == Health::Unheard);
     if let Some(unheard) = unheard.filter(|_| !status.ready) {
         return Some(format!("has just started, and waits to hear from {}", unheard.id));

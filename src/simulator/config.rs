@@ -64,7 +64,7 @@ impl Config {
         let ids = || (1..=u64::from(self.nodes)).map(NodeId);
         let address = |id: NodeId| Address { grpc: format!("{id}"), http: format!("{id}") };
         let addresses: std::collections::BTreeMap<_, _> =
-            ids().map(|id| (id, address(id))).collect();
+            ids().take(self.members.into()).map(|id| (id, address(id))).collect();
         let topology = Topology::first(self.members, self.data_centers);
         let strategies = &self.cluster.strategies;
         let settings = |id: NodeId| Settings {

@@ -54,4 +54,4 @@ pub use quorate_faults::{Delay, InvalidDelay, Link, Model};
 pub use quorate_protocol::Event;
 pub use random::{Purpose, stream};
 pub use stats::SimStats;
-pub use world::{Crash, InvalidAction, SimOutput, StartOptions, World};
+pub use world::{Change, Crash, InvalidAction, SimOutput, StartOptions, World};

@@ -22,6 +22,10 @@ pub(super) struct Machine {
     pub process: Option<Process>,
     /// The disk holds all that this node has acknowledged: it was there when the cluster began.
     pub is_formatted: bool,
+    /// It was stopped before its node had joined, so that does not start by itself.
+    pub is_off: bool,
+    /// Its node has heard that it is no member any more.
+    pub has_left: bool,
     /// What was persisted of the last start.
     pub boot: Option<Boot>,
     /// Of the last process; each start has the next one.
@@ -78,6 +82,8 @@ impl Machine {
             space: quorate_protocol::Space::Enough,
             process: None,
             is_formatted: true,
+            is_off: false,
+            has_left: false,
             boot: None,
             pid: 0,
         }

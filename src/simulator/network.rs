@@ -28,6 +28,7 @@ impl Packet {
                     | Message::Found { .. }
                     | Message::Refused { .. }
                     | Message::Fetched { .. }
+                    | Message::InEpoch { .. }
             )
         };
         self.messages.iter().all(answers)

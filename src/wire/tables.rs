@@ -130,6 +130,8 @@ enums! {
         17 Records { epoch, range, hashes, lacks },
         18 Collect { request, hash },
         19 ReadSynced { request },
+        20 AskEpoch { id, epoch },
+        21 InEpoch { id, is_new, is_undecided },
     }
     Change {
         1 Put(payload),

@@ -166,6 +166,10 @@ impl Read {
         }
         if self.resume_at_us != u64::MAX {
             self.start_over(ctx);
+            if self.is_of_client() && !self.quorum.is_met(ctx.membership.alive(&self.owners)) {
+                // It may need a new owner that this node has not heard yet.
+                return self.pause(ctx).min(self.deadline_us);
+            }
         } else if self.purpose == Purpose::Rebuild {
             self.resume_at_us = ctx.now.mono_us + ctx.attempt_us();
             return self.resume_at_us;
@@ -180,17 +184,6 @@ impl Read {
             || self.purpose == Purpose::HandBack;
         while (asks_all || !self.quorum.is_met(self.asked)) && self.ask_another(ctx, id) {}
         self.hedge_at_us.min(self.deadline_us)
-    }
-
-    /// Drops all answers, and uses the owners of the current epoch.
-    fn start_over(&mut self, ctx: &StepContext) {
-        self.owners = self.purpose.participants(ctx, &self.client);
-        let quorum = self.purpose.quorum(ctx, &self.client, &self.owners);
-        self.quorum = quorum.unwrap_or(Quorum::all(&self.owners));
-        (self.asked, self.answered, self.refused) = Default::default();
-        (self.unreadable, self.up_to_date, self.repairing, self.moments) = Default::default();
-        (self.merged, self.state) = (self.copy.clone(), State::Asking);
-        (self.epoch, self.resume_at_us) = (ctx.routing.epoch(), u64::MAX);
     }
 
     /// Asks one more live owner. Returns false if there is none.

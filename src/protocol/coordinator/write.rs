@@ -180,6 +180,8 @@ impl Write {
             // It would only load the owners that are left. The hedge looks again.
         } else if let Some(issued) = self.issued_before.take() {
             self.send_to_owners(ctx, id, issued);
+        } else if self.awaits_new_owner(ctx) {
+            return self.resume_at_us.min(self.deadline_us);
         } else if ctx.resolver.needs_record() {
             self.ask_to_issue(ctx, id);
         } else {

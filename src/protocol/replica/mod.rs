@@ -276,10 +276,10 @@ impl Replica {
         if is_owner == stand_in {
             return Err(Refused::NotOwner);
         }
-        if is_owner
-            && ctx.bootstrap.is_some_and(|bootstrap| bootstrap.lacks(ctx.routing.owners(key)))
-        {
-            return Err(Refused::Bootstrapping);
+        if is_owner && ctx.bootstrap.is_some_and(|bootstrap| bootstrap.lacks(ctx.routing, key)) {
+            // A node that joins lacks only the others' word on the epoch. That is worth a retry.
+            let gains = !ctx.routing.owners(key).contains(&ctx.settings.id);
+            return Err(if gains { Refused::OtherEpoch { epoch } } else { Refused::Bootstrapping });
         }
         if self.is_full() {
             return Err(Refused::Overloaded);

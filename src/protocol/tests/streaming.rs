@@ -197,28 +197,3 @@ fn a_change_that_only_its_dead_proposer_has_accepted_never_takes_place() {
         assert_eq!((state.epoch, state.members.len()), (2, 5));
     }
 }
-
-#[test]
-fn an_empty_node_does_not_vote_for_a_moving_range_without_its_new_owners() {
-    let mut cluster = limited(settings(4, 3), Limits::default());
-    cluster.lose(|from, to, message| {
-        [from, to].contains(&NodeId(1)) && matches!(message, Message::Fetch { .. })
-    });
-    let change = crate::topology::TopologyChange { leave: vec![NodeId(4)], ..Default::default() };
-    cluster.step(NodeId(1), Input::Change { tag: 1_000, change });
-    cluster.run(5_000 * MS);
-    let id = NodeId(2);
-    cluster.disks.insert(id, BTreeMap::new());
-    cluster.boot(id, 101);
-    let (now, mut out) = (cluster.now(id), Vec::new());
-    cluster.process(2).node.bootstrap(now, &mut out);
-    cluster.perform(id, out);
-    cluster.run(10_000 * MS);
-    assert_eq!(cluster.node(2).cluster_state().epoch, 2);
-    let bootstrap = cluster.node(2).bootstrap.as_ref().unwrap();
-    assert!(bootstrap.lacks(&[2, 3, 4].map(NodeId)), "what it keeps");
-    assert!(bootstrap.lacks(&[1, 3, 4].map(NodeId)), "what it gains");
-    cluster.heal();
-    cluster.run(10_000 * MS);
-    assert_eq!(cluster.node(2).cluster_state().epoch, 3);
-}

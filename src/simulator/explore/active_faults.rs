@@ -25,8 +25,6 @@ pub struct ActiveFaults {
     /// Engines that may have met a full disk. They take no writes until the node restarts.
     pub read_only: BTreeSet<NodeId>,
     pub corrupted: BTreeSet<NodeId>,
-    /// Nodes that are no members at first. Their machines have no faults: they may not run yet.
-    pub joining: BTreeSet<NodeId>,
     /// Clocks that were changed at some time.
     pub clocks: BTreeMap<NodeId, Skew>,
 }
@@ -50,8 +48,7 @@ pub fn is_healthy(link: &Link) -> bool {
 impl ActiveFaults {
     /// Of a new cluster.
     pub fn new(config: &Config) -> Self {
-        let joining = (config.members + 1..=config.nodes).map(|id| NodeId(id.into())).collect();
-        ActiveFaults { links: !is_healthy(&config.network), joining, ..ActiveFaults::default() }
+        ActiveFaults { links: !is_healthy(&config.network), ..ActiveFaults::default() }
     }
 
     pub fn is_empty(&self) -> bool {
@@ -67,17 +64,6 @@ impl ActiveFaults {
     /// Whether a statement is possible, and the scenario can go on after it.
     pub fn allows(&self, statement: &Statement) -> bool {
         match statement {
-            Statement::Crash { node, .. }
-            | Statement::Start { node, .. }
-            | Statement::Pause { node }
-            | Statement::Suspend { node }
-            | Statement::ClockOffset { node, .. }
-            | Statement::ClockDrift { node, .. }
-            | Statement::Disk { node, .. }
-                if self.joining.contains(node) =>
-            {
-                false
-            }
             Statement::Request(request) => {
                 request.background || !self.paused.contains(&request.node)
             }

@@ -29,7 +29,7 @@ use crate::config::Config;
 use crate::disk::Durability;
 use crate::scenario::{SentRequest, Statement, Stored, disagreement};
 use crate::world::World;
-use availability::{Faulty, Part};
+use availability::{Faulty, Part, has_handed_back};
 use bytes::Bytes;
 use data_loss::DataLoss;
 use deadlines::{Deadlines, Timeouts};
@@ -151,7 +151,7 @@ impl Checker {
     fn check_state(&mut self, world: &World) -> Result<(), Violation> {
         self.check_deadlines(world)?;
         self.check_queues(world)?;
-        if self.config.members < self.config.nodes {
+        if self.members_change {
             incarnations::check_topologies(world, &self.data_loss)?;
         }
         self.incarnations.check(world)
@@ -256,7 +256,10 @@ impl Checker {
         // An owner that has forgotten versions fills its share of a record a second time.
         let is_too_large = self.incarnations.has_restarts()
             && failure.to_string().contains("values of the key together");
-        if self.must_succeed(world, sent) && !is_too_large
+        // A comparison or a collection may take the only place.
+        let is_full = self.config.cluster.limits.in_flight == 1
+            && matches!(failure, Failure::Overloaded { .. });
+        if self.must_succeed(world, sent) && !is_too_large && !is_full
             || self.had_a_quorum(world, sent, failure)
         {
             let text = format!("#{} failed though enough nodes are healthy: {failure}", sent.tag);
@@ -279,7 +282,7 @@ impl Checker {
         token: &Bytes,
         stand_ins: usize,
     ) -> Result<(), Violation> {
-        let needed = self.needed(sent);
+        let needed = if self.is_left_behind(world, sent) { 0 } else { self.needed(sent) };
         let token = &self.order.confirmed(token, sent.context.as_deref().unwrap_or_default());
         let key = &sent.request.key;
         let owners = world.owners(key);
@@ -323,7 +326,7 @@ impl Checker {
             tag: sent.tag,
             token: token.clone(),
             // All owners have it in the end.
-            copies: needed.saturating_sub(stand_ins).max(1),
+            copies: needed.saturating_sub(stand_ins).max(needed.min(1)),
             since_us: sent.at_us,
             sequence: self.sequence,
             values: if is_value { vec![place] } else { Vec::new() },
@@ -341,7 +344,8 @@ impl Checker {
     ) -> Result<(), Violation> {
         let is_settled = !self.config.cluster.replication.sloppy
             || (self.must_succeed(world, sent) && has_handed_back(world));
-        let replicas = if is_settled { self.needed(sent) } else { 0 };
+        let counts = is_settled && !self.is_left_behind(world, sent);
+        let replicas = if counts { self.needed(sent) } else { 0 };
         let owners = world.owners(&sent.request.key);
         let history = self.keys.entry(sent.request.key.clone()).or_default();
         let records = || world.ids().filter_map(|id| stored(world, id, &sent.request.key));
@@ -392,7 +396,7 @@ impl Checker {
     }
 
     fn check_agreement(&self, world: &World, key: &Bytes) -> Result<(), Violation> {
-        if !self.read_at_all.contains(key) || !self.is_healed() {
+        if !self.read_at_all.contains(key) || !self.is_healed() || self.is_half_pruned(world, key) {
             return Ok(());
         }
         match disagreement(world, key).unwrap_or_default() {
@@ -429,7 +433,7 @@ impl Checker {
                 self.frozen.remove(&node);
                 self.deadlines.resumed(now_us, node);
             }
-            Statement::Join { .. } | Statement::Leave { .. } => self.members_change = true,
+            Statement::Change(_) => self.members_change = true,
             Statement::ClockOffset { .. } => self.skewed = true,
             Statement::ClockDrift { .. } => {
                 self.deadlines.stretch();
@@ -476,11 +480,6 @@ impl Checker {
         let writes = self.keys.values_mut().flat_map(|history| &mut history.writes);
         writes.filter(move |write| write.state == State::Open && write.node == coordinator)
     }
-}
-
-/// Whether no node holds copies for others.
-fn has_handed_back(world: &World) -> bool {
-    world.ids().filter_map(|id| world.node(id)).all(|node| node.has_handed_back())
 }
 
 /// The readable record of a key on a disk.

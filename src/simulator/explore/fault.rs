@@ -37,9 +37,11 @@ pub enum Fault {
     Duplicate,
     /// Packets overtake each other.
     Reorder,
+    /// Nodes join and leave.
+    Members,
 }
 
-pub const FAULTS: [(&str, Fault); 15] = [
+pub const FAULTS: [(&str, Fault); 16] = [
     ("crash", Fault::Crash),
     ("power_cut", Fault::PowerCut),
     ("empty", Fault::Empty),
@@ -55,6 +57,7 @@ pub const FAULTS: [(&str, Fault); 15] = [
     ("loss", Fault::Loss),
     ("duplicate", Fault::Duplicate),
     ("reorder", Fault::Reorder),
+    ("members", Fault::Members),
 ];
 
 impl fmt::Display for Fault {

@@ -7,6 +7,7 @@
 mod cluster;
 mod faults;
 mod load;
+mod members;
 
 use super::active_faults::ActiveFaults;
 use super::fault::{Fault, Faults};
@@ -50,6 +51,7 @@ pub fn generate(seed: u64, shape: &ScenarioOptions) -> Result<Plan, InvalidSetti
     generator.counts = counts(&setup);
     generator.strict_clocks = needs_good_clocks(&setup);
     generator.active_faults = ActiveFaults::new(&config);
+    generator.outsider = u64::from(config.members) + 1;
     generator.body();
     Ok(Plan { setup, body: generator.body })
 }
@@ -62,10 +64,11 @@ pub fn go_on(seed: u64, shape: &ScenarioOptions, from: &Plan) -> Result<Plan, In
     let random = Xoshiro256PlusPlus::seed_from_u64(stream(seed, Purpose::Scenario));
     let mut generator = Generator::new(random, shape);
     generator.counts = counts(&from.setup);
-    generator.joins = from.setup.get("members").is_some();
     generator.strict_clocks = needs_good_clocks(&from.setup);
     generator.grows_only = from.setup.get("conflict.type") == Some("g_counter");
-    generator.active_faults = ActiveFaults::new(&from.setup.config()?);
+    let config = from.setup.config()?;
+    generator.active_faults = ActiveFaults::new(&config);
+    generator.outsider = u64::from(config.members) + 1;
     // No value may be written twice, so new values get higher numbers.
     generator.requests = from.body.len() as u32;
     from.body.iter().for_each(|statement| generator.add(statement.clone()));
@@ -93,8 +96,8 @@ struct Generator {
     active_faults: ActiveFaults,
     counts: bool,
     grows_only: bool,
-    /// Whether nodes join and leave. The last one is not a member at first.
-    joins: bool,
+    /// The nodes from this id on have not been asked to join yet.
+    outsider: u64,
     /// See [`needs_good_clocks`].
     strict_clocks: bool,
     /// Sizes of this seed.
@@ -141,7 +144,7 @@ impl Generator {
             active_faults: ActiveFaults::default(),
             counts: false,
             grows_only: false,
-            joins: false,
+            outsider: u64::MAX,
             strict_clocks: false,
             rounds,
             keys,
@@ -167,21 +170,16 @@ impl Generator {
     }
 
     fn rounds(&mut self) {
+        if self.faults.contains(&Fault::Members) && self.chance(60) {
+            // Later there is mostly a fault that keeps a change from ending.
+            self.change_members();
+        }
         for _ in 0..self.rounds {
             if self.chance(self.heal_share) {
                 self.heal_one();
             }
             if !self.faults.is_empty() && self.chance(self.fault_share) {
                 self.inject_fault();
-            }
-            if self.joins && self.chance(5) {
-                let node = if self.chance(60) { NodeId(self.nodes.into()) } else { self.node() };
-                let change = self.range(1..=10);
-                self.add(match change {
-                    1..=3 => Statement::Leave { node, force: false },
-                    4 => Statement::CancelChange,
-                    _ => Statement::Join { node },
-                });
             }
             for _ in 0..self.range(1..=4) {
                 self.request_anywhere();
@@ -275,6 +273,12 @@ mod tests {
             "loss=",
             "duplicate=",
             "reorder=",
+            "join ",
+            " replaces ",
+            "\nleave ",
+            "force_leave ",
+            "cancel",
+            " via=",
         ];
         let (without, with) = (text("none"), text("all"));
         for word in words {

@@ -3,7 +3,7 @@
 use super::lexer::Quoted;
 use super::{ClientRequest, DiskFault, Expect, Inspect, Statement};
 use crate::text::format_duration;
-use crate::world::{Crash, StartOptions};
+use crate::world::{Change, Crash, StartOptions};
 use quorate_api::Operation;
 use quorate_faults::Link;
 use quorate_strategies::NodeId;
@@ -30,10 +30,7 @@ impl Display for Statement {
             Statement::Crash { node, how: Crash::Process } => write!(f, "crash {node}"),
             Statement::Crash { node, how: Crash::PowerCut } => write!(f, "power_cut {node}"),
             Statement::Start { node, options } => start(f, *node, options),
-            Statement::Join { node } => write!(f, "join {node}"),
-            Statement::Leave { node, force: false } => write!(f, "leave {node}"),
-            Statement::Leave { node, force: true } => write!(f, "force_leave {node}"),
-            Statement::CancelChange => f.write_str("cancel"),
+            Statement::Change(change) => change.fmt(f),
             Statement::Pause { node } => write!(f, "pause {node}"),
             Statement::Suspend { node } => write!(f, "suspend {node}"),
             Statement::Resume { node } => write!(f, "resume {node}"),
@@ -50,6 +47,19 @@ impl Display for Statement {
             Statement::Inspect(Inspect::Status { node }) => write!(f, "status {node}"),
             Statement::Inspect(Inspect::Owners { key }) => write!(f, "owners {}", Quoted(key)),
         }
+    }
+}
+
+impl Display for Change {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match (self.join, self.leave.is_empty()) {
+            (Some(node), true) => write!(f, "join {node}"),
+            (Some(node), false) => write!(f, "join {node} replaces"),
+            (None, true) => f.write_str("cancel"),
+            (None, false) => f.write_str(if self.force { "force_leave" } else { "leave" }),
+        }?;
+        self.leave.iter().try_for_each(|node| write!(f, " {node}"))?;
+        self.via.iter().try_for_each(|node| write!(f, " via={node}"))
     }
 }
 

@@ -28,7 +28,7 @@ pub use script::{Block, Script, ScriptError};
 pub use setup::{InvalidSetting, Setup};
 pub(crate) use stored::{Stored, disagreement};
 
-use super::world::{Crash, StartOptions};
+use super::world::{Change, Crash, StartOptions};
 use bytes::Bytes;
 use quorate_api::{Level, Operation};
 use quorate_config::Replication;
@@ -78,17 +78,8 @@ pub enum Statement {
         node: NodeId,
         options: StartOptions,
     },
-    /// An operator asks a running node to let another one join or leave the cluster.
-    Join {
-        node: NodeId,
-    },
-    Leave {
-        node: NodeId,
-        /// Although writes may be lost with it.
-        force: bool,
-    },
-    /// An operator takes the change of the members back that is going on.
-    CancelChange,
+    /// An operator changes the members.
+    Change(Change),
     Pause {
         node: NodeId,
     },

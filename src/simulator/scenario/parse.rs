@@ -5,7 +5,7 @@ use super::lexer::{Token, tokenize};
 use super::setup::{NAMES, set_link};
 use super::{ClientRequest, DiskFault, Expect, Inspect, Setup, Statement, put};
 use crate::text::{DURATION, did_you_mean, parse_duration};
-use crate::world::{Crash, StartOptions};
+use crate::world::{Change, Crash, StartOptions};
 use bytes::Bytes;
 use quorate_api::{Level, Operation};
 use quorate_faults::Link;
@@ -58,10 +58,10 @@ pub(super) const VERBS: &[(&str, &str)] = &[
     ("crash", "crash NODE"),
     ("power_cut", "power_cut NODE"),
     ("restart", "restart NODE [empty] [epoch=NUMBER]"),
-    ("join", "join NODE"),
-    ("leave", "leave NODE"),
-    ("force_leave", "force_leave NODE"),
-    ("cancel", "cancel"),
+    ("join", "join NODE [replaces NODE …] [via=NODE]"),
+    ("leave", "leave NODE … [via=NODE]"),
+    ("force_leave", "force_leave NODE … [via=NODE]"),
+    ("cancel", "cancel [via=NODE]"),
     ("pause", "pause NODE"),
     ("suspend", "suspend NODE"),
     ("resume", "resume NODE"),
@@ -142,10 +142,7 @@ impl Parser<'_> {
             "crash" => Statement::Crash { node: self.node()?, how: Crash::Process },
             "power_cut" => Statement::Crash { node: self.node()?, how: Crash::PowerCut },
             "restart" => Statement::Start { node: self.node()?, options: self.start_options()? },
-            "join" => Statement::Join { node: self.node()? },
-            "leave" => Statement::Leave { node: self.node()?, force: false },
-            "force_leave" => Statement::Leave { node: self.node()?, force: true },
-            "cancel" => Statement::CancelChange,
+            "join" | "leave" | "force_leave" | "cancel" => Statement::Change(self.change(verb)?),
             "pause" => Statement::Pause { node: self.node()? },
             "suspend" => Statement::Suspend { node: self.node()? },
             "resume" => Statement::Resume { node: self.node()? },
@@ -207,18 +204,21 @@ impl Parser<'_> {
         found.copied().ok_or_else(|| SyntaxError::new(token.column, unknown(&token, allowed)))
     }
 
+    fn any_node(&self) -> String {
+        self.nodes.map_or("a node such as n1".to_string(), |it| format!("a node, n1 to n{it}"))
+    }
+
     fn node(&mut self) -> Result<NodeId, SyntaxError> {
-        let most = self.nodes;
-        let wanted = match most {
-            Some(nodes) => format!("a node, n1 to n{nodes}"),
-            None => "a node such as n1".to_string(),
-        };
-        let token = self.plain(&wanted)?;
+        let token = self.plain(&self.any_node())?;
+        self.node_in(&token)
+    }
+
+    fn node_in(&self, token: &Token) -> Result<NodeId, SyntaxError> {
         let number = || token.text().strip_prefix('n')?.parse::<u64>().ok().filter(|id| *id > 0);
-        let known = |id: &u64| most.is_none_or(|nodes| *id <= u64::from(nodes));
+        let known = |id: &u64| self.nodes.is_none_or(|nodes| *id <= u64::from(nodes));
         let plain = |id: &u64| !token.quoted && format!("n{id}") == token.text();
         let id = number().filter(known).filter(plain);
-        id.map(NodeId).ok_or_else(|| self.wrong(&token, &wanted))
+        id.map(NodeId).ok_or_else(|| self.wrong(token, &self.any_node()))
     }
 
     fn direction(&mut self) -> Result<(NodeId, NodeId), SyntaxError> {
@@ -375,6 +375,20 @@ impl Parser<'_> {
             return Err(SyntaxError::new(self.end, problem));
         }
         Ok(Statement::Partition(groups))
+    }
+
+    fn change(&mut self, verb: &str) -> Result<Change, SyntaxError> {
+        let join = (verb == "join").then(|| self.node()).transpose()?;
+        let replaces = join.is_some() && self.peek().is_some_and(|token| token.is("replaces"));
+        self.at += usize::from(replaces);
+        let mut leave = Vec::new();
+        if replaces || verb.ends_with("leave") {
+            while leave.is_empty() || self.peek().is_some_and(|token| token.name.is_none()) {
+                leave.push(self.node()?);
+            }
+        }
+        let via = self.pair(&["via"])?.map(|(_, token)| self.node_in(&token)).transpose()?;
+        Ok(Change { join, leave, force: verb == "force_leave", via })
     }
 
     fn start_options(&mut self) -> Result<StartOptions, SyntaxError> {

@@ -133,6 +133,7 @@ fn on_nodes() -> impl Strategy<Value = Statement> {
         any_node().prop_map(|node| Inspect::Status { node }),
         any_bytes().prop_map(|key| Inspect::Owners { key }),
     ];
+    let maybe_node = || prop::option::of(any_node());
     let options = (any::<bool>(), prop::option::of(1..u64::MAX));
     let crashes = prop::sample::select(vec![Crash::Process, Crash::PowerCut]);
     prop_oneof![
@@ -143,9 +144,11 @@ fn on_nodes() -> impl Strategy<Value = Statement> {
         }),
         any_node().prop_map(|node| Statement::Pause { node }),
         any_node().prop_map(|node| Statement::Suspend { node }),
-        any_node().prop_map(|node| Statement::Join { node }),
-        (any_node(), any::<bool>()).prop_map(|(node, force)| Statement::Leave { node, force }),
-        Just(Statement::CancelChange),
+        (maybe_node(), prop::collection::vec(any_node(), 0..3), any::<bool>(), maybe_node())
+            .prop_map(|(join, leave, force, via)| {
+                let force = force && join.is_none() && !leave.is_empty();
+                Statement::Change(crate::world::Change { join, leave, force, via })
+            }),
         any_node().prop_map(|node| Statement::Resume { node }),
         (any_node(), any_us(), any::<bool>()).prop_map(|(node, us, back)| {
             Statement::ClockOffset { node, us: us as i64 * if back { -1 } else { 1 } }

@@ -38,15 +38,17 @@ impl World {
         if machine.process.is_some() {
             return Err(InvalidAction::Running { node: id });
         }
+        machine.is_off = false;
         if options.empty {
             machine.disk.replace();
             machine.boot = None;
             machine.is_formatted = false;
+            self.forget_topology(id);
         }
         if let Some(epoch) = options.epoch {
-            machine.settings.topology.epoch = epoch;
+            self.machines[index(id)].settings.topology.epoch = epoch;
         }
-        self.boot(id)
+        if self.waits_to_join(id) { Ok(()) } else { self.boot(id) }
     }
 
     pub(super) fn boot(&mut self, id: NodeId) -> Result<(), InvalidAction> {
@@ -59,7 +61,9 @@ impl World {
         let boot = Boot::after(machine.boot, fresh_actor, now.wall_us / 1_000_000);
         machine.boot = Some(boot);
         machine.pid += 1;
-        machine.is_formatted |= machine.disk.get(&BOOTSTRAPPED).is_ok_and(|it| it.is_some());
+        // A node that has left had nothing to read any more. It is in an earlier epoch now.
+        let is_marked = machine.disk.get(&BOOTSTRAPPED).is_ok_and(|it| it.is_some());
+        machine.is_formatted |= is_marked && !machine.has_left;
         let (settings, is_formatted) = (machine.settings.clone(), machine.is_formatted);
         let (space, mut effects) = (machine.space, Vec::new());
         let routing = self.routing_for(&settings);
@@ -80,12 +84,22 @@ impl World {
         Ok(())
     }
 
+    /// Of a node that is no member at first. Nobody can tell when it begins, so its process may be
+    /// stopped or paused at any time.
+    fn has_never_run(&self, id: NodeId) -> bool {
+        id.0 > self.config.members.into() && self.machine(id).is_ok_and(|it| it.pid == 0)
+    }
+
     /// Ends a node's process. Its clients lose their connections at once.
     ///
     /// # Errors
     /// It is not running.
     pub fn crash(&mut self, id: NodeId, how: Crash) -> Result<(), InvalidAction> {
         self.log.note(self.now_us, format_args!("{id} crashes {how:?}"));
+        if self.has_never_run(id) {
+            self.machines[index(id)].is_off = true;
+            return Ok(());
+        }
         self.process_mut(id)?;
         let machine = &mut self.machines[index(id)];
         let committing = machine.process.take().and_then(|process| process.committing);
@@ -107,7 +121,9 @@ impl World {
     /// It is not running.
     pub fn pause(&mut self, id: NodeId) -> Result<(), InvalidAction> {
         self.log.note(self.now_us, format_args!("{id} pauses"));
-        self.process_mut(id)?.paused.get_or_insert_default();
+        if !self.has_never_run(id) {
+            self.process_mut(id)?.paused.get_or_insert_default();
+        }
         Ok(())
     }
 
@@ -117,7 +133,9 @@ impl World {
     /// It is not running.
     pub fn suspend(&mut self, id: NodeId) -> Result<(), InvalidAction> {
         let now_us = self.now_us;
-        self.process_mut(id)?.suspended_us.get_or_insert(now_us);
+        if !self.has_never_run(id) {
+            self.process_mut(id)?.suspended_us.get_or_insert(now_us);
+        }
         self.pause(id)
     }
 
@@ -127,6 +145,9 @@ impl World {
     /// It is not running.
     pub fn resume(&mut self, id: NodeId) -> Result<(), InvalidAction> {
         self.log.note(self.now_us, format_args!("{id} resumes"));
+        if self.has_never_run(id) {
+            return Ok(());
+        }
         if let Some(from_us) = self.process_mut(id)?.suspended_us.take() {
             self.machines[index(id)].clock.wake(from_us, self.now_us);
         }

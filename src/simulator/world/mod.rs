@@ -6,6 +6,7 @@ mod step;
 mod topology;
 
 pub use faults::{Crash, StartOptions};
+pub use topology::Change;
 
 use crate::config::Config;
 use crate::disk::Durability;
@@ -24,7 +25,7 @@ use quorate_protocol::{
 use quorate_storage::Engine;
 use quorate_strategies::NodeId;
 use rand_xoshiro::Xoshiro256PlusPlus;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// An event in the queue.
@@ -106,6 +107,8 @@ pub struct World {
     network: Network,
     machines: Vec<Machine>,
     routing: Arc<Routing>,
+    /// Of the latest epoch, like the routing.
+    removed: BTreeSet<NodeId>,
     random: Xoshiro256PlusPlus,
     clients: BTreeMap<ClientTag, Client>,
     outputs: VecDeque<SimOutput>,
@@ -153,6 +156,7 @@ impl World {
             network: Network::new(nodes, config.network, stream(config.seed, Purpose::Network)),
             machines: settings.into_iter().map(|it| Machine::new(it, durability)).collect(),
             routing: Arc::new(routing.ok_or(BadSettings::NotAMember(NodeId(1)))?),
+            removed: BTreeSet::new(),
             random: config.random(Purpose::Machines),
             clients: BTreeMap::new(),
             outputs: VecDeque::new(),

@@ -77,6 +77,8 @@ fn describe_message(message: &Message) -> Option<String> {
         Message::Refused { reason, .. } => format!("refused, {reason}"),
         Message::Fetch { .. } => "fetch records that the sender owns".to_string(),
         Message::Fetched { records, .. } => format!("reply to fetch: {} records", records.len()),
+        Message::AskEpoch { epoch, .. } => format!("ask whether it is in epoch {epoch}"),
+        Message::InEpoch { .. } => "reply: in that epoch".to_string(),
         Message::ReadSynced { request } => format!("sync and read {}", request.key.escape_ascii()),
         Message::Collect { request, .. } => format!("collect {}", request.key.escape_ascii()),
         Message::Compare { .. } => "compare records".to_string(),

@@ -2,52 +2,70 @@
 
 use super::{InvalidAction, ProcessEvent, SimEvent, World, index};
 use quorate_protocol::topology::{ClusterState, TopologyChange};
-use quorate_protocol::{Address, ClientTag, Routing};
+use quorate_protocol::{Address, ClientTag, Node, Routing};
 use quorate_strategies::{Member, NodeId};
 use std::sync::Arc;
 
 /// Replies with this tag go to the operator.
 pub(super) const OPERATOR: ClientTag = ClientTag::MAX - 1;
 
+/// What an operator asks for. If nobody joins or leaves, the change that is going on is taken back.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Change {
+    /// It starts when the members have agreed.
+    pub join: Option<NodeId>,
+    /// They continue to run, but own no data any more.
+    pub leave: Vec<NodeId>,
+    /// Although writes may be lost with those that leave.
+    pub force: bool,
+    /// The node that is asked. None: one in the latest epoch.
+    pub via: Option<NodeId>,
+}
+
 impl World {
-    /// Asks a running member to let a node join. The node starts when the members have agreed.
+    /// Asks a node to change the members. If it is not running, nothing happens.
     ///
     /// # Errors
     /// If there is no such node.
-    pub fn join(&mut self, id: NodeId) -> Result<(), InvalidAction> {
-        self.check(id)?;
-        let address = Address { grpc: format!("{id}"), http: format!("{id}") };
-        let join = vec![(Member::new(id), address)];
-        let change = TopologyChange { join, ..TopologyChange::default() };
-        self.change(id, change);
-        Ok(())
-    }
-
-    /// Asks a running member to let a node leave. The node continues to run, but owns no data any
-    /// more.
-    ///
-    /// # Errors
-    /// As for [`World::join`].
-    pub fn leave(&mut self, id: NodeId, force: bool) -> Result<(), InvalidAction> {
-        self.check(id)?;
-        self.change(id, TopologyChange { leave: vec![id], force, ..TopologyChange::default() });
-        Ok(())
-    }
-
-    /// Asks a running member to take back the change for which ranges still move.
-    pub fn cancel_change(&mut self) {
-        self.change(NodeId(0), TopologyChange { cancel: true, ..TopologyChange::default() });
-    }
-
-    /// Sends the change to a running member. If no member is running, does nothing.
-    fn change(&mut self, id: NodeId, change: TopologyChange) {
+    pub fn change(&mut self, asked: &Change) -> Result<(), InvalidAction> {
+        let named: Vec<NodeId> = asked.join.iter().chain(&asked.leave).copied().collect();
+        named.iter().chain(&asked.via).try_for_each(|id| self.check(*id).map(drop))?;
+        let address = |id| Address { grpc: format!("{id}"), http: format!("{id}") };
+        let change = TopologyChange {
+            join: asked.join.iter().map(|id| (Member::new(*id), address(*id))).collect(),
+            leave: asked.leave.clone(),
+            cancel: named.is_empty(),
+            force: asked.force,
+        };
         self.log.note(self.now_us, format_args!("an operator wants {change:?}"));
-        let latest = |node: &NodeId| self.node(*node).map(|it| it.cluster_state().epoch);
-        let runs = |node: &NodeId| *node != id && self.node(*node).is_some();
-        let asked = self.ids().filter(runs).max_by_key(|node| (latest(node), u64::MAX - node.0));
-        if let Some(asked) = asked {
-            self.schedule(self.now_us, asked, ProcessEvent::Change(change));
+        let others = self.ids().filter(|id| !named.contains(id));
+        let epochs = others.filter_map(|id| Some((self.node(id)?.cluster_state().epoch, id)));
+        let latest = epochs.max_by_key(|(epoch, id)| (*epoch, u64::MAX - id.0));
+        if let Some(via) = asked.via.or(latest.map(|(_, id)| id)) {
+            self.schedule(self.now_us, via, ProcessEvent::Change(change));
         }
+        Ok(())
+    }
+
+    /// The topology was on the disk that is lost. One of the first members has only its
+    /// configuration then. A later one asks a member, and that is the one that knows least.
+    pub(super) fn forget_topology(&mut self, id: NodeId) {
+        let first = ClusterState::of(&self.config.settings()[index(id)]);
+        let others = self.ids().filter(|it| *it != id).filter_map(|it| self.node(it));
+        let known = others.map(Node::cluster_state).chain([first]).filter(|it| it.has(id));
+        if let Some(state) = known.min_by_key(|state| state.epoch) {
+            state.apply(&mut self.machines[index(id)].settings);
+        }
+    }
+
+    /// Whether the latest epoch has removed a node, whatever that knows.
+    pub fn has_removed(&self, id: NodeId) -> bool {
+        self.removed.contains(&id)
+    }
+
+    /// Whether a node has never run, because the members have not let it join yet.
+    pub(super) fn waits_to_join(&self, id: NodeId) -> bool {
+        self.machine(id).is_ok_and(|machine| !ClusterState::of(&machine.settings).has(id))
     }
 
     /// A node has switched to another epoch. Saves the new state for its next start, and starts the
@@ -56,6 +74,7 @@ impl World {
     pub(super) fn follow(&mut self, node: NodeId, state: &ClusterState) {
         let mut settings = self.machines[index(node)].settings.clone();
         state.apply(&mut settings);
+        self.machines[index(node)].has_left = !state.has(node);
         if state.has(node) {
             self.machines[index(node)].settings = settings.clone();
         }
@@ -63,17 +82,21 @@ impl World {
             return;
         }
         self.routing = Arc::new(Routing::new(&settings));
+        self.removed = settings.removed;
         for member in state.next.iter().flatten() {
-            let machine = &mut self.machines[index(member.id)];
-            if machine.process.is_none() && machine.boot.is_none() {
-                state.apply(&mut machine.settings);
+            if self.waits_to_join(member.id) {
+                state.apply(&mut self.machines[index(member.id)].settings);
                 self.queue.push(self.now_us, SimEvent::Start(member.id));
             }
         }
     }
 
     pub(super) fn start_joining(&mut self, id: NodeId) {
-        self.machines[index(id)].is_formatted = false;
+        let machine = &mut self.machines[index(id)];
+        machine.is_formatted = false;
+        if machine.is_off || machine.process.is_some() {
+            return;
+        }
         if let Err(error) = self.boot(id) {
             self.log.note(self.now_us, format_args!("{id} does not start: {error}"));
         }

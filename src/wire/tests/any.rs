@@ -193,6 +193,12 @@ fn about_keys() -> impl Strategy<Value = Message> {
         (any::<(u64, u64, bool)>(), bytes()).prop_map(|((id, epoch, only_gained), after)| {
             Message::Fetch { id, epoch, after, only_gained }
         }),
+        any::<(u64, u64)>().prop_map(|(id, epoch)| Message::AskEpoch { id, epoch }),
+        any::<(u64, bool, bool)>().prop_map(|(id, is_new, is_undecided)| Message::InEpoch {
+            id,
+            is_new,
+            is_undecided
+        }),
         (any::<(u64, bool)>(), vec((bytes(), record()), 0..3), context()).prop_map(
             |((id, is_new), records, next)| Message::Fetched { id, records, next, is_new }
         ),

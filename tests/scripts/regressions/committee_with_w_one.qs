@@ -26,6 +26,7 @@ status n3
   5501.650 ms  n1 lives in epoch 2
   5501.850 ms  n2 lives in epoch 2
   5501.850 ms  n3 lives in epoch 2
+  5600.950 ms  n3 lives in epoch 2
   5600.950 ms  n3 hears n1 n2
   5601.150 ms  n1 hears n3, n2 hears n3
   6600.550 ms  n3 marks n4 down
@@ -33,9 +34,9 @@ status n3
  45602.050 ms  n1 lives in epoch 3
  45602.250 ms  n2 lives in epoch 3
  45602.250 ms  n3 lives in epoch 3
+ 47901.000 ms  n3 has read its data from the other owners
  48100.800 ms  n1 has read its data from the other owners
  48100.800 ms  n2 has read its data from the other owners
- 48101.000 ms  n3 has read its data from the other owners
  48301.100 ms  n1 lives in epoch 4
  48301.300 ms  n2 lives in epoch 4
  48301.300 ms  n3 lives in epoch 4

@@ -2,7 +2,7 @@
 cluster nodes=5 n=3 linearizable=k
 tick 1s
 put n4 k1 free as=v0
-crash n5
+partition n2 | n5
 crash n2
 tick 2s
 restart n2 empty
@@ -22,7 +22,6 @@ partition n2 | n1 n3 n4 n5
 tick 5s
 put n3 k1 bob context=v0
 heal
-restart n5
 tick 30s
 get n4 k1
 stored n2 k1
@@ -31,17 +30,13 @@ stored n2 k1
   1001.100 ms  n4 put k1 free: done (quorum, 2 of 3) after 1.100 ms
   3001.500 ms  n2 hears n1 n3 n4
   3001.700 ms  n1 hears n2, n3 hears n2, n4 hears n2
-  3100.000 ms  n1 suspects n5, score 2.10
-  3100.000 ms  n3 suspects n5, score 2.10
-  3100.000 ms  n4 suspects n5, score 2.10
+  3100.000 ms  n5 suspects n2, score 2.10
   4001.100 ms  n2 marks n5 down
-  4100.000 ms  n1 marks n5 down
-  4100.000 ms  n3 marks n5 down
-  4100.000 ms  n4 marks n5 down
- 13004.800 ms  n1 hears n2 n3 n4
- 13005.000 ms  n2 hears n1, n3 hears n1, n4 hears n1
+  4100.000 ms  n5 marks n2 down
+ 13004.800 ms  n1 hears n2 n3 n4 n5
+ 13005.000 ms  n2 hears n1, n3 hears n1, n4 hears n1, n5 hears n1
  13024.750 ms  n4 put k1 ann: done (quorum, 2 of 3) after 23.650 ms
- 14004.400 ms  n1 marks n5 down
+ 15005.350 ms  n1 has read its data from the other owners
  15100.000 ms  n3 suspects n4, score 2.10
  16100.000 ms  n3 marks n4 down
  16200.200 ms  n4 learns that n3 does not hear it
@@ -58,15 +53,13 @@ stored n2 k1
  19100.000 ms  n4 marks n2 down
  19101.100 ms  n2 marks n1 down
  21025.500 ms  n3 put k1 bob: not done after 1.100 ms: the key has another version than the one that was given
- 21025.900 ms  n5 hears n1 n2 n3 n4
- 21026.100 ms  n1 hears n5, n2 hears n5, n3 hears n5, n4 hears n5
  21100.200 ms  n3 hears n4
- 21100.400 ms  n4 hears n3
+ 21100.400 ms  n4 hears n3, n5 hears n2
+ 21100.600 ms  n2 hears n5
  21101.300 ms  n3 hears n2, n4 hears n2
  21101.500 ms  n2 hears n3 n4
  21104.600 ms  n2 hears n1
  21104.800 ms  n1 hears n2
  22001.500 ms  n2 has read its data from the other owners
- 22004.800 ms  n1 has read its data from the other owners
  51025.900 ms  n4 get k1: ann (quorum, 2 of 3) after 0.400 ms
 n2 holds k1: ann (n4 at 13001.650 ms); record 49aa

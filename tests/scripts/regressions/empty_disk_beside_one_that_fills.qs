@@ -2,7 +2,7 @@
 cluster nodes=5 n=3
 tick 1s
 put n4 k1 old level=all
-crash n5
+partition n2 | n5
 crash n2
 tick 2s
 restart n2 empty
@@ -28,19 +28,15 @@ get n1 k1
   1000.550 ms  n4 put k1 old: done (all, 3 of 3) after 0.550 ms
   3000.950 ms  n2 hears n1 n3 n4
   3001.150 ms  n1 hears n2, n3 hears n2, n4 hears n2
-  3100.000 ms  n1 suspects n5, score 2.10
-  3100.000 ms  n3 suspects n5, score 2.10
-  3100.000 ms  n4 suspects n5, score 2.10
+  3100.000 ms  n5 suspects n2, score 2.10
   4000.550 ms  n2 marks n5 down
-  4100.000 ms  n1 marks n5 down
-  4100.000 ms  n3 marks n5 down
-  4100.000 ms  n4 marks n5 down
+  4100.000 ms  n5 marks n2 down
  13000.950 ms  n4 get k1: old (all, 3 of 3) after 0.400 ms
- 14061.350 ms  n1 hears n2 n3 n4
- 14061.550 ms  n2 hears n1, n3 hears n1, n4 hears n1
+ 14061.350 ms  n1 hears n2 n3 n4 n5
+ 14061.550 ms  n2 hears n1, n3 hears n1, n4 hears n1, n5 hears n1
  14561.300 ms  n4 put k1 new: done (quorum, 2 of 3) after 1560.350 ms
- 15060.950 ms  n1 marks n5 down
  15100.000 ms  n3 suspects n4, score 2.10
+ 16061.900 ms  n1 has read its data from the other owners
  16100.000 ms  n3 marks n4 down
  16200.200 ms  n4 learns that n3 does not hear it
 n1 holds k1: new (n4 at 13000.950 ms); record 25be

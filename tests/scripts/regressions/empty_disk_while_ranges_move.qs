@@ -26,6 +26,7 @@ k205 belongs to n11
   1001.850 ms  n10 lives in epoch 2
   1001.850 ms  n11 lives in epoch 2
   1001.850 ms  n12 lives in epoch 2
+  1100.950 ms  n9 lives in epoch 2
   1100.950 ms  n9 hears n1 n2 n3 n4 n5 n6 n7 n8 n10 n11 n12
   1101.150 ms  n1 hears n9, n2 hears n9, n3 hears n9, n4 hears n9, n5 hears n9, n6 hears n9, n7 hears n9, n8 hears n9, n10 hears n9, n11 hears n9, n12 hears n9
   3101.500 ms  n9 has read its data from the other owners

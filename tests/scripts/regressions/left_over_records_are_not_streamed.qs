@@ -41,8 +41,11 @@ expect n2 holds a nothing
 a belongs to n4, n2, n3
  13251.100 ms  n2 delete a: done (all, 3 of 3) after 0.550 ms
  75201.650 ms  n4 suspects n2, score 2.00
- 75251.500 ms  n2 hears n3 n4
- 75251.700 ms  n3 hears n2, n4 hears n2
+ 75251.500 ms  n2 lives in epoch 3
+ 75251.500 ms  n2 hears n3
+ 75251.700 ms  n3 hears n2
+ 75302.050 ms  n4 hears n2
+ 75302.250 ms  n2 hears n4
  76251.100 ms  n2 marks n1 down
  85251.500 ms  n1 hears n2 n3 n4, n2 hears n1
  85251.700 ms  n3 hears n1, n4 hears n1

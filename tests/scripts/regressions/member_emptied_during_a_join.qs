@@ -23,10 +23,11 @@ status n3
    502.250 ms  n1 hears n4, n2 hears n4
    600.750 ms  n1 learns that n3 does not hear it
    600.750 ms  n2 learns that n3 does not hear it
-   600.950 ms  n3 hears n4
-   601.150 ms  n4 hears n3
+   600.950 ms  n3 lives in epoch 2
+   602.050 ms  n4 hears n3
+   602.250 ms  n3 hears n4
    700.200 ms  n3 hears n1
    700.400 ms  n1 hears n3
   1600.550 ms  n3 marks n2 down
-  2502.600 ms  n4 has read its data from the other owners
+  3502.050 ms  n4 has read its data from the other owners
 n3 runs, not ready, epoch 2; sees n1 up, n2 down, n4 up

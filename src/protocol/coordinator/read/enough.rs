@@ -109,13 +109,30 @@ impl Read {
         if matches!(reason, Refused::OtherEpoch { .. })
             || (is_damaged && self.purpose != Purpose::Rebuild)
         {
-            self.resume_at_us = ctx.now.mono_us + self.pause_us;
-            self.pause_us *= 2;
-            self.follow_up.get_or_insert(FollowUp::LookAt(self.resume_at_us));
+            let at_us = self.pause(ctx);
+            self.follow_up.get_or_insert(FollowUp::LookAt(at_us));
             return;
         }
         let ((acks, needed), reason) = (self.quorum.progress(self.done()), describe(from, reason));
         self.fail(ctx, Failure::Refused { acks, needed, reason, maybe_done: false });
+    }
+
+    /// Returns when it starts over.
+    pub(super) fn pause(&mut self, ctx: &StepContext) -> u64 {
+        self.resume_at_us = ctx.now.mono_us + self.pause_us;
+        self.pause_us *= 2;
+        self.resume_at_us
+    }
+
+    /// Drops all answers, and uses the owners of the current epoch.
+    pub(super) fn start_over(&mut self, ctx: &StepContext) {
+        self.owners = self.purpose.participants(ctx, &self.client);
+        let quorum = self.purpose.quorum(ctx, &self.client, &self.owners);
+        self.quorum = quorum.unwrap_or(Quorum::all(&self.owners));
+        (self.asked, self.answered, self.refused) = Default::default();
+        (self.unreadable, self.up_to_date, self.repairing, self.moments) = Default::default();
+        (self.merged, self.state) = (self.copy.clone(), State::Asking);
+        (self.epoch, self.resume_at_us) = (ctx.routing.epoch(), u64::MAX);
     }
 
     /// Messages get lost, so a client that waits longer than usual has them sent again. Returns
@@ -136,7 +153,7 @@ impl Read {
         self.resend_at_us
     }
 
-    fn is_of_client(&self) -> bool {
+    pub(super) fn is_of_client(&self) -> bool {
         matches!(self.purpose, Purpose::Reply | Purpose::Delete)
     }
 

@@ -1,6 +1,6 @@
 //! What a write does when the topology changes under it.
 
-use super::{FollowUp, Write, quorum};
+use super::{FollowUp, TICK_US, Write, quorum};
 use crate::Branch;
 use crate::quorum::Quorum;
 use crate::step_context::StepContext;
@@ -24,6 +24,16 @@ impl Write {
         (self.issued_by, self.issued_before, self.maybe_done) = (None, None, true);
         self.current.name = attempt;
         self.add_attempt_to_context(ctx)
+    }
+
+    /// Pauses again if the new epoch needs an owner that this node has not heard yet.
+    pub(super) fn awaits_new_owner(&mut self, ctx: &mut StepContext) -> bool {
+        let has_paused = self.pause_us > TICK_US;
+        let waits = has_paused && !self.quorum.is_met(ctx.membership.alive(&self.owners));
+        if waits {
+            self.wait_for_topology(ctx);
+        }
+        waits
     }
 
     /// Tries again after a pause, because this node or an owner does not know the newest topology

@@ -94,12 +94,40 @@ impl Checker {
             && !self.is_excused(world, request.node, why)
     }
 
+    /// Whether nodes that were removed, and may not know it, can answer a request by themselves.
+    /// That takes force, W = 1, or a level that makes no fresh reads in this cluster.
+    pub(super) fn is_left_behind(&self, world: &World, sent: &SentRequest) -> bool {
+        let (replication, needed) = (&self.config.cluster.replication, self.needed(sent));
+        let is_promised = match sent.request.operation {
+            Operation::Get => replication.fresh_read_quorum().is_some_and(|r| r <= needed),
+            _ => needed >= replication.w.needed(replication.n).max(2),
+        };
+        let removed = world.ids().filter(|id| world.has_removed(*id)).count();
+        let node = sent.request.node;
+        (world.has_removed(node) || world.node(node).is_some_and(|it| it.has_empty_disk()))
+            && needed <= removed
+            && (!is_promised || self.data_loss.has_given_up())
+    }
+
+    /// Whether the owners may differ only because some have pruned the context of a key already.
+    pub(super) fn is_half_pruned(&self, world: &World, key: &[u8]) -> bool {
+        let versions = |id: &NodeId| {
+            let record = super::stored(world, *id, key)?;
+            Some(record.siblings().map(|it| record.share(it.version)).collect::<Vec<_>>())
+        };
+        let all: Vec<_> = world.owners(key).iter().map(versions).collect();
+        self.order == VersionOrder::Siblings
+            && world.now_us() > u64::from(self.config.cluster.timing.grace_ms()) * 2_000
+            && all.iter().all(|it| it.is_some() && *it == all[0])
+    }
+
     fn is_excused(&self, world: &World, coordinator: NodeId, why: &Failure) -> bool {
         let is_unheard = |id| world.node(coordinator).is_some_and(|it| it.health(id) == Unheard);
         match why {
             Failure::Invalid(_) | Failure::RejectedByResolver(_) => true,
             Failure::Refused { reason, .. } => {
                 reason.contains(&Refused::Resolver(String::new()).to_string())
+                    || self.members_change && reason.contains("given the key away")
             }
             // A node that joins is an owner before its first heartbeat.
             Failure::TooFewReplicas { .. } => self.members_change && world.ids().any(is_unheard),
@@ -139,4 +167,9 @@ fn was_quick(world: &World, sent: &SentRequest) -> bool {
 /// Whether a node runs, and takes itself for a member.
 fn is_member(world: &World, id: NodeId) -> bool {
     world.node(id).is_some_and(|node| node.cluster_state().members.iter().any(|it| it.id == id))
+}
+
+/// Whether no node holds copies for others.
+pub(super) fn has_handed_back(world: &World) -> bool {
+    world.ids().filter_map(|id| world.node(id)).all(|node| node.has_handed_back())
 }

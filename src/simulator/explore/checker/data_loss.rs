@@ -5,7 +5,7 @@ use crate::scenario::{DiskFault, Statement};
 use crate::world::Crash;
 use quorate_config::SyncPolicy;
 use quorate_strategies::NodeId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// For each node, the last time at which it may have lost data.
 #[derive(Debug)]
@@ -15,6 +15,8 @@ pub struct DataLoss {
     last_us: BTreeMap<NodeId, u64>,
     /// When the node got an empty disk. In this case it first reads its data from the other owners.
     emptied_us: BTreeMap<NodeId, u64>,
+    /// Nodes that an operator has forced to leave, at a time that he cannot know.
+    given_up: BTreeSet<NodeId>,
 }
 
 /// Owners of a key that may have lost their copies.
@@ -36,7 +38,8 @@ impl Lost {
 
 impl DataLoss {
     pub fn new(durability: Durability) -> Self {
-        DataLoss { durability, last_us: BTreeMap::new(), emptied_us: BTreeMap::new() }
+        let (last_us, emptied_us, given_up) = Default::default();
+        DataLoss { durability, last_us, emptied_us, given_up }
     }
 
     pub fn apply(&mut self, now_us: u64, statement: &Statement) {
@@ -48,6 +51,9 @@ impl DataLoss {
             }
             // A corrupted disk may lose data at any time until it is replaced.
             Statement::Disk { node, fault: DiskFault::Rot } => self.lost(node, u64::MAX),
+            Statement::Change(ref change) if change.force => {
+                self.given_up.extend(&change.leave);
+            }
             _ => {}
         }
     }
@@ -73,6 +79,10 @@ impl DataLoss {
             || self.last_us.values().any(|us| is_volatile || *us == u64::MAX)
     }
 
+    pub fn has_given_up(&self) -> bool {
+        !self.given_up.is_empty()
+    }
+
     /// Whether the node may have lost data after `since_us`.
     pub fn since(&self, node: NodeId, since_us: u64) -> bool {
         is_since(&self.last_us, node, since_us) || is_since(&self.emptied_us, node, since_us)
@@ -82,7 +92,8 @@ impl DataLoss {
         let count = |lost: &BTreeMap<NodeId, u64>| {
             nodes.iter().filter(|node| is_since(lost, **node, since_us)).count()
         };
-        Lost { unnoticed: count(&self.last_us), emptied: count(&self.emptied_us) }
+        let given_up = nodes.iter().filter(|node| self.given_up.contains(node)).count();
+        Lost { unnoticed: count(&self.last_us) + given_up, emptied: count(&self.emptied_us) }
     }
 }
 

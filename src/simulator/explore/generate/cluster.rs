@@ -80,9 +80,9 @@ impl Generator {
         if usize::from(shape.nodes) > n && self.chance(15) {
             set("sloppy", "on");
         }
-        if usize::from(shape.nodes) > n && self.chance(25) {
-            set("members", &(shape.nodes - 1).to_string());
-            self.joins = true;
+        if self.faults.contains(&Fault::Members) {
+            let members = usize::from(shape.nodes).saturating_sub(self.pick(&[0, 1, 1, 2]));
+            set("members", &members.max(n).min(shape.nodes.into()).to_string());
         }
         if seed.is_multiple_of(4) {
             // One record in each page, so that faults meet streaming halfway.
@@ -107,8 +107,9 @@ impl Generator {
         set("conflict", conflict);
         if conflict == "vector_clock" {
             set("conflict.prune_above", "0");
-            if self.chance(25) {
-                // Short values are then as large as the largest ones of a real cluster.
+            if self.chance(25) && !self.faults.contains(&Fault::Members) {
+                // Short values are then as large as the largest ones of a real cluster. The record
+                // of an epoch would be too large.
                 set("record_bytes", &(n * 400).to_string());
             }
         }
@@ -137,7 +138,7 @@ impl Generator {
         if self.chance(10) {
             set("in_flight", self.pick(&["1", "2", "4"]));
         }
-        if self.chance(30) {
+        if self.chance(if self.faults.contains(&Fault::Members) { 60 } else { 30 }) {
             set("max_clock_drift", "500ms");
             // Tombstones are removed while the scenario runs.
             set("grace", "100ms");

@@ -33,6 +33,7 @@ impl Generator {
                 self.add(Statement::Disk { node, fault: DiskFault::Slow { us } });
             }
             Fault::Loss | Fault::Duplicate | Fault::Reorder => self.change_links(),
+            Fault::Members => self.change_members(),
         }
         if self.chance(20) {
             self.probe(node);
@@ -45,7 +46,7 @@ impl Generator {
         }
     }
 
-    fn other(&mut self, than: NodeId) -> NodeId {
+    pub fn other(&mut self, than: NodeId) -> NodeId {
         loop {
             let node = self.node();
             if node != than || self.nodes == 1 {
@@ -82,7 +83,7 @@ impl Generator {
 
     /// Restarts a node with a new disk. Incarnations follow the clock in seconds, so the node stays
     /// down long enough to get a later one.
-    fn replace(&mut self, node: NodeId) {
+    pub fn replace(&mut self, node: NodeId) {
         self.add(Statement::Crash { node, how: Crash::Process });
         self.tick(1_050_000);
         self.start(node, true);
