@@ -126,9 +126,13 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
 /// delta method). A geometric mean of what adds up would favour the choice that varies more.
 pub fn additive(cells: &[Vec<f64>]) -> Vec<Vec<f64>> {
     let all = cells.iter().map(mean).sum::<f64>() / cells.len() as f64;
-    let moved = |value: &f64| if *value > 0.0 { all * (value / all - 1.0).exp() } else { 0.0 };
-    let cell = |cell: &Cell| cell.iter().map(moved).collect();
-    if all > 0.0 { cells.iter().map(cell).collect() } else { cells.to_vec() }
+    let moved = |value: &f64| all * (value / all - 1.0).exp();
+    // Where nothing was counted at all, nobody knows how much that varies.
+    let cell = |cell: &Cell| match mean(cell) > 0.0 {
+        true => cell.iter().map(moved).collect(),
+        false => cell.clone(),
+    };
+    cells.iter().map(cell).collect()
 }
 
 /// What each load adds to the variance of the sum of the differences, and from how many degrees of

@@ -123,6 +123,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     validate::kinds(source, &spec, &cells)?;
     validate::commits(source, &cells, &spec.matrix)?;
     validate::prefixes(source, &cells, &spec.matrix)?;
+    let draws_rings = crate::rings::are_drawn(&cells);
     let cells = keep(source, cells, &spec.only, "only:")?;
     let cells = keep(source, cells, only, "--only")?;
     // A filter may leave a target without work, but not a condition.
@@ -158,7 +159,9 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
             trials.push(planned);
         }
     }
-    crate::rings::draw(&mut trials);
+    if draws_rings {
+        crate::rings::draw(&mut trials);
+    }
     Ok(Plan { spec, trials, drawn })
 }
 

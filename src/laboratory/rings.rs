@@ -5,13 +5,15 @@ use quorate_strategies::Choice;
 
 const SEED: &str = "seed";
 
-/// Gives each trial other tokens, if the partitioning is compared and no seed is chosen for it.
-pub fn draw(trials: &mut [Planned]) {
-    let all = || trials.iter().map(|it| &it.cluster.strategies.partitioning);
+/// Whether the partitioning is compared, and no seed is chosen for it.
+pub fn are_drawn(cells: &[Planned]) -> bool {
+    let all = || cells.iter().map(|it| &it.cluster.strategies.partitioning);
     let is_compared = all().any(|it| Some(it) != all().next());
-    if !is_compared || all().any(|it| it.settings().get(SEED).is_some_and(|seed| seed != 0)) {
-        return;
-    }
+    is_compared && !all().any(|it| it.settings().get(SEED).is_some_and(|seed| seed != 0))
+}
+
+/// Gives each trial other tokens.
+pub fn draw(trials: &mut [Planned]) {
     for Planned { cluster, seed, .. } in trials {
         let choice = &mut cluster.strategies.partitioning;
         let mut settings = choice.settings().clone();

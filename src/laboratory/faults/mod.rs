@@ -54,6 +54,7 @@ pub struct Timeline<'a> {
     /// Data that moves, by the place of its fault, and how long it took where that has ended.
     moving: Vec<(usize, Moving)>,
     moved_s: Vec<f64>,
+    unended_moves: usize,
     /// How often nodes are asked whether they have noticed a death or a cut.
     poll: Duration,
     watches: Vec<Watched>,
@@ -77,6 +78,7 @@ pub struct InjectedFaults {
     pub noticed: Vec<Detection>,
     /// How long it took until data had moved.
     pub moved_s: Vec<f64>,
+    pub unended_moves: usize,
 }
 
 impl<'a> Timeline<'a> {
@@ -93,6 +95,7 @@ impl<'a> Timeline<'a> {
             throttles: Vec::new(),
             moving: Vec::new(),
             moved_s: Vec::new(),
+            unended_moves: 0,
             poll: if watches { POLL } else { SLOW_POLL },
             watches: Vec::new(),
         }
@@ -261,7 +264,8 @@ impl<'a> Timeline<'a> {
         }
         self.orders = None;
         self.throttles.clear();
-        if self.moving.drain(..).count() > 0 {
+        self.unended_moves += self.moving.drain(..).count();
+        if self.unended_moves > 0 {
             // A mean of those that have ended would reward what is too slow to end.
             self.moved_s.clear();
         }
@@ -271,7 +275,8 @@ impl<'a> Timeline<'a> {
     /// Waits for the watches.
     pub fn finish(self) -> InjectedFaults {
         let (windows, noticed, moved_s) = (self.ended, Vec::new(), self.moved_s);
-        let mut faults = InjectedFaults { windows, noticed, moved_s };
+        let mut faults =
+            InjectedFaults { windows, noticed, moved_s, unended_moves: self.unended_moves };
         let is_death = |it: &&Watched| !matches!(self.faults[it.fault], Fault::Partition(_));
         let came_back = self.watches.iter().filter(is_death).any(|it| it.is_over);
         for Watched { fault, from_s, watch, is_over } in self.watches {

@@ -136,6 +136,9 @@ quantities! {
         "from the death of a node until every other one has marked it as down";
     MOVING_TIME_S: "moving_time_s", "s",
         "from a change of the members, or the loss of a disk, until all data is where it belongs";
+    UNENDED_MOVES: "unended_moves", "moves",
+        "changes of the members, or lost disks, for which data still moved when the trial ended; \
+         the moving time leaves them out, so it decides nothing";
     MISTAKES_PER_PEER_HOUR: "mistakes_per_peer_hour", "1/h",
         "how often a node marked a live peer as down, per hour and observed peer";
     MISTAKE_DURATION_S: "mistake_duration_s", "s",
@@ -167,7 +170,8 @@ pub const PROMISES: &[(&str, Quantity)] = &[
 ];
 
 /// Means of times, each with the count of those that it leaves out because they had not ended.
-pub const LEFT_OUT: [(Quantity, Quantity); 4] = [
+pub const LEFT_OUT: [(Quantity, Quantity); 5] = [
+    (MOVING_TIME_S, UNENDED_MOVES),
     (DETECTION_TIME_S, UNDETECTED_DEATHS),
     (DETECTED_BY_ALL_S, UNDETECTED_DEATHS),
     (MISTAKE_DURATION_S, UNENDED_MISTAKES),

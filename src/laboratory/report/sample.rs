@@ -117,6 +117,7 @@ fn trial(number: usize, cell: Cell, seconds: u32) -> Trial {
     let by_node = BTreeMap::from([("n1".to_string(), operations[0].response.clone())]);
     Trial {
         by_paxos: false,
+        records: 0,
         sloppy: false,
         by_clocks: false,
         id: format!("{number:03}"),

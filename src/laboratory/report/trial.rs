@@ -231,6 +231,9 @@ pub struct Trial {
     pub id: String,
     pub cell: Cell,
     pub seed: u64,
+    /// How many were loaded. 0 in older results.
+    #[serde(default)]
+    pub records: u64,
     /// Length of the measured phase.
     pub measured_s: f64,
     /// The run was interrupted in the middle of it: shorter than it was meant to be.

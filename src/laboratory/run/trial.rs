@@ -12,7 +12,7 @@ use crate::load::last_reads::{LastReads, SETTLE};
 use crate::load::{Clock, LoadResult, OfferedLoad, Parameters, Running, Store, Tokens};
 use crate::matrix::Planned;
 use crate::prediction::Delays;
-use crate::report::measure::{MOVING_TIME_S, Measure};
+use crate::report::measure::{MOVING_TIME_S, Measure, UNENDED_MOVES};
 use crate::report::trial::{Interval, MachineUse, Mode, ProcessUse, Trial};
 use crate::run::interrupt::Interrupt;
 use crate::run::judge::judge;
@@ -115,6 +115,7 @@ impl TrialRunner<'_> {
             id: id.to_string(),
             cell: planned.cell.clone(),
             seed: planned.seed,
+            records: planned.records,
             measured_s,
             cut: seen.cut,
             disturbed: disturbances(seen.machine.as_ref(), &schedule, mode, self.bearable_lag_ms),
@@ -185,6 +186,9 @@ impl TrialRunner<'_> {
         };
         let mut measures = measures(planned, &observed);
         measures.extend(MOVING_TIME_S.mean(&seen.faults.moved_s));
+        let unended = seen.faults.unended_moves;
+        let moves = (unended + seen.faults.moved_s.len()) as u64;
+        measures.extend((moves > 0).then(|| UNENDED_MOVES.of(unended as f64, moves)));
         measures
     }
 

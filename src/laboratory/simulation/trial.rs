@@ -106,6 +106,7 @@ impl<'a> Bench<'a> {
             id: id.to_string(),
             cell: planned.cell.clone(),
             seed: planned.seed,
+            records: planned.records,
             measured_s,
             operations,
             by_node,

@@ -174,6 +174,13 @@ pub(super) fn failures_at(
         // Reads are fresh or not, but some are stale more often.
         let stale = trials.iter().map(|it| figure::stale_reads(it)).fold(0.0, f64::max);
         let stale = if limit.figure == Figure::Overlap { stale } else { 0.0 };
+        // Trials that leave a promise open are not counted beside those that break it.
+        let breaks = |trial: &&&Trial| {
+            limit.seen(trial).is_some_and(|value| !limit.allows(value))
+                || limit.figure == Figure::Measure(LOST_WRITES) && missed_by_all(trial) > 0
+        };
+        let broken = trials.iter().filter(breaks).count();
+        let missed = if limit.is_promise() && broken > 0 { broken.min(missed) } else { missed };
         let failure = || Failure {
             what: self::failure(limit, &trials),
             load: table.load_name(&table.loads[load]),
@@ -259,9 +266,16 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
 }
 
 /// Only a read of all copies that misses a write shows that it is gone.
+fn missed_by_all(trial: &Trial) -> u64 {
+    match trial.judged.hidden {
+        Some(Hidden::Missed(reads)) if trial.cell.r == trial.cell.n && !trial.sloppy => reads,
+        _ => 0,
+    }
+}
+
 pub(super) fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String> {
     let hidden = trials.iter().filter_map(|trial| trial.judged.hidden).max();
-    let read_all = trials.iter().all(|it| it.cell.r == it.cell.n && !it.sloppy);
+    let gone: u64 = trials.iter().map(|trial| missed_by_all(trial)).sum();
     Some(match hidden.filter(|_| *figure == Figure::Measure(LOST_WRITES))? {
         Hidden::Unread => {
             format!("after a fault each key was written first, so {UNDECIDED}. {INSERT}")
@@ -272,11 +286,12 @@ pub(super) fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String
         Hidden::Clocks => {
             format!("a wrong clock can lose writes of this quorum, so {UNDECIDED}. {ORDER}")
         }
-        Hidden::Missed(reads) if read_all => {
-            format!("writes were gone until later ones hid that: {reads} of the reads missed them")
+        Hidden::Missed(_) if gone > 0 => {
+            format!("writes were gone until later ones hid that: {gone} of the reads missed them")
         }
         Hidden::Missed(reads) => {
-            format!("{reads} of the reads missed writes that other copies may have, so {UNDECIDED}")
+            let what = "missed writes that other copies may have";
+            format!("up to {reads} of the reads of a trial {what}, so {UNDECIDED}")
         }
     })
 }

@@ -115,7 +115,7 @@ fn conditions(info: &RunInfo) -> Vec<Condition> {
     info.expect.as_ref().and_then(|expected| expected.parse().ok()).unwrap_or_default()
 }
 
-fn limits(info: &RunInfo) -> Vec<Limit> {
+pub(super) fn limits(info: &RunInfo) -> Vec<Limit> {
     distinct(conditions(info).iter().flat_map(|condition| condition.limits(&info.targets)))
 }
 

@@ -59,7 +59,10 @@ pub(super) fn complete(
         goal.conditions.push(Condition::Fresh);
     }
     table.find_contenders(&limits(goal));
-    let implied = conditions(goal, table, trials);
+    let mut implied = conditions(goal, table, trials);
+    // A test that says how much may fail has no other limit on that.
+    let limits_failures = super::expect::limits(info).iter().any(|it| it.figure == Figure::Failed);
+    implied.retain(|_| info.answer.is_some() || !limits_failures);
     goal.conditions.extend(implied);
     limits(goal)
 }

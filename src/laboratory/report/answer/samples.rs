@@ -18,10 +18,10 @@ const LEAST_FLUSHES: f64 = 30.0;
 
 impl Figure {
     /// Says so if the usual one of these trials has too few operations for a percentile, or too few
-    /// flushes for an amplification.
+    /// flushes or writes for an amplification.
     pub(crate) fn too_few(&self, trials: &[&Trial]) -> Option<String> {
         if matches!(self, Figure::Measure(WRITE_AMPLIFICATION | SPACE_AMPLIFICATION)) {
-            return too_few_flushes(trials);
+            return too_few_flushes(trials).or_else(|| too_few_writes(trials));
         }
         let Figure::Latency { kind, percentile } = self else { return None };
         // Of so many, the slowest is beyond the percentile in half of the trials.
@@ -138,11 +138,29 @@ impl Limit {
 fn too_few_flushes(trials: &[&Trial]) -> Option<String> {
     let each = |trial: &&Trial| {
         let nodes = trial.processes.iter().filter(|it| it.name != group::LOAD).count();
-        Some(trial.counters.get("quorate_engine_flushes_total")? / nodes.max(1) as f64)
+        // A counter that has not grown is left out. Stores of others have none at all.
+        let flushes = trial.counters.get("quorate_engine_flushes_total");
+        let flushes = flushes.or((!trial.counters.is_empty()).then_some(&0.0))?;
+        Some(flushes / nodes.max(1) as f64)
     };
     let usual = number::median(&trials.iter().filter_map(each).collect::<Vec<_>>())?;
     (usual < LEAST_FLUSHES).then(|| {
         format!("only {usual:.0} flushes of a node in a trial, and it takes {LEAST_FLUSHES}")
+    })
+}
+
+/// Loading leaves no old versions. They pile up, and the largest tables are merged, only while
+/// about all records are written again.
+fn too_few_writes(trials: &[&Trial]) -> Option<String> {
+    let each = |trial: &&Trial| {
+        let writes = trial.operations.iter().filter(|it| verdict::is_kind(&it.kind, "write"));
+        writes.map(|it| it.outcomes.acknowledged as f64).sum::<f64>()
+    };
+    let usual = number::median(&trials.iter().map(each).collect::<Vec<_>>())?;
+    let records = trials.iter().map(|trial| trial.records).min()? as f64;
+    (usual < records).then(|| {
+        let (usual, records) = (number::grouped(usual), number::grouped(records));
+        format!("only {usual} writes in a trial, and it takes one for each of {records} records")
     })
 }
 

@@ -3,8 +3,9 @@
 use super::*;
 use crate::report::compare::{Guard, difference};
 use crate::report::measure::{
-    BYTES_PER_NODE_S, DETECTION_TIME_S, MISTAKE_DURATION_S, READ_P99_MS, ROUNDS_TO_INFORM_ALL,
-    STALE_READ_AGE_MS, UNENDED_MISTAKES, UNHEARD_ANNOUNCEMENTS,
+    BYTES_PER_NODE_S, DETECTION_TIME_S, MISTAKE_DURATION_S, MOVING_TIME_S, READ_P99_MS,
+    ROUNDS_TO_INFORM_ALL, STALE_READ_AGE_MS, UNENDED_MISTAKES, UNENDED_MOVES,
+    UNHEARD_ANNOUNCEMENTS,
 };
 use crate::report::reader::Run;
 
@@ -31,9 +32,11 @@ fn without_stale_reads_their_age_is_zero() {
 
 #[test]
 fn a_time_that_never_ends_keeps_no_limit_and_wins_nothing() {
-    for (mean, count) in
-        [(MISTAKE_DURATION_S, UNENDED_MISTAKES), (ROUNDS_TO_INFORM_ALL, UNHEARD_ANNOUNCEMENTS)]
-    {
+    for (mean, count) in [
+        (MOVING_TIME_S, UNENDED_MOVES),
+        (MISTAKE_DURATION_S, UNENDED_MISTAKES),
+        (ROUNDS_TO_INFORM_ALL, UNHEARD_ANNOUNCEMENTS),
+    ] {
         let cut_off_after = |time: f64| {
             let mut trials = trials(3, [1.0; 3]);
             for trial in &mut trials {

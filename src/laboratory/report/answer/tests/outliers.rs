@@ -66,6 +66,7 @@ fn a_choice_that_puts_compactions_off_is_said_to() {
     for trial in &mut trials {
         let (writes, space) = if trial.cell.r == 1 { (1.0, 1.8) } else { (4.0, 1.2) };
         trial.measures = vec![WRITE_AMPLIFICATION.of(writes, 1), SPACE_AMPLIFICATION.of(space, 1)];
+        trial.counters.insert("quorate_engine_flushes_total".into(), 100.0);
     }
     let sure = asked("{lowest: write_amplification, where: []}", &trials).sure;
     assert!(sure.contains("space amplification is 1.5 times"), "{sure}");
@@ -131,6 +132,52 @@ fn a_few_flushes_decide_no_amplification() {
     };
     assert!(with(3.0).sentence.contains("only 3 flushes of a node"), "{:?}", with(3.0));
     assert_eq!([with(3.0).outcome, with(30.0).outcome], [Outcome::Undecided, Outcome::Best]);
+}
+
+#[test]
+fn fewer_writes_than_records_decide_no_amplification() {
+    let with = |records: u64| {
+        let mut trials = trials(3, [1.0; 3]);
+        for trial in &mut trials {
+            let written = f64::from(trial.cell.r) + 0.01 * f64::from(trial.cell.repeat);
+            trial.measures = vec![crate::report::measure::WRITE_AMPLIFICATION.of(written, 9)];
+            trial.counters.insert("quorate_engine_flushes_total".into(), 100.0);
+            trial.records = records;
+        }
+        asked("{lowest: write_amplification, where: []}", &trials)
+    };
+    let (few, many) = (with(10), with(10_000_000));
+    assert!(many.sentence.contains("one for each of 10,000,000 records"), "{many:?}");
+    assert_eq!([few.outcome, many.outcome], [Outcome::Best, Outcome::Undecided]);
+}
+
+#[test]
+fn counts_are_compared_although_some_trials_have_none() {
+    let mut trials = trials(12, [1.0; 3]);
+    for trial in &mut trials {
+        let odd = f64::from(trial.cell.repeat % 2);
+        let keys = if trial.cell.r == 2 { 16.0 * odd } else { 40.0 + odd };
+        trial.measures = vec![crate::report::measure::DIVERGED_KEYS.of(keys, 100)];
+    }
+    let answer = asked("{lowest: diverged_keys, where: []}", &trials);
+    assert!(answer.outcome == Outcome::Best && answer.sentence.starts_with("R=2"), "{answer:?}");
+}
+
+#[test]
+fn trials_that_leave_a_promise_open_do_not_count_as_breaking_it() {
+    let mut trials = trials(3, [1.0; 3]);
+    trials.retain(|it| it.cell.r == 3);
+    for trial in &mut trials {
+        let missed = crate::report::judged::Hidden::Missed(trial.cell.repeat.into());
+        let open = crate::report::judged::Hidden::Clocks;
+        trial.measures = vec![crate::report::measure::LOST_WRITES.of(0.0, 100)];
+        trial.judged.hidden = Some(if trial.cell.repeat > 1 { missed } else { open });
+    }
+    let said = asked("{where: durability}", &trials).choices[0].reasons();
+    assert!(
+        said.contains("5 of the reads missed them") && said.contains("2 of 3 trials"),
+        "{said}"
+    );
 }
 
 #[test]
