@@ -10,7 +10,7 @@ pub enum Invariant {
     /// have returned. This is checked only if the read must ask one of the replicas with such a
     /// copy, that is, if R is greater than N minus the number of copies. A copy does not count if
     /// its disk may have lost data. With sloppy quorums it is checked only once all copies were
-    /// handed back.
+    /// handed back. Nor is it checked for what removed nodes can answer among themselves.
     ///
     /// For a register, the read may return a later write instead. A sibling may be missing if a
     /// write that had seen it has replaced it. The value of a counter must be between the sum of
