@@ -283,7 +283,9 @@ async fn wait(client: &Client, nodes: &[NodeId], is_forced: bool) -> Result<(), 
                 Err(_) => Some(format!("; {id} does not answer")),
                 Ok(it) => (!it.problem.is_empty()).then(|| format!("; {id} {}", it.problem)),
             });
-            let troubles: String = troubles.collect();
+            let deaf = running().flat_map(|it| &it.members).find(|it| it.verdict == "deaf");
+            let deaf = deaf.map(|it| format!("; {} does not hear all others", NodeId(it.id)));
+            let troubles: String = troubles.chain(deaf).collect();
             let advice = ". If that lasts, see `--force` and `quorate cluster cancel`";
             say(format!(
                 "still moving{troubles}{}",

@@ -43,7 +43,7 @@ use super::epoch_check::EpochCheck;
 use super::membership::Membership;
 use super::routing::{Group, Routing};
 use super::topology::SYSTEM_PREFIX;
-use super::{Branch, Effect, Event, Node, Now, Settings, Ticket, storage};
+use super::{Branch, Effect, Event, Health, Node, Now, Settings, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_strategies::NodeId;
@@ -222,7 +222,9 @@ impl Bootstrap {
         let leaves = |source: &&mut Source| !next.members.iter().any(|it| it.id == source.id);
         for source in self.sources.iter_mut().filter(leaves) {
             let since_us = *source.lost_since_us.get_or_insert(now.mono_us);
-            source.lost_since_us = membership.is_agreed_down(source.id).then_some(since_us);
+            let is_lost = membership.is_agreed_down(source.id)
+                || lost.is_forced && membership.health(source.id) == Health::Deaf;
+            source.lost_since_us = is_lost.then_some(since_us);
             source.is_gone = source.lost_since_us.is_some_and(|us| us + patience_us <= now.mono_us);
             let is_back = !lost.is_forced && membership.health(source.id).is_alive();
             source.was_lost = lost.nodes.contains(&source.id) && !is_back;

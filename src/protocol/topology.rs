@@ -416,7 +416,7 @@ impl Node {
             let members = settings.topology.members.iter().map(|member| member.id);
             let holds = |id: &NodeId| leaves(*id) && self.membership.epoch_of(*id) < epoch;
             let may_be_lost = settings.lost.is_forced || !settings.counts_stand_ins();
-            let is_lost = |id| may_be_lost && self.membership.health(id).is_down();
+            let is_lost = |id| may_be_lost && self.membership.health(id).is_out_of_reach();
             has_what_it_owns && members.filter(holds).all(is_lost)
         };
         if is_complete {
@@ -425,7 +425,7 @@ impl Node {
     }
 
     /// Ends the change once every new member has its ranges. The first live member proposes the
-    /// next epoch. If two members both think that they are the first, only one proposal succeeds.
+    /// next epoch. If it fails to, others do; only one proposal succeeds.
     pub(super) fn end_change(&mut self, now: Now, out: &mut Vec<Effect>) {
         if self.proposed.is_some() {
             return;
@@ -438,6 +438,7 @@ impl Node {
         match ends.then(|| self.cluster_state().moved()).flatten().or(overdue) {
             Some(state) => self.propose(now, state, None, out),
             None if self.settings.next.is_none() => self.remove_failed(now, out),
+            None if has_moved => self.await_end(now),
             None => {}
         }
     }

@@ -45,6 +45,14 @@ impl Node {
         }
     }
 
+    /// All ranges have moved. The member that should propose the end may reach too few others.
+    pub(super) fn await_end(&mut self, now: Now) {
+        let decides = self.routing.owners(SYSTEM_PREFIX).contains(&self.settings.id);
+        if decides && self.undecided_us.is_none() {
+            self.await_epoch(now);
+        }
+    }
+
     /// Gives the latest proposal its time. The members wait for unequal times.
     fn await_epoch(&mut self, now: Now) {
         let quarter_us = u64::from(self.settings.timing.write_timeout_ms) * 250;

@@ -172,10 +172,12 @@ impl Identity {
         create(folder).map_err(io_error(folder))?;
         let lock = lock(&folder.join(LOCK))?;
         let earlier = read(&folder.join(FILE), wall_s)?;
-        // A node that could not join yet has no data, so its settings may be corrected.
+        // Without data, settings may be corrected. But not under a fingerprint that is kept: the
+        // peers would take that for a proof of equal settings.
         let has_data = folder.join(ENGINE).exists();
+        let is_bound = has_data || earlier.as_ref().is_some_and(|it| it.fingerprint.is_some());
         match &earlier {
-            Some(earlier) => earlier.check(folder, id, has_data.then_some(&layout))?,
+            Some(earlier) => earlier.check(folder, id, is_bound.then_some(&layout))?,
             None if has_data => {
                 return Err(IdentityError::Missing { path: folder.display().to_string() });
             }
@@ -184,7 +186,7 @@ impl Identity {
         let (fingerprint, members) =
             earlier.as_ref().map_or((None, None), |it| (it.fingerprint, it.members.clone()));
         // The members of the first configuration stay allowed, whatever was accepted since.
-        let layout = earlier.as_ref().filter(|_| has_data).map_or(layout, |it| it.layout.clone());
+        let layout = earlier.as_ref().filter(|_| is_bound).map_or(layout, |it| it.layout.clone());
         let checkpoint = earlier.as_ref().map_or(0, |it| it.checkpoint);
         let before =
             earlier.as_ref().map(|it| Boot { incarnation: it.incarnation, actor: it.actor });
@@ -533,6 +535,22 @@ mod tests {
         assert!(refused.to_string().contains(said), "{refused}");
         assert_eq!(fs::read(folder.path().join(FILE)).unwrap(), before);
         start(folder.path(), 2_000);
+    }
+
+    #[test]
+    fn a_kept_fingerprint_binds_a_node_without_files_to_its_settings() {
+        let folder = tempfile::tempdir().unwrap();
+        let start = |layout| Identity::claim(folder.path(), NodeId(1), layout, 5);
+        let mut other = serde_json::to_value(layout(3)).unwrap();
+        other["linearizable"] = serde_json::json!(["lock/"]);
+        let other: Layout = serde_json::from_value(other).unwrap();
+        drop(start(other.clone()).unwrap());
+        let state = serde_json::json!({
+            "epoch": 3, "members": layout(3).members, "next": null, "addresses": []
+        });
+        start(layout(3)).unwrap().keep(7, serde_json::from_value(state).unwrap()).unwrap();
+        assert!(matches!(start(other), Err(IdentityError::OtherLayout { .. })));
+        assert_eq!(start(layout(3)).unwrap().fingerprint(), Some(7));
     }
 
     #[test]

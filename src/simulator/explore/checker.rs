@@ -396,7 +396,9 @@ impl Checker {
     }
 
     fn check_agreement(&self, world: &World, key: &Bytes) -> Result<(), Violation> {
-        if !self.read_at_all.contains(key) || !self.is_healed() || self.is_half_pruned(world, key) {
+        let is_excused = self.is_half_pruned(world, key)
+            || world.ids().any(|id| self.may_be_a_new_cluster(world, id));
+        if !self.read_at_all.contains(key) || !self.is_healed() || is_excused {
             return Ok(());
         }
         match disagreement(world, key).unwrap_or_default() {

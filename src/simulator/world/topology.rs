@@ -63,6 +63,11 @@ impl World {
         self.removed.contains(&id)
     }
 
+    /// Whether a running node has missed a whole change of the members.
+    pub fn is_outdated(&self, id: NodeId) -> bool {
+        self.node(id).is_some_and(|node| node.cluster_state().epoch + 2 <= self.routing.epoch())
+    }
+
     /// Whether a node has never run, because the members have not let it join yet.
     pub(super) fn waits_to_join(&self, id: NodeId) -> bool {
         self.machine(id).is_ok_and(|machine| !ClusterState::of(&machine.settings).has(id))

@@ -104,9 +104,18 @@ impl Checker {
         };
         let removed = world.ids().filter(|id| world.has_removed(*id)).count();
         let node = sent.request.node;
+        if self.may_be_a_new_cluster(world, node) {
+            return true;
+        }
         (world.has_removed(node) || world.node(node).is_some_and(|it| it.has_empty_disk()))
             && needed <= removed
             && (!is_promised || self.data_loss.has_given_up())
+    }
+
+    /// If most of the first members have lost their disks, they may take themselves for one.
+    pub(super) fn may_be_a_new_cluster(&self, world: &World, node: NodeId) -> bool {
+        let first: Vec<NodeId> = world.ids().take(self.config.members.into()).collect();
+        world.is_outdated(node) && 2 * self.data_loss.of(&first, 0).emptied > first.len()
     }
 
     /// Whether the owners may differ only because some have pruned the context of a key already.
