@@ -26,6 +26,9 @@ pub const ALPHA: f64 = 0.05;
 /// Standard errors that a true difference must lie beyond the limit to be found in 80 % of runs.
 const POWER: f64 = 0.84;
 
+/// The largest logarithm that [`additive`] gives. Its power is still a number.
+const FAR: f64 = 500.0;
+
 /// The difference between two choices, on a logarithmic scale.
 #[derive(Clone, Debug)]
 pub struct Comparison {
@@ -122,15 +125,20 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     Some(Comparison { difference, error, chance })
 }
 
-/// Values whose geometric mean is the arithmetic one of these, and has its standard error (the
-/// delta method). A geometric mean of what adds up would favour the choice that varies more.
+/// Values whose geometric mean is the arithmetic one of these, and has its standard error. A
+/// geometric mean of what adds up would favour the choice that varies more.
+///
+/// That error is the jackknife's: how far the mean moves if a trial is left out. So a sum that is
+/// mostly one bad trial is known to be uncertain.
 pub fn additive(cells: &[Vec<f64>]) -> Vec<Vec<f64>> {
     let all = cells.iter().map(mean).sum::<f64>() / cells.len() as f64;
-    let moved = |value: &f64| all * (value / all - 1.0).exp();
-    // Where nothing was counted at all, nobody knows how much that varies.
-    let cell = |cell: &Cell| match mean(cell) > 0.0 {
-        true => cell.iter().map(moved).collect(),
-        false => cell.clone(),
+    let cell = |cell: &Cell| {
+        let (own, others) = (mean(cell), (cell.len().max(2) - 1) as f64 * cells.len() as f64);
+        let without = |value: &f64| (1.0 - (value - own) / (others * all)).max(1e-6);
+        let pulls: Cell = cell.iter().map(|it| (-others * without(it).ln()).min(FAR)).collect();
+        let middle = own / all - 1.0 - mean(&pulls);
+        // Where nothing was counted at all, nobody knows how much that varies.
+        pulls.iter().map(|pull| if own > 0.0 { all * (middle + pull).exp() } else { 0.0 }).collect()
     };
     cells.iter().map(cell).collect()
 }
@@ -450,5 +458,16 @@ mod tests {
         };
         let (equal, dearer) = (called(1.0), called(1.1));
         assert!(equal <= 70 && dearer >= 950, "{equal} {dearer}");
+    }
+
+    #[test]
+    fn one_bad_trial_does_not_make_the_other_choice_sure() {
+        let p = |a: [f64; 5], b: [f64; 5]| {
+            compare(&additive(&[a.to_vec()]), &additive(&[b.to_vec()])).map(|it| it.p())
+        };
+        let low = [0.4, 0.5, 0.5, 0.6, 0.5];
+        assert!(p([0.5, 0.7, 0.4, 0.6, 80.0], low) > Some(ALPHA));
+        assert!(p([0.0, 0.0, 0.0, 0.0, 80.0], low) > Some(ALPHA));
+        assert!(p([15.0, 12.0, 18.0, 14.0, 20.0], low).is_some_and(|p| p < ALPHA));
     }
 }

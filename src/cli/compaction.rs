@@ -312,8 +312,22 @@ fn text(
     text.push_str(&table.to_string());
     text.push('\n');
     text.push_str(&wrap(EXPLANATION, 0, 0, width()));
-    text.extend(too_small(load).map(|note| format!("\n{}", wrap(&note, 0, 0, width()))));
+    let notes = too_small(load).into_iter().chain(other_memtable(load, strategies));
+    text.extend(notes.map(|note| format!("\n{}", wrap(&note, 0, 0, width()))));
     text
+}
+
+/// `unified` must be told the size of a memtable. With a wrong one it may write four times as much.
+fn other_memtable(load: &Workload, strategies: &[Choice<Compaction>]) -> Option<String> {
+    let mib = load.memtable_bytes >> 20;
+    let unified = strategies.iter().filter(|choice| choice.name() == "unified");
+    let mut told = unified.filter_map(|choice| choice.settings().get("base_mib")?.as_u64());
+    told.find(|told| *told > 2 * mib).map(|told| {
+        format!(
+            "Mind that `unified` is set for memtables of {told} MiB, and may write far more with \
+             smaller ones: try --strategy '{{unified: {{base_mib: {mib}}}}}'."
+        )
+    })
 }
 
 /// Records of fewer memtables than this hardly need more than one level.

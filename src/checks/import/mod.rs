@@ -141,6 +141,7 @@ pub fn import(text: &str) -> Result<Imported<'_>, Error> {
             None => {}
         }
     }
+    importer.all_or_none_have_keys()?;
     Ok(importer.imported)
 }
 
@@ -200,6 +201,25 @@ impl<'a> Importer<'a> {
         Ok(())
     }
 
+    /// Otherwise those without one would be judged as a register of their own.
+    fn all_or_none_have_keys(&self) -> Result<(), Error> {
+        let Imported { operations, lines, .. } = &self.imported;
+        let counts =
+            |it: &&Operation| it.outcome == Outcome::Done || !matches!(it.action, Action::Read(_));
+        let has_key = |it: &&Operation| self.keys.get("") != Some(&it.key);
+        let line = |it: &Operation| lines[it.invoked_us as usize - 1];
+        let without = operations.iter().filter(counts).find(|it| !has_key(it));
+        let Some((with, without)) = operations.iter().find(has_key).zip(without) else {
+            return Ok(());
+        };
+        let problem = format!(
+            "the operation has no key, but that of line {} has; allowed: `:key`, or [KEY VALUE], \
+             with `nil` for a delete",
+            line(with)
+        );
+        Err(Error::new(line(without), problem))
+    }
+
     fn key(&mut self, name: &'a str) -> u32 {
         let next = self.keys.len() as u32;
         let index = *self.keys.entry(name).or_insert(next);
@@ -241,6 +261,13 @@ impl<'a> Importer<'a> {
             _ => {}
         }
         let operation = &mut self.imported.operations[place];
+        let is_other = |it: &Action| !matches!(it, Action::Read(_)) && *it != operation.action;
+        if let Some(found) = split(event).1.filter(|it| !it.is_nil())
+            && returned.as_ref().is_some_and(is_other)
+        {
+            let allowed = format!("the value with which it began on line {}", begun.line);
+            return Err(Error::unexpected(event.line, found.text, &allowed));
+        }
         operation.ended_us = at;
         operation.outcome = match event.kind {
             Kind::Ok => Outcome::Done,

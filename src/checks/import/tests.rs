@@ -192,3 +192,17 @@ fn a_read_may_name_its_key_only_with_its_result() {
     assert!(!holds(&history("nil", "[1 nil]")));
     assert!(import(&history("[3 nil]", "[1 2]")).unwrap_err().problem.contains("the key 3"));
 }
+
+#[test]
+fn a_missing_key_and_a_value_that_changes_are_refused() {
+    let history = |f: &str, begun: &str, ended: &str| {
+        let events = [(":invoke", ":write", "[1 5]"), (":ok", ":write", "[1 5]")].into_iter();
+        let line =
+            |(kind, f, value)| format!("{{:process 0 :type {kind} :f {f} :value {value}}}\n");
+        events.chain([(":invoke", f, begun), (":ok", f, ended)]).map(line).collect::<String>()
+    };
+    let said = |text: String| import(&text).unwrap_err().to_string();
+    assert!(holds(&history(":delete", "[1 nil]", "[1 nil]")));
+    assert!(said(history(":delete", "1", "1")).starts_with("line 3: the operation has no key"));
+    assert!(said(history(":write", "[1 3]", "[1 4]")).starts_with("line 4: found `4`"));
+}

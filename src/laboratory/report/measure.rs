@@ -120,7 +120,7 @@ quantities! {
          flushes or compactions were behind; the mean of the nodes";
     DIFFERING_KEYS: "differing_keys", "keys",
         "keys of which two owners held different records when they compared them; a key counts \
-         for each pair of owners";
+         for each pair of owners, and at each comparison until it is repaired";
     COMPARISON_BYTES: "comparison_bytes", "B",
         "bytes of all summaries and hashes that owners sent each other to find such keys";
     REPAIRED_RECORDS: "repaired_records", "records",
@@ -135,7 +135,8 @@ quantities! {
     DETECTED_BY_ALL_S: "detected_by_all_s", "s",
         "from the death of a node until every other one has marked it as down";
     MOVING_TIME_S: "moving_time_s", "s",
-        "from a change of the members, or the loss of a disk, until all data is where it belongs";
+        "from a change of the members, or the loss of a disk, until all data is where it belongs; \
+         it begins with a wait of `write_timeout_ms`, for writes that are on their way";
     UNENDED_MOVES: "unended_moves", "moves",
         "changes of the members, or lost disks, for which data still moved when the trial ended; \
          the moving time leaves them out, so it decides nothing";

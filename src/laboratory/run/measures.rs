@@ -107,12 +107,16 @@ fn messages(seen: &Observed<'_>) -> Vec<Measure> {
     .collect()
 }
 
-fn repair(seen: &Observed<'_>) -> [Measure; 3] {
+fn repair(seen: &Observed<'_>) -> Vec<Measure> {
     let count = |what: &str| {
         seen.counters.get(&format!("quorate_{what}_total")).copied().unwrap_or_default()
     };
     let comparisons = count("comparisons") as u64;
-    [
+    // If nobody compared, nobody knows what differs, nor what it costs to find that.
+    if comparisons == 0 {
+        return Vec::new();
+    }
+    vec![
         DIFFERING_KEYS.of(count("differing_keys"), comparisons),
         COMPARISON_BYTES.of(count("comparison_bytes"), comparisons),
         REPAIRED_RECORDS.of(count("repair_merges"), comparisons),
@@ -179,6 +183,13 @@ mod tests {
 
     fn observed(counters: &BTreeMap<String, f64>) -> Observed<'_> {
         Observed { acknowledged: 100, counters, table_entries: &[], noticed: &[] }
+    }
+
+    #[test]
+    fn without_a_comparison_nothing_is_known_of_differences() {
+        assert!(repair(&observed(&BTreeMap::new())).is_empty());
+        let once = BTreeMap::from([("quorate_comparisons_total".to_string(), 1.0)]);
+        assert_eq!(repair(&observed(&once))[0].value, 0.0);
     }
 
     #[test]

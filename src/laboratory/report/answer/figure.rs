@@ -277,7 +277,11 @@ impl Figure {
     pub fn title(&self) -> String {
         let is_left_out = |it| LEFT_OUT.iter().any(|(_, count)| count == it);
         match self {
-            Figure::Measure(it) if self.counts_violations() || is_left_out(it) => {
+            Figure::Measure(it)
+                if self.counts_violations()
+                    || is_left_out(it)
+                    || ["keys", "records"].contains(&it.unit) =>
+            {
                 it.name.replace('_', " ")
             }
             Figure::Failed => "share of failed operations".to_string(),

@@ -11,10 +11,11 @@ use crate::report::group::{
 };
 use crate::report::measure::{
     DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
-    ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, WRITE_AMPLIFICATION,
+    MOVING_TIME_S, ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, STALE_READS_SHARE,
+    WRITE_AMPLIFICATION,
 };
-use crate::report::number;
 use crate::report::trial::{FaultWindow, Mode, RunInfo, Trial};
+use crate::report::{number, verdict};
 
 /// A cheaper choice whose median is so many times that of the next one has paid with time.
 const MUCH_SLOWER: f64 = 1.5;
@@ -32,8 +33,10 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
     let is_best = answer.outcome == Outcome::Best;
     let best = answer.choices.first().filter(|_| is_best);
     let durability = || {
-        let each = info.provenance.durability.split(" or ").filter_map(|it| it.split(':').next());
-        format!("The choices differ in durability: {}.", each.collect::<Vec<_>>().join(" or "))
+        let all = &info.provenance.durability;
+        let each = distinct(all.split(" or ").filter_map(|it| it.split(':').next()));
+        let named = if each.len() > 1 { each.join(" or ") } else { all.clone() };
+        format!("The choices differ in durability: {named}.")
     };
     let notes = [
         Some(answer.sure.clone()),
@@ -54,6 +57,8 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         best.and_then(|it| lost_updates(&it.name, answer, trials)),
         best.and_then(|it| stale_reads(&it.name, info, trials)),
         rounds_of_two_lengths(answer, trials),
+        (answer.figure == Figure::Measure(MOVING_TIME_S).words())
+            .then(|| "Each time includes a wait of `write_timeout_ms`.".to_string()),
         unseen_losses(answer, trials),
         never_at_risk(info, trials),
         left_out_loads(answer, trials),
@@ -274,6 +279,14 @@ fn stale_reads(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
     info.answer.as_ref()?.goal().ok().filter(super::decide::is_of_rates)?;
     let choice = Table::whole(trials).choices.into_iter().find(|it| it.name == best)?;
     let kept = choice.at.iter().filter(|trials| info.is_rate_kept(trials)).flatten();
+    let is_unwatched = |it: &&Trial| {
+        let writes = it.operations.iter().any(|all| verdict::is_kind(&all.kind, "write"));
+        writes && it.cell.w < it.cell.n && Figure::Measure(STALE_READS_SHARE).of(it).is_none()
+    };
+    if kept.clone().any(|it| is_unwatched(it) && !it.overlaps()) {
+        let why = "its other copies may fall behind at that rate; `measure: [staleness]` shows it";
+        return Some(format!("Mind that {why}."));
+    }
     let most = kept.map(|it| figure::stale_reads(it)).fold(0.0, f64::max);
     let share = words::percent(most);
     (most >= MANY_STALE).then(|| format!("Mind that up to {share} of its reads were stale."))
