@@ -14,6 +14,7 @@
 //! cells really give (Welch, Biometrika 34, 1947). Nor is it more than twice as wide: among few
 //! residuals, draws that are nearly equal would make its far ends absurd.
 
+use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
 use rand_distr::StudentT;
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -141,6 +142,31 @@ pub fn additive(cells: &[Vec<f64>]) -> Vec<Vec<f64>> {
         pulls.iter().map(|pull| if own > 0.0 { all * (middle + pull).exp() } else { 0.0 }).collect()
     };
     cells.iter().map(cell).collect()
+}
+
+/// [`compare`] for what adds up. Such values may have a long tail, which few trials do not show. So
+/// a difference is also chance if trials that are dealt out anew often differ as much (a
+/// permutation test). That takes four trials of each choice.
+pub fn compare_sums(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
+    let found = compare(&additive(a), &additive(b))?;
+    if [a, b].iter().any(|cells| cells.concat().len() < 4) {
+        return Some(found);
+    }
+    let mut loads: Vec<(Cell, usize)> =
+        a.iter().zip(b).map(|(a, b)| ([&a[..], b].concat(), a.len())).collect();
+    let apart = |loads: &[(Cell, usize)]| {
+        let of = |values: &[f64]| values.iter().sum::<f64>() / values.len() as f64;
+        loads.iter().map(|(all, first)| of(&all[..*first]) - of(&all[*first..])).sum::<f64>().abs()
+    };
+    let (seen, mut random) = (apart(&loads), Xoshiro256PlusPlus::seed_from_u64(SEED));
+    let is_as_large = |_: &usize| {
+        loads.iter_mut().for_each(|(all, _)| all.shuffle(&mut random));
+        apart(&loads) >= seen * (1.0 - 1e-9)
+    };
+    let p = (0..RESAMPLES).filter(is_as_large).count() as f64 / RESAMPLES as f64;
+    let error = found.difference.abs() / found.limit(p.min(0.5));
+    let is_wider = p > ALPHA && error.is_finite() && error > found.error;
+    Some(if is_wider { Comparison { error, ..found } } else { found })
 }
 
 /// What each load adds to the variance of the sum of the differences, and from how many degrees of
@@ -461,10 +487,22 @@ mod tests {
     }
 
     #[test]
-    fn one_bad_trial_does_not_make_the_other_choice_sure() {
-        let p = |a: [f64; 5], b: [f64; 5]| {
-            compare(&additive(&[a.to_vec()]), &additive(&[b.to_vec()])).map(|it| it.p())
+    fn equal_sums_with_a_long_tail_are_seldom_called_different() {
+        let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
+        // Mostly about 1, and in one trial of seven about 40.
+        let mut trial =
+            |_| (0.5 + random.random::<f64>()) * [1.0, 40.0][usize::from(random.random_bool(0.15))];
+        let differ = |_: &usize| {
+            let [a, b] = [(); 2].map(|()| [(0..10).map(&mut trial).collect()]);
+            compare_sums(&a, &b).is_some_and(|it| it.p() < ALPHA)
         };
+        let called = (0..100).filter(differ).count();
+        assert!(called <= 6, "{called}");
+    }
+
+    #[test]
+    fn one_bad_trial_does_not_make_the_other_choice_sure() {
+        let p = |a: [f64; 5], b: [f64; 5]| compare_sums(&[a.into()], &[b.into()]).map(|it| it.p());
         let low = [0.4, 0.5, 0.5, 0.6, 0.5];
         assert!(p([0.5, 0.7, 0.4, 0.6, 80.0], low) > Some(ALPHA));
         assert!(p([0.0, 0.0, 0.0, 0.0, 80.0], low) > Some(ALPHA));

@@ -1,7 +1,7 @@
 //! The figures that an answer may be about, by the names that the YAML has for them.
 
 use super::implied::MOST_FAILED;
-use super::statistics::{Comparison, additive, compare};
+use super::statistics::{Comparison, additive, compare, compare_sums};
 use crate::report::measure::{
     BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, OF_EVENTS, QUANTITIES,
     Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
@@ -215,7 +215,8 @@ impl Figure {
     pub fn compare(&self, a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
         let has_enough =
             |cells: &[Vec<f64>]| cells.iter().any(|it| it.len() >= self.least_trials());
-        (has_enough(a) && has_enough(b)).then(|| compare(&self.to_mean(a), &self.to_mean(b)))?
+        (has_enough(a) && has_enough(b))
+            .then(|| if self.adds_up() { compare_sums(a, b) } else { compare(a, b) })?
     }
 
     /// Whether it counts events, or is their share. Then only the sum of the trials matters.
