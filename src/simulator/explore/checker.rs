@@ -101,7 +101,7 @@ impl Checker {
         faulty.note(&active_faults, 0);
         Checker {
             faulty,
-            members_change: false,
+            members_change: config.cluster.replication.remove_failed,
             order: VersionOrder::of(&config.cluster),
             timeouts,
             fault_free_since_us: active_faults.is_empty().then_some(0),

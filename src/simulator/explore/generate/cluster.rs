@@ -98,6 +98,14 @@ impl Generator {
             set("repair.depth", self.pick(&["1", "6"]));
             set("repair.interval_ms", self.pick(&["50", "500"]));
         }
+        if self.faults.contains(&Fault::Members) && self.chance(25) {
+            let after = ("remove_failed".to_string(), "6s".to_string());
+            let with = Setup(pairs.iter().cloned().chain([after]).collect());
+            // Not every quorum allows it.
+            if with.config().is_ok() {
+                return with;
+            }
+        }
         Setup(pairs)
     }
 
