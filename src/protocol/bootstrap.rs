@@ -33,21 +33,23 @@
 //! * A node waits for as long as another owner cannot read all that it has, because some of that is
 //!   damaged, and too few others are left.
 //! * It also waits while the copies of a key are together too large for one record. It logs the
-//!   key, which must then be deleted.
+//!   key, which must then be deleted. And it waits while its own copy of a key cannot be read.
 //! * A node that leaves counts as lost when most of the others have not heard it for 30 s. Writes
-//!   that only it has, as with W = 1, are lost with it.
+//!   that only it has, as with W = 1, are lost with it. With force it is lost once it is down, or
+//!   has not answered for as long.
 //! * Peers read all their records and send those that match. Reading by token range would be less
 //!   work where a cluster has many more nodes than copies.
 
-use super::epoch_check::EpochCheck;
+mod node;
+
+use super::epoch_check::{Answer, EpochCheck};
 use super::membership::Membership;
 use super::routing::{Group, Routing};
 use super::topology::SYSTEM_PREFIX;
-use super::{Branch, Effect, Event, Health, Node, Now, Settings, Ticket, storage};
+use super::{Effect, Now, Settings, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::Record;
 use std::collections::BTreeSet;
 
 /// How long a peer has to answer before it is asked again, at first and at most.
@@ -57,7 +59,7 @@ const PATIENCE_MAX_US: u64 = 1_000_000;
 const SLOWEST_BYTE_US: u64 = 8;
 
 /// A node that leaves, and was down for as long, is not waited for.
-const LOST_US: u64 = 30_000_000;
+pub(super) const LOST_US: u64 = 30_000_000;
 
 /// The pause after a record that could not be stored.
 const AGAIN_US: u64 = 5_000_000;
@@ -97,7 +99,7 @@ pub(super) struct Bootstrap {
     /// The disk was empty. Otherwise this node gains ranges.
     pub is_new: bool,
     ranges: Vec<Range>,
-    pub epoch_check: EpochCheck,
+    epoch_check: EpochCheck,
     /// With a sloppy quorum, one owner may be the only one that has a write. So all must be read.
     reads_all: bool,
     sources: Vec<Source>,
@@ -125,6 +127,8 @@ struct Source {
     /// the whole page again.
     asked_us: u64,
     page_us: u64,
+    /// How often it was asked since its last answer.
+    unanswered: u64,
     /// It has sent all that it holds.
     is_read: bool,
     /// Since when it is down and leaves the cluster.
@@ -147,12 +151,17 @@ impl Source {
             patience_us: PATIENCE_US,
             asked_us: 0,
             page_us: 0,
+            unanswered: 0,
             is_read: false,
             lost_since_us: None,
             was_lost: false,
             is_gone: false,
             is_new: None,
         }
+    }
+
+    fn rewind(&mut self) {
+        (self.after, self.open, self.is_read) = (storage::all_records().0, None, false);
     }
 }
 
@@ -207,12 +216,19 @@ impl Bootstrap {
         !std::mem::replace(&mut self.has_failed, true)
     }
 
-    /// A record could not be stored. All is read again, until a client has made it smaller.
+    /// A record could not be stored. All is read again, until it is smaller or the disk readable.
     pub fn start_over(&mut self, now: Now) {
-        for source in &mut self.sources {
-            (source.after, source.open, source.is_read) = (storage::all_records().0, None, false);
-        }
+        self.sources.iter_mut().for_each(Source::rewind);
         (self.next_us, self.has_news) = (now.mono_us + AGAIN_US, true);
+    }
+
+    /// A member of the committee is in this epoch. Until enough are, pages were stored in part.
+    pub fn confirmed(&mut self, from: NodeId, id: u64, answer: Answer) {
+        let was_in_part = self.epoch_check.allows_reading() && !self.epoch_check.is_passed();
+        self.epoch_check.answered(from, id, answer);
+        if was_in_part && self.epoch_check.is_passed() {
+            self.sources.iter_mut().for_each(Source::rewind);
+        }
     }
 
     /// Notes which sources are down and leave the cluster.
@@ -222,11 +238,11 @@ impl Bootstrap {
         let leaves = |source: &&mut Source| !next.members.iter().any(|it| it.id == source.id);
         for source in self.sources.iter_mut().filter(leaves) {
             let since_us = *source.lost_since_us.get_or_insert(now.mono_us);
-            let is_lost = membership.is_agreed_down(source.id)
-                || lost.is_forced && membership.health(source.id) == Health::Deaf;
-            source.lost_since_us = is_lost.then_some(since_us);
-            source.is_gone = source.lost_since_us.is_some_and(|us| us + patience_us <= now.mono_us);
-            let is_back = !lost.is_forced && membership.health(source.id).is_alive();
+            source.lost_since_us = membership.is_agreed_down(source.id).then_some(since_us);
+            source.unanswered *= u64::from(!membership.is_cut_off());
+            source.is_gone = source.lost_since_us.is_some_and(|us| us + patience_us <= now.mono_us)
+                || lost.is_forced && source.unanswered * PATIENCE_MAX_US >= LOST_US;
+            let is_back = membership.health(source.id).is_alive();
             source.was_lost = lost.nodes.contains(&source.id) && !is_back;
         }
     }
@@ -269,7 +285,7 @@ impl Bootstrap {
     /// Asks every source that owes no answer. Before reading begins each is asked once, to see
     /// whether it answers. All records that have come must be durable.
     pub fn ask(&mut self, now: Now, epoch: u64, out: &mut Vec<Effect>) {
-        if std::mem::take(&mut self.has_news) {
+        if std::mem::take(&mut self.has_news) && self.epoch_check.is_passed() {
             let whole = self.sources.iter().filter(|source| source.is_new == Some(false));
             let progress: Progress = (epoch, whole.map(|it| (it.id, it.after.to_vec())).collect());
             let record = serde_json::to_vec(&progress).unwrap_or_default();
@@ -296,6 +312,7 @@ impl Bootstrap {
             }
             source.open = Some((id, now.mono_us + source.patience_us + 2 * source.page_us));
             source.patience_us = (2 * source.patience_us).min(PATIENCE_MAX_US);
+            source.unanswered += 1;
             let (after, only_gained) = (source.after.clone(), !self.is_new);
             let message = Message::Fetch { id, epoch, after, only_gained };
             out.push(Effect::Send { to: source.id, message });
@@ -336,7 +353,7 @@ impl Bootstrap {
         let Some(source) = source.filter(|it| it.open.is_some_and(|(open, _)| open == id)) else {
             return false;
         };
-        (source.open, source.patience_us) = (None, PATIENCE_US);
+        (source.open, source.patience_us, source.unanswered) = (None, PATIENCE_US, 0);
         source.is_new = Some(is_new || source.is_new == Some(true));
         if source.is_early {
             return false;
@@ -346,113 +363,5 @@ impl Bootstrap {
             None => source.is_read = true,
         }
         true
-    }
-}
-
-impl Node {
-    /// Must be called before the first step if the disk is empty, that is, without
-    /// [`storage::BOOTSTRAPPED`]. The node then reads its data from the other owners before it
-    /// answers requests as a replica.
-    pub fn bootstrap(&mut self, now: Now, out: &mut Vec<Effect>) {
-        self.bootstrap = Some(Bootstrap::new(&self.routing, &self.settings, now));
-        self.go_on_bootstrapping(now, out);
-        self.load_progress(out);
-    }
-
-    /// The same for a node that has never run, on any disk. No write can have counted on it.
-    pub fn bootstrap_at_once(&mut self, now: Now, out: &mut Vec<Effect>) {
-        let waiting = Bootstrap::new(&self.routing, &self.settings, now);
-        self.bootstrap = Some(Bootstrap { begins_us: 0, ..waiting });
-        self.go_on_bootstrapping(now, out);
-    }
-
-    /// Tells a node which incarnations have run on its disk since that was empty, oldest first.
-    pub fn follows(&mut self, starts: Vec<u64>) {
-        self.starts_on_disk = Some(starts);
-    }
-
-    /// A peer has heard this node vote in that incarnation. If it did so with another disk, this
-    /// one lacks writes that were acknowledged.
-    pub(super) fn has_voted(&mut self, now: Now, incarnation: u64, out: &mut Vec<Effect>) {
-        let is_missed = |starts: &mut Vec<u64>| {
-            starts.binary_search(&incarnation).is_err_and(|place| 0 < place && place < starts.len())
-        };
-        if self.starts_on_disk.take_if(is_missed).is_none() {
-            return;
-        }
-        for key in [storage::STREAMED, storage::BOOTSTRAPPED] {
-            out.push(Effect::Remove { ticket: 0, key });
-        }
-        self.bootstrap = Some(Bootstrap::new(&self.routing, &self.settings, now));
-        out.push(Effect::Event(Event::OutdatedDisk));
-    }
-
-    /// Whether it answers for some range as a replica.
-    pub(super) fn votes(&self) -> bool {
-        let empty = self.bootstrap.as_ref().filter(|it| it.is_new);
-        empty.is_none_or(|it| it.ranges.iter().any(|range| it.is_complete(range)))
-    }
-
-    /// An earlier incarnation may have read a part of the data.
-    pub(super) fn load_progress(&self, out: &mut Vec<Effect>) {
-        if self.bootstrap.is_some() {
-            out.push(Effect::Load {
-                ticket: PROGRESS,
-                key: storage::STREAMED,
-                expires_us: u64::MAX,
-            });
-        }
-    }
-
-    /// That progress has come. It does not count if the disk was found to be outdated meanwhile.
-    pub(super) fn resume(&mut self, saved: Result<Option<Bytes>, String>) {
-        let saved = saved.ok().flatten().filter(|_| self.starts_on_disk.is_some());
-        if let (Some(bootstrap), Some(saved)) = (&mut self.bootstrap, saved) {
-            bootstrap.resume(self.routing.epoch(), &saved);
-        }
-    }
-
-    /// Stores a page of records.
-    pub(super) fn restore(
-        &mut self,
-        now: Now,
-        from: NodeId,
-        records: Vec<(Bytes, Record)>,
-        out: &mut Vec<Effect>,
-    ) {
-        let bytes = records.iter().map(|(key, it)| key.len() + it.bytes().len()).sum();
-        self.bootstrap.iter_mut().for_each(|it| it.received(now, from, bytes, &self.settings));
-        self.counters.streamed_bytes += bytes as u64;
-        self.restoring += records.len();
-        let (_, replica, mut ctx) = self.split(now, out);
-        for (key, record) in records {
-            replica.restore(&mut ctx, &key, record);
-        }
-    }
-
-    /// Asks the other owners for more records, after the last ones were written to the disk. If the
-    /// disk fails, the node cannot finish this until it is restarted.
-    pub(super) fn go_on_bootstrapping(&mut self, now: Now, out: &mut Vec<Effect>) {
-        let Some(bootstrap) = self.bootstrap.as_mut().filter(|_| self.restoring == 0) else {
-            return;
-        };
-        if self.replica.read_only {
-            if bootstrap.fails() {
-                out.push(Effect::Event(Event::Reached(Branch::FullDiskAtStart)));
-            }
-            return;
-        }
-        bootstrap.give_up(now, &self.settings, &self.membership);
-        if !bootstrap.is_finished() {
-            // A node without space still finds out whether there is anything to read.
-            if self.replica.space == crate::Space::Enough || !bootstrap.has_news {
-                bootstrap.ask(now, self.routing.epoch(), out);
-            }
-            return;
-        }
-        self.bootstrap = None;
-        let (_, replica, mut ctx) = self.split(now, out);
-        replica.mark_bootstrapped(&mut ctx);
-        out.push(Effect::Event(Event::Bootstrapped));
     }
 }

@@ -53,10 +53,12 @@ impl EpochCheck {
             || decided().count() == self.answers.len()
     }
 
-    /// The node may read from the others. If the next epoch is being decided, they may need its
-    /// vote for that.
+    /// The node may read what the committee has accepted. If the next epoch is being decided, the
+    /// others may need its vote for that.
     pub fn allows_reading(&self) -> bool {
-        self.is_passed() || self.answers.iter().all(|(_, answer)| answer.is_some())
+        let answers = || self.answers.iter().filter_map(|it| it.1);
+        answers().filter(|it| !it.is_new).count() >= self.needed
+            || answers().count() == self.answers.len()
     }
 
     pub fn ask(&mut self, now: Now, epoch: u64, out: &mut Vec<Effect>) {

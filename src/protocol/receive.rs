@@ -96,13 +96,13 @@ impl Node {
                 let copies_bytes = coordinator.stand_ins.bytes(ctx.counters);
                 replica.request(&mut ctx, (from, sender), message, copies_bytes);
             }
-            Message::Refused { id: replica::RESTORED, reason: Refused::Resolver(_) } => {
+            Message::Stored { id: replica::RESTORED, .. }
+            | Message::Refused { id: replica::RESTORED, reason: Refused::OtherEpoch { .. } } => {
+                self.restoring = self.restoring.saturating_sub(1);
+            }
+            Message::Refused { id: replica::RESTORED, .. } => {
                 self.restoring = self.restoring.saturating_sub(1);
                 self.bootstrap.iter_mut().for_each(|bootstrap| bootstrap.start_over(now));
-            }
-            Message::Stored { id: replica::RESTORED, .. }
-            | Message::Refused { id: replica::RESTORED, .. } => {
-                self.restoring = self.restoring.saturating_sub(1);
             }
             Message::Applied { id, .. }
             | Message::Stored { id, .. }
@@ -127,7 +127,7 @@ impl Node {
             Message::AskEpoch { id, epoch } => self.tell_epoch(from, (id, epoch), out),
             Message::InEpoch { id, is_new, is_undecided } => {
                 let answer = Answer { is_new, is_undecided };
-                self.bootstrap.iter_mut().for_each(|it| it.epoch_check.answered(from, id, answer));
+                self.bootstrap.iter_mut().for_each(|it| it.confirmed(from, id, answer));
             }
             Message::Compare { .. } | Message::Records { .. } => {
                 let (coordinator, _, mut ctx) = self.split(now, out);

@@ -18,7 +18,7 @@
 //! A node that receives a message of an older epoch sends its own state back. If a replica is in
 //! another epoch, it refuses the request, and the coordinator tries again after a pause.
 
-use super::bootstrap::{Bootstrap, bearable_losses};
+use super::bootstrap::{Bootstrap, LOST_US, bearable_losses};
 use super::summary::RecordSummary;
 use super::{Address, ClientTag, Effect, Event, Health, Node, Now, Settings};
 use bytes::Bytes;
@@ -249,7 +249,7 @@ impl Node {
         }
         let is_lost = |id: &NodeId| {
             let health = self.membership.health(*id);
-            is_forced || health.is_down() || health == Health::Unheard
+            health.is_down() || health == Health::Unheard
         };
         state.lost = Lost { nodes: leaving.into_iter().filter(is_lost).collect(), is_forced };
         self.keeps_all_writes(&state.lost).map(|()| state)
@@ -274,7 +274,8 @@ impl Node {
         Err(Failure::Invalid(match reads_alone && why.is_empty() {
             true => format!(
                 "with `r: 1`, a node that is only cut off would go on answering reads from old \
-                 data: {down}. Start it. If it is stopped for good: `quorate cluster leave --force`"
+                 data: {down}. Start it, with an empty folder if its disk is lost. If enough \
+                 nodes remain, and it is stopped for good: `quorate cluster leave --force`"
             ),
             false => format!(
                 "{why}acknowledged writes may be only on nodes that are down: {down}. Start them \
@@ -416,7 +417,11 @@ impl Node {
             let members = settings.topology.members.iter().map(|member| member.id);
             let holds = |id: &NodeId| leaves(*id) && self.membership.epoch_of(*id) < epoch;
             let may_be_lost = settings.lost.is_forced || !settings.counts_stand_ins();
-            let is_lost = |id| may_be_lost && self.membership.health(id).is_out_of_reach();
+            let is_late = settings.lost.is_forced && self.stepped_us >= self.settled_us + LOST_US;
+            let is_lost = |id| match self.membership.health(id) {
+                Health::Deaf => is_late,
+                health => may_be_lost && health.is_down(),
+            };
             has_what_it_owns && members.filter(holds).all(is_lost)
         };
         if is_complete {

@@ -141,7 +141,7 @@ impl Membership {
     }
 
     /// Whether this node hears less than half of those that it watches.
-    fn is_cut_off(&self) -> bool {
+    pub fn is_cut_off(&self) -> bool {
         let watched = || self.members.iter().filter(|member| member.is_watched);
         2 * watched().filter(|member| member.liveness.is_silent()).count() > watched().count()
     }

@@ -197,3 +197,22 @@ fn a_change_that_only_its_dead_proposer_has_accepted_never_takes_place() {
         assert_eq!((state.epoch, state.members.len()), (2, 5));
     }
 }
+
+#[test]
+fn a_node_that_cannot_read_its_own_copy_does_not_skip_the_key() {
+    let mut cluster = Cluster::three();
+    token(cluster.call(1, large(0, 1)));
+    cluster.settle();
+    let (id, place) = (NodeId(3), cluster.node(3).routing.storage_key(&large(0, 1).key));
+    cluster.disks.insert(id, BTreeMap::from([(place.clone(), Bytes::from_static(b"\xff"))]));
+    cluster.boot(id, 101);
+    let (now, mut out) = (cluster.now(id), Vec::new());
+    cluster.process(3).node.bootstrap(now, &mut out);
+    cluster.perform(id, out);
+    cluster.run(4_000 * MS);
+    assert!(cluster.node(3).is_bootstrapping());
+    cluster.disks.get_mut(&id).unwrap().remove(&place);
+    cluster.run(6_000 * MS);
+    assert!(!cluster.node(3).is_bootstrapping());
+    assert_eq!(cluster.disks[&id].get(&place), cluster.disks[&NodeId(1)].get(&place));
+}

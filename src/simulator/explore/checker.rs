@@ -169,8 +169,8 @@ impl Checker {
 
     fn check_queues(&self, world: &World) -> Result<(), Violation> {
         let limit = self.config.cluster.limits.in_flight;
-        // One request is let in while there is room, and may then wait and load.
-        let as_replica = limit * usize::from(self.config.nodes) + 1;
+        // One request is let in while there is room, and may then wait and load. So may a scan.
+        let as_replica = limit * usize::from(self.config.nodes) + 2;
         for id in world.ids() {
             let Some(node) = world.node(id).filter(|node| !node.is_bootstrapping()) else {
                 continue;

@@ -98,15 +98,15 @@ impl Generator {
             set("repair.depth", self.pick(&["1", "6"]));
             set("repair.interval_ms", self.pick(&["50", "500"]));
         }
-        if self.faults.contains(&Fault::Members) && self.chance(25) {
-            let after = ("remove_failed".to_string(), "6s".to_string());
-            let with = Setup(pairs.iter().cloned().chain([after]).collect());
-            // Not every quorum allows it.
-            if with.config().is_ok() {
-                return with;
-            }
-        }
-        Setup(pairs)
+        self.maybe_removing(Setup(pairs))
+    }
+
+    fn maybe_removing(&mut self, setup: Setup) -> Setup {
+        let mut with = setup.clone();
+        with.0.push(("remove_failed".to_string(), "6s".to_string()));
+        // Not every quorum allows it.
+        let removes = self.faults.contains(&Fault::Members) && self.chance(25);
+        if removes && with.config().is_ok() { with } else { setup }
     }
 
     fn conflict(&mut self, shape: &ScenarioOptions, n: usize, set: &mut impl FnMut(&str, &str)) {
