@@ -343,6 +343,10 @@ fn measures_are_checked_against_what_they_need() {
             "measure[0]: values of 20 bytes cannot name their writer; allowed: records of",
         ),
         ("measure: [prediction]", "measure[0]: the model's reads ask every replica; allowed: with"),
+        (
+            "measure: [prediction]\ncluster: {replication: {read_fanout: all}}",
+            "measure[0]: few reads would come soon after a write",
+        ),
     ]);
     let kill = "faults: [{kill: {node: 1, at_s: 1}}]\nmeasure: [messages, staleness, detection]";
     let plan = planned(&with(kill), &["matrix.quorum=[[1, 1], [2, 2]]"], &[]).unwrap();

@@ -143,10 +143,19 @@ impl Check {
     pub fn judge(&self, history: &History, settings: &Settings) -> Finding {
         let settled_us = settings.settled_us.max(history.settled_us());
         let settings = Settings { settled_us, ..*settings };
+        let writes = history.operations().iter().filter(|it| it.writes());
+        let busy_us = writes.map(|it| it.invoked_us).max().filter(|_| settled_us == 0);
         let of_key = |operations: &[Operation]| {
             let before_end = operations.partition_point(|it| it.client != LAST_READER);
             let known = if self.is_of_end { operations } else { &operations[..before_end] };
-            (self.judge)(known, &settings)
+            let found = (self.judge)(known, &settings);
+            // A key that was last read while the load still ran may only have been stale.
+            let last_us = known.iter().map(|it| it.invoked_us).max();
+            if self.is_of_end && self.name != "no_lost_updates" && last_us < busy_us {
+                let undecided = found.undecided + found.broken;
+                return Finding { kept: found.kept, undecided, ..Finding::default() };
+            }
+            found
         };
         history.keys().map(of_key).reduce(Finding::default, Finding::and)
     }

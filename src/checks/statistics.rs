@@ -146,10 +146,14 @@ pub fn additive(cells: &[Vec<f64>]) -> Vec<Vec<f64>> {
 
 /// [`compare`] for what adds up. Such values may have a long tail, which few trials do not show. So
 /// a difference is also chance if trials that are dealt out anew often differ as much (a
-/// permutation test). That takes four trials of each choice.
+/// permutation test). That takes four trials of each choice at one load, or more loads.
 pub fn compare_sums(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     let found = compare(&additive(a), &additive(b))?;
-    if [a, b].iter().any(|cells| cells.concat().len() < 4) {
+    let ways = |(a, b): (&Cell, &Cell)| -> f64 {
+        (1..=a.len()).map(|it| (b.len() + it) as f64 / it as f64).product()
+    };
+    // Even trials that lie far apart are dealt out so again in two of all ways.
+    if 2.0 / a.iter().zip(b).map(ways).product::<f64>() > 0.6 * ALPHA {
         return Some(found);
     }
     let mut loads: Vec<(Cell, usize)> =
@@ -506,6 +510,8 @@ mod tests {
         let low = [0.4, 0.5, 0.5, 0.6, 0.5];
         assert!(p([0.5, 0.7, 0.4, 0.6, 80.0], low) > Some(ALPHA));
         assert!(p([0.0, 0.0, 0.0, 0.0, 80.0], low) > Some(ALPHA));
+        let loads = |low: f64| [vec![low, 1.01 * low], vec![2.0 * low, 2.01 * low]];
+        assert!(compare_sums(&loads(20.0), &loads(1.0)).is_some_and(|it| it.p() < ALPHA));
         assert!(p([15.0, 12.0, 18.0, 14.0, 20.0], low).is_some_and(|p| p < ALPHA));
     }
 }

@@ -55,9 +55,17 @@ struct Judged {
 }
 
 impl Judged {
-    fn has_unwritten_value(&self) -> bool {
+    /// What was assumed, and may be why a promise seems broken.
+    fn doubt(&self, starts_empty: bool, history: &History) -> Option<&'static str> {
         let mut examples = self.promises.iter().flat_map(|(_, finding)| &finding.example);
-        examples.any(|violation| violation.reason.starts_with("nobody had written"))
+        if starts_empty && examples.any(|it| it.reason.starts_with("nobody had written")) {
+            return Some("keys start empty; if yours do not, give --initial VALUE");
+        }
+        let mut broken = self.promises.iter().filter(|(_, finding)| finding.broken > 0);
+        (history.settled_us() == 0 && broken.any(|(check, _)| check.is_of_end)).then_some(
+            "the last reads are taken for the end; if the store had not settled by then, they may \
+             only be stale",
+        )
     }
 }
 
@@ -91,10 +99,9 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     };
     print_result(args.json, || as_json(&judged), || as_text(&imported, &history, &judged))?;
     if judged.promises.iter().any(|(_, finding)| finding.broken > 0) {
-        if args.initial.is_none() && !imported.is_table() && judged.has_unwritten_value() {
-            say(format!(
-                "quorate: {shown}: keys start empty; if yours do not, give --initial VALUE"
-            ));
+        let starts_empty = args.initial.is_none() && !imported.is_table();
+        if let Some(doubt) = judged.doubt(starts_empty, &history) {
+            say(format!("quorate: {shown}: {doubt}"));
         }
         return Ok(ExitCode::from(FAILED));
     }

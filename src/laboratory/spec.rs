@@ -167,8 +167,8 @@ pub enum MeasureKind {
     /// every copy of each key is read. Also measures staleness, and takes the same.
     Promises,
     /// How soon after its acknowledgement a write is seen, beside what a model (PBS) predicts from
-    /// the delays of the messages. Needs `read_fanout: all`. With `load.read_back`, reads come soon
-    /// after writes.
+    /// the delays of the messages. Needs `read_fanout: all`, and `load.read_back`, so that reads
+    /// come soon after writes.
     Prediction,
     /// How long the others take to notice a killed node. Needs a `kill` among the faults. In a
     /// simulation also how often they are mistaken, and for how long.

@@ -391,5 +391,9 @@ fn history_fits(spec: &Spec, workload: &Workload, wanted: MeasureKind) -> Result
                        `cluster.replication.read_fanout: all`";
         return Err(message.to_string());
     }
+    if wanted == MeasureKind::Prediction && spec.load.read_back.is_none() {
+        let message = "few reads would come soon after a write; allowed: with `load.read_back`";
+        return Err(message.to_string());
+    }
     Ok(())
 }

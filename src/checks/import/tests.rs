@@ -206,3 +206,19 @@ fn a_missing_key_and_a_value_that_changes_are_refused() {
     assert!(said(history(":delete", "1", "1")).starts_with("line 3: the operation has no key"));
     assert!(said(history(":write", "[1 3]", "[1 4]")).starts_with("line 4: found `4`"));
 }
+
+#[test]
+fn a_stale_read_during_the_load_is_no_lost_write() {
+    let lost = |operations: &[(&str, &str)]| {
+        let lines = |(f, value): &(&str, &str)| {
+            [":invoke", ":ok"]
+                .map(|kind| format!("{{:process 0 :type {kind} :f {f} :value {value}}}\n"))
+        };
+        let text: String = operations.iter().flat_map(lines).collect();
+        let history = crate::History::new(import(&text).unwrap().operations).unwrap();
+        let durability = crate::CHECKS.iter().find(|it| it.name == "durability").unwrap();
+        durability.judge(&history, &Default::default()).broken
+    };
+    let [first, read, second] = [(":write", "[1 5]"), (":read", "[1 nil]"), (":write", "[2 6]")];
+    assert_eq!([lost(&[first, read, second]), lost(&[first, second, read])], [0, 1]);
+}

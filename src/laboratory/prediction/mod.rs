@@ -33,6 +33,8 @@ const POINT_READS: usize = 3_000;
 const POINTS: std::ops::RangeInclusive<usize> = 5..=20;
 /// A percentile is only told where at least so many later reads could miss the write.
 const BEYOND: f64 = 10.0;
+/// By how much a line through the soonest reads may miss the share at the acknowledgement.
+const MOST_BEND: f64 = 0.1;
 
 /// What the model says of a trial, held against what clients saw.
 #[derive(Debug, Default)]
@@ -56,9 +58,11 @@ pub fn compare(
     let draw = |kind, random: &mut _| delays.draw(kind, random);
     let prediction = wars::predict(quorum(planned), ROUNDS, planned.seed, draw);
     let curve = curve(reads, &prediction, client_us);
-    let mut measures = vec![at_once(reads, &prediction, client_us)];
+    let at_once = at_once(reads, &prediction, client_us);
+    let mut measures: Vec<Measure> = at_once.into_iter().collect();
+    let are_soon = !measures.is_empty();
     for (quantity, share) in [(VISIBILITY_P99_MS, 0.99), (VISIBILITY_P999_MS, 0.999)] {
-        if let Some(visible_us) = visible_us(reads, share) {
+        if let Some(visible_us) = visible_us(reads, share).filter(|_| are_soon) {
             let expected_ms = (prediction.visible_us(share) - client_us).max(0.0) / 1e3;
             let measure = quantity.of(visible_us as f64 / 1e3, reads.len() as u64);
             measures.push(measure.expecting(expected_ms, SOURCE));
@@ -108,14 +112,15 @@ fn curve(reads: &[Seen], prediction: &Prediction, client_us: f64) -> Vec<Visibil
 }
 
 /// Extrapolates to the moment of the acknowledgement. The prediction goes the same way, so that a
-/// bend of the curve moves both.
-fn at_once(reads: &[Seen], prediction: &Prediction, client_us: f64) -> Measure {
+/// bend of the curve moves both. None: the reads came so late that it would move them far.
+fn at_once(reads: &[Seen], prediction: &Prediction, client_us: f64) -> Option<Measure> {
     let soonest = &reads[..reads.len().div_ceil(3)];
     let after_us = |read: &Seen| read.after_us as f64 + client_us;
     let fresh = soonest.iter().map(|read| (after_us(read), f64::from(u8::from(read.is_fresh))));
     let expected = soonest.iter().map(|read| (after_us(read), prediction.fresh(after_us(read))));
     let measure = FRESH_AT_ONCE_SHARE.of(at_zero(fresh), soonest.len() as u64);
-    measure.expecting(at_zero(expected), SOURCE)
+    let expected = at_zero(expected);
+    (expected - prediction.fresh(0.0) < MOST_BEND).then(|| measure.expecting(expected, SOURCE))
 }
 
 /// Where the line of the least squares meets the y axis; a share is within 0 and 1.
@@ -152,7 +157,8 @@ fn visible_us(reads: &[Seen], share: f64) -> Option<u64> {
     }
     let begin = blocks.iter().position(|block| block.fresh >= share * block.reads)?;
     let later: f64 = blocks[begin..].iter().map(|block| block.reads).sum();
-    (later * (1.0 - share) >= BEYOND).then_some(blocks[begin].begin_us)
+    let begin_us = if begin == 0 { 0 } else { blocks[begin].begin_us };
+    (later * (1.0 - share) >= BEYOND).then_some(begin_us)
 }
 
 /// Of reads and of writes.

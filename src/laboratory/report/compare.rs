@@ -252,8 +252,8 @@ fn figures(before: &[Trial], after: &[Trial]) -> Vec<Figure> {
         figures.push(Figure::Rate);
     }
     figures.extend([Figure::Cpu, Figure::Memory, Figure::Failed, Figure::FailedOfKind]);
-    figures
-        .extend(Some(Figure::Outage).filter(|it| all.iter().any(|trial| it.of(trial) > Some(0.0))));
+    let rare = [Figure::Outage, Figure::Measure(super::measure::NOT_FOUND_SHARE)].into_iter();
+    figures.extend(rare.filter(|it| all.iter().any(|trial| it.of(trial) > Some(0.0))));
     let measures = all.iter().flat_map(|trial| &trial.measures);
     let measures = distinct(measures.map(|measure| measure.name.as_str()));
     figures.extend(measures.into_iter().filter_map(|name| Figure::parse(name).ok()));

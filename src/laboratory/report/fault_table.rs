@@ -71,7 +71,7 @@ pub(super) fn sheet(groups: &[Group<'_>], names: &Names) -> (Vec<String>, Vec<Ve
 /// The table of the summary. None: nothing was seen of any fault.
 pub(super) fn table(groups: &[Group<'_>], names: &Names) -> Option<TextTable> {
     // What is left out first says least.
-    let dispensable = [0, 0, 0, 3, 3, 7, 0, 0, 6, 0, 1, 0, 4, 0, 0, 2, 0];
+    let dispensable = [0, 0, 0, 3, 3, 7, 0, 0, 6, 0, 1, 0, 1, 0, 0, 2, 0];
     let column = |(index, (upper, lower)): (usize, &(&str, &str))| {
         let align = if index < 3 { Align::Left } else { Align::Right };
         Column::new(upper, lower, align, dispensable[index])

@@ -66,6 +66,8 @@ quantities! {
     BYTES_PER_OPERATION: "bytes_per_operation", "B",
         "bytes of all messages between nodes as they are encoded, without framing and \
          transport, per acknowledged operation";
+    NOT_FOUND_SHARE: "not_found_share", "share",
+        "acknowledged reads that found no record, as a share of all acknowledged reads";
     STALE_READS_SHARE: "stale_reads_share", "share",
         "acknowledged reads whose value had been overwritten by a write that was acknowledged \
          before the read began, as a share of the reads that could be judged";

@@ -6,8 +6,8 @@ use crate::matrix::{Plan, Planned, counts};
 use crate::parse::Source;
 use crate::report::answer::{Condition, Figure, figures, same_choice};
 use crate::report::measure::{
-    LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, SESSIONS, STALE_READS_SHARE,
-    UNENDED_MOVES,
+    LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, NOT_FOUND_SHARE, SESSIONS,
+    STALE_READS_SHARE, UNENDED_MOVES,
 };
 use crate::report::trial::{Mode, Target};
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
@@ -236,6 +236,7 @@ fn is_measured(
         Figure::Cpu | Figure::Memory if spec.backend == Backend::Simulation => {
             "simulated nodes cost no processor time and no memory; allowed: other figures".into()
         }
+        Figure::Measure(NOT_FOUND_SHARE) => return Ok(()),
         Figure::Measure(quantity) if [MOVING_TIME_S, UNENDED_MOVES].contains(quantity) => {
             if spec.faults.iter().any(Fault::moves_data) {
                 return Ok(());

@@ -116,6 +116,13 @@ impl<'a> Table<'a> {
         trials.iter().chain(twins).copied().collect()
     }
 
+    /// Whether some fault lasts only for a part of its trial.
+    pub fn has_faults(&self) -> bool {
+        let mut trials = self.choices.iter().flat_map(|choice| choice.at.iter().flatten());
+        trials
+            .any(|trial| trial.faults.iter().any(|it| it.to_s - it.from_s < 0.9 * trial.measured_s))
+    }
+
     /// The twin, and the choice that it is the same as.
     pub fn twins(&self) -> Option<[&Choice<'a>; 2]> {
         let twin = self.twin.as_ref()?;

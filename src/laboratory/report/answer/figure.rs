@@ -3,8 +3,8 @@
 use super::implied::MOST_FAILED;
 use super::statistics::{Comparison, additive, compare, compare_sums};
 use crate::report::measure::{
-    BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, OF_EVENTS, QUANTITIES,
-    Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
+    BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, NOT_FOUND_SHARE,
+    OF_EVENTS, QUANTITIES, Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
 };
 use crate::report::trial::{Mode, OperationResult, Trial};
 use crate::report::{group, number, verdict};
@@ -48,6 +48,12 @@ pub(super) fn has_lost_writes(trial: &Trial) -> bool {
 
 pub(super) fn no_write_succeeded(trial: &Trial) -> bool {
     none_succeeded(trial, "write")
+}
+
+fn not_found(trial: &Trial) -> f64 {
+    let reads = || trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, "read"));
+    let all: u64 = reads().map(|all| all.outcomes.acknowledged).sum();
+    reads().map(|all| all.outcomes.not_found).sum::<u64>() as f64 / all.max(1) as f64
 }
 
 fn none_succeeded(trial: &Trial, kind: &str) -> bool {
@@ -130,6 +136,7 @@ impl Figure {
                 "`{name}` depends on how often each range is asked, and cannot rank choices; \
                  allowed: `failed`, or a tail such as `write.p99` in an open loop"
             )),
+            "not_found" => Ok(Figure::Measure(NOT_FOUND_SHARE)),
             "stale_reads" => Ok(Figure::Measure(STALE_READS_SHARE)),
             _ => match QUANTITIES.iter().find(|quantity| quantity.name == name) {
                 Some(quantity) => Ok(Figure::Measure(*quantity)),
@@ -175,6 +182,7 @@ impl Figure {
                 return None;
             }
             Figure::Overlap => 1.0,
+            Figure::Measure(NOT_FOUND_SHARE) => not_found(trial),
             Figure::Measure(_) if self.left_out(trial).is_some() => return None,
             Figure::Measure(quantity) => {
                 let Some(found) = trial.measures.iter().find(|it| it.name == quantity.name) else {

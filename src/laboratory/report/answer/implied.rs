@@ -5,14 +5,16 @@ use super::conditions::failures_at;
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
-use crate::report::measure::BROKEN_LINEARIZABILITY;
+use crate::report::measure::{BROKEN_LINEARIZABILITY, NOT_FOUND_SHARE};
 use crate::report::trial::{Mode, RunInfo, Trial};
 use crate::spec::MeasureKind;
 use std::cmp::Reverse;
 
 /// The share of operations that may fail, where the experiment does not say.
 pub(super) const MOST_FAILED: f64 = 0.01;
-/// The same for the share of the time that a closed loop stands still.
+/// The share of reads that may find nothing. Some do after a delete, or just after an insert.
+const MOST_NOT_FOUND: f64 = 0.1;
+/// The share of the time that a closed loop may stand still.
 pub const MOST_OUTAGE: f64 = 0.1;
 
 impl Trial {
@@ -126,7 +128,12 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
         rules.push(rule(Figure::FailedOf(kind.clone()), goal.figure.most_failed()));
     }
     // A limit of the experiment takes the place of these.
-    rules.retain(|_| goal.allowed_failures().is_none() && table.choices.len() > 1);
+    rules.retain(|_| goal.allowed_failures().is_none());
+    let empty = Figure::Measure(NOT_FOUND_SHARE);
+    if goal.figures().all(|(_, figure)| *figure != empty) && !goal.figure.is_of_promises() {
+        rules.push(rule(empty, MOST_NOT_FOUND));
+    }
+    rules.retain(|_| table.choices.len() > 1);
     let (missing, mut kept): (Vec<_>, Vec<_>) = rules.into_iter().unzip();
     for (place, missing) in missing.iter().enumerate().rev() {
         let limit = kept.remove(place);

@@ -49,6 +49,9 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         price(answer, trials).filter(|_| is_best),
         at_other_rates(answer, trials),
         limited_by_the_load(trials),
+        simulated_rate(answer, trials),
+        implied_limit(answer, info),
+        sizes_are_loads(answer, info, trials),
         full_of_siblings(trials).or_else(|| blind_updates(info, trials)),
         conflicts(answer, trials),
         lost_writes(answer, trials)
@@ -220,6 +223,28 @@ fn limited_by_the_load(trials: &[Trial]) -> Option<String> {
     (!names.is_empty()).then(|| {
         format!("The load took more CPU than the servers of {names}: these can probably do more.")
     })
+}
+
+fn simulated_rate(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let is_simulated =
+        trials.iter().all(|trial| trial.machine.is_none() && trial.processes.is_empty());
+    let note = "Mind that simulated nodes compute in no time, so only delays limit these rates.";
+    (is_simulated && answer.figure == Figure::Rate.words()).then(|| note.to_string())
+}
+
+/// Somebody is out because of a limit that the file does not have.
+fn implied_limit(answer: &Answer, info: &RunInfo) -> Option<String> {
+    let goal = info.answer.as_ref()?.goal().ok()?;
+    let is_asked = goal.figures().any(|(_, figure)| *figure == Figure::Failed);
+    let is_out = answer.ruled_out().iter().any(|why| why.contains("failed operations"));
+    let note = "The limit on failures is a default; `where: failed < 50%` would replace it.";
+    (is_out && !is_asked && goal.figure.is_of_promises()).then(|| note.to_string())
+}
+
+fn sizes_are_loads(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let sizes = distinct(trials.iter().filter_map(|trial| trial.cell.labels.get("nodes")));
+    let note = "`nodes` is a load, not a choice, so the sizes are not ranked: the table has each.";
+    (info.answer.is_some() && answer.choices.len() == 1 && sizes.len() > 1).then(|| note.into())
 }
 
 fn full_of_siblings(trials: &[Trial]) -> Option<String> {

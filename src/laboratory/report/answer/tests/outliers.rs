@@ -152,6 +152,21 @@ fn fewer_writes_than_records_decide_no_amplification() {
 }
 
 #[test]
+fn a_store_that_has_lost_its_records_is_not_the_cheapest() {
+    let with = |share: f64, answer: &str| {
+        let mut trials = trials(3, [1.0, 2.0, 3.0]);
+        let of_first = trials.iter_mut().filter(|it| it.cell.r == 1);
+        for reads in of_first.flat_map(|it| &mut it.operations).filter(|it| it.kind == "read") {
+            reads.outcomes.not_found = (reads.outcomes.acknowledged as f64 * share) as u64;
+        }
+        asked(answer, &trials).sentence
+    };
+    let (plain, lenient) = ("{where: 'failed < 1%'}", "{where: 'not_found < 95%'}");
+    assert!(with(0.9, plain).starts_with("R=2"), "{}", with(0.9, plain));
+    assert!(with(0.02, plain).starts_with("R=1") && with(0.9, lenient).starts_with("R=1"));
+}
+
+#[test]
 fn counts_are_compared_although_some_trials_have_none() {
     let mut trials = trials(12, [1.0; 3]);
     for trial in &mut trials {
