@@ -1,4 +1,5 @@
 # n1 and n3 have promised for the end of the leave, and are no majority without the empty n2.
+# Two copies of some ranges are lost then, so it still takes force.
 cluster nodes=4 n=3
 tick 1s
 put n1 k v level=all
@@ -10,6 +11,8 @@ crash n2
 tick 5s
 restart n2 empty
 tick 20s
+force_leave n4
+tick 10s
 get n1 k level=all
 ---
      0.400 ms  all nodes hear each other
@@ -37,4 +40,13 @@ get n1 k level=all
  16201.100 ms  n1 lives in epoch 3
  16201.300 ms  n2 lives in epoch 3
  16201.300 ms  n3 lives in epoch 3
- 33650.550 ms  n1 get k: not done after 0.000 ms: too few live replicas: 3 needed, 2 alive
+ 33651.650 ms  n1 lives in epoch 4
+ 33651.850 ms  n2 lives in epoch 4
+ 33651.850 ms  n3 lives in epoch 4
+ 35901.000 ms  n2 has read its data from the other owners
+ 36100.800 ms  n1 has read its data from the other owners
+ 36100.800 ms  n3 has read its data from the other owners
+ 36301.100 ms  n1 lives in epoch 5
+ 36301.300 ms  n2 lives in epoch 5
+ 36301.300 ms  n3 lives in epoch 5
+ 43650.950 ms  n1 get k: v (all, 3 of 3) after 0.400 ms
