@@ -235,13 +235,19 @@ impl Bootstrap {
     fn give_up(&mut self, now: Now, settings: &Settings, membership: &Membership) {
         let (Some(next), lost) = (&settings.next, &settings.lost) else { return };
         let patience_us = if lost.is_forced { 0 } else { LOST_US };
+        // For so long no source answers in a new epoch.
+        let settle_us = u64::from(settings.timing.write_timeout_ms) * 1_000;
         let leaves = |source: &&mut Source| !next.members.iter().any(|it| it.id == source.id);
         for source in self.sources.iter_mut().filter(leaves) {
             let since_us = *source.lost_since_us.get_or_insert(now.mono_us);
             source.lost_since_us = membership.is_agreed_down(source.id).then_some(since_us);
             source.unanswered *= u64::from(!membership.is_cut_off());
+            let is_silent = source.unanswered * PATIENCE_MAX_US >= settle_us + LOST_US;
+            // Those that are left may be too few to agree on that.
+            let is_still_down =
+                lost.nodes.contains(&source.id) && membership.health(source.id).is_down();
             source.is_gone = source.lost_since_us.is_some_and(|us| us + patience_us <= now.mono_us)
-                || lost.is_forced && source.unanswered * PATIENCE_MAX_US >= LOST_US;
+                || lost.is_forced && (is_silent || is_still_down);
             let is_back = membership.health(source.id).is_alive();
             source.was_lost = lost.nodes.contains(&source.id) && !is_back;
         }

@@ -31,11 +31,11 @@ n2 counts late answers 1
  45101.100 ms  n2 lives in epoch 3
  45101.300 ms  n3 lives in epoch 3
  45101.300 ms  n4 lives in epoch 3
- 72600.000 ms  n2 has read its data from the other owners
- 72600.000 ms  n3 has read its data from the other owners
- 72600.000 ms  n4 has read its data from the other owners
- 72801.100 ms  n2 lives in epoch 4
- 72801.300 ms  n3 lives in epoch 4
- 72801.300 ms  n4 lives in epoch 4
+ 74600.000 ms  n2 has read its data from the other owners
+ 74600.000 ms  n3 has read its data from the other owners
+ 74600.000 ms  n4 has read its data from the other owners
+ 74801.100 ms  n2 lives in epoch 4
+ 74801.300 ms  n3 lives in epoch 4
+ 74801.300 ms  n4 lives in epoch 4
 n2 runs, ready, epoch 4; sees n3 up, n4 up
 n2 counts late answers 1
