@@ -65,6 +65,10 @@ impl crate::matrix::Planned {
         self.cluster.strategies.conflict.name() != "vector_clock" && !self.counts()
     }
 
+    pub fn removes_records(&self) -> bool {
+        self.workload.share(|it| it.delete) > 0.0 || self.workload.ttl_s.is_some()
+    }
+
     /// Whether all keys of the load are linearizable.
     pub fn is_by_paxos(&self) -> bool {
         let begins = |digit| format!("{}{digit}", self.workload.key_prefix);

@@ -62,6 +62,8 @@ struct Pending {
     key: Bytes,
     /// The value that a read-modify-write still has to write.
     second: Option<Bytes>,
+    /// Its read has found a record.
+    found: bool,
     /// What is being written, where the history is judged.
     write: Option<Write>,
     intended_ns: u64,
@@ -173,8 +175,16 @@ impl InFlight {
         // A closed loop has no schedule.
         let intended_ns = if self.closed { sent_ns } else { intended_ns };
         let write = self.write_of(&key, &operation, false, sent_ns);
-        let pending =
-            Pending { kind, number, key: key.clone(), second, write, intended_ns, sent_ns };
+        let pending = Pending {
+            kind,
+            number,
+            key: key.clone(),
+            second,
+            found: true,
+            write,
+            intended_ns,
+            sent_ns,
+        };
         *self.slots[slot as usize].lock() = Some(pending);
         self.count.fetch_add(1, Ordering::Relaxed);
         self.send(slot, kind, key, operation, context);
@@ -227,6 +237,7 @@ impl InFlight {
     /// The second half of a read-modify-write, once its read was answered.
     fn modify(&self, pending: &mut Pending, answer: &Answer) -> Option<(Bytes, Bytes)> {
         let value = pending.second.take()?;
+        pending.found = !answer.values.is_empty();
         let genuine =
             answer.values.iter().all(|shown| is_genuine(&pending.key, &shown.payload.value));
         if !genuine {
@@ -329,7 +340,7 @@ fn outcome<'a>(pending: &Pending, reply: &'a Reply) -> Outcome<'a> {
                 .iter()
                 .all(|shown| is_genuine(&pending.key, &shown.payload.value)),
         },
-        Reply::Written { .. } => Outcome::Acknowledged { found: true, genuine: true },
+        Reply::Written { .. } => Outcome::Acknowledged { found: pending.found, genuine: true },
         Reply::Failed(failure) => match failure.outcome() {
             quorate_api::Outcome::NotDone => Outcome::Failed(failure),
             quorate_api::Outcome::Unknown => Outcome::Unknown(failure),

@@ -33,8 +33,8 @@ const POINT_READS: usize = 3_000;
 const POINTS: std::ops::RangeInclusive<usize> = 5..=20;
 /// A percentile is only told where at least so many later reads could miss the write.
 const BEYOND: f64 = 10.0;
-/// By how much a line through the soonest reads may miss the share at the acknowledgement.
-const MOST_BEND: f64 = 0.1;
+/// How many of the stale reads at the acknowledgement a line through the soonest reads may miss.
+const MOST_BEND: f64 = 0.2;
 
 /// What the model says of a trial, held against what clients saw.
 #[derive(Debug, Default)]
@@ -120,7 +120,9 @@ fn at_once(reads: &[Seen], prediction: &Prediction, client_us: f64) -> Option<Me
     let expected = soonest.iter().map(|read| (after_us(read), prediction.fresh(after_us(read))));
     let measure = FRESH_AT_ONCE_SHARE.of(at_zero(fresh), soonest.len() as u64);
     let expected = at_zero(expected);
-    (expected - prediction.fresh(0.0) < MOST_BEND).then(|| measure.expecting(expected, SOURCE))
+    let fresh = prediction.fresh(0.0);
+    (expected - fresh <= MOST_BEND * (1.0 - fresh) + 1e-4)
+        .then(|| measure.expecting(expected, SOURCE))
 }
 
 /// Where the line of the least squares meets the y axis; a share is within 0 and 1.

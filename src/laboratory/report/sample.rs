@@ -118,6 +118,7 @@ fn trial(number: usize, cell: Cell, seconds: u32) -> Trial {
     Trial {
         by_paxos: false,
         records: 0,
+        removes: false,
         sloppy: false,
         by_clocks: false,
         id: format!("{number:03}"),

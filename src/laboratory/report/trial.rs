@@ -248,6 +248,9 @@ pub struct Trial {
     /// Of concurrent writes, only the one with the latest timestamp stays.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub by_clocks: bool,
+    /// Its load deletes records or lets them expire, so reads may rightly find nothing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub removes: bool,
     /// What held it up from outside; empty for a calm trial.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disturbed: Vec<String>,

@@ -103,6 +103,7 @@ impl<'a> Bench<'a> {
             by_paxos: planned.is_by_paxos(),
             sloppy: planned.cluster.replication.sloppy,
             by_clocks: planned.is_by_clocks(),
+            removes: planned.removes_records(),
             id: id.to_string(),
             cell: planned.cell.clone(),
             seed: planned.seed,

@@ -51,7 +51,7 @@ pub(super) fn no_write_succeeded(trial: &Trial) -> bool {
 }
 
 fn not_found(trial: &Trial) -> f64 {
-    let reads = || trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, "read"));
+    let reads = || trial.operations.iter().filter(|all| all.kind.starts_with("read"));
     let all: u64 = reads().map(|all| all.outcomes.acknowledged).sum();
     reads().map(|all| all.outcomes.not_found).sum::<u64>() as f64 / all.max(1) as f64
 }

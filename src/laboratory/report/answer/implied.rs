@@ -12,8 +12,10 @@ use std::cmp::Reverse;
 
 /// The share of operations that may fail, where the experiment does not say.
 pub(super) const MOST_FAILED: f64 = 0.01;
-/// The share of reads that may find nothing. Some do after a delete, or just after an insert.
-const MOST_NOT_FOUND: f64 = 0.1;
+/// The share of reads that may find nothing: where all records were loaded, and where reads
+/// may come before an insert has reached their replica.
+const MOST_NOT_FOUND: f64 = 0.001;
+const MOST_NOT_FOUND_OF_NEW: f64 = 0.5;
 /// The share of the time that a closed loop may stand still.
 pub const MOST_OUTAGE: f64 = 0.1;
 
@@ -65,6 +67,9 @@ pub(super) fn complete(
     // A test that says how much may fail has no other limit on that.
     let limits_failures = super::expect::limits(info).iter().any(|it| it.figure == Figure::Failed);
     implied.retain(|_| info.answer.is_some() || !limits_failures);
+    if info.answer.is_some() || info.expect.is_none() {
+        implied.extend(keeps_records(goal, table, trials));
+    }
     goal.conditions.extend(implied);
     limits(goal)
 }
@@ -79,6 +84,21 @@ fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition
         all.push(Condition::Limit(Limit { figure, relation, value: MOST_FAILED }));
     }
     all
+}
+
+/// A store that has lost its records is quick and cheap, and fails nothing.
+fn keeps_records(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Option<Condition> {
+    let figure = Figure::Measure(NOT_FOUND_SHARE);
+    let is_of_reads = rewards_failures(goal, trials) || !matches!(goal.figure, Figure::Measure(_));
+    let is_open = goal.figures().all(|(_, it)| *it != figure) && !goal.figure.is_of_promises();
+    let inserts = trials.iter().flat_map(|it| &it.operations).any(|it| it.kind == "insert");
+    let value = if inserts { MOST_NOT_FOUND_OF_NEW } else { MOST_NOT_FOUND };
+    let limit = Limit { figure, relation: Relation::NearBest, value };
+    let is_plain = (0..table.loads.len()).all(|load| limit.at(table, load).value == limit.value);
+    let limit = if is_plain { Limit { relation: Relation::Below, ..limit } } else { limit };
+    let is_missed = table.choices.iter().any(|it| !table.meets(it, std::slice::from_ref(&limit)));
+    let applies = is_of_reads && is_open && !trials.iter().any(|trial| trial.removes);
+    (applies && is_missed && table.choices.len() > 1).then_some(Condition::Limit(limit))
 }
 
 /// A run with few operations may not break linearizability, but only overlapping quorums keep it.
@@ -128,12 +148,7 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
         rules.push(rule(Figure::FailedOf(kind.clone()), goal.figure.most_failed()));
     }
     // A limit of the experiment takes the place of these.
-    rules.retain(|_| goal.allowed_failures().is_none());
-    let empty = Figure::Measure(NOT_FOUND_SHARE);
-    if goal.figures().all(|(_, figure)| *figure != empty) && !goal.figure.is_of_promises() {
-        rules.push(rule(empty, MOST_NOT_FOUND));
-    }
-    rules.retain(|_| table.choices.len() > 1);
+    rules.retain(|_| goal.allowed_failures().is_none() && table.choices.len() > 1);
     let (missing, mut kept): (Vec<_>, Vec<_>) = rules.into_iter().unzip();
     for (place, missing) in missing.iter().enumerate().rev() {
         let limit = kept.remove(place);

@@ -11,7 +11,7 @@ use crate::report::group::{
 };
 use crate::report::measure::{
     DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
-    MOVING_TIME_S, ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, STALE_READS_SHARE,
+    MOVING_TIME_S, NOT_FOUND_SHARE, ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, STALE_READS_SHARE,
     WRITE_AMPLIFICATION,
 };
 use crate::report::trial::{FaultWindow, Mode, RunInfo, Trial};
@@ -235,7 +235,12 @@ fn simulated_rate(answer: &Answer, trials: &[Trial]) -> Option<String> {
 /// Somebody is out because of a limit that the file does not have.
 fn implied_limit(answer: &Answer, info: &RunInfo) -> Option<String> {
     let goal = info.answer.as_ref()?.goal().ok()?;
-    let is_asked = goal.figures().any(|(_, figure)| *figure == Figure::Failed);
+    let names = |wanted: Figure| goal.figures().any(|(_, figure)| *figure == wanted);
+    let is_empty = answer.ruled_out().iter().any(|why| why.contains("not found"));
+    if is_empty && !names(Figure::Measure(NOT_FOUND_SHARE)) {
+        return Some("The limit on `not_found` is a default; one in `where` replaces it.".into());
+    }
+    let is_asked = names(Figure::Failed);
     let is_out = answer.ruled_out().iter().any(|why| why.contains("failed operations"));
     let note = "The limit on failures is a default; `where: failed < 50%` would replace it.";
     (is_out && !is_asked && goal.figure.is_of_promises()).then(|| note.to_string())

@@ -153,17 +153,21 @@ fn fewer_writes_than_records_decide_no_amplification() {
 
 #[test]
 fn a_store_that_has_lost_its_records_is_not_the_cheapest() {
-    let with = |share: f64, answer: &str| {
+    let of = |share: f64, answer: &str, removes: bool| {
         let mut trials = trials(3, [1.0, 2.0, 3.0]);
+        trials.iter_mut().for_each(|trial| trial.removes = removes);
         let of_first = trials.iter_mut().filter(|it| it.cell.r == 1);
         for reads in of_first.flat_map(|it| &mut it.operations).filter(|it| it.kind == "read") {
             reads.outcomes.not_found = (reads.outcomes.acknowledged as f64 * share) as u64;
         }
         asked(answer, &trials).sentence
     };
+    let with = |share, answer| of(share, answer, false);
+    assert!(of(0.9, "{where: []}", true).starts_with("R=1"), "its own load deletes");
+    assert!(!with(0.9, "{lowest: failed}").contains("R=1"), "{}", with(0.9, "{lowest: failed}"));
     let (plain, lenient) = ("{where: 'failed < 1%'}", "{where: 'not_found < 95%'}");
     assert!(with(0.9, plain).starts_with("R=2"), "{}", with(0.9, plain));
-    assert!(with(0.02, plain).starts_with("R=1") && with(0.9, lenient).starts_with("R=1"));
+    assert!(with(0.0005, plain).starts_with("R=1") && with(0.9, lenient).starts_with("R=1"));
 }
 
 #[test]
