@@ -120,35 +120,24 @@ fn a_trial_too_short_for_anti_entropy_is_said_to_be() {
 }
 
 #[test]
-fn a_few_flushes_decide_no_amplification() {
-    let with = |flushes: f64| {
+fn a_few_flushes_or_writes_decide_no_amplification() {
+    let with = |flushes: f64, records: u64| {
         let mut trials = trials(3, [1.0; 3]);
         for trial in &mut trials {
             let written = f64::from(trial.cell.r) + 0.01 * f64::from(trial.cell.repeat);
             trial.measures = vec![crate::report::measure::WRITE_AMPLIFICATION.of(written, 9)];
             trial.counters.insert("quorate_engine_flushes_total".into(), flushes);
-        }
-        asked("{lowest: write_amplification, where: []}", &trials)
-    };
-    assert!(with(3.0).sentence.contains("only 3 flushes of a node"), "{:?}", with(3.0));
-    assert_eq!([with(3.0).outcome, with(30.0).outcome], [Outcome::Undecided, Outcome::Best]);
-}
-
-#[test]
-fn fewer_writes_than_records_decide_no_amplification() {
-    let with = |records: u64| {
-        let mut trials = trials(3, [1.0; 3]);
-        for trial in &mut trials {
-            let written = f64::from(trial.cell.r) + 0.01 * f64::from(trial.cell.repeat);
-            trial.measures = vec![crate::report::measure::WRITE_AMPLIFICATION.of(written, 9)];
-            trial.counters.insert("quorate_engine_flushes_total".into(), 100.0);
             trial.records = records;
         }
         asked("{lowest: write_amplification, where: []}", &trials)
     };
-    let (few, many) = (with(10), with(10_000_000));
-    assert!(many.sentence.contains("one for each of 10,000,000 records"), "{many:?}");
-    assert_eq!([few.outcome, many.outcome], [Outcome::Best, Outcome::Undecided]);
+    assert_eq!(with(30.0, 10).outcome, Outcome::Best);
+    for (found, why) in [
+        (with(3.0, 10), "only 3 flushes of a node"),
+        (with(100.0, 10_000_000), "one for each of 10,000,000 records"),
+    ] {
+        assert!(found.outcome == Outcome::Undecided && found.sentence.contains(why), "{found:?}");
+    }
 }
 
 #[test]
