@@ -71,8 +71,8 @@ struct Leave {
     /// Return as soon as the members have agreed, before the data has moved
     #[arg(long)]
     no_wait: bool,
-    /// Accept that acknowledged writes are lost with nodes that are down, or send no data for 30 s.
-    /// If a change waits for such nodes, it goes on
+    /// Accept that acknowledged writes are lost with nodes that are down, or send no data for the
+    /// write timeout and 30 s. If a change waits for such nodes, it goes on
     #[arg(long)]
     force: bool,
     #[command(flatten)]

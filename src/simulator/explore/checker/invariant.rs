@@ -17,7 +17,9 @@ pub enum Invariant {
     /// all acknowledged increments and the sum of all that may have been done.
     Durability,
     /// When a write is acknowledged, it is on the disks of W replicas, or a later version is. A
-    /// disk that has lost data since the request counts, too.
+    /// disk that has lost data since the request counts, too. This is not checked for what removed
+    /// nodes can take among themselves, nor if most of the first members have lost their disks and
+    /// are in an outdated epoch.
     AckedCopies,
     /// A read returns only values that were written to this key.
     NoPhantoms,
@@ -58,7 +60,9 @@ pub enum Invariant {
     /// ahead, but by less than `max_clock_drift`.
     Availability,
     /// In a healed cluster, all replicas have equal records after a read at level ALL. At the end,
-    /// what each node would compare with the others is what its disk holds.
+    /// what each node would compare with the others is what its disk holds. Records may differ in a
+    /// context that is being pruned. They are not compared while nodes take themselves for a
+    /// new cluster.
     Convergence,
     /// In a healed cluster all queues become empty.
     Quiescence,
