@@ -72,7 +72,7 @@ type Progress = (u64, Vec<(NodeId, Vec<u8>)>);
 
 /// How many of `n` owners have an acknowledged write at least. Linearizable keys and the committee
 /// need a majority, whatever the settings say.
-fn written(settings: &Settings, n: usize) -> usize {
+pub(super) fn written(settings: &Settings, n: usize) -> usize {
     let (majority, is_committee) = (n / 2 + 1, n != settings.replication.n);
     if is_committee { majority } else { settings.replication.w.needed(n).clamp(1, majority) }
 }

@@ -18,6 +18,8 @@ pub(super) struct Machine {
     pub durability: Durability,
     /// Its slowness and its errors. What is lost and what finds no space, the disk knows itself.
     pub disk_fault: DiskFault,
+    /// So many of a hundred reads fail. Commits do not.
+    pub flaky_percent: u8,
     pub space: quorate_protocol::Space,
     pub process: Option<Process>,
     /// The disk holds all that this node has acknowledged: it was there when the cluster began.
@@ -79,6 +81,7 @@ impl Machine {
             clock: Clock::default(),
             durability,
             disk_fault: DiskFault::default(),
+            flaky_percent: 0,
             space: quorate_protocol::Space::Enough,
             process: None,
             is_formatted: true,
@@ -92,6 +95,11 @@ impl Machine {
     /// Added to a read or a synchronisation.
     pub fn slow_us(&self, random: &mut impl Rng) -> u64 {
         self.disk_fault.slow.map_or(0, |slow| slow.sample(MessageKind::Other, random))
+    }
+
+    pub fn read_fails(&self, random: &mut impl Rng) -> bool {
+        self.disk_fails(random)
+            || self.flaky_percent > 0 && random.random_range(0..100) < self.flaky_percent
     }
 
     /// Whether the next access to the disk fails.

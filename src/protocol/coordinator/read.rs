@@ -25,7 +25,7 @@
 //! acknowledged by the damaged copy and only one other. It also waits until no write in progress
 //! counts on the damaged copy any more. Client reads that need the copy wait, too.
 //!
-//! If W or more copies are damaged, a write may be lost from all others. Then the copies are not
+//! If W copies are damaged, or a majority, all others may lack a write. Then the copies are not
 //! replaced, and reads that need them fail. So with W = 1 no copy is ever replaced: it may be the
 //! only one, and the error may pass.
 

@@ -19,6 +19,7 @@ pub struct ActiveFaults {
     /// Some link loses, duplicates, reorders or is slow.
     pub links: bool,
     pub slow: BTreeSet<NodeId>,
+    pub flaky: BTreeSet<NodeId>,
     pub full: BTreeSet<NodeId>,
     /// Disks with less free space than their reserve.
     pub low: BTreeSet<NodeId>,
@@ -54,6 +55,7 @@ impl ActiveFaults {
     pub fn is_empty(&self) -> bool {
         let nodes = [&self.down, &self.paused, &self.slow, &self.full, &self.low, &self.read_only];
         nodes.iter().all(|set| set.is_empty())
+            && self.flaky.is_empty()
             && self.corrupted.is_empty()
             && self.holds.is_empty()
             && !self.cuts
@@ -127,6 +129,8 @@ impl ActiveFaults {
         match fault {
             DiskFault::Slow { us: 0 } => drop(self.slow.remove(&node)),
             DiskFault::Slow { .. } => drop(self.slow.insert(node)),
+            DiskFault::Flaky { percent: 0 } => drop(self.flaky.remove(&node)),
+            DiskFault::Flaky { .. } => drop(self.flaky.insert(node)),
             DiskFault::Full => {
                 self.full.insert(node);
                 self.read_only.insert(node);
@@ -154,6 +158,9 @@ impl ActiveFaults {
         statements.extend(self.paused.iter().map(|&node| Statement::Resume { node }));
         for &node in &self.slow {
             statements.push(Statement::Disk { node, fault: DiskFault::Slow { us: 0 } });
+        }
+        for &node in &self.flaky {
+            statements.push(Statement::Disk { node, fault: DiskFault::Flaky { percent: 0 } });
         }
         for &node in self.full.union(&self.low) {
             statements.push(Statement::Disk { node, fault: DiskFault::Free });

@@ -416,6 +416,7 @@ impl Checker {
         self.active_faults.apply(statement);
         self.faulty.note(&self.active_faults, now_us);
         self.data_loss.apply(now_us, statement);
+        self.data_loss.give_up(world, &self.faulty);
         self.incarnations.apply(&self.data_loss, statement);
         if let Statement::Start { node, options } = *statement
             && options.empty

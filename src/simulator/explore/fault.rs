@@ -39,9 +39,11 @@ pub enum Fault {
     Reorder,
     /// Nodes join and leave.
     Members,
+    /// Some reads of a disk fail for a while.
+    Flaky,
 }
 
-pub const FAULTS: [(&str, Fault); 16] = [
+pub const FAULTS: [(&str, Fault); 17] = [
     ("crash", Fault::Crash),
     ("power_cut", Fault::PowerCut),
     ("empty", Fault::Empty),
@@ -58,6 +60,7 @@ pub const FAULTS: [(&str, Fault); 16] = [
     ("duplicate", Fault::Duplicate),
     ("reorder", Fault::Reorder),
     ("members", Fault::Members),
+    ("flaky", Fault::Flaky),
 ];
 
 impl fmt::Display for Fault {

@@ -270,6 +270,7 @@ mod tests {
             "offset=",
             " full",
             " slow=",
+            " flaky=",
             "loss=",
             "duplicate=",
             "reorder=",

@@ -33,8 +33,7 @@
 //!   compares each read with the acknowledged writes. This finds lost writes and writes in the
 //!   wrong order, but not all anomalies between concurrent writes.
 //! * For counters only the sum is checked, and only until the key is deleted.
-//! * A node that is forced to leave counts as lost, even if it is healthy. So the checker does not
-//!   notice if the others give it up too early.
+//! * A node that is forced to leave counts as lost if it, or any link, has a fault meanwhile.
 //! * Values are small, and a client does not retry.
 //! * If a node with a new disk restarts within the same second, it may use the same incarnation
 //!   again. Then the final reads and the replicas are not checked.

@@ -143,6 +143,7 @@ fn fault(statement: &Statement) -> Option<&'static str> {
         } => "full",
         Statement::Disk { fault: DiskFault::Rot, .. } => "rot",
         Statement::Disk { fault: DiskFault::Slow { us: 1.. }, .. } => "slow",
+        Statement::Disk { fault: DiskFault::Flaky { percent: 1.. }, .. } => "flaky",
         Statement::Network(_) | Statement::Direction { .. } => "link",
         _ => return None,
     })

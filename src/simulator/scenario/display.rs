@@ -83,6 +83,7 @@ fn start(f: &mut Formatter<'_>, node: NodeId, options: &StartOptions) -> fmt::Re
 fn disk(f: &mut Formatter<'_>, node: NodeId, fault: DiskFault) -> fmt::Result {
     match fault {
         DiskFault::Slow { us } => write!(f, "disk {node} slow={}", format_duration(us as f64)),
+        DiskFault::Flaky { percent } => write!(f, "disk {node} flaky={percent}"),
         DiskFault::Low => write!(f, "disk {node} low"),
         DiskFault::Critical => write!(f, "disk {node} critical"),
         DiskFault::Full => write!(f, "disk {node} full"),

@@ -159,6 +159,10 @@ pub enum DiskFault {
     Slow {
         us: u64,
     },
+    /// So many of a hundred reads fail; 0 ends it.
+    Flaky {
+        percent: u8,
+    },
     Full,
     /// Less than the reserve is free, or less than half of it.
     Low,

@@ -66,7 +66,7 @@ pub(super) const VERBS: &[(&str, &str)] = &[
     ("suspend", "suspend NODE"),
     ("resume", "resume NODE"),
     ("clock", "clock NODE offset=±DURATION, or clock NODE drift=±NUMBERppm"),
-    ("disk", "disk NODE slow=DURATION, or disk NODE full, free or rot"),
+    ("disk", "disk NODE slow=DURATION or flaky=PERCENT, or disk NODE full, free or rot"),
     ("stored", "stored NODE KEY"),
     ("status", "status NODE"),
     ("owners", "owners KEY"),
@@ -427,7 +427,12 @@ impl Parser<'_> {
     }
 
     fn disk(&mut self) -> Result<DiskFault, SyntaxError> {
-        if let Some((_, token)) = self.pair(&["slow"])? {
+        if let Some((name, token)) = self.pair(&["slow", "flaky"])? {
+            if name == "flaky" {
+                let percent = token.text().parse().ok().filter(|percent| *percent <= 100);
+                let percent = percent.ok_or_else(|| self.wrong(&token, "0 to 100, in percent"))?;
+                return Ok(DiskFault::Flaky { percent });
+            }
             let us = parse_duration(&token.text()).ok_or_else(|| self.wrong(&token, DURATION))?;
             return Ok(DiskFault::Slow { us });
         }

@@ -366,6 +366,7 @@ fn inject(world: &mut World, fault: &Statement) -> Result<(), InvalidAction> {
         Statement::ClockDrift { node, ppm } => world.set_clock_drift(node, ppm)?,
         Statement::Disk { node, fault } => match fault {
             DiskFault::Slow { us } => world.set_disk_slow(node, us)?,
+            DiskFault::Flaky { percent } => world.set_disk_flaky(node, percent)?,
             DiskFault::Full => world.set_disk_full(node, true)?,
             DiskFault::Low => world.set_space(node, Space::Low)?,
             DiskFault::Critical => world.set_space(node, Space::Critical)?,

@@ -122,6 +122,7 @@ fn on_links() -> impl Strategy<Value = Statement> {
 fn on_nodes() -> impl Strategy<Value = Statement> {
     let faults = prop_oneof![
         any_us().prop_map(|us| DiskFault::Slow { us }),
+        (0..=100u8).prop_map(|percent| DiskFault::Flaky { percent }),
         Just(DiskFault::Low),
         Just(DiskFault::Critical),
         Just(DiskFault::Full),

@@ -180,6 +180,13 @@ impl World {
         Ok(())
     }
 
+    /// Lets so many of a hundred reads fail. The data stays whole.
+    pub fn set_disk_flaky(&mut self, id: NodeId, percent: u8) -> Result<(), InvalidAction> {
+        self.log.note(self.now_us, format_args!("{id} disk fails {percent} % of its reads"));
+        self.machine_mut(id)?.flaky_percent = percent;
+        Ok(())
+    }
+
     pub fn set_disk_full(&mut self, id: NodeId, full: bool) -> Result<(), InvalidAction> {
         self.log.note(self.now_us, format_args!("{id} disk full {full}"));
         self.machine_mut(id)?.disk.set_full(full);

@@ -198,7 +198,7 @@ impl World {
     }
 
     fn scan(&mut self, node: NodeId, scan: &Scan) -> Input {
-        if self.machines[index(node)].disk_fails(&mut self.random) {
+        if self.machines[index(node)].read_fails(&mut self.random) {
             return Input::Scanned { ticket: scan.ticket, result: Err(IO_ERROR.to_string()) };
         }
         let (after, until) = (Bound::Excluded(&scan.after[..]), Bound::Excluded(&scan.until[..]));
@@ -225,7 +225,7 @@ impl World {
 
     fn read(&mut self, node: NodeId, key: &[u8]) -> Result<Option<Bytes>, String> {
         let machine = &self.machines[index(node)];
-        if machine.disk_fails(&mut self.random) {
+        if machine.read_fails(&mut self.random) {
             return Err(IO_ERROR.to_string());
         }
         machine.disk.get(key).map_err(|error| error.to_string())

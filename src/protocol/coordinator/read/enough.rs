@@ -40,10 +40,9 @@ impl Read {
                 && self.may_rebuild(ctx))
     }
 
-    /// Whether damaged copies may be replaced: fewer than W are damaged.
+    /// Whether damaged copies may be replaced: fewer than W are damaged, and no majority.
     pub(super) fn may_rebuild(&self, ctx: &StepContext) -> bool {
-        let w = ctx.settings.replication.w.needed(ctx.settings.replication.n);
-        self.unreadable.len() < w
+        self.unreadable.len() < crate::bootstrap::written(ctx.settings, ctx.settings.replication.n)
     }
 
     /// An owner refuses or is slow. A handoff goes on with the others.

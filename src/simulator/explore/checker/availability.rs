@@ -39,8 +39,8 @@ impl Faulty {
         self.has_drifted |= clocks.values().any(|skew| skew.drift_ppm != 0);
         let is_skewed = self.has_drifted || clocks.values().any(|skew| skew.offset_us != 0);
         let is_cut = faults.cuts || faults.links || !faults.holds.is_empty();
-        let nodes = [down, paused, slow, low, read_only, corrupted].into_iter().flatten();
-        let parts = (nodes.copied().map(Part::Node))
+        let nodes = [down, paused, slow, low, read_only, corrupted, &faults.flaky];
+        let parts = (nodes.into_iter().flatten().copied().map(Part::Node))
             .chain(paused.iter().copied().map(Part::Pause))
             .chain(is_cut.then_some(Part::Network))
             .chain(is_skewed.then_some(Part::Clocks));
@@ -49,6 +49,11 @@ impl Faulty {
 
     pub fn until_us(&self, part: Part) -> Option<u64> {
         self.until_us.get(&part).copied()
+    }
+
+    /// Whether others have had a reason, since well before `at_us`, to take a node for lost.
+    pub fn may_seem_lost(&self, node: NodeId, at_us: u64) -> bool {
+        ![Part::Node(node), Part::Network].into_iter().all(|part| self.had_recovered(part, at_us))
     }
 
     fn had_recovered(&self, part: Part, at_us: u64) -> bool {
@@ -109,7 +114,7 @@ impl Checker {
         }
         (world.has_removed(node) || world.node(node).is_some_and(|it| it.has_empty_disk()))
             && needed <= removed
-            && (!is_promised || self.data_loss.has_given_up())
+            && (!is_promised || self.data_loss.has_forced())
     }
 
     /// If most of the first members have lost their disks, they may take themselves for one.

@@ -1,8 +1,9 @@
 //! Which disks may have lost acknowledged writes, and when.
 
+use super::availability::Faulty;
 use crate::disk::Durability;
 use crate::scenario::{DiskFault, Statement};
-use crate::world::Crash;
+use crate::world::{Crash, World};
 use quorate_config::SyncPolicy;
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,7 +16,9 @@ pub struct DataLoss {
     last_us: BTreeMap<NodeId, u64>,
     /// When the node got an empty disk. In this case it first reads its data from the other owners.
     emptied_us: BTreeMap<NodeId, u64>,
-    /// Nodes that an operator has forced to leave, at a time that he cannot know.
+    /// Nodes that an operator has forced to leave, and when he first asked for it.
+    forced_us: BTreeMap<NodeId, u64>,
+    /// Those of them that had a fault before they had left. The others must be read to their end.
     given_up: BTreeSet<NodeId>,
 }
 
@@ -38,8 +41,8 @@ impl Lost {
 
 impl DataLoss {
     pub fn new(durability: Durability) -> Self {
-        let (last_us, emptied_us, given_up) = Default::default();
-        DataLoss { durability, last_us, emptied_us, given_up }
+        let (last_us, emptied_us, forced_us, given_up) = Default::default();
+        DataLoss { durability, last_us, emptied_us, forced_us, given_up }
     }
 
     pub fn apply(&mut self, now_us: u64, statement: &Statement) {
@@ -52,10 +55,19 @@ impl DataLoss {
             // A corrupted disk may lose data at any time until it is replaced.
             Statement::Disk { node, fault: DiskFault::Rot } => self.lost(node, u64::MAX),
             Statement::Change(ref change) if change.force => {
-                self.given_up.extend(&change.leave);
+                for node in &change.leave {
+                    self.forced_us.entry(*node).or_insert(now_us);
+                }
             }
             _ => {}
         }
+    }
+
+    /// Notes the forced leavers that are still members, and may seem lost.
+    pub fn give_up(&mut self, world: &World, faulty: &Faulty) {
+        let may_seem_lost = |id, at_us| !world.has_removed(id) && faulty.may_seem_lost(id, at_us);
+        let lost = self.forced_us.iter().filter(|(node, at_us)| may_seem_lost(**node, **at_us));
+        self.given_up.extend(lost.map(|(node, _)| node));
     }
 
     fn lost(&mut self, node: NodeId, at_us: u64) {
@@ -79,8 +91,8 @@ impl DataLoss {
             || self.last_us.values().any(|us| is_volatile || *us == u64::MAX)
     }
 
-    pub fn has_given_up(&self) -> bool {
-        !self.given_up.is_empty()
+    pub fn has_forced(&self) -> bool {
+        !self.forced_us.is_empty()
     }
 
     /// Whether the node may have lost data after `since_us`.

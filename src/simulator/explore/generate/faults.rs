@@ -32,6 +32,7 @@ impl Generator {
                 let us = self.log_uniform(1_000, 900_000);
                 self.add(Statement::Disk { node, fault: DiskFault::Slow { us } });
             }
+            Fault::Flaky => self.fail_reads(node),
             Fault::Loss | Fault::Duplicate | Fault::Reorder => self.change_links(),
             Fault::Members => self.change_members(),
         }
@@ -146,6 +147,11 @@ impl Generator {
             let ppm = self.pick(gains) * sign as i32;
             self.add(Statement::ClockDrift { node, ppm });
         }
+    }
+
+    pub fn fail_reads(&mut self, node: NodeId) {
+        let percent = self.pick(&[5, 30, 100]);
+        self.add(Statement::Disk { node, fault: DiskFault::Flaky { percent } });
     }
 
     /// Fills a disk while requests continue.

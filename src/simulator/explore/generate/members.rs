@@ -16,6 +16,10 @@ impl Generator {
         if !change.leave.is_empty() && self.chance(50) {
             change.leave = vec![absent];
         }
+        if self.faults.contains(&Fault::Flaky) {
+            let node = change.join.unwrap_or_else(|| self.node());
+            self.fail_reads(node);
+        }
         let mut ways = vec![Fault::Pause, Fault::Crash, Fault::Partition];
         ways.retain(|fault| self.faults.contains(fault));
         if ways.is_empty() || self.chance(25) {
@@ -123,7 +127,7 @@ impl Generator {
         if kind <= 3 || change.join.is_none() && kind <= 18 {
             change.leave = (0..self.pick(&[1, 1, 1, 2])).map(|_| self.node()).collect();
             change.leave.dedup();
-            change.force = change.join.is_none() && self.chance(10);
+            change.force = change.join.is_none() && self.chance(25);
         }
         change.via = self.chance(50).then(|| self.node());
         change
