@@ -292,12 +292,6 @@ impl Client {
         let asked = routing.nodes.iter().filter(stays);
         let asked = asked.map(async |node| (self.status(node.id).await.ok(), node));
         let all = futures_util::future::join_all(asked).await;
-        let unclean = all.iter().find(|(status, _)| status.as_ref().is_some_and(has_leftovers));
-        if let Some((_, node)) = unclean.filter(|_| change.force) {
-            let why = "it has not yet read its data, or removed what it gave away, and deleted \
-                       keys could come back; try again in a minute";
-            return Err(ClientError::Refused { node: node.id, why: why.to_string() });
-        }
         let latest = all.iter().rev().max_by_key(|(status, _)| status.as_ref().map(|it| it.epoch));
         let node = latest.map(|(_, node)| node).ok_or_else(|| ClientError::NoMember {
             tried: self.members().iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
@@ -397,13 +391,4 @@ impl Shared {
     fn refuse(&self, refusal: Refusal) {
         self.refusals.lock().push(refusal);
     }
-}
-
-/// The members let force pass a node that is not done with its epoch, since that may wait for lost
-/// ones. Only the node itself tells whether it has such a problem, or will be done soon.
-fn has_leftovers(status: &StatusReply) -> bool {
-    let is_behind = status.members.iter().any(|it| it.id == status.id && it.epoch < status.epoch);
-    let is_starting = status.members.iter().any(|it| it.verdict == "unheard");
-    let is_moving = status.members.iter().any(|it| !it.change.is_empty());
-    status.epoch > 1 && is_behind && !is_moving && (status.problem.is_empty() || is_starting)
 }

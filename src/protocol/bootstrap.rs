@@ -233,12 +233,11 @@ impl Bootstrap {
 
     /// Notes which sources are down and leave the cluster.
     fn give_up(&mut self, now: Now, settings: &Settings, membership: &Membership) {
-        let (Some(next), lost) = (&settings.next, &settings.lost) else { return };
+        let lost = &settings.lost;
         let patience_us = if lost.is_forced { 0 } else { LOST_US };
         // For so long no source answers in a new epoch.
         let settle_us = u64::from(settings.timing.write_timeout_ms) * 1_000;
-        let leaves = |source: &&mut Source| !next.members.iter().any(|it| it.id == source.id);
-        for source in self.sources.iter_mut().filter(leaves) {
+        for source in self.sources.iter_mut().filter(|it| settings.is_leaving(it.id)) {
             let since_us = *source.lost_since_us.get_or_insert(now.mono_us);
             source.lost_since_us = membership.is_agreed_down(source.id).then_some(since_us);
             source.unanswered *= u64::from(!membership.is_cut_off());

@@ -88,6 +88,11 @@ impl Settings {
         self.replication.sloppy && self.topology.members.len() > self.replication.n
     }
 
+    /// Whether a node is no member after the change that is going on.
+    pub(crate) fn is_leaving(&self, id: NodeId) -> bool {
+        self.next.as_ref().is_some_and(|next| next.members.iter().all(|it| it.id != id))
+    }
+
     /// Creates the settings from the configuration. `seed` is used if the configuration has none.
     pub fn from_config(config: &NodeConfig, seed: u64) -> Settings {
         let address = |member: &quorate_config::MemberConfig| Address {

@@ -239,7 +239,10 @@ impl Node {
         let mut staying = state.members.iter().map(|it| it.id).filter(|id| !leaving.contains(id));
         // If a node got a range back of which it still has records, deleted keys would come back.
         let is_unclean = |id: &NodeId| epoch > 1 && self.membership.epoch_of(*id) < epoch;
-        if let Some(id) = staying.find(is_unclean).filter(|_| !is_forced) {
+        // An empty node has no such records, and may wait for those that are forced to leave.
+        let is_spared = |id| is_forced && self.membership.was_empty(id, epoch);
+        let begins = self.settings.next.is_none();
+        if let Some(id) = staying.find(|id| begins && is_unclean(id) && !is_spared(*id)) {
             let why = match id == self.settings.id || self.membership.health(id).is_alive() {
                 true => "has not yet read its data, or removed what it gave away",
                 false => "is down",
@@ -401,10 +404,7 @@ impl Node {
     /// holds for others.
     pub(super) fn tell_complete(&mut self) {
         let (settings, epoch) = (&self.settings, self.routing.epoch());
-        let leaves = |id| {
-            let next = settings.next.as_ref();
-            next.is_some_and(|next| !next.members.iter().any(|it| it.id == id))
-        };
+        let leaves = |id| settings.is_leaving(id);
         let has_what_it_owns = self.bootstrap.is_none()
             && self.replica.unsaved_marks == 0
             && self.summary.has_read_all();
@@ -426,6 +426,8 @@ impl Node {
         };
         if is_complete {
             self.membership.set_complete(epoch);
+        } else if epoch > 1 && settings.next.is_none() && self.has_empty_disk() {
+            self.membership.set_empty(epoch);
         }
     }
 

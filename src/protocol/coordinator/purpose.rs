@@ -71,7 +71,11 @@ impl Purpose {
                 Some(own) if ctx.settings.next.is_none() => Quorum::each_of(Set::one(own)),
                 _ => {
                     let alive = ctx.membership.alive(owners);
-                    at(replication.w)?.require(alive)?;
+                    let leaves = |place| ctx.settings.is_leaving(owners.at(place));
+                    let mut down = owners.all().minus(alive).positions();
+                    if !(ctx.settings.lost.is_forced && down.all(leaves)) {
+                        at(replication.w)?.require(alive)?;
+                    }
                     Quorum::each_of(alive)
                 }
             },

@@ -28,8 +28,8 @@ use crate::step_context::StepContext;
 use crate::{Counters, Effect, Ticket, storage, summary};
 use bytes::Bytes;
 use quorate_api::{KeyRequest, Message};
+use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
-use quorate_strategies::{NodeId, Topology};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The ticket of the scan for copies.
@@ -79,10 +79,9 @@ pub(crate) struct StandIns {
 /// on all of them, so none may be down; but a node that leaves cannot wait for that.
 fn may_go(ctx: &StepContext, key: &[u8]) -> bool {
     let (owners, own) = (ctx.owners(key), ctx.settings.id);
-    let stays = |next: &Topology| next.members.iter().any(|member| member.id == own);
     ctx.membership.alive(&owners) == owners.all()
         || owners.position(own).is_some()
-        || !ctx.settings.next.as_ref().is_none_or(stays)
+        || ctx.settings.is_leaving(own)
 }
 
 impl StandIns {

@@ -477,6 +477,7 @@ impl Write {
             }
         }
         let next_us = if now_us < self.ends_us { self.ends_us } else { self.deadline_us };
-        Some(self.hedge_at_us.min(next_us))
+        let resume_us = if self.is_waiting() { self.resume_at_us } else { u64::MAX };
+        Some(self.hedge_at_us.min(next_us).min(resume_us))
     }
 }

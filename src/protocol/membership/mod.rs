@@ -246,8 +246,9 @@ impl Membership {
             };
             let address = settings.addresses.get(&id).cloned().unwrap_or_default();
             let (grpc, http) = (address.grpc, address.http);
-            let (incarnation, version, epoch, down) = (0, 0, 0, Vec::new());
-            let state = MemberState { id, incarnation, version, grpc, http, epoch, down };
+            let (incarnation, version, epoch, empty_epoch, down) = Default::default();
+            let state =
+                MemberState { id, incarnation, version, grpc, http, epoch, empty_epoch, down };
             let liveness = Liveness::unheard(now.mono_us, self.heartbeat_interval_us);
             self.members.insert(index, Member::new(state, liveness));
         }
@@ -262,6 +263,19 @@ impl Membership {
             self.members[own].state.epoch = epoch;
             self.has_changed(own);
         }
+    }
+
+    /// This node has an empty disk in an epoch. Gossip tells the others.
+    pub fn set_empty(&mut self, epoch: u64) {
+        let is_older = |own: &usize| self.members[*own].state.empty_epoch < epoch;
+        if let Some(own) = self.index(self.id).filter(is_older) {
+            self.members[own].state.empty_epoch = epoch;
+            self.has_changed(own);
+        }
+    }
+
+    pub fn was_empty(&self, id: NodeId, epoch: u64) -> bool {
+        self.index(id).is_some_and(|index| self.members[index].state.empty_epoch == epoch)
     }
 
     /// This node's own state has changed.

@@ -210,15 +210,18 @@ fn about_members() -> impl Strategy<Value = Message> {
         quorate_api::Digest { id: NodeId(id), incarnation, version }
     });
     let down = vec((any::<u64>().prop_map(NodeId), any::<u64>()), 0..3);
-    let member = (any::<(u64, u64, u64, u64)>(), ".{0,9}", ".{0,9}", down).prop_map(
-        |((id, incarnation, version, epoch), grpc, http, down)| quorate_api::MemberState {
-            id: NodeId(id),
-            incarnation,
-            version,
-            grpc,
-            http,
-            epoch,
-            down,
+    let member = (any::<[u64; 5]>(), ".{0,9}", ".{0,9}", down).prop_map(
+        |([id, incarnation, version, epoch, empty_epoch], grpc, http, down)| {
+            quorate_api::MemberState {
+                id: NodeId(id),
+                incarnation,
+                version,
+                grpc,
+                http,
+                epoch,
+                empty_epoch,
+                down,
+            }
         },
     );
     prop_oneof![
