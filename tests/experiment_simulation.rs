@@ -366,6 +366,22 @@ fn writes_are_seen_as_soon_as_the_delays_of_messages_predict() {
     assert!(trial.visibility.is_sorted_by(|a, b| a.after_ms < b.after_ms));
 }
 
+#[test]
+fn late_reads_tell_nothing_of_the_first_moment_if_disks_make_it_stale() {
+    let text = QUORUM
+        .replace("{nodes: 3}", "{nodes: 5, replication: {n: 3, read_fanout: all}}")
+        .replace("[[1, 1], [2, 2], [3, 3]]", "[[1, 1]]")
+        .replace("rate: 200", "rate: 10, route: non_replica, read_back: 200")
+        .replace("base: a,", "base: a, request_distribution: uniform,")
+        .replace("records: 100", "records: 1000")
+        .replace("warm_up_s: 0.5, measure_s: 2", "warm_up_s: 0, measure_s: 60")
+        .replace("disk: {commit: constant(1ms)}", "disk: {commit: exponential(30ms)}")
+        + "measure: [prediction]\n";
+    let trial = &trials(&text)[0];
+    let has = |name| trial.measures.iter().any(|it| it.name == name);
+    assert!(has("prediction_error_share") && !has("fresh_at_once_share"), "{:?}", trial.measures);
+}
+
 const DETECTION: &str = "\
 name: x
 question: When is a death noticed?

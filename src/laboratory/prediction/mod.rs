@@ -58,7 +58,9 @@ pub fn compare(
     let draw = |kind, random: &mut _| delays.draw(kind, random);
     let prediction = wars::predict(quorum(planned), ROUNDS, planned.seed, draw);
     let curve = curve(reads, &prediction, client_us);
-    let at_once = at_once(reads, &prediction, client_us);
+    let (of_reads, of_writes) = service_times(operations);
+    let write_us = of_writes.value_at_quantile(0.99) as f64;
+    let at_once = at_once(reads, &prediction, client_us, write_us);
     let mut measures: Vec<Measure> = at_once.into_iter().collect();
     let are_soon = !measures.is_empty();
     for (quantity, share) in [(VISIBILITY_P99_MS, 0.99), (VISIBILITY_P999_MS, 0.999)] {
@@ -71,7 +73,6 @@ pub fn compare(
     let squares = curve.iter().map(|it| (it.fresh - it.expected).powi(2)).sum::<f64>();
     let error = (squares / curve.len() as f64).sqrt();
     measures.push(PREDICTION_ERROR_SHARE.of(error, reads.len() as u64));
-    let (of_reads, of_writes) = service_times(operations);
     for (quantity, found, expected) in [
         (READ_P99_MS, of_reads, &prediction.read_us),
         (WRITE_P99_MS, of_writes, &prediction.write_us),
@@ -113,8 +114,17 @@ fn curve(reads: &[Seen], prediction: &Prediction, client_us: f64) -> Vec<Visibil
 
 /// Extrapolates to the moment of the acknowledgement. The prediction goes the same way, so that a
 /// bend of the curve moves both. None: the reads came so late that it would move them far.
-fn at_once(reads: &[Seen], prediction: &Prediction, client_us: f64) -> Option<Measure> {
+/// `write_us`: the measured p99 of writes.
+fn at_once(
+    reads: &[Seen],
+    prediction: &Prediction,
+    client_us: f64,
+    write_us: f64,
+) -> Option<Measure> {
     let soonest = &reads[..reads.len().div_ceil(3)];
+    // The model cannot tell of a bend if writes wait for something else, such as disks.
+    let is_explained = write_us <= 2.0 * (quantile(&prediction.write_us, 0.99) + client_us);
+    soonest.last().filter(|it| is_explained || it.after_us as f64 <= MOST_BEND * write_us)?;
     let after_us = |read: &Seen| read.after_us as f64 + client_us;
     let fresh = soonest.iter().map(|read| (after_us(read), f64::from(u8::from(read.is_fresh))));
     let expected = soonest.iter().map(|read| (after_us(read), prediction.fresh(after_us(read))));

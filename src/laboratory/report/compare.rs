@@ -449,6 +449,16 @@ mod tests {
     }
 
     #[test]
+    fn no_guard_passes_for_a_store_that_has_lost_its_records() {
+        let mut runs = [1.0, 1.0].map(|cpu| run(&[500.0], cpu));
+        let all = runs[1].trials.iter_mut().flat_map(|it| &mut it.operations);
+        for reads in all.filter(|it| it.kind == "read") {
+            reads.outcomes.not_found = reads.outcomes.acknowledged / 2;
+        }
+        assert!(fails("cpu_us_per_op > 1.6x", &runs).unwrap_err().contains("not found"));
+    }
+
+    #[test]
     fn a_guard_sees_one_cell_that_got_worse_or_lost_its_figure() {
         let mut runs = [1.0, 1.0].map(|cpu| run(&[500.0, 600.0, 700.0], cpu));
         let is_first = |trial: &&mut Trial| trial.cell.mode == Mode::Open { rate: 500.0 };

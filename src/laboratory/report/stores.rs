@@ -5,7 +5,7 @@ use super::Run;
 use super::group::{self, deciding, distinct};
 use super::number::{self, NONE};
 use super::text::TextTable;
-use super::trial::{Promise, TARGET_LABEL, Trial};
+use super::trial::{Cell, Promise, TARGET_LABEL, Trial};
 
 /// A row for each promise, a column for each store. Without rows where there is nothing to compare.
 pub(super) struct Promises {
@@ -19,7 +19,7 @@ pub(super) fn promises(run: &Run) -> Promises {
         let is_of = |trial: &&Trial| {
             trial.cell.labels.get(TARGET_LABEL).is_none_or(|label| *label == store.store)
         };
-        deciding(&run.trials.iter().filter(is_of).collect::<Vec<_>>())
+        run.trials.iter().filter(is_of).collect()
     };
     let measured: Vec<(&Promise, Vec<&Trial>)> =
         stores.iter().map(|store| (store, trials(store))).filter(|it| !it.1.is_empty()).collect();
@@ -42,15 +42,11 @@ pub(super) fn promises(run: &Run) -> Promises {
         all("memory holds", &|store, _| store.memory.clone()),
         all("value written", &|store, _| store.payload.clone()),
         all("requests for the top 1 % of keys", &|_, trials| {
-            let skews = trials.iter().filter_map(|trial| trial.realised_skew);
-            let shares: Vec<f64> = skews.map(|[_, one, ..]| one * 100.0).collect();
-            number::median(&shares).map_or(NONE.into(), |share| format!("{share:.1} %"))
+            span(trials, |trial| trial.realised_skew.map(|[_, one, ..]| one * 100.0), "%")
         }),
         all("CPU per operation, all servers", &|store, trials| {
             let whose = if store.write == Promise::UNKNOWN { " (only `servers`)" } else { "" };
-            let costs = trials.iter().map(|trial| group::server_cpu_per_operation_us(trial));
-            let cost = number::median(&costs.collect::<Vec<_>>());
-            cost.map_or(NONE.into(), |us| format!("{us:.1} µs{whose}"))
+            span(trials, |it| Some(group::server_cpu_per_operation_us(it)), &format!("µs{whose}"))
         }),
     ];
     // The clients differ, too. Older runs have not recorded how.
@@ -62,6 +58,23 @@ pub(super) fn promises(run: &Run) -> Promises {
     }
     let rows = if measured.is_empty() { Vec::new() } else { rows };
     Promises { headings, rows }
+}
+
+/// From the least median of a cell to the greatest. One median of all would jump between loads.
+fn span(trials: &[&Trial], of: impl Fn(&Trial) -> Option<f64>, unit: &str) -> String {
+    let cell = |trial: &Trial| Cell { repeat: 0, ..trial.cell.clone() };
+    let median = |own: Cell| {
+        let repeats: Vec<&Trial> = trials.iter().copied().filter(|it| cell(it) == own).collect();
+        number::median(&deciding(&repeats).into_iter().filter_map(&of).collect::<Vec<_>>())
+    };
+    let mut medians: Vec<f64> =
+        distinct(trials.iter().map(|it| cell(it))).into_iter().filter_map(median).collect();
+    medians.sort_by(f64::total_cmp);
+    let ends = [medians.first(), medians.last()].into_iter().flatten();
+    match distinct(ends.map(|value| format!("{value:.1}"))).join(" to ") {
+        ends if ends.is_empty() => NONE.into(),
+        ends => format!("{ends} {unit}"),
+    }
 }
 
 /// The same for a terminal; empty where there is nothing to compare.
@@ -110,5 +123,14 @@ mod tests {
         assert_eq!(words(line("the load")), "the load asks some redis some etcd");
         // Nobody knows what servers cost whose processes are not known.
         assert!(line("CPU").contains("µs") && line("CPU").ends_with(NONE), "{text}");
+    }
+
+    #[test]
+    fn a_figure_is_told_from_the_easiest_load_to_the_hardest() {
+        let (levels, workloads, rates) = (&[(1, 1)], &["ycsb_a"], &[500.0, 900.0]);
+        let trials = sample::trials(&Matrix { levels, workloads, rates, repeats: 3, seconds: 1 });
+        let is_low = |it: &Trial| it.cell.mode == trials[0].cell.mode;
+        let of = |it: &Trial| Some(if is_low(it) { 40.0 } else { 15.0 });
+        assert_eq!(span(&trials.iter().skip(1).collect::<Vec<_>>(), of, "µs"), "15.0 to 40.0 µs");
     }
 }

@@ -85,8 +85,11 @@ fn facts(planned: &Planned) -> Vec<String> {
     if planned.cell.mode != Mode::Idle {
         facts.push(format!("{} records", number::grouped(planned.records as f64)));
         let bytes = number::grouped(planned.workload.record_bytes() as f64);
-        facts.push(format!("values of up to {bytes} bytes"));
-        if planned.workload.shrinks_records() {
+        facts.push(match planned.counts() {
+            true => "counters, to which each write adds 1".to_string(),
+            false => format!("values of up to {bytes} bytes"),
+        });
+        if planned.workload.shrinks_records() && !planned.counts() {
             facts.push("which an update replaces by one field".to_string());
         }
     }

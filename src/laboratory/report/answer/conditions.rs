@@ -7,7 +7,7 @@ use super::statistics::{ALPHA, heads};
 use super::wanted::{Condition, Limit, Relation};
 use super::words::{list, percent};
 use crate::report::group::deciding;
-use crate::report::measure::{LOST_WRITES, STALE_READS_SHARE};
+use crate::report::measure::{LOST_WRITES, NOT_FOUND_SHARE, STALE_READS_SHARE};
 use crate::report::number;
 use crate::report::trial::{Hidden, RunInfo, Trial};
 use std::collections::BTreeMap;
@@ -320,8 +320,13 @@ pub(super) fn clauses_of(conditions: &[Condition], has_targets: bool) -> String 
         Condition::Fresh => Some("kept every read fresh".to_string()),
         Condition::Limit(limit) => {
             Some(match (&limit.figure, limit.is_promise() && limit.value == 0.0) {
+                (Figure::Measure(NOT_FOUND_SHARE), false)
+                    if limit.relation == Relation::NearBest =>
+                {
+                    "found the records".into()
+                }
                 _ if limit.relation == Relation::NearBest => {
-                    "failed little more than any other".into()
+                    "failed not much more often than the best".into()
                 }
                 (Figure::Failed, true) => "failed no operation".to_string(),
                 (Figure::Measure(it), true) if *it == STALE_READS_SHARE => {

@@ -16,6 +16,8 @@ pub(super) const MOST_FAILED: f64 = 0.01;
 /// may come before an insert has reached their replica.
 const MOST_NOT_FOUND: f64 = 0.001;
 const MOST_NOT_FOUND_OF_NEW: f64 = 0.5;
+/// So much larger a share of empty reads is more than chance, whatever the load removes.
+pub const MANY_EMPTY: f64 = 0.05;
 /// The share of the time that a closed loop may stand still.
 pub const MOST_OUTAGE: f64 = 0.1;
 
@@ -91,14 +93,23 @@ fn keeps_records(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Option<Con
     let figure = Figure::Measure(NOT_FOUND_SHARE);
     let is_of_reads = rewards_failures(goal, trials) || !matches!(goal.figure, Figure::Measure(_));
     let is_open = goal.figures().all(|(_, it)| *it != figure) && !goal.figure.is_of_promises();
-    let inserts = trials.iter().flat_map(|it| &it.operations).any(|it| it.kind == "insert");
-    let value = if inserts { MOST_NOT_FOUND_OF_NEW } else { MOST_NOT_FOUND };
+    let value = (0..table.loads.len()).map(|load| most_not_found(table, load)).reduce(f64::min)?;
     let limit = Limit { figure, relation: Relation::NearBest, value };
     let is_plain = (0..table.loads.len()).all(|load| limit.at(table, load).value == limit.value);
     let limit = if is_plain { Limit { relation: Relation::Below, ..limit } } else { limit };
     let is_missed = table.choices.iter().any(|it| !table.meets(it, std::slice::from_ref(&limit)));
-    let applies = is_of_reads && is_open && !trials.iter().any(|trial| trial.removes);
-    (applies && is_missed && table.choices.len() > 1).then_some(Condition::Limit(limit))
+    let applies = is_of_reads && is_open && table.choices.len() > 1;
+    (applies && is_missed).then_some(Condition::Limit(limit))
+}
+
+fn most_not_found(table: &Table<'_>, load: usize) -> f64 {
+    let trials = || table.choices.iter().flat_map(|it| &it.at[load]);
+    let inserts = trials().flat_map(|it| &it.operations).any(|it| it.kind == "insert");
+    match trials().any(|it| it.removes) {
+        true => f64::INFINITY,
+        false if inserts => MOST_NOT_FOUND_OF_NEW,
+        false => MOST_NOT_FOUND,
+    }
 }
 
 /// A run with few operations may not break linearizability, but only overlapping quorums keep it.
@@ -195,7 +206,9 @@ impl Limit {
             contenders.retain(|it| failures_at(table, it, &any, load).is_empty());
         }
         let least = contenders.into_iter().filter_map(middle).reduce(f64::min).unwrap_or(0.0);
-        let near = (2.0 * least).min(least.midpoint(1.0) + self.value);
-        Limit { relation: Relation::Below, value: self.value.max(near), ..self.clone() }
+        let is_of_records = self.figure == Figure::Measure(NOT_FOUND_SHARE);
+        let value = if is_of_records { most_not_found(table, load) } else { self.value };
+        let near = (2.0 * least).min(least.midpoint(1.0) + value);
+        Limit { relation: Relation::Below, value: value.max(near), ..self.clone() }
     }
 }

@@ -63,7 +63,7 @@ pub(super) use choices::{Choice, Table};
 pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer};
 pub use effects::Effect;
 pub use figure::{Figure, KINDS, STALL_US};
-pub(super) use implied::MOST_OUTAGE;
+pub(super) use implied::{MANY_EMPTY, MOST_OUTAGE};
 pub(super) use luck::is_sure_miss;
 use quorate_checks::statistics;
 pub use statistics::{ALPHA, Comparison, compare, fisher, holm};

@@ -10,9 +10,9 @@ use crate::report::group::{
     server_cpu_per_operation_us,
 };
 use crate::report::measure::{
-    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
-    MOVING_TIME_S, NOT_FOUND_SHARE, ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, STALE_READS_SHARE,
-    WRITE_AMPLIFICATION,
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, FRESH_AT_ONCE_SHARE, LOST_UPDATES, LOST_WRITES,
+    MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, NOT_FOUND_SHARE, PREDICTION_ERROR_SHARE,
+    ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION,
 };
 use crate::report::trial::{FaultWindow, Mode, RunInfo, Trial};
 use crate::report::{number, verdict};
@@ -53,6 +53,8 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         implied_limit(answer, info),
         sizes_are_loads(answer, info, trials),
         full_of_siblings(trials).or_else(|| blind_updates(info, trials)),
+        counters_beside_values(trials),
+        best.and_then(|it| empty_reads(&it.name, trials)),
         conflicts(answer, trials),
         lost_writes(answer, trials)
             .filter(|_| answer.unmet.is_empty())
@@ -62,6 +64,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         rounds_of_two_lengths(answer, trials),
         (answer.figure == Figure::Measure(MOVING_TIME_S).words())
             .then(|| "Each time includes a wait of `write_timeout_ms`.".to_string()),
+        late_reads(trials),
         unseen_losses(answer, trials),
         never_at_risk(info, trials),
         left_out_loads(answer, trials),
@@ -270,6 +273,27 @@ fn blind_updates(info: &RunInfo, trials: &[Trial]) -> Option<String> {
     (updates && !has_context && labels().any(|it| it.contains("vector_clock"))).then(|| note.into())
 }
 
+fn counters_beside_values(trials: &[Trial]) -> Option<String> {
+    let counts = |trial: &Trial| trial.cell.labels.values().any(|it| it.contains("_counter"));
+    let note = "Mind that a counter adds 1 where the others write a value, so it does less work.";
+    (trials.iter().any(counts) && !trials.iter().all(counts)).then(|| note.to_string())
+}
+
+/// Where the load itself removes records, no limit rules out a store that has lost them.
+fn empty_reads(best: &str, trials: &[Trial]) -> Option<String> {
+    let (table, figure) = (Table::of(trials, false), Figure::Measure(NOT_FOUND_SHARE));
+    let own = table.choices.iter().find(|it| it.name == best)?;
+    (0..table.loads.len()).find_map(|load| {
+        let share = |trials: &[&Trial]| figure.middle(&table.values(&figure, trials));
+        let all = table.choices.iter().filter_map(|it| Some((share(&it.at[load])?, &it.name)));
+        let ((least, name), own) = (all.min_by(|a, b| a.0.total_cmp(&b.0))?, share(&own.at[load])?);
+        (own > least + super::MANY_EMPTY).then(|| {
+            let (own, least) = (words::percent(own), words::percent(least));
+            format!("Mind that {own} of its reads found nothing, and {least} of those of {name}.")
+        })
+    })
+}
+
 /// A store that refuses a stale update does what it should.
 fn conflicts(answer: &Answer, trials: &[Trial]) -> Option<String> {
     answer.choices.iter().find(|it| !it.failures.is_empty())?;
@@ -320,6 +344,14 @@ fn stale_reads(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
     let most = kept.map(|it| figure::stale_reads(it)).fold(0.0, f64::max);
     let share = words::percent(most);
     (most >= MANY_STALE).then(|| format!("Mind that up to {share} of its reads were stale."))
+}
+
+fn late_reads(trials: &[Trial]) -> Option<String> {
+    let has = |trial, quantity| Figure::Measure(quantity).of(trial).is_some();
+    let is_late = |it| has(it, PREDICTION_ERROR_SHARE) && !has(it, FRESH_AT_ONCE_SHARE);
+    let note = "Some trials read too long after their writes to tell how soon these are seen: \
+                raise `load.rate`, or lower `load.read_back`.";
+    trials.iter().any(is_late).then(|| note.to_string())
 }
 
 fn rounds_of_two_lengths(answer: &Answer, trials: &[Trial]) -> Option<String> {

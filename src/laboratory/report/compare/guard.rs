@@ -2,7 +2,7 @@
 
 use super::sides::{Change, parted};
 use super::{Difference, Line, NOT_SIMULATED, ratio};
-use crate::report::answer::{Figure, MOST_OUTAGE};
+use crate::report::answer::{Figure, MANY_EMPTY, MOST_OUTAGE};
 use std::fmt;
 
 /// `read.p99 > 1.1x`.
@@ -112,17 +112,19 @@ impl Guard {
     fn is_ruled_out(&self, line: &Line, difference: &Difference) -> Result<(), String> {
         let name = &line.figure;
         // What fails has no latency, nor what a closed loop has never asked.
-        let most =
-            [(Figure::FailedOfKind, self.figure.most_failed()), (Figure::Outage, MOST_OUTAGE)];
+        let most = [
+            (Figure::FailedOfKind, self.figure.most_failed()),
+            (Figure::Outage, MOST_OUTAGE),
+            (Figure::Measure(crate::report::measure::NOT_FOUND_SHARE), MANY_EMPTY),
+        ];
         let has_grown = |(figure, most): (Figure, f64)| {
             let line = difference.lines.iter().find(|line| line.figure == figure.title())?;
-            let what = if figure == Figure::Outage { figure } else { Figure::Failed };
+            let what = if figure == Figure::FailedOfKind { Figure::Failed } else { figure };
             let cell = line.cells.iter().find(|it| it.means[1] > it.means[0] + most)?;
             Some(format!("{name} cannot be compared: {} {}", what.words(), cell.words))
         };
-        if let Some(why) =
-            most.into_iter().find_map(has_grown).filter(|_| self.figure != Figure::Failed)
-        {
+        let most = most.into_iter().filter(|(it, _)| *it != self.figure || *it == Figure::Outage);
+        if let Some(why) = most.filter(|_| self.figure != Figure::Failed).find_map(has_grown) {
             return Err(why);
         }
         line.too_few.clone().map_or(Ok(()), Err)?;

@@ -160,6 +160,35 @@ fn a_store_that_has_lost_its_records_is_not_the_cheapest() {
 }
 
 #[test]
+fn deletes_excuse_empty_reads_only_at_their_own_load() {
+    let mut trials = trials(3, [1.0, 2.0, 3.0]);
+    let of_first = trials.iter_mut().filter(|it| it.cell.r == 1);
+    for reads in of_first.flat_map(|it| &mut it.operations).filter(|it| it.kind == "read") {
+        reads.outcomes.not_found = reads.outcomes.acknowledged / 4;
+    }
+    let mut deleting = trials.clone();
+    for trial in &mut deleting {
+        (trial.removes, trial.cell.workload) = (true, "deletes".to_string());
+    }
+    let alone = asked("{where: []}", &deleting);
+    assert!(alone.sentence.starts_with("R=1"), "{alone:?}");
+    assert!(alone.sure.contains("25 % of its reads found nothing, and 0.0 %"), "{alone:?}");
+    let both = asked("{where: []}", &[trials, deleting].concat());
+    assert!(both.sentence.starts_with("R=2"), "{both:?}");
+}
+
+#[test]
+fn a_counter_is_said_to_do_less_work() {
+    let mut trials = trials(3, [1.0, 2.0, 3.0]);
+    assert!(!asked("{where: []}", &trials).sure.contains("adds 1"));
+    for trial in &mut trials {
+        let name = if trial.cell.r == 1 { "crdt type g_counter" } else { "lww" };
+        trial.cell.labels.insert("strategies.conflict".to_string(), name.to_string());
+    }
+    assert!(asked("{where: []}", &trials).sure.contains("a counter adds 1"));
+}
+
+#[test]
 fn counts_are_compared_although_some_trials_have_none() {
     let mut trials = trials(12, [1.0; 3]);
     for trial in &mut trials {
