@@ -253,8 +253,8 @@ pub struct MemberState {
     pub http: String,
     /// The latest epoch of the topology for which the member has all its data.
     pub epoch: u64,
-    /// The latest epoch without moving ranges in which it had an empty disk.
-    pub empty_epoch: u64,
+    /// The latest epoch in which it lacked data, but had removed all that it does not own.
+    pub clean_epoch: u64,
     /// The peers with which the member exchanges heartbeats and that it takes for down, with their
     /// incarnations.
     pub down: Vec<(NodeId, u64)>,

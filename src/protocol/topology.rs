@@ -239,8 +239,8 @@ impl Node {
         let mut staying = state.members.iter().map(|it| it.id).filter(|id| !leaving.contains(id));
         // If a node got a range back of which it still has records, deleted keys would come back.
         let is_unclean = |id: &NodeId| epoch > 1 && self.membership.epoch_of(*id) < epoch;
-        // An empty node has no such records, and may wait for those that are forced to leave.
-        let is_spared = |id| is_forced && self.membership.was_empty(id, epoch);
+        // An empty node may wait for the data of those that are forced to leave.
+        let is_spared = |id| is_forced && self.membership.is_clean(id, epoch);
         let begins = self.settings.next.is_none();
         if let Some(id) = staying.find(|id| begins && is_unclean(id) && !is_spared(*id)) {
             let why = match id == self.settings.id || self.membership.health(id).is_alive() {
@@ -405,9 +405,8 @@ impl Node {
     pub(super) fn tell_complete(&mut self) {
         let (settings, epoch) = (&self.settings, self.routing.epoch());
         let leaves = |id| settings.is_leaving(id);
-        let has_what_it_owns = self.bootstrap.is_none()
-            && self.replica.unsaved_marks == 0
-            && self.summary.has_read_all();
+        let is_clean = self.replica.unsaved_marks == 0 && self.summary.has_read_all();
+        let has_what_it_owns = self.bootstrap.is_none() && is_clean;
         let is_complete = if !self.keeps_copies {
             has_what_it_owns
         } else if leaves(settings.id) {
@@ -426,8 +425,8 @@ impl Node {
         };
         if is_complete {
             self.membership.set_complete(epoch);
-        } else if epoch > 1 && settings.next.is_none() && self.has_empty_disk() {
-            self.membership.set_empty(epoch);
+        } else if epoch > 1 && settings.next.is_none() && is_clean {
+            self.membership.set_clean(epoch);
         }
     }
 

@@ -91,7 +91,7 @@ structs! {
     Attempt { actor, time }
     Payload { value, content_type, flags, expires_at_ms }
     Digest { id, incarnation, version }
-    MemberState { id, incarnation, version, grpc, http, epoch, empty_epoch, down }
+    MemberState { id, incarnation, version, grpc, http, epoch, clean_epoch, down }
     Request { key, operation, level, context, timeout_ms, sloppy }
     Answer { values, context }
     Shown { payload, version }

@@ -117,7 +117,7 @@ impl AntiEntropy {
         }
         let now_us = ctx.now.mono_us;
         let due = self.hurried.iter_mut().find(|(_, again_us)| **again_us <= now_us);
-        if let Some((&peer, again_us)) = due.filter(|_| ctx.summary.has_read_all()) {
+        if let Some((&peer, again_us)) = due.filter(|_| can_compare(ctx)) {
             *again_us = now_us + AGAIN_US;
             if !begin(ctx, peer) {
                 self.hurried.remove(&peer);
@@ -142,7 +142,7 @@ impl AntiEntropy {
     pub fn compare(&mut self, ctx: &mut StepContext, peer: NodeId, message: &[u8]) {
         if message.is_empty() {
             return self.ended(peer);
-        } else if !ctx.summary.has_read_all() {
+        } else if !can_compare(ctx) {
             return;
         }
         let found = ctx.summary.compare(peer, Some(message)).unwrap_or_default();
@@ -261,9 +261,14 @@ impl AntiEntropy {
 
 /// Begins a comparison. False: this node has nothing to compare with that peer.
 fn begin(ctx: &mut StepContext, peer: NodeId) -> bool {
-    let first = ctx.summary.compare(peer, None).and_then(|begun| begun.reply);
+    let begun = can_compare(ctx).then(|| ctx.summary.compare(peer, None));
+    let first = begun.flatten().and_then(|begun| begun.reply);
     ctx.counters.comparisons += u64::from(first.is_some());
     first.map(|summary| send(ctx, peer, summary)).is_some()
+}
+
+fn can_compare(ctx: &StepContext) -> bool {
+    ctx.summary.has_read_all() && !ctx.bootstrap.is_some_and(|it| it.is_new)
 }
 
 fn send(ctx: &mut StepContext, peer: NodeId, summary: Bytes) {

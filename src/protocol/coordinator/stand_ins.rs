@@ -228,6 +228,10 @@ impl StandIns {
             self.has_failed = true;
             return;
         };
+        // Perhaps only new owners have taken it. They would remove it if the change is cancelled.
+        if ctx.settings.lost.is_forced {
+            return;
+        }
         let (key, epoch) = (key.clone(), ctx.routing.epoch());
         // However late it comes, the hash says whether the copy has changed.
         let deadline_us = u64::MAX;

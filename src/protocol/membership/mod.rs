@@ -246,9 +246,9 @@ impl Membership {
             };
             let address = settings.addresses.get(&id).cloned().unwrap_or_default();
             let (grpc, http) = (address.grpc, address.http);
-            let (incarnation, version, epoch, empty_epoch, down) = Default::default();
+            let (incarnation, version, epoch, clean_epoch, down) = Default::default();
             let state =
-                MemberState { id, incarnation, version, grpc, http, epoch, empty_epoch, down };
+                MemberState { id, incarnation, version, grpc, http, epoch, clean_epoch, down };
             let liveness = Liveness::unheard(now.mono_us, self.heartbeat_interval_us);
             self.members.insert(index, Member::new(state, liveness));
         }
@@ -265,17 +265,17 @@ impl Membership {
         }
     }
 
-    /// This node has an empty disk in an epoch. Gossip tells the others.
-    pub fn set_empty(&mut self, epoch: u64) {
-        let is_older = |own: &usize| self.members[*own].state.empty_epoch < epoch;
+    /// This node still lacks data, but has nothing that it does not own. Gossip tells the others.
+    pub fn set_clean(&mut self, epoch: u64) {
+        let is_older = |own: &usize| self.members[*own].state.clean_epoch < epoch;
         if let Some(own) = self.index(self.id).filter(is_older) {
-            self.members[own].state.empty_epoch = epoch;
+            self.members[own].state.clean_epoch = epoch;
             self.has_changed(own);
         }
     }
 
-    pub fn was_empty(&self, id: NodeId, epoch: u64) -> bool {
-        self.index(id).is_some_and(|index| self.members[index].state.empty_epoch == epoch)
+    pub fn is_clean(&self, id: NodeId, epoch: u64) -> bool {
+        self.index(id).is_some_and(|index| self.members[index].state.clean_epoch == epoch)
     }
 
     /// This node's own state has changed.

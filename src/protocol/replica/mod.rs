@@ -389,7 +389,8 @@ impl Replica {
         let Some(save) = self.saves.open.remove(ticket) else { return };
         self.saves.bytes -= save.bytes;
         self.saves.rewritten -= save.again;
-        self.unsaved_marks -= usize::from(result.is_ok() && save.key == storage::BOOTSTRAPPED);
+        let is_mark = save.key == storage::BOOTSTRAPPED || save.key == storage::SYNCED;
+        self.unsaved_marks -= usize::from(result.is_ok() && is_mark && save.request.is_none());
         self.read_only |= result.is_err();
         for change in save.request.into_iter().chain(save.also) {
             match &result {

@@ -40,7 +40,8 @@ impl Replica {
         // A scan would miss a record that is still being saved, and so never remove it.
         let is_given_away =
             |place: &Bytes| !storage::is_copy(place) && !is_owned(ctx, &storage::client_key(place));
-        if ctx.bootstrap.is_some()
+        // An empty node may have read a part of a range that it did not get, or been restored.
+        if ctx.bootstrap.is_some() && ctx.routing.epoch() == 1
             || ctx.summary.has_read_all()
             || self.latches.keys().any(is_given_away)
         {
@@ -101,9 +102,9 @@ impl Replica {
             });
             ctx.summary.add(hashes);
             // The removals must be durable before the others hear of them.
-            let is_whole = !ctx.bootstrap.is_some_and(|bootstrap| bootstrap.is_new);
-            if is_whole && ctx.summary.has_read_all() && ctx.counters.cleaned_up > 0 {
-                self.mark_bootstrapped(ctx);
+            if ctx.summary.has_read_all() && ctx.counters.cleaned_up > 0 {
+                self.unsaved_marks += 1;
+                self.mark(ctx, storage::SYNCED, None);
             }
             return;
         }

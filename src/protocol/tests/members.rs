@@ -199,7 +199,7 @@ fn nobody_else_raises_a_members_own_state() {
         grpc: "forged".to_string(),
         http: "forged".to_string(),
         epoch: 1,
-        empty_epoch: 0,
+        clean_epoch: 0,
         down: Vec::new(),
     };
     let impossible = u64::MAX;

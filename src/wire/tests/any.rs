@@ -211,7 +211,7 @@ fn about_members() -> impl Strategy<Value = Message> {
     });
     let down = vec((any::<u64>().prop_map(NodeId), any::<u64>()), 0..3);
     let member = (any::<[u64; 5]>(), ".{0,9}", ".{0,9}", down).prop_map(
-        |([id, incarnation, version, epoch, empty_epoch], grpc, http, down)| {
+        |([id, incarnation, version, epoch, clean_epoch], grpc, http, down)| {
             quorate_api::MemberState {
                 id: NodeId(id),
                 incarnation,
@@ -219,7 +219,7 @@ fn about_members() -> impl Strategy<Value = Message> {
                 grpc,
                 http,
                 epoch,
-                empty_epoch,
+                clean_epoch,
                 down,
             }
         },

@@ -168,6 +168,7 @@ impl Checker {
             && was_quick(world, sent)
             && self.is_healed()
             && self.deadlines.are_none()
+            && !world.ids().any(|id| self.may_be_a_new_cluster(world, id))
             && is_member(world, request.node)
             && state.is_some_and(|state| state.next.is_none())
     }
