@@ -377,9 +377,12 @@ fn late_reads_tell_nothing_of_the_first_moment_if_disks_make_it_stale() {
         .replace("warm_up_s: 0.5, measure_s: 2", "warm_up_s: 0, measure_s: 60")
         .replace("disk: {commit: constant(1ms)}", "disk: {commit: exponential(30ms)}")
         + "measure: [prediction]\n";
-    let trial = &trials(&text)[0];
-    let has = |name| trial.measures.iter().any(|it| it.name == name);
-    assert!(has("prediction_error_share") && !has("fresh_at_once_share"), "{:?}", trial.measures);
+    // With the slower network, the latency of writes hardly shows the disks.
+    for text in [text.replace("constant(3ms)", "constant(40ms)"), text] {
+        let measures = &trials(&text)[0].measures;
+        let has = |name| measures.iter().any(|it| it.name == name);
+        assert!(has("prediction_error_share") && !has("fresh_at_once_share"), "{measures:?}");
+    }
 }
 
 const DETECTION: &str = "\

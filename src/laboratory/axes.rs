@@ -243,6 +243,19 @@ pub fn coordinates(axis: &str, value: &Value, values: &[Value]) -> BTreeMap<Stri
     }
 }
 
+/// The labels of strategies that lack some of their settings, with these. What all values of the
+/// axis have is left out.
+pub fn untold(values: &[Value]) -> impl Iterator<Item = (String, String)> {
+    values.iter().filter_map(|value| {
+        let (mut rest, label) = (strategy(value)?.1.clone(), telling(value, values));
+        let has = |it: &Value, key: &str, own: &Value| {
+            strategy(it).is_some_and(|(_, settings)| settings.get(key) == Some(own))
+        };
+        rest.retain(|key, it| !has(&label, key, it) && !values.iter().all(|of| has(of, key, it)));
+        (!rest.is_empty()).then(|| (short(&label), short(&Value::Object(rest))))
+    })
+}
+
 /// A strategy without the settings that all values of the axis with the same strategy share: what
 /// is left tells the values apart. Anything else as it stands.
 fn telling(value: &Value, values: &[Value]) -> Value {

@@ -114,7 +114,10 @@ fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
     }
     let unheard = status.members.iter().find(|it| it.health == Health::Unheard);
     if let Some(unheard) = unheard.filter(|_| !status.ready) {
-        return Some(format!("has just started, and waits to hear from {}", unheard.id));
+        return Some(format!(
+            "has just started, and waits to hear from {} (see its log)",
+            unheard.id
+        ));
     }
     let down = status.members.iter().find(|it| status.has_empty_disk && it.health.is_down())?.id;
     Some(format!(

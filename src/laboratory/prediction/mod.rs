@@ -15,14 +15,16 @@ mod wars;
 
 pub use delays::Delays;
 
+use crate::faults::kinds::Fault;
 use crate::matrix::Planned;
 use crate::report::measure::{
     FRESH_AT_ONCE_SHARE, Measure, PREDICTION_ERROR_SHARE, READ_P99_MS, VISIBILITY_P99_MS,
     VISIBILITY_P999_MS, WRITE_P99_MS,
 };
 use crate::report::trial::{Latencies, OperationResult, Visibility, latencies};
-use crate::spec::RouteSpec;
+use crate::spec::{Backend, RouteSpec};
 use quorate_checks::visibility::Seen;
+use quorate_faults::Delay;
 use wars::{Prediction, Quorum, quantile};
 
 const SOURCE: &str = "the model of PBS for the delays that the messages had (Bailis et al. 2012)";
@@ -35,6 +37,10 @@ const POINTS: std::ops::RangeInclusive<usize> = 5..=20;
 const BEYOND: f64 = 10.0;
 /// How many of the stale reads at the acknowledgement a line through the soonest reads may miss.
 const MOST_BEND: f64 = 0.2;
+/// A wait for the disk does not count if it is this share of the p99 that the model gives writes.
+const LITTLE: f64 = 0.03;
+/// What a disk is taken to need where the experiment does not say.
+const SYNC_US: f64 = 1_000.0;
 
 /// What the model says of a trial, held against what clients saw.
 #[derive(Debug, Default)]
@@ -60,7 +66,12 @@ pub fn compare(
     let curve = curve(reads, &prediction, client_us);
     let (of_reads, of_writes) = service_times(operations);
     let write_us = of_writes.value_at_quantile(0.99) as f64;
-    let at_once = at_once(reads, &prediction, client_us, write_us);
+    // The model knows no disks, so it cannot tell of a bend that they make. Nor of other waits.
+    let expected_us = quantile(&prediction.write_us, 0.99) + client_us;
+    let disk_us = Some(disk_us(planned)).filter(|us| *us > LITTLE * expected_us);
+    let other_us = (write_us > 2.0 * expected_us).then_some(MOST_BEND * write_us);
+    let latest_us = disk_us.map(|us| us / 2.0).into_iter().chain(other_us).fold(f64::MAX, f64::min);
+    let at_once = at_once(reads, &prediction, client_us, latest_us);
     let mut measures: Vec<Measure> = at_once.into_iter().collect();
     let are_soon = !measures.is_empty();
     for (quantity, share) in [(VISIBILITY_P99_MS, 0.99), (VISIBILITY_P999_MS, 0.999)] {
@@ -83,6 +94,18 @@ pub fn compare(
         }
     }
     Comparison { measures, curve }
+}
+
+/// About how long a copy waits for the slowest disk.
+fn disk_us(planned: &Planned) -> f64 {
+    let mean_us = |delay: &Delay| delay.mean_us().unwrap_or(SYNC_US);
+    let is_virtual = planned.backend == Backend::Simulation;
+    let commit_us = if is_virtual { mean_us(&planned.disk.commit) } else { SYNC_US };
+    let slow_us = planned.faults.iter().filter_map(|fault| match fault {
+        Fault::Disk(disk) => Some(disk.slow.as_ref().map_or(SYNC_US, mean_us)),
+        _ => None,
+    });
+    slow_us.fold(0.0, f64::max) + if planned.syncs_always() { commit_us } else { 0.0 }
 }
 
 fn quorum(planned: &Planned) -> Quorum {
@@ -114,17 +137,15 @@ fn curve(reads: &[Seen], prediction: &Prediction, client_us: f64) -> Vec<Visibil
 
 /// Extrapolates to the moment of the acknowledgement. The prediction goes the same way, so that a
 /// bend of the curve moves both. None: the reads came so late that it would move them far.
-/// `write_us`: the measured p99 of writes.
+/// That includes later than `latest_us`.
 fn at_once(
     reads: &[Seen],
     prediction: &Prediction,
     client_us: f64,
-    write_us: f64,
+    latest_us: f64,
 ) -> Option<Measure> {
     let soonest = &reads[..reads.len().div_ceil(3)];
-    // The model cannot tell of a bend if writes wait for something else, such as disks.
-    let is_explained = write_us <= 2.0 * (quantile(&prediction.write_us, 0.99) + client_us);
-    soonest.last().filter(|it| is_explained || it.after_us as f64 <= MOST_BEND * write_us)?;
+    soonest.last().filter(|it| it.after_us as f64 <= latest_us)?;
     let after_us = |read: &Seen| read.after_us as f64 + client_us;
     let fresh = soonest.iter().map(|read| (after_us(read), f64::from(u8::from(read.is_fresh))));
     let expected = soonest.iter().map(|read| (after_us(read), prediction.fresh(after_us(read))));

@@ -90,6 +90,9 @@ pub struct Difference {
     /// Disturbances left some cell with fewer than three calm trials.
     #[serde(skip)]
     lacks_calm: bool,
+    /// The load deletes records or lets them expire, so a quicker run finds fewer.
+    #[serde(skip)]
+    removes: bool,
     pub lines: Vec<Line>,
     /// Circumstances that differ.
     pub notes: Vec<String>,
@@ -101,9 +104,8 @@ pub struct Difference {
 /// If no cell of the one is in the other: says what differs.
 pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Difference, String> {
     let (old, new) = (groups(&before.trials), groups(&after.trials));
-    let same = |old: &Group<'_>| new.iter().position(|new| is_same(old.cell, new.cell));
-    let pairs: Vec<(&Group<'_>, &Group<'_>)> =
-        old.iter().filter_map(|old| Some((old, &new[same(old)?]))).collect();
+    let same = |old: &Group<'_>| new.iter().find(|new| is_same(old.cell, new.cell));
+    let pairs: Vec<_> = old.iter().filter_map(|old| Some((old, same(old)?))).collect();
     if pairs.is_empty() {
         return Err(what_differs(&old, &new));
     }
@@ -169,7 +171,8 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     let lines = highest.into_iter().chain(lines).collect();
     let is_short = |it: &Group<'_>| it.is_disturbed() || it.disturbed > 0 && it.trials.len() < 3;
     let lacks_calm = pairs.iter().any(|(old, new)| is_short(old) || is_short(new));
-    Ok(Difference { cells: pairs.len(), missing, disturbed, lacks_calm, lines, notes })
+    let removes = after.trials.iter().all(|trial| trial.removes);
+    Ok(Difference { cells: pairs.len(), missing, disturbed, lacks_calm, removes, lines, notes })
 }
 
 /// The highest rates that were kept, if both runs ask for that, and have the same choices.
@@ -456,6 +459,8 @@ mod tests {
             reads.outcomes.not_found = reads.outcomes.acknowledged / 2;
         }
         assert!(fails("cpu_us_per_op > 1.6x", &runs).unwrap_err().contains("not found"));
+        runs[1].trials.iter_mut().for_each(|trial| trial.removes = true);
+        assert_eq!(fails("cpu_us_per_op > 1.6x", &runs), Ok(false), "its own load deletes");
     }
 
     #[test]

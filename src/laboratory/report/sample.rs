@@ -24,6 +24,7 @@ pub(super) fn info() -> RunInfo {
             .into(),
         backend: "processes".into(),
         setup: String::new(),
+        tuned: Default::default(),
         targets: vec![
             target("read", 50.0, 1.0),
             target("read", 99.0, 10.0),

@@ -370,6 +370,9 @@ pub struct RunInfo {
     /// What all trials had in common: sizes, and the settings that are not the default.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub setup: String,
+    /// By the label of a strategy on an axis: its settings that the label leaves out.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub tuned: BTreeMap<String, String>,
     pub targets: Vec<Target>,
     /// What the experiment wants to know; the default where it does not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -158,6 +158,7 @@ impl<'a> Runner<'a> {
             question: spec.question.clone(),
             backend: setup::backends(plan),
             setup: setup::describe(&plan.trials),
+            tuned: setup::tuned(plan),
             targets: setup::targets(plan),
             answer: spec.answer.clone(),
             expect: spec.expect.clone(),

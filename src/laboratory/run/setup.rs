@@ -50,6 +50,13 @@ pub(super) fn describe(trials: &[Planned]) -> String {
     shared.join(", ")
 }
 
+/// The settings of choices that their names do not tell.
+pub(super) fn tuned(plan: &Plan) -> std::collections::BTreeMap<String, String> {
+    let is_chosen = |axis: &str| axis == "target" || axes::path(axis).starts_with("cluster.");
+    let axes = plan.spec.matrix.0.iter().filter(|(axis, _)| is_chosen(axis));
+    axes.flat_map(|(_, values)| axes::untold(values)).collect()
+}
+
 /// What a conflict strategy on an axis merges, where its name does not say so.
 fn unnamed_type(planned: &Planned) -> Option<String> {
     let conflict = &planned.cluster.strategies.conflict;
@@ -186,5 +193,14 @@ mod tests {
         let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
         assert!(describe(&plan.trials).contains("crdt of type lww_register"));
         assert_eq!(spelled_out(&plan).matches(r#"{"crdt":{"type":"lww_register""#).count(), 1);
+    }
+
+    #[test]
+    fn settings_that_no_name_tells_are_told() {
+        let text = "{name: x, question: y, load: {rate: 9}, matrix: {engine: [\
+            {lsm: {sync: never, cache_mib: 8, bloom_bits: 0}}, {btree: {cache_mib: 8}}]}}";
+        let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
+        let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+        assert_eq!(tuned(&plan), [("lsm sync never".into(), "bloom_bits 0".into())].into());
     }
 }

@@ -82,7 +82,8 @@ impl Inspection {
         let target = self.folder.sibling(dir);
         target.create()?;
         if let Some(name) = target.list()?.first() {
-            let what = format!("the copy wants an empty folder; found `{name}`");
+            let what =
+                format!("the copy wants an empty folder; found `{name}`. Move the folder away");
             return Err(EngineError::refused(dir, what));
         }
         let bytes = |name: &str| self.folder.open(name, Mode::Read)?.read_all();

@@ -131,7 +131,7 @@ impl Answer {
     /// The choices that missed a limit, but not in all trials, and that the answer does not name.
     pub fn open_sentence(&self) -> Option<String> {
         let is_open = |it: &&Judged| !it.failures.is_empty() && !self.is_out(it);
-        let is_unsaid = |it: &&Judged| !self.sentence.contains(&it.name);
+        let is_unsaid = |it: &&Judged| !mentions(&self.sentence, &it.name);
         let open = self.choices.iter().filter(is_open).filter(is_unsaid);
         let names = list(&open.map(|it| it.name.as_str()).collect::<Vec<_>>());
         (self.outcome == Outcome::Undecided && !names.is_empty())
@@ -146,6 +146,15 @@ impl Answer {
         let figure = &self.figure;
         (!parts.is_empty()).then(|| format!("Of the differences in {figure}, {parts}."))
     }
+}
+
+/// Whether a text has this name, and not only a longer one that begins like it.
+pub(super) fn mentions(text: &str, name: &str) -> bool {
+    let goes_on = |it: char| it.is_alphanumeric() || it == '_';
+    let is_whole = |(at, _): (usize, _)| {
+        !text[..at].ends_with(goes_on) && !text[at + name.len()..].starts_with(goes_on)
+    };
+    text.match_indices(name).any(is_whole)
 }
 
 /// The limits that a choice does not keep at one load, with their places.
@@ -250,6 +259,8 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         true => number::spread(&values).map(|(_, most)| most),
         false => limit.figure.middle(&values),
     };
+    // Then trials without the figure have decided.
+    let seen = seen.filter(|it| values.len() == trials.len() || !limit.allows(*it));
     let seen = seen.map(|value| {
         let shown = limit.figure.show(value);
         let seems_equal = value != limit.value && shown == limit.figure.show(limit.value);

@@ -16,7 +16,7 @@ pub(super) const MOST_FAILED: f64 = 0.01;
 /// may come before an insert has reached their replica.
 const MOST_NOT_FOUND: f64 = 0.001;
 const MOST_NOT_FOUND_OF_NEW: f64 = 0.5;
-/// So much larger a share of empty reads is more than chance, whatever the load removes.
+/// So much larger a share of empty reads is more than chance.
 pub const MANY_EMPTY: f64 = 0.05;
 /// The share of the time that a closed loop may stand still.
 pub const MOST_OUTAGE: f64 = 0.1;
@@ -102,7 +102,7 @@ fn keeps_records(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Option<Con
     (applies && is_missed).then_some(Condition::Limit(limit))
 }
 
-fn most_not_found(table: &Table<'_>, load: usize) -> f64 {
+pub(super) fn most_not_found(table: &Table<'_>, load: usize) -> f64 {
     let trials = || table.choices.iter().flat_map(|it| &it.at[load]);
     let inserts = trials().flat_map(|it| &it.operations).any(|it| it.kind == "insert");
     match trials().any(|it| it.removes) {
@@ -136,7 +136,7 @@ pub(super) fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
 }
 
 /// What is quick because it fails is no answer, if some other choice fails clearly less. Each rule
-/// is a condition only if a trial misses it whose choice the others leave in.
+/// is a condition only if a trial misses it whose choice the others leave in, or in doubt.
 fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
     let rule = |figure: Figure, value: f64| {
         let limit = Limit { figure, relation: Relation::NearBest, value };
@@ -163,7 +163,11 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
     let (missing, mut kept): (Vec<_>, Vec<_>) = rules.into_iter().unzip();
     for (place, missing) in missing.iter().enumerate().rev() {
         let limit = kept.remove(place);
-        if missing.iter().any(|choice| table.meets(&table.choices[*choice], &kept)) {
+        let is_in = |choice: &usize| {
+            let at = |load| failures_at(table, &table.choices[*choice], &kept, load);
+            (0..table.loads.len()).flat_map(at).all(|(_, failure)| failure.varies)
+        };
+        if missing.iter().any(is_in) {
             kept.insert(place, limit);
         }
     }

@@ -2,6 +2,7 @@
 
 use super::choices::Table;
 use super::figure::{self, hidden_outages};
+use super::implied::{MANY_EMPTY, most_not_found};
 use super::wanted::Condition;
 use super::{Answer, Figure, Judged, Outcome, words};
 use crate::report::capacity::is_kept;
@@ -53,8 +54,9 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         implied_limit(answer, info),
         sizes_are_loads(answer, info, trials),
         full_of_siblings(trials).or_else(|| blind_updates(info, trials)),
+        tuned(answer, info),
         counters_beside_values(trials),
-        best.and_then(|it| empty_reads(&it.name, trials)),
+        empty_reads(answer, trials),
         conflicts(answer, trials),
         lost_writes(answer, trials)
             .filter(|_| answer.unmet.is_empty())
@@ -273,24 +275,34 @@ fn blind_updates(info: &RunInfo, trials: &[Trial]) -> Option<String> {
     (updates && !has_context && labels().any(|it| it.contains("vector_clock"))).then(|| note.into())
 }
 
+/// Else a strategy is blamed for a setting.
+fn tuned(answer: &Answer, info: &RunInfo) -> Option<String> {
+    let said = format!("{} {}", answer.sentence, answer.ruled_out_sentence().unwrap_or_default());
+    let named = info.tuned.iter().filter(|(name, _)| super::conditions::mentions(&said, name));
+    let each: Vec<_> = named.map(|(name, settings)| format!("{name} has {settings}")).collect();
+    (!each.is_empty()).then(|| format!("Here {}.", each.join("; ")))
+}
+
 fn counters_beside_values(trials: &[Trial]) -> Option<String> {
     let counts = |trial: &Trial| trial.cell.labels.values().any(|it| it.contains("_counter"));
     let note = "Mind that a counter adds 1 where the others write a value, so it does less work.";
     (trials.iter().any(counts) && !trials.iter().all(counts)).then(|| note.to_string())
 }
 
-/// Where the load itself removes records, no limit rules out a store that has lost them.
-fn empty_reads(best: &str, trials: &[Trial]) -> Option<String> {
+/// No limit rules out a store that has lost its records if it has no better rival, or if the load
+/// itself removes some.
+fn empty_reads(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let (table, figure) = (Table::of(trials, false), Figure::Measure(NOT_FOUND_SHARE));
-    let own = table.choices.iter().find(|it| it.name == best)?;
+    let name = &answer.choices.first().filter(|it| it.failures.is_empty())?.name;
+    let own = table.choices.iter().find(|it| it.name == *name)?;
     (0..table.loads.len()).find_map(|load| {
         let share = |trials: &[&Trial]| figure.middle(&table.values(&figure, trials));
-        let all = table.choices.iter().filter_map(|it| Some((share(&it.at[load])?, &it.name)));
-        let ((least, name), own) = (all.min_by(|a, b| a.0.total_cmp(&b.0))?, share(&own.at[load])?);
-        (own > least + super::MANY_EMPTY).then(|| {
-            let (own, least) = (words::percent(own), words::percent(least));
-            format!("Mind that {own} of its reads found nothing, and {least} of those of {name}.")
-        })
+        let least = table.choices.iter().filter_map(|it| share(&it.at[load])).reduce(f64::min)?;
+        let usual = if most_not_found(&table, load) > MANY_EMPTY { least } else { 0.0 };
+        let own = share(&own.at[load]).filter(|own| *own > usual + MANY_EMPTY)?;
+        let rival = format!(", and {} at best", words::percent(least));
+        let (rival, own) = (if least < own { &rival } else { "" }, words::percent(own));
+        Some(format!("Mind that {own} of the reads of {name} found nothing{rival}."))
     })
 }
 

@@ -148,6 +148,10 @@ impl Wanted {
                 (order, Figure::parse(name).map_err(|message| Refused { field, message })?)
             }
         };
+        if order == Order::Cheapest && figure == Figure::Rate {
+            let message = "a rate is no cost; allowed: `highest: rate`".to_string();
+            return Err(Refused { field: "cheapest", message });
+        }
         let refused = |message| Refused { field: "where", message };
         Ok(Goal { order, figure, conditions: self.conditions.parse().map_err(refused)? })
     }

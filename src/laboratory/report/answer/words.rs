@@ -270,11 +270,12 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
 fn behind(found: &Findings<'_>, tied: &[&str]) -> String {
     let passing = found.rows[..found.passing].iter().map(|row| &row.judged);
     let is_behind = |it: &&Judged| it.is_behind();
-    let names = passing.filter(is_behind).map(|it| &it.name[..]).filter(|it| !tied.contains(it));
-    match names.collect::<Vec<_>>() {
-        names if names.is_empty() => String::new(),
-        names => format!(" Clearly behind {}: {}.", tied[0], list(&names)),
-    }
+    let all: Vec<_> =
+        passing.filter(is_behind).filter(|it| !tied.contains(&&it.name[..])).collect();
+    let is_near = |it: &&Judged| it.ratio.is_some_and(|it| it.ratio.max(1.0 / it.ratio) < 1.05);
+    let how = if all.iter().all(is_near) { "Less than 5 % behind" } else { "Clearly behind" };
+    let names = list(&all.iter().map(|it| &it.name[..]).collect::<Vec<_>>());
+    if all.is_empty() { names } else { format!(" {how} {}: {names}.", tied[0]) }
 }
 
 fn disturbed(found: &Findings<'_>) -> String {

@@ -112,10 +112,11 @@ impl Guard {
     fn is_ruled_out(&self, line: &Line, difference: &Difference) -> Result<(), String> {
         let name = &line.figure;
         // What fails has no latency, nor what a closed loop has never asked.
+        let most_empty = if difference.removes { 1.0 } else { MANY_EMPTY };
         let most = [
             (Figure::FailedOfKind, self.figure.most_failed()),
             (Figure::Outage, MOST_OUTAGE),
-            (Figure::Measure(crate::report::measure::NOT_FOUND_SHARE), MANY_EMPTY),
+            (Figure::Measure(crate::report::measure::NOT_FOUND_SHARE), most_empty),
         ];
         let has_grown = |(figure, most): (Figure, f64)| {
             let line = difference.lines.iter().find(|line| line.figure == figure.title())?;

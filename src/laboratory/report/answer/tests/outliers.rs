@@ -172,9 +172,20 @@ fn deletes_excuse_empty_reads_only_at_their_own_load() {
     }
     let alone = asked("{where: []}", &deleting);
     assert!(alone.sentence.starts_with("R=1"), "{alone:?}");
-    assert!(alone.sure.contains("25 % of its reads found nothing, and 0.0 %"), "{alone:?}");
+    assert!(
+        alone.sure.contains("25 % of the reads of R=1 W=1 found nothing, and 0.0"),
+        "{alone:?}"
+    );
+    let lone: Vec<Trial> = trials.iter().filter(|it| it.cell.r == 1).cloned().collect();
+    assert!(asked("{where: []}", &lone).sure.contains("25 % of the reads"));
     let both = asked("{where: []}", &[trials, deleting].concat());
     assert!(both.sentence.starts_with("R=2"), "{both:?}");
+}
+
+#[test]
+fn a_name_is_not_said_by_a_longer_one() {
+    let said = |text| super::super::conditions::mentions(text, "timeout 50");
+    assert!(said("timeout 5000 and timeout 50: both") && !said("timeout 150 and timeout 5000"));
 }
 
 #[test]
