@@ -26,7 +26,8 @@ impl Node {
 
     pub(super) fn loaded_next(&mut self, now: Now, found: Result<Option<Bytes>, String>) {
         self.undecided_us.take_if(|us| *us == UNKNOWN_US);
-        if matches!(found, Ok(Some(_))) {
+        // What cannot be read may be a promise.
+        if found != Ok(None) {
             self.await_epoch(now);
         }
     }

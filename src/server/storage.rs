@@ -393,7 +393,10 @@ impl Storage {
         let reported = self.reported.lock();
         let is_new = self.clocks.true_us().saturating_sub(reported.seen_us) < 2 * REPORTED_US;
         let is_there = is_new && !reported.error.is_empty();
-        is_there.then(|| format!("cannot read all its records: {}; {IF_DAMAGED}", reported.error))
+        is_there.then(|| {
+            let passing = "This is said for two minutes after the last error";
+            format!("cannot read all its records: {}. {passing}; {IF_DAMAGED}", reported.error)
+        })
     }
 
     /// Lets the writer finish what is queued, and waits for all threads. Blocks.

@@ -29,6 +29,7 @@
 pub mod acceptor;
 mod arrivals;
 mod change;
+mod damage;
 mod latch;
 mod scans;
 mod tombstones;
@@ -41,6 +42,7 @@ use super::{Branch, Effect, InFlight, Space, Ticket, storage, summary};
 use arrivals::Arrivals;
 use bytes::Bytes;
 use change::make_change;
+use damage::Damage;
 use latch::{Job, Latch, Work};
 use quorate_api::{KeyRequest, Message, Refused, RequestId};
 use quorate_strategies::KeyHash;
@@ -52,6 +54,7 @@ pub(super) struct Replica {
     latches: HashMap<Bytes, Latch, KeyHash>,
     loads: Table<Load>,
     saves: Saves,
+    damage: Damage,
     /// Changes that wait in latches until the record is loaded.
     queued: usize,
     /// The most loads, saves and queued changes. Further requests are refused as "overloaded".
@@ -70,8 +73,8 @@ pub const RESTORED: RequestId = 1;
 
 /// Why a record is being loaded.
 enum Load {
-    /// To answer a Read, or a ReadSynced.
-    Read { from: NodeId, id: RequestId, expires_us: u64, syncs: bool },
+    /// To answer a Read, or a ReadSynced. `hash`: see [`Damage::hash`].
+    Read { from: NodeId, id: RequestId, expires_us: u64, syncs: bool, hash: u64 },
     /// To make a change, and then those that wait in the latch of the key.
     Change { key: Bytes, first: Work },
     /// To answer a Fetch. `is_new`: this node did not have all its data when the scan began.
@@ -150,6 +153,7 @@ impl Replica {
                 wasted_until_us: 0,
                 arrivals: Arrivals::default(),
             },
+            damage: Damage::default(),
             queued: 0,
             limit: in_flight_each.saturating_mul(coordinators).min(quorate_config::IN_FLIGHT_MAX),
             read_only: false,
@@ -236,7 +240,8 @@ impl Replica {
                 self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, job });
             }
             None => {
-                let ticket = self.loads.insert(Load::Read { from, id, expires_us, syncs });
+                let hash = Damage::hash(&storage_key);
+                let ticket = self.loads.insert(Load::Read { from, id, expires_us, syncs, hash });
                 ctx.out.push(Effect::Load { ticket, key: storage_key, expires_us });
             }
         }
@@ -315,15 +320,20 @@ impl Replica {
     ) {
         match self.loads.remove(ticket) {
             Some(Load::Change { key, first }) => self.make_waiting_changes(ctx, key, first, result),
-            Some(Load::Read { from, id, expires_us, syncs }) => match result.and_then(decode) {
-                Err(error) => refuse(ctx, from, id, Refused::Unreadable(error)),
-                Ok(_) if is_expired(ctx, expires_us) => refuse(ctx, from, id, Refused::Expired),
-                Ok(record) if syncs => {
-                    let answer = Confirmation::Found(record);
-                    self.mark(ctx, storage::SYNCED, Some(Change { from, id, answer }));
+            Some(Load::Read { from, id, expires_us, syncs, hash }) => {
+                match result.and_then(decode).inspect(|_| self.damage.was_whole(ctx, hash)) {
+                    Err(error) => {
+                        self.damage.failed(ctx, hash);
+                        refuse(ctx, from, id, Refused::Unreadable(error));
+                    }
+                    Ok(_) if is_expired(ctx, expires_us) => refuse(ctx, from, id, Refused::Expired),
+                    Ok(record) if syncs => {
+                        let answer = Confirmation::Found(record);
+                        self.mark(ctx, storage::SYNCED, Some(Change { from, id, answer }));
+                    }
+                    Ok(record) => ctx.send(from, Message::Found { id, record }),
                 }
-                Ok(record) => ctx.send(from, Message::Found { id, record }),
-            },
+            }
             Some(Load::Fetch { .. } | Load::Summary { .. }) | None => {}
         }
     }
@@ -350,7 +360,8 @@ impl Replica {
         if let Ok(Some(record)) = &result {
             latch.hash = summary::compared(ctx.settings, &key, record);
         }
-        match result.and_then(decode) {
+        let hash = Damage::hash(&key);
+        match result.and_then(decode).inspect(|_| self.damage.was_whole(ctx, hash)) {
             Ok(_) if self.read_only => {
                 for work in waiting {
                     refuse(ctx, work.from, work.id, Refused::ReadOnly);
@@ -363,8 +374,9 @@ impl Replica {
                 }
             }
             Err(error) => {
+                let is_free = self.damage.failed(ctx, hash);
                 for work in waiting {
-                    let replaces = matches!(work.job, Job::Merge { complete: true, .. });
+                    let replaces = is_free && matches!(work.job, Job::Merge { complete: true, .. });
                     // Only a complete record can replace the damaged copy. After that, the other
                     // changes can be made.
                     if latch.record.is_none() && !replaces {
@@ -372,6 +384,7 @@ impl Replica {
                         continue;
                     }
                     if latch.record.is_none() {
+                        self.damage.was_whole(ctx, hash);
                         ctx.reached(Branch::NewActor);
                         ctx.clock.renew_actor();
                         ctx.summary.forget(&ctx.settings.repair, &key);

@@ -35,8 +35,9 @@ impl Replica {
         }
     }
 
-    /// Reads the next records for the summary of all records, if some are missing.
+    /// Reads the next records for the summary of all records, if some are missing. Is called often.
     pub fn summarize(&mut self, ctx: &mut StepContext) {
+        self.damage.forget_old(ctx);
         // A scan would miss a record that is still being saved, and so never remove it.
         let is_given_away =
             |place: &Bytes| !storage::is_copy(place) && !is_owned(ctx, &storage::client_key(place));

@@ -14,6 +14,8 @@ pub struct DataLoss {
     durability: Durability,
     /// The last loss that the node itself has not noticed.
     last_us: BTreeMap<NodeId, u64>,
+    /// Those that have had such a loss. A new disk does not undo what they have voted since.
+    ever: BTreeSet<NodeId>,
     /// When the node got an empty disk. In this case it first reads its data from the other owners.
     emptied_us: BTreeMap<NodeId, u64>,
     /// Nodes that an operator has forced to leave, and when he first asked for it.
@@ -41,14 +43,17 @@ impl Lost {
 
 impl DataLoss {
     pub fn new(durability: Durability) -> Self {
-        let (last_us, emptied_us, forced_us, given_up) = Default::default();
-        DataLoss { durability, last_us, emptied_us, forced_us, given_up }
+        let (last_us, ever, emptied_us, forced_us, given_up) = Default::default();
+        DataLoss { durability, last_us, ever, emptied_us, forced_us, given_up }
     }
 
     pub fn apply(&mut self, now_us: u64, statement: &Statement) {
         match *statement {
             Statement::Crash { node, how } if self.loses(how) => self.lost(node, now_us),
-            Statement::Start { node, options } if options.empty => {
+            Statement::Start { node, options } if !options.empty => {
+                self.ever.extend(self.last_us.contains_key(&node).then_some(node));
+            }
+            Statement::Start { node, .. } => {
                 self.last_us.remove(&node);
                 self.emptied_us.insert(node, now_us);
             }
@@ -98,6 +103,13 @@ impl DataLoss {
     /// Whether the node may have lost data after `since_us`.
     pub fn since(&self, node: NodeId, since_us: u64) -> bool {
         is_since(&self.last_us, node, since_us) || is_since(&self.emptied_us, node, since_us)
+    }
+
+    /// How many of these nodes may have run with a loss that they had not noticed.
+    pub fn ever(&self, nodes: &[NodeId]) -> usize {
+        let has_lost =
+            |node: &&NodeId| self.ever.contains(node) || self.of(&[**node], 0).unnoticed > 0;
+        nodes.iter().filter(has_lost).count()
     }
 
     pub fn of(&self, nodes: &[NodeId], since_us: u64) -> Lost {

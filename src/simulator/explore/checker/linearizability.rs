@@ -153,7 +153,7 @@ impl Histories {
             let n = world.owners(key).len();
             let majority = n / 2 + 1;
             let owners: Vec<NodeId> = history.owners.iter().copied().collect();
-            let lost = Lost { emptied: history.emptied, ..data_loss.of(&owners, 0) };
+            let lost = Lost { emptied: history.emptied, unnoticed: data_loss.ever(&owners) };
             if lost.left(majority, n) < majority {
                 continue;
             }
