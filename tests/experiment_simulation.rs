@@ -378,7 +378,9 @@ fn late_reads_tell_nothing_of_the_first_moment_if_disks_make_it_stale() {
         .replace("disk: {commit: constant(1ms)}", "disk: {commit: exponential(30ms)}")
         + "measure: [prediction]\n";
     // With the slower network, the latency of writes hardly shows the disks.
-    for text in [text.replace("constant(3ms)", "constant(40ms)"), text] {
+    let far = text.replace("constant(3ms)", "constant(40ms)");
+    let stall = "faults: [{disk: {node: 1, slow: constant(9s), at_s: 59.9}}]\n";
+    for text in [far.clone() + stall, far, text] {
         let measures = &trials(&text)[0].measures;
         let has = |name| measures.iter().any(|it| it.name == name);
         assert!(has("prediction_error_share") && !has("fresh_at_once_share"), "{measures:?}");

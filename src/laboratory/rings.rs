@@ -12,6 +12,15 @@ pub fn are_drawn(cells: &[Planned]) -> bool {
     is_compared && !all().any(|it| it.settings().get(SEED).is_some_and(|seed| seed != 0))
 }
 
+/// Whether the repeats of a cell differ in their tokens. None: no such rings are compared.
+pub fn were_drawn(trials: &[Planned]) -> Option<bool> {
+    let rings = || trials.iter().map(|it| (&it.cell.labels, &it.cluster.strategies.partitioning));
+    let (labels, first) = rings().find(|(_, it)| it.settings().contains_key(SEED))?;
+    let is_compared = labels.keys().any(|name| name.contains("partitioning"));
+    let repeats = trials.iter().any(|it| it.cell.repeat > 1);
+    (is_compared && repeats).then(|| rings().any(|it| it.0 == labels && it.1 != first))
+}
+
 /// Gives each trial other tokens.
 pub fn draw(trials: &mut [Planned]) {
     for Planned { cluster, seed, .. } in trials {

@@ -68,9 +68,9 @@ pub fn compare(
     let write_us = of_writes.value_at_quantile(0.99) as f64;
     // The model knows no disks, so it cannot tell of a bend that they make. Nor of other waits.
     let expected_us = quantile(&prediction.write_us, 0.99) + client_us;
-    let disk_us = Some(disk_us(planned)).filter(|us| *us > LITTLE * expected_us);
+    let disks_us = disks_us(planned).filter(|us| *us > LITTLE * expected_us);
     let other_us = (write_us > 2.0 * expected_us).then_some(MOST_BEND * write_us);
-    let latest_us = disk_us.map(|us| us / 2.0).into_iter().chain(other_us).fold(f64::MAX, f64::min);
+    let latest_us = disks_us.map(|us| us / 2.0).chain(other_us).fold(f64::MAX, f64::min);
     let at_once = at_once(reads, &prediction, client_us, latest_us);
     let mut measures: Vec<Measure> = at_once.into_iter().collect();
     let are_soon = !measures.is_empty();
@@ -96,16 +96,16 @@ pub fn compare(
     Comparison { measures, curve }
 }
 
-/// About how long a copy waits for the slowest disk.
-fn disk_us(planned: &Planned) -> f64 {
+/// About how long a copy waits for a disk: without a fault, and with each.
+fn disks_us(planned: &Planned) -> impl Iterator<Item = f64> {
     let mean_us = |delay: &Delay| delay.mean_us().unwrap_or(SYNC_US);
     let is_virtual = planned.backend == Backend::Simulation;
     let commit_us = if is_virtual { mean_us(&planned.disk.commit) } else { SYNC_US };
-    let slow_us = planned.faults.iter().filter_map(|fault| match fault {
+    let slow_us = planned.faults.iter().filter_map(move |fault| match fault {
         Fault::Disk(disk) => Some(disk.slow.as_ref().map_or(SYNC_US, mean_us)),
         _ => None,
     });
-    slow_us.fold(0.0, f64::max) + if planned.syncs_always() { commit_us } else { 0.0 }
+    slow_us.chain(planned.syncs_always().then_some(commit_us))
 }
 
 fn quorum(planned: &Planned) -> Quorum {

@@ -38,6 +38,10 @@ const CELL_ALPHA: f64 = 0.01;
 const NOT_SIMULATED: &str = "settings of engines, threads or connections differ, which are not \
                              simulated: compare them with `backend: processes`";
 
+/// Nor with this one.
+const ONE_RING: &str = "the partitionings differ, and each run has one ring, whose luck no \
+                        interval covers: make them an axis of one experiment, which draws rings";
+
 /// The earlier run alone, the later one alone, and both.
 const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
 
@@ -90,7 +94,7 @@ pub struct Difference {
     /// Disturbances left some cell with fewer than three calm trials.
     #[serde(skip)]
     lacks_calm: bool,
-    /// The load deletes records or lets them expire, so a quicker run finds fewer.
+    /// A closed loop deletes records or lets them expire, so a quicker run finds fewer.
     #[serde(skip)]
     removes: bool,
     pub lines: Vec<Line>,
@@ -171,8 +175,12 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     let lines = highest.into_iter().chain(lines).collect();
     let is_short = |it: &Group<'_>| it.is_disturbed() || it.disturbed > 0 && it.trials.len() < 3;
     let lacks_calm = pairs.iter().any(|(old, new)| is_short(old) || is_short(new));
-    let removes = after.trials.iter().all(|trial| trial.removes);
+    let removes = after.trials.iter().any(removes_at_its_own_rate);
     Ok(Difference { cells: pairs.len(), missing, disturbed, lacks_calm, removes, lines, notes })
+}
+
+fn removes_at_its_own_rate(trial: &Trial) -> bool {
+    trial.removes && !matches!(trial.cell.mode, Mode::Open { .. })
 }
 
 /// The highest rates that were kept, if both runs ask for that, and have the same choices.
@@ -290,7 +298,9 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
         |name: &&String| are_simulated && !is_simulated(name.trim_start_matches("cluster."));
     let (ignored, names): (Vec<_>, Vec<_>) = names.into_iter().partition(is_ignored);
     let warning = ignored.iter().find_map(line).map(|_| NOT_SIMULATED.to_string());
-    Ok(warning.into_iter().chain(names.iter().filter_map(line)).collect())
+    let is_of_rings = |name: &&&String| name.starts_with("cluster.strategies.partitioning");
+    let rings = names.iter().filter(is_of_rings).find_map(line).map(|_| ONE_RING.to_string());
+    Ok(warning.into_iter().chain(rings).chain(names.iter().filter_map(line)).collect())
 }
 
 /// Every field by its whole path. Names and texts for people are left out.
@@ -460,7 +470,7 @@ mod tests {
         }
         assert!(fails("cpu_us_per_op > 1.6x", &runs).unwrap_err().contains("not found"));
         runs[1].trials.iter_mut().for_each(|trial| trial.removes = true);
-        assert_eq!(fails("cpu_us_per_op > 1.6x", &runs), Ok(false), "its own load deletes");
+        assert!(fails("cpu_us_per_op > 1.6x", &runs).is_err(), "both have deleted as much");
     }
 
     #[test]

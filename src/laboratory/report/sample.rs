@@ -25,6 +25,7 @@ pub(super) fn info() -> RunInfo {
         backend: "processes".into(),
         setup: String::new(),
         tuned: Default::default(),
+        draws_rings: None,
         targets: vec![
             target("read", 50.0, 1.0),
             target("read", 99.0, 10.0),

@@ -269,6 +269,7 @@ impl Summary {
         let others = info.builds.iter().map(|(name, it)| format!("; {name}: {}", build(it)));
         let lines = [
             line("setup", info.setup.clone()),
+            line("settings", info.tuned_text()),
             line(
                 "machine",
                 format!(
@@ -292,6 +293,14 @@ impl Summary {
             line("resumed", info.resumed_utc.join(", ")),
         ];
         lines.into_iter().filter(|(_, text)| !text.is_empty()).collect()
+    }
+}
+
+impl RunInfo {
+    /// `heartbeat has down_after_ms 9000; …`
+    pub(super) fn tuned_text(&self) -> String {
+        let each = self.tuned.iter().map(|(name, settings)| format!("{name} has {settings}"));
+        each.collect::<Vec<_>>().join("; ")
     }
 }
 

@@ -159,6 +159,7 @@ impl<'a> Runner<'a> {
             backend: setup::backends(plan),
             setup: setup::describe(&plan.trials),
             tuned: setup::tuned(plan),
+            draws_rings: crate::rings::were_drawn(&plan.trials),
             targets: setup::targets(plan),
             answer: spec.answer.clone(),
             expect: spec.expect.clone(),

@@ -196,6 +196,19 @@ mod tests {
     }
 
     #[test]
+    fn a_seed_gives_all_repeats_one_ring() {
+        for (seed, are_drawn) in [(0, true), (1, false)] {
+            let text = format!(
+                "{{name: x, question: y, load: {{rate: 9}}, repeats: 2, matrix: \
+                 {{strategies.partitioning: [hash_slots, {{vnodes: {{seed: {seed}}}}}]}}}}"
+            );
+            let source = Source { file: "x.yaml".to_string(), text };
+            let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+            assert_eq!(crate::rings::were_drawn(&plan.trials), Some(are_drawn));
+        }
+    }
+
+    #[test]
     fn settings_that_no_name_tells_are_told() {
         let text = "{name: x, question: y, load: {rate: 9}, matrix: {engine: [\
             {lsm: {sync: never, cache_mib: 8, bloom_bits: 0}}, {btree: {cache_mib: 8}}]}}";

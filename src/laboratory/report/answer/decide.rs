@@ -195,7 +195,7 @@ pub const RATE_PRECISION: f64 = 1.1;
 pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     let mut answer = left_out::checked(trials, |it| best_choice(info, it).held_against(info, it));
     answer.sure = notes::beside(&answer, info, trials);
-    answer.next.take_if(|_| answer.outcome == Outcome::Undecided && notes::idle(trials).is_some());
+    answer.next = notes::next(&answer, info, trials);
     answer.invalid = notes::invalid_data(trials);
     answer.expected = answer.expected_sentence(info, trials);
     answer.effects.retain(|_| info.answer.is_some() || info.expect.is_none());

@@ -27,6 +27,8 @@ const FAR: f64 = 1e6;
 const BUSY_LOAD: f64 = 0.4;
 /// So large a share of stale reads is said unasked.
 const MANY_STALE: f64 = 0.05;
+const ONE_RING: &str = "Mind that with a `seed` all repeats have one ring, and another ring may \
+                        give another answer.";
 const INTERVAL: &str = "gossip_interval_ms";
 
 /// How sure the answer is, with all that limits it.
@@ -55,6 +57,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         sizes_are_loads(answer, info, trials),
         full_of_siblings(trials).or_else(|| blind_updates(info, trials)),
         tuned(answer, info),
+        (info.draws_rings == Some(false)).then(|| ONE_RING.to_string()),
         counters_beside_values(trials),
         empty_reads(answer, trials),
         conflicts(answer, trials),
@@ -75,6 +78,15 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         without_calm_trials(trials),
     ];
     notes.into_iter().flatten().collect::<Vec<_>>().join(" ").trim().to_string()
+}
+
+/// The advice of an answer, unless the run shows that it would not help.
+pub(super) fn next(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let is_idle = answer.outcome == Outcome::Undecided && idle(trials).is_some();
+    let next = answer.next.as_deref().filter(|_| !is_idle)?;
+    let repeats = "Many more repeats would help, since each draws one ring.";
+    let needs_rings = info.draws_rings == Some(true) && next.starts_with("Longer trials would");
+    Some(if needs_rings { repeats } else { next }.to_string())
 }
 
 /// So many trials and operations with invalid data are named; the rest are counted.
@@ -277,7 +289,8 @@ fn blind_updates(info: &RunInfo, trials: &[Trial]) -> Option<String> {
 
 /// Else a strategy is blamed for a setting.
 fn tuned(answer: &Answer, info: &RunInfo) -> Option<String> {
-    let said = format!("{} {}", answer.sentence, answer.ruled_out_sentence().unwrap_or_default());
+    let out = answer.ruled_out_sentence().unwrap_or_default();
+    let said = format!("{} {} {out}", answer.sentence, answer.sure);
     let named = info.tuned.iter().filter(|(name, _)| super::conditions::mentions(&said, name));
     let each: Vec<_> = named.map(|(name, settings)| format!("{name} has {settings}")).collect();
     (!each.is_empty()).then(|| format!("Here {}.", each.join("; ")))
@@ -298,7 +311,7 @@ fn empty_reads(answer: &Answer, trials: &[Trial]) -> Option<String> {
     (0..table.loads.len()).find_map(|load| {
         let share = |trials: &[&Trial]| figure.middle(&table.values(&figure, trials));
         let least = table.choices.iter().filter_map(|it| share(&it.at[load])).reduce(f64::min)?;
-        let usual = if most_not_found(&table, load) > MANY_EMPTY { least } else { 0.0 };
+        let usual = least.min(most_not_found(&table, load));
         let own = share(&own.at[load]).filter(|own| *own > usual + MANY_EMPTY)?;
         let rival = format!(", and {} at best", words::percent(least));
         let (rival, own) = (if least < own { &rival } else { "" }, words::percent(own));
@@ -362,7 +375,7 @@ fn late_reads(trials: &[Trial]) -> Option<String> {
     let has = |trial, quantity| Figure::Measure(quantity).of(trial).is_some();
     let is_late = |it| has(it, PREDICTION_ERROR_SHARE) && !has(it, FRESH_AT_ONCE_SHARE);
     let note = "Some trials read too long after their writes to tell how soon these are seen: \
-                raise `load.rate`, or lower `load.read_back`.";
+                raise `load.rate` or the share of updates, or lower `load.read_back`.";
     trials.iter().any(is_late).then(|| note.to_string())
 }
 
@@ -425,7 +438,7 @@ fn left_out_loads(answer: &Answer, trials: &[Trial]) -> Option<String> {
 }
 
 /// The strategies that are compared had nothing to do. More repeats would not change that.
-pub(super) fn idle(trials: &[Trial]) -> Option<String> {
+fn idle(trials: &[Trial]) -> Option<String> {
     without_compactions(trials).or_else(|| without_anti_entropy(trials))
 }
 

@@ -272,8 +272,9 @@ fn behind(found: &Findings<'_>, tied: &[&str]) -> String {
     let is_behind = |it: &&Judged| it.is_behind();
     let all: Vec<_> =
         passing.filter(is_behind).filter(|it| !tied.contains(&&it.name[..])).collect();
-    let is_near = |it: &&Judged| it.ratio.is_some_and(|it| it.ratio.max(1.0 / it.ratio) < 1.05);
-    let how = if all.iter().all(is_near) { "Less than 5 % behind" } else { "Clearly behind" };
+    let each = differences(&found.rows[0].judged, &all);
+    let is_near = each.len() == all.len() * found.loads && each.iter().all(|it| it.abs() < 0.045);
+    let how = if is_near { "A little behind" } else { "Clearly behind" };
     let names = list(&all.iter().map(|it| &it.name[..]).collect::<Vec<_>>());
     if all.is_empty() { names } else { format!(" {how} {}: {names}.", tied[0]) }
 }

@@ -59,8 +59,9 @@ impl Guard {
             let all: Vec<&str> = difference.lines.iter().map(|it| it.figure.as_str()).collect();
             return Err(format!("{name} is not in both runs; there are: {}", all.join(", ")));
         };
-        if difference.notes.iter().any(|note| note == NOT_SIMULATED) {
-            return Err(format!("{name} cannot be compared: {NOT_SIMULATED}"));
+        let forbids = |note: &&String| [NOT_SIMULATED, super::ONE_RING].contains(&note.as_str());
+        if let Some(why) = difference.notes.iter().find(forbids) {
+            return Err(format!("{name} cannot be compared: {why}"));
         }
         let beyond = |ratio| self.is_beyond(ratio);
         let ([before, after], worst) = (&line.shown, line.alone[usize::from(self.is_more)]);
@@ -112,16 +113,17 @@ impl Guard {
     fn is_ruled_out(&self, line: &Line, difference: &Difference) -> Result<(), String> {
         let name = &line.figure;
         // What fails has no latency, nor what a closed loop has never asked.
-        let most_empty = if difference.removes { 1.0 } else { MANY_EMPTY };
         let most = [
             (Figure::FailedOfKind, self.figure.most_failed()),
             (Figure::Outage, MOST_OUTAGE),
-            (Figure::Measure(crate::report::measure::NOT_FOUND_SHARE), most_empty),
+            (Figure::Measure(crate::report::measure::NOT_FOUND_SHARE), MANY_EMPTY),
         ];
         let has_grown = |(figure, most): (Figure, f64)| {
             let line = difference.lines.iter().find(|line| line.figure == figure.title())?;
+            let is_own = difference.removes && matches!(figure, Figure::Measure(_));
+            let times = if is_own { 4.0 } else { 1.0 };
             let what = if figure == Figure::FailedOfKind { Figure::Failed } else { figure };
-            let cell = line.cells.iter().find(|it| it.means[1] > it.means[0] + most)?;
+            let cell = line.cells.iter().find(|it| it.means[1] > times * it.means[0] + most)?;
             Some(format!("{name} cannot be compared: {} {}", what.words(), cell.words))
         };
         let most = most.into_iter().filter(|(it, _)| *it != self.figure || *it == Figure::Outage);

@@ -280,6 +280,10 @@ pub fn fairness(run: &Run) -> Vec<Fact> {
         let mind = "Other settings have their defaults, or vary: spec.yaml has all";
         facts.push(fact("Setup", run.info.setup.clone(), mind));
     }
+    if !run.info.tuned.is_empty() {
+        let mind = "The names of the choices leave these settings out";
+        facts.push(fact("Not equal", run.info.tuned_text(), mind));
+    }
     if run.info.backend == SIMULATION {
         let mind = "Processors cost no time there: compare counts and waits, not throughput";
         facts.push(fact("Place", "A simulation in virtual time".into(), mind));
