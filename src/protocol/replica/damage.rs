@@ -1,8 +1,8 @@
 //! Which unreadable copies may be replaced.
 //!
 //! A rebuild brings what the other owners had when it asked them. An error may pass and return, and
-//! in between the copy may have acknowledged or shown something newer. So it is replaced only if it
-//! has not been read for as long as a rebuild lasts.
+//! in between the copy may have acknowledged or shown something newer. So it is replaced only if
+//! this incarnation has known it as unreadable, and has not used it, since the rebuild began.
 
 use crate::step_context::StepContext;
 use std::collections::BTreeMap;
@@ -16,12 +16,12 @@ const WATCHED_MAX: usize = 1 << 16;
 pub(super) struct Damage(BTreeMap<u64, Watched>);
 
 struct Watched {
+    /// Since when it has been unreadable without a break.
+    since_us: u64,
     failed_us: u64,
-    /// From when on it may be replaced.
-    free_us: u64,
 }
 
-/// From the error that starts a rebuild to its deadline, at most.
+/// From the beginning of a rebuild to its deadline.
 fn rebuild_us(ctx: &StepContext) -> u64 {
     ctx.attempt_us() + u64::from(ctx.settings.timing.read_timeout_ms) * 1_000
 }
@@ -31,24 +31,27 @@ impl Damage {
         xxh3_64(storage_key)
     }
 
-    /// Returns whether the copy may be replaced now.
-    pub fn failed(&mut self, ctx: &StepContext, hash: u64) -> bool {
-        let failed_us = ctx.now.mono_us;
-        if self.0.len() >= WATCHED_MAX && !self.0.contains_key(&hash) {
-            return false;
+    pub fn failed(&mut self, ctx: &StepContext, hash: u64) {
+        let now_us = ctx.now.mono_us;
+        if self.0.len() < WATCHED_MAX || self.0.contains_key(&hash) {
+            let first = Watched { since_us: now_us, failed_us: now_us };
+            self.0.entry(hash).or_insert(first).failed_us = now_us;
         }
-        // Writes that are in progress may count on it.
-        let free_us = failed_us + ctx.attempt_us();
-        let watched = self.0.entry(hash).or_insert(Watched { failed_us, free_us });
-        watched.failed_us = failed_us;
-        watched.free_us <= failed_us
     }
 
-    /// The copy was read, or replaced.
-    pub fn was_whole(&mut self, ctx: &StepContext, hash: u64) {
-        if let Some(watched) = self.0.get_mut(&hash) {
-            watched.free_us = ctx.now.mono_us + rebuild_us(ctx);
-        }
+    /// Whether the rebuild with this deadline may replace the copy.
+    pub fn may_replace(&self, ctx: &StepContext, hash: u64, deadline_us: u64) -> bool {
+        // It is of another clock, and may seem early. Then only the next rebuild succeeds.
+        let deadline_us = deadline_us.saturating_add(crate::wheel::TICK_US);
+        self.0.get(&hash).is_some_and(|it| {
+            it.since_us + rebuild_us(ctx) <= deadline_us
+                && it.since_us + ctx.attempt_us() <= ctx.now.mono_us
+        })
+    }
+
+    /// The copy was read, changed or replaced.
+    pub fn was_whole(&mut self, hash: u64) {
+        self.0.remove(&hash);
     }
 
     pub fn forget_old(&mut self, ctx: &StepContext) {

@@ -306,6 +306,7 @@ impl Replica {
             }
             Entry::Occupied(latch) if latch.get().loading => latch.into_mut().waiting.push(work),
             Entry::Occupied(latch) => {
+                self.damage.was_whole(Damage::hash(&key));
                 return make_change(ctx, latch.into_mut(), &mut self.saves, &key, work);
             }
         }
@@ -321,7 +322,7 @@ impl Replica {
         match self.loads.remove(ticket) {
             Some(Load::Change { key, first }) => self.make_waiting_changes(ctx, key, first, result),
             Some(Load::Read { from, id, expires_us, syncs, hash }) => {
-                match result.and_then(decode).inspect(|_| self.damage.was_whole(ctx, hash)) {
+                match result.and_then(decode).inspect(|_| self.damage.was_whole(hash)) {
                     Err(error) => {
                         self.damage.failed(ctx, hash);
                         refuse(ctx, from, id, Refused::Unreadable(error));
@@ -361,7 +362,7 @@ impl Replica {
             latch.hash = summary::compared(ctx.settings, &key, record);
         }
         let hash = Damage::hash(&key);
-        match result.and_then(decode).inspect(|_| self.damage.was_whole(ctx, hash)) {
+        match result.and_then(decode).inspect(|_| self.damage.was_whole(hash)) {
             Ok(_) if self.read_only => {
                 for work in waiting {
                     refuse(ctx, work.from, work.id, Refused::ReadOnly);
@@ -374,9 +375,10 @@ impl Replica {
                 }
             }
             Err(error) => {
-                let is_free = self.damage.failed(ctx, hash);
+                self.damage.failed(ctx, hash);
                 for work in waiting {
-                    let replaces = is_free && matches!(work.job, Job::Merge { complete: true, .. });
+                    let replaces = matches!(work.job, Job::Merge { complete: true, .. })
+                        && self.damage.may_replace(ctx, hash, work.expires_us);
                     // Only a complete record can replace the damaged copy. After that, the other
                     // changes can be made.
                     if latch.record.is_none() && !replaces {
@@ -384,7 +386,7 @@ impl Replica {
                         continue;
                     }
                     if latch.record.is_none() {
-                        self.damage.was_whole(ctx, hash);
+                        self.damage.was_whole(hash);
                         ctx.reached(Branch::NewActor);
                         ctx.clock.renew_actor();
                         ctx.summary.forget(&ctx.settings.repair, &key);
