@@ -264,6 +264,31 @@ fn each_new_connection_takes_the_place_of_an_idle_one() {
     }
 }
 
+/// They allow no byte of a response, and each of their requests keeps its place.
+#[test]
+fn silent_clients_of_http2_do_not_keep_the_room_of_others() {
+    let settings = "{replication: {n: 1}, timing: {read_timeout_ms: 900, write_timeout_ms: 900}}";
+    let mut cluster = Cluster::start(1, settings);
+    let frame = |kind: u8, flags: u8, stream: u32, body: &[u8]| {
+        [&[0, 0, body.len() as u8, kind, flags], &stream.to_be_bytes()[..], body].concat()
+    };
+    let mut said = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec();
+    said.extend(frame(4, 0, 0, &[0, 4, 0, 0, 0, 0]));
+    // `GET http://x/`, from the static table of HPACK.
+    said.extend((1..400).step_by(2).flat_map(|id| frame(1, 5, id, b"\x82\x86\x84\x01\x01x")));
+    let mut silent = Vec::new();
+    until("the room is taken", || {
+        for _ in 0..8 {
+            let mut stream = std::net::TcpStream::connect(cluster.http(1)).unwrap();
+            std::io::Write::write_all(&mut stream, &said).unwrap();
+            silent.push(stream);
+        }
+        let answer = common::http::try_request(cluster.http(1), "GET", "/nothing", &[], b"");
+        answer.ok().filter(|response| response.status == 503)
+    });
+    cluster.wait_for(1, "/health/ready", 200);
+}
+
 #[test]
 fn a_node_that_waits_for_its_peers_tells_its_status() {
     let mut cluster = Cluster::prepare(3, QUICK);

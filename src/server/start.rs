@@ -352,6 +352,7 @@ fn serve_http(
 ) -> JoinHandle<io::Result<()>> {
     let until = closing.clone().cancelled_owned();
     let connections = http::Connections::new(listener, &node.config.cluster.timing);
-    let server = axum::serve(connections, http::router(node)).with_graceful_shutdown(until);
+    let router = http::router(node, Arc::clone(&connections.crowded));
+    let server = axum::serve(connections, router).with_graceful_shutdown(until);
     tokio::spawn(server.into_future())
 }

@@ -1,4 +1,4 @@
-//! The threads that wait for the disk, so that the driver never does.
+//! The threads that wait for the disk. The driver waits only for small commits to a quick one.
 //!
 //! ```text
 //!   driver ─ peek ──────────────► engine          memory answers at once, on the driver's thread
@@ -24,7 +24,7 @@ use quorate_engine::{Engine, EngineError, Peek, Write, wal};
 use quorate_protocol::storage::{BOOTSTRAPPED, STREAMED, needs_sync};
 use quorate_protocol::{Input, Ticket};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::thread::{self, JoinHandle};
 
 /// Threads that wait for reads from the disk.
@@ -36,6 +36,10 @@ const COMMIT_BYTES: usize = wal::MAX_BATCH_BYTES / 2;
 
 /// A commit that takes longer is slow.
 const SLOW_US: u64 = 5_000;
+
+/// After a commit that took longer than this, none counts as quick for a hundred times as long. A
+/// disk may be quick for small writes, and stall at each large one.
+const STALL_US: u64 = 50_000;
 
 /// So many quick commits in a row, and the driver may wait for a small one.
 const QUICK_COMMITS: u32 = 64;
@@ -78,6 +82,7 @@ pub struct Storage {
     clocks: Clocks,
     /// Since the last slow one.
     quick_commits: AtomicU32,
+    distrusted_until_us: AtomicU64,
     /// The last error of a read, and when it was logged.
     reported: Mutex<Reported>,
     /// Of commits.
@@ -224,6 +229,7 @@ impl Storage {
             waiting_bytes: AtomicUsize::new(0),
             clocks,
             quick_commits: AtomicU32::new(0),
+            distrusted_until_us: AtomicU64::new(0),
             reported: Mutex::default(),
             refused: Mutex::default(),
             threads: Mutex::default(),
@@ -325,7 +331,11 @@ impl Storage {
         let must_sync = |it: &Write| matches!(it, Write::Put { key, .. } if needs_sync(key));
         let sync = writes.iter().any(must_sync).then_some(SyncPolicy::Always);
         let result = self.engine.commit_with(writes, sync).map_err(|error| error.to_string());
-        let is_slow = self.clocks.true_us() - begun_us > SLOW_US;
+        let took_us = self.clocks.true_us() - begun_us;
+        if took_us > STALL_US {
+            self.distrusted_until_us.store(begun_us + 100 * took_us.min(1_000_000), Relaxed);
+        }
+        let is_slow = took_us > SLOW_US || begun_us < self.distrusted_until_us.load(Relaxed);
         let quick = if is_slow { 0 } else { self.quick_commits.load(Relaxed) + 1 };
         self.quick_commits.store(quick.min(QUICK_COMMITS), Relaxed);
         if let Err(error) = &result

@@ -11,6 +11,7 @@ use std::sync::{Arc, Weak};
 use std::task::{Context, Poll};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
+use tokio::sync::Notify;
 
 /// Each can hold half a MiB of headers.
 const MOST: usize = 2_048;
@@ -18,12 +19,18 @@ const MOST: usize = 2_048;
 /// So many are taken even if gRPC has used up the open files of clients.
 const LEAST: usize = 4;
 
+/// The least time between two looks at all connections.
+const SWEEP_US: u64 = 100_000;
+
 pub struct Connections {
     listener: Listener,
     clocks: Clocks,
     open: Vec<Weak<Activity>>,
     /// A connection that has sent or received within this time may wait for an answer.
     idle_us: u64,
+    /// Is told when a request finds no room. Silent clients may hold it with unread responses.
+    pub crowded: Arc<Notify>,
+    swept_us: u64,
 }
 
 pub struct Connection {
@@ -39,11 +46,29 @@ struct Activity {
     task: AtomicWaker,
 }
 
+impl Activity {
+    fn evict(&self) {
+        self.is_evicted.store(true, SeqCst);
+        self.task.wake();
+    }
+}
+
 impl Connections {
     pub fn new(listener: Listener, timing: &quorate_config::Timing) -> Connections {
         let idle_us =
             1_000 * (u64::from(timing.read_timeout_ms) + u64::from(timing.write_timeout_ms));
-        Connections { listener, clocks: Clocks::start(), open: Vec::new(), idle_us }
+        let (open, crowded, swept_us) = Default::default();
+        Connections { listener, clocks: Clocks::start(), open, idle_us, crowded, swept_us }
+    }
+
+    fn evict_all_idle(&mut self) {
+        let now_us = self.clocks.true_us();
+        if now_us >= self.swept_us + SWEEP_US {
+            self.swept_us = now_us;
+            let open = self.open.iter().filter_map(Weak::upgrade);
+            open.filter(|it| it.latest_us.load(SeqCst) + self.idle_us < now_us)
+                .for_each(|idle| idle.evict());
+        }
     }
 
     /// Without room for `new`, evicts the connection that has been idle longest.
@@ -63,8 +88,7 @@ impl Connections {
             let idlest = self.open.iter().map(latest_us).zip(0..).min();
             let (_, place) = idlest.filter(|(us, _)| *us < idle_since_us).ok_or(full)?;
             if let Some(idle) = self.open.swap_remove(place).upgrade() {
-                idle.is_evicted.store(true, SeqCst);
-                idle.task.wake();
+                idle.evict();
             }
             // Its task closes it.
             tokio::task::yield_now().await;
@@ -80,7 +104,13 @@ impl axum::serve::Listener for Connections {
 
     async fn accept(&mut self) -> (Connection, ()) {
         let stream = loop {
-            let new = self.listener.accept().await;
+            let new = tokio::select! {
+                new = self.listener.accept() => new,
+                () = self.crowded.notified() => {
+                    self.evict_all_idle();
+                    continue;
+                }
+            };
             if let Ok(stream) = self.make_room(new).await.inspect_err(note_refusal) {
                 break stream;
             }
