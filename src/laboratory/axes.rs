@@ -265,8 +265,8 @@ fn telling(value: &Value, values: &[Value]) -> Value {
     // Beside the same strategy with its defaults, every setting tells.
     let has_defaults = values.iter().any(|other| other.as_str() == Some(name));
     let tells = |(key, value): &(&String, &Value)| {
-        // A word may say what kind of strategy it is.
-        let is_kind = others.len() == 1 && value.is_string();
+        // A word may say what kind of strategy it is. A map is the strategy of a family.
+        let is_kind = others.len() == 1 && (value.is_string() || value.is_object());
         has_defaults
             || is_kind
             || others.iter().any(|(_, settings)| settings.get(*key) != Some(*value))

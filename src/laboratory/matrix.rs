@@ -104,6 +104,8 @@ impl Planned {
 /// Everything that will run, in order.
 #[derive(Clone, Debug)]
 pub struct Plan {
+    /// See `rings::are_drawn`.
+    pub draws_rings: Option<bool>,
     pub spec: Spec,
     pub trials: Vec<Planned>,
     /// The faults that were drawn, as YAML; empty if none was.
@@ -159,10 +161,8 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
             trials.push(planned);
         }
     }
-    if draws_rings {
-        crate::rings::draw(&mut trials);
-    }
-    Ok(Plan { spec, trials, drawn })
+    crate::rings::draw(&mut trials, draws_rings);
+    Ok(Plan { spec, trials, drawn, draws_rings })
 }
 
 /// Adds the cells of the first choice once more, under another name.

@@ -64,11 +64,13 @@ struct HashSlots {
     slots: u32,
     /// Whether `{tag}` in a key stands for the whole key.
     hash_tags: bool,
+    /// Each seed gives keys other slots, and slots other owners. 0: the slots of Redis Cluster.
+    seed: u64,
 }
 
 impl Default for HashSlots {
     fn default() -> Self {
-        HashSlots { slots: 16_384, hash_tags: true }
+        HashSlots { slots: 16_384, hash_tags: true, seed: 0 }
     }
 }
 
@@ -89,7 +91,8 @@ impl Partitioner for HashSlots {
         let mut held = Vec::new();
         let lists = (0..self.slots)
             .map(|slot| {
-                let list = owners(&firsts[slot as usize], slot, members, &racks, width, &mut held);
+                let salt = self.seed.rotate_left(u16::BITS) ^ u64::from(slot);
+                let list = owners(&firsts[slot as usize], salt, members, &racks, width, &mut held);
                 list.into_iter().map(|member| members[member].id).collect()
             })
             .collect::<Vec<Vec<NodeId>>>();
@@ -106,7 +109,11 @@ impl HashSlots {
 
     fn slot(&self, key: &[u8]) -> u32 {
         let hashed = if self.hash_tags { tag(key) } else { key };
-        u32::from(crc16(hashed)) & (self.slots - 1)
+        let hash = match self.seed {
+            0 => u32::from(crc16(hashed)),
+            seed => xxh3_64_with_seed(hashed, seed) as u32,
+        };
+        hash & (self.slots - 1)
     }
 
     /// For each slot, the members that have been its first owner, in the order of the joins.
@@ -141,10 +148,11 @@ fn weight(member: &Member) -> i128 {
 }
 
 /// The owners of one slot after all joins. `firsts` has the members that have been its first owner,
-/// in order. `held` is a buffer for the owners at each step, best score first.
+/// in order. `salt` is of the slot and the seed. `held` is a buffer for the owners at each step,
+/// best score first.
 fn owners(
     firsts: &[u32],
-    slot: u32,
+    salt: u64,
     members: &[Member],
     racks: &Racks,
     width: usize,
@@ -155,7 +163,7 @@ fn owners(
     let mut coming = firsts.iter().map(|first| *first as usize).peekable();
     let mut first = 0;
     for (joiner, member) in members.iter().enumerate() {
-        let score = score(member, slot);
+        let score = score(member, salt);
         if coming.next_if_eq(&joiner).is_some() {
             first = joiner;
         } else if held.len() == width
@@ -183,8 +191,8 @@ fn owners(
 /// The random score of a member for a slot. The lowest score is the best. The scores have an
 /// exponential distribution whose rate is the weight. So the chance to be the best is proportional
 /// to the weight.
-fn score(member: &Member, slot: u32) -> f64 {
-    let hash = xxh3_64_with_seed(&member.id.0.to_le_bytes(), u64::from(slot));
+fn score(member: &Member, salt: u64) -> f64 {
+    let hash = xxh3_64_with_seed(&member.id.0.to_le_bytes(), salt);
     // This uses the upper 53 bits. The result is between 0 and 1, but never equal to them.
     let uniform = ((hash >> 11) as f64 + 0.5) / (1u64 << 53) as f64;
     -logarithm(uniform) / f64::from(member.weight.max(1))
@@ -268,6 +276,13 @@ mod tests {
         assert_eq!(tag(b"foo{bar"), b"foo{bar");
         let plain = HashSlots { hash_tags: false, ..HashSlots::default() };
         assert_ne!(plain.slot(b"{user1000}.following"), plain.slot(b"user1000"));
+    }
+
+    #[test]
+    fn a_seed_moves_keys_and_keeps_those_of_a_tag_together() {
+        let seeded = HashSlots { seed: 7, ..HashSlots::default() };
+        assert_ne!(seeded.slot(b"user1000"), HashSlots::default().slot(b"user1000"));
+        assert_eq!(seeded.slot(b"{user1000}.following"), seeded.slot(b"user1000"));
     }
 
     #[test]

@@ -298,8 +298,8 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
         |name: &&String| are_simulated && !is_simulated(name.trim_start_matches("cluster."));
     let (ignored, names): (Vec<_>, Vec<_>) = names.into_iter().partition(is_ignored);
     let warning = ignored.iter().find_map(line).map(|_| NOT_SIMULATED.to_string());
-    let is_of_rings = |name: &&&String| name.starts_with("cluster.strategies.partitioning");
-    let rings = names.iter().filter(is_of_rings).find_map(line).map(|_| ONE_RING.to_string());
+    let rings = names.iter().filter_map(line).find(|line| line.contains("partitioning"));
+    let rings = rings.map(|_| ONE_RING.to_string());
     Ok(warning.into_iter().chain(rings).chain(names.iter().filter_map(line)).collect())
 }
 

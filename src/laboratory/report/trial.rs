@@ -373,7 +373,7 @@ pub struct RunInfo {
     /// By the label of a strategy on an axis: its settings that the label leaves out.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub tuned: BTreeMap<String, String>,
-    /// Whether each repeat has other tokens. None: no partitionings with tokens are compared.
+    /// Whether each trial has another ring. None: the ring is not expected to decide.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub draws_rings: Option<bool>,
     pub targets: Vec<Target>,

@@ -8,7 +8,7 @@ use crate::report::trial::Trial;
 /// The trials that would run beside those that are `there` already. Of a search only the first one
 /// is known.
 pub fn listing(plan: &Plan, there: &[Trial]) -> String {
-    let Plan { spec, trials, drawn } = plan;
+    let Plan { spec, trials, drawn, .. } = plan;
     let mut lines = vec![format!("{}: {}", spec.name, spec.question)];
     let finished: Vec<&String> = there.iter().filter(|it| !it.cut).map(|it| &it.id).collect();
     if !finished.is_empty() {

@@ -159,7 +159,7 @@ impl<'a> Runner<'a> {
             backend: setup::backends(plan),
             setup: setup::describe(&plan.trials),
             tuned: setup::tuned(plan),
-            draws_rings: crate::rings::were_drawn(&plan.trials),
+            draws_rings: plan.draws_rings,
             targets: setup::targets(plan),
             answer: spec.answer.clone(),
             expect: spec.expect.clone(),
@@ -208,7 +208,7 @@ impl<'a> Runner<'a> {
     }
 
     fn announce(&self) {
-        let Plan { spec, trials, drawn } = self.plan;
+        let Plan { spec, trials, drawn, .. } = self.plan;
         let number = trials.len();
         let expected = length(expected(self.plan));
         let (one, many) =
@@ -298,9 +298,8 @@ impl<'a> Runner<'a> {
         let (Mode::Open { .. }, Some(rate)) = (planned.cell.mode, planned.load.rate) else {
             return;
         };
-        let mut trial = trial.clone();
-        trial.judged.history = Vec::new();
-        self.searched.push((rate, trial));
+        self.searched.push((rate, trial.clone()));
+        self.searched.iter_mut().for_each(|(_, trial)| trial.judged.history = Vec::new());
         let (choice, spec) = (planned.cell.at_any_rate(), &self.plan.spec);
         let all = self.searched.iter().map(|(rate, trial)| (*rate, trial));
         let own: Vec<_> = all.filter(|(_, it)| it.cell.at_any_rate() == choice).collect();
@@ -309,8 +308,9 @@ impl<'a> Runner<'a> {
         let Some((rate, repeat)) = next else { return };
         let mut next = planned.clone();
         (next.cell.repeat, next.load.rate) = (repeat, Some(rate));
-        next.cell.mode = next.load.offered(self.plan.spec.phases.measure_s);
+        next.cell.mode = next.load.offered(spec.phases.measure_s);
         next.seed = matrix::mix(self.plan.spec.seed, self.work.len() as u64 + 1);
+        crate::rings::draw(std::slice::from_mut(&mut next), self.plan.draws_rings);
         self.work.push(next);
     }
 

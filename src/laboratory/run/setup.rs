@@ -204,7 +204,11 @@ mod tests {
             );
             let source = Source { file: "x.yaml".to_string(), text };
             let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
-            assert_eq!(crate::rings::were_drawn(&plan.trials), Some(are_drawn));
+            assert_eq!(plan.draws_rings, Some(are_drawn));
+            let rings = plan.trials.iter().map(|it| &it.cluster.strategies.partitioning);
+            let rings: std::collections::BTreeSet<_> =
+                rings.map(|it| json!(it).to_string()).collect();
+            assert_eq!(rings.len(), if are_drawn { 4 } else { 2 });
         }
     }
 
