@@ -38,6 +38,9 @@ use std::collections::BTreeMap;
 /// How far the offset may be above the lower bound. This allows for the time on the way.
 const SLACK_US: i64 = 5_000;
 
+/// A clock that has lost more was frozen, and is not only slow.
+const FREEZE_US: i64 = 100_000;
+
 /// Two clocks may drift apart by 1 µs in this many microseconds.
 const DRIFT_ONE_IN: u64 = 1_000;
 
@@ -56,6 +59,8 @@ pub(super) struct PeerClocks {
     starts_until_us: u64,
     /// When it was last noticed that this node's clock had stood still.
     woken_us: u64,
+    /// For how long it has in all.
+    pub frozen_us: u64,
 }
 
 struct PeerClock {
@@ -72,6 +77,8 @@ struct PeerClock {
     /// What its wall clock showed then.
     wall_us: u64,
     received: Received,
+    /// The batch that showed that the peer's clock had stood still. Earlier ones may be old.
+    woken_at: u64,
 }
 
 /// A bound of the offset between two clocks.
@@ -185,7 +192,11 @@ impl PeerClocks {
         if knows_us {
             peer_clock.sent_after(header, mono_us, self.woken_us);
         }
-        if difference < peer_clock.most_us(mono_us) || peer_clock.has_stood_still(mono_us) {
+        let has_woken = peer_clock.has_stood_still(mono_us);
+        if has_woken && difference - peer_clock.most_us(mono_us) > FREEZE_US {
+            peer_clock.woken_at = header.sequence;
+        }
+        if difference < peer_clock.most_us(mono_us) || has_woken {
             peer_clock.most = fresh;
         }
         if header.sent_us >= peer_clock.sent_us {
@@ -196,7 +207,7 @@ impl PeerClocks {
         let offset_us = peer_clock.offset_us(mono_us);
         let sent_us = header.sent_us.saturating_add_signed(peer_clock.most_us(mono_us));
         let is_known = knows_us || peer_clock.least.is_some() || mono_us < self.starts_until_us;
-        let offset_us = is_known.then_some(offset_us);
+        let offset_us = (is_known && header.sequence >= peer_clock.woken_at).then_some(offset_us);
         let least_us = peer_clock.least_us(mono_us);
         let earliest_us = least_us.map_or(0, |us| header.sent_us.saturating_add_signed(us));
         Some(Sender { newest, knows_us, sent_us, earliest_us, offset_us })
@@ -213,6 +224,7 @@ impl PeerClocks {
     /// This node's clock has stood still, so the offset to every peer is less.
     pub fn stood_still(&mut self, for_us: i64, mono_us: u64) {
         self.woken_us = mono_us;
+        self.frozen_us = self.frozen_us.saturating_add_signed(for_us);
         for floor in self.clocks.values_mut().filter_map(|clock| clock.floor.as_mut()) {
             floor.offset_us = floor.offset_us.saturating_sub(for_us);
         }
@@ -262,6 +274,7 @@ impl PeerClock {
             received_us,
             wall_us: 0,
             received,
+            woken_at: 0,
         }
     }
 

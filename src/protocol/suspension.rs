@@ -72,6 +72,12 @@ impl Node {
         }
     }
 
+    /// For how long this node knows to have been frozen, in all. Messages from before a freeze must
+    /// not get a later header: their deadlines would seem that much later.
+    pub fn frozen_us(&self) -> u64 {
+        self.peer_clocks.frozen_us
+    }
+
     fn age(&mut self, now: Now, frozen_us: i64, out: &mut Vec<Effect>) {
         self.peer_clocks.stood_still(frozen_us, now.mono_us);
         let (coordinator, _, mut ctx) = self.split(now, out);

@@ -45,6 +45,9 @@ const OUTBOX_BYTES: usize = 32 << 20;
 /// If a peer has had no connection for this long, all messages that wait for it are dropped.
 const STALE_US: u64 = 1_000_000;
 
+/// Messages that have waited through a longer freeze are dropped.
+const FROZEN_US: u64 = 100_000;
+
 /// How a node says that another one does not belong to its cluster.
 const DIFFERENT: &str = "are configured differently";
 
@@ -116,6 +119,8 @@ struct Link {
     /// When it last had a connection, or nothing to send. None: it is new.
     since_us: Option<u64>,
     faulty: Option<FaultyLink>,
+    /// [`Node::frozen_us`] when messages were left in the outbox. None: none were.
+    waits_since: Option<u64>,
 }
 
 struct Incoming {
@@ -160,6 +165,7 @@ impl Peers {
             id,
             number,
             address,
+            waits_since: None,
             has_left: false,
             _stop: stop.drop_guard(),
             socket: None,
@@ -204,6 +210,9 @@ impl Peers {
         let mut lost = Vec::new();
         for link in &mut self.links {
             let known = self.known.entry(link.id).or_default();
+            if link.waits_since.take().is_some_and(|us| node.frozen_us() - us > FROZEN_US) {
+                known.dropped += link.outbox.clear();
+            }
             let mut stamp = |frame: &mut Batch| {
                 known.sent += 1;
                 let header = node.header(link.id, now, known.sent);
@@ -227,6 +236,9 @@ impl Peers {
                 link.disconnect(&error.to_string());
                 lost.push(link.id);
             }
+        }
+        for link in &mut self.links {
+            link.waits_since = (!link.outbox.is_empty()).then(|| node.frozen_us());
         }
         lost
     }

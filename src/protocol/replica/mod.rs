@@ -190,7 +190,8 @@ impl Replica {
                 (request, Some(Job::Apply { change, context, attempt }))
             }
             Message::Merge { request, record, complete } => {
-                (request, Some(Job::Merge { record, complete }))
+                // Otherwise it is of a rebuild from before this node's start.
+                (request, Some(Job::Merge { record, complete: complete && sender.knows_us }))
             }
             Message::Prepare { request, ballot } => (request, Some(Job::Prepare { ballot })),
             Message::Accept { request, ballot, record } => {
