@@ -125,7 +125,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     validate::kinds(source, &spec, &cells)?;
     validate::commits(source, &cells, &spec.matrix)?;
     validate::prefixes(source, &cells, &spec.matrix)?;
-    let draws_rings = crate::rings::are_drawn(&cells);
+    let draws_rings = spec.draw_rings.then_some(true).or(crate::rings::are_drawn(&cells));
     let cells = keep(source, cells, &spec.only, "only:")?;
     let cells = keep(source, cells, only, "--only")?;
     // A filter may leave a target without work, but not a condition.

@@ -1,6 +1,7 @@
 //! Who owns what is a matter of chance, and may decide a comparison of partitionings.
 
 use super::matrix::Planned;
+use super::report::trial::Mode;
 use quorate_strategies::Choice;
 
 const SEED: &str = "seed";
@@ -12,12 +13,13 @@ pub fn are_drawn(cells: &[Planned]) -> Option<bool> {
     if all().any(|it| Some(it) != all().next()) {
         return Some(!all().any(|it| it.settings().get(SEED).is_some_and(|seed| seed != 0)));
     }
-    // How many keys two nodes have in common differs much from ring to ring.
-    let hits_two = |it: &Planned| {
-        let hit = || it.faults.iter().filter_map(|fault| fault.process());
-        u32::from(it.cluster.nodes) > it.cell.n && hit().any(|node| Some(node) != hit().next())
+    // Which keys a fault hits differs much from ring to ring.
+    let hits_some_keys = |it: &Planned| {
+        let has_load = it.cell.mode != Mode::Idle && it.target.name() == "quorate";
+        let is_uneven = it.faults.iter().any(|fault| fault.target() != "all");
+        has_load && is_uneven && u32::from(it.cluster.nodes) > it.cell.n
     };
-    cells.iter().any(hits_two).then_some(false)
+    cells.iter().any(hits_some_keys).then_some(false)
 }
 
 /// Gives each trial another ring, if [`are_drawn`] has said so.

@@ -85,6 +85,9 @@ pub struct Spec {
     /// smallest difference that the answer believes in.
     #[serde(default, skip_serializing_if = "is_false")]
     pub noise_floor: bool,
+    /// Give each trial another `seed` of the partitioning, so that the answer holds for any ring.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub draw_rings: bool,
     /// A matrix that makes more trials than this is refused. Without a word: 1,000.
     #[serde(default = "most_trials", skip_serializing_if = "is_most_trials")]
     #[schemars(range(min = 1))]

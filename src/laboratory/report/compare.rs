@@ -40,7 +40,7 @@ const NOT_SIMULATED: &str = "settings of engines, threads or connections differ,
 
 /// Nor with this one.
 const ONE_RING: &str = "the partitionings differ, and each run has one ring, whose luck no \
-                        interval covers: make them an axis of one experiment, which draws rings";
+                        interval covers: give both `draw_rings: true`";
 
 /// The earlier run alone, the later one alone, and both.
 const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
@@ -283,6 +283,10 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
         flatten(&serde_yaml::from_str(&text).unwrap_or_default(), "", &mut settings);
         Ok::<_, ReportError>(settings)
     };
+    let draw_rings = [before, after].iter().all(|folder| {
+        let info = std::fs::read(folder.join(files::RUN)).unwrap_or_default();
+        serde_json::from_slice::<Value>(&info).is_ok_and(|info| info["draws_rings"] == true)
+    });
     let (before, after) = (read(before)?, read(after)?);
     let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
     let line = |name: &&String| {
@@ -299,7 +303,7 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
     let (ignored, names): (Vec<_>, Vec<_>) = names.into_iter().partition(is_ignored);
     let warning = ignored.iter().find_map(line).map(|_| NOT_SIMULATED.to_string());
     let rings = names.iter().filter_map(line).find(|line| line.contains("partitioning"));
-    let rings = rings.map(|_| ONE_RING.to_string());
+    let rings = rings.filter(|_| !draw_rings).map(|_| ONE_RING.to_string());
     Ok(warning.into_iter().chain(rings).chain(names.iter().filter_map(line)).collect())
 }
 

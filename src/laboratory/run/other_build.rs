@@ -130,6 +130,7 @@ impl OtherBuild {
             // Whoever sees all trials repeats them.
             retry_disturbed: 0,
             noise_floor: false,
+            draw_rings: false,
             only: Vec::new(),
             ..cell.clone()
         };

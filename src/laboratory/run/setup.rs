@@ -213,6 +213,19 @@ mod tests {
     }
 
     #[test]
+    fn a_fault_of_some_nodes_meets_one_ring_unless_rings_are_drawn() {
+        let of = |more: &str| {
+            let text = format!("{{name: x, question: y, load: {{rate: 9}}, {more}}}");
+            let source = Source { file: "x.yaml".to_string(), text };
+            crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap().draws_rings
+        };
+        let fault = "faults: [{disk: {node: 1, full: true, at_s: 0}}]";
+        assert_eq!(of(&format!("cluster: {{nodes: 3}}, {fault}")), None);
+        assert_eq!(of(&format!("cluster: {{nodes: 5}}, {fault}")), Some(false));
+        assert_eq!(of(&format!("cluster: {{nodes: 5}}, {fault}, draw_rings: true")), Some(true));
+    }
+
+    #[test]
     fn settings_that_no_name_tells_are_told() {
         let text = "{name: x, question: y, load: {rate: 9}, matrix: {engine: [\
             {lsm: {sync: never, cache_mib: 8, bloom_bits: 0}}, {btree: {cache_mib: 8}}]}}";

@@ -27,8 +27,8 @@ const FAR: f64 = 1e6;
 const BUSY_LOAD: f64 = 0.4;
 /// So large a share of stale reads is said unasked.
 const MANY_STALE: f64 = 0.05;
-const ONE_RING: &str = "Mind that all repeats have one ring. Another `seed` of the partitioning \
-                        may give another answer.";
+const ONE_RING: &str = "Mind that all trials have one ring, and another may give another answer: \
+                        `draw_rings: true` tells.";
 const INTERVAL: &str = "gossip_interval_ms";
 
 /// How sure the answer is, with all that limits it.
