@@ -6,8 +6,8 @@
 //!   token = slot in the upper 14 bits, a hash of the key below: a slot is a range of tokens
 //! ```
 //!
-//! The slot of a key is the same as in Redis Cluster. This includes hash tags: of `{user1}:name`
-//! only `user1` is hashed, so all keys with this tag are on the same nodes.
+//! With `seed` 0, the slot of a key is the same as in Redis Cluster. Hash tags work with any seed:
+//! of `{user1}:name` only `user1` is hashed, so all keys with this tag are on the same nodes.
 //!
 //! # Which nodes own a slot
 //!

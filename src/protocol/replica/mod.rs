@@ -23,6 +23,7 @@
 //! * If a save fails, this replica refuses all changes until the node is restarted.
 //! * A request is refused before anything is changed if its epoch is another one, if its deadline
 //!   has passed, or if this node does not own the key.
+//! * A damaged copy is replaced only by a rebuild that began after its last use: see `damage`.
 //! * After a damaged copy was replaced, this replica uses a new actor id for its versions. It no
 //!   longer knows which versions it has created for the key with the old id.
 
