@@ -120,9 +120,9 @@ pub enum Message {
     /// client.
     Applied { id: RequestId, record: Record, token: Bytes },
     /// Asks a replica to merge this record into its own, and to store the result. This is used for
-    /// writes and for read repair. `complete`: the record contains every acknowledged write to the
-    /// key, so it may replace a damaged copy.
-    Merge { request: KeyRequest, record: Record, complete: bool },
+    /// writes and for read repair. `replaces`: the token of a damaged copy. The record contains all
+    /// that this copy has acknowledged.
+    Merge { request: KeyRequest, record: Record, replaces: Option<u64> },
     /// Answer to Apply, Merge and Accept: the record is durable, as the engine's `sync` setting
     /// defines it. `newer_version`: if the replica had a newer version than the one in the request
     /// before it got that one, the token of the newer version.
@@ -211,9 +211,10 @@ pub enum Refused {
     /// owners.
     #[error("this replica has an empty disk and reads its data from the others, which must run")]
     Bootstrapping,
-    /// The record of this replica is damaged. It has created no version.
-    #[error("this replica cannot read its copy: {0}")]
-    Unreadable(String),
+    /// The record of this replica is damaged. It has created no version. `token` holds until the
+    /// copy is used again.
+    #[error("this replica cannot read its copy: {error}")]
+    Unreadable { error: String, token: u64 },
     #[error("storage: {0}")]
     Storage(String),
 }

@@ -113,7 +113,7 @@ enums! {
     Message {
         1 Apply { request, change, context, attempt },
         2 Applied { id, record, token },
-        3 Merge { request, record, complete },
+        3 Merge { request, record, replaces },
         4 Stored { id, newer_version },
         5 Read { request },
         6 Found { id, record },
@@ -147,7 +147,7 @@ enums! {
         6 Storage(reason),
         7 ReadOnly,
         8 EarlierIncarnation,
-        9 Unreadable(reason),
+        9 Unreadable { error, token },
         10 Bootstrapping,
         11 OtherBallot { promised },
         12 DiskFull,

@@ -257,7 +257,7 @@ fn prune(ctx: &mut StepContext, key: &Bytes, record: &Record, note: Note) -> Not
         let pruned = ctx.resolver.pruned(record, time);
         for owner in ctx.owners(key).as_slice() {
             let (request, record) = (untracked(ctx, key), pruned.clone());
-            ctx.send(*owner, Message::Merge { request, record, complete: false });
+            ctx.send(*owner, Message::Merge { request, record, replaces: None });
         }
     }
     // An owner that loses the record has only its clock to go by.

@@ -17,20 +17,11 @@
 //! Tombstones are merged and repaired like any other record. A nearly full disk takes a repair only
 //! after the read has tried in vain to do without it.
 //!
-//! # Damaged copies
-//!
-//! An owner that cannot read its own copy of a record refuses to answer. The coordinator then
-//! starts a second read, which rebuilds the copy. It asks all other owners, merges their records,
-//! and replaces the damaged copy by the result. It needs all of them, since a write may have been
-//! acknowledged by the damaged copy and only one other. It also waits until no write in progress
-//! counts on the damaged copy any more. Client reads that need the copy wait, too.
-//!
-//! If W copies are damaged, or a majority, all others may lack a write. Then the copies are not
-//! replaced, and reads that need them fail. So with W = 1 no copy is ever replaced: it may be the
-//! only one, and the error may pass.
+//! A read also replaces damaged copies: see [`rebuild`].
 
 mod enough;
 mod moments;
+mod rebuild;
 
 use super::handoff::is_member;
 use super::purpose::Purpose;
@@ -65,6 +56,7 @@ pub(super) struct Read {
     refused: Set,
     /// Owners that have refused because their copy is damaged.
     unreadable: Set,
+    tokens: Vec<rebuild::Token>,
     /// The copy of a stand-in that the owners shall have.
     copy: Option<Record>,
     /// All records that were received, merged into one. It does not change after repair has begun,
@@ -131,6 +123,7 @@ impl Read {
             answered: Set::default(),
             refused: Set::default(),
             unreadable: Set::default(),
+            tokens: Vec::new(),
             copy: None,
             merged: None,
             up_to_date: Set::default(),
@@ -170,9 +163,6 @@ impl Read {
                 // It may need a new owner that this node has not heard yet.
                 return self.pause(ctx).min(self.deadline_us);
             }
-        } else if self.purpose == Purpose::Rebuild {
-            self.resume_at_us = ctx.now.mono_us + ctx.attempt_us();
-            return self.resume_at_us;
         }
         self.moments.asked_us = ctx.now.mono_us;
         self.hedge_at_us = ctx.now.mono_us + u64::from(ctx.settings.timing.hedge_ms) * 1_000;
@@ -273,6 +263,9 @@ impl Read {
     }
 
     fn decide(&mut self, ctx: &mut StepContext, id: RequestId) {
+        if self.waits_to_rebuild(ctx) {
+            return;
+        }
         // What a stand-in lacks, it need not get.
         self.up_to_date =
             self.up_to_date.union(self.answered.intersection(self.owners.stand_ins()));
@@ -296,13 +289,13 @@ impl Read {
         let record = self.merged.clone().unwrap_or_default();
         self.repairing.insert(position);
         ctx.counters.repair_merges += 1;
-        let complete = self.purpose == Purpose::Rebuild && self.unreadable.contains(position);
-        if complete {
+        let replaces = self.replaces(ctx, position);
+        if replaces.is_some() {
             let is_lost = self.merged.is_none();
             ctx.reached(if is_lost { Branch::NothingLeftOfCopy } else { Branch::RebuiltCopy });
         }
         let request = self.request(id, position);
-        ctx.send(self.owners.at(position), Message::Merge { request, record, complete });
+        ctx.send(self.owners.at(position), Message::Merge { request, record, replaces });
     }
 
     /// An owner has answered after `merged` was fixed. If its record is stale, it is repaired. If
@@ -342,7 +335,7 @@ impl Read {
         for position in others.positions() {
             ctx.counters.repair_merges += 1;
             let (request, record) = (self.request(UNTRACKED, position), record.clone());
-            ctx.send(self.owners.at(position), Message::Merge { request, record, complete: false });
+            ctx.send(self.owners.at(position), Message::Merge { request, record, replaces: None });
         }
     }
 
@@ -420,11 +413,8 @@ impl Read {
         }
         self.repairing.remove(position);
         self.refused.insert(position);
-        if matches!(reason, Refused::Unreadable(_)) {
-            self.unreadable.insert(position);
-            if self.purpose != Purpose::Rebuild {
-                self.follow_up = Some(FollowUp::Rebuild);
-            }
+        if let Refused::Unreadable { token, .. } = reason {
+            self.met_damage(ctx, position, token);
         }
         self.met_full_disk |= matches!(reason, Refused::DiskFull);
         let is_last_chance = self.hedge_at_us == u64::MAX || !self.may_do_without(ctx);

@@ -262,7 +262,7 @@ impl Write {
             {
                 self.current.asked.insert(position);
                 let (request, record) = (self.request(id, position), issued.record.clone());
-                ctx.send(owner, Message::Merge { request, record, complete: false });
+                ctx.send(owner, Message::Merge { request, record, replaces: None });
             }
         }
         self.current.issued = Some(issued);
@@ -337,7 +337,7 @@ impl Write {
             }
             return;
         }
-        if matches!(reason, Refused::Unreadable(_)) {
+        if matches!(reason, Refused::Unreadable { .. }) {
             self.follow_up = Some(FollowUp::Rebuild);
         }
         if !self.current.refused.insert(position) || self.state != State::Waiting {

@@ -48,7 +48,7 @@ pub(super) fn make_change(
     let is_linearizable = ctx.is_linearizable(&key[storage::prefix_bytes(key)..]);
     let (mut token, mut newer_version, mut promises) = (None, None, false);
     // What replaces a lost disk or a damaged copy was written long before it comes.
-    let is_old = id == RESTORED || matches!(job, Job::Merge { complete: true, .. });
+    let is_old = id == RESTORED || matches!(job, Job::Merge { replaces: Some(_), .. });
     let brought = job.begins_a_write().then(|| job.bytes());
     let made = match job {
         Job::Apply { change, context, attempt } => {

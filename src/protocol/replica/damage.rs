@@ -1,60 +1,62 @@
 //! Which unreadable copies may be replaced.
 //!
 //! A rebuild brings what the other owners had when it asked them. An error may pass and return, and
-//! in between the copy may have acknowledged or shown something newer. So it is replaced only if
-//! this incarnation has known it as unreadable, and has not used it, since the rebuild began.
+//! in between the copy may have acknowledged or shown something newer. So each refusal has a
+//! fencing token, which ends with the next use of the copy and with a restart. The rebuild learns
+//! it before it asks the others, and replaces the copy only if the token still holds.
 
 use crate::step_context::StepContext;
+use quorate_api::Refused;
 use std::collections::BTreeMap;
 use xxhash_rust::xxh3::xxh3_64;
 
 /// While so many copies are watched, no further one is replaced.
 const WATCHED_MAX: usize = 1 << 16;
 
-/// The copies that could not be read lately, by the hashes of their storage keys.
-#[derive(Default)]
-pub(super) struct Damage(BTreeMap<u64, Watched>);
+pub(super) struct Damage {
+    /// The copies that could not be read lately, by the hashes of their storage keys.
+    watched: BTreeMap<u64, Watched>,
+    last_token: u64,
+}
 
 struct Watched {
-    /// Since when it has been unreadable without a break.
-    since_us: u64,
+    token: u64,
     failed_us: u64,
 }
 
-/// From the beginning of a rebuild to its deadline.
-fn rebuild_us(ctx: &StepContext) -> u64 {
-    ctx.attempt_us() + u64::from(ctx.settings.timing.read_timeout_ms) * 1_000
-}
-
 impl Damage {
+    /// `sequence` is drawn for each incarnation.
+    pub fn new(sequence: u64) -> Damage {
+        Damage { watched: BTreeMap::new(), last_token: sequence }
+    }
+
     pub fn hash(storage_key: &[u8]) -> u64 {
         xxh3_64(storage_key)
     }
 
-    pub fn failed(&mut self, ctx: &StepContext, hash: u64) {
-        let now_us = ctx.now.mono_us;
-        if self.0.len() < WATCHED_MAX || self.0.contains_key(&hash) {
-            let first = Watched { since_us: now_us, failed_us: now_us };
-            self.0.entry(hash).or_insert(first).failed_us = now_us;
+    /// The copy could not be read. Returns the refusal.
+    pub fn failed(&mut self, ctx: &StepContext, hash: u64, error: String) -> Refused {
+        self.last_token = self.last_token.wrapping_add(1);
+        let (mut token, failed_us) = (self.last_token, ctx.now.mono_us);
+        if self.watched.len() < WATCHED_MAX || self.watched.contains_key(&hash) {
+            let watched = self.watched.entry(hash).or_insert(Watched { token, failed_us });
+            (watched.failed_us, token) = (failed_us, watched.token);
         }
+        Refused::Unreadable { error, token }
     }
 
-    /// Whether the rebuild with this deadline may replace the copy.
-    pub fn may_replace(&self, ctx: &StepContext, hash: u64, deadline_us: u64) -> bool {
-        // It is of another clock, and may seem early. Then only the next rebuild succeeds.
-        let deadline_us = deadline_us.saturating_add(crate::wheel::TICK_US);
-        self.0.get(&hash).is_some_and(|it| {
-            it.since_us + rebuild_us(ctx) <= deadline_us
-                && it.since_us + ctx.attempt_us() <= ctx.now.mono_us
-        })
+    pub fn may_replace(&self, hash: u64, token: u64) -> bool {
+        self.watched.get(&hash).is_some_and(|it| it.token == token)
     }
 
     /// The copy was read, changed or replaced.
     pub fn was_whole(&mut self, hash: u64) {
-        self.0.remove(&hash);
+        self.watched.remove(&hash);
     }
 
+    /// Forgets the copies that no rebuild is under way for.
     pub fn forget_old(&mut self, ctx: &StepContext) {
-        self.0.retain(|_, it| ctx.now.mono_us < it.failed_us + 2 * rebuild_us(ctx));
+        let rebuild_us = ctx.attempt_us() + u64::from(ctx.settings.timing.read_timeout_ms) * 1_000;
+        self.watched.retain(|_, it| ctx.now.mono_us < it.failed_us + 2 * rebuild_us);
     }
 }

@@ -20,9 +20,8 @@ pub(super) struct Work {
 pub(super) enum Job {
     /// Create a version for a client's change.
     Apply { change: Box<Change>, context: Option<Bytes>, attempt: Attempt },
-    /// Merge a record that another node has sent. `complete`: the record contains every
-    /// acknowledged write to the key, so it may replace a damaged copy.
-    Merge { record: Record, complete: bool },
+    /// Merge a record that another node has sent. `replaces`: the token of a damaged copy.
+    Merge { record: Record, replaces: Option<u64> },
     /// Promise a ballot for a linearizable key.
     Prepare { ballot: Ballot },
     /// Accept the value of a linearizable key.

@@ -154,7 +154,7 @@ impl Replica {
                 wasted_until_us: 0,
                 arrivals: Arrivals::default(),
             },
-            damage: Damage::default(),
+            damage: Damage::new(sequence),
             queued: 0,
             limit: in_flight_each.saturating_mul(coordinators).min(quorate_config::IN_FLIGHT_MAX),
             read_only: false,
@@ -190,9 +190,8 @@ impl Replica {
             Message::Apply { request, change, context, attempt } => {
                 (request, Some(Job::Apply { change, context, attempt }))
             }
-            Message::Merge { request, record, complete } => {
-                // Otherwise it is of a rebuild from before this node's start.
-                (request, Some(Job::Merge { record, complete: complete && sender.knows_us }))
+            Message::Merge { request, record, replaces } => {
+                (request, Some(Job::Merge { record, replaces }))
             }
             Message::Prepare { request, ballot } => (request, Some(Job::Prepare { ballot })),
             Message::Accept { request, ballot, record } => {
@@ -252,7 +251,7 @@ impl Replica {
     /// Merges a record that this node has fetched from another owner.
     pub fn restore(&mut self, ctx: &mut StepContext, key: &[u8], record: Record) {
         let (from, storage_key) = (ctx.settings.id, ctx.routing.storage_key(key));
-        let job = Job::Merge { record, complete: false };
+        let job = Job::Merge { record, replaces: None };
         let (id, sent_us, expires_us) = (RESTORED, u64::MAX, u64::MAX);
         self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, job });
     }
@@ -325,10 +324,7 @@ impl Replica {
             Some(Load::Change { key, first }) => self.make_waiting_changes(ctx, key, first, result),
             Some(Load::Read { from, id, expires_us, syncs, hash }) => {
                 match result.and_then(decode).inspect(|_| self.damage.was_whole(hash)) {
-                    Err(error) => {
-                        self.damage.failed(ctx, hash);
-                        refuse(ctx, from, id, Refused::Unreadable(error));
-                    }
+                    Err(error) => refuse(ctx, from, id, self.damage.failed(ctx, hash, error)),
                     Ok(_) if is_expired(ctx, expires_us) => refuse(ctx, from, id, Refused::Expired),
                     Ok(record) if syncs => {
                         let answer = Confirmation::Found(record);
@@ -377,14 +373,13 @@ impl Replica {
                 }
             }
             Err(error) => {
-                self.damage.failed(ctx, hash);
+                let refusal = self.damage.failed(ctx, hash, error);
                 for work in waiting {
-                    let replaces = matches!(work.job, Job::Merge { complete: true, .. })
-                        && self.damage.may_replace(ctx, hash, work.expires_us);
-                    // Only a complete record can replace the damaged copy. After that, the other
-                    // changes can be made.
+                    let replaces = matches!(work.job, Job::Merge { replaces: Some(token), .. }
+                        if self.damage.may_replace(hash, token));
+                    // After the copy is replaced, the other changes can be made.
                     if latch.record.is_none() && !replaces {
-                        refuse(ctx, work.from, work.id, Refused::Unreadable(error.clone()));
+                        refuse(ctx, work.from, work.id, refusal.clone());
                         continue;
                     }
                     if latch.record.is_none() {
@@ -447,7 +442,7 @@ fn refuse(ctx: &mut StepContext, to: NodeId, id: RequestId, reason: Refused) {
         | Refused::ReadOnly
         | Refused::DiskFull
         | Refused::Storage(_)
-        | Refused::Unreadable(_) => ctx.counters.refused_storage += 1,
+        | Refused::Unreadable { .. } => ctx.counters.refused_storage += 1,
     }
     ctx.send(to, Message::Refused { id, reason });
 }

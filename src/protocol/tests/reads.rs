@@ -74,7 +74,7 @@ fn a_replica_that_refuses_is_replaced_at_once() {
     let before_us = cluster.now_us;
     assert_eq!(values(cluster.call(1, get("apple"))), ["red"]);
     assert!(cluster.now_us - before_us < 10 * MS, "no need to wait for the hedge");
-    assert_eq!(cluster.counters(1).refused_storage, 1);
+    assert_eq!(cluster.counters(1).refused_storage, 2, "the read, and the rebuild");
     cluster.settle();
 }
 

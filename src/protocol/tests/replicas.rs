@@ -82,7 +82,7 @@ fn of_key(id: RequestId) -> KeyRequest {
 }
 
 fn merge(id: RequestId, record: Record) -> Message {
-    Message::Merge { request: of_key(id), record, complete: false }
+    Message::Merge { request: of_key(id), record, replaces: None }
 }
 
 fn read(id: RequestId) -> Message {
@@ -234,7 +234,7 @@ fn bytes_that_are_no_record_are_an_error_and_not_a_panic() {
         let junk = Ok(Some(Bytes::from_static(b"junk")));
         let answer = sent(&solo.step(Input::Loaded { ticket, result: junk }));
         match answer.as_slice() {
-            [Message::Refused { id: refused, reason: Refused::Unreadable(_) }] => {
+            [Message::Refused { id: refused, reason: Refused::Unreadable { .. } }] => {
                 assert_eq!(*refused, id);
             }
             other => panic!("expected one refusal, found {other:?}"),

@@ -141,7 +141,7 @@ fn reason() -> impl Strategy<Value = quorate_api::Refused> {
         Just(R::Bootstrapping),
         Just(R::EarlierIncarnation),
         ".{0,9}".prop_map(R::Resolver),
-        ".{0,9}".prop_map(R::Unreadable),
+        (".{0,9}", any::<u64>()).prop_map(|(error, token)| R::Unreadable { error, token }),
         ".{0,9}".prop_map(R::Storage),
     ]
 }
@@ -176,8 +176,8 @@ fn about_keys() -> impl Strategy<Value = Message> {
             record,
             token
         }),
-        (request(), record(), any::<bool>()).prop_map(|(request, record, complete)| {
-            Message::Merge { request, record, complete }
+        (request(), record(), any::<Option<u64>>()).prop_map(|(request, record, replaces)| {
+            Message::Merge { request, record, replaces }
         }),
         (any::<u64>(), context())
             .prop_map(|(id, newer_version)| Message::Stored { id, newer_version }),

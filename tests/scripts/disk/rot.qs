@@ -21,7 +21,7 @@ n1 holds shape: round (n1 at 10.550 ms); record bd6d
     11.500 ms  n1 get shape: round (one, 1 of 3) after 0.000 ms
 n1 runs, ready, epoch 1; sees n2 up, n3 up
 n1 waits for reads 1
-n1 counts hedges 1, refused for the storage 1
+n1 counts hedges 1, refused for the storage 2
 
 # A damaged log is not replayed: the node does not start, and its disk must be replaced.
 crash n1

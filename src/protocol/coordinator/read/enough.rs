@@ -40,11 +40,6 @@ impl Read {
                 && self.may_rebuild(ctx))
     }
 
-    /// Whether damaged copies may be replaced: fewer than W are damaged, and no majority.
-    pub(super) fn may_rebuild(&self, ctx: &StepContext) -> bool {
-        self.unreadable.len() < crate::bootstrap::written(ctx.settings, ctx.settings.replication.n)
-    }
-
     /// An owner refuses or is slow. A handoff goes on with the others.
     pub(super) fn go_on_with_fewer(&mut self, ctx: &mut StepContext, id: RequestId) {
         let Purpose::Handoff { to } = self.purpose else { return };
