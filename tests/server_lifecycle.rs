@@ -4,6 +4,7 @@ use crate::common;
 use crate::common::Cluster;
 use rustix::process::Signal;
 use std::fs;
+use std::io::Write;
 use std::net::TcpListener;
 use std::process::{Command, ExitStatus};
 use std::time::{Duration, Instant};
@@ -272,21 +273,35 @@ fn silent_clients_of_http2_do_not_keep_the_room_of_others() {
     let frame = |kind: u8, flags: u8, stream: u32, body: &[u8]| {
         [&[0, 0, body.len() as u8, kind, flags], &stream.to_be_bytes()[..], body].concat()
     };
-    let mut said = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec();
-    said.extend(frame(4, 0, 0, &[0, 4, 0, 0, 0, 0]));
-    // `GET http://x/`, from the static table of HPACK.
-    said.extend((1..400).step_by(2).flat_map(|id| frame(1, 5, id, b"\x82\x86\x84\x01\x01x")));
-    let mut silent = Vec::new();
-    until("the room is taken", || {
-        for _ in 0..8 {
-            let mut stream = std::net::TcpStream::connect(cluster.http(1)).unwrap();
-            std::io::Write::write_all(&mut stream, &said).unwrap();
-            silent.push(stream);
-        }
-        let answer = common::http::try_request(cluster.http(1), "GET", "/nothing", &[], b"");
-        answer.ok().filter(|response| response.status == 503)
-    });
-    cluster.wait_for(1, "/health/ready", 200);
+    // In HPACK: `GET http://x/`, whose response is not read, and a call whose request never comes.
+    let call = b"\x83\x86\x01\x01x\x04\x16/quorate.v1.Store/Call\x0f\x10\x10application/grpc";
+    let get: &[u8] = b"\x82\x86\x84\x01\x01x";
+    for (address, flags, head) in [(cluster.http(1), 5, get), (cluster.grpc(1), 4, call)] {
+        let mut said = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec();
+        said.extend(frame(4, 0, 0, &[0, 4, 0, 0, 0, 0]));
+        said.extend((1..256).step_by(2).flat_map(|id| frame(1, flags, id, head)));
+        let mut silent = Vec::new();
+        let is_full = || {
+            let answer = common::http::try_request(cluster.http(1), "GET", "/nothing", &[], b"");
+            answer.ok().map(|response| response.status == 503)
+        };
+        until("the room is taken", || {
+            for _ in 0..8 {
+                let mut stream = std::net::TcpStream::connect(address).unwrap();
+                stream.write_all(&said).unwrap();
+                silent.push(stream);
+            }
+            is_full().filter(|it| *it)
+        });
+        until("the room is free", || {
+            // A gRPC client that lives keeps its connection alive.
+            for stream in silent.iter_mut().filter(|_| address == cluster.grpc(1)) {
+                let _ = stream.write_all(&frame(6, 0, 0, &[0; 8]));
+            }
+            is_full().filter(|it| !it)
+        });
+        cluster.wait_for(1, "/health/ready", 200);
+    }
 }
 
 #[test]

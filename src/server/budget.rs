@@ -1,6 +1,7 @@
 //! Bounds the memory of all large bodies and messages outside the driver's loop together, however
 //! slowly clients send or read them.
 
+use crate::connection::Watched;
 use bytes::Bytes;
 use quorate_api::Failure;
 use std::sync::Arc;
@@ -11,9 +12,12 @@ const ALL_BYTES: usize = 512 << 20;
 /// A smaller body is counted with its call, and is always allowed.
 pub const SMALL_BYTES: usize = 64 << 10;
 
-/// The bytes of all shares.
-#[derive(Clone, Default)]
-pub struct Budget(Arc<AtomicUsize>);
+#[derive(Clone)]
+pub struct Budget {
+    /// The bytes of all shares.
+    all: Arc<AtomicUsize>,
+    watched: Arc<Watched>,
+}
 
 /// A part of the budget, until it is dropped.
 pub struct Share {
@@ -27,13 +31,18 @@ struct Counted {
 }
 
 impl Budget {
-    /// Room for `bytes`. None: so little needs none.
+    pub fn new(watched: Arc<Watched>) -> Budget {
+        Budget { all: Arc::default(), watched }
+    }
+
+    /// Room for `bytes`. None: so little needs none. Without room, idle connections are closed.
     pub fn take(&self, bytes: usize) -> Result<Option<Share>, Failure> {
         if bytes <= SMALL_BYTES {
             return Ok(None);
         }
-        let share = Share { all: Arc::clone(&self.0), bytes };
-        if self.0.fetch_add(bytes, Relaxed) + bytes > ALL_BYTES {
+        let share = Share { all: Arc::clone(&self.all), bytes };
+        if self.all.fetch_add(bytes, Relaxed) + bytes > ALL_BYTES {
+            self.watched.evict_all_idle();
             let what = "too many large bodies are being sent and received".to_string();
             return Err(Failure::Overloaded { what });
         }

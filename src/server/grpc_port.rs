@@ -11,6 +11,7 @@
 //! TLS will have its place before the first byte of either.
 
 use super::budget::Budget;
+use super::connection::Connection;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::join;
@@ -79,7 +80,7 @@ impl GrpcPort {
     pub async fn listen(
         self: Arc<Self>,
         mut listener: Listener,
-        grpc: mpsc::Sender<io::Result<TcpStream>>,
+        grpc: mpsc::Sender<io::Result<Connection>>,
     ) {
         let connections = TaskTracker::new();
         let mut strangers = VecDeque::new();
@@ -98,7 +99,7 @@ impl GrpcPort {
     async fn admit(
         self: Arc<Self>,
         mut stream: TcpStream,
-        grpc: mpsc::Sender<io::Result<TcpStream>>,
+        grpc: mpsc::Sender<io::Result<Connection>>,
         mut evicted: mpsc::Receiver<()>,
     ) {
         let mut frames = Frames::default();
@@ -111,7 +112,7 @@ impl GrpcPort {
         let Some(first) = first.transpose() else {
             match check_room(&stream, FOR_CLIENTS) {
                 // The node stops if nobody takes it.
-                Ok(()) => drop(grpc.send(Ok(stream)).await),
+                Ok(()) => drop(grpc.send(Ok(self.node.watched.add(stream, false))).await),
                 Err(error) => note_refusal(&error),
             }
             return;

@@ -1,8 +1,12 @@
 //! Access to the running node for HTTP and for unary gRPC calls.
 
+use super::budget::Budget;
+use super::clocks::Clocks;
+use super::connection::Watched;
 use super::inbox::{Gone, Inbound, Report, Sender};
 use super::shared::Shared;
 use super::space;
+use super::storage::Storage;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_config::NodeConfig;
 use quorate_protocol::{Health, MemberChange};
@@ -25,19 +29,42 @@ pub struct NodeHandle {
     pub inbox: Sender,
     pub shared: Arc<Shared>,
     pub config: NodeConfig,
-    pub clocks: super::clocks::Clocks,
-    pub storage: Arc<super::storage::Storage>,
-    pub bodies: super::budget::Budget,
+    pub clocks: Clocks,
+    pub storage: Arc<Storage>,
+    pub bodies: Budget,
     /// Large HTTP responses are made and large gRPC messages are decoded one at a time. Small ones
     /// pass between them.
     pub large_messages: Arc<tokio::sync::Mutex<()>>,
     /// The same for the batches of sessions, which take far longer: nobody else waits for them.
     pub large_batches: Arc<tokio::sync::Mutex<()>>,
     /// Open calls of gRPC and HTTP. Large bodies leave room for them.
-    pub calls: super::budget::Budget,
+    pub calls: Budget,
+    pub watched: Arc<Watched>,
 }
 
 impl NodeHandle {
+    pub fn new(
+        inbox: &Sender,
+        shared: &Arc<Shared>,
+        config: NodeConfig,
+        clocks: Clocks,
+        storage: &Arc<Storage>,
+    ) -> NodeHandle {
+        let watched = Arc::new(Watched::new(&config.cluster.timing));
+        NodeHandle {
+            inbox: inbox.clone(),
+            shared: Arc::clone(shared),
+            config,
+            clocks,
+            storage: Arc::clone(storage),
+            bodies: Budget::new(Arc::clone(&watched)),
+            large_messages: Arc::default(),
+            large_batches: Arc::default(),
+            calls: Budget::new(Arc::clone(&watched)),
+            watched,
+        }
+    }
+
     /// Notes that the head of a request was read.
     pub fn begin(&self, request: &mut axum::extract::Request) {
         request.extensions_mut().insert(Begun(self.clocks.now().mono_us));

@@ -43,6 +43,7 @@
 mod budget;
 mod checkpoint;
 mod clocks;
+mod connection;
 mod driver;
 mod faults;
 mod grpc;

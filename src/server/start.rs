@@ -237,17 +237,7 @@ impl Running {
             state: State::new(effects),
         };
         let driver = tokio::task::spawn_blocking(move || driver.run());
-        let node = Arc::new(NodeHandle {
-            inbox: inbox.clone(),
-            shared: Arc::clone(&shared),
-            config,
-            clocks,
-            storage: Arc::clone(&storage),
-            bodies: Default::default(),
-            large_messages: Default::default(),
-            large_batches: Default::default(),
-            calls: Default::default(),
-        });
+        let node = Arc::new(NodeHandle::new(&inbox, &shared, config, clocks, &storage));
         tokio::spawn(watch_space(Arc::clone(&node)));
         let grpc = serve_grpc(listeners.grpc, &node, &closing, &ended);
         let http = serve_http(listeners.http, node, &closing);
@@ -351,8 +341,7 @@ fn serve_http(
     closing: &CancellationToken,
 ) -> JoinHandle<io::Result<()>> {
     let until = closing.clone().cancelled_owned();
-    let connections = http::Connections::new(listener, &node.config.cluster.timing);
-    let router = http::router(node, Arc::clone(&connections.crowded));
-    let server = axum::serve(connections, router).with_graceful_shutdown(until);
+    let connections = http::Connections::new(listener, Arc::clone(&node));
+    let server = axum::serve(connections, http::router(node)).with_graceful_shutdown(until);
     tokio::spawn(server.into_future())
 }

@@ -2,6 +2,7 @@
 
 use crate::HTTP2_STREAM_BYTES;
 use crate::budget::SMALL_BYTES;
+use crate::connection::Activity;
 use crate::handle::NodeHandle;
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -65,10 +66,15 @@ pub async fn count(
     let Ok(call) = node.calls.take(HTTP2_STREAM_BYTES as usize) else {
         return Status::resource_exhausted("too many gRPC calls and sessions are open").into_http();
     };
+    let activity = request.extensions().get::<Arc<Activity>>().cloned();
+    let touch = move || activity.iter().for_each(|it| it.touch());
+    touch();
+    let touch_again = touch.clone();
     let (budget, mut buffer, mut share) = (node.bodies.clone(), Buffer::default(), None);
     // Its list of ids takes eight times as much once it is decoded.
     let must_be_small = request.uri().path().ends_with("/ChangeMembers");
     let received = move |part: Bytes| {
+        touch();
         buffer.follow(&part);
         drop(share.take());
         share = budget.take(buffer.largest)?;
@@ -83,6 +89,7 @@ pub async fn count(
     let response = next.run(request).await;
     let sent = move |part| {
         let _until_the_end = &call;
+        touch_again();
         node.bodies.keep(part)
     };
     // An error has its status in the headers, which must end the stream.

@@ -61,10 +61,9 @@ use axum::routing::{get, post, put};
 pub use connections::Connections;
 pub use error::Problem;
 use std::sync::Arc;
-use tokio::sync::Notify;
 
 /// All routes of a node.
-pub fn router(node: Arc<NodeHandle>, crowded: Arc<Notify>) -> Router {
+pub fn router(node: Arc<NodeHandle>) -> Router {
     Router::new()
         .nest("/v1", versioned(&node))
         .nest("/api/v1", versioned(&node))
@@ -73,7 +72,7 @@ pub fn router(node: Arc<NodeHandle>, crowded: Arc<Notify>) -> Router {
         .route("/metrics", get(metrics))
         .fallback(unknown_path)
         .method_not_allowed_fallback(wrong_method)
-        .layer(from_fn_with_state((Arc::clone(&node), crowded), count))
+        .layer(from_fn_with_state(Arc::clone(&node), count))
         .with_state(node)
 }
 
@@ -89,15 +88,10 @@ fn versioned(node: &Arc<NodeHandle>) -> Router<Arc<NodeHandle>> {
 }
 
 /// Counts a request until its client has read the response. One connection of HTTP/2 has hundreds.
-async fn count(
-    State((node, crowded)): State<(Arc<NodeHandle>, Arc<Notify>)>,
-    request: Request,
-    next: Next,
-) -> Response {
+async fn count(State(node): State<Arc<NodeHandle>>, request: Request, next: Next) -> Response {
     // A node that is only busy must not be restarted.
     let bytes = if request.uri().path() == "/health/live" { 0 } else { 2 * SMALL_BYTES };
     let Ok(call) = node.calls.take(bytes) else {
-        crowded.notify_one();
         return Problem::unavailable("too many requests are open").into_response();
     };
     let (head, body) = next.run(request).await.into_parts();
