@@ -52,6 +52,9 @@ const ROOM_BYTES: usize = 8 << 10;
 /// What the engine adds to a key and its value in a batch, at most.
 const ENTRY_BYTES: usize = 15;
 
+/// What it adds to a small batch, at most.
+const FRAMING_BYTES: usize = 256;
+
 /// Where saves are committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Commits {
@@ -303,7 +306,7 @@ impl Storage {
             && self.waiting_bytes() == 0
             && saves.bytes < SMALL_BYTES
             && saves.tickets.len() <= SMALL_SAVES
-            && self.engine.has_room()
+            && self.engine.has_room((saves.bytes + FRAMING_BYTES) as u64)
     }
 
     /// Bytes that wait for the disk.

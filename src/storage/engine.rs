@@ -110,8 +110,9 @@ pub trait Engine: Send + Sync {
     /// which is quicker than one after the other. Never blocks.
     fn prefetch(&self, _keys: &mut dyn Iterator<Item = &[u8]>) {}
 
-    /// Whether a small commit would wait for nothing but its own sync: no flush, no throttle.
-    fn has_room(&self) -> bool {
+    /// Whether a small commit would wait for nothing but its own sync: no flush, no throttle, no
+    /// zeros that are written ahead. Never blocks.
+    fn has_room(&self, _bytes: u64) -> bool {
         true
     }
 

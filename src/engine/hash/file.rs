@@ -184,6 +184,11 @@ impl Writer {
         Location { file: file.number, offset, bytes }
     }
 
+    /// Whether so many bytes fit into the zeros that were written ahead.
+    pub fn has_room(&self, bytes: u64) -> bool {
+        u64::from(self.offset) + bytes <= self.file_bytes
+    }
+
     /// Writes the buffer to the file. The entries are not durable yet. Returns their size.
     pub fn write(&mut self, will_sync: bool) -> Result<u64, EngineError> {
         let bytes = self.buffer.len() as u64;

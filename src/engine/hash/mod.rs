@@ -139,6 +139,11 @@ impl Engine for HashLog {
         self.store.commit(batch, sync)
     }
 
+    fn has_room(&self, bytes: u64) -> bool {
+        let writes_zeros = self.store.options.sync == SyncPolicy::Always;
+        self.store.active.try_lock().is_some_and(|it| !writes_zeros || it.has_room(bytes))
+    }
+
     fn peek(&self, key: &[u8]) -> Result<Peek, EngineError> {
         if self.store.keydir.read().location(key).is_some() {
             return Ok(Peek::OnDisk);

@@ -233,8 +233,10 @@ impl Engine for Lsm {
         self.tree.shared.versions.current().active.prefetch(keys);
     }
 
-    fn has_room(&self) -> bool {
-        !self.tree.throttle.is_limited() && !self.tree.is_memtable_full()
+    fn has_room(&self, bytes: u64) -> bool {
+        !self.tree.throttle.is_limited()
+            && !self.tree.is_memtable_full()
+            && self.tree.commit_log.log.try_lock().is_some_and(|log| log.has_room(bytes))
     }
 
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>, EngineError> {

@@ -203,6 +203,11 @@ impl Log {
         Ok(Appended { first_sequence, last_sequence, bytes, switched, needs_maintenance })
     }
 
+    /// Whether so many bytes are appended without zeros, and to the active segment.
+    pub fn has_room(&self, bytes: u64) -> bool {
+        self.at + bytes <= if self.zeros { self.filled } else { self.pool.segment_bytes() }
+    }
+
     /// Writes zeros ahead of the records if the segment was not filled before. Otherwise each
     /// `fdatasync` would take several times as long, because it would have to write metadata for
     /// new blocks.

@@ -44,3 +44,11 @@ fn remove(key: impl AsRef<[u8]>) -> Write {
 fn everything(engine: &HashLog) -> Vec<(Bytes, Bytes)> {
     engine.scan(Bound::Unbounded, Bound::Unbounded, usize::MAX).unwrap()
 }
+
+#[test]
+fn a_commit_that_would_write_zeros_finds_no_room() {
+    let engine = open(&Simulated::new(1));
+    assert!(!engine.has_room(100));
+    engine.commit(vec![put("a", "1")]).unwrap();
+    assert!(engine.has_room(100) && !engine.has_room(300 << 10));
+}

@@ -166,3 +166,11 @@ fn a_read_that_goes_to_disk_is_counted_once() {
     assert_eq!(lsm.peek(b"nowhere").unwrap(), Peek::Absent);
     assert_eq!(lsm.stats().bloom_negatives, before.bloom_negatives + 3);
 }
+
+#[test]
+fn a_commit_that_would_write_zeros_or_leave_the_segment_finds_no_room() {
+    let dir = folder();
+    let lsm = open_idle(dir.path()).unwrap();
+    lsm.commit(vec![put("a", "1")]).unwrap();
+    assert!(lsm.has_room(100) && !lsm.has_room(1 << 30));
+}
