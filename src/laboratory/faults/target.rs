@@ -19,6 +19,9 @@ use std::ops::RangeInclusive;
 pub enum Node {
     Number(u16),
     Role(Role),
+    /// The same, once [`cast`] knows its number.
+    #[serde(skip)]
+    Acting(Role, u16),
     /// All nodes of a data centre.
     DataCenter(DataCenter),
     /// The same, once [`cast`] knows them.
@@ -66,7 +69,7 @@ impl Node {
     /// None for a role or a data centre: [`cast`] gives them their numbers.
     pub fn numbers(self) -> RangeInclusive<u16> {
         match self {
-            Node::Number(number) => number..=number,
+            Node::Number(number) | Node::Acting(_, number) => number..=number,
             Node::Nodes { first, last, .. } => first..=last,
             Node::Role(_) | Node::DataCenter(_) => RangeInclusive::new(1, 0),
         }
@@ -90,6 +93,7 @@ impl fmt::Display for Node {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Node::Number(number) => write!(f, "n{number}"),
+            Node::Acting(role, number) => write!(f, "n{number} ({})", Node::Role(*role)),
             Node::Role(Role::Owner) => f.write_str("owner"),
             Node::Role(Role::Coordinator) => f.write_str("coordinator"),
             Node::DataCenter(data_center) | Node::Nodes { data_center, .. } => {
@@ -109,7 +113,7 @@ pub fn cast(faults: &[Fault], planned: &Planned) -> Vec<Fault> {
                 let (owner, coordinator) = actors.get_or_insert_with(|| find(planned));
                 let actor = if role == Role::Owner { &*owner } else { &*coordinator };
                 // At most 1,000.
-                *node = Node::Number(actor.0 as u16);
+                *node = Node::Acting(role, actor.0 as u16);
             }
             Node::DataCenter(data_center) => {
                 let name = String::from(data_center);
@@ -119,7 +123,7 @@ pub fn cast(faults: &[Fault], planned: &Planned) -> Vec<Fault> {
                 let (first, last) = (number(its().next()), number(its().next_back()));
                 *node = Node::Nodes { data_center, first, last };
             }
-            Node::Number(_) | Node::Nodes { .. } => {}
+            Node::Number(_) | Node::Acting(..) | Node::Nodes { .. } => {}
         }
     }
     faults

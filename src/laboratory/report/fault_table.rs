@@ -102,11 +102,25 @@ fn lost_writes(trial: &Trial, is_meant: impl Fn(&FaultWindow) -> bool) -> Option
     trial.faults.iter().filter(|it| is_meant(it)).filter_map(around).reduce(|a, b| a + b)
 }
 
+/// `kill n3 (owner)` becomes `kill owner`: on another ring it is another node.
+fn name(fault: &FaultWindow) -> String {
+    let mut words = vec![fault.what.as_str()];
+    for word in fault.node.split(' ') {
+        match word {
+            "(owner)" | "(coordinator)" => {
+                words.pop();
+                words.push(word.trim_matches(['(', ')']));
+            }
+            _ => words.push(word),
+        }
+    }
+    words.join(" ")
+}
+
 /// Medians over the repeats of a fault, in one trial and in all trials of the cell. But every lost
 /// write counts, and so does the longest outage.
 fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
     let faults = || group.trials.iter().flat_map(|trial| &trial.faults);
-    let name = |fault: &FaultWindow| format!("{} {}", fault.what, fault.node);
     let row = |label: String| {
         let seen = faults().filter(|fault| name(fault) == label);
         let seen: Vec<&Impact> = seen.filter_map(|fault| fault.impact.as_ref()).collect();

@@ -449,3 +449,13 @@ fn a_rate_that_missed_a_condition_is_not_called_kept() {
     assert_eq!(words("{highest: rate, where: 'read.p99 < 0.001ms'}"), [false, true, true]);
     assert_eq!(words("{highest: rate, where: 'read.p99 < 10s'}"), [true, false, false]);
 }
+
+#[test]
+fn a_role_has_one_row_of_faults_whichever_node_played_it() {
+    let mut trials = vec![small().remove(0); 2];
+    trials[0].faults[0].node = "n2 (owner)".into();
+    trials[1].faults[0].node = "n3 (owner)".into();
+    trials[1].id = "002".into();
+    let text = write(tempfile::tempdir().unwrap().path(), &trials, false);
+    assert!(text.contains("stop owner") && !text.contains("stop n"), "{text}");
+}
