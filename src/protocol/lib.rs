@@ -194,7 +194,6 @@ impl Node {
         let sequence = xxh3_64_with_seed(&incarnation, settings.seed);
         let members = settings.topology.members.len();
         let ids: Vec<NodeId> = settings.topology.members.iter().map(|it| it.id).collect();
-        let heartbeat_us = u64::from(settings.timing.heartbeat_interval_ms) * 1_000;
         let mut node = Node {
             resolver: settings.conflict.build(),
             keeps_copies: keeps_copies(&settings.replication, &settings.handoff),
@@ -214,7 +213,7 @@ impl Node {
             expiry_floor_s: 0,
             counters: Counters::default(),
             local: VecDeque::new(),
-            peer_clocks: PeerClocks::new(now.mono_us + heartbeat_us),
+            peer_clocks: PeerClocks::default(),
             newest_epoch: settings.topology.epoch,
             epoch_of_strangers: 0,
             heard_incarnation: 0,

@@ -22,8 +22,8 @@
 //!   heard (our clock) + held − sent (their clock) = offset − time on the way  ≤  offset
 //! ```
 //!
-//! If the sender has received nothing from us, nobody knows how old its first batch is. Then its
-//! requests count as expired, except while this node starts, when nobody can have heard of it.
+//! If the sender had not heard of this incarnation, nobody knows how old a batch is. The replica
+//! answers its reads, and refuses its changes.
 //!
 //! # Caveats
 //!
@@ -56,7 +56,6 @@ pub(super) struct PeerClocks {
     clocks: BTreeMap<NodeId, PeerClock>,
     /// The latest incarnation in which each peer answered as a replica.
     voted: BTreeMap<NodeId, u64>,
-    starts_until_us: u64,
     /// When it was last noticed that this node's clock had stood still.
     woken_us: u64,
     /// For how long it has in all.
@@ -149,7 +148,7 @@ pub(super) struct Sender {
     /// It was not sent before this.
     pub earliest_us: u64,
     /// This node's monotonic clock minus the sender's. None: the batch is from an earlier
-    /// incarnation of the peer, so nobody waits for answers, or nothing tells how old it is.
+    /// incarnation of the peer, or from before its freeze, so nobody waits for answers.
     offset_us: Option<i64>,
 }
 
@@ -167,11 +166,6 @@ impl Sender {
 }
 
 impl PeerClocks {
-    /// `starts_until_us`: when all peers should have heard of this node.
-    pub fn new(starts_until_us: u64) -> Self {
-        PeerClocks { starts_until_us, ..PeerClocks::default() }
-    }
-
     /// Handles the header of a batch. Returns None if the batch is a duplicate. `own` is the
     /// incarnation of this node.
     pub fn observe(&mut self, header: Header, own: u64, mono_us: u64) -> Option<Sender> {
@@ -206,8 +200,7 @@ impl PeerClocks {
         let newest = peer_clock.received.highest == header.sequence;
         let offset_us = peer_clock.offset_us(mono_us);
         let sent_us = header.sent_us.saturating_add_signed(peer_clock.most_us(mono_us));
-        let is_known = knows_us || peer_clock.least.is_some() || mono_us < self.starts_until_us;
-        let offset_us = (is_known && header.sequence >= peer_clock.woken_at).then_some(offset_us);
+        let offset_us = (header.sequence >= peer_clock.woken_at).then_some(offset_us);
         let least_us = peer_clock.least_us(mono_us);
         let earliest_us = least_us.map_or(0, |us| header.sent_us.saturating_add_signed(us));
         Some(Sender { newest, knows_us, sent_us, earliest_us, offset_us })
@@ -430,7 +423,7 @@ mod tests {
             votes: true,
         };
         let sender = peer_clocks.observe(header, 1, SECOND).expect("no copy");
-        assert_eq!(sender.own_us(1_000 * SECOND), 0);
+        assert!(!sender.knows_us);
     }
 
     #[test]

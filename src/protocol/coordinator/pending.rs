@@ -114,7 +114,7 @@ impl Pending {
                 write.stored(ctx, from, newer_version);
             }
             (Pending::Write(write), Message::Refused { reason, .. }) => {
-                write.refused(ctx, from, reason);
+                write.refused(ctx, id, from, reason);
             }
             (Pending::Read(read), Message::Found { record, .. }) => {
                 read.found(ctx, id, from, record);

@@ -468,7 +468,7 @@ impl Proposal {
             ctx.reached(Branch::ContendedKey);
             return self.try_later(ctx, id);
         }
-        if matches!(reason, Refused::OtherEpoch { .. }) {
+        if matches!(reason, Refused::OtherEpoch { .. } | Refused::EarlierIncarnation) {
             return self.try_later(ctx, id);
         }
         let (acks, needed) = self.quorum.progress(self.current.answered);

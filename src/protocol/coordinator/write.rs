@@ -329,13 +329,20 @@ impl Write {
         self.follow_up = Some(FollowUp::AttemptAgain);
     }
 
-    pub fn refused(&mut self, ctx: &mut StepContext, from: NodeId, reason: Refused) {
+    pub fn refused(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, reason: Refused) {
         let Some(position) = self.owners.position(from) else { return };
         if self.current.issued.is_none() {
             if self.current.issuer == Some(position) && self.current.refused.insert(position) {
                 self.not_issued(ctx, position, reason);
             }
             return;
+        }
+        if reason == Refused::EarlierIncarnation
+            && let Some(issued) = self.current.issued.as_ref().filter(|_| !self.is_issuer(from))
+        {
+            // This node knows the present one now.
+            let (request, record) = (self.request(id, position), issued.record.clone());
+            return ctx.send(from, Message::Merge { request, record, replaces: None });
         }
         if matches!(reason, Refused::Unreadable { .. }) {
             self.follow_up = Some(FollowUp::Rebuild);

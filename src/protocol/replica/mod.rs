@@ -207,8 +207,8 @@ impl Replica {
             storage_key = storage::copy_key(&storage_key);
         }
         // This check must come first. All refusals below say that this replica has certainly
-        // created no version for the write.
-        if !sender.knows_us && matches!(job, Some(Job::Apply { .. })) {
+        // created no version for the write. And nobody knows how old such a change is.
+        if !sender.knows_us && job.is_some() {
             return refuse(ctx, from, id, Refused::EarlierIncarnation);
         }
         // This node may own the key by now.

@@ -8,7 +8,7 @@ get n1 apple
 get n3 apple
 ---
      0.400 ms  all nodes hear each other
-     0.550 ms  n1 put apple red: done (all, 3 of 3) after 0.550 ms
+     0.950 ms  n1 put apple red: done (all, 3 of 3) after 0.950 ms
   2100.000 ms  n1 suspects n2, score 2.10
   2100.000 ms  n1 suspects n5, score 2.10
   2100.000 ms  n3 suspects n2, score 2.10
@@ -21,5 +21,5 @@ get n3 apple
   3100.000 ms  n3 marks n5 down
   3100.000 ms  n4 marks n2 down
   3100.000 ms  n4 marks n5 down
-  5000.950 ms  n1 get apple: red (quorum, 2 of 3) after 0.400 ms
-  5001.350 ms  n3 get apple: red (quorum, 2 of 3) after 0.400 ms
+  5001.350 ms  n1 get apple: red (quorum, 2 of 3) after 0.400 ms
+  5001.750 ms  n3 get apple: red (quorum, 2 of 3) after 0.400 ms

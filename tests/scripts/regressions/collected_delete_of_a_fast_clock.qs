@@ -22,5 +22,5 @@ get n1 k2 level=all
    504.649 ms  n3 hears n1
    506.444 ms  n1 hears n3
    508.083 ms  n2 hears n1
-   509.527 ms  n1 hears n2
-  7006.293 ms  n1 get k2: nothing (all, 3 of 3) after 5.793 ms
+   509.656 ms  n1 hears n2
+  7007.357 ms  n1 get k2: nothing (all, 3 of 3) after 6.857 ms

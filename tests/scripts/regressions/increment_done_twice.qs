@@ -37,20 +37,20 @@ get n4 k1 as=c3k1
      1.747 ms  n4 hears n3
    100.258 ms  n2 hears n5
    301.859 ms  n1 hears n2
-   301.861 ms  n1 add k1 -4: not done after 0.481 ms: too many replicas refused: 1 of 3 answered; n2: the deadline had passed
    301.869 ms  n1 hears n3
    301.887 ms  n1 hears n4
    301.925 ms  n1 hears n5
    302.108 ms  n2 hears n1
-   302.127 ms  n4 hears n1
-   302.163 ms  n5 hears n1
-   303.039 ms  n3 hears n1
-   303.465 ms  n2 add k1 4: done (quorum, 3 of 5) after 2.565 ms
-   304.784 ms  n2 add k1 8: done (quorum, 3 of 5) after 3.404 ms
-   306.115 ms  n2 add k1 2: done (quorum, 3 of 5) after 1.331 ms
-   307.415 ms  n1 add k1 7: done (quorum, 3 of 5) after 1.300 ms
-   310.634 ms  n3 add k1 -6: done (quorum, 3 of 5) after 10.234 ms
-   311.981 ms  n3 add k1 -3: done (quorum, 3 of 5) after 11.081 ms
-   316.276 ms  n5 add k1 -4: done (quorum, 3 of 5) after 16.276 ms
-   356.308 ms  n4 add k1 5: done (quorum, 3 of 5) after 56.308 ms
-   357.918 ms  n4 get k1: 13 (quorum, 3 of 5) after 0.503 ms
+   302.118 ms  n3 hears n1
+   302.148 ms  n4 hears n1
+   302.580 ms  n5 hears n1
+   303.389 ms  n2 add k1 4: done (quorum, 3 of 5) after 2.489 ms
+   304.703 ms  n2 add k1 8: done (quorum, 3 of 5) after 3.323 ms
+   306.450 ms  n3 add k1 -6: done (quorum, 3 of 5) after 6.050 ms
+   307.750 ms  n3 add k1 -3: done (quorum, 3 of 5) after 6.850 ms
+   311.312 ms  n1 add k1 -4: done (quorum, 3 of 5) after 9.932 ms
+   316.415 ms  n5 add k1 -4: done (quorum, 3 of 5) after 16.415 ms
+   321.381 ms  n2 add k1 2: done (quorum, 3 of 5) after 16.678 ms
+   322.722 ms  n1 add k1 7: done (quorum, 3 of 5) after 1.341 ms
+   356.284 ms  n4 add k1 5: done (quorum, 3 of 5) after 56.284 ms
+   373.232 ms  n4 get k1: 9 (quorum, 3 of 5) after 0.510 ms

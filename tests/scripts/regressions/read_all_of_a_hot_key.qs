@@ -38,33 +38,33 @@ get n1 k1 level=one as=c2k1
      0.287 ms  n4 hears n5
      0.838 ms  n3 hears n1
      1.046 ms  n5 hears n4
-     1.129 ms  n1 hears n3
      1.640 ms  n2 hears n5
+     1.676 ms  n1 hears n2
      1.704 ms  n3 hears n4
+     1.801 ms  n1 hears n3
      1.809 ms  n2 hears n4
      1.823 ms  n4 hears n3
      1.840 ms  n5 hears n2
      1.930 ms  n4 hears n2
      2.308 ms  n3 hears n2
-     2.487 ms  n2 hears n1
+     2.330 ms  n2 hears n1
      2.508 ms  n2 hears n3
      2.513 ms  n5 hears n3
      2.604 ms  n3 hears n5
      2.657 ms  n1 hears n5
      2.674 ms  n5 hears n1
      3.100 ms  n4 put k1 v26: unknown after 3.100 ms: the connection to the coordinator is down
-     3.187 ms  n1 hears n2
      3.456 ms  n4 learns that n1 does not hear it
      3.500 ms  n4 hears n2 n3 n5
      3.656 ms  n1 hears n4
      3.700 ms  n2 hears n4, n3 hears n4, n5 hears n4
      4.206 ms  n1 put k1 v58: done (one, 1 of 5) after 3.606 ms
-     4.922 ms  n4 put k1 v107: done (one, 1 of 5) after 1.822 ms
-     4.922 ms  n5 put k4 v28: done (one, 1 of 5) after 4.322 ms
+     4.853 ms  n4 put k1 v107: done (one, 1 of 5) after 1.753 ms
+     5.130 ms  n5 put k4 v28: done (one, 1 of 5) after 4.530 ms
      5.160 ms  n4 hears n1
-     6.972 ms  n1 put k1 v122: done (one, 1 of 5) after 1.672 ms
-     9.635 ms  n3 put k1 v141: done (one, 1 of 5) after 2.535 ms
+     6.772 ms  n1 put k1 v122: done (one, 1 of 5) after 1.472 ms
+     9.930 ms  n3 put k1 v141: done (one, 1 of 5) after 2.830 ms
     12.611 ms  n5 put k1 v148: done (one, 1 of 5) after 3.511 ms
-    16.937 ms  n4 put k1 v151: done (one, 1 of 5) after 2.326 ms
-    21.034 ms  n1 put k1 v154: done (one, 1 of 5) after 4.423 ms
-    24.034 ms  n1 get k1: v141 (one, 1 of 5) after 1.000 ms
+    17.347 ms  n4 put k1 v151: done (one, 1 of 5) after 2.736 ms
+    21.234 ms  n1 put k1 v154: done (one, 1 of 5) after 4.623 ms
+    24.234 ms  n1 get k1: v141 (one, 1 of 5) after 1.000 ms

@@ -25,10 +25,10 @@ expect replicas agree k4
      0.620 ms  n3 hears n4
      0.918 ms  n3 hears n1
      1.161 ms  n1 hears n3
-     2.334 ms  n4 put k2 v1: done (quorum, 2 of 3) after 2.334 ms
-    11.428 ms  n1 put k3 v8: done (quorum, 2 of 3) after 9.094 ms
     13.209 ms  n2 hears n4
     13.545 ms  n5 hears n4
-    20.756 ms  n3 put k4 v9: done (quorum, 2 of 3) after 18.422 ms
-    30.756 ms  settled
-    33.441 ms  n1 get k4: v9 (all, 3 of 3) after 2.685 ms
+    13.679 ms  n4 put k2 v1: done (quorum, 2 of 3) after 13.679 ms
+    16.959 ms  n3 put k4 v9: done (quorum, 2 of 3) after 3.280 ms
+    18.027 ms  n1 put k3 v8: done (quorum, 2 of 3) after 4.348 ms
+    26.959 ms  settled
+    27.473 ms  n1 get k4: v9 (all, 3 of 3) after 0.514 ms
