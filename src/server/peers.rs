@@ -90,6 +90,8 @@ pub struct Peers {
     known: BTreeMap<NodeId, Known>,
     /// Bytes of all frames to peers.
     pub sent_bytes: u64,
+    /// [`Node::frozen_us`] at the last flush.
+    frozen_us: u64,
 }
 
 #[derive(Default)]
@@ -119,8 +121,6 @@ struct Link {
     /// When it last had a connection, or nothing to send. None: it is new.
     since_us: Option<u64>,
     faulty: Option<FaultyLink>,
-    /// [`Node::frozen_us`] when messages were left in the outbox. None: none were.
-    waits_since: Option<u64>,
 }
 
 struct Incoming {
@@ -131,7 +131,7 @@ struct Incoming {
 impl Peers {
     pub fn new(context: LinkContext) -> Self {
         let (links, incoming, known) = (Vec::new(), Slab::new(), BTreeMap::new());
-        Peers { context: Arc::new(context), links, incoming, known, sent_bytes: 0 }
+        Peers { context: Arc::new(context), links, incoming, known, sent_bytes: 0, frozen_us: 0 }
     }
 
     /// Keeps one link to each other member, given with its address.
@@ -165,7 +165,6 @@ impl Peers {
             id,
             number,
             address,
-            waits_since: None,
             has_left: false,
             _stop: stop.drop_guard(),
             socket: None,
@@ -208,9 +207,12 @@ impl Peers {
     /// Sends what is queued. Returns the peers whose connection was lost.
     pub fn flush(&mut self, node: &Node, now: Now) -> Vec<NodeId> {
         let mut lost = Vec::new();
+        // What was queued before a freeze must not leave with the time after it.
+        let before_us = std::mem::replace(&mut self.frozen_us, node.frozen_us());
+        let was_frozen = self.frozen_us - before_us > FROZEN_US;
         for link in &mut self.links {
             let known = self.known.entry(link.id).or_default();
-            if link.waits_since.take().is_some_and(|us| node.frozen_us() - us > FROZEN_US) {
+            if was_frozen {
                 known.dropped += link.outbox.clear();
             }
             let mut stamp = |frame: &mut Batch| {
@@ -236,9 +238,6 @@ impl Peers {
                 link.disconnect(&error.to_string());
                 lost.push(link.id);
             }
-        }
-        for link in &mut self.links {
-            link.waits_since = (!link.outbox.is_empty()).then(|| node.frozen_us());
         }
         lost
     }
