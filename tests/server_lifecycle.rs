@@ -294,8 +294,8 @@ fn silent_clients_of_http2_do_not_keep_the_room_of_others() {
             is_full().filter(|it| *it)
         });
         until("the room is free", || {
-            // A gRPC client that lives keeps its connection alive.
-            for stream in silent.iter_mut().filter(|_| address == cluster.grpc(1)) {
+            // The connections are in use, but the calls are not.
+            for stream in &mut silent {
                 let _ = stream.write_all(&frame(6, 0, 0, &[0; 8]));
             }
             is_full().filter(|it| !it)

@@ -1,7 +1,7 @@
 //! Bounds the memory of all large bodies and messages outside the driver's loop together, however
 //! slowly clients send or read them.
 
-use crate::connection::Watched;
+use crate::calls::{Calls, Room};
 use bytes::Bytes;
 use quorate_api::Failure;
 use std::sync::Arc;
@@ -16,7 +16,8 @@ pub const SMALL_BYTES: usize = 64 << 10;
 pub struct Budget {
     /// The bytes of all shares.
     all: Arc<AtomicUsize>,
-    watched: Arc<Watched>,
+    open: Arc<Calls>,
+    room: Room,
 }
 
 /// A part of the budget, until it is dropped.
@@ -25,24 +26,24 @@ pub struct Share {
     bytes: usize,
 }
 
-struct Counted {
+struct Counted<S> {
     body: Bytes,
-    _share: Share,
+    _share: S,
 }
 
 impl Budget {
-    pub fn new(watched: Arc<Watched>) -> Budget {
-        Budget { all: Arc::default(), watched }
+    pub fn new(open: &Arc<Calls>, room: Room) -> Budget {
+        Budget { all: Arc::default(), open: Arc::clone(open), room }
     }
 
-    /// Room for `bytes`. None: so little needs none. Without room, idle connections are closed.
+    /// Room for `bytes`. None: so little needs none. Without room, see [`Calls::evict`].
     pub fn take(&self, bytes: usize) -> Result<Option<Share>, Failure> {
         if bytes <= SMALL_BYTES {
             return Ok(None);
         }
         let share = Share { all: Arc::clone(&self.all), bytes };
         if self.all.fetch_add(bytes, Relaxed) + bytes > ALL_BYTES {
-            self.watched.evict_all_idle();
+            self.open.evict(self.room);
             let what = "too many large bodies are being sent and received".to_string();
             return Err(Failure::Overloaded { what });
         }
@@ -56,7 +57,7 @@ impl Budget {
 }
 
 /// Keeps a share for as long as a body lives.
-pub fn tie(share: Option<Share>, body: Bytes) -> Bytes {
+pub fn tie(share: Option<impl Send + 'static>, body: Bytes) -> Bytes {
     match share {
         Some(_share) => Bytes::from_owner(Counted { body, _share }),
         None => body,
@@ -69,7 +70,7 @@ impl Drop for Share {
     }
 }
 
-impl AsRef<[u8]> for Counted {
+impl<S> AsRef<[u8]> for Counted<S> {
     fn as_ref(&self) -> &[u8] {
         &self.body
     }

@@ -10,6 +10,7 @@
 pub mod bounds;
 
 use super::budget::Budget;
+use super::calls::Call;
 use super::grpc_port::{GrpcPort, receive};
 use super::handle::STOPPING;
 use super::inbox::Inbound;
@@ -40,12 +41,15 @@ const DECODED_BYTES: usize = 256;
 struct Batches {
     stream: mpsc::Sender<Result<ReplyBatch, Status>>,
     budget: Budget,
+    call: Arc<Call>,
 }
 
 impl Batches {
     /// Waits until the stream has taken the replies. Their values have `bytes`.
     async fn send(&self, replies: Vec<Reply>, bytes: usize) -> Result<(), Status> {
-        let _share = self.budget.take(bytes + replies.len() * DECODED_BYTES).map_err(exhausted)?;
+        let bytes = bytes + replies.len() * DECODED_BYTES;
+        self.call.has_body(bytes);
+        let _share = self.budget.take(bytes).map_err(exhausted)?;
         // Whoever has gone is noticed by the next line.
         let _ = self.stream.send(Ok(ReplyBatch { replies })).await;
         self.stream.reserve().await.map(drop).map_err(|_| Status::cancelled("the client has gone"))
@@ -91,7 +95,8 @@ impl Store for ClientService {
         let node = |error: io::Error| Status::unavailable(error.to_string());
         let own = self.pair().await.map_err(node)?;
         let (stream, batches) = mpsc::channel(1);
-        let replies = Batches { stream, budget: self.port.node.bodies.clone() };
+        let replies =
+            Batches { stream, budget: self.port.node.bodies.clone(), call: call(&request)? };
         let (read, write) = own.into_split();
         let requests = request.into_inner();
         tokio::spawn(async move {
@@ -111,13 +116,14 @@ impl Store for ClientService {
         if !self.port.node.shared.is_open() {
             return Err(Status::unavailable(self.port.node.shared.why_closed()));
         }
-        let begun = request.extensions().get().copied().unwrap_or_default();
+        let call = call(&request)?;
         let request = request.into_inner();
         let tag = request.tag;
         let decoded = quorate_wire::decode_request(request)
             .map_err(|malformed| Status::invalid_argument(malformed.to_string()))?;
-        let mut reply = self.port.node.call(decoded, begun).await;
+        let mut reply = self.port.node.call(decoded, &call).await;
         if let quorate_api::Reply::Read(answer) = &mut reply {
+            call.has_body(answer.values.iter().map(|it| it.payload.value.len()).sum());
             let mut values = answer.values.iter_mut().map(|shown| &mut shown.payload.value);
             let bodies = &self.port.node.bodies;
             let kept = values.try_for_each(|it| bodies.keep(it.clone()).map(|kept| *it = kept));
@@ -139,6 +145,11 @@ impl Store for ClientService {
             None => Err(Status::unavailable(STOPPING)),
         }
     }
+}
+
+/// [`bounds::count`] has put it there.
+fn call<T>(request: &Request<T>) -> Result<Arc<Call>, Status> {
+    request.extensions().get().cloned().ok_or_else(|| Status::internal("the call is not counted"))
 }
 
 /// Hands batches to the node until the stream ends or the node stops.

@@ -1,8 +1,9 @@
 //! Access to the running node for HTTP and for unary gRPC calls.
 
 use super::budget::Budget;
+use super::calls::{Call, Calls, Room};
 use super::clocks::Clocks;
-use super::connection::Watched;
+use super::connection::Activity;
 use super::inbox::{Gone, Inbound, Report, Sender};
 use super::shared::Shared;
 use super::space;
@@ -20,10 +21,6 @@ pub const STARTING: &str = "the node has just started and waits until it hears i
 
 pub const STOPPING: &str = "the node is stopping";
 
-/// When a request began to arrive. Its body may take much longer.
-#[derive(Clone, Copy, Default)]
-pub struct Begun(u64);
-
 /// Sends single requests to the driver, and describes the node.
 pub struct NodeHandle {
     pub inbox: Sender,
@@ -39,7 +36,7 @@ pub struct NodeHandle {
     pub large_batches: Arc<tokio::sync::Mutex<()>>,
     /// Open calls of gRPC and HTTP. Large bodies leave room for them.
     pub calls: Budget,
-    pub watched: Arc<Watched>,
+    pub open: Arc<Calls>,
 }
 
 impl NodeHandle {
@@ -50,40 +47,49 @@ impl NodeHandle {
         clocks: Clocks,
         storage: &Arc<Storage>,
     ) -> NodeHandle {
-        let watched = Arc::new(Watched::new(&config.cluster.timing));
+        let open = Arc::new(Calls::new(clocks, &config.cluster.timing));
         NodeHandle {
             inbox: inbox.clone(),
             shared: Arc::clone(shared),
             config,
             clocks,
             storage: Arc::clone(storage),
-            bodies: Budget::new(Arc::clone(&watched)),
+            bodies: Budget::new(&open, Room::LargeBodies),
             large_messages: Arc::default(),
             large_batches: Arc::default(),
-            calls: Budget::new(Arc::clone(&watched)),
-            watched,
+            calls: Budget::new(&open, Room::Calls),
+            open,
         }
     }
 
-    /// Notes that the head of a request was read.
-    pub fn begin(&self, request: &mut axum::extract::Request) {
-        request.extensions_mut().insert(Begun(self.clocks.now().mono_us));
+    /// The head of a request was read. Takes room for its call, until the second part is dropped.
+    pub fn begin(
+        &self,
+        connection: Option<Arc<Activity>>,
+        bytes: usize,
+    ) -> Result<(Arc<Call>, impl Send + use<>), Failure> {
+        let share = self.calls.take(bytes)?;
+        let (call, listed) = self.open.add(connection);
+        Ok((call, (share, listed)))
     }
 
     /// Serves one request. If the inbox is full, the reply is `Overloaded` at once.
-    pub async fn call(&self, request: Request, Begun(begun_us): Begun) -> Reply {
+    pub async fn call(&self, request: Request, call: &Call) -> Reply {
         let write = !matches!(request.operation, Operation::Get);
         if write {
             look_at_connections().await;
         }
         let (reply, answered) = oneshot::channel();
-        match self.inbox.try_send(Inbound::Call { request, begun_us, reply }) {
+        match self.inbox.try_send(Inbound::Call { request, begun_us: call.begun_us, reply }) {
             Ok(true) => {}
             Ok(false) => return overloaded("the node's inbox is full"),
             Err(Gone) => return overloaded(STOPPING),
         }
         // The driver answers every request by its deadline, unless the node is torn down before.
-        answered.await.unwrap_or(Reply::Failed(Failure::Disconnected { maybe_done: write }))
+        call.waits_for_the_node();
+        let reply = answered.await;
+        call.waits_for_the_client();
+        reply.unwrap_or(Reply::Failed(Failure::Disconnected { maybe_done: write }))
     }
 
     /// State and counters of the node. None while the node is stopping.

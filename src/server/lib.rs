@@ -41,6 +41,7 @@
 //! * One driver per process, so the protocol uses one core. Several would need a node per range.
 
 mod budget;
+mod calls;
 mod checkpoint;
 mod clocks;
 mod connection;

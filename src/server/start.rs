@@ -342,6 +342,7 @@ fn serve_http(
 ) -> JoinHandle<io::Result<()>> {
     let until = closing.clone().cancelled_owned();
     let connections = http::Connections::new(listener, Arc::clone(&node));
-    let server = axum::serve(connections, http::router(node)).with_graceful_shutdown(until);
+    let routes = http::router(node).into_make_service_with_connect_info::<http::Origin>();
+    let server = axum::serve(connections, routes).with_graceful_shutdown(until);
     tokio::spawn(server.into_future())
 }

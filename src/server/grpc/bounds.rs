@@ -62,20 +62,20 @@ pub async fn count(
     mut request: Request,
     next: Next,
 ) -> Response {
-    node.begin(&mut request);
-    let Ok(call) = node.calls.take(HTTP2_STREAM_BYTES as usize) else {
+    let connection = request.extensions().get::<Arc<Activity>>().cloned();
+    let Ok((call, room)) = node.begin(connection, HTTP2_STREAM_BYTES as usize) else {
         return Status::resource_exhausted("too many gRPC calls and sessions are open").into_http();
     };
-    let activity = request.extensions().get::<Arc<Activity>>().cloned();
-    let touch = move || activity.iter().for_each(|it| it.touch());
-    touch();
-    let touch_again = touch.clone();
+    request.extensions_mut().insert(Arc::clone(&call));
+    let is_session = request.uri().path().ends_with("/Session");
     let (budget, mut buffer, mut share) = (node.bodies.clone(), Buffer::default(), None);
     // Its list of ids takes eight times as much once it is decoded.
     let must_be_small = request.uri().path().ends_with("/ChangeMembers");
     let received = move |part: Bytes| {
-        touch();
-        buffer.follow(&part);
+        if buffer.follow(&part) > 0 && is_session {
+            call.waits_for_the_client();
+        }
+        call.has_body(buffer.largest);
         drop(share.take());
         share = budget.take(buffer.largest)?;
         match must_be_small && buffer.largest > SMALL_BYTES {
@@ -83,13 +83,11 @@ pub async fn count(
             false => Ok(part),
         }
     };
-    let is_session = request.uri().path().ends_with("/Session");
     let turns = if is_session { &node.large_batches } else { &node.large_messages };
     let request = request.map(|body| in_turns(each_part(body, received), turns.clone()));
     let response = next.run(request).await;
     let sent = move |part| {
-        let _until_the_end = &call;
-        touch_again();
+        let _until_the_end = &room;
         node.bodies.keep(part)
     };
     // An error has its status in the headers, which must end the stream.

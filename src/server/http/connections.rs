@@ -4,6 +4,8 @@
 use crate::connection::{Activity, Connection};
 use crate::handle::NodeHandle;
 use crate::listener::{FOR_CLIENTS, FOR_PEERS, Listener, check_room, move_down, note_refusal};
+use axum::extract::connect_info::Connected;
+use axum::serve::IncomingStream;
 use std::io;
 use std::sync::{Arc, Weak};
 use tokio::net::TcpStream;
@@ -13,6 +15,10 @@ const MOST: usize = 2_048;
 
 /// So many are taken even if gRPC has used up the open files of clients.
 const LEAST: usize = 4;
+
+/// The connection that a request came by.
+#[derive(Clone)]
+pub struct Origin(pub Arc<Activity>);
 
 pub struct Connections {
     listener: Listener,
@@ -38,7 +44,8 @@ impl Connections {
         if self.open.len() >= LEAST {
             let open = self.open.iter().zip(0..).filter_map(|(it, at)| Some((it.upgrade()?, at)));
             let idlest = open.max_by_key(|(it, _)| it.idle_us());
-            let (idle, at) = idlest.filter(|(it, _)| self.node.watched.is_idle(it)).ok_or(full)?;
+            let patience_us = self.node.open.patience_us;
+            let (idle, at) = idlest.filter(|(it, _)| it.idle_us() > patience_us).ok_or(full)?;
             self.open.swap_remove(at);
             idle.evict();
             // Its task closes it.
@@ -46,6 +53,12 @@ impl Connections {
             new = move_down(new)?;
         }
         check_room(&new, FOR_PEERS + 5).map(|()| new)
+    }
+}
+
+impl Connected<IncomingStream<'_, Connections>> for Origin {
+    fn connect_info(stream: IncomingStream<'_, Connections>) -> Origin {
+        Origin(Arc::clone(&stream.io().activity))
     }
 }
 
@@ -57,7 +70,7 @@ impl axum::serve::Listener for Connections {
         loop {
             let new = self.listener.accept().await;
             if let Ok(stream) = self.make_room(new).await.inspect_err(note_refusal) {
-                let connection = self.node.watched.add(stream, true);
+                let connection = Connection::new(stream, self.node.clocks);
                 self.open.push(Arc::downgrade(&connection.activity));
                 return (connection, ());
             }

@@ -53,12 +53,13 @@ use super::handle::NodeHandle;
 use super::metrics::Snapshot;
 use super::process::Process;
 use axum::Router;
-use axum::extract::{Request, State};
+use axum::body::HttpBody;
+use axum::extract::{ConnectInfo, Request, State};
 use axum::http::{StatusCode, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post, put};
-pub use connections::Connections;
+pub use connections::{Connections, Origin};
 pub use error::Problem;
 use std::sync::Arc;
 
@@ -88,24 +89,23 @@ fn versioned(node: &Arc<NodeHandle>) -> Router<Arc<NodeHandle>> {
 }
 
 /// Counts a request until its client has read the response. One connection of HTTP/2 has hundreds.
-async fn count(State(node): State<Arc<NodeHandle>>, request: Request, next: Next) -> Response {
+async fn count(State(node): State<Arc<NodeHandle>>, mut request: Request, next: Next) -> Response {
     // A node that is only busy must not be restarted.
     let bytes = if request.uri().path() == "/health/live" { 0 } else { 2 * SMALL_BYTES };
-    let Ok(call) = node.calls.take(bytes) else {
+    let origin = request.extensions().get::<ConnectInfo<Origin>>();
+    let Ok((call, room)) = node.begin(origin.map(|it| Arc::clone(&it.0.0)), bytes) else {
         return Problem::unavailable("too many requests are open").into_response();
     };
+    call.has_body(request.body().size_hint().upper().map_or(usize::MAX, |it| it as usize));
+    request.extensions_mut().insert(Arc::clone(&call));
     let (head, body) = next.run(request).await.into_parts();
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
-    Response::from_parts(head, tie(call, body).into())
+    call.has_body(body.len());
+    Response::from_parts(head, tie(Some(room), body).into())
 }
 
 /// Passes requests on once the node takes them.
-async fn when_open(
-    State(node): State<Arc<NodeHandle>>,
-    mut request: Request,
-    next: Next,
-) -> Response {
-    node.begin(&mut request);
+async fn when_open(State(node): State<Arc<NodeHandle>>, request: Request, next: Next) -> Response {
     match node.shared.is_open() {
         true => next.run(request).await,
         false => Problem::unavailable(node.shared.why_closed()).into_response(),

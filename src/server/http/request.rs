@@ -2,7 +2,8 @@
 
 use super::error::Problem;
 use super::response::{self, Form};
-use crate::handle::{Begun, NodeHandle};
+use crate::calls::Call;
+use crate::handle::NodeHandle;
 use axum::body::Body;
 use axum::extract::{Extension, State};
 use axum::http::{HeaderMap, Uri, header};
@@ -33,7 +34,7 @@ const BODY_TIME: Duration = Duration::from_secs(60);
 
 pub async fn get(
     State(node): State<Arc<NodeHandle>>,
-    Extension(begun): Extension<Begun>,
+    Extension(call): Extension<Arc<Call>>,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -41,7 +42,7 @@ pub async fn get(
     let form = form(&query, &headers);
     let request =
         request(&node, &uri, &headers, Operation::Get, (level(&headers, query.r)?, query.sloppy))?;
-    let answer = match node.call(request, begun).await {
+    let answer = match node.call(request, &call).await {
         Reply::Read(answer) => answer,
         other => return Err(unexpected(other)),
     };
@@ -78,19 +79,19 @@ fn form(query: &Query, headers: &HeaderMap) -> Form {
 
 pub async fn put(
     State(node): State<Arc<NodeHandle>>,
-    Extension(begun): Extension<Begun>,
+    Extension(call): Extension<Arc<Call>>,
     uri: Uri,
     headers: HeaderMap,
     body: Body,
 ) -> Result<Response, Problem> {
     let request = put_request(&node, &uri, &headers, body).await?;
-    let (version, stand_ins) = write(&node, request, begun).await?;
+    let (version, stand_ins) = write(&node, request, &call).await?;
     Ok(response::written(&version, stand_ins))
 }
 
 pub async fn delete(
     State(node): State<Arc<NodeHandle>>,
-    Extension(begun): Extension<Begun>,
+    Extension(call): Extension<Arc<Call>>,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -102,24 +103,24 @@ pub async fn delete(
         Operation::Delete,
         (level(&headers, query.w)?, query.sloppy),
     )?;
-    Ok(response::deleted(&write(&node, request, begun).await?.0))
+    Ok(response::deleted(&write(&node, request, &call).await?.0))
 }
 
 pub async fn increment(
     State(node): State<Arc<NodeHandle>>,
-    Extension(begun): Extension<Begun>,
+    Extension(call): Extension<Arc<Call>>,
     uri: Uri,
     headers: HeaderMap,
     body: Body,
 ) -> Result<Response, Problem> {
     let request = increment_request(&node, &uri, &headers, body).await?;
-    let (version, stand_ins) = write(&node, request, begun).await?;
+    let (version, stand_ins) = write(&node, request, &call).await?;
     Ok(response::written(&version, stand_ins))
 }
 
 /// Returns the version that was written, and how many nodes took it for owners that are down.
-async fn write(node: &NodeHandle, request: Request, begun: Begun) -> Result<(Bytes, u32), Problem> {
-    match node.call(request, begun).await {
+async fn write(node: &NodeHandle, request: Request, call: &Call) -> Result<(Bytes, u32), Problem> {
+    match node.call(request, call).await {
         Reply::Written { context, stand_ins } => Ok((context, stand_ins)),
         other => Err(unexpected(other)),
     }

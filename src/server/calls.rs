@@ -1,0 +1,100 @@
+//! The open calls of HTTP and gRPC. If their room is used up, it is taken from clients that hold it
+//! with requests that they do not finish, responses that they do not read, or unused sessions.
+
+use crate::budget::SMALL_BYTES;
+use crate::clocks::Clocks;
+use crate::connection::Activity;
+use parking_lot::Mutex;
+use slab::Slab;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+
+/// The least time between two looks at all calls.
+const SWEEP_US: u64 = 100_000;
+
+pub struct Calls {
+    clocks: Clocks,
+    /// How long a client may keep the node waiting while others need its room.
+    pub patience_us: u64,
+    open: Mutex<Slab<Arc<Call>>>,
+    /// For each [`Room`].
+    swept_us: [AtomicU64; 2],
+    evicted: AtomicU64,
+}
+
+/// What calls take room for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Room {
+    Calls,
+    LargeBodies,
+}
+
+pub struct Call {
+    /// When the head of its request was read, on the node's monotonic clock.
+    pub begun_us: u64,
+    clocks: Clocks,
+    connection: Option<Arc<Activity>>,
+    /// Since when the node has waited for the client. `u64::MAX`: the client waits for the node.
+    waits_since_us: AtomicU64,
+    is_large: AtomicBool,
+}
+
+/// Keeps a call in the list.
+pub struct Listed(Arc<Calls>, usize);
+
+impl Call {
+    pub fn waits_for_the_client(&self) {
+        self.waits_since_us.store(self.clocks.true_us(), Relaxed);
+    }
+
+    pub fn waits_for_the_node(&self) {
+        self.waits_since_us.store(u64::MAX, Relaxed);
+    }
+
+    /// It has a body or a message of this size.
+    pub fn has_body(&self, bytes: usize) {
+        self.is_large.fetch_or(bytes > SMALL_BYTES, Relaxed);
+    }
+}
+
+impl Calls {
+    pub fn new(clocks: Clocks, timing: &quorate_config::Timing) -> Calls {
+        let patience_us =
+            1_000 * (u64::from(timing.read_timeout_ms) + u64::from(timing.write_timeout_ms));
+        let (open, swept_us, evicted) = Default::default();
+        Calls { clocks, patience_us, open, swept_us, evicted }
+    }
+
+    pub fn add(self: &Arc<Self>, connection: Option<Arc<Activity>>) -> (Arc<Call>, Listed) {
+        let (clocks, is_large) = (self.clocks, AtomicBool::new(false));
+        let (begun_us, waits_since_us) = (clocks.now().mono_us, clocks.true_us().into());
+        let call = Arc::new(Call { begun_us, clocks, connection, waits_since_us, is_large });
+        let place = self.open.lock().insert(Arc::clone(&call));
+        (call, Listed(Arc::clone(self), place))
+    }
+
+    /// Closes the connections of the calls that have held such room for too long.
+    pub fn evict(&self, room: Room) {
+        let (now_us, swept_us) = (self.clocks.true_us(), &self.swept_us[room as usize]);
+        if now_us < swept_us.load(Relaxed) + SWEEP_US {
+            return;
+        }
+        swept_us.store(now_us, Relaxed);
+        for (_, call) in self.open.lock().iter() {
+            if now_us.saturating_sub(call.waits_since_us.load(Relaxed)) > self.patience_us
+                && (room == Room::Calls || call.is_large.load(Relaxed))
+                && call.connection.as_ref().is_some_and(|it| it.evict())
+                && let in_all = self.evicted.fetch_add(1, Relaxed) + 1
+                && in_all.is_power_of_two()
+            {
+                tracing::warn!(in_all, "closed a connection: its calls wait, and others lack room");
+            }
+        }
+    }
+}
+
+impl Drop for Listed {
+    fn drop(&mut self) {
+        self.0.open.lock().try_remove(self.1);
+    }
+}
