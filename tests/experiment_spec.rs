@@ -268,6 +268,12 @@ fn conditions_of_links_disks_and_clocks_are_checked() {
             "faults[0].link.node: stands beside `from` or `to`; allowed: `node` for all links of a",
         ),
         ("faults: [{link: {from: 2, to: 2, loss: 1, at_s: 1}}]", "a node has no link to itself"),
+        ("faults: [{link: {from: owner, to: 2, loss: 1, at_s: 1}}]", "may be the node of `from`"),
+        ("faults: [{kill: {node: 1, at_s: 1, jitter_s: 999}}]", "jitter_s: found 999; allowed"),
+        (
+            "draw_rings: true\ncluster: {strategies: {partitioning: {vnodes: {seed: 1}}}}",
+            "draw_rings: would replace the ring",
+        ),
         (
             "faults: [{link: {from: 2, at_s: 1}}]",
             "faults[0].link: changes nothing; allowed: with `delay`, `loss`",

@@ -104,7 +104,7 @@ impl Planned {
 /// Everything that will run, in order.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// See `rings::are_drawn`.
+    /// See `rings::decide`.
     pub draws_rings: Option<bool>,
     pub spec: Spec,
     pub trials: Vec<Planned>,
@@ -125,7 +125,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     validate::kinds(source, &spec, &cells)?;
     validate::commits(source, &cells, &spec.matrix)?;
     validate::prefixes(source, &cells, &spec.matrix)?;
-    let draws_rings = spec.draw_rings.then_some(true).or(crate::rings::are_drawn(&cells));
+    let draws_rings = crate::rings::decide(source, &spec, &cells)?;
     let cells = keep(source, cells, &spec.only, "only:")?;
     let cells = keep(source, cells, only, "--only")?;
     // A filter may leave a target without work, but not a condition.

@@ -1,28 +1,46 @@
 //! Who owns what is a matter of chance, and may decide a comparison of partitionings.
 
+use super::error::SpecError;
 use super::matrix::Planned;
+use super::parse::Source;
 use super::report::trial::Mode;
+use super::spec::Spec;
 use quorate_strategies::Choice;
 
 const SEED: &str = "seed";
 
 /// Whether each trial gets another ring: if partitionings are compared, and none has a seed.
 /// None: the ring is not expected to decide.
-pub fn are_drawn(cells: &[Planned]) -> Option<bool> {
+fn are_drawn(cells: &[Planned]) -> Option<bool> {
     let all = || cells.iter().map(|it| &it.cluster.strategies.partitioning);
     if all().any(|it| Some(it) != all().next()) {
-        return Some(!all().any(|it| it.settings().get(SEED).is_some_and(|seed| seed != 0)));
+        return Some(!have_seeds(cells));
     }
     // Which keys a fault hits differs much from ring to ring.
     let hits_some_keys = |it: &Planned| {
-        let has_load = it.cell.mode != Mode::Idle && it.target.name() == "quorate";
+        let has_load = it.cell.mode != Mode::Idle && !it.target.build().is_other();
         let is_uneven = it.faults.iter().any(|fault| fault.target() != "all");
         has_load && is_uneven && u32::from(it.cluster.nodes) > it.cell.n
     };
     cells.iter().any(hits_some_keys).then_some(false)
 }
 
-/// Gives each trial another ring, if [`are_drawn`] has said so.
+fn have_seeds(cells: &[Planned]) -> bool {
+    let seed = |it: &Planned| it.cluster.strategies.partitioning.settings().get(SEED).cloned();
+    cells.iter().filter_map(seed).any(|seed| seed != 0)
+}
+
+/// [`are_drawn`], or what the experiment asks for.
+pub fn decide(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<Option<bool>, SpecError> {
+    if spec.draw_rings && have_seeds(cells) {
+        let message = "would replace the ring that a `seed` of the partitioning names; allowed: \
+                       one of the two";
+        return Err(source.error("draw_rings", message));
+    }
+    Ok(spec.draw_rings.then_some(true).or(are_drawn(cells)))
+}
+
+/// Gives each trial another ring, if [`decide`] has said so.
 pub fn draw(trials: &mut [Planned], are_drawn: Option<bool>) {
     for Planned { cluster, seed, .. } in trials.iter_mut().filter(|_| are_drawn == Some(true)) {
         let choice = &mut cluster.strategies.partitioning;

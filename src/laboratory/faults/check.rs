@@ -2,10 +2,10 @@
 
 use super::kinds::{Fault, Kill, Pause, Shape};
 use super::schedule::overlap;
-use super::target::{DataCenter, Node};
+use super::target::{DataCenter, Node, Role};
 use crate::error::SpecError;
 use crate::parse::Source;
-use crate::spec::{Backend, Spec};
+use crate::spec::{Backend, RouteSpec, Spec};
 use quorate_config::EngineConfig;
 use quorate_faults::{ClockFault, DiskFault, Link};
 
@@ -103,9 +103,25 @@ fn nodes(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError>
                 let exists = data_centers > 1 && number <= data_centers;
                 place.require(field, node, exists, &allowed)?;
             }
+            Some(node @ Node::Role(Role::Coordinator)) => {
+                let is_owner = spec.cluster.replication.n == 1
+                    && (nodes == 1 || spec.load.route == RouteSpec::Replica);
+                place.require(field, node, !is_owner, "`owner`, which coordinates here")?;
+            }
             _ => {}
         }
     }
+    ends(place, fault, spec)
+}
+
+/// Whether the nodes have the links that the fault is about.
+fn ends(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+    let nodes = spec.servers();
+    let has_lone_nodes = nodes / 2 < spec.cluster.data_centers;
+    let may_be_one = |from: Node, to: Node| match (from, to) {
+        (Node::DataCenter(_), _) | (_, Node::DataCenter(_)) => has_lone_nodes && from.may_be(to),
+        _ => from.may_be(to),
+    };
     match fault {
         Fault::Link(link) if link.node.is_some() && (link.from.is_some() || link.to.is_some()) => {
             let message = "stands beside `from` or `to`; allowed: `node` for all links of a node, \
@@ -114,6 +130,14 @@ fn nodes(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError>
         }
         Fault::Link(link) if link.from.is_some() && link.from == link.to => {
             Err(place.error("to", "a node has no link to itself; allowed: another node"))
+        }
+        Fault::Link(link) if link.from.zip(link.to).is_some_and(|(a, b)| may_be_one(a, b)) => {
+            let message = "may be the node of `from`, which has no link to itself; allowed: two \
+                           numbers, two data centres, `owner` and `coordinator`, or one end only";
+            Err(place.error("to", message))
+        }
+        Fault::Link(_) if nodes == 1 => {
+            Err(place.error("", "needs a cluster of 2 nodes and more; there is 1"))
         }
         Fault::Partition(partition) => {
             let least = match partition.shape {
@@ -148,7 +172,16 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
             let allowed = format!("more seconds than one pause lasts, {for_s}");
             place.require("every_s", every_s, every_s > for_s, &allowed)
         }
-        Fault::Kill(kill) | Fault::Stop(kill) => restart(place, kill),
+        Fault::Kill(kill) | Fault::Stop(kill) => {
+            let allowed = format!("what is left of the measured phase, {} s", measure_s - at_s);
+            place.require(
+                "jitter_s",
+                kill.jitter_s,
+                at_s + kill.jitter_s <= measure_s,
+                &allowed,
+            )?;
+            restart(place, kill)
+        }
         _ => Ok(()),
     }
 }

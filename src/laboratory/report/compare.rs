@@ -39,8 +39,19 @@ const NOT_SIMULATED: &str = "settings of engines, threads or connections differ,
                              simulated: compare them with `backend: processes`";
 
 /// Nor with this one.
-const ONE_RING: &str = "the partitionings differ, and each run has one ring, whose luck no \
+const ONE_RING: &str = "who owns which key differs, and each run has one ring, whose luck no \
                         interval covers: give both `draw_rings: true`";
+
+/// Parts of the names of the settings that change which keys a fault hits.
+const PLACING: [&str; 7] = [
+    "cluster.nodes",
+    "data_centers",
+    "replication.n",
+    "records",
+    "workload.key",
+    "distribution",
+    "faults",
+];
 
 /// The earlier run alone, the later one alone, and both.
 const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
@@ -283,9 +294,9 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
         flatten(&serde_yaml::from_str(&text).unwrap_or_default(), "", &mut settings);
         Ok::<_, ReportError>(settings)
     };
-    let draw_rings = [before, after].iter().all(|folder| {
+    let draw_rings = [before, after].map(|folder| {
         let info = std::fs::read(folder.join(files::RUN)).unwrap_or_default();
-        serde_json::from_slice::<Value>(&info).is_ok_and(|info| info["draws_rings"] == true)
+        serde_json::from_slice::<Value>(&info).ok()?["draws_rings"].as_bool()
     });
     let (before, after) = (read(before)?, read(after)?);
     let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
@@ -302,8 +313,12 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
         |name: &&String| are_simulated && !is_simulated(name.trim_start_matches("cluster."));
     let (ignored, names): (Vec<_>, Vec<_>) = names.into_iter().partition(is_ignored);
     let warning = ignored.iter().find_map(line).map(|_| NOT_SIMULATED.to_string());
-    let rings = names.iter().filter_map(line).find(|line| line.contains("partitioning"));
-    let rings = rings.filter(|_| !draw_rings).map(|_| ONE_RING.to_string());
+    let may_decide = |name: &&&String| {
+        name.contains("partitioning")
+            || draw_rings.contains(&Some(false)) && PLACING.iter().any(|it| name.contains(it))
+    };
+    let rings = names.iter().filter(may_decide).find_map(line);
+    let rings = rings.filter(|_| draw_rings != [Some(true); 2]).map(|_| ONE_RING.to_string());
     Ok(warning.into_iter().chain(rings).chain(names.iter().filter_map(line)).collect())
 }
 

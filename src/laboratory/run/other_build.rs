@@ -147,7 +147,7 @@ impl OtherBuild {
     /// # Errors
     /// If it does not: with its own words.
     pub fn check(&self, dir: &Path) -> Result<(), Error> {
-        let file = self.write(dir, self.spec.load.rate, self.spec.seed)?;
+        let file = write(dir, &self.spec)?;
         let mut command = Command::new(&self.program);
         command.args(["experiment", "--dry-run"]).arg(&file).stdin(Stdio::null());
         let output = command.output().map_err(Error::io("start", &self.program))?;
@@ -167,7 +167,7 @@ impl OtherBuild {
         progress: &Progress,
         interrupt: &Interrupt,
     ) -> Result<Option<(Trial, Left)>, Error> {
-        let file = self.write(dir, planned.load.rate, planned.seed)?;
+        let file = write(dir, &self.spec_of(planned))?;
         let (results, log) = (dir.join("results"), dir.join("said.log"));
         let mut child = self.start(&file, &results, &log, keep_data)?;
         let Phases { settle_s, warm_up_s, measure_s } = self.spec.phases;
@@ -227,15 +227,12 @@ impl OtherBuild {
             .map_err(Error::io("start", &self.program))
     }
 
-    /// Writes the file of the experiment that has only this trial.
-    fn write(&self, dir: &Path, rate: Option<f64>, seed: u64) -> Result<PathBuf, Error> {
-        let mut spec = Spec { seed, ..(*self.spec).clone() };
-        spec.load.rate = rate;
-        let text = serde_yaml::to_string(&brief(&spec)).expect("a value tree is always YAML");
-        fs::create_dir_all(dir).map_err(Error::io("create", dir))?;
-        let file = dir.join("trial.yaml");
-        fs::write(&file, text).map_err(Error::io("write", &file))?;
-        Ok(file)
+    /// The experiment that has only this trial, with its rate and its ring.
+    fn spec_of(&self, planned: &Planned) -> Spec {
+        let mut spec = Spec { seed: planned.seed, ..(*self.spec).clone() };
+        spec.load.rate = planned.load.rate;
+        spec.cluster.strategies.partitioning = planned.cluster.strategies.partitioning.clone();
+        spec
     }
 
     fn refused(&self, said: &str) -> Error {
@@ -243,6 +240,14 @@ impl OtherBuild {
         let said = lines[lines.len().saturating_sub(LINES)..].join("\n");
         Error::OtherBuild { name: self.name.clone(), program: self.program.clone(), said }
     }
+}
+
+fn write(dir: &Path, spec: &Spec) -> Result<PathBuf, Error> {
+    let text = serde_yaml::to_string(&brief(spec)).expect("a value tree is always YAML");
+    fs::create_dir_all(dir).map_err(Error::io("create", dir))?;
+    let file = dir.join("trial.yaml");
+    fs::write(&file, text).map_err(Error::io("write", &file))?;
+    Ok(file)
 }
 
 fn run_in(of: &Path) -> Option<PathBuf> {
@@ -279,6 +284,17 @@ fn without(value: Value, default: &Value) -> Value {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
+
+    #[test]
+    fn another_build_gets_the_ring_that_was_drawn() {
+        let text = "{name: x, question: y, load: {rate: 9}, repeats: 2, draw_rings: true, \
+                    binary: /bin/sh}";
+        let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
+        let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+        let build = OtherBuild::of(&plan.spec).unwrap();
+        let told = |trial: usize| brief(&build.spec_of(&plan.trials[trial]))["cluster"].clone();
+        assert_ne!(told(0), told(1));
+    }
 
     #[test]
     fn another_build_is_told_only_what_differs_from_the_defaults() {

@@ -5,7 +5,7 @@
 //! trials never make a choice win, but they can withhold a verdict.
 
 use super::decide::{Answer, Judged, Outcome, UNEVEN};
-use crate::report::group::groups;
+use crate::report::group::{Group, groups};
 use crate::report::trial::Trial;
 use std::collections::BTreeMap;
 
@@ -41,6 +41,13 @@ pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> 
         }
     }
     let other = counting(|_| true);
+    let has_too_few = |it: &Group<'_>| !it.is_disturbed() && it.trials.len() < it.disturbed.min(3);
+    if answer.unmet.is_empty() && !other.unmet.is_empty() && groups(trials).iter().any(has_too_few)
+    {
+        let sure = "Disturbed trials count, since too few are calm. Those would pass.";
+        let sure = format!("{} {sure}", other.sure).trim().to_string();
+        return Answer { sure, next: Some(RELIEVE.to_string()), ..other };
+    }
     let is_open = matches!(answer.outcome, Outcome::Undecided | Outcome::NoData);
     let differs = answer.outcome != other.outcome || best(&answer) != best(&other);
     if differs && !(is_open && other.unmet.is_empty()) {

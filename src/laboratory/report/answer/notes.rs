@@ -27,7 +27,7 @@ const FAR: f64 = 1e6;
 const BUSY_LOAD: f64 = 0.4;
 /// So large a share of stale reads is said unasked.
 const MANY_STALE: f64 = 0.05;
-const ONE_RING: &str = "Mind that all trials have one ring, and another may give another answer: \
+const ONE_RING: &str = "Mind that each choice has one ring, and another may give another answer: \
                         `draw_rings: true` tells.";
 const INTERVAL: &str = "gossip_interval_ms";
 
@@ -231,14 +231,17 @@ fn limited_by_the_load(trials: &[Trial]) -> Option<String> {
     let is_limited = |trial: &Trial| {
         matches!(trial.cell.mode, Mode::Closed { .. })
             && load_cpu_s(trial) > BUSY_LOAD * trial.measured_s
-            && load_cpu_per_operation_us(trial) > server_cpu_per_operation_us(trial)
+            && 2.0 * load_cpu_per_operation_us(trial) > server_cpu_per_operation_us(trial)
     };
     let is_mostly = |trials: &Vec<&Trial>| !trials.is_empty() && is_kept(trials, is_limited);
     let all = Table::whole(trials).choices;
     let some = all.iter().filter(|choice| choice.at.iter().any(is_mostly));
     let names = words::list(&some.map(|choice| choice.name.as_str()).collect::<Vec<_>>());
     (!names.is_empty()).then(|| {
-        format!("The load took more CPU than the servers of {names}: these can probably do more.")
+        format!(
+            "The load took more than half as much CPU as the servers of {names}: these can \
+             probably do more."
+        )
     })
 }
 

@@ -115,3 +115,17 @@ fn trials_that_were_disturbed_were_repeats_all_the_same() {
     let missed = found.choices.last().unwrap();
     assert!(!missed.failures.is_empty() && !found.is_out(missed), "{found:?}");
 }
+
+#[test]
+fn one_calm_trial_passes_no_test_that_all_trials_fail() {
+    let (mut trials, mut kept) = (with_stalls(0.5), Vec::new());
+    trials.retain(|it| {
+        let cell = Cell { repeat: 0, ..it.cell.clone() };
+        let is_first = it.disturbed.is_empty() && !kept.contains(&cell);
+        kept.extend(is_first.then_some(cell));
+        is_first || !it.disturbed.is_empty()
+    });
+    let expect = Some(Conditions::One("memory_mib < 50".into()));
+    let found = answer(&RunInfo { expect, ..sample::info() }, &trials);
+    assert!(!found.unmet.is_empty() && found.sure.contains("too few are calm"), "{found:?}");
+}

@@ -30,14 +30,14 @@ fn a_winner_that_pays_with_time_says_so() {
 
 #[test]
 fn a_closed_loop_that_the_load_limits_says_so() {
-    let mut trials = trials(3, [1.0, 20.0, 20.0]);
+    let mut trials = trials(3, [1.0, 40.0, 40.0]);
     for trial in &mut trials {
         trial.cell.mode = Mode::Closed { outstanding: 32 };
         let load = ProcessUse { name: "load".into(), cpu_user_s: 0.7, ..trial.processes[0] };
         trial.processes.push(load);
     }
     let sure = asked("{highest: rate}", &trials).sure;
-    assert!(sure.contains("more CPU than the servers of R=1 W=1: "), "{sure}");
+    assert!(sure.contains("half as much CPU as the servers of R=1 W=1: "), "{sure}");
 }
 
 #[test]
