@@ -338,9 +338,11 @@ impl Write {
             return;
         }
         if reason == Refused::EarlierIncarnation
+            && self.state == State::Waiting
             && let Some(issued) = self.current.issued.as_ref().filter(|_| !self.is_issuer(from))
         {
-            // This node knows the present one now.
+            // This node knows the present one now. The earlier one may have stored the version.
+            self.maybe_done = true;
             let (request, record) = (self.request(id, position), issued.record.clone());
             return ctx.send(from, Message::Merge { request, record, replaces: None });
         }

@@ -28,7 +28,7 @@ expect replicas agree k4
     13.209 ms  n2 hears n4
     13.545 ms  n5 hears n4
     13.679 ms  n4 put k2 v1: done (quorum, 2 of 3) after 13.679 ms
-    16.959 ms  n3 put k4 v9: done (quorum, 2 of 3) after 3.280 ms
-    18.027 ms  n1 put k3 v8: done (quorum, 2 of 3) after 4.348 ms
-    26.959 ms  settled
-    27.473 ms  n1 get k4: v9 (all, 3 of 3) after 0.514 ms
+    18.726 ms  n1 put k3 v8: done (quorum, 2 of 3) after 5.047 ms
+    23.302 ms  n3 put k4 v9: done (quorum, 2 of 3) after 9.623 ms
+    43.302 ms  settled
+    43.816 ms  n1 get k4: v9 (all, 3 of 3) after 0.514 ms
