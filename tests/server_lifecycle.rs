@@ -276,10 +276,19 @@ fn silent_clients_of_http2_do_not_keep_the_room_of_others() {
     // In HPACK: `GET http://x/`, whose response is not read, and a call whose request never comes.
     let call = b"\x83\x86\x01\x01x\x04\x16/quorate.v1.Store/Call\x0f\x10\x10application/grpc";
     let get: &[u8] = b"\x82\x86\x84\x01\x01x";
-    for (address, flags, head) in [(cluster.http(1), 5, get), (cluster.grpc(1), 4, call)] {
+    // The third is a read, and room for one byte of each reply.
+    let (http, grpc) = (cluster.http(1), cluster.grpc(1));
+    for (address, flags, head, window) in
+        [(http, 5, get, 0), (grpc, 4, call, 0), (grpc, 4, call, 1)]
+    {
         let mut said = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec();
-        said.extend(frame(4, 0, 0, &[0, 4, 0, 0, 0, 0]));
-        said.extend((1..256).step_by(2).flat_map(|id| frame(1, flags, id, head)));
+        said.extend(frame(4, 0, 0, &[0, 4, 0, 0, 0, window]));
+        for id in (1..256).step_by(2) {
+            said.extend(frame(1, flags, id, head));
+            said.extend(
+                frame(0, 1, id, b"\0\0\0\0\x05\x12\x01k\x1a\0").iter().filter(|_| window > 0),
+            );
+        }
         let mut silent = Vec::new();
         let is_full = || {
             let answer = common::http::try_request(cluster.http(1), "GET", "/nothing", &[], b"");

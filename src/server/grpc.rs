@@ -101,10 +101,12 @@ impl Store for ClientService {
         let requests = request.into_inner();
         tokio::spawn(async move {
             let reading = async {
-                replies.end(read_requests(requests, write, &replies, closing).await).await
+                replies.end(read_requests(requests, write, &replies, closing).await).await;
+                std::future::pending().await
             };
             let writing = async { replies.end(write_replies(read, &replies).await).await };
-            tokio::join!(reading, writing);
+            // Without the writer, the node may never take the next batch.
+            tokio::select! { () = reading => {}, () = writing => {} }
         });
         Ok(Response::new(ReceiverStream::new(batches)))
     }

@@ -67,7 +67,7 @@ impl NodeHandle {
         &self,
         connection: Option<Arc<Activity>>,
         bytes: usize,
-    ) -> Result<(Arc<Call>, impl Send + use<>), Failure> {
+    ) -> Result<(Arc<Call>, impl Send + Sync + use<>), Failure> {
         let share = self.calls.take(bytes)?;
         let (call, listed) = self.open.add(connection);
         Ok((call, (share, listed)))
