@@ -269,6 +269,11 @@ fn conditions_of_links_disks_and_clocks_are_checked() {
         ),
         ("faults: [{link: {from: 2, to: 2, loss: 1, at_s: 1}}]", "a node has no link to itself"),
         ("faults: [{link: {from: owner, to: 2, loss: 1, at_s: 1}}]", "may be the node of `from`"),
+        ("faults: [{partition: {shape: halves, node: 2, at_s: 1}}]", "node: changes nothing"),
+        (
+            "workload: {base: a, popular_for_s: 1}\nfaults: [{kill: {node: owner, at_s: 1}}]",
+            "faults[0].kill: the most popular key changes",
+        ),
         ("faults: [{kill: {node: 1, at_s: 1, jitter_s: 999}}]", "jitter_s: found 999; allowed"),
         (
             "draw_rings: true\ncluster: {strategies: {partitioning: {vnodes: {seed: 1}}}}",

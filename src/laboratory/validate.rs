@@ -181,6 +181,13 @@ fn target(
         let message = format!("`{name}` does not tell who owns a key; allowed: a number");
         return refuse(&format!("faults[{at}].{kind}"), message);
     }
+    let moves = workload.popular_for_s.is_some()
+        || workload.later.iter().any(|it| it.request_distribution.is_some());
+    if let (true, Some(at)) = (moves, spec.faults.iter().position(has_role)) {
+        let message = "the most popular key changes, by `popular_for_s` or `later`; allowed: a \
+                       number";
+        return refuse(&format!("faults[{at}].{}", spec.faults[at].kind()), message.to_string());
+    }
     if workload.ttl_s.is_some() && !target.expires() {
         let message = format!("`{name}` has no times to live; allowed: workloads without `ttl_s`");
         return refuse(&axes.place("workload"), message);

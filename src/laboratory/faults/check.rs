@@ -1,6 +1,6 @@
 //! What faults of an experiment must fit: its nodes, its phases, and each other.
 
-use super::kinds::{Fault, Kill, Pause, Shape};
+use super::kinds::{Fault, Kill, Partition, Pause, Shape};
 use super::schedule::overlap;
 use super::target::{DataCenter, Node, Role};
 use crate::error::SpecError;
@@ -138,6 +138,11 @@ fn ends(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> 
         }
         Fault::Link(_) if nodes == 1 => {
             Err(place.error("", "needs a cluster of 2 nodes and more; there is 1"))
+        }
+        Fault::Partition(Partition {
+            shape: Shape::Halves | Shape::MajorityRing, node, ..
+        }) if *node != Node::Number(1) => {
+            Err(place.error("node", "changes nothing; allowed: with `node`, `one_way` or `bridge`"))
         }
         Fault::Partition(partition) => {
             let least = match partition.shape {

@@ -42,16 +42,18 @@ const NOT_SIMULATED: &str = "settings of engines, threads or connections differ,
 const ONE_RING: &str = "who owns which key differs, and each run has one ring, whose luck no \
                         interval covers: give both `draw_rings: true`";
 
-/// Parts of the names of the settings that change which keys a fault hits.
-const PLACING: [&str; 7] = [
+/// How the settings begin that change who owns the popular keys.
+const PLACING: [&str; 6] = [
     "cluster.nodes",
-    "data_centers",
-    "replication.n",
+    "cluster.data_centers",
+    "cluster.replication.n",
     "records",
-    "workload.key",
-    "distribution",
-    "faults",
+    "workload.key_prefix",
+    "workload.insert_order",
 ];
+
+const THIS_RING: &str = "each run has one ring, and another may give another difference: \
+                         `draw_rings: true` tells";
 
 /// The earlier run alone, the later one alone, and both.
 const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
@@ -313,12 +315,14 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
         |name: &&String| are_simulated && !is_simulated(name.trim_start_matches("cluster."));
     let (ignored, names): (Vec<_>, Vec<_>) = names.into_iter().partition(is_ignored);
     let warning = ignored.iter().find_map(line).map(|_| NOT_SIMULATED.to_string());
+    let has_one_ring = draw_rings.contains(&Some(false));
     let may_decide = |name: &&&String| {
         name.contains("partitioning")
-            || draw_rings.contains(&Some(false)) && PLACING.iter().any(|it| name.contains(it))
+            || has_one_ring && PLACING.iter().any(|it| name.starts_with(it))
     };
     let rings = names.iter().filter(may_decide).find_map(line);
-    let rings = rings.filter(|_| draw_rings != [Some(true); 2]).map(|_| ONE_RING.to_string());
+    let rings = rings.filter(|_| draw_rings != [Some(true); 2]).map(|_| ONE_RING);
+    let rings = rings.or(has_one_ring.then_some(THIS_RING)).map(str::to_string);
     Ok(warning.into_iter().chain(rings).chain(names.iter().filter_map(line)).collect())
 }
 
@@ -349,6 +353,9 @@ fn notes(before: &Run, after: &Run) -> Vec<String> {
     let differ = pairs.into_iter().filter(|(_, old, new)| old != new);
     let mut notes: Vec<String> =
         differ.map(|(name, old, new)| format!("{name}: {old} before, {new} after")).collect();
+    if [before, after].iter().all(|it| it.info.backend == SIMULATION) {
+        return notes;
+    }
     notes.push(
         "the intervals do not cover what the machine did between the two runs, and that can be \
          more than a change does, even within a minute: to be sure, make the change an axis of \

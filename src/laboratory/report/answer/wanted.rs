@@ -55,6 +55,15 @@ pub enum Value {
     Number(f64),
 }
 
+impl crate::report::trial::RunInfo {
+    /// Whether the experiment has asked anything of a choice.
+    pub fn has_limits(&self) -> bool {
+        let conditions = self.answer.iter().map(|it| &it.conditions).chain(&self.expect);
+        let mut conditions = conditions.flat_map(Conditions::parse).flatten();
+        !self.targets.is_empty() || conditions.any(|it| it != Condition::Targets)
+    }
+}
+
 impl Default for Conditions {
     fn default() -> Self {
         Conditions::One(TARGETS.to_string())

@@ -135,6 +135,7 @@ pub struct Decision {
     figure: Option<String>,
     kinds: Vec<String>,
     has_cpu: bool,
+    has_limits: bool,
     has_loads: bool,
     rows: Vec<Row>,
 }
@@ -203,7 +204,8 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
     let is_range = answer.choices.iter().any(|judged| judged.values.len() > 1);
     let figure = asked.map(|it| it.title() + if is_range { ", all loads" } else { "" });
     let has_cpu = rows.iter().any(|row| !row.cpu.is_empty());
-    Decision { load, figure, kinds, has_cpu, has_loads: is_range, rows }
+    let has_limits = columns.run.info.has_limits();
+    Decision { load, figure, kinds, has_cpu, has_limits, has_loads: is_range, rows }
 }
 
 fn range(figure: &Figure, values: &[f64]) -> String {

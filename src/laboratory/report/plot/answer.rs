@@ -64,9 +64,10 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
         .skip(1)
         .for_each(|(value, label)| *label = asked.show(*value).replace(" operations", ""));
     let has_doubts = answer.choices.iter().any(|it| !it.failures.is_empty() && !answer.is_out(it));
+    let meets = if has_doubts { "met the conditions, or may have" } else { "met the conditions" };
     let kinds = [
         ("the answer", BEST),
-        (if has_doubts { "met the conditions, or may have" } else { "met the conditions" }, MEETS),
+        (if run.info.has_limits() { meets } else { "compared" }, MEETS),
         ("out: missed a condition at some load, or is untested", MISSES),
     ];
     let kinds = kinds.into_iter().filter(|(_, colour)| bars.iter().any(|it| it.colour == *colour));
