@@ -1,4 +1,6 @@
 //! Bounds the memory of all gRPC calls together. HTTP/2 bounds only that of each connection.
+//!
+//! Not counted: each frame that waits for a stalled session keeps the buffer that it was read into.
 
 use crate::HTTP2_STREAM_BYTES;
 use crate::budget::{SMALL_BYTES, tie};
