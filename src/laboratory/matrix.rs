@@ -161,7 +161,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
             trials.push(planned);
         }
     }
-    crate::rings::draw(&mut trials, draws_rings, spec.seed);
+    crate::rings::draw(&mut trials, draws_rings);
     Ok(Plan { spec, trials, drawn, draws_rings })
 }
 

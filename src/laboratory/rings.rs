@@ -1,7 +1,7 @@
 //! Who owns what is a matter of chance, and may decide a comparison of partitionings.
 
 use super::error::SpecError;
-use super::matrix::{Planned, mix};
+use super::matrix::Planned;
 use super::parse::Source;
 use super::report::trial::Mode;
 use super::spec::Spec;
@@ -9,19 +9,22 @@ use quorate_strategies::Choice;
 
 const SEED: &str = "seed";
 
-/// Whether each repeat gets another ring: if partitionings are compared, and none has a seed.
+/// Whether each trial gets another ring: if partitionings are compared, and none has a seed.
 /// None: the ring is not expected to decide.
 fn are_drawn(cells: &[Planned]) -> Option<bool> {
     let all = || cells.iter().map(|it| &it.cluster.strategies.partitioning);
     if all().any(|it| Some(it) != all().next()) {
         return Some(!have_seeds(cells) && !cells.iter().any(has_fixed_slots));
     }
-    // Which keys a fault or a narrow link hits differs much from ring to ring.
+    // Which keys a fault or a slow link hits differs much from ring to ring. Even if all nodes own
+    // a key, the ring says which of them are asked first.
     let hits_some_keys = |it: &Planned| {
         let has_load =
             it.cell.mode != Mode::Idle && (!it.target.build().is_other() || has_fixed_slots(it));
-        let is_uneven = !it.faults.is_empty() || it.network.bytes_per_s.is_some();
-        has_load && is_uneven && u32::from(it.cluster.nodes) > it.cell.n
+        let is_uneven = !it.faults.is_empty()
+            || it.network.bytes_per_s.is_some()
+            || it.cluster.data_centers > 1;
+        has_load && is_uneven && it.cluster.nodes > 1
     };
     cells.iter().any(hits_some_keys).then_some(false)
 }
@@ -50,12 +53,13 @@ pub fn decide(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<Option<
     Ok(spec.draw_rings.then_some(true).or(are_drawn(cells)))
 }
 
-/// Gives each repeat another ring, if [`decide`] has said so.
-pub fn draw(trials: &mut [Planned], are_drawn: Option<bool>, seed: u64) {
-    for Planned { cluster, cell, .. } in trials.iter_mut().filter(|_| are_drawn == Some(true)) {
+/// Gives each trial another ring, if [`decide`] has said so. No two may share one: the statistics
+/// take trials as independent.
+pub fn draw(trials: &mut [Planned], are_drawn: Option<bool>) {
+    for Planned { cluster, seed, .. } in trials.iter_mut().filter(|_| are_drawn == Some(true)) {
         let choice = &mut cluster.strategies.partitioning;
         let mut settings = choice.settings().clone();
-        settings.entry(SEED).and_modify(|it| *it = (mix(!seed, cell.repeat.into()) >> 32).into());
+        settings.entry(SEED).and_modify(|it| *it = (*seed >> 32).into());
         if let Ok(drawn) = Choice::new(choice.name(), settings) {
             *choice = drawn;
         }

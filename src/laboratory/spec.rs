@@ -85,7 +85,7 @@ pub struct Spec {
     /// smallest difference that the answer believes in.
     #[serde(default, skip_serializing_if = "is_false")]
     pub noise_floor: bool,
-    /// Give each repeat another `seed` of the partitioning, so that no one ring decides the answer.
+    /// Give each trial another `seed` of the partitioning, so that no one ring decides the answer.
     #[serde(default, skip_serializing_if = "is_false")]
     pub draw_rings: bool,
     /// A matrix that makes more trials than this is refused. Without a word: 1,000.

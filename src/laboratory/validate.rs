@@ -20,7 +20,7 @@ use quorate_schema::{OutOfRange, check};
 use quorate_simulator::DiskSpeed;
 use quorate_strategies::Family;
 use quorate_workloads::values::STAMP_BYTES;
-use quorate_workloads::{Kind, Workload};
+use quorate_workloads::{Distribution, Kind, Workload};
 
 /// What holds for the experiment as a whole.
 pub fn whole(source: &Source, spec: &Spec) -> Result<(), SpecError> {
@@ -182,10 +182,11 @@ fn target(
         return refuse(&format!("faults[{at}].{kind}"), message);
     }
     let moves = workload.popular_for_s.is_some()
+        || workload.inserts() && workload.request_distribution == Distribution::Latest
         || workload.later.iter().any(|it| it.request_distribution.is_some());
     if let (true, Some(at)) = (moves, spec.faults.iter().position(has_role)) {
-        let message = "the most popular key changes, by `popular_for_s` or `later`; allowed: a \
-                       number";
+        let message = "the most popular key changes, by `popular_for_s`, `later` or `latest`; \
+                       allowed: a number";
         return refuse(&format!("faults[{at}].{}", spec.faults[at].kind()), message.to_string());
     }
     if workload.ttl_s.is_some() && !target.expires() {

@@ -310,7 +310,7 @@ impl<'a> Runner<'a> {
         (next.cell.repeat, next.load.rate) = (repeat, Some(rate));
         next.cell.mode = next.load.offered(spec.phases.measure_s);
         next.seed = matrix::mix(self.plan.spec.seed, self.work.len() as u64 + 1);
-        crate::rings::draw(std::slice::from_mut(&mut next), self.plan.draws_rings, spec.seed);
+        crate::rings::draw(std::slice::from_mut(&mut next), self.plan.draws_rings);
         self.work.push(next);
     }
 

@@ -213,6 +213,16 @@ mod tests {
     }
 
     #[test]
+    fn no_two_trials_share_a_drawn_ring() {
+        let text = "{name: x, question: y, repeats: 2, draw_rings: true, \
+                    matrix: {rate: [8, 9], quorum: [[1, 3], [2, 2]]}}";
+        let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
+        let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+        let rings = plan.trials.iter().map(|it| json!(it.cluster.strategies).to_string());
+        assert_eq!(rings.collect::<std::collections::BTreeSet<_>>().len(), 8);
+    }
+
+    #[test]
     fn a_fault_of_some_nodes_meets_one_ring_unless_rings_are_drawn() {
         let of = |more: &str| {
             let text = format!("{{name: x, question: y, load: {{rate: 9}}, {more}}}");
@@ -220,7 +230,8 @@ mod tests {
             crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap().draws_rings
         };
         let fault = "faults: [{disk: {node: 1, full: true, at_s: 0}}]";
-        assert_eq!(of(&format!("cluster: {{nodes: 3}}, {fault}")), None);
+        assert_eq!(of("cluster: {nodes: 5}"), None);
+        assert_eq!(of(&format!("cluster: {{nodes: 3}}, {fault}")), Some(false));
         assert_eq!(of(&format!("cluster: {{nodes: 5}}, {fault}")), Some(false));
         assert_eq!(of(&format!("cluster: {{nodes: 5}}, {fault}, draw_rings: true")), Some(true));
     }

@@ -59,6 +59,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         tuned(answer, info),
         (info.draws_rings == Some(false)).then(|| ONE_RING.to_string()),
         counters_beside_values(trials),
+        overtaken_reads(answer, trials),
         empty_reads(answer, trials),
         conflicts(answer, trials),
         lost_writes(answer, trials)
@@ -303,6 +304,12 @@ fn counters_beside_values(trials: &[Trial]) -> Option<String> {
     let counts = |trial: &Trial| trial.cell.labels.values().any(|it| it.contains("_counter"));
     let note = "Mind that a counter adds 1 where the others write a value, so it does less work.";
     (trials.iter().any(counts) && !trials.iter().all(counts)).then(|| note.to_string())
+}
+
+fn overtaken_reads(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let is_lww = |trial: &Trial| trial.cell.labels.values().any(|it| it == "lww");
+    let note = "Under this store's `lww`, a read of a busy key may start again up to four times.";
+    (answer.figure.starts_with("read p") && trials.iter().any(is_lww)).then(|| note.to_string())
 }
 
 /// No limit rules out a store that has lost its records if it has no better rival, or if the load

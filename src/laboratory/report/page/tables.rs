@@ -243,7 +243,7 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
             }
             _ if clear => "Behind the answer",
             _ if has_none(&answer.choices[0]) && judged.values.iter().any(|it| *it > 0.0) => {
-                "Usually had some, and the first none"
+                "Mostly above zero, unlike the first"
             }
             _ => "Not ruled out",
         };
