@@ -21,7 +21,7 @@ pub struct VersionId(u64, u64);
 impl VersionId {
     pub fn of(resolver: &dyn Resolver, record: &Record) -> Option<VersionId> {
         let version = record.first()?.version;
-        Some(VersionId(resolver.latest(version), hash(version)))
+        Some(VersionId(resolver.latest(version), KeyHash::seeded(0).hash_one(version)))
     }
 }
 
@@ -34,27 +34,27 @@ struct Arrival {
 }
 
 /// Oldest first. Every write adds one, but few look for one, so this is a log and no map.
-#[derive(Default)]
-pub struct Arrivals(VecDeque<Arrival>);
+pub struct Arrivals(VecDeque<Arrival>, KeyHash);
 
 impl Arrivals {
+    /// With a seed that clients know, they could make one key pass for another.
+    pub fn new(seed: u64) -> Arrivals {
+        Arrivals(VecDeque::new(), KeyHash::seeded(seed))
+    }
+
     pub fn note(&mut self, key: &[u8], at_us: u64, replaced: Option<VersionId>) {
         if self.0.len() == MOST {
             self.0.pop_front();
         }
-        self.0.push_back(Arrival { at_us, key: hash(key), replaced });
+        self.0.push_back(Arrival { at_us, key: self.1.hash_one(key), replaced });
     }
 
     /// Whether all that is newer than `written` has come after it was sent.
     pub fn are_concurrent(&self, key: &[u8], sent_us: u64, written: Option<VersionId>) -> bool {
-        let key = hash(key);
+        let key = self.1.hash_one(key);
         let later = self.0.iter().rev().take_while(|it| it.at_us > sent_us);
         later.filter(|it| it.key == key).last().is_some_and(|first| {
             first.replaced.zip(written).is_none_or(|(held, new)| held.0 < new.0 || held.1 == new.1)
         })
     }
-}
-
-fn hash(bytes: &[u8]) -> u64 {
-    KeyHash::seeded(0).hash_one(bytes)
 }

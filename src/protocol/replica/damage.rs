@@ -8,7 +8,7 @@
 use crate::step_context::StepContext;
 use quorate_api::Refused;
 use std::collections::BTreeMap;
-use xxhash_rust::xxh3::xxh3_64;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 /// While so many copies are watched, no further one is replaced.
 const WATCHED_MAX: usize = 1 << 16;
@@ -16,6 +16,7 @@ const WATCHED_MAX: usize = 1 << 16;
 pub(super) struct Damage {
     /// The copies that could not be read lately, by the hashes of their storage keys.
     watched: BTreeMap<u64, Watched>,
+    seed: u64,
     last_token: u64,
 }
 
@@ -27,11 +28,11 @@ struct Watched {
 impl Damage {
     /// `sequence` is drawn for each incarnation.
     pub fn new(sequence: u64) -> Damage {
-        Damage { watched: BTreeMap::new(), last_token: sequence }
+        Damage { watched: BTreeMap::new(), seed: sequence, last_token: sequence }
     }
 
-    pub fn hash(storage_key: &[u8]) -> u64 {
-        xxh3_64(storage_key)
+    pub fn hash(&self, storage_key: &[u8]) -> u64 {
+        xxh3_64_with_seed(storage_key, self.seed)
     }
 
     /// The copy could not be read. Returns the refusal.

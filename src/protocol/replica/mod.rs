@@ -152,7 +152,7 @@ impl Replica {
                 open: Table::new(sequence ^ (1 << 43)),
                 bytes: 0,
                 wasted_until_us: 0,
-                arrivals: Arrivals::default(),
+                arrivals: Arrivals::new(sequence),
             },
             damage: Damage::new(sequence),
             queued: 0,
@@ -241,7 +241,7 @@ impl Replica {
                 self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, job });
             }
             None => {
-                let hash = Damage::hash(&storage_key);
+                let hash = self.damage.hash(&storage_key);
                 let ticket = self.loads.insert(Load::Read { from, id, expires_us, syncs, hash });
                 ctx.out.push(Effect::Load { ticket, key: storage_key, expires_us });
             }
@@ -307,7 +307,7 @@ impl Replica {
             }
             Entry::Occupied(latch) if latch.get().loading => latch.into_mut().waiting.push(work),
             Entry::Occupied(latch) => {
-                self.damage.was_whole(Damage::hash(&key));
+                self.damage.was_whole(self.damage.hash(&key));
                 return make_change(ctx, latch.into_mut(), &mut self.saves, &key, work);
             }
         }
@@ -359,7 +359,7 @@ impl Replica {
         if let Ok(Some(record)) = &result {
             latch.hash = summary::compared(ctx.settings, &key, record);
         }
-        let hash = Damage::hash(&key);
+        let hash = self.damage.hash(&key);
         match result.and_then(decode).inspect(|_| self.damage.was_whole(hash)) {
             Ok(_) if self.read_only => {
                 for work in waiting {
