@@ -119,6 +119,15 @@ fn chain(error: &dyn std::error::Error) -> String {
     text
 }
 
+/// A node that has left hears nobody, so it would call all others down.
+fn are_members(members: &ClusterState, own: NodeId, leaving: &[NodeId]) -> Result<(), Status> {
+    if let Some(stranger) = leaving.iter().find(|id| !members.has(**id)) {
+        return Err(Status::invalid_argument(format!("{stranger} is not a member")));
+    }
+    let why = || Status::unavailable(format!("{own} is no member, or has left; ask a member"));
+    members.has(own).then_some(()).ok_or_else(why)
+}
+
 /// Carries out a change, and answers with the members after it.
 pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersReply, Status> {
     let stopping = || Status::unavailable(STOPPING);
@@ -159,9 +168,7 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
         change.leave.extend(leaving);
     }
     if change != TopologyChange::default() {
-        if let Some(stranger) = change.leave.iter().find(|id| !members.has(**id)) {
-            return Err(Status::invalid_argument(format!("{stranger} is not a member")));
-        }
+        are_members(&members, node.shared.id(), &change.leave)?;
         let mut staying = report.node.members.iter().filter(|it| !change.leave.contains(&it.id));
         if let Some(down) =
             staying.find(|it| it.health.is_down() && members.next.is_none() && !change.cancel)
