@@ -172,6 +172,11 @@ fn a_trial_beside_another_program_is_marked_and_measured_again() {
     assert_eq!(entries(&run.join("trials")).len(), 2);
     let table = fs::read_to_string(run.join("trials.csv")).unwrap();
     assert!(table.lines().skip(1).all(|row| row.contains("other programs took")), "{table}");
+    let seed = |id: &str| {
+        let trial = fs::read(run.join("trials").join(id).join("trial.json")).unwrap();
+        serde_json::from_slice::<serde_json::Value>(&trial).unwrap()["seed"].as_u64().unwrap()
+    };
+    assert_ne!(seed("001"), seed("002"), "both count, so neither may be a copy");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Who owns what is a matter of chance, and may decide a comparison of partitionings.
 
 use super::error::SpecError;
-use super::matrix::Planned;
+use super::matrix::{Plan, Planned, mix};
 use super::parse::Source;
 use super::report::trial::Mode;
 use super::spec::Spec;
@@ -51,6 +51,15 @@ pub fn decide(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<Option<
         return Err(source.error("draw_rings", message));
     }
     Ok(spec.draw_rings.then_some(true).or(are_drawn(cells)))
+}
+
+impl Plan {
+    /// A trial that is added at this place of a run, with a seed and a ring of its own.
+    pub fn afresh(&self, mut trial: Planned, place: usize) -> Planned {
+        trial.seed = mix(self.spec.seed, place as u64 + 1);
+        draw(std::slice::from_mut(&mut trial), self.draws_rings);
+        trial
+    }
 }
 
 /// Gives each trial another ring, if [`decide`] has said so. No two may share one: the statistics

@@ -52,8 +52,8 @@ const PLACING: [&str; 6] = [
     "workload.insert_order",
 ];
 
-const THIS_RING: &str = "each run has one ring, and another may give another difference: \
-                         `draw_rings: true` tells";
+const THIS_RING: &str = "a run has only one ring, and another may give another difference: \
+                         `draw_rings: true` in both tells";
 
 /// The earlier run alone, the later one alone, and both.
 const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];

@@ -8,7 +8,8 @@ use super::trial::{FaultWindow, Impact, Stage, Trial};
 pub(super) const HOW: &str = "errors and latencies are of the median trial, of all kinds \
     together; `during` has each operation that was open at some time of the fault. The outage is \
     that of the worst range in the worst trial, and lasts until the range next acknowledges a \
-    request: with few requests, one timeout makes it long";
+    request: with few requests, one timeout makes it long. Small ranges get few, so it cannot \
+    rank partitionings";
 
 /// Of the summary, two lines each.
 const HEADINGS: [(&str, &str); 17] = [

@@ -309,9 +309,7 @@ impl<'a> Runner<'a> {
         let mut next = planned.clone();
         (next.cell.repeat, next.load.rate) = (repeat, Some(rate));
         next.cell.mode = next.load.offered(spec.phases.measure_s);
-        next.seed = matrix::mix(self.plan.spec.seed, self.work.len() as u64 + 1);
-        crate::rings::draw(std::slice::from_mut(&mut next), self.plan.draws_rings);
-        self.work.push(next);
+        self.work.push(self.plan.afresh(next, self.work.len()));
     }
 
     /// Puts a disturbed trial at the end of the work, where the disturbance may be over. A machine
@@ -322,7 +320,7 @@ impl<'a> Runner<'a> {
         let runs = self.work.iter().filter(|other| other.cell == planned.cell).count();
         let most = all + retries.max(all * retries / 6);
         if !trial.disturbed.is_empty() && runs <= retries && self.work.len() < most {
-            self.work.push(planned.clone());
+            self.work.push(self.plan.afresh(planned.clone(), self.work.len()));
         }
     }
 

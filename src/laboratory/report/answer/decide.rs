@@ -246,6 +246,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
             0 => doubts::all_fail(&asked, &table, &limits, trials)
                 .or_else(|| doubts::never_ended(&asked, &table)),
             _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials)
+                .or_else(|| doubts::offered_less(&asked, &table, &rows[..passing]))
                 .or_else(|| doubts::mostly_fails(&asked, &table, &rows, trials))
                 .or_else(|| {
                     doubts::untested_answer(&asked, &table, &rows[..passing], info, trials)

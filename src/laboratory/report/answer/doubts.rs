@@ -1,15 +1,15 @@
 //! Reasons to give no verdict although one choice is first. None of them makes another one win.
 
-use super::choices::{Choice, Table};
+use super::choices::{Choice, Load, Table};
 use super::conditions::hidden_losses;
-use super::decide::{Failure, Row};
+use super::decide::{Failure, Row, is_of_rates};
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
 use super::wanted::{Condition, Goal, Limit, figures};
 use crate::report::group::distinct;
 use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
-use crate::report::trial::{RunInfo, Trial};
+use crate::report::trial::{Mode, RunInfo, Trial};
 use crate::report::verdict::is_kind;
 
 const MOSTLY: f64 = 0.8;
@@ -28,6 +28,28 @@ pub(super) type Doubt = (String, &'static str);
 
 pub(super) fn choice<'a, 'b>(table: &'a Table<'b>, row: &Row) -> Option<&'a Choice<'b>> {
     table.choices.iter().find(|it| it.name == row.judged.name)
+}
+
+/// The first choice may have the highest rate because a rival was never offered its load.
+pub(super) fn offered_less(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
+    let (first, rivals) = passing.split_first().filter(|_| is_of_rates(asked))?;
+    let rival = rivals.iter().find(|row| {
+        let is_offered = |load: usize| choice(table, row).is_some_and(|it| !it.at[load].is_empty());
+        let has_found_its_limit = |best: &Load<'_>| {
+            let is_above = |other: &Load<'_>| match (other.mode, best.mode) {
+                (Mode::Open { rate }, Mode::Open { rate: kept }) => rate > kept,
+                _ => false,
+            };
+            let mut others = table.loads.iter().enumerate().filter(|(at, _)| is_offered(*at));
+            others.any(|(_, it)| it.without_rate() == best.without_rate() && is_above(it))
+        };
+        let mut loads = first.loads.iter().zip(&row.loads);
+        loads.any(|(won, own)| !is_offered(*won) && !has_found_its_limit(&table.loads[*own]))
+    })?;
+    let (first, rival) = (&first.judged.name, &rival.judged.name);
+    let sentence =
+        format!("No verdict: {rival} was never offered the load at which {first} leads.");
+    Some((sentence, "Offer all choices the same loads."))
 }
 
 /// The first choice may be so because it drops more of its tail than a rival.

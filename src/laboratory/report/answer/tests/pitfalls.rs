@@ -464,3 +464,15 @@ fn a_tie_says_so_if_an_outlier_hides_a_lead_in_every_trial() {
     outlier.processes[0].cpu_user_s *= 30.0;
     assert!(asked(FRESH, &trials).sure.contains("Yet each trial of R=1 W=1"));
 }
+
+#[test]
+fn no_rate_is_won_by_being_offered_more() {
+    let mut trials = trials(3, [1.0, 1.0, 1.0]);
+    for trial in &mut trials {
+        let more = if trial.cell.r == 1 { 8 } else { 1 };
+        trial.cell.mode = Mode::Closed { outstanding: more as _ };
+        trial.measured_s /= f64::from(more);
+    }
+    let found = asked("{highest: rate, where: []}", &trials);
+    assert!(found.sentence.contains("was never offered the load at which R=1 W=1"), "{found:?}");
+}
