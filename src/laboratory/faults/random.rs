@@ -157,6 +157,7 @@ fn one(kind: Kind, at_s: f64, for_s: f64, spec: &Spec, random: &mut Xoshiro256Pl
             let shapes = [Shape::Halves, Shape::Node, Shape::OneWay, Shape::Bridge];
             let fitting = if nodes > 2 { 4 } else { 3 };
             let shape = shapes[random.random_range(0..fitting)];
+            let node = if shape == Shape::Halves { Node::Number(1) } else { node };
             Fault::Partition(Partition { shape, node, at_s, for_s })
         }
         Kind::Link => {

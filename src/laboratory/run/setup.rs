@@ -213,6 +213,18 @@ mod tests {
     }
 
     #[test]
+    fn faults_that_were_drawn_are_never_refused() {
+        for seed in 0..40 {
+            let text = format!(
+                "{{name: x, question: y, load: {{rate: 9}}, phases: {{measure_s: 60}}, \
+                 faults: [random: {{seed: {seed}, mean_gap_s: 2}}]}}"
+            );
+            let source = Source { file: "x.yaml".to_string(), text };
+            crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+        }
+    }
+
+    #[test]
     fn no_two_trials_share_a_drawn_ring() {
         let text = "{name: x, question: y, repeats: 2, draw_rings: true, \
                     matrix: {rate: [8, 9], quorum: [[1, 3], [2, 2]]}}";
