@@ -102,11 +102,15 @@ impl Store for ClientService {
         tokio::spawn(async move {
             let reading = async {
                 replies.end(read_requests(requests, write, &replies, closing).await).await;
-                std::future::pending().await
+                Ok(())
             };
-            let writing = async { replies.end(write_replies(read, &replies).await).await };
-            // Without the writer, the node may never take the next batch.
-            tokio::select! { () = reading => {}, () = writing => {} }
+            let writing = async {
+                let written = write_replies(read, &replies).await;
+                replies.end(written.clone()).await;
+                written
+            };
+            // After the writer has failed, the node may never take the next batch.
+            let _ = tokio::try_join!(reading, writing);
         });
         Ok(Response::new(ReceiverStream::new(batches)))
     }
