@@ -32,7 +32,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The most records in one scan.
 const RECORDS: usize = 4_096;
-/// A scan that ends among the keys of one token is continued, up to so many records.
+/// A scan that ends among the keys of one token is continued. Of more records than this, those with
+/// the least hashes are compared. The next [`Salt`] draws others.
 const MOST_RECORDS: usize = 4 * RECORDS;
 /// The size after which a scan ends.
 const BYTES: usize = 4 << 20;
@@ -59,15 +60,16 @@ struct Task {
     peer: NodeId,
     range: TokenRange,
     reason: Reason,
+    salt: Salt,
     /// If a scan was cut: the last storage key that it found, and the hashes and keys so far.
-    begun: Option<(Bytes, Vec<(u64, Bytes)>)>,
+    begun: Option<(Bytes, BTreeMap<u32, Bytes>)>,
     /// The range ends earlier than was asked.
     is_cut: bool,
 }
 
 impl Task {
-    fn new(peer: NodeId, range: TokenRange, reason: Reason) -> Task {
-        Task { peer, range, reason, begun: None, is_cut: false }
+    fn new(peer: NodeId, range: TokenRange, reason: Reason, salt: Salt) -> Task {
+        Task { peer, range, reason, salt, begun: None, is_cut: false }
     }
 }
 
@@ -75,9 +77,9 @@ enum Reason {
     /// The peer needs their hashes.
     List,
     /// The peer has records with these hashes.
-    Compare(Salt, BTreeSet<u32>),
+    Compare(BTreeSet<u32>),
     /// The peer lacks the records with these hashes.
-    Find(Salt, BTreeSet<u32>),
+    Find(BTreeSet<u32>),
 }
 
 /// Stands before a list of hashes, and says how they were shortened. So two that are equal by
@@ -152,7 +154,7 @@ impl AntiEntropy {
         }
         send(ctx, peer, found.reply.unwrap_or_default());
         for range in found.differing {
-            self.read(ctx, Task::new(peer, range, Reason::List));
+            self.read(ctx, Task::new(peer, range, Reason::List, Salt(ctx.now.mono_us as u32)));
         }
     }
 
@@ -174,8 +176,8 @@ impl AntiEntropy {
         }
         let Ok(salt) = hashes.try_get_u32().map(Salt) else { return };
         let hashes = std::iter::from_fn(|| hashes.try_get_u32().ok()).collect();
-        let reason = if lacks { Reason::Find(salt, hashes) } else { Reason::Compare(salt, hashes) };
-        self.read(ctx, Task::new(peer, range, reason));
+        let reason = if lacks { Reason::Find(hashes) } else { Reason::Compare(hashes) };
+        self.read(ctx, Task::new(peer, range, reason, salt));
     }
 
     /// Reads the records of a range, or later if too many are being read. If too many wait, the
@@ -210,52 +212,57 @@ impl AntiEntropy {
             self.read(ctx, next);
         }
         let found = result.ok()?;
-        let Task { peer, range, reason, begun, is_cut } = task;
+        let Task { peer, range, reason, salt, begun, is_cut } = task;
         let size: usize = found.iter().map(|(key, record)| key.len() + record.len()).sum();
         let last = found.last().filter(|_| found.len() >= RECORDS || size >= BYTES);
         let last = last.map(|(key, _)| key.clone());
-        let mut own = begun.map_or_else(Vec::new, |(_, own)| own);
+        let mut own = begun.map_or_else(BTreeMap::new, |(_, own)| own);
         own.extend(found.into_iter().filter_map(|(storage_key, record)| {
             let hash = compared(ctx.settings, &storage_key, &record);
-            (hash != 0).then(|| (hash, storage::client_key(&storage_key)))
+            (hash != 0).then(|| (salt.shorten(hash), storage::client_key(&storage_key)))
         }));
-        if let Some(last) = last.as_ref().filter(|_| own.len() < MOST_RECORDS) {
+        while own.len() > MOST_RECORDS {
+            own.pop_last();
+        }
+        if let Some(last) = last {
             // The range ends with that token, of which there may be more keys.
-            let end = storage::token(last);
+            let end = storage::token(&last);
             let is_narrowed = end < range.end;
             if is_narrowed && matches!(reason, Reason::List) {
                 let rest = TokenRange { start: Token(end.0 + 1), ..range };
-                self.read(ctx, Task::new(peer, rest, Reason::List));
+                self.read(ctx, Task::new(peer, rest, Reason::List, salt));
             }
-            let (range, begun) = (TokenRange { end, ..range }, Some((last.clone(), own)));
-            self.read(ctx, Task { peer, range, reason, begun, is_cut: is_cut || is_narrowed });
+            let (range, begun) = (TokenRange { end, ..range }, Some((last, own)));
+            let is_cut = is_cut || is_narrowed;
+            self.read(ctx, Task { peer, range, reason, salt, begun, is_cut });
             return None;
         }
-        ctx.counters.differing_keys += u64::from(last.is_some());
-        let salt = match reason {
-            Reason::List => Salt(ctx.now.mono_us as u32),
-            Reason::Compare(salt, _) | Reason::Find(salt, _) => salt,
-        };
-        let hashes: BTreeSet<u32> = own.iter().map(|(hash, _)| salt.shorten(*hash)).collect();
+        ctx.counters.differing_keys += u64::from(own.len() == MOST_RECORDS);
+        if let Reason::Compare(theirs) = &reason
+            && let Some(greatest) = theirs.last().filter(|_| theirs.len() == MOST_RECORDS)
+        {
+            own.retain(|hash, _| hash <= greatest);
+        }
+        let hashes: BTreeSet<u32> = own.keys().copied().collect();
         match reason {
             Reason::List => {
                 list(ctx, peer, range, (salt, &hashes), false);
                 return None;
             }
-            Reason::Find(_, lacking) => own.retain(|it| lacking.contains(&salt.shorten(it.0))),
+            Reason::Find(lacking) => own.retain(|hash, _| lacking.contains(hash)),
             // Only if nothing is left to do here. Otherwise both would repair the same keys.
-            Reason::Compare(_, theirs) if hashes.is_subset(&theirs) => {
+            Reason::Compare(theirs) if hashes.is_subset(&theirs) => {
                 let lacking: BTreeSet<u32> = theirs.difference(&hashes).copied().collect();
                 if !lacking.is_empty() && !is_cut {
                     list(ctx, peer, range, (salt, &lacking), true);
                 }
                 return None;
             }
-            Reason::Compare(_, theirs) => own.retain(|it| !theirs.contains(&salt.shorten(it.0))),
+            Reason::Compare(theirs) => own.retain(|hash, _| !theirs.contains(hash)),
         }
         *ctx.counters.differing_parts.entry(peer).or_default() += u64::from(!own.is_empty());
         ctx.counters.differing_keys += own.len() as u64;
-        Some((peer, own.into_iter().map(|(_, key)| key).collect()))
+        Some((peer, own.into_values().collect()))
     }
 }
 

@@ -145,29 +145,33 @@ fn damaged_copies_are_rebuilt_side_by_side_up_to_a_limit() {
 }
 
 #[test]
-fn keys_of_one_token_are_compared_beyond_one_scan() {
-    let (handoff, repair) = (Choice::named("none").unwrap(), Choice::named("merkle").unwrap());
-    let settings = Settings { handoff, repair, ..settings(3, 3) };
-    let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
-    // These first bytes cancel the secret of xxh3, so the next eight do not count.
-    let key = |it: u64| {
-        [&0xb8fe_6c39_23a4_4bbe_u64.to_be_bytes()[..], &it.to_be_bytes(), &[7; 16]].concat()
-    };
-    let write = |number, bytes| {
-        let (value, content_type) = (vec![7; bytes].into(), Bytes::new());
-        let operation = Operation::Put { value, content_type, flags: 0, ttl_ms: None };
-        Request { key: key(number).into(), ..request("", operation) }
-    };
-    let routing = Arc::clone(&cluster.node(1).routing);
-    let place = |number| routing.storage_key(&key(number));
-    assert_eq!(storage::token(&place(0)), storage::token(&place(6)));
-    (0..7).for_each(|it| drop(token(cluster.call(1, at(Level::All, write(it, 1 << 20))))));
-    cluster.crash(NodeId(3));
-    token(cluster.call(1, write(6, 1)));
-    cluster.run(5_000 * MS);
-    cluster.boot(NodeId(3), 101);
-    cluster.run(1_000 * MS);
-    (1..=3).for_each(|id| cluster.step(NodeId(id), Input::CompareRecords));
-    cluster.run(5_000 * MS);
-    assert!(cluster.disks[&NodeId(3)][&place(6)] == cluster.disks[&NodeId(1)][&place(6)]);
+fn keys_of_one_token_are_compared_however_large_or_many() {
+    for (count, bytes) in [(7, 1 << 20), (17_000, 1)] {
+        let (handoff, repair) = (Choice::named("none").unwrap(), Choice::named("merkle").unwrap());
+        let settings = Settings { handoff, repair, ..settings(3, 3) };
+        let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
+        // These first bytes cancel the secret of xxh3, so the next eight do not count.
+        let key = |it: u64| {
+            [&0xb8fe_6c39_23a4_4bbe_u64.to_be_bytes()[..], &it.to_be_bytes(), &[7; 16]].concat()
+        };
+        let write = |number, bytes| {
+            let (value, content_type) = (vec![7; bytes].into(), Bytes::new());
+            let operation = Operation::Put { value, content_type, flags: 0, ttl_ms: None };
+            Request { key: key(number).into(), ..request("", operation) }
+        };
+        let routing = Arc::clone(&cluster.node(1).routing);
+        let place = |number| routing.storage_key(&key(number));
+        assert_eq!(storage::token(&place(0)), storage::token(&place(count)));
+        (0..count).for_each(|it| drop(token(cluster.call(1, at(Level::All, write(it, bytes))))));
+        cluster.crash(NodeId(3));
+        (count - 1..=count).for_each(|it| drop(token(cluster.call(1, write(it, 2)))));
+        cluster.run(5_000 * MS);
+        cluster.boot(NodeId(3), 101);
+        cluster.run(5_000 * MS);
+        (1..=3).for_each(|id| cluster.step(NodeId(id), Input::CompareRecords));
+        cluster.run(5_000 * MS);
+        for place in (count - 1..=count).map(place) {
+            assert!(cluster.disks[&NodeId(3)][&place] == cluster.disks[&NodeId(1)][&place]);
+        }
+    }
 }
