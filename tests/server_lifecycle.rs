@@ -265,14 +265,36 @@ fn each_new_connection_takes_the_place_of_an_idle_one() {
     }
 }
 
+/// Of HTTP/2.
+fn frame(kind: u8, flags: u8, stream: u32, body: &[u8]) -> Vec<u8> {
+    let length = (body.len() as u32).to_be_bytes();
+    [&length[1..], &[kind, flags], &stream.to_be_bytes(), body].concat()
+}
+
+/// Each small frame that waits keeps the buffer of the large ones around it.
+#[test]
+fn a_connection_that_goes_on_sending_behind_a_stalled_session_is_closed() {
+    let mut cluster = Cluster::start(1, "{replication: {n: 1}}");
+    let session = b"\x83\x86\x01\x01x\x04\x19/quorate.v1.Store/Session\x0f\x10\x10application/grpc";
+    // No reply has room, so a session stalls at a few requests.
+    let is_closed = |requests: usize| {
+        let mut stream = std::net::TcpStream::connect(cluster.grpc(1)).unwrap();
+        let mut said = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec();
+        said.extend([frame(4, 0, 0, &[0, 4, 0, 0, 0, 0]), frame(1, 4, 1, session)].concat());
+        said.extend(frame(0, 0, 1, b"\0\0\0\0\x02\x0a\0").repeat(requests));
+        stream.write_all(&said).unwrap();
+        let mebibyte = frame(99, 0, 0, &[0; 16 << 10]).repeat(64);
+        (0..600).any(|_| stream.write_all(&mebibyte).is_err())
+    };
+    assert_eq!([0, 20].map(is_closed), [false, true]);
+    cluster.wait_for(1, "/health/ready", 200);
+}
+
 /// They allow no byte of a response, and each of their requests keeps its place.
 #[test]
 fn silent_clients_of_http2_do_not_keep_the_room_of_others() {
     let settings = "{replication: {n: 1}, timing: {read_timeout_ms: 900, write_timeout_ms: 900}}";
     let mut cluster = Cluster::start(1, settings);
-    let frame = |kind: u8, flags: u8, stream: u32, body: &[u8]| {
-        [&[0, 0, body.len() as u8, kind, flags], &stream.to_be_bytes()[..], body].concat()
-    };
     // In HPACK: `GET http://x/`, whose response is not read, and a call whose request never comes.
     let call = b"\x83\x86\x01\x01x\x04\x16/quorate.v1.Store/Call\x0f\x10\x10application/grpc";
     let get: &[u8] = b"\x82\x86\x84\x01\x01x";

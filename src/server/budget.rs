@@ -16,7 +16,7 @@ pub const SMALL_BYTES: usize = 64 << 10;
 pub struct Budget {
     /// The bytes of all shares.
     all: Arc<AtomicUsize>,
-    open: Arc<Calls>,
+    pub open: Arc<Calls>,
     room: Room,
 }
 

@@ -1,6 +1,7 @@
 //! The open calls of HTTP and gRPC. If their room is used up, it is taken from clients that hold it
 //! with requests that they do not finish, responses that they do not read, or unused sessions.
 
+use crate::HTTP2_STREAM_BYTES;
 use crate::budget::SMALL_BYTES;
 use crate::clocks::Clocks;
 use crate::connection::Activity;
@@ -18,7 +19,7 @@ pub struct Calls {
     pub patience_us: u64,
     open: Mutex<Slab<Arc<Call>>>,
     /// For each [`Room`].
-    swept_us: [AtomicU64; 2],
+    swept_us: [AtomicU64; 3],
     evicted: AtomicU64,
 }
 
@@ -27,6 +28,8 @@ pub struct Calls {
 pub enum Room {
     Calls,
     LargeBodies,
+    /// See [`Calls::backlog`].
+    Backlogs,
 }
 
 pub struct Call {
@@ -37,6 +40,8 @@ pub struct Call {
     /// Since when the node has waited for the client. `u64::MAX`: the client waits for the node.
     waits_since_us: AtomicU64,
     is_large: AtomicBool,
+    /// What its connection had received before the frames that may wait for it. `u64::MAX`: none do.
+    behind_since: AtomicU64,
 }
 
 /// Keeps a call in the list.
@@ -49,6 +54,12 @@ impl Call {
 
     pub fn waits_for_the_node(&self) {
         self.waits_since_us.store(u64::MAX, Relaxed);
+    }
+
+    /// Whether frames may wait for it from now on. Earlier ones are taken to be read.
+    pub fn set_behind(&self, is_behind: bool) {
+        let connection = self.connection.as_ref().filter(|_| is_behind);
+        self.behind_since.store(connection.map_or(u64::MAX, |it| it.received()), Relaxed);
     }
 
     /// It has a body or a message of this size.
@@ -68,9 +79,24 @@ impl Calls {
     pub fn add(self: &Arc<Self>, connection: Option<Arc<Activity>>) -> (Arc<Call>, Listed) {
         let (clocks, is_large) = (self.clocks, AtomicBool::new(false));
         let (begun_us, waits_since_us) = (clocks.now().mono_us, clocks.true_us().into());
-        let call = Arc::new(Call { begun_us, clocks, connection, waits_since_us, is_large });
+        let behind_since = u64::MAX.into();
+        let call =
+            Arc::new(Call { begun_us, clocks, connection, waits_since_us, is_large, behind_since });
         let place = self.open.lock().insert(Arc::clone(&call));
         (call, Listed(Arc::clone(self), place))
+    }
+
+    /// A frame that waits for its call keeps the whole buffer that it was read into, so all that the
+    /// connection has received since may be in memory. Returns that, less the calls' own room.
+    pub fn backlog(&self, connection: &Arc<Activity>) -> usize {
+        let (mut since, mut room) = (u64::MAX, 0);
+        for (_, call) in self.open.lock().iter() {
+            if call.connection.as_ref().is_some_and(|it| Arc::ptr_eq(it, connection)) {
+                since = since.min(call.behind_since.load(Relaxed));
+                room += u64::from(HTTP2_STREAM_BYTES);
+            }
+        }
+        connection.received().saturating_sub(since).saturating_sub(room) as usize
     }
 
     /// Closes the connections of the calls that have held such room for too long.
@@ -81,8 +107,13 @@ impl Calls {
         }
         swept_us.store(now_us, Relaxed);
         for (_, call) in self.open.lock().iter() {
-            if now_us.saturating_sub(call.waits_since_us.load(Relaxed)) > self.patience_us
-                && (room == Room::Calls || call.is_large.load(Relaxed))
+            let holds_it = match room {
+                Room::Calls => true,
+                Room::LargeBodies => call.is_large.load(Relaxed),
+                Room::Backlogs => call.behind_since.load(Relaxed) < u64::MAX,
+            };
+            if holds_it
+                && now_us.saturating_sub(call.waits_since_us.load(Relaxed)) > self.patience_us
                 && call.connection.as_ref().is_some_and(|it| it.evict())
                 && let in_all = self.evicted.fetch_add(1, Relaxed) + 1
                 && in_all.is_power_of_two()

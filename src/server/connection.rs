@@ -1,6 +1,9 @@
 //! A connection of HTTP or gRPC, which the node closes if others need its room.
 
+use crate::HTTP2_STREAM_BYTES;
+use crate::budget::{Budget, Share};
 use crate::clocks::Clocks;
+use crate::handle::NodeHandle;
 use futures_util::task::AtomicWaker;
 use std::io::{self, IoSlice};
 use std::pin::Pin;
@@ -13,11 +16,16 @@ use tokio::net::TcpStream;
 pub struct Connection {
     stream: TcpStream,
     pub activity: Arc<Activity>,
+    backlogs: Budget,
+    backlog: Option<Share>,
+    /// What it had received when its backlog was counted.
+    counted: u64,
 }
 
 pub struct Activity {
     clocks: Clocks,
     latest_us: AtomicU64,
+    received: AtomicU64,
     is_evicted: AtomicBool,
     task: AtomicWaker,
 }
@@ -26,6 +34,11 @@ impl Activity {
     /// For how long it has neither sent nor received.
     pub fn idle_us(&self) -> u64 {
         self.clocks.true_us().saturating_sub(self.latest_us.load(SeqCst))
+    }
+
+    /// In bytes.
+    pub fn received(&self) -> u64 {
+        self.received.load(SeqCst)
     }
 
     /// Returns false if it was evicted before.
@@ -45,10 +58,21 @@ impl tonic::transport::server::Connected for Connection {
 }
 
 impl Connection {
-    pub fn new(stream: TcpStream, clocks: Clocks) -> Connection {
-        let (latest_us, (is_evicted, task)) = (clocks.true_us().into(), Default::default());
-        let activity = Arc::new(Activity { clocks, latest_us, is_evicted, task });
-        Connection { stream, activity }
+    pub fn new(stream: TcpStream, node: &NodeHandle) -> Connection {
+        let (clocks, (received, is_evicted, task)) = (node.clocks, Default::default());
+        let latest_us = clocks.true_us().into();
+        let activity = Arc::new(Activity { clocks, latest_us, received, is_evicted, task });
+        Connection { stream, activity, backlogs: node.backlogs.clone(), backlog: None, counted: 0 }
+    }
+
+    fn count_backlog(&mut self) -> io::Result<()> {
+        (self.counted, self.backlog) = (self.activity.received(), None);
+        let bytes = self.backlogs.open.backlog(&self.activity);
+        self.backlog = self.backlogs.take(bytes).map_err(|_| {
+            tracing::warn!(bytes, "closed a connection: it goes on sending behind a stalled call");
+            io::ErrorKind::ConnectionAborted
+        })?;
+        Ok(())
     }
 
     fn poll<T>(
@@ -74,7 +98,16 @@ impl AsyncRead for Connection {
         context: &mut Context<'_>,
         to: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        self.get_mut().poll(context, |stream, context| stream.poll_read(context, to))
+        let (this, before) = (self.get_mut(), to.filled().len());
+        if this.activity.received() >= this.counted + u64::from(HTTP2_STREAM_BYTES) {
+            this.count_backlog()?;
+            // Its calls have a turn, so that they notice what waits for them.
+            context.waker().wake_by_ref();
+            return Poll::Pending;
+        }
+        let result = this.poll(context, |stream, context| stream.poll_read(context, to));
+        this.activity.received.fetch_add((to.filled().len() - before) as u64, SeqCst);
+        result
     }
 }
 

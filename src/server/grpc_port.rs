@@ -112,7 +112,7 @@ impl GrpcPort {
         let Some(first) = first.transpose() else {
             match check_room(&stream, FOR_CLIENTS) {
                 // The node stops if nobody takes it.
-                Ok(()) => drop(grpc.send(Ok(Connection::new(stream, self.node.clocks))).await),
+                Ok(()) => drop(grpc.send(Ok(Connection::new(stream, &self.node))).await),
                 Err(error) => note_refusal(&error),
             }
             return;

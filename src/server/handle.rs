@@ -36,6 +36,7 @@ pub struct NodeHandle {
     pub large_batches: Arc<tokio::sync::Mutex<()>>,
     /// Open calls of gRPC and HTTP. Large bodies leave room for them.
     pub calls: Budget,
+    pub backlogs: Budget,
     pub open: Arc<Calls>,
 }
 
@@ -58,6 +59,7 @@ impl NodeHandle {
             large_messages: Arc::default(),
             large_batches: Arc::default(),
             calls: Budget::new(&open, Room::Calls),
+            backlogs: Budget::new(&open, Room::Backlogs),
             open,
         }
     }

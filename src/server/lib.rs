@@ -24,7 +24,8 @@
 //!     that, writes are `Overloaded`.
 //!   - messages to a peer by 32 MiB. What is too much is dropped and counted.
 //!   - replies to a client by 256 MiB. Above that, reads are `Overloaded`.
-//!   - connections (`listener`), and the calls and bodies of HTTP and gRPC (`budget`).
+//!   - connections (`listener`), and the calls and bodies of HTTP and gRPC (`budget`). Clients that
+//!     hold such room and do nothing lose it to others (`calls`).
 //! * Heartbeats and gossip go before all other messages and are never dropped for them.
 //! * The ports are bound before anything is created on disk.
 //! * The node's new incarnation is on disk before its first message leaves (`identity`).

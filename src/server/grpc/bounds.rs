@@ -1,9 +1,8 @@
 //! Bounds the memory of all gRPC calls together. HTTP/2 bounds only that of each connection.
-//!
-//! Not counted: each frame that waits for a stalled session keeps the buffer that it was read into.
 
 use crate::HTTP2_STREAM_BYTES;
 use crate::budget::{SMALL_BYTES, tie};
+use crate::calls::Call;
 use crate::connection::Activity;
 use crate::handle::NodeHandle;
 use axum::body::Body;
@@ -13,9 +12,11 @@ use axum::response::Response;
 use bytes::Bytes;
 use http_body_util::{BodyStream, StreamBody};
 use quorate_api::Failure;
+use std::pin::Pin;
 use std::sync::Arc;
+use std::task::Poll;
 use tokio::sync::Mutex;
-use tokio_stream::StreamExt;
+use tokio_stream::{Stream, StreamExt};
 use tonic::Status;
 
 /// A flag and a length of four bytes stand before each message.
@@ -69,6 +70,7 @@ pub async fn count(
         return Status::resource_exhausted("too many gRPC calls and sessions are open").into_http();
     };
     request.extensions_mut().insert(Arc::clone(&call));
+    let request = request.map(|body| note_backlog(body, Arc::clone(&call)));
     let is_session = request.uri().path().ends_with("/Session");
     let (budget, mut buffer, mut share) = (node.bodies.clone(), Buffer::default(), None);
     // Its list of ids takes eight times as much once it is decoded.
@@ -96,6 +98,24 @@ pub async fn count(
         true => response,
         false => response.map(|body| each_part(body, sent)),
     }
+}
+
+/// Lets a call say since when frames may have waited for it.
+fn note_backlog(body: Body, call: Arc<Call>) -> Body {
+    // What it has read since it said so. None: it has read all.
+    let (mut frames, mut read) = (BodyStream::new(body), Some(0));
+    call.set_behind(true);
+    Body::new(StreamBody::new(futures_util::stream::poll_fn(move |context| {
+        let polled = Pin::new(&mut frames).poll_next(context);
+        let part = if let Poll::Ready(Some(Ok(frame))) = &polled { frame.data_ref() } else { None };
+        // No more than a window can have waited.
+        read = read.zip(part).map(|(read, part)| read + part.len());
+        if read.is_none_or(|read| read >= HTTP2_STREAM_BYTES as usize) {
+            read = part.map(|_| 0);
+            call.set_behind(read.is_some());
+        }
+        polled
+    })))
 }
 
 /// A message is decoded as soon as its last part is read. So that part waits for its turn, and

@@ -70,7 +70,7 @@ impl axum::serve::Listener for Connections {
         loop {
             let new = self.listener.accept().await;
             if let Ok(stream) = self.make_room(new).await.inspect_err(note_refusal) {
-                let connection = Connection::new(stream, self.node.clocks);
+                let connection = Connection::new(stream, &self.node);
                 self.open.push(Arc::downgrade(&connection.activity));
                 return (connection, ());
             }
