@@ -53,15 +53,18 @@ use super::handle::NodeHandle;
 use super::metrics::Snapshot;
 use super::process::Process;
 use axum::Router;
-use axum::body::HttpBody;
+use axum::body::{Body, HttpBody};
 use axum::extract::{ConnectInfo, Request, State};
-use axum::http::{StatusCode, header};
+use axum::http::{StatusCode, Version, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post, put};
 pub use connections::{Connections, Origin};
 pub use error::Problem;
+use http_body_util::StreamBody;
+use std::pin::Pin;
 use std::sync::Arc;
+use std::task::{Poll, ready};
 
 /// All routes of a node.
 pub fn router(node: Arc<NodeHandle>) -> Router {
@@ -98,10 +101,27 @@ async fn count(State(node): State<Arc<NodeHandle>>, mut request: Request, next: 
     };
     call.has_body(request.body().size_hint().upper().map_or(usize::MAX, |it| it as usize));
     request.extensions_mut().insert(Arc::clone(&call));
+    if request.version() == Version::HTTP_2 {
+        request = request.map(whole);
+    }
     let (head, body) = next.run(request).await.into_parts();
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
     call.has_body(body.len());
     Response::from_parts(head, tie(Some(room), body).into())
+}
+
+/// Fails at the end of a body that its client has given up. To the library, a stream that is reset
+/// without an error has simply ended, and a part would be stored as the value.
+fn whole(mut body: Body) -> Body {
+    Body::new(StreamBody::new(futures_util::stream::poll_fn(move |context| {
+        let frame = ready!(Pin::new(&mut body).poll_frame(context));
+        let is_cut = frame.is_none() && !body.is_end_stream();
+        Poll::Ready(if is_cut {
+            Some(Err(axum::Error::new("the stream was reset")))
+        } else {
+            frame
+        })
+    })))
 }
 
 /// Passes requests on once the node takes them.
@@ -162,4 +182,16 @@ async fn unknown_path() -> Problem {
 
 async fn wrong_method() -> Problem {
     Problem::wrong_method()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_body_that_stops_before_its_end_is_no_value() {
+        let part = tokio_stream::once(Ok::<_, axum::Error>("part"));
+        assert!(axum::body::to_bytes(whole(Body::from_stream(part)), 9).await.is_err());
+        assert!(axum::body::to_bytes(whole("all".into()), 9).await.is_ok_and(|it| it == "all"));
+    }
 }
