@@ -40,7 +40,7 @@ pub struct Call {
     /// Since when the node has waited for the client. `u64::MAX`: the client waits for the node.
     waits_since_us: AtomicU64,
     is_large: AtomicBool,
-    /// What its connection had received before the frames that may wait for it. `u64::MAX`: none do.
+    /// What its connection had received before the frames that wait for it. `u64::MAX`: none do.
     behind_since: AtomicU64,
 }
 
@@ -86,8 +86,8 @@ impl Calls {
         (call, Listed(Arc::clone(self), place))
     }
 
-    /// A frame that waits for its call keeps the whole buffer that it was read into, so all that the
-    /// connection has received since may be in memory. Returns that, less the calls' own room.
+    /// A frame that waits for its call keeps the whole buffer that it was read into, so all that
+    /// the connection has received since may be in memory. Returns that, less the calls' own room.
     pub fn backlog(&self, connection: &Arc<Activity>) -> usize {
         let (mut since, mut room) = (u64::MAX, 0);
         for (_, call) in self.open.lock().iter() {

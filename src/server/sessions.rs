@@ -35,7 +35,7 @@ struct Session {
     broken: bool,
     /// Its requests wait until it has read its replies.
     paused: bool,
-    /// Our clock less the client's when a batch was quickest, and when that was last looked at.
+    /// Our clock less the client's when a batch was quickest, and when that was.
     quickest: Option<(i64, u64)>,
 }
 
@@ -174,12 +174,14 @@ impl Sessions {
     pub fn age_us(&mut self, id: SessionId, sent_us: u64, now_us: u64) -> u64 {
         let Some(session) = self.open.get_mut(id).filter(|_| sent_us > 0) else { return 0 };
         let took = now_us.wrapping_sub(sent_us) as i64;
-        let before = session.quickest.map(|(least, looked_at_us)| {
-            least + (now_us.saturating_sub(looked_at_us) / DRIFT_ONE_IN) as i64
+        let age_us = session.quickest.map_or(0, |(least, found_us)| {
+            let drift = (now_us.saturating_sub(found_us) / DRIFT_ONE_IN) as i64;
+            took.saturating_sub(least).saturating_sub(drift).max(0) as u64
         });
-        let least = before.map_or(took, |before| before.min(took));
-        session.quickest = Some((least, now_us));
-        (took - least) as u64
+        if age_us == 0 {
+            session.quickest = Some((took, now_us));
+        }
+        age_us
     }
 
     /// One more request waits for its reply.
@@ -286,6 +288,10 @@ mod tests {
         // A clock that loses 0.01 % does not make its batches old.
         for hour in 3..30 {
             assert_eq!(age_us(hour * hour_us, 200 + hour * hour_us / 10_000), 0);
+        }
+        // Nor if they follow each other closely.
+        for sent_us in (30 * hour_us..).step_by(500).take(10_000) {
+            assert!(age_us(sent_us, 200 + sent_us / 10_000) <= 1);
         }
     }
 
