@@ -380,10 +380,7 @@ fn an_answer_is_about_what_is_measured() {
             "answer: {where: 'stale_reads = 0'}",
             "`stale_reads_share` is not measured; allowed: with `measure: [staleness]`",
         ),
-        (
-            "workload: c\nanswer: {lowest: write.p99}",
-            "ycsb_c has no operations of the kind `write`",
-        ),
+        ("workload: c\nanswer: {lowest: write.p99}", "ycsb_c, as it is set here, has no `write`"),
         (
             "backend: simulation\nanswer: {cheapest: cpu_us_per_op}",
             "simulated nodes cost no processor time",
@@ -967,11 +964,26 @@ fn a_plan_warns_if_it_cannot_choose() {
     assert!(warning("matrix: {quorum: [[1, 1], [2, 2]]}").contains("`repeats` below 3"));
     assert!(warning("matrix: {nodes: [3, 5]}").contains("there is one choice"));
     assert_eq!(warning("matrix: {quorum: [[1, 1], [2, 2]]}\nrepeats: 3") + &warning(""), "");
+    let own_loads = "matrix: {load: [{rate: 300, route: any}, {rate: 600, route: replica}]}";
+    assert!(warning(own_loads).contains("no load is offered to all"));
     let of_rates = |lines: &str| {
         planned(&with(&format!("answer: {{highest: rate}}\n{lines}")), &[], &[]).unwrap().warning()
     };
     assert!(of_rates("load: {rate: 100}").unwrap().contains("only one rate"));
     assert_eq!(of_rates("load: {mode: open}"), None);
+}
+
+#[test]
+fn the_coordinator_is_the_same_kind_of_node_for_all_choices() {
+    let text = |matrix: &str| {
+        with(&format!(
+            "cluster: {{nodes: 5}}\nfaults: [kill: {{node: coordinator, at_s: 0}}]\n\
+             matrix: {matrix}"
+        ))
+    };
+    assert!(refused(&text("{load.route: [replica, any]}")).contains("different faults"));
+    planned(&text("{load.route: [non_replica, any]}"), &[], &[]).unwrap();
+    planned(&text("{load.route: [any], nodes: [3, 5]}"), &[], &[]).unwrap();
 }
 
 #[test]

@@ -230,7 +230,7 @@ pub struct DiskTrouble {
     /// 1 to the number of nodes, `owner`, `coordinator`, or a data centre such as `dc1`.
     pub node: Node,
     /// Each read from a file and each synchronisation takes so much longer. Only the engine's own
-    /// cache spares a read that; the page cache does not.
+    /// cache spares a read that; the page cache does not. Simulated nodes have no cache.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slow: Option<Delay>,
     /// Each file is written at most so fast.

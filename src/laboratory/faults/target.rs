@@ -2,7 +2,10 @@
 //! most popular key.
 
 use super::kinds::Fault;
+use crate::error::SpecError;
 use crate::matrix::Planned;
+use crate::parse::Source;
+use crate::report::answer::same_load;
 use crate::spec::RouteSpec;
 use quorate_strategies::{Member, NodeId};
 use schemars::JsonSchema;
@@ -127,6 +130,23 @@ pub fn cast(faults: &[Fault], planned: &Planned) -> Vec<Fault> {
         }
     }
     faults
+}
+
+/// Choices can be compared only if their faults hit the same kind of node.
+pub fn check_roles(source: &Source, cells: &[Planned]) -> Result<(), SpecError> {
+    let hits_coordinator = |planned: &&Planned| {
+        let mut faults = planned.faults.clone();
+        faults.iter_mut().flat_map(Fault::nodes_mut).any(|it| *it == Node::Role(Role::Coordinator))
+    };
+    let (owners, others): (Vec<_>, Vec<_>) =
+        cells.iter().filter(hits_coordinator).partition(|it| {
+            it.load.route == RouteSpec::Replica
+                || it.cluster.replication.n >= it.cluster.nodes as usize
+        });
+    let is_unfair = owners.iter().any(|a| others.iter().any(|b| same_load(&a.cell, &b.cell)));
+    let message = "`coordinator` owns the most popular key under only some of the choices, \
+                   so they would bear different faults; allowed: `owner`, or a number";
+    if is_unfair { Err(source.error("faults", message)) } else { Ok(()) }
 }
 
 /// The owner and the coordinator.

@@ -4,7 +4,7 @@ use super::require;
 use crate::error::SpecError;
 use crate::matrix::{Plan, Planned, counts};
 use crate::parse::Source;
-use crate::report::answer::{Condition, Figure, figures, same_choice};
+use crate::report::answer::{Condition, Figure, figures, same_choice, share_a_load};
 use crate::report::measure::{
     LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, NOT_FOUND_SHARE, SESSIONS,
     STALE_READS_SHARE, UNENDED_MOVES,
@@ -65,6 +65,9 @@ impl Plan {
             let note = "note: only one rate is offered, so the highest one stays unknown: list \
                         several or, on processes, leave `rate` out to search for it";
             return Some(note.to_string());
+        }
+        if !is_sought && !share_a_load(self.trials.iter().map(|it| &it.cell)) {
+            return Some("note: no load is offered to all choices, so none can win".to_string());
         }
         if cells.all(|cell| same_choice(cell, first)) {
             let note = "note: there is one choice, and nothing to compare it with: the other axes \
@@ -201,7 +204,7 @@ fn is_measured(
         // For a condition it is enough that some workload has them.
         Figure::Latency { kind, .. } if !is_condition && !has_kind(workload, &spec.load, kind) => {
             let name = &workload.name;
-            format!("{name} has no operations of the kind `{kind}`; allowed: workloads with them")
+            format!("{name}, as it is set here, has no `{kind}`; allowed: workloads with it")
         }
         Figure::Latency { kind, percentile } => {
             return has_samples(source, spec, workload, field, (kind, *percentile));

@@ -108,6 +108,17 @@ pub fn same_choice(a: &Cell, b: &Cell) -> bool {
     decision(a) == decision(b)
 }
 
+pub fn same_load(a: &Cell, b: &Cell) -> bool {
+    load(a) == load(b)
+}
+
+/// Whether some load is offered to all choices.
+pub fn share_a_load<'a>(cells: impl Iterator<Item = &'a Cell>) -> bool {
+    let pairs = distinct(cells.map(|cell| (decision(cell), load(cell))));
+    let choices = distinct(pairs.iter().map(|pair| &pair.0)).len();
+    pairs.iter().any(|one| pairs.iter().filter(|other| other.1 == one.1).count() == choices)
+}
+
 impl<'a> Table<'a> {
     /// The trials of a choice at a load, and those of its twin.
     pub fn with_twins(&self, trials: &[&'a Trial], load: usize) -> Vec<&'a Trial> {

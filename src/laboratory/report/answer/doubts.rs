@@ -2,7 +2,7 @@
 
 use super::choices::{Choice, Load, Table};
 use super::conditions::hidden_losses;
-use super::decide::{Failure, Row, is_of_rates};
+use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
 use super::figure::Figure;
 use super::implied::{MOST_OUTAGE, rewards_failures};
 use super::wanted::{Condition, Goal, Limit, figures};
@@ -35,16 +35,21 @@ pub(super) fn offered_less(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> 
     let (first, rivals) = passing.split_first().filter(|_| is_of_rates(asked))?;
     let rival = rivals.iter().find(|row| {
         let is_offered = |load: usize| choice(table, row).is_some_and(|it| !it.at[load].is_empty());
-        let has_found_its_limit = |best: &Load<'_>| {
-            let is_above = |other: &Load<'_>| match (other.mode, best.mode) {
-                (Mode::Open { rate }, Mode::Open { rate: kept }) => rate > kept,
+        // To miss a rate far above that of the first choice says nothing.
+        let has_found_its_limit = |best: &Load<'_>, won: &Load<'_>| {
+            let is_above = |other: &Load<'_>| match (other.mode, best.mode, won.mode) {
+                (Mode::Open { rate }, Mode::Open { rate: kept }, Mode::Open { rate: won }) => {
+                    won <= kept || kept < rate && rate <= won.max(RATE_PRECISION * kept)
+                }
                 _ => false,
             };
             let mut others = table.loads.iter().enumerate().filter(|(at, _)| is_offered(*at));
             others.any(|(_, it)| it.without_rate() == best.without_rate() && is_above(it))
         };
         let mut loads = first.loads.iter().zip(&row.loads);
-        loads.any(|(won, own)| !is_offered(*won) && !has_found_its_limit(&table.loads[*own]))
+        loads.any(|(won, own)| {
+            !is_offered(*won) && !has_found_its_limit(&table.loads[*own], &table.loads[*won])
+        })
     })?;
     let (first, rival) = (&first.judged.name, &rival.judged.name);
     let sentence =

@@ -52,14 +52,15 @@ mod luck;
 mod notes;
 mod rates;
 mod samples;
+mod simulated;
 #[cfg(test)]
 mod tests;
 mod wanted;
 mod words;
 mod zero;
 
-pub use choices::same_choice;
 pub(super) use choices::{Choice, Table};
+pub use choices::{same_choice, same_load, share_a_load};
 pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer};
 pub use effects::Effect;
 pub use figure::{Figure, KINDS, STALL_US};

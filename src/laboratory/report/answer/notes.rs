@@ -4,7 +4,7 @@ use super::choices::Table;
 use super::figure::{self, hidden_outages};
 use super::implied::{MANY_EMPTY, most_not_found};
 use super::wanted::Condition;
-use super::{Answer, Figure, Judged, Outcome, words};
+use super::{Answer, Figure, Judged, Outcome, simulated, words};
 use crate::report::capacity::is_kept;
 use crate::report::group::{
     distinct, is_disturbed, kinds_of, load_cpu_per_operation_us, load_cpu_s,
@@ -52,7 +52,8 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         price(answer, trials).filter(|_| is_best),
         at_other_rates(answer, trials),
         limited_by_the_load(trials),
-        simulated_rate(answer, trials),
+        simulated::rate(answer, trials),
+        simulated::disk(trials),
         implied_limit(answer, info),
         sizes_are_loads(answer, info, trials),
         full_of_siblings(trials).or_else(|| blind_updates(info, trials)),
@@ -246,13 +247,6 @@ fn limited_by_the_load(trials: &[Trial]) -> Option<String> {
     })
 }
 
-fn simulated_rate(answer: &Answer, trials: &[Trial]) -> Option<String> {
-    let is_simulated =
-        trials.iter().all(|trial| trial.machine.is_none() && trial.processes.is_empty());
-    let note = "Mind that simulated nodes compute in no time, so only delays limit these rates.";
-    (is_simulated && answer.figure == Figure::Rate.words()).then(|| note.to_string())
-}
-
 /// Somebody is out because of a limit that the file does not have.
 fn implied_limit(answer: &Answer, info: &RunInfo) -> Option<String> {
     let goal = info.answer.as_ref()?.goal().ok()?;
@@ -444,7 +438,7 @@ fn left_out_loads(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let out = all.loads.iter().filter(|load| !compared.is_empty() && !compared.contains(load));
     let names: Vec<String> = out.map(|load| all.load_name(load)).collect();
     let names = words::list(&names.iter().map(String::as_str).collect::<Vec<_>>());
-    (!names.is_empty()).then(|| format!("That leaves out {names}, which some choice lacks."))
+    (!names.is_empty()).then(|| format!("Left out, as some choice lacks it: the load {names}."))
 }
 
 /// The strategies that are compared had nothing to do. More repeats would not change that.

@@ -466,6 +466,45 @@ fn a_tie_says_so_if_an_outlier_hides_a_lead_in_every_trial() {
 }
 
 #[test]
+fn a_rival_does_not_lose_by_missing_a_rate_far_above_the_winner() {
+    let said = |missed: f64| {
+        let of = |r, rate: f64, saturated| {
+            let mut all = trials(3, [1.0; 3]);
+            all.retain(|trial| trial.cell.r == r);
+            for trial in &mut all {
+                (trial.cell.mode, trial.saturated) = (Mode::Open { rate }, saturated);
+                trial.measured_s *= 500.0 / rate.min(2_000.0);
+                trial.served = Some(rate.min(2_000.0) as u64);
+            }
+            all
+        };
+        let all = [of(1, 2_000.0, false), of(2, 500.0, false), of(2, missed, true)].concat();
+        asked("{highest: rate, where: []}", &all).sentence
+    };
+    assert_eq!([1_000.0, 15_000.0].map(|it| said(it).contains("never offered")), [false, true]);
+}
+
+#[test]
+fn a_simulated_fault_of_a_disk_says_that_there_is_no_cache() {
+    let said = |what: &str| {
+        let mut trials = trials(3, [1.0; 3]);
+        for trial in &mut trials {
+            (trial.machine, trial.processes) = (None, Vec::new());
+            let (what, node) = (what.to_string(), "n1".to_string());
+            trial.faults = vec![crate::report::trial::FaultWindow {
+                what,
+                node,
+                from_s: 0.5,
+                to_s: 0.6,
+                impact: None,
+            }];
+        }
+        asked("{lowest: read.p50, where: []}", &trials).sure.contains("no cache")
+    };
+    assert_eq!(["disk", "link"].map(said), [true, false]);
+}
+
+#[test]
 fn no_rate_is_won_by_being_offered_more() {
     let mut trials = trials(3, [1.0, 1.0, 1.0]);
     for trial in &mut trials {
