@@ -186,6 +186,10 @@ impl PeerClocks {
         if knows_us {
             peer_clock.sent_after(header, mono_us, self.woken_us);
         }
+        // No batch comes before it is sent: this node's clock has stood still.
+        if peer_clock.least_us(mono_us).is_some_and(|least_us| least_us - SLACK_US > difference) {
+            peer_clock.least = Some(fresh);
+        }
         let has_woken = peer_clock.has_stood_still(mono_us);
         if has_woken && difference - peer_clock.most_us(mono_us) > FREEZE_US {
             peer_clock.woken_at = header.sequence;
@@ -278,11 +282,12 @@ impl PeerClock {
         // Clocks may also have drifted apart while the peer had the batch.
         let bound = Bound { offset_us, found_us: mono_us.saturating_sub(held_us) };
         let is_better = |known: Bound| bound.lower_us(mono_us) >= known.lower_us(mono_us);
-        if self.least.is_none_or(is_better) {
+        // What the peer has heard before a freeze would show that freeze again.
+        let is_new = sent_us > woken_us;
+        if self.least.is_none_or(|known| is_new && is_better(known)) {
             self.least = Some(bound);
         }
-        // What the peer has heard before a freeze would show that freeze again.
-        if sent_us > woken_us && self.floor.is_none_or(is_better) {
+        if is_new && self.floor.is_none_or(is_better) {
             self.floor = Some(bound);
         }
     }
