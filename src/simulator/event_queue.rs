@@ -33,6 +33,10 @@ impl<E> EventQueue<E> {
         self.heap.pop().map(|entry| (entry.at_us, entry.event))
     }
 
+    pub fn count(&self) -> usize {
+        self.heap.len()
+    }
+
     /// All events, in the order of their times.
     pub fn pending(&self) -> Vec<(u64, &E)> {
         let mut entries: Vec<_> = self.heap.iter().collect();

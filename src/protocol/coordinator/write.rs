@@ -83,6 +83,8 @@ pub(super) struct Write {
     issued_by: Option<(NodeId, Attempt, u64)>,
     /// Owners that have refused to create the version. They are not asked again.
     declined: Set,
+    /// Owners that were asked once more because they had restarted.
+    restarted: Set,
     /// Owners that should have created the version and did not answer. They are asked last.
     silent: Set,
     /// Whether any attempt may have stored a version. If the write fails, its outcome is then
@@ -150,6 +152,7 @@ impl Write {
             issued_before: None,
             issued_by: None,
             declined: Set::default(),
+            restarted: Set::default(),
             silent: Set::default(),
             maybe_done: false,
             stamp: None,
@@ -340,8 +343,9 @@ impl Write {
         if reason == Refused::EarlierIncarnation
             && self.state == State::Waiting
             && let Some(issued) = self.current.issued.as_ref().filter(|_| !self.is_issuer(from))
+            && self.restarted.insert(position)
         {
-            // This node knows the present one now. The earlier one may have stored the version.
+            // This node may know the present one now. The earlier one may have stored the version.
             self.maybe_done = true;
             let (request, record) = (self.request(id, position), issued.record.clone());
             return ctx.send(from, Message::Merge { request, record, replaces: None });
@@ -375,7 +379,7 @@ impl Write {
         if matches!(reason, Refused::OtherEpoch { .. }) {
             return self.wait_for_topology(ctx);
         }
-        if reason != Refused::EarlierIncarnation {
+        if reason != Refused::EarlierIncarnation || !self.restarted.insert(owner) {
             self.declined.insert(owner);
         }
         let from = self.owners.at(owner);

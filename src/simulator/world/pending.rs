@@ -9,6 +9,11 @@ use quorate_protocol::Timer;
 use quorate_protocol::storage::client_key;
 
 impl World {
+    /// How many events wait for their time.
+    pub fn scheduled(&self) -> usize {
+        self.queue.count()
+    }
+
     /// One line for each pending event. First come the events in the queue, in the order of their
     /// times. Then come the packets that the network holds back, and the events for paused nodes.
     /// Heartbeats and gossip are left out, since they never end.

@@ -43,7 +43,7 @@ pub enum Invariant {
     /// A request gets exactly one reply, and not after its deadline. The time while its coordinator
     /// is paused does not count.
     OneReply,
-    /// No queue of a node grows beyond its limit.
+    /// No queue of a node grows beyond its limit, and messages do not multiply.
     QueueLimits,
     /// Each start of a node has a new incarnation and, if its disk has lost data, a new actor id.
     /// Within an incarnation, the epoch, the hybrid clock and the versions of gossip never

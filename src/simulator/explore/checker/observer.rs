@@ -37,6 +37,16 @@ fn mark(output: &SimOutput) -> Option<&'static str> {
     })
 }
 
+/// Messages that multiply would keep virtual time from passing.
+fn check_storm(world: &World) -> Result<(), Violation> {
+    let (found, limit) = (world.scheduled(), 100_000 + world.ids().count().pow(2));
+    if found <= limit {
+        return Ok(());
+    }
+    let text = format!("over {limit} messages and other events are pending");
+    Err(Violation::new(Invariant::QueueLimits, text))
+}
+
 impl Checker {
     fn check_summaries(&self, world: &World) -> Result<(), Violation> {
         let (after, until) = storage::all_records();
@@ -85,7 +95,7 @@ impl Observer for Checker {
         self.events += 1;
         let mut checked = self.check_deadlines(world);
         if checked.is_ok() && self.events.is_multiple_of(QUEUE_CHECK_EVERY) {
-            checked = self.check_queues(world);
+            checked = self.check_queues(world).and_then(|()| check_storm(world));
         }
         self.stop(checked)
     }
