@@ -232,6 +232,10 @@ impl Driver {
         if age_ms > 0 {
             let timeout_ms = self.node.timeout_ms(&request);
             if age_ms > timeout_ms / SHED_PART {
+                if let Waiter::Session { session, .. } = waiter {
+                    let allowed_us = u64::from(timeout_ms / SHED_PART) * 1_000;
+                    self.state.sessions.note_late(session, allowed_us, self.now.mono_us);
+                }
                 let what = "requests wait too long before this node can take them".to_string();
                 return self.answer(waiter, Reply::Failed(Failure::Overloaded { what }));
             }

@@ -24,6 +24,10 @@ const SHARE: usize = 4;
 /// By what part of the time that passes two clocks may drift apart: one in so many.
 const DRIFT_ONE_IN: u64 = 2_000;
 
+/// A session whose batches are all too old for so long is closed. Its client's clock may have stood
+/// still, which looks the same; the next session takes that clock as it is.
+const LATE_US: u64 = 3_000_000;
+
 struct Session {
     socket: Socket,
     outbox: Outbox,
@@ -37,6 +41,8 @@ struct Session {
     paused: bool,
     /// Our clock less the client's when a batch was quickest, and when that was.
     quickest: Option<(i64, u64)>,
+    /// Since when each batch was older than a request allowed, and that age.
+    late: Option<(u64, u64)>,
 }
 
 impl Session {
@@ -76,7 +82,8 @@ impl Sessions {
     pub fn open(&mut self, socket: Socket) {
         let outbox = Outbox::new(Kind::Replies);
         let (outstanding, closing, broken, paused, quickest) = (0, false, false, false, None);
-        let session = Session { socket, outbox, outstanding, closing, broken, paused, quickest };
+        let session =
+            Session { socket, outbox, outstanding, closing, broken, paused, quickest, late: None };
         self.open.insert(session);
     }
 
@@ -181,7 +188,16 @@ impl Sessions {
         if age_us == 0 {
             session.quickest = Some((took, now_us));
         }
+        session.late.take_if(|(_, allowed_us)| age_us <= *allowed_us);
         age_us
+    }
+
+    /// A request was refused because it was older than allowed.
+    pub fn note_late(&mut self, id: SessionId, allowed_us: u64, now_us: u64) {
+        let Some(session) = self.open.get_mut(id).filter(|it| !it.closing) else { return };
+        if now_us > session.late.get_or_insert((now_us, allowed_us)).0 + LATE_US {
+            self.stop(id, "all requests seem old: the client's clock may have stood still");
+        }
     }
 
     /// One more request waits for its reply.
@@ -292,6 +308,22 @@ mod tests {
         // Nor if they follow each other closely.
         for sent_us in (30 * hour_us..).step_by(500).take(10_000) {
             assert!(age_us(sent_us, 200 + sent_us / 10_000) <= 1);
+        }
+    }
+
+    #[test]
+    fn a_session_whose_clock_has_stood_still_is_closed_but_not_one_that_is_often_late() {
+        for (punctual_every, is_closed) in [(100, true), (5, false)] {
+            let mut sessions = Sessions::default();
+            let (id, _client) = open(&mut sessions);
+            for tenth in 0..50 {
+                let now_us = 9_000_000 + tenth * 100_000;
+                let lost_us = if tenth % punctual_every == 0 { 0 } else { 3_000_000 };
+                if sessions.age_us(id, now_us - lost_us, now_us) > 1_000_000 {
+                    sessions.note_late(id, 1_000_000, now_us);
+                }
+            }
+            assert_eq!(sessions.open[id].closing, is_closed);
         }
     }
 
