@@ -987,6 +987,16 @@ fn the_coordinator_is_the_same_kind_of_node_for_all_choices() {
 }
 
 #[test]
+fn an_axis_that_cannot_act_is_refused() {
+    let sloppy = "matrix: {replication.sloppy: [false, true]}";
+    assert!(refused(&with(sloppy)).contains("no node can stand in"));
+    planned(&with(sloppy), &["cluster.nodes=4"], &[]).unwrap();
+    let levels = "matrix: {load.levels: [{delete: one}, {delete: all}]}";
+    assert!(refused(&with(levels)).contains("that no workload has"));
+    planned(&with(&levels.replace("delete", "read")), &[], &[]).unwrap();
+}
+
+#[test]
 fn another_store_runs_once_beside_several_quorums() {
     let text = with("matrix: {quorum: [[1, 1], [2, 2]], target: [quorate, redis]}");
     assert_eq!(planned(&text, &[], &[]).unwrap().trials.len(), 3);

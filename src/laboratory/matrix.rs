@@ -123,6 +123,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     let drawn = faults::random::draw(source, &mut spec)?;
     let cells = cells(source, &spec)?;
     validate::kinds(source, &spec, &cells)?;
+    validate::choices(source, &spec, &cells)?;
     faults::target::check_roles(source, &cells)?;
     validate::commits(source, &cells, &spec.matrix)?;
     validate::prefixes(source, &cells, &spec.matrix)?;

@@ -3,7 +3,7 @@
 
 mod answer;
 
-pub use answer::{has_kind, kinds};
+pub use answer::{choices, has_kind, kinds};
 
 use super::axes::Matrix;
 use super::error::SpecError;

@@ -324,6 +324,19 @@ pub struct CpuTrouble {
 }
 
 impl Fault {
+    /// Its name in results.
+    pub fn what(&self) -> String {
+        let Fault::Disk(disk) = self else { return self.kind().to_string() };
+        let troubles = [
+            (disk.slow.is_some(), " slow"),
+            (disk.bytes_per_s.is_some(), " throttled"),
+            (disk.full, " full"),
+            (disk.errors > 0.0, " failing"),
+            (disk.ignores_syncs, " lying"),
+        ];
+        troubles.iter().filter(|it| it.0).fold(self.kind().to_string(), |all, it| all + it.1)
+    }
+
     /// The word in YAML.
     pub fn kind(&self) -> &'static str {
         match self {

@@ -90,9 +90,9 @@ pub fn windows(faults: &[Fault], measure_s: f64, seed: u64) -> Vec<FaultWindow> 
 
 impl FaultWindow {
     pub fn new(faults: &[Fault], place: usize, from_s: f64, to_s: f64) -> FaultWindow {
-        let (what, mut node) = (faults[place].kind().to_string(), faults[place].target());
+        let (what, mut node) = (faults[place].what(), faults[place].target());
         // Two entries with the same name may do different things.
-        let is_alike = |it: &&Fault| it.kind() == what && it.target() == node;
+        let is_alike = |it: &&Fault| it.what() == what && it.target() == node;
         if let earlier @ 1.. = faults[..place].iter().filter(is_alike).count() {
             node = format!("{node} #{}", earlier + 1);
         }
@@ -100,7 +100,7 @@ impl FaultWindow {
     }
 
     pub fn is_of(&self, fault: &Fault) -> bool {
-        self.what == fault.kind() && self.node.split(" #").next() == Some(&fault.target())
+        self.what == fault.what() && self.node.split(" #").next() == Some(&fault.target())
     }
 }
 

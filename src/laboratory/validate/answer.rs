@@ -109,6 +109,36 @@ pub fn kinds(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), Spec
     detection.map_or(Ok(()), |at| Err(source.error(&format!("measure[{at}]"), message)))
 }
 
+/// Choices must not differ in what cannot act.
+pub fn choices(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), SpecError> {
+    let refuse = |field, message: &str| Err(source.error(&spec.matrix.place(field), message));
+    let may_stand_in = |it: &Planned| {
+        usize::from(it.cluster.nodes) > it.cluster.replication.n
+            || it.faults.iter().any(|fault| matches!(fault, Fault::Join(_)))
+    };
+    let is_sloppy = |it: &Planned| it.cluster.replication.sloppy;
+    if cells.iter().any(is_sloppy)
+        && !cells.iter().all(is_sloppy)
+        && !cells.iter().any(may_stand_in)
+    {
+        let message =
+            "no node can stand in where each is an owner; allowed: with more nodes than N";
+        return refuse("cluster.replication.sloppy", message);
+    }
+    let acting = |it: &Planned| {
+        let happens =
+            |kind: &Kind| cells.iter().any(|it| has_kind(&it.workload, &it.load, kind.name()));
+        Kind::ALL.map(|kind| it.load.levels.of(kind).filter(|_| happens(&kind)))
+    };
+    let Some(first) = cells.first() else { return Ok(()) };
+    let mut others = cells.iter().filter(|it| it.load.levels != first.load.levels).peekable();
+    if others.peek().is_some() && others.all(|it| acting(it) == acting(first)) {
+        let message = "they differ only for operations that no workload has; allowed: other levels";
+        return refuse("load.levels", message);
+    }
+    Ok(())
+}
+
 fn ends_a_node(faults: &[Fault]) -> bool {
     faults.iter().any(|fault| matches!(fault, Fault::Kill(_) | Fault::Stop(_)))
 }

@@ -246,7 +246,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
             0 => doubts::all_fail(&asked, &table, &limits, trials)
                 .or_else(|| doubts::never_ended(&asked, &table)),
             _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials)
-                .or_else(|| doubts::offered_less(&asked, &table, &rows[..passing]))
+                .or_else(|| doubts::offered_less(&asked, &table, &rows))
                 .or_else(|| doubts::mostly_fails(&asked, &table, &rows, trials))
                 .or_else(|| {
                     doubts::untested_answer(&asked, &table, &rows[..passing], info, trials)
@@ -258,7 +258,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         rows: &rows,
     };
     let (outcome, mut sentence, mut sure, mut next) = words::say(&findings);
-    let first = rows[..passing].first().filter(|_| offers_rates);
+    let first = rows[..passing].first().filter(|_| offers_rates && findings.unfair.is_none());
     if let Some(open) = first.and_then(|row| without_limit(info, &table, &row.judged)) {
         sure = open;
         next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());

@@ -31,23 +31,23 @@ pub(super) fn choice<'a, 'b>(table: &'a Table<'b>, row: &Row) -> Option<&'a Choi
 }
 
 /// The first choice may have the highest rate because a rival was never offered its load.
-pub(super) fn offered_less(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
-    let (first, rivals) = passing.split_first().filter(|_| is_of_rates(asked))?;
+pub(super) fn offered_less(asked: &Goal, table: &Table<'_>, rows: &[Row]) -> Option<Doubt> {
+    let (first, rivals) = rows.split_first().filter(|_| is_of_rates(asked))?;
     let rival = rivals.iter().find(|row| {
         let is_offered = |load: usize| choice(table, row).is_some_and(|it| !it.at[load].is_empty());
         // To miss a rate far above that of the first choice says nothing.
         let has_found_its_limit = |best: &Load<'_>, won: &Load<'_>| {
-            let is_above = |other: &Load<'_>| match (other.mode, best.mode, won.mode) {
+            let tells = |other: &Load<'_>| match (other.mode, best.mode, won.mode) {
                 (Mode::Open { rate }, Mode::Open { rate: kept }, Mode::Open { rate: won }) => {
+                    let kept = if row.judged.failures.is_empty() { kept } else { 0.0 };
                     won <= kept || kept < rate && rate <= won.max(RATE_PRECISION * kept)
                 }
                 _ => false,
             };
             let mut others = table.loads.iter().enumerate().filter(|(at, _)| is_offered(*at));
-            others.any(|(_, it)| it.without_rate() == best.without_rate() && is_above(it))
+            others.any(|(_, it)| it.without_rate() == best.without_rate() && tells(it))
         };
-        let mut loads = first.loads.iter().zip(&row.loads);
-        loads.any(|(won, own)| {
+        first.loads.iter().zip(&row.loads).any(|(won, own)| {
             !is_offered(*won) && !has_found_its_limit(&table.loads[*own], &table.loads[*won])
         })
     })?;
@@ -89,8 +89,9 @@ pub(super) fn stalls(
     passing: &[Row],
     trials: &[Trial],
 ) -> Option<Doubt> {
-    let is_compared =
-        passing.len() > 1 && asked.figure != Figure::Rate && rewards_failures(asked, trials);
+    // Clients that wait fail nothing, either.
+    let is_rewarded = rewards_failures(asked, trials) || asked.figure.is_of_failures();
+    let is_compared = passing.len() > 1 && asked.figure != Figure::Rate && is_rewarded;
     let hidden = threatened(limits, trials).or(is_compared.then_some(&asked.figure))?;
     let most = MOST_OUTAGE.max(asked.allowed_failures().unwrap_or_default());
     let shares = |row: &Row| Some(medians(table, choice(table, row)?, &Figure::Outage));
@@ -287,7 +288,8 @@ pub(super) fn all_fail(
     limits: &[Limit],
     trials: &[Trial],
 ) -> Option<Doubt> {
-    let others: Vec<Limit> = limits.iter().filter(|it| !it.is_of_failures()).cloned().collect();
+    let others: Vec<Limit> =
+        limits.iter().filter(|it| !it.figure.is_of_failures()).cloned().collect();
     let is_implied = asked.allowed_failures().is_none() && rewards_failures(asked, trials);
     let sentence = "No verdict: each choice fails more than another one at some load.";
     let is_any_in = table.choices.iter().any(|it| table.meets(it, &others));

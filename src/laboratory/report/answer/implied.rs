@@ -128,7 +128,7 @@ fn needs_overlap(goal: &Goal, table: &Table<'_>) -> bool {
 pub(super) fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
     match &goal.figure {
         Figure::Latency { .. } | Figure::Cpu | Figure::Memory => true,
-        Figure::Rate => trials.iter().all(|it| matches!(it.cell.mode, Mode::Closed { .. })),
+        Figure::Rate => trials.iter().any(|it| matches!(it.cell.mode, Mode::Closed { .. })),
         Figure::Measure(it) => MeasureKind::of(it) != MeasureKind::Detection,
         Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) => false,
         Figure::Outage | Figure::Overlap => false,
@@ -189,11 +189,13 @@ impl Table<'_> {
     }
 }
 
-impl Limit {
+impl Figure {
     pub(super) fn is_of_failures(&self) -> bool {
-        matches!(self.figure, Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_))
+        matches!(self, Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_))
     }
+}
 
+impl Limit {
     /// What it asks at one load. A limit that is near the best allows twice what the best choice
     /// has, but only half of the way from there to 100 %.
     pub(super) fn at(&self, table: &Table<'_>, load: usize) -> Limit {

@@ -33,7 +33,7 @@ pub(super) fn missed_rate(
     let (rate, load) = tried.filter(|it| it.0 > kept).min_by(|a, b| a.0.total_cmp(&b.0))?;
     let trials = &choice.at[load];
     let mut missed = failures_at(table, choice, limits, load).into_iter().map(|it| &limits[it.0]);
-    let is_of_time = missed.all(|limit| limit.figure.is_timed() || limit.is_of_failures());
+    let is_of_time = missed.all(|limit| limit.figure.is_timed() || limit.figure.is_of_failures());
     let is_late = || {
         let in_time: Vec<Trial> = trials.iter().copied().map(sent_in_time).collect();
         info.is_rate_kept(&in_time.iter().collect::<Vec<_>>())

@@ -213,7 +213,7 @@ impl Rivals<'_> {
             let outcomes = own.iter().flat_map(|it| &it.operations).map(|it| &it.outcomes);
             let is_few = outcomes.map(|it| it.failed + it.unknown).sum::<u64>() < FEW
                 && seen.iter().all(|share| *share < 5.0 * MOST_FAILED);
-            match limit.is_of_failures() {
+            match limit.figure.is_of_failures() {
                 // It has kept all that was asked, so nobody has asked for this.
                 true if self.own.contends && is_few => true,
                 false if limit.is_promise() && limit.figure.is_of_promises() || seen.is_empty() => {

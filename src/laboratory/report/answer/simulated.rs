@@ -17,5 +17,7 @@ pub(super) fn disk(trials: &[Trial]) -> Option<String> {
     let note = "Mind that simulated nodes have no cache: each read meets the fault of its disk. On \
                 processes, reads of cached records do not.";
     let mut faults = trials.iter().filter(|it| is_simulated(it)).flat_map(|it| &it.faults);
-    faults.any(|it| it.what.starts_with("disk")).then(|| note.to_string())
+    faults
+        .any(|it| it.what.contains(" slow") || it.what.contains(" failing"))
+        .then(|| note.to_string())
 }

@@ -311,7 +311,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
         let mut each = differences(&found.rows[0].judged, tied).into_iter();
         return match each.any(|it| it.ln_1p().abs() > WORTH_SEEING.ln()) {
             true => format!("They are equal only on average. {ONE_LOAD}"),
-            false => "They are as good as equal: choose by another figure.".to_string(),
+            false => "They are as good as equal, or this test does not set them apart.".to_string(),
         };
     }
     let each: Option<Vec<_>> = tied.iter().map(closest).collect();

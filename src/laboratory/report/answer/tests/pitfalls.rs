@@ -59,6 +59,7 @@ fn a_closed_loop_that_stands_still_is_no_answer() {
     assert_eq!(["{where: []}", "{where: 'failed < 1 %'}"].map(is_doubted), [true; 2]);
     assert_eq!(asked("{where: []}", &trials).outcome, Outcome::Undecided);
     assert!(!is_doubted("{highest: rate, where: []}"));
+    assert!(is_doubted("{lowest: failed, where: []}"));
     let found = asked("{where: 'failed < 60 %'}", &trials);
     assert!(found.sure.contains("0.5 s in all that had not ended"), "{found:?}");
     // Stalls that all share hide latencies, but leave the costs to be compared.
@@ -485,6 +486,32 @@ fn a_rival_does_not_lose_by_missing_a_rate_far_above_the_winner() {
 }
 
 #[test]
+fn a_rival_that_is_out_must_have_been_offered_the_winners_rate_or_less() {
+    let said = |rival: f64| {
+        let mut all =
+            with_slow_reads(trials(3, [1.0; 3]), |cell| if cell.r == 1 { 0 } else { 900 });
+        for trial in &mut all {
+            trial.cell.mode = Mode::Open { rate: if trial.cell.r == 1 { 300.0 } else { rival } };
+        }
+        asked("{highest: rate, where: 'read.p99 < 5ms'}", &all).sentence
+    };
+    assert_eq!([200.0, 6_000.0].map(|it| said(it).contains("never offered")), [false, true]);
+}
+
+#[test]
+fn a_closed_loop_is_not_won_by_failing_beside_an_open_one() {
+    let mut closed = with_failed_reads(|cell| if cell.r == 1 { 500 } else { 0 });
+    for trial in &mut closed {
+        trial.cell.mode = Mode::Closed { outstanding: 64 };
+        trial.measured_s /= if trial.cell.r == 1 { 9.0 } else { 3.0 };
+    }
+    let mut open = trials(3, [1.0; 3]);
+    open.iter_mut().for_each(|trial| trial.cell.mode = Mode::Open { rate: 100.0 });
+    let found = asked("{highest: rate, where: []}", &[closed, open].concat());
+    assert_ne!(found.choices[0].name, "R=1 W=1", "{found:?}");
+}
+
+#[test]
 fn a_simulated_fault_of_a_disk_says_that_there_is_no_cache() {
     let said = |what: &str| {
         let mut trials = trials(3, [1.0; 3]);
@@ -501,7 +528,7 @@ fn a_simulated_fault_of_a_disk_says_that_there_is_no_cache() {
         }
         asked("{lowest: read.p50, where: []}", &trials).sure.contains("no cache")
     };
-    assert_eq!(["disk", "link"].map(said), [true, false]);
+    assert_eq!(["disk slow", "disk full"].map(said), [true, false]);
 }
 
 #[test]
