@@ -25,6 +25,7 @@
 //! * What is read was there after all writes had ended that may have counted on the lost disk. An
 //!   attempt of a write ends after `write_timeout_ms`, so reading begins that late. What others
 //!   say cannot shorten this. Only whoever starts the node may know that it has lost no disk.
+//! * No page is taken that was on its way for longer than the grace of tombstones.
 //! * A disk that knows nothing of a start in which this node voted counts as empty. Peers remember
 //!   such a start while they run, and tell it in front of every batch.
 //!

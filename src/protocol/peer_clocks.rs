@@ -68,7 +68,7 @@ struct PeerClock {
     most: Bound,
     /// The lower bound of the offset.
     least: Option<Bound>,
-    /// The same, less what this node's clock is known to have missed.
+    /// The same, less what this node's clock is suspected to have missed, too.
     floor: Option<Bound>,
     /// When the peer has sent its latest batch, on the clock of the peer, and when it came here.
     sent_us: u64,
@@ -172,6 +172,7 @@ impl PeerClocks {
         let knows_us = header.heard.incarnation == own;
         let difference = mono_us.wrapping_sub(header.sent_us) as i64;
         let fresh = Bound { offset_us: difference, found_us: mono_us };
+        self.lower_bounds(&header, mono_us);
         let peer_clock = self.clocks.entry(header.from).or_insert_with(|| PeerClock::new(0, fresh));
         if header.incarnation < peer_clock.incarnation {
             let (sent_us, earliest_us) = (0, 0);
@@ -185,10 +186,6 @@ impl PeerClocks {
         }
         if knows_us {
             peer_clock.sent_after(header, mono_us, self.woken_us);
-        }
-        // No batch comes before it is sent: this node's clock has stood still.
-        if peer_clock.least_us(mono_us).is_some_and(|least_us| least_us - SLACK_US > difference) {
-            peer_clock.least = Some(fresh);
         }
         let has_woken = peer_clock.has_stood_still(mono_us);
         if has_woken && difference - peer_clock.most_us(mono_us) > FREEZE_US {
@@ -208,6 +205,18 @@ impl PeerClocks {
         let least_us = peer_clock.least_us(mono_us);
         let earliest_us = least_us.map_or(0, |us| header.sent_us.saturating_add_signed(us));
         Some(Sender { newest, knows_us, sent_us, earliest_us, offset_us })
+    }
+
+    /// A batch that seems to have arrived before it was sent proves that this node's clock has
+    /// stood still. So the offset to every peer is less, also to those whose batches are held up.
+    fn lower_bounds(&mut self, header: &Header, mono_us: u64) {
+        let difference = mono_us.wrapping_sub(header.sent_us) as i64;
+        let clock = self.clocks.get(&header.from).filter(|it| it.incarnation == header.incarnation);
+        let missed_us = clock.and_then(|it| it.least_us(mono_us)?.checked_sub(difference));
+        let Some(missed_us) = missed_us.filter(|us| *us > SLACK_US) else { return };
+        for least in self.clocks.values_mut().filter_map(|clock| clock.least.as_mut()) {
+            least.offset_us = least.offset_us.saturating_sub(missed_us);
+        }
     }
 
     /// How long before it was sent a batch seems to have arrived. For that long, this node's clock

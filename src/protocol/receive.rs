@@ -119,7 +119,10 @@ impl Node {
             }
             Message::Fetch { .. } => {}
             Message::Fetched { id, records, next, is_new } => {
-                let bootstrap = self.bootstrap.as_mut();
+                // An older page may hold values whose tombstones are gone. It is asked for again.
+                let grace_us = u64::from(self.settings.timing.grace_ms()) * 1_000;
+                let is_young = now.mono_us.saturating_sub(sender.earliest_us) <= grace_us;
+                let bootstrap = self.bootstrap.as_mut().filter(|_| is_young);
                 if bootstrap.is_some_and(|it| it.answered((from, id), next, is_new)) {
                     self.restore(now, from, records, out);
                 }

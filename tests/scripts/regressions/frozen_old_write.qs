@@ -35,5 +35,5 @@ expect n2 holds x new
  22146.350 ms  n4 learns that n5 does not hear it
  22154.550 ms  n1 hears n4, n2 hears n4, n3 hears n4, n5 hears n4
  22154.750 ms  n4 hears n1 n2 n3 n5
- 22199.750 ms  n4 put x old: unknown after 20109.750 ms: too many replicas refused: 2 of 2 answered; an owner has a newer version, which may have replaced this write
+ 22199.750 ms  n4 put x old: unknown after 20109.750 ms: too many replicas refused: 3 of 2 answered; an owner has a newer version, which may have replaced this write
  32146.750 ms  n2 get x: new (all, 3 of 3) after 0.400 ms
