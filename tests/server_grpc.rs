@@ -109,6 +109,19 @@ async fn a_batch_that_is_too_large_ends_its_session_with_the_limit() {
 }
 
 #[tokio::test]
+async fn a_session_that_the_node_ends_is_told_why() {
+    let cluster = Cluster::start(1, "replication: {n: 1}");
+    let stream = tokio_stream::pending::<ClientBatch>();
+    let mut replies = connect(&cluster).await.session(stream).await.unwrap().into_inner();
+    cluster.signal(1, rustix::process::Signal::TERM);
+    let status = replies.message().await.unwrap_err();
+    assert!(
+        status.code() == tonic::Code::Unavailable && status.message().contains("stop"),
+        "{status}"
+    );
+}
+
+#[tokio::test]
 async fn sessions_of_many_connections_share_one_budget() {
     use tokio_stream::StreamExt;
     let limits = "limits: {value_bytes: 16777216}";

@@ -191,16 +191,18 @@ async fn read_requests(
     Ok(())
 }
 
-/// Hands the node's replies to the stream until the session ends.
+/// Hands the node's replies to the stream until the session ends, and says why if the node ends it.
 async fn write_replies(mut node: OwnedReadHalf, replies: &Batches) -> Result<(), Status> {
-    let mut frames = Frames::default();
+    let (mut frames, mut end) = (Frames::default(), Ok(()));
     while let Ok(frame) = receive(&mut node, &mut frames, None).await {
         if frame.kind == Kind::Replies {
             let bytes = frame.body.len();
             replies.send(decode(frame)?, bytes).await?;
+        } else if frame.kind == Kind::End {
+            end = Err(Status::unavailable(frame.open::<String>().map_err(io::Error::from)?.0));
         }
     }
-    Ok(())
+    end
 }
 
 fn decode(frame: Frame) -> io::Result<Vec<Reply>> {

@@ -157,7 +157,7 @@ async fn put_request(
 ) -> Result<Request, Problem> {
     let query = Query::parse(uri, &["w", "sloppy", "ttl"])?;
     let level = level(headers, query.w)?;
-    if headers.get(header::CONTENT_ENCODING).is_some_and(|it| it != "identity") {
+    if headers.get_all(header::CONTENT_ENCODING).iter().any(|it| it != "identity") {
         let why = "`Content-Encoding` is not stored, so readers could not decode the value; send \
                    it plain, or with a type such as `Content-Type: application/gzip`";
         return Err(Problem::bad_request(why));
