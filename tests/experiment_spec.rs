@@ -989,7 +989,9 @@ fn the_coordinator_is_the_same_kind_of_node_for_all_choices() {
 #[test]
 fn an_axis_that_cannot_act_is_refused() {
     let sloppy = "matrix: {replication.sloppy: [false, true]}";
-    assert!(refused(&with(sloppy)).contains("no node can stand in"));
+    assert!(refused(&with(sloppy)).contains("each node owns every key"));
+    assert!(refused(&with("matrix: {load.route: [replica, non_replica]}")).contains("each node"));
+    assert!(refused(&with(&sloppy.replace("sloppy", "remove_failed"))).contains("no node is rem"));
     planned(&with(sloppy), &["cluster.nodes=4"], &[]).unwrap();
     let levels = "matrix: {load.levels: [{delete: one}, {delete: all}]}";
     assert!(refused(&with(levels)).contains("that no workload has"));

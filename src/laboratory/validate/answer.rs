@@ -10,7 +10,7 @@ use crate::report::measure::{
     STALE_READS_SHARE, UNENDED_MOVES,
 };
 use crate::report::trial::{Mode, Target};
-use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
+use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, RouteSpec, Spec};
 use quorate_workloads::shape::Part;
 use quorate_workloads::{Kind, Workload};
 
@@ -112,18 +112,27 @@ pub fn kinds(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), Spec
 /// Choices must not differ in what cannot act.
 pub fn choices(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), SpecError> {
     let refuse = |field, message: &str| Err(source.error(&spec.matrix.place(field), message));
-    let may_stand_in = |it: &Planned| {
+    let has_others = |it: &Planned| {
         usize::from(it.cluster.nodes) > it.cluster.replication.n
             || it.faults.iter().any(|fault| matches!(fault, Fault::Join(_)))
     };
-    let is_sloppy = |it: &Planned| it.cluster.replication.sloppy;
-    if cells.iter().any(is_sloppy)
-        && !cells.iter().all(is_sloppy)
-        && !cells.iter().any(may_stand_in)
-    {
-        let message =
-            "no node can stand in where each is an owner; allowed: with more nodes than N";
-        return refuse("cluster.replication.sloppy", message);
+    let differs = |has: fn(&Planned) -> bool| cells.iter().any(has) && !cells.iter().all(has);
+    let all_own =
+        "each node owns every key, so this changes nothing; allowed: with more nodes than N";
+    for (field, is_axis) in [
+        ("cluster.replication.sloppy", differs(|it| it.cluster.replication.sloppy)),
+        ("load.route", differs(|it| it.load.route == RouteSpec::NonReplica)),
+    ] {
+        if is_axis && !cells.iter().any(has_others) {
+            return refuse(field, all_own);
+        }
+    }
+    let may_remove =
+        |it: &Planned| (it.cluster.timing.failed_after_ms as f64) < 1e3 * spec.phases.measure_s;
+    if differs(|it| it.cluster.replication.remove_failed) && !cells.iter().any(may_remove) {
+        let message = "no node is removed within a trial; allowed: with `timing.failed_after_ms` \
+                       below `phases.measure_s`";
+        return refuse("cluster.replication.remove_failed", message);
     }
     let acting = |it: &Planned| {
         let happens =

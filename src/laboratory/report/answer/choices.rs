@@ -207,6 +207,10 @@ impl<'a> Table<'a> {
         self.loads.iter().all(|load| matches!(load.mode, Mode::Open { .. }))
     }
 
+    pub fn are_open(&self, loads: &[usize]) -> bool {
+        loads.iter().all(|load| matches!(self.loads[*load].mode, Mode::Open { .. }))
+    }
+
     pub fn is_steadied(&self, figure: &Figure) -> bool {
         self.steadying(figure).is_some()
     }

@@ -150,7 +150,7 @@ pub(super) struct Row {
     /// Its trials that did not.
     saturated: usize,
     /// The highest rate may be so many times the one that was kept. 1 for other figures.
-    headroom: f64,
+    pub headroom: f64,
 }
 
 /// Everything that the words are made of.
@@ -224,7 +224,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     });
     let passing = rows.iter().filter(|row| row.judged.failures.is_empty()).count();
     let floor = table.twins().and_then(|both| apart(both.map(judge), &goal.figure));
-    let offers_rates = is_of_rates(&goal) && table.is_open();
+    let offers_rates = is_of_rates(&goal) && rows.iter().all(|it| table.are_open(&it.loads));
     let precision = if offers_rates { RATE_PRECISION } else { 1.0 };
     let comparisons = compare_to_first(&mut rows, passing, &goal.figure, floor, precision);
     luck::mark_trailing(&mut rows[..passing], &goal);
@@ -242,16 +242,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         loads: rows.first().map_or(0, |row| row.cells.len()),
         floor: floor.map(f64::exp),
         unlucky: late::with_those_out(unlucky, &rows, passing),
-        unfair: match passing {
-            0 => doubts::all_fail(&asked, &table, &limits, trials)
-                .or_else(|| doubts::never_ended(&asked, &table)),
-            _ => doubts::stalls(&asked, &table, &limits, &rows[..passing], trials)
-                .or_else(|| doubts::offered_less(&asked, &table, &rows))
-                .or_else(|| doubts::mostly_fails(&asked, &table, &rows, trials))
-                .or_else(|| {
-                    doubts::untested_answer(&asked, &table, &rows[..passing], info, trials)
-                }),
-        },
+        unfair: doubts::unfair(&asked, &table, &limits, (&rows, passing), info, trials),
         second_thought: doubts::drops_more(&asked, &table, &rows[..passing])
             .or_else(|| luck::lucky(&asked, &table, &limits, &rows)),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),

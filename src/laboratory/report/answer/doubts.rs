@@ -30,8 +30,28 @@ pub(super) fn choice<'a, 'b>(table: &'a Table<'b>, row: &Row) -> Option<&'a Choi
     table.choices.iter().find(|it| it.name == row.judged.name)
 }
 
+/// The first reason why the choices cannot be judged. `passing` of the rows meet all limits.
+pub(super) fn unfair(
+    asked: &Goal,
+    table: &Table<'_>,
+    limits: &[Limit],
+    (rows, passing): (&[Row], usize),
+    info: &RunInfo,
+    trials: &[Trial],
+) -> Option<Doubt> {
+    let passing = &rows[..passing];
+    if passing.is_empty() {
+        return all_fail(asked, table, limits, trials).or_else(|| never_ended(asked, table));
+    }
+    stalls(asked, table, limits, passing, trials)
+        .or_else(|| offered_less(asked, table, rows))
+        .or_else(|| only_offered(asked, table, passing))
+        .or_else(|| mostly_fails(asked, table, rows, trials))
+        .or_else(|| untested_answer(asked, table, passing, info, trials))
+}
+
 /// The first choice may have the highest rate because a rival was never offered its load.
-pub(super) fn offered_less(asked: &Goal, table: &Table<'_>, rows: &[Row]) -> Option<Doubt> {
+fn offered_less(asked: &Goal, table: &Table<'_>, rows: &[Row]) -> Option<Doubt> {
     let (first, rivals) = rows.split_first().filter(|_| is_of_rates(asked))?;
     let rival = rivals.iter().find(|row| {
         let is_offered = |load: usize| choice(table, row).is_some_and(|it| !it.at[load].is_empty());
@@ -55,6 +75,16 @@ pub(super) fn offered_less(asked: &Goal, table: &Table<'_>, rows: &[Row]) -> Opt
     let sentence =
         format!("No verdict: {rival} was never offered the load at which {first} leads.");
     Some((sentence, "Offer all choices the same loads."))
+}
+
+/// What a closed loop has served is held against a rate that a rival was merely offered.
+fn only_offered(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
+    let (first, rivals) = passing.split_first().filter(|_| is_of_rates(asked))?;
+    let is_unknown = |row: &&Row| row.headroom.is_infinite() && !table.are_open(&first.loads);
+    let rival = &rivals.iter().find(is_unknown)?.judged.name;
+    let sentence =
+        format!("No verdict: {rival} kept the rate that it was offered, and may keep more.");
+    Some((sentence, "Offer more, or use only closed loops."))
 }
 
 /// The first choice may be so because it drops more of its tail than a rival.
@@ -82,7 +112,7 @@ pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Op
 
 /// A closed loop asks nothing while it stalls. So it does not know the latencies of a choice that
 /// stalls, nor the other costs of one that stalls more than its rival. The rate has paid for it.
-pub(super) fn stalls(
+fn stalls(
     asked: &Goal,
     table: &Table<'_>,
     limits: &[Limit],
@@ -98,6 +128,8 @@ pub(super) fn stalls(
     let all: Vec<Vec<f64>> = passing.iter().filter_map(shares).collect();
     let shared = |load: usize| match hidden {
         Figure::Latency { .. } => 0.0,
+        // Their number is that of the timeouts that fit into the stall.
+        _ if hidden.is_of_failures() => 0.0,
         _ => all.iter().map(|shares| shares[load]).fold(f64::MAX, f64::min),
     };
     let may_win = |(row, _): &(&Row, _)| !row.judged.ratio.is_some_and(|it| it.is_real);
@@ -123,17 +155,19 @@ pub(super) fn hidden_miss(
     Some(Failure { what, is_certain: true, ..Failure::default() })
 }
 
-/// A latency whose limit the stalls may have broken.
+/// A latency or a share of failures whose limit the stalls may have broken.
 fn threatened<'a>(limits: &'a [Limit], trials: &[Trial]) -> Option<&'a Figure> {
     let operations = || trials.iter().flat_map(|trial| &trial.operations);
-    let longest_ms = match operations().any(|it| it.outcomes.failed + it.outcomes.unknown > 0) {
+    let has_failures = operations().any(|it| it.outcomes.failed + it.outcomes.unknown > 0);
+    let longest_ms = match has_failures {
         true => f64::MAX,
         false => operations().map(|it| it.response.max()).max().unwrap_or_default() as f64 / 1e3,
     };
     // A backlog makes requests wait longer than the stall itself.
     let may_break = |it: &&Limit| it.value < 10.0 * longest_ms;
     let mut threatened = limits.iter().filter(may_break).map(|it| &it.figure);
-    threatened.find(|it| matches!(it, Figure::Latency { .. }))
+    threatened
+        .find(|it| matches!(it, Figure::Latency { .. }) || has_failures && it.is_of_failures())
 }
 
 fn stalled(name: &str, share: f64, hidden: &Figure) -> String {
@@ -145,7 +179,7 @@ fn stalled(name: &str, share: f64, hidden: &Figure) -> String {
 }
 
 /// [`untested`] of the choices that are left. Of rates, only the highest one matters.
-pub(super) fn untested_answer(
+fn untested_answer(
     asked: &Goal,
     table: &Table<'_>,
     passing: &[Row],
@@ -250,12 +284,7 @@ fn unknown_losses(compared: &Figure, left: &[&Choice<'_>]) -> Option<Doubt> {
 }
 
 /// The few operations that succeed say little, even if no other choice fails less.
-pub(super) fn mostly_fails(
-    asked: &Goal,
-    table: &Table<'_>,
-    rows: &[Row],
-    trials: &[Trial],
-) -> Option<Doubt> {
+fn mostly_fails(asked: &Goal, table: &Table<'_>, rows: &[Row], trials: &[Trial]) -> Option<Doubt> {
     let (first, even) = (rows.first()?, if rows.len() > 1 { "even " } else { "" });
     let shares = medians(table, choice(table, first)?, &Figure::Failed);
     let least = |faults| {
@@ -273,7 +302,7 @@ pub(super) fn mostly_fails(
 }
 
 /// The time that is compared is known of no choice.
-pub(super) fn never_ended(asked: &Goal, table: &Table<'_>) -> Option<Doubt> {
+fn never_ended(asked: &Goal, table: &Table<'_>) -> Option<Doubt> {
     let count = |it: &Choice<'_>| it.at.iter().flatten().find_map(|it| asked.figure.left_out(it));
     let counts: Option<Vec<Figure>> = table.choices.iter().map(count).collect();
     let (figure, count) = (asked.figure.title(), counts?.first()?.title());
@@ -282,12 +311,7 @@ pub(super) fn never_ended(asked: &Goal, table: &Table<'_>) -> Option<Doubt> {
 }
 
 /// Some choice does what was asked, but limits that nobody has asked for put every one out.
-pub(super) fn all_fail(
-    asked: &Goal,
-    table: &Table<'_>,
-    limits: &[Limit],
-    trials: &[Trial],
-) -> Option<Doubt> {
+fn all_fail(asked: &Goal, table: &Table<'_>, limits: &[Limit], trials: &[Trial]) -> Option<Doubt> {
     let others: Vec<Limit> =
         limits.iter().filter(|it| !it.figure.is_of_failures()).cloned().collect();
     let is_implied = asked.allowed_failures().is_none() && rewards_failures(asked, trials);

@@ -70,6 +70,13 @@ fn a_closed_loop_that_stands_still_is_no_answer() {
         found.outcome == Outcome::Best && found.sure.contains("R=1 W=1 had stalls"),
         "{found:?}"
     );
+    // They hide failures, too: in a comparison, in a limit, and in the limit that rules rivals out.
+    trials
+        .iter_mut()
+        .for_each(|it| it.operations[0].outcomes.failed = u64::from(it.cell.r - 1) * 900);
+    for wanted in ["{lowest: failed, where: []}", "{where: 'failed < 1 %'}", "{where: []}"] {
+        assert!(asked(wanted, &trials).sentence.contains("stalled for 50 %"), "{wanted}");
+    }
 }
 
 #[test]
@@ -509,6 +516,7 @@ fn a_closed_loop_is_not_won_by_failing_beside_an_open_one() {
     open.iter_mut().for_each(|trial| trial.cell.mode = Mode::Open { rate: 100.0 });
     let found = asked("{highest: rate, where: []}", &[closed, open].concat());
     assert_ne!(found.choices[0].name, "R=1 W=1", "{found:?}");
+    assert!(found.sentence.contains("R=1 W=1 kept the rate that it was offered"), "{found:?}");
 }
 
 #[test]
