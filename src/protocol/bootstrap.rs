@@ -25,7 +25,7 @@
 //! * What is read was there after all writes had ended that may have counted on the lost disk. An
 //!   attempt of a write ends after `write_timeout_ms`, so reading begins that late. What others
 //!   say cannot shorten this. Only whoever starts the node may know that it has lost no disk.
-//! * No page is taken that was on its way for longer than the grace of tombstones.
+//! * No page is taken that was first asked for, or sent, more than a grace of tombstones ago.
 //! * A disk that knows nothing of a start in which this node voted counts as empty. Peers remember
 //!   such a start while they run, and tell it in front of every batch.
 //!
@@ -348,12 +348,13 @@ impl Bootstrap {
         self.has_news |= bytes > 0;
     }
 
-    /// Notes an answer. False: its records are not to be taken.
+    /// Notes an answer. False: its records are not to be taken. None are from before `oldest_us`.
     pub fn answered(
         &mut self,
         (from, id): (NodeId, u64),
         next: Option<Bytes>,
         is_new: bool,
+        oldest_us: u64,
     ) -> bool {
         let source = self.sources.iter_mut().find(|source| source.id == from);
         let Some(source) = source.filter(|it| it.open.is_some_and(|(open, _)| open == id)) else {
@@ -361,7 +362,7 @@ impl Bootstrap {
         };
         (source.open, source.patience_us, source.unanswered) = (None, PATIENCE_US, 0);
         source.is_new = Some(is_new || source.is_new == Some(true));
-        if source.is_early {
+        if source.is_early || source.asked_us < oldest_us {
             return false;
         }
         match next {

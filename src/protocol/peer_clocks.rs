@@ -68,7 +68,7 @@ struct PeerClock {
     most: Bound,
     /// The lower bound of the offset.
     least: Option<Bound>,
-    /// The same, less what this node's clock is suspected to have missed, too.
+    /// The same, but short freezes add up until they are noticed.
     floor: Option<Bound>,
     /// When the peer has sent its latest batch, on the clock of the peer, and when it came here.
     sent_us: u64,
@@ -185,7 +185,7 @@ impl PeerClocks {
             return None;
         }
         if knows_us {
-            peer_clock.sent_after(header, mono_us, self.woken_us);
+            peer_clock.sent_after(header, mono_us, (self.woken_us, self.frozen_us));
         }
         let has_woken = peer_clock.has_stood_still(mono_us);
         if has_woken && difference - peer_clock.most_us(mono_us) > FREEZE_US {
@@ -231,8 +231,10 @@ impl PeerClocks {
     pub fn stood_still(&mut self, for_us: i64, mono_us: u64) {
         self.woken_us = mono_us;
         self.frozen_us = self.frozen_us.saturating_add_signed(for_us);
-        for floor in self.clocks.values_mut().filter_map(|clock| clock.floor.as_mut()) {
-            floor.offset_us = floor.offset_us.saturating_sub(for_us);
+        for bound in
+            self.clocks.values_mut().flat_map(|it| it.floor.iter_mut().chain(&mut it.least))
+        {
+            bound.offset_us = bound.offset_us.saturating_sub(for_us);
         }
     }
 
@@ -285,15 +287,16 @@ impl PeerClock {
     }
 
     /// Updates the lower bound of the offset.
-    fn sent_after(&mut self, header: Header, mono_us: u64, woken_us: u64) {
+    fn sent_after(&mut self, header: Header, mono_us: u64, (woken_us, frozen_us): (u64, u64)) {
         let LastHeard { sent_us, held_us, .. } = header.heard;
-        let offset_us = sent_us.wrapping_add(held_us).wrapping_sub(header.sent_us) as i64;
+        // What the peer has heard before a freeze would show that freeze again.
+        let is_new = sent_us > woken_us;
+        let heard_us = sent_us.wrapping_sub(if is_new { 0 } else { frozen_us });
+        let offset_us = heard_us.wrapping_add(held_us).wrapping_sub(header.sent_us) as i64;
         // Clocks may also have drifted apart while the peer had the batch.
         let bound = Bound { offset_us, found_us: mono_us.saturating_sub(held_us) };
         let is_better = |known: Bound| bound.lower_us(mono_us) >= known.lower_us(mono_us);
-        // What the peer has heard before a freeze would show that freeze again.
-        let is_new = sent_us > woken_us;
-        if self.least.is_none_or(|known| is_new && is_better(known)) {
+        if self.least.is_none_or(is_better) {
             self.least = Some(bound);
         }
         if is_new && self.floor.is_none_or(is_better) {

@@ -121,9 +121,9 @@ impl Node {
             Message::Fetched { id, records, next, is_new } => {
                 // An older page may hold values whose tombstones are gone. It is asked for again.
                 let grace_us = u64::from(self.settings.timing.grace_ms()) * 1_000;
-                let is_young = now.mono_us.saturating_sub(sender.earliest_us) <= grace_us;
-                let bootstrap = self.bootstrap.as_mut().filter(|_| is_young);
-                if bootstrap.is_some_and(|it| it.answered((from, id), next, is_new)) {
+                let oldest_us = now.mono_us.saturating_sub(grace_us);
+                let bootstrap = self.bootstrap.as_mut().filter(|_| sender.earliest_us >= oldest_us);
+                if bootstrap.is_some_and(|it| it.answered((from, id), next, is_new, oldest_us)) {
                     self.restore(now, from, records, out);
                 }
             }

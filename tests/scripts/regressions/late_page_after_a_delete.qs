@@ -34,9 +34,8 @@ g belongs to n4, n1, n5, n2
  11001.100 ms  n4 delete g: done (all, 4 of 4) after 0.550 ms
  41001.500 ms  n4 get g: nothing (all, 4 of 4) after 0.400 ms
 n1 holds g: nothing
- 41001.500 ms  n2 hears n1
- 41001.500 ms  n2 has read its data from the other owners
- 41001.500 ms  n2 hears n3
+ 41001.500 ms  n2 hears n1 n3
  41001.700 ms  n1 hears n2, n3 hears n2
+ 41001.900 ms  n2 has read its data from the other owners
 n2 holds g: nothing
  44001.900 ms  n4 get g: nothing (all, 4 of 4) after 0.400 ms

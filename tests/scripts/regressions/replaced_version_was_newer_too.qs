@@ -3,7 +3,7 @@
 cluster nodes=3 n=3
 tick 1s
 partition n1 n2 | n3
-clock n1 offset=+2s
+clock n1 offset=+400ms
 tick 200ms
 put n1 k first
 heal
