@@ -117,11 +117,12 @@ pub fn choices(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), Sp
             || it.faults.iter().any(|fault| matches!(fault, Fault::Join(_)))
     };
     let differs = |has: fn(&Planned) -> bool| cells.iter().any(has) && !cells.iter().all(has);
+    let has_any_route = cells.iter().any(|it| it.load.route == RouteSpec::Any);
     let all_own =
         "each node owns every key, so this changes nothing; allowed: with more nodes than N";
     for (field, is_axis) in [
         ("cluster.replication.sloppy", differs(|it| it.cluster.replication.sloppy)),
-        ("load.route", differs(|it| it.load.route == RouteSpec::NonReplica)),
+        ("load.route", differs(|it| it.load.route == RouteSpec::NonReplica) && !has_any_route),
     ] {
         if is_axis && !cells.iter().any(has_others) {
             return refuse(field, all_own);

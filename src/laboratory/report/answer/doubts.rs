@@ -4,7 +4,7 @@ use super::choices::{Choice, Load, Table};
 use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
 use super::figure::Figure;
-use super::implied::{MOST_OUTAGE, rewards_failures};
+use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
 use super::wanted::{Condition, Goal, Limit, figures};
 use crate::report::group::distinct;
 use crate::report::measure::STALE_READS_SHARE;
@@ -91,12 +91,12 @@ fn only_offered(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doub
 pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
     let Figure::Latency { kind, .. } = &asked.figure else { return None };
     let failed = Figure::FailedOf(kind.clone());
-    let (first, rivals) = passing.split_first().filter(|_| asked.allowed_failures().is_none())?;
+    let (first, rivals) = passing.split_first()?;
     let first = choice(table, first)?;
     rivals.iter().filter_map(|rival| choice(table, rival)).find_map(|rival| {
         let mut loads =
             medians(table, first, &failed).into_iter().zip(medians(table, rival, &failed));
-        let (own, other) = loads.find(|(own, other)| own - other > asked.figure.most_failed())?;
+        let (own, other) = loads.find(|(own, other)| own - other > asked.most_failed_of_kind())?;
         let sentence = format!(
             "No verdict between {} and {}: the first has the lower {}, but more {}: {} against {}.",
             first.name,
@@ -106,8 +106,16 @@ pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Op
             failed.show(own),
             failed.show(other)
         );
-        Some((sentence, SAY_HOW_MUCH))
+        Some((sentence, "Compare medians, and say in `where` how much may fail."))
     })
+}
+
+/// For what share of their time clients may stall, if that hides this figure.
+fn most_stalled(hidden: &Figure, allowed_failures: Option<f64>) -> f64 {
+    match allowed_failures {
+        Some(allowed) if hidden.is_of_failures() => MOST_FAILED.max(allowed),
+        allowed => MOST_OUTAGE.max(allowed.unwrap_or_default()),
+    }
 }
 
 /// A closed loop asks nothing while it stalls. So it does not know the latencies of a choice that
@@ -123,7 +131,10 @@ fn stalls(
     let is_rewarded = rewards_failures(asked, trials) || asked.figure.is_of_failures();
     let is_compared = passing.len() > 1 && asked.figure != Figure::Rate && is_rewarded;
     let hidden = threatened(limits, trials).or(is_compared.then_some(&asked.figure))?;
-    let most = MOST_OUTAGE.max(asked.allowed_failures().unwrap_or_default());
+    let (hidden, most) = match is_compared && asked.figure.is_of_failures() {
+        true => (&asked.figure, MOST_FAILED),
+        false => (hidden, most_stalled(hidden, asked.allowed_failures())),
+    };
     let shares = |row: &Row| Some(medians(table, choice(table, row)?, &Figure::Outage));
     let all: Vec<Vec<f64>> = passing.iter().filter_map(shares).collect();
     let shared = |load: usize| match hidden {
@@ -149,7 +160,8 @@ pub(super) fn hidden_miss(
     trials: &[Trial],
 ) -> Option<Failure> {
     let allowed = limits.iter().filter(|it| it.figure == Figure::Failed).map(|it| it.value);
-    let (most, hidden) = (allowed.fold(MOST_OUTAGE, f64::max), threatened(limits, trials)?);
+    let hidden = threatened(limits, trials)?;
+    let most = most_stalled(hidden, allowed.reduce(f64::max));
     let share = medians(table, choice, &Figure::Outage).into_iter().find(|it| *it >= most)?;
     let what = format!("not shown, since {}; offer a `rate`", stalled(&choice.name, share, hidden));
     Some(Failure { what, is_certain: true, ..Failure::default() })

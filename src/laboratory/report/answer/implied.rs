@@ -41,6 +41,16 @@ impl Goal {
         })
     }
 
+    /// How much of the compared kind may fail. A limit on `failed` raises it to half of the tail.
+    pub(super) fn most_failed_of_kind(&self) -> f64 {
+        match (&self.figure, self.allowed_failures()) {
+            (Figure::Latency { percentile, .. }, Some(_)) => {
+                self.figure.most_failed().max((100.0 - percentile) / 200.0)
+            }
+            _ => self.figure.most_failed(),
+        }
+    }
+
     /// A rate that is refused is not kept, unless a condition says how much may fail.
     fn is_refused(&self, trial: &Trial) -> bool {
         let is_failed = |figure: &Figure| matches!(figure, Figure::Failed | Figure::FailedOfKind);
@@ -155,11 +165,12 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
     let mut rules =
         vec![rule(Figure::Failed, MOST_FAILED), rule(Figure::FailedOfKind, MOST_FAILED)];
     rules.sort_by_key(|(out, _)| Reverse(out.len()));
+    // A limit of the experiment takes the place of these, but lets nobody cut off a tail.
+    rules.retain(|_| goal.allowed_failures().is_none());
     if let Figure::Latency { kind, .. } = &goal.figure {
-        rules.push(rule(Figure::FailedOf(kind.clone()), goal.figure.most_failed()));
+        rules.push(rule(Figure::FailedOf(kind.clone()), goal.most_failed_of_kind()));
     }
-    // A limit of the experiment takes the place of these.
-    rules.retain(|_| goal.allowed_failures().is_none() && table.choices.len() > 1);
+    rules.retain(|_| table.choices.len() > 1);
     let (missing, mut kept): (Vec<_>, Vec<_>) = rules.into_iter().unzip();
     for (place, missing) in missing.iter().enumerate().rev() {
         let limit = kept.remove(place);

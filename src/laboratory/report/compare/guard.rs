@@ -121,13 +121,23 @@ impl Guard {
         let has_grown = |(figure, most): (Figure, f64)| {
             let line = difference.lines.iter().find(|line| line.figure == figure.title())?;
             let is_own = difference.removes && matches!(figure, Figure::Measure(_));
-            let times = if is_own { 4.0 } else { 1.0 };
+            // Stalls hide these also if both runs have them.
+            let is_hidden = matches!(self.figure, Figure::Latency { .. } | Figure::Failed);
+            let times = if figure == Figure::Outage && is_hidden {
+                0.0
+            } else if is_own {
+                4.0
+            } else {
+                1.0
+            };
             let what = if figure == Figure::FailedOfKind { Figure::Failed } else { figure };
             let cell = line.cells.iter().find(|it| it.means[1] > times * it.means[0] + most)?;
             Some(format!("{name} cannot be compared: {} {}", what.words(), cell.words))
         };
         let most = most.into_iter().filter(|(it, _)| *it != self.figure || *it == Figure::Outage);
-        if let Some(why) = most.filter(|_| self.figure != Figure::Failed).find_map(has_grown) {
+        let mut most =
+            most.filter(|(it, _)| self.figure != Figure::Failed || *it == Figure::Outage);
+        if let Some(why) = most.find_map(has_grown) {
             return Err(why);
         }
         line.too_few.clone().map_or(Ok(()), Err)?;

@@ -17,6 +17,13 @@ fn a_tail_is_not_won_by_failing_it() {
 }
 
 #[test]
+fn a_limit_on_all_failures_lets_nobody_cut_off_a_tail() {
+    let trials = with_failed_reads(|cell| if cell.r == 1 { 300 } else { 0 });
+    let found = asked("{lowest: read.p99, where: 'failed < 5 %'}", &trials);
+    assert_eq!(found.choices[0].name, "R=2 W=2", "{found:?}");
+}
+
+#[test]
 fn a_winner_that_pays_with_time_says_so() {
     let said = |cpu| {
         let mut trials = trials(4, cpu);
@@ -76,6 +83,11 @@ fn a_closed_loop_that_stands_still_is_no_answer() {
         .for_each(|it| it.operations[0].outcomes.failed = u64::from(it.cell.r - 1) * 900);
     for wanted in ["{lowest: failed, where: []}", "{where: 'failed < 1 %'}", "{where: []}"] {
         assert!(asked(wanted, &trials).sentence.contains("stalled for 50 %"), "{wanted}");
+    }
+    // Even short ones do.
+    trials.iter_mut().for_each(|it| it.faults[0].impact.as_mut().unwrap().stalled_s = 0.2);
+    for wanted in ["{lowest: failed, where: 'failed < 90 %'}", "{where: 'failed < 1 %'}"] {
+        assert!(asked(wanted, &trials).sentence.contains("stalled for 5"), "{wanted}");
     }
 }
 
@@ -213,7 +225,8 @@ fn where_all_fail_the_one_that_fails_more_does_not_win() {
     let trials = with_failed_reads(|it| if it.r == 1 { 1_800 } else { 1_200 });
     let found = asked("{lowest: read.p99, where: []}", &trials);
     assert!(found.sentence.ends_with("more failed reads: 18 % against 12 %."), "{found:?}");
-    assert_eq!(asked("{lowest: read.p99, where: 'failed < 30%'}", &trials).outcome, Outcome::Best);
+    let outcome = |it| asked(&format!("{{lowest: {it}, where: 'failed < 30%'}}"), &trials).outcome;
+    assert_eq!(["read.p99", "read.p50"].map(outcome), [Outcome::Undecided, Outcome::Best]);
 }
 
 #[test]
