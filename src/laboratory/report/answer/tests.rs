@@ -3,6 +3,7 @@
 
 mod disturbed;
 mod missing;
+mod offered;
 mod outliers;
 mod pitfalls;
 mod rates;

@@ -190,7 +190,7 @@ fn failing_about_as_often_as_the_best_rules_nobody_out() {
 }
 
 /// Trials of which `failed` says how many of 10,000 reads fail. R=1 has the quickest ones.
-fn with_failed_reads(failed: impl Fn(&Cell) -> u64) -> Vec<Trial> {
+pub(super) fn with_failed_reads(failed: impl Fn(&Cell) -> u64) -> Vec<Trial> {
     let mut trials = trials(5, [1.0; 3]);
     for trial in &mut trials {
         let reads = &mut trial.operations[0];
@@ -294,7 +294,7 @@ fn limits_that_nobody_asked_for_do_not_fail_a_run() {
 }
 
 /// Each trial has 1,000 quick reads, and so many slow ones as its choice and its repeat say.
-fn with_slow_reads(mut trials: Vec<Trial>, slow: impl Fn(&Cell) -> u64) -> Vec<Trial> {
+pub(super) fn with_slow_reads(mut trials: Vec<Trial>, slow: impl Fn(&Cell) -> u64) -> Vec<Trial> {
     for trial in &mut trials {
         let (count, reads) = (slow(&trial.cell), &mut trial.operations[0]);
         reads.response.reset();
@@ -355,24 +355,6 @@ fn a_store_that_was_skipped_is_not_beaten_and_keeps_nothing() {
     assert_eq!(answer(&targets_alone, &trials).outcome, Outcome::NoneMeets);
     let info = RunInfo { expect: serde_yaml::from_str("failed < 1%").unwrap(), ..info };
     assert_eq!(answer(&info, &trials).unmet, ["etcd: not measured"]);
-}
-
-#[test]
-fn a_rate_that_chance_has_missed_makes_no_winner() {
-    let (levels, rates) = (&CHOICES[..2], &[200.0, 400.0]);
-    let matrix = Matrix { levels, workloads: &["ycsb_a"], rates, repeats: 3, seconds: 1 };
-    let found = |missed: u32| {
-        let misses =
-            |it: &Cell| it.r == 2 && it.mode == Mode::Open { rate: 400.0 } && it.repeat <= missed;
-        let mut trials = with_slow_reads(sample::trials(&matrix), |it| 60 * u64::from(misses(it)));
-        for trial in &mut trials {
-            let Mode::Open { rate } = trial.cell.mode else { continue };
-            trial.served = Some(rate as u64 + u64::from(trial.cell.repeat));
-        }
-        asked("{highest: rate, where: 'read.p99 < 10ms'}", &trials)
-    };
-    assert!(found(2).sentence.contains("whether R=2 W=2 missed a limit"), "{:?}", found(2));
-    assert_eq!(found(3).outcome, Outcome::Best);
 }
 
 #[test]
@@ -487,52 +469,6 @@ fn a_tie_says_so_if_an_outlier_hides_a_lead_in_every_trial() {
 }
 
 #[test]
-fn a_rival_does_not_lose_by_missing_a_rate_far_above_the_winner() {
-    let said = |missed: f64| {
-        let of = |r, rate: f64, saturated| {
-            let mut all = trials(3, [1.0; 3]);
-            all.retain(|trial| trial.cell.r == r);
-            for trial in &mut all {
-                (trial.cell.mode, trial.saturated) = (Mode::Open { rate }, saturated);
-                trial.measured_s *= 500.0 / rate.min(2_000.0);
-                trial.served = Some(rate.min(2_000.0) as u64);
-            }
-            all
-        };
-        let all = [of(1, 2_000.0, false), of(2, 500.0, false), of(2, missed, true)].concat();
-        asked("{highest: rate, where: []}", &all).sentence
-    };
-    assert_eq!([1_000.0, 15_000.0].map(|it| said(it).contains("never offered")), [false, true]);
-}
-
-#[test]
-fn a_rival_that_is_out_must_have_been_offered_the_winners_rate_or_less() {
-    let said = |rival: f64| {
-        let mut all =
-            with_slow_reads(trials(3, [1.0; 3]), |cell| if cell.r == 1 { 0 } else { 900 });
-        for trial in &mut all {
-            trial.cell.mode = Mode::Open { rate: if trial.cell.r == 1 { 300.0 } else { rival } };
-        }
-        asked("{highest: rate, where: 'read.p99 < 5ms'}", &all).sentence
-    };
-    assert_eq!([200.0, 6_000.0].map(|it| said(it).contains("never offered")), [false, true]);
-}
-
-#[test]
-fn a_closed_loop_is_not_won_by_failing_beside_an_open_one() {
-    let mut closed = with_failed_reads(|cell| if cell.r == 1 { 500 } else { 0 });
-    for trial in &mut closed {
-        trial.cell.mode = Mode::Closed { outstanding: 64 };
-        trial.measured_s /= if trial.cell.r == 1 { 9.0 } else { 3.0 };
-    }
-    let mut open = trials(3, [1.0; 3]);
-    open.iter_mut().for_each(|trial| trial.cell.mode = Mode::Open { rate: 100.0 });
-    let found = asked("{highest: rate, where: []}", &[closed, open].concat());
-    assert_ne!(found.choices[0].name, "R=1 W=1", "{found:?}");
-    assert!(found.sentence.contains("R=1 W=1 kept the rate that it was offered"), "{found:?}");
-}
-
-#[test]
 fn a_simulated_fault_of_a_disk_says_that_there_is_no_cache() {
     let said = |what: &str| {
         let mut trials = trials(3, [1.0; 3]);
@@ -550,16 +486,4 @@ fn a_simulated_fault_of_a_disk_says_that_there_is_no_cache() {
         asked("{lowest: read.p50, where: []}", &trials).sure.contains("no cache")
     };
     assert_eq!(["disk slow", "disk full"].map(said), [true, false]);
-}
-
-#[test]
-fn no_rate_is_won_by_being_offered_more() {
-    let mut trials = trials(3, [1.0, 1.0, 1.0]);
-    for trial in &mut trials {
-        let more = if trial.cell.r == 1 { 8 } else { 1 };
-        trial.cell.mode = Mode::Closed { outstanding: more as _ };
-        trial.measured_s /= f64::from(more);
-    }
-    let found = asked("{highest: rate, where: []}", &trials);
-    assert!(found.sentence.contains("was never offered the load at which R=1 W=1"), "{found:?}");
 }
