@@ -8,6 +8,7 @@ mod cluster;
 mod faults;
 mod load;
 mod members;
+mod straggler;
 
 use super::active_faults::ActiveFaults;
 use super::fault::{Fault, Faults};
@@ -49,6 +50,7 @@ pub fn generate(seed: u64, shape: &ScenarioOptions) -> Result<Plan, InvalidSetti
     let setup = generator.cluster(seed, shape);
     let config = setup.config()?;
     generator.counts = counts(&setup);
+    generator.collects = setup.get("grace").is_some();
     generator.strict_clocks = needs_good_clocks(&setup);
     generator.active_faults = ActiveFaults::new(&config);
     generator.outsider = u64::from(config.members) + 1;
@@ -64,6 +66,7 @@ pub fn go_on(seed: u64, shape: &ScenarioOptions, from: &Plan) -> Result<Plan, In
     let random = Xoshiro256PlusPlus::seed_from_u64(stream(seed, Purpose::Scenario));
     let mut generator = Generator::new(random, shape);
     generator.counts = counts(&from.setup);
+    generator.collects = from.setup.get("grace").is_some();
     generator.strict_clocks = needs_good_clocks(&from.setup);
     generator.grows_only = from.setup.get("conflict.type") == Some("g_counter");
     let config = from.setup.config()?;
@@ -92,9 +95,13 @@ struct Generator {
     nodes: u16,
     /// The kinds of faults in this scenario.
     faults: BTreeSet<Fault>,
+    /// Those that the options allow.
+    allowed: BTreeSet<Fault>,
     body: Vec<Statement>,
     active_faults: ActiveFaults,
     counts: bool,
+    /// Whether tombstones are removed while the scenario runs.
+    collects: bool,
     grows_only: bool,
     /// The nodes from this id on have not been asked to join yet.
     outsider: u64,
@@ -140,9 +147,11 @@ impl Generator {
             random,
             nodes: shape.nodes,
             faults,
+            allowed: shape.faults.0.clone(),
             body: Vec::new(),
             active_faults: ActiveFaults::default(),
             counts: false,
+            collects: false,
             grows_only: false,
             outsider: u64::MAX,
             strict_clocks: false,
@@ -185,6 +194,10 @@ impl Generator {
                 self.request_anywhere();
             }
             self.wait(100, self.round_us);
+        }
+        if self.collects && self.allowed.contains(&Fault::Hold) && self.chance(50) {
+            let from = self.node();
+            self.straggle(from);
         }
     }
 

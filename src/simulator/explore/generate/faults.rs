@@ -78,7 +78,7 @@ impl Generator {
         }
     }
 
-    fn start(&mut self, node: NodeId, empty: bool) {
+    pub fn start(&mut self, node: NodeId, empty: bool) {
         self.add(Statement::Start { node, options: StartOptions { empty, epoch: None } });
     }
 

@@ -14,12 +14,10 @@ impl Generator {
     /// A request to this node, in the background. Every value is written once, so a value names the
     /// write that it came from.
     pub fn request(&mut self, node: NodeId) {
-        self.requests += 1;
-        let number = self.requests;
         let key = self.range(1..=u64::from(self.keys));
         let client = self.range(1..=u64::from(self.clients));
         let token = format!("c{client}k{key}");
-        let operation = self.operation(number);
+        let operation = self.operation();
         let reads = operation == Operation::Get;
         // A client passes the context of its last read of the key.
         let gives_context = !reads && !self.counts && self.chance(self.context_share);
@@ -48,15 +46,21 @@ impl Generator {
         (self.keys, self.get_share) = before;
     }
 
-    fn operation(&mut self, number: u32) -> Operation {
+    fn operation(&mut self) -> Operation {
         if self.chance(self.get_share) {
             return Operation::Get;
         }
         if self.chance(self.delete_share) {
             return Operation::Delete;
         }
+        self.write()
+    }
+
+    /// A put or an increment.
+    pub fn write(&mut self) -> Operation {
+        self.requests += 1;
         if !self.counts {
-            let mut operation = put(format!("v{number}"));
+            let mut operation = put(format!("v{}", self.requests));
             if let Operation::Put { ttl_ms, .. } = &mut operation
                 && self.chance(self.ttl_share)
             {
