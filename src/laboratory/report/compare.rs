@@ -9,7 +9,7 @@ mod sides;
 
 pub use guard::Guard;
 
-use super::answer::{ALPHA, Comparison, Figure, holm};
+use super::answer::{ALPHA, Comparison, Figure, MOST_OUTAGE, holm};
 use super::capacity::Capacity;
 use super::group::{Group, Names, distinct, groups, kinds_of};
 use super::number;
@@ -54,6 +54,9 @@ const PLACING: [&str; 6] = [
 
 const THIS_RING: &str = "a run has only one ring, and another may give another difference: \
                          `draw_rings: true` in both tells";
+
+const STALLED: &str = "clients of a closed loop stalled and sent nothing meanwhile, so latencies \
+                       and failures look better than they are: offer a `rate`";
 
 /// The earlier run alone, the later one alone, and both.
 const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
@@ -353,6 +356,10 @@ fn notes(before: &Run, after: &Run) -> Vec<String> {
     let differ = pairs.into_iter().filter(|(_, old, new)| old != new);
     let mut notes: Vec<String> =
         differ.map(|(name, old, new)| format!("{name}: {old} before, {new} after")).collect();
+    let mut trials = before.trials.iter().chain(&after.trials);
+    if trials.any(|it| Figure::Outage.of(it) >= Some(MOST_OUTAGE)) {
+        notes.push(STALLED.to_string());
+    }
     if [before, after].iter().all(|it| it.info.backend == SIMULATION) {
         return notes;
     }
@@ -623,6 +630,18 @@ mod tests {
         }
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("the ratio may be"));
         assert_eq!(fails("cpu_us_per_op > 9x", &runs), Ok(false));
+    }
+
+    #[test]
+    fn stalls_that_both_runs_have_are_said_and_let_no_latency_pass() {
+        let mut runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
+        for trial in runs.iter_mut().flat_map(|run| &mut run.trials) {
+            trial.cell.mode = Mode::Closed { outstanding: 4 };
+            trial.operations[0].response.record_n(400_000, 5).unwrap();
+        }
+        assert!(fails("read.p50 > 1.1x", &runs).unwrap_err().contains("cannot be compared"));
+        let notes = difference(&runs[0], &runs[1], &[]).unwrap().notes;
+        assert!(notes.iter().any(|it| it == STALLED), "{notes:?}");
     }
 
     #[test]

@@ -48,6 +48,12 @@ impl Judged {
         (self.failures.len(), self.failures.iter().fold(0.0, |most, it| it.distance.max(most)))
     }
 
+    /// What misses a condition by its nature is not closer than what may meet it.
+    pub(super) fn is_closer(&self, than: &Judged) -> bool {
+        let is_hopeless = |it: &Judged| it.failures.iter().any(|it| it.is_certain);
+        self.rank() < than.rank() && (!is_hopeless(self) || is_hopeless(than))
+    }
+
     /// Luck may have put it out, or behind.
     pub(super) fn leave_open(&mut self) {
         self.failures.iter_mut().for_each(|failure| failure.varies = true);

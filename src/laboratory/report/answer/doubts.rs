@@ -110,10 +110,28 @@ pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Op
     })
 }
 
+/// So many fail even with the first choice that its percentile is a failure.
+pub(super) fn has_no_tail(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
+    let Figure::Latency { kind, percentile } = &asked.figure else { return None };
+    let failed = Figure::FailedOf(kind.clone());
+    let is_compared = passing.len() > 1 && asked.allowed_failures().is_none();
+    let first = choice(table, passing.first().filter(|_| is_compared)?)?;
+    let tail = (1.0 - percentile / 100.0).max(f64::MIN_POSITIVE);
+    let share = medians(table, first, &failed).into_iter().find(|it| *it >= tail)?;
+    let sentence = format!(
+        "No verdict: {} has the lowest {} only of what succeeds, with {} {}.",
+        first.name,
+        asked.figure.words(),
+        failed.show(share),
+        failed.words()
+    );
+    Some((sentence, "Compare a lower percentile, or say in `where` how much may fail."))
+}
+
 /// For what share of their time clients may stall, if that hides this figure.
 fn most_stalled(hidden: &Figure, allowed_failures: Option<f64>) -> f64 {
     match allowed_failures {
-        Some(allowed) if hidden.is_of_failures() => MOST_FAILED.max(allowed),
+        Some(allowed) if hidden.is_of_failures() => allowed.max(f64::MIN_POSITIVE),
         allowed => MOST_OUTAGE.max(allowed.unwrap_or_default()),
     }
 }

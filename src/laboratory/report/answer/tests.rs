@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod disturbed;
+mod failures;
 mod missing;
 mod offered;
 mod outliers;

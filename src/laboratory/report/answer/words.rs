@@ -377,7 +377,7 @@ fn none_meets(found: &Findings<'_>, first: &Row) -> Said {
             "None of {all} choices {}. {}{}: {}.",
             clauses(found),
             judged.name,
-            if judged.rank() < found.rows[1].judged.rank() { " came closest" } else { ", for one" },
+            if judged.is_closer(&found.rows[1].judged) { " came closest" } else { ", for one" },
             judged.reasons()
         ),
     };
