@@ -427,6 +427,7 @@ impl Node {
     ) -> (&'a mut Coordinator, &'a mut Replica, StepContext<'a>) {
         let ctx = StepContext {
             now,
+            incarnation: self.boot.incarnation,
             settings: &self.settings,
             routing: self.routing.as_ref(),
             resolver: self.resolver.as_ref(),

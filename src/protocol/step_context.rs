@@ -16,6 +16,7 @@ use std::collections::VecDeque;
 
 pub(super) struct StepContext<'a> {
     pub now: Now,
+    pub incarnation: u64,
     pub settings: &'a Settings,
     pub routing: &'a Routing,
     pub resolver: &'a dyn Resolver,

@@ -10,7 +10,8 @@
 //! were equal, and nothing is on its way any more that could bring an old value back. If an owner
 //! misses the Collect, it keeps its tombstone. Then a read or anti-entropy gives it to the others
 //! again, and it is collected later. Owners synchronise their disks before they answer these reads,
-//! so no crash takes a tombstone from one that has confirmed it.
+//! so no crash takes a tombstone from one that has confirmed it. A read that repairs an owner
+//! confirms nothing. The second grace must pass on the monotonic clock, too, as deadlines do.
 //!
 //! **Pruning.** A long context is noted, too. After the first read all owners have its latest
 //! timestamp, and create only later ones. The second read finds every earlier version that was
@@ -57,6 +58,8 @@ pub struct Note {
     /// The size of the record.
     bytes: u64,
     found: Found,
+    /// When that was found: this node's incarnation, and its monotonic clock.
+    since: [u64; 2],
 }
 
 /// What the last read from all owners has found.
@@ -81,15 +84,19 @@ impl Note {
         let grace_ms = u64::from(ctx.settings.timing.grace_ms());
         let due_ms = at_ms.max(ctx.wall_ms()).saturating_add(grace_ms);
         let expires_s = (due_ms / 1_000).max(*ctx.expiry_floor_s + 1);
-        Note { due_ms, expires_s, bytes: record.bytes().len() as u64, found: Found::Nothing }
+        let bytes = record.bytes().len() as u64;
+        Note { due_ms, expires_s, bytes, found: Found::Nothing, since: [0; 2] }
     }
 
     pub(crate) fn save(self, ctx: &mut StepContext, place: &[u8]) {
-        let Note { due_ms, expires_s, bytes, found } = self;
+        let Note { due_ms, expires_s, bytes, found, .. } = self;
+        let (start, us) = (ctx.incarnation, ctx.now.mono_us);
         let numbers: &[u64] = match found {
             Found::Nothing => &[due_ms, expires_s, bytes],
-            Found::Equal { epoch, hash } => &[due_ms, expires_s, 1, epoch, hash, bytes],
-            Found::Reached { epoch, time } => &[due_ms, expires_s, 2, epoch, time, bytes],
+            Found::Equal { epoch, hash } => &[due_ms, expires_s, 1, epoch, hash, start, us, bytes],
+            Found::Reached { epoch, time } => {
+                &[due_ms, expires_s, 2, epoch, time, start, us, bytes]
+            }
         };
         let record = numbers.iter().flat_map(|number| number.to_be_bytes()).collect();
         let key = storage::tombstone_key(place);
@@ -99,22 +106,45 @@ impl Note {
     /// A damaged note is due at once, and says nothing.
     fn decode(bytes: &[u8]) -> Note {
         let numbers = bytes.as_chunks().0.iter().map(|number| u64::from_be_bytes(*number));
-        let mut numbers: Vec<u64> = numbers.collect();
-        // Notes of earlier versions have no size.
-        let has_size = numbers.len().is_multiple_of(3);
-        let bytes = numbers.pop_if(|_| has_size).unwrap_or(0);
-        let (due_ms, expires_s, found) = match numbers[..] {
-            [due, expires] => (due, expires, Found::Nothing),
-            [due, expires, 1, epoch, hash] => (due, expires, Found::Equal { epoch, hash }),
-            [due, expires, 2, epoch, time] => (due, expires, Found::Reached { epoch, time }),
-            _ => (0, 0, Found::Nothing),
+        let numbers: Vec<u64> = numbers.collect();
+        let (found, since, bytes) = match numbers[..] {
+            [_, _, 1, epoch, hash, start, us, bytes] => {
+                (Found::Equal { epoch, hash }, [start, us], bytes)
+            }
+            [_, _, 2, epoch, time, start, us, bytes] => {
+                (Found::Reached { epoch, time }, [start, us], bytes)
+            }
+            [_, _, bytes] => (Found::Nothing, [0; 2], bytes),
+            _ => (Found::Nothing, [0; 2], 0),
         };
-        Note { due_ms, expires_s, bytes, found }
+        let [due_ms, expires_s] = numbers.first_chunk().copied().unwrap_or_default();
+        Note { due_ms, expires_s, bytes, found, since }
+    }
+
+    /// Wall clocks may step. After a restart, only the time since `started_us` is certain.
+    fn is_due(&self, ctx: &StepContext, started_us: u64) -> bool {
+        let [incarnation, us] = self.since;
+        let since_us = if incarnation == ctx.incarnation { us } else { started_us };
+        // A hundredth more, for the clocks of others may be slower.
+        let grace_us = u64::from(ctx.settings.timing.grace_ms()) * 1_010;
+        let has_waited = ctx.now.mono_us.saturating_sub(since_us) >= grace_us;
+        let steps_ms = match self.found {
+            Found::Nothing => 0,
+            _ if has_waited => 0,
+            // Restarts are what makes contexts long, so pruning cannot wait for their end.
+            Found::Reached { .. } if incarnation != ctx.incarnation => {
+                2 * u64::from(ctx.settings.timing.max_clock_drift_ms)
+            }
+            _ => return false,
+        };
+        self.due_ms.saturating_add(steps_ms) <= ctx.wall_ms()
     }
 }
 
 #[derive(Default)]
 pub(super) struct Collection {
+    /// When the first pass began.
+    started_us: Option<u64>,
     /// When the next pass through all notes begins.
     next_us: u64,
     /// From then on this pass is late.
@@ -124,8 +154,8 @@ pub(super) struct Collection {
     is_scanning: bool,
     /// No note of this pass expires by then, in seconds since 1970.
     expired_s: u64,
-    /// The keys that are being read, with their notes.
-    reading: BTreeMap<Bytes, Note>,
+    /// The keys that are being read, with their notes, and whether owners had to be repaired.
+    reading: BTreeMap<Bytes, (Note, bool)>,
 }
 
 impl Collection {
@@ -161,6 +191,7 @@ impl Collection {
         notes: Result<Vec<(Bytes, Bytes)>, String>,
     ) -> Vec<Bytes> {
         self.is_scanning = false;
+        let started_us = *self.started_us.get_or_insert(ctx.now.mono_us);
         if notes.as_ref().is_ok_and(Vec::is_empty) {
             ctx.out.push(Effect::Expire { up_to_s: self.expired_s });
         }
@@ -178,9 +209,9 @@ impl Collection {
             self.after = Some(place);
             self.expired_s = self.expired_s.min(note.expires_s.saturating_sub(1));
             let is_first = ctx.routing.owners(&key).first() == Some(&ctx.settings.id);
-            if is_first && note.due_ms <= ctx.wall_ms() {
+            if is_first && note.is_due(ctx, started_us) {
                 room_bytes = room_bytes.saturating_sub(note.bytes);
-                self.reading.insert(key, note);
+                self.reading.insert(key, (note, false));
             }
             if self.reading.len() == at_once || room_bytes == 0 {
                 break;
@@ -195,11 +226,12 @@ impl Collection {
         let Purpose::Collect { epoch, .. } = read.purpose() else { return None };
         let found = found.filter(|_| epoch == ctx.routing.epoch());
         // A repair is not synchronised, and that owner may have shown an old value until now.
-        if let Some(note) = self.reading.get_mut(&key).filter(|_| read.has_differed)
-            && matches!(note.found, Found::Equal { .. })
-        {
-            note.found = Found::Nothing;
-            note.save(ctx, &ctx.routing.storage_key(&key));
+        if let Some((note, differed)) = self.reading.get_mut(&key).filter(|_| read.has_differed) {
+            *differed = true;
+            if matches!(note.found, Found::Equal { .. }) {
+                note.found = Found::Nothing;
+                note.save(ctx, &ctx.routing.storage_key(&key));
+            }
         }
         if let Some(next) = found.and(read.purpose().next(ctx)) {
             return Some((key, next));
@@ -211,7 +243,8 @@ impl Collection {
 
     /// A key was read from all owners. `found` is None if some of them did not answer.
     pub fn ended(&mut self, ctx: &mut StepContext, key: &Bytes, found: Option<Option<&Record>>) {
-        let (Some(note), Some(record)) = (self.reading.remove(key), found) else { return };
+        let Some((note, differed)) = self.reading.remove(key) else { return };
+        let Some(record) = found else { return };
         let (place, epoch) = (ctx.routing.storage_key(key), ctx.routing.epoch());
         if let Some(record) = record.filter(|record| ctx.resolver.wants_pruning(record)) {
             return prune(ctx, key, record, note).save(ctx, &place);
@@ -225,7 +258,7 @@ impl Collection {
         let drift_ms = u64::from(ctx.settings.timing.max_clock_drift_ms);
         // Any new write must get a higher timestamp than the tombstone.
         let due_ms = ended_ms.saturating_add(grace_ms + drift_ms);
-        let next = if due_ms > now_ms {
+        let next = if due_ms > now_ms || differed {
             Note { due_ms, found: Found::Nothing, ..note }
         } else if note.found != (Found::Equal { epoch, hash }) {
             Note { due_ms: now_ms + grace_ms, found: Found::Equal { epoch, hash }, ..note }
