@@ -19,6 +19,8 @@ pub struct Backlog {
     waited_ns: [u64; 4],
     /// Operations that were due in each quarter.
     due: [u64; 4],
+    /// Of those that were answered in each quarter: the sum of their waits, and of the squares.
+    waits: [[f64; 2]; 4],
 }
 
 impl Backlog {
@@ -38,6 +40,11 @@ impl Backlog {
             self.due[quarter] += u64::from((at_ns..at_ns + quarter_ns).contains(&waited.start));
             self.waited_ns[quarter] +=
                 waited.end.min(at_ns + quarter_ns).saturating_sub(waited.start.max(at_ns));
+            if (at_ns..at_ns + quarter_ns).contains(&waited.end) {
+                let wait = waited.end.saturating_sub(waited.start) as f64;
+                let [sum, squares] = self.waits[quarter];
+                self.waits[quarter] = [sum + wait, squares + wait * wait];
+            }
         }
     }
 
@@ -68,6 +75,15 @@ impl Backlog {
         let is_burst = wait_ns[3] > 0 && 10 * wait_ns[3] <= 11 * usual_ns;
         let is_late = is_clearly_above(late) && !is_burst;
         let grows = is_steady || is_late || missing > due / 10 + 3 && !is_level;
-        missing > due / KEPT_UP && (grows || self.errors > due / KEPT_UP)
+        let is_delay = last > 2 * first && self.is_delay(6.0 * step_ns as f64);
+        missing > due / KEPT_UP && (grows && !is_delay || self.errors > due / KEPT_UP)
+    }
+
+    /// Ever more operations may take a slow way. But in a queue each of them waits longer, too.
+    /// They weigh by their waits, so that the quick ones do not count. Waits below `least_ns`
+    /// explain nothing.
+    fn is_delay(&self, least_ns: f64) -> bool {
+        let [.., before, after] = self.waits.map(|[sum, squares]| squares / sum);
+        after > least_ns && (0.9..1.1).contains(&(after / before))
     }
 }

@@ -626,6 +626,17 @@ mod tests {
     }
 
     #[test]
+    fn more_and_more_operations_on_a_slow_way_are_no_backlog() {
+        let mut recorder = Recorder::new(0);
+        for ms in 0..1_000 {
+            let (due, delay) = (ms * MS, if ms % 10 < ms / 100 { 80 * MS } else { MS });
+            recorder.record(&done(Kind::Read, due, due, due + delay), ACKNOWLEDGED, NS_PER_S);
+        }
+        let paced = PacerStats { due: 1_000, ..PacerStats::default() };
+        assert!(!recorder.measured(NS_PER_S, paced, true).saturated);
+    }
+
+    #[test]
     fn a_backlog_from_a_long_warm_up_still_is_one() {
         let mut recorder = Recorder::new(15 * NS_PER_S);
         for due in (0..16_000).map(|ms| ms * MS) {
