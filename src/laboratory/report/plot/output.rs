@@ -34,8 +34,8 @@ const SVG: Backend = Backend { scale: 8.0, size_per_em: 1.24, drop_em: 0.0915 };
 const PNG_SCALE: f64 = 1.5;
 
 /// Drawn this much larger than the PNG and averaged down, because plotters does not smooth the
-/// edges of thick lines.
-const SUPERSAMPLING: u32 = 2;
+/// edges of thick lines. Without optimisation that would be most of a small experiment's time.
+const SUPERSAMPLING: u32 = if cfg!(debug_assertions) { 1 } else { 2 };
 
 const PNG: Backend =
     Backend { scale: PNG_SCALE * SUPERSAMPLING as f64, size_per_em: 1.164, drop_em: 0.252 };
@@ -91,23 +91,27 @@ pub(super) fn png(drawing: &Drawing, path: &Path) -> Result<(), ReportError> {
         paint(drawing, &area, PNG).map_err(draw_error(path))?;
         area.present().map_err(draw_error(path))?;
     }
+    if SUPERSAMPLING > 1 {
+        canvas = average::<{ SUPERSAMPLING as usize }>(&canvas, size);
+    }
     let mut file = Vec::new();
     let mut encoder = ::png::Encoder::new(&mut file, size.0, size.1);
     encoder.set_color(::png::ColorType::Rgb);
+    // Most rows are like the one above.
+    encoder.set_filter(::png::Filter::Up);
     let mut writer = encoder.write_header().map_err(draw_error(path))?;
-    writer.write_image_data(&average(&canvas, size)).map_err(draw_error(path))?;
+    writer.write_image_data(&canvas).map_err(draw_error(path))?;
     writer.finish().map_err(draw_error(path))?;
     files::write_whole(path, &file)
 }
 
 /// Each pixel of the result is the mean of a square of the larger picture. Most of it is white, and
 /// is passed over in strips.
-fn average(large: &[u8], (width, height): (u32, u32)) -> Vec<u8> {
-    const N: usize = SUPERSAMPLING as usize;
+fn average<const N: usize>(large: &[u8], (width, height): (u32, u32)) -> Vec<u8> {
     const STRIP_BYTES: usize = 32 * 3;
     let row_bytes = width as usize * 3;
     let mut small = vec![u8::MAX; row_bytes * height as usize];
-    let white = [u8::MAX; N * STRIP_BYTES];
+    let white = vec![u8::MAX; N * STRIP_BYTES];
     let rows = small.chunks_exact_mut(row_bytes).zip(large.chunks_exact(N * N * row_bytes));
     for (row, large_rows) in rows {
         for (place, strip) in row.chunks_mut(STRIP_BYTES).enumerate() {
@@ -197,4 +201,20 @@ fn pixels(value: f64) -> u32 {
 fn draw_error<E: std::fmt::Display>(path: &Path) -> impl FnOnce(E) -> ReportError {
     let path = path.to_path_buf();
     move |error| ReportError::Draw { path, reason: error.to_string() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pixel_is_the_mean_of_its_square() {
+        // Two rows of 80 pixels. In the second strip, one is black and one lacks its red.
+        let mut large = vec![u8::MAX; 2 * 80 * 3];
+        large[70 * 3..71 * 3].fill(0);
+        large[(80 + 71) * 3] = 0;
+        let small = average::<2>(&large, (40, 1));
+        assert_eq!(small[35 * 3..36 * 3], [127, 191, 191]);
+        assert_eq!(small.iter().filter(|it| **it == u8::MAX).count(), 39 * 3);
+    }
 }

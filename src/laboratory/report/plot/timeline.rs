@@ -96,7 +96,7 @@ fn legend(kinds: &[String], trials: &[&Trial]) -> Vec<Entry> {
         entries.push((format!("{name}: p50"), Sample::Plain(thin(index), THIN)));
     }
     if trials.iter().any(|trial| trial.series.iter().any(|it| it.failed + it.unknown > 0)) {
-        let label = "rate of failed and unknown, all kinds".to_string();
+        let label = "failed and unknown, when they end".to_string();
         entries.push((label, Sample::Plain(lost(), THICK)));
     }
     if trials.iter().any(|trial| !trial.faults.is_empty()) {
