@@ -131,8 +131,8 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     }
     let figures = figures(&before.trials, &after.trials);
     let highest = highest_rate([(before, &old), (after, &new)]);
-    let guarded = guards.iter().map(|guard| guard.figure.clone());
-    let guarded = guarded.filter(|figure| *figure != Figure::Rate || highest.is_none());
+    let guarded = guards.iter().flat_map(|it| [Some(it.figure.clone()), it.figure.failures()]);
+    let guarded = guarded.flatten().filter(|figure| *figure != Figure::Rate || highest.is_none());
     let names = Names::of(&after.trials);
     let compared: Vec<(Figure, Sides)> = distinct(figures.into_iter().chain(guarded))
         .into_iter()
@@ -279,7 +279,8 @@ fn figures(before: &[Trial], after: &[Trial]) -> Vec<Figure> {
         figures.push(Figure::Rate);
     }
     figures.extend([Figure::Cpu, Figure::Memory, Figure::Failed, Figure::FailedOfKind]);
-    let rare = [Figure::Outage, Figure::Measure(super::measure::NOT_FOUND_SHARE)].into_iter();
+    let rare = [Figure::Outage, Figure::Measure(super::measure::NOT_FOUND_SHARE)];
+    let rare = kinds_of(&all).into_iter().map(Figure::FailedOf).chain(rare);
     figures.extend(rare.filter(|it| all.iter().any(|trial| it.of(trial) > Some(0.0))));
     let measures = all.iter().flat_map(|trial| &trial.measures);
     let measures = distinct(measures.map(|measure| measure.name.as_str()));
@@ -642,6 +643,18 @@ mod tests {
         assert!(fails("read.p50 > 1.1x", &runs).unwrap_err().contains("cannot be compared"));
         let notes = difference(&runs[0], &runs[1], &[]).unwrap().notes;
         assert!(notes.iter().any(|it| it == STALLED), "{notes:?}");
+    }
+
+    #[test]
+    fn failing_writes_do_not_hide_that_the_tail_of_reads_is_cut_off() {
+        let mut runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
+        for (run, reads) in runs.iter_mut().zip([0, 10]) {
+            for trial in &mut run.trials {
+                trial.operations[0].outcomes.failed = reads;
+                trial.operations[1].outcomes.failed = 100;
+            }
+        }
+        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed reads went"));
     }
 
     #[test]

@@ -246,7 +246,8 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return hidden;
     }
     let failing = trials.iter().filter(|trial| limit.fails_too_often(trial));
-    let failed: Vec<f64> = failing.filter_map(|trial| Figure::FailedOfKind.of(trial)).collect();
+    let of_kind = limit.figure.failures().unwrap_or(Figure::FailedOfKind);
+    let failed: Vec<f64> = failing.filter_map(|trial| of_kind.of(trial)).collect();
     if let Some(share) = number::median(&failed) {
         let (share, name) = (percent(share), limit.figure.words());
         return format!("{share} of one kind failed, too many for {name} {}", bound(limit));

@@ -5,6 +5,7 @@ use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
 use super::figure::Figure;
 use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
+use super::waits::hidden_waits;
 use super::wanted::{Condition, Goal, Limit, figures};
 use crate::report::group::distinct;
 use crate::report::measure::STALE_READS_SHARE;
@@ -15,6 +16,8 @@ use crate::report::verdict::is_kind;
 const MOSTLY: f64 = 0.8;
 
 const SAY_HOW_MUCH: &str = "Say in `where` how much may fail: `failed < 1%`.";
+
+const OFFER_A_RATE: &str = "Clients that wait send nothing. Offer a `rate` instead.";
 
 const RUN_LONGER: &str = "Run longer, or with more of them.";
 
@@ -44,10 +47,12 @@ pub(super) fn unfair(
         return all_fail(asked, table, limits, trials).or_else(|| never_ended(asked, table));
     }
     stalls(asked, table, limits, passing, trials)
+        .or_else(|| short_stalls(asked, table, limits, passing))
         .or_else(|| offered_less(asked, table, rows))
         .or_else(|| only_offered(asked, table, passing))
         .or_else(|| mostly_fails(asked, table, rows, trials))
         .or_else(|| untested_answer(asked, table, passing, info, trials))
+        .or_else(|| has_no_tail(asked, table, passing))
 }
 
 /// The first choice may have the highest rate because a rival was never offered its load.
@@ -89,8 +94,7 @@ fn only_offered(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doub
 
 /// The first choice may be so because it drops more of its tail than a rival.
 pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
-    let Figure::Latency { kind, .. } = &asked.figure else { return None };
-    let failed = Figure::FailedOf(kind.clone());
+    let failed = asked.figure.failures()?;
     let (first, rivals) = passing.split_first()?;
     let first = choice(table, first)?;
     rivals.iter().filter_map(|rival| choice(table, rival)).find_map(|rival| {
@@ -111,7 +115,7 @@ pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Op
 }
 
 /// So many fail even with the first choice that its percentile is a failure.
-pub(super) fn has_no_tail(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
+fn has_no_tail(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
     let Figure::Latency { kind, percentile } = &asked.figure else { return None };
     let failed = Figure::FailedOf(kind.clone());
     let is_compared = passing.len() > 1 && asked.allowed_failures().is_none();
@@ -166,7 +170,43 @@ fn stalls(
         let (_, share) =
             shares.iter().enumerate().find(|(load, it)| *it - shared(*load) >= most)?;
         let sentence = format!("No verdict: {}.", stalled(&row.judged.name, *share, hidden));
-        Some((sentence, "Clients that wait send nothing. Offer a `rate` instead."))
+        Some((sentence, OFFER_A_RATE))
+    })
+}
+
+/// Shorter waits count if they are above a limit, or above what a rival is said to lose with.
+fn short_stalls(
+    asked: &Goal,
+    table: &Table<'_>,
+    limits: &[Limit],
+    passing: &[Row],
+) -> Option<Doubt> {
+    let (row, rivals) = passing.split_first()?;
+    let first = choice(table, row)?;
+    let of_rival = |rival: &Row| {
+        let rival = choice(table, rival)?;
+        let mut loads = medians(table, rival, &asked.figure).into_iter().enumerate();
+        let share = loads
+            .find_map(|(at, ms)| hidden_waits(&asked.figure, ms, &first.at[at], &rival.at[at]))?;
+        Some(stalled(&first.name, share, &asked.figure))
+    };
+    let mut may_win = passing.iter().filter(|it| !it.judged.is_behind());
+    let above =
+        may_win.find_map(|it| above_a_limit(choice(table, it)?, limits, it.loads.iter().copied()));
+    let why = above.or_else(|| rivals.iter().find_map(of_rival))?;
+    Some((format!("No verdict: {why}."), OFFER_A_RATE))
+}
+
+fn above_a_limit(
+    choice: &Choice<'_>,
+    limits: &[Limit],
+    mut loads: impl Iterator<Item = usize>,
+) -> Option<String> {
+    loads.find_map(|load| {
+        limits.iter().filter(|it| !it.allows(f64::MAX)).find_map(|it| {
+            let share = hidden_waits(&it.figure, it.value, &choice.at[load], &[])?;
+            Some(stalled(&choice.name, share, &it.figure))
+        })
     })
 }
 
@@ -178,10 +218,13 @@ pub(super) fn hidden_miss(
     trials: &[Trial],
 ) -> Option<Failure> {
     let allowed = limits.iter().filter(|it| it.figure == Figure::Failed).map(|it| it.value);
-    let hidden = threatened(limits, trials)?;
-    let most = most_stalled(hidden, allowed.reduce(f64::max));
-    let share = medians(table, choice, &Figure::Outage).into_iter().find(|it| *it >= most)?;
-    let what = format!("not shown, since {}; offer a `rate`", stalled(&choice.name, share, hidden));
+    let long = threatened(limits, trials).and_then(|hidden| {
+        let most = most_stalled(hidden, allowed.reduce(f64::max));
+        let share = medians(table, choice, &Figure::Outage).into_iter().find(|it| *it >= most)?;
+        Some(stalled(&choice.name, share, hidden))
+    });
+    let why = long.or_else(|| above_a_limit(choice, limits, 0..choice.at.len()))?;
+    let what = format!("not shown, since {why}; offer a `rate`");
     Some(Failure { what, is_certain: true, ..Failure::default() })
 }
 

@@ -203,6 +203,12 @@ impl Figure {
         value.is_finite().then_some(value)
     }
 
+    /// The failures that a latency leaves out.
+    pub fn failures(&self) -> Option<Figure> {
+        let Figure::Latency { kind, .. } = self else { return None };
+        Some(Figure::FailedOf(kind.clone()))
+    }
+
     /// The share of operations that may fail before it says nothing. Those that fail may be the
     /// slow ones, so it is at most half of the tail above a percentile.
     pub fn most_failed(&self) -> f64 {

@@ -55,6 +55,7 @@ mod samples;
 mod simulated;
 #[cfg(test)]
 mod tests;
+mod waits;
 mod wanted;
 mod words;
 mod zero;
@@ -68,4 +69,5 @@ pub(super) use implied::{MANY_EMPTY, MOST_OUTAGE};
 pub(super) use luck::is_sure_miss;
 use quorate_checks::statistics;
 pub use statistics::{ALPHA, Comparison, compare, fisher, holm};
+pub(super) use waits::hidden_waits;
 pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};

@@ -134,7 +134,9 @@ impl Guard {
             let cell = line.cells.iter().find(|it| it.means[1] > times * it.means[0] + most)?;
             Some(format!("{name} cannot be compared: {} {}", what.words(), cell.words))
         };
-        let most = most.into_iter().filter(|(it, _)| *it != self.figure || *it == Figure::Outage);
+        let own = self.figure.failures().map(|it| (it, self.figure.most_failed()));
+        let most = most.into_iter().chain(own);
+        let most = most.filter(|(it, _)| *it != self.figure || *it == Figure::Outage);
         let mut most =
             most.filter(|(it, _)| self.figure != Figure::Failed || *it == Figure::Outage);
         if let Some(why) = most.find_map(has_grown) {

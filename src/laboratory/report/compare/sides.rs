@@ -1,7 +1,7 @@
 //! The values of one figure in two runs, cell by cell.
 
 use super::{CELL_ALPHA, extremes};
-use crate::report::answer::{ALPHA, Figure, fisher};
+use crate::report::answer::{ALPHA, Figure, fisher, hidden_waits};
 use crate::report::group::{Group, Names};
 use crate::report::measure::OF_EVENTS;
 use crate::report::number;
@@ -141,6 +141,12 @@ pub(super) fn sides(
             || matches!(figure, Figure::Measure(_)) && lacking(new) > lacking(old);
         if let Some(few) = figure.too_few(&old.trials).or_else(|| figure.too_few(&new.trials)) {
             sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
+        }
+        let ms = number::median(&before).unwrap_or_default();
+        if let Some(share) = hidden_waits(figure, ms, &new.trials, &old.trials) {
+            let (name, share) = (figure.title(), Figure::Outage.show(share));
+            sides.too_few =
+                Some(format!("{name} is unsure: a closed loop hides {share} of waiting from it"));
         }
         if !before.is_empty() && !after.is_empty() && (has_some(old) || has_some(new) || all_count)
         {

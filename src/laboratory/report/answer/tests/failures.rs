@@ -16,8 +16,26 @@ fn a_percentile_that_lies_among_the_failures_ranks_nobody() {
 #[test]
 fn what_cannot_be_fresh_is_not_closer_than_what_fails() {
     let trials = with_failed_reads(|it| if it.r == 1 { 0 } else { 5_000 });
-    let found = asked("{lowest: read.p50, where: fresh}", &trials);
+    let found = asked("{where: [fresh, 'failed < 1%']}", &trials);
     assert!(found.sentence.contains("R=1 W=1, for one: reads can be stale"), "{found:?}");
+}
+
+#[test]
+fn waits_below_a_tenth_of_a_second_win_no_ranking_and_keep_no_limit() {
+    let mut trials = with_failed_reads(|_| 0);
+    for trial in &mut trials {
+        trial.cell.mode = Mode::Closed { outstanding: 4 };
+        // Half a percent of the reads take a sixth of the time.
+        let waits = if trial.cell.r == 1 { 5_000 } else { 0 };
+        trial.operations[0].response.record_n(80_000, waits).unwrap();
+    }
+    for wanted in ["{lowest: read.p99, where: []}", "{where: 'read.p99 < 10ms'}"] {
+        let sentence = asked(wanted, &trials).sentence;
+        assert!(sentence.contains("clients of R=1 W=1 stalled for 1"), "{wanted}: {sentence}");
+    }
+    for wanted in ["{lowest: read.p50, where: []}", "{where: 'read.p99 < 90ms'}"] {
+        assert!(!asked(wanted, &trials).sentence.contains("stalled"), "{wanted}");
+    }
 }
 
 #[test]
