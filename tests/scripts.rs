@@ -108,6 +108,20 @@ fn scenarios_have_the_output_in_their_files() {
     assert!(problems.is_empty(), "\n{}\n{advice}\n", problems.join("\n"));
 }
 
+/// A monotonic clock near 0 cuts off times in the past. That once hid a lost write.
+#[test]
+fn wrong_clocks_do_the_same_to_nodes_that_have_run_for_long() {
+    let has_wrong_clocks = |text: &str| text.contains("\nclock ") || text.contains("\nsuspend ");
+    let answers = |text: &str| -> Vec<String> {
+        let lines = text.lines().filter(|line| line.contains(" after "));
+        lines.map(str::to_string).collect()
+    };
+    for (name, text) in scenarios().into_iter().filter(|(_, text)| has_wrong_clocks(text)) {
+        let aged = text.replacen("\ncluster ", "\ncluster uptime=60min ", 1);
+        assert_eq!(answers(&played(&name, &aged)), answers(&text), "{name}");
+    }
+}
+
 #[test]
 fn a_difference_names_the_lines() {
     assert_eq!(difference("a\nb\nc\n", "a\nx\ny\nc\n"), "-    2  b\n+    2  x\n+    3  y\n");

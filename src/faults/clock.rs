@@ -10,11 +10,17 @@ pub struct Clock {
     /// When the drift last changed: in true time, and on this clock.
     since_us: u64,
     since_mono_us: u64,
-    /// How long the monotonic clock has stood still while the wall clock went on.
-    stood_us: u64,
+    /// How long the monotonic clock has stood still while the wall clock went on, less what it
+    /// showed at first.
+    stood_us: i64,
 }
 
 impl Clock {
+    /// Of a machine whose monotonic clock shows this at the beginning.
+    pub fn with_uptime(us: u64) -> Clock {
+        Clock { since_mono_us: us, stood_us: -(us as i64), ..Clock::default() }
+    }
+
     /// Sets the wall clock `offset_us` off the monotonic one, which does not jump.
     pub fn set_offset(&mut self, offset_us: i64) {
         self.offset_us = offset_us;
@@ -32,14 +38,14 @@ impl Clock {
     /// has gained.
     pub fn set_fault(&mut self, now_us: u64, fault: ClockFault) {
         self.set_drift(now_us, fault.drift_ppm);
-        let gained_us = (self.since_mono_us + self.stood_us) as i64 - now_us as i64;
+        let gained_us = self.since_mono_us as i64 + self.stood_us - now_us as i64;
         self.offset_us = fault.ahead_ms * 1_000 - gained_us;
     }
 
     /// The machine was suspended from `from_us` until now: only its wall clock has gone on.
     pub fn wake(&mut self, from_us: u64, now_us: u64) {
         let mono_us = self.mono_us(from_us);
-        self.stood_us += self.mono_us(now_us) - mono_us;
+        self.stood_us += (self.mono_us(now_us) - mono_us) as i64;
         (self.since_us, self.since_mono_us) = (now_us, mono_us);
     }
 
@@ -55,7 +61,7 @@ impl Clock {
 
     /// What the wall clock shows when a correct one shows `true_wall_us`.
     pub fn wall_us(&self, now_us: u64, true_wall_us: u64) -> u64 {
-        let gained_us = (self.mono_us(now_us) + self.stood_us) as i64 - now_us as i64;
+        let gained_us = self.mono_us(now_us) as i64 + self.stood_us - now_us as i64;
         true_wall_us.saturating_add_signed(gained_us + self.offset_us)
     }
 

@@ -25,7 +25,8 @@
 //! * What is read was there after all writes had ended that may have counted on the lost disk. An
 //!   attempt of a write ends after `write_timeout_ms`, so reading begins that late. What others
 //!   say cannot shorten this. Only whoever starts the node may know that it has lost no disk.
-//! * No page is taken that was first asked for, or sent, more than a grace of tombstones ago.
+//! * No page is taken that was first asked for more than a grace of tombstones ago, freezes
+//!   included.
 //! * A disk that knows nothing of a start in which this node voted counts as empty. Peers remember
 //!   such a start while they run, and tell it in front of every batch.
 //!
@@ -128,6 +129,8 @@ struct Source {
     /// the whole page again.
     asked_us: u64,
     page_us: u64,
+    /// For how long this node's clock has stood still since it was asked.
+    frozen_us: i64,
     /// How often it was asked since its last answer.
     unanswered: u64,
     /// It has sent all that it holds.
@@ -152,6 +155,7 @@ impl Source {
             patience_us: PATIENCE_US,
             asked_us: 0,
             page_us: 0,
+            frozen_us: 0,
             unanswered: 0,
             is_read: false,
             lost_since_us: None,
@@ -215,6 +219,11 @@ impl Bootstrap {
     /// The disk takes nothing. True for the first time.
     pub fn fails(&mut self) -> bool {
         !std::mem::replace(&mut self.has_failed, true)
+    }
+
+    /// Makes the open questions older.
+    pub fn age(&mut self, by_us: i64) {
+        self.sources.iter_mut().for_each(|it| it.frozen_us = it.frozen_us.saturating_add(by_us));
     }
 
     /// A record could not be stored. All is read again, until it is smaller or the disk readable.
@@ -314,7 +323,7 @@ impl Bootstrap {
             let id = source.open.map_or(self.asked + 1, |(id, _)| id);
             self.asked = self.asked.max(id);
             if source.open.is_none() {
-                source.asked_us = now.mono_us;
+                (source.asked_us, source.frozen_us) = (now.mono_us, 0);
             }
             source.open = Some((id, now.mono_us + source.patience_us + 2 * source.page_us));
             source.patience_us = (2 * source.patience_us).min(PATIENCE_MAX_US);
@@ -354,7 +363,7 @@ impl Bootstrap {
         (from, id): (NodeId, u64),
         next: Option<Bytes>,
         is_new: bool,
-        oldest_us: u64,
+        oldest_us: i64,
     ) -> bool {
         let source = self.sources.iter_mut().find(|source| source.id == from);
         let Some(source) = source.filter(|it| it.open.is_some_and(|(open, _)| open == id)) else {
@@ -362,7 +371,7 @@ impl Bootstrap {
         };
         (source.open, source.patience_us, source.unanswered) = (None, PATIENCE_US, 0);
         source.is_new = Some(is_new || source.is_new == Some(true));
-        if source.is_early || source.asked_us < oldest_us {
+        if source.is_early || source.asked_us as i64 - source.frozen_us < oldest_us {
             return false;
         }
         match next {

@@ -75,6 +75,8 @@ struct PeerClock {
     received_us: u64,
     /// What its wall clock showed then.
     wall_us: u64,
+    /// When this node has sent the latest batch that the peer is known to have.
+    heard_us: u64,
     received: Received,
     /// The batch that showed that the peer's clock had stood still. Earlier ones may be old.
     woken_at: u64,
@@ -245,9 +247,15 @@ impl PeerClocks {
         let takes_all = must_tell && self.clocks.values().all(|peer| age_us(peer) > RECENT_US);
         let recent = self.clocks.values().filter(|peer| takes_all || age_us(peer) <= RECENT_US);
         let is_behind = |peer: &&PeerClock| {
-            // A batch that was late says nothing of the clock.
-            let sent_us = peer.sent_us.saturating_add_signed(peer.offset_us(now.mono_us));
-            let shows_us = peer.wall_us.saturating_add(now.mono_us.saturating_sub(sent_us));
+            // A batch that was late says nothing of the clock. But a step of this node's wall clock
+            // has lowered the bound like a freeze, and peers that ignore it never correct that.
+            let offset_us = match peer.heard_us > self.woken_us {
+                true => peer.offset_us(now.mono_us),
+                false => peer.most_us(now.mono_us),
+            };
+            let sent_us = (peer.sent_us as i64).saturating_add(offset_us);
+            let passed_us = (now.mono_us as i64).saturating_sub(sent_us).max(0);
+            let shows_us = peer.wall_us.saturating_add_signed(passed_us);
             shows_us.saturating_add(by_us) < now.wall_us
         };
         (recent.clone().filter(is_behind).count(), recent.count())
@@ -281,6 +289,7 @@ impl PeerClock {
             sent_us,
             received_us,
             wall_us: 0,
+            heard_us: 0,
             received,
             woken_at: 0,
         }
@@ -291,6 +300,7 @@ impl PeerClock {
         let LastHeard { sent_us, held_us, .. } = header.heard;
         // What the peer has heard before a freeze would show that freeze again.
         let is_new = sent_us > woken_us;
+        self.heard_us = self.heard_us.max(sent_us);
         let heard_us = sent_us.wrapping_sub(if is_new { 0 } else { frozen_us });
         let offset_us = heard_us.wrapping_add(held_us).wrapping_sub(header.sent_us) as i64;
         // Clocks may also have drifted apart while the peer had the batch.

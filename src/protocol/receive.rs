@@ -120,10 +120,9 @@ impl Node {
             Message::Fetch { .. } => {}
             Message::Fetched { id, records, next, is_new } => {
                 // An older page may hold values whose tombstones are gone. It is asked for again.
-                let grace_us = u64::from(self.settings.timing.grace_ms()) * 1_000;
-                let oldest_us = now.mono_us.saturating_sub(grace_us);
-                let bootstrap = self.bootstrap.as_mut().filter(|_| sender.earliest_us >= oldest_us);
-                if bootstrap.is_some_and(|it| it.answered((from, id), next, is_new, oldest_us)) {
+                let grace_us = i64::from(self.settings.timing.grace_ms()) * 1_000;
+                let (oldest_us, it) = (now.mono_us as i64 - grace_us, self.bootstrap.as_mut());
+                if it.is_some_and(|it| it.answered((from, id), next, is_new, oldest_us)) {
                     self.restore(now, from, records, out);
                 }
             }

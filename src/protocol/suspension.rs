@@ -80,6 +80,7 @@ impl Node {
 
     fn age(&mut self, now: Now, frozen_us: i64, out: &mut Vec<Effect>) {
         self.peer_clocks.stood_still(frozen_us, now.mono_us);
+        self.bootstrap.iter_mut().for_each(|bootstrap| bootstrap.age(frozen_us));
         let (coordinator, _, mut ctx) = self.split(now, out);
         coordinator.age(&mut ctx, frozen_us as u64);
     }

@@ -25,6 +25,8 @@ pub struct Config {
     pub cluster: ClusterConfig,
     pub network: Link,
     pub disk: DiskSpeed,
+    /// What the monotonic clocks show at the beginning.
+    pub uptime_ms: u32,
     /// Every random choice of nodes, network and disks follows from it.
     pub seed: u64,
 }
@@ -55,6 +57,7 @@ impl Config {
             cluster: ClusterConfig::default(),
             network: Link::default(),
             disk: DiskSpeed::default(),
+            uptime_ms: 0,
             seed,
         }
     }

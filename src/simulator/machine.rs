@@ -74,11 +74,11 @@ impl Process {
 }
 
 impl Machine {
-    pub fn new(settings: Settings, durability: Durability) -> Self {
+    pub fn new(settings: Settings, durability: Durability, uptime_ms: u32) -> Self {
         Machine {
             disk: Disk::new(format!("disk of {}", settings.id), durability),
             settings,
-            clock: Clock::default(),
+            clock: Clock::with_uptime(u64::from(uptime_ms) * 1_000),
             durability,
             disk_fault: DiskFault::default(),
             flaky_percent: 0,

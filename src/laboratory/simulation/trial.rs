@@ -141,6 +141,7 @@ impl<'a> Bench<'a> {
             cluster: planned.cluster.config(),
             network: planned.network,
             disk,
+            uptime_ms: 0,
             seed: planned.seed,
         };
         let refused =

@@ -53,6 +53,7 @@ pub const NAMES: &[(&str, &str)] = &[
     ("max_clock_drift", DURATION),
     ("grace", "how long tombstones stay: a duration of at least both timeouts"),
     ("remove_failed", "how long a node may be down before the others remove it: a duration"),
+    ("uptime", "what the monotonic clocks show at the beginning: a duration"),
     ("in_flight", "1 to 524288"),
     ("stream_kib_per_s", "1 to 100000000"),
     ("clock_check", "on or off"),
@@ -196,6 +197,7 @@ fn set(config: &mut Config, name: &str, value: &str) -> Option<()> {
             (timing.failed_after_ms, cluster.replication.remove_failed) = (millis(value)?, true);
         }
         "max_clock_drift" => timing.max_clock_drift_ms = millis(value)?,
+        "uptime" => config.uptime_ms = millis(value)?,
         "in_flight" => cluster.limits.in_flight = whole(value, 1..=524_288)? as usize,
         "stream_kib_per_s" => cluster.limits.stream_kib_per_s = whole(value, 1..=100_000_000)?,
         "clock_check" => cluster.limits.clock_check = switch(value)?,

@@ -150,11 +150,12 @@ impl World {
         let routing = settings.first().map(Routing::new);
         let durability = Durability::of(&config.cluster.engine);
         let nodes = settings.len();
+        let machine = |settings| Machine::new(settings, durability, config.uptime_ms);
         Ok(World {
             now_us: 0,
             queue: EventQueue::new(),
             network: Network::new(nodes, config.network, stream(config.seed, Purpose::Network)),
-            machines: settings.into_iter().map(|it| Machine::new(it, durability)).collect(),
+            machines: settings.into_iter().map(machine).collect(),
             routing: Arc::new(routing.ok_or(BadSettings::NotAMember(NodeId(1)))?),
             removed: BTreeSet::new(),
             random: config.random(Purpose::Machines),

@@ -52,6 +52,10 @@ impl Generator {
         if seed % 2 == 1 {
             set("clock_check", "off");
         }
+        if seed % 3 == 1 {
+            // Near 0, times in the past are cut off, and that hides some errors.
+            set("uptime", "60min");
+        }
         let total: u32 = LEVELS.iter().map(|(.., weight)| weight).sum();
         let mut drawn = self.range(1..=u64::from(total)) as u32;
         for (r, w, weight) in LEVELS {
