@@ -74,9 +74,9 @@ impl Backlog {
         let usual_ns = if wait_ns[2] > 2 * wait_ns[1] { wait_ns[1] } else { wait_ns[2] };
         let is_burst = wait_ns[3] > 0 && 10 * wait_ns[3] <= 11 * usual_ns;
         let is_late = is_clearly_above(late) && !is_burst;
-        let grows = is_steady || is_late || missing > due / 10 + 3 && !is_level;
         let is_delay = last > 2 * first && self.is_delay(6.0 * step_ns as f64);
-        missing > due / KEPT_UP && (grows && !is_delay || self.errors > due / KEPT_UP)
+        let grows = is_steady || (is_late || missing > due / 10 + 3 && !is_level) && !is_delay;
+        missing > due / KEPT_UP && (grows || self.errors > due / KEPT_UP)
     }
 
     /// Ever more operations may take a slow way. But in a queue each of them waits longer, too.

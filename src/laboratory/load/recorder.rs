@@ -629,7 +629,7 @@ mod tests {
     fn more_and_more_operations_on_a_slow_way_are_no_backlog() {
         let mut recorder = Recorder::new(0);
         for ms in 0..1_000 {
-            let (due, delay) = (ms * MS, if ms % 10 < ms / 100 { 80 * MS } else { MS });
+            let (due, delay) = (ms * MS, if ms % 10 + 4 < ms / 70 { 80 * MS } else { MS });
             recorder.record(&done(Kind::Read, due, due, due + delay), ACKNOWLEDGED, NS_PER_S);
         }
         let paced = PacerStats { due: 1_000, ..PacerStats::default() };

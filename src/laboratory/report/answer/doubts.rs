@@ -47,7 +47,7 @@ pub(super) fn unfair(
         return all_fail(asked, table, limits, trials).or_else(|| never_ended(asked, table));
     }
     stalls(asked, table, limits, passing, trials)
-        .or_else(|| short_stalls(asked, table, limits, passing))
+        .or_else(|| slowed_down(asked, table, limits, passing, trials))
         .or_else(|| offered_less(asked, table, rows))
         .or_else(|| only_offered(asked, table, passing))
         .or_else(|| mostly_fails(asked, table, rows, trials))
@@ -152,7 +152,8 @@ fn stalls(
     // Clients that wait fail nothing, either.
     let is_rewarded = rewards_failures(asked, trials) || asked.figure.is_of_failures();
     let is_compared = passing.len() > 1 && asked.figure != Figure::Rate && is_rewarded;
-    let hidden = threatened(limits, trials).or(is_compared.then_some(&asked.figure))?;
+    let hidden =
+        threatened(limits, trials).first().copied().or(is_compared.then_some(&asked.figure))?;
     let (hidden, most) = match is_compared && asked.figure.is_of_failures() {
         true => (&asked.figure, MOST_FAILED),
         false => (hidden, most_stalled(hidden, asked.allowed_failures())),
@@ -174,39 +175,29 @@ fn stalls(
     })
 }
 
-/// Shorter waits count if they are above a limit, or above what a rival is said to lose with.
-fn short_stalls(
+/// Shorter waits hide a latency, too, if a fault causes them.
+fn slowed_down(
     asked: &Goal,
     table: &Table<'_>,
     limits: &[Limit],
     passing: &[Row],
+    trials: &[Trial],
 ) -> Option<Doubt> {
-    let (row, rivals) = passing.split_first()?;
-    let first = choice(table, row)?;
-    let of_rival = |rival: &Row| {
-        let rival = choice(table, rival)?;
-        let mut loads = medians(table, rival, &asked.figure).into_iter().enumerate();
-        let share = loads
-            .find_map(|(at, ms)| hidden_waits(&asked.figure, ms, &first.at[at], &rival.at[at]))?;
-        Some(stalled(&first.name, share, &asked.figure))
-    };
+    let compared = (passing.len() > 1).then_some(&asked.figure);
+    let hidden: Vec<&Figure> = compared.into_iter().chain(threatened(limits, trials)).collect();
     let mut may_win = passing.iter().filter(|it| !it.judged.is_behind());
-    let above =
-        may_win.find_map(|it| above_a_limit(choice(table, it)?, limits, it.loads.iter().copied()));
-    let why = above.or_else(|| rivals.iter().find_map(of_rival))?;
+    let why = may_win.find_map(|it| slowed(choice(table, it)?, &it.loads, &hidden))?;
     Some((format!("No verdict: {why}."), OFFER_A_RATE))
 }
 
-fn above_a_limit(
-    choice: &Choice<'_>,
-    limits: &[Limit],
-    mut loads: impl Iterator<Item = usize>,
-) -> Option<String> {
-    loads.find_map(|load| {
-        limits.iter().filter(|it| !it.allows(f64::MAX)).find_map(|it| {
-            let share = hidden_waits(&it.figure, it.value, &choice.at[load], &[])?;
-            Some(stalled(&choice.name, share, &it.figure))
-        })
+fn slowed(choice: &Choice<'_>, loads: &[usize], figures: &[&Figure]) -> Option<String> {
+    figures.iter().find_map(|figure| {
+        let share = loads.iter().find_map(|load| hidden_waits(figure, &choice.at[*load]))?;
+        let (name, share, figure) = (&choice.name, Figure::Outage.show(share), figure.title());
+        Some(format!(
+            "faults slowed the clients of {name} down for {share} of their time, and a closed \
+             loop hides that from its {figure}"
+        ))
     })
 }
 
@@ -218,18 +209,19 @@ pub(super) fn hidden_miss(
     trials: &[Trial],
 ) -> Option<Failure> {
     let allowed = limits.iter().filter(|it| it.figure == Figure::Failed).map(|it| it.value);
-    let long = threatened(limits, trials).and_then(|hidden| {
+    let long = threatened(limits, trials).first().and_then(|hidden| {
         let most = most_stalled(hidden, allowed.reduce(f64::max));
         let share = medians(table, choice, &Figure::Outage).into_iter().find(|it| *it >= most)?;
         Some(stalled(&choice.name, share, hidden))
     });
-    let why = long.or_else(|| above_a_limit(choice, limits, 0..choice.at.len()))?;
+    let loads = Vec::from_iter(0..choice.at.len());
+    let why = long.or_else(|| slowed(choice, &loads, &threatened(limits, trials)))?;
     let what = format!("not shown, since {why}; offer a `rate`");
     Some(Failure { what, is_certain: true, ..Failure::default() })
 }
 
-/// A latency or a share of failures whose limit the stalls may have broken.
-fn threatened<'a>(limits: &'a [Limit], trials: &[Trial]) -> Option<&'a Figure> {
+/// The latencies and shares of failures whose limits the stalls may have broken.
+fn threatened<'a>(limits: &'a [Limit], trials: &[Trial]) -> Vec<&'a Figure> {
     let operations = || trials.iter().flat_map(|trial| &trial.operations);
     let has_failures = operations().any(|it| it.outcomes.failed + it.outcomes.unknown > 0);
     let longest_ms = match has_failures {
@@ -238,9 +230,10 @@ fn threatened<'a>(limits: &'a [Limit], trials: &[Trial]) -> Option<&'a Figure> {
     };
     // A backlog makes requests wait longer than the stall itself.
     let may_break = |it: &&Limit| it.value < 10.0 * longest_ms;
-    let mut threatened = limits.iter().filter(may_break).map(|it| &it.figure);
+    let threatened = limits.iter().filter(may_break).map(|it| &it.figure);
     threatened
-        .find(|it| matches!(it, Figure::Latency { .. }) || has_failures && it.is_of_failures())
+        .filter(|it| matches!(it, Figure::Latency { .. }) || has_failures && it.is_of_failures())
+        .collect()
 }
 
 fn stalled(name: &str, share: f64, hidden: &Figure) -> String {

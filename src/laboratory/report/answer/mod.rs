@@ -52,6 +52,7 @@ mod luck;
 mod notes;
 mod rates;
 mod samples;
+mod setup;
 mod simulated;
 #[cfg(test)]
 mod tests;

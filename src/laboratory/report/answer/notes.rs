@@ -3,6 +3,7 @@
 use super::choices::Table;
 use super::figure::{self, hidden_outages};
 use super::implied::{MANY_EMPTY, most_not_found};
+use super::setup::{self, idle};
 use super::wanted::Condition;
 use super::{Answer, Figure, Judged, Outcome, simulated, words};
 use crate::report::capacity::is_kept;
@@ -60,7 +61,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         tuned(answer, info),
         (info.draws_rings == Some(false)).then(|| ONE_RING.to_string()),
         counters_beside_values(trials),
-        overtaken_reads(answer, trials),
+        overtaken_reads(answer, trials).filter(|_| answer.outcome != Outcome::Passed),
         empty_reads(answer, trials),
         conflicts(answer, trials),
         lost_writes(answer, trials)
@@ -76,6 +77,8 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         never_at_risk(info, trials),
         left_out_loads(answer, trials),
         idle(trials),
+        setup::no_time_to_converge(answer, trials),
+        setup::heartbeats(answer, trials),
         of_a_forwarder(answer, trials),
         without_calm_trials(trials),
     ];
@@ -441,11 +444,6 @@ fn left_out_loads(answer: &Answer, trials: &[Trial]) -> Option<String> {
     (!names.is_empty()).then(|| format!("Left out, as some choice lacks it: the load {names}."))
 }
 
-/// The strategies that are compared had nothing to do. More repeats would not change that.
-fn idle(trials: &[Trial]) -> Option<String> {
-    without_compactions(trials).or_else(|| without_anti_entropy(trials))
-}
-
 /// Whoever holds the port of a running server is measured, and named if it is another program.
 fn of_a_forwarder(answer: &Answer, trials: &[Trial]) -> Option<String> {
     [Figure::Cpu, Figure::Memory].iter().find(|it| it.words() == answer.figure)?;
@@ -455,26 +453,6 @@ fn of_a_forwarder(answer: &Answer, trials: &[Trial]) -> Option<String> {
         "Mind that `{program}` holds the port of a server, so CPU and memory are its own. If it \
          only forwards, they say nothing of the store."
     ))
-}
-
-fn without_compactions(trials: &[Trial]) -> Option<String> {
-    let labels = trials.iter().flat_map(|trial| &trial.cell.labels);
-    let strategies = distinct(labels.filter(|(name, _)| name.contains("compaction")));
-    let has = |counter| trials.iter().any(|it| it.counters.get(counter).is_some_and(|n| *n > 0.0));
-    let is_idle = has("quorate_engine_writes_total") && !has("quorate_engine_compactions_total");
-    let note = "No compaction ran, so its strategy made no difference: write more, or lower \
-                `cluster.engine.lsm.memtable_mib`.";
-    (strategies.len() > 1 && is_idle).then(|| note.to_string())
-}
-
-fn without_anti_entropy(trials: &[Trial]) -> Option<String> {
-    let labels = trials.iter().flat_map(|trial| &trial.cell.labels);
-    let strategies = distinct(labels.filter(|(name, _)| name.rsplit('.').next() == Some("repair")));
-    let counters = ["quorate_comparison_bytes_total", "simulated_summaries_total"];
-    let is_idle = |it: &Trial| !counters.iter().any(|name| it.counters.contains_key(*name));
-    let note = "No owners compared their records while it was measured: run longer, or shorten \
-                the `interval_ms` of `repair`.";
-    (strategies.len() > 1 && trials.iter().all(is_idle)).then(|| note.to_string())
 }
 
 /// Names the choices that a busy machine may have made look worse, or cheaper.

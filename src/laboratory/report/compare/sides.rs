@@ -142,11 +142,10 @@ pub(super) fn sides(
         if let Some(few) = figure.too_few(&old.trials).or_else(|| figure.too_few(&new.trials)) {
             sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
         }
-        let ms = number::median(&before).unwrap_or_default();
-        if let Some(share) = hidden_waits(figure, ms, &new.trials, &old.trials) {
+        if let Some(share) = hidden_waits(figure, &new.trials) {
             let (name, share) = (figure.title(), Figure::Outage.show(share));
             sides.too_few =
-                Some(format!("{name} is unsure: a closed loop hides {share} of waiting from it"));
+                Some(format!("{name} is unsure: a closed loop was slowed for {share} of its time"));
         }
         if !before.is_empty() && !after.is_empty() && (has_some(old) || has_some(new) || all_count)
         {

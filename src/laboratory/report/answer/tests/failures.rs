@@ -2,6 +2,7 @@
 
 use super::pitfalls::with_failed_reads;
 use super::*;
+use crate::report::trial::{FaultWindow, Impact};
 
 #[test]
 fn a_percentile_that_lies_among_the_failures_ranks_nobody() {
@@ -21,21 +22,37 @@ fn what_cannot_be_fresh_is_not_closer_than_what_fails() {
 }
 
 #[test]
-fn waits_below_a_tenth_of_a_second_win_no_ranking_and_keep_no_limit() {
+fn a_closed_loop_that_a_fault_slows_down_wins_no_ranking_and_keeps_no_limit() {
     let mut trials = with_failed_reads(|_| 0);
     for trial in &mut trials {
         trial.cell.mode = Mode::Closed { outstanding: 4 };
-        // Half a percent of the reads take a sixth of the time.
-        let waits = if trial.cell.r == 1 { 5_000 } else { 0 };
-        trial.operations[0].response.record_n(80_000, waits).unwrap();
+        // A fault takes three tenths of the time, and gets one request in a hundred.
+        let mut impact = Impact::default();
+        impact.during.acknowledged = if trial.cell.r == 1 { 100 } else { 4_000 };
+        let (what, node, impact) = ("link".into(), "n1".into(), Some(impact));
+        trial.faults = vec![FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact }];
     }
     for wanted in ["{lowest: read.p99, where: []}", "{where: 'read.p99 < 10ms'}"] {
         let sentence = asked(wanted, &trials).sentence;
-        assert!(sentence.contains("clients of R=1 W=1 stalled for 1"), "{wanted}: {sentence}");
+        assert!(sentence.contains("clients of R=1 W=1 down for 30 %"), "{wanted}: {sentence}");
     }
-    for wanted in ["{lowest: read.p50, where: []}", "{where: 'read.p99 < 90ms'}"] {
-        assert!(!asked(wanted, &trials).sentence.contains("stalled"), "{wanted}");
-    }
+    assert!(!asked("{where: 'read.p99 < 9000ms'}", &trials).sentence.contains("slowed"));
+    trials.retain(|trial| trial.cell.r > 1);
+    assert_eq!(asked("{lowest: read.p99, where: []}", &trials).outcome, Outcome::Best);
+}
+
+#[test]
+fn copies_that_are_read_just_after_a_fault_are_said_to_have_had_no_time() {
+    let sure = |to_s| {
+        let mut trials = trials(3, [1.0; 3]);
+        for trial in &mut trials {
+            let (what, node) = ("kill".into(), "n1".into());
+            trial.faults = vec![FaultWindow { what, node, from_s: 0.0, to_s, impact: None }];
+            trial.measures = vec![crate::report::measure::DIVERGED_KEYS.of(4.0, 9)];
+        }
+        asked("{where: convergence}", &trials).sure
+    };
+    assert_eq!([1.0, 0.2].map(|to_s| sure(to_s).contains("lasts to the end")), [true, false]);
 }
 
 #[test]
