@@ -19,8 +19,9 @@ pub struct Backlog {
     waited_ns: [u64; 4],
     /// Operations that were due in each quarter.
     due: [u64; 4],
-    /// Of those that were answered in each quarter: the sum of their waits, and of the squares.
-    waits: [[f64; 2]; 4],
+    /// Of the writes and the reads that were answered in each quarter: the sum of their waits, and
+    /// of the squares.
+    waits: [[[f64; 2]; 4]; 2],
 }
 
 impl Backlog {
@@ -29,7 +30,7 @@ impl Backlog {
     }
 
     /// `waited`: from the intended start until the answer.
-    pub fn answered(&mut self, waited: Range<u64>, is_served: bool, end_ns: u64) {
+    pub fn answered(&mut self, waited: Range<u64>, is_read: bool, is_served: bool, end_ns: u64) {
         let judged = self.from_ns..end_ns;
         self.answered += u64::from(judged.contains(&waited.end));
         self.errors += u64::from(!is_served && judged.contains(&waited.start));
@@ -42,8 +43,8 @@ impl Backlog {
                 waited.end.min(at_ns + quarter_ns).saturating_sub(waited.start.max(at_ns));
             if (at_ns..at_ns + quarter_ns).contains(&waited.end) {
                 let wait = waited.end.saturating_sub(waited.start) as f64;
-                let [sum, squares] = self.waits[quarter];
-                self.waits[quarter] = [sum + wait, squares + wait * wait];
+                let sums = &mut self.waits[usize::from(is_read)][quarter];
+                *sums = [sums[0] + wait, sums[1] + wait * wait];
             }
         }
     }
@@ -83,7 +84,9 @@ impl Backlog {
     /// They weigh by their waits, so that the quick ones do not count. Waits below `least_ns`
     /// explain nothing.
     fn is_delay(&self, least_ns: f64) -> bool {
-        let [.., before, after] = self.waits.map(|[sum, squares]| squares / sum);
-        after > least_ns && (0.9..1.1).contains(&(after / before))
+        let each = self.waits.map(|kind| kind.map(|[sum, squares]| squares / sum));
+        let mut slow = each.iter().filter(|waits| waits[3] > least_ns / 2.0);
+        each.iter().any(|waits| waits[3] > least_ns)
+            && slow.all(|waits| (0.9..1.1).contains(&(waits[3] / waits[2])))
     }
 }

@@ -172,7 +172,8 @@ impl Recorder {
         let meanwhile = u64::from((self.warm_up_ns..end_ns).contains(&done.answered_ns));
         let is_served = matches!(outcome, Outcome::Acknowledged { .. });
         self.served += meanwhile * u64::from(is_served);
-        self.backlog.answered(done.intended_ns..done.answered_ns, is_served, end_ns);
+        let is_read = matches!(done.kind, Kind::Read | Kind::Scan);
+        self.backlog.answered(done.intended_ns..done.answered_ns, is_read, is_served, end_ns);
         let is_measured = self.is_measured(done.intended_ns, done.answered_ns, end_ns);
         if !is_measured && meanwhile == 0 && done.answered_ns >= self.warm_up_ns {
             return;
@@ -634,6 +635,19 @@ mod tests {
         }
         let paced = PacerStats { due: 1_000, ..PacerStats::default() };
         assert!(!recorder.measured(NS_PER_S, paced, true).saturated);
+    }
+
+    #[test]
+    fn slow_reads_hide_no_backlog_of_writes() {
+        let mut recorder = Recorder::new(0);
+        for due in (0..1_000).map(|ms| ms * MS) {
+            let queued = due.saturating_sub(700 * MS);
+            let slow = if due < 200 * MS { MS } else { 250 * MS };
+            recorder.record(&done(Kind::Read, due, due, due + slow), ACKNOWLEDGED, NS_PER_S);
+            recorder.record(&done(Kind::Update, due, due, due + queued), ACKNOWLEDGED, NS_PER_S);
+        }
+        let paced = PacerStats { due: 2_000, ..PacerStats::default() };
+        assert!(recorder.measured(NS_PER_S, paced, true).saturated);
     }
 
     #[test]

@@ -21,11 +21,17 @@ fn slowed(trial: &Trial) -> f64 {
     let Mode::Closed { .. } = trial.cell.mode else { return 0.0 };
     let outcomes = trial.operations.iter().map(|it| it.outcomes);
     let all: u64 = outcomes.map(|it| it.acknowledged + it.failed + it.unknown).sum();
-    let share = |fault: &FaultWindow| {
+    let span = |fault: &FaultWindow| {
         let during = fault.impact.as_ref()?.during;
-        let share = (fault.to_s.min(trial.measured_s) - fault.from_s) / trial.measured_s;
+        let [from, to] = [fault.from_s, fault.to_s].map(|s| (s / trial.measured_s).min(1.0));
         let asked = (during.acknowledged + during.lost) as f64;
-        (MOST_THINNED * asked < share * all as f64).then_some(share)
+        (MOST_THINNED * asked < (to - from) * all as f64).then_some((from, to))
     };
-    trial.faults.iter().filter_map(share).sum::<f64>().min(1.0)
+    let mut spans: Vec<(f64, f64)> = trial.faults.iter().filter_map(span).collect();
+    spans.sort_by(|a, b| a.0.total_cmp(&b.0));
+    // Faults may overlap.
+    let add = |(sum, end): (f64, f64), (from, to): (f64, f64)| {
+        (sum + (to - from.max(end)).max(0.0), to.max(end))
+    };
+    spans.into_iter().fold((0.0, 0.0), add).0
 }

@@ -30,7 +30,7 @@ fn a_closed_loop_that_a_fault_slows_down_wins_no_ranking_and_keeps_no_limit() {
         let mut impact = Impact::default();
         impact.during.acknowledged = if trial.cell.r == 1 { 100 } else { 4_000 };
         let (what, node, impact) = ("link".into(), "n1".into(), Some(impact));
-        trial.faults = vec![FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact }];
+        trial.faults = vec![FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact }; 2];
     }
     for wanted in ["{lowest: read.p99, where: []}", "{where: 'read.p99 < 10ms'}"] {
         let sentence = asked(wanted, &trials).sentence;
