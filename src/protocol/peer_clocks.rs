@@ -47,6 +47,9 @@ const DRIFT_ONE_IN: u64 = 1_000;
 /// What a peer's wall clock showed counts for this long.
 const RECENT_US: u64 = 10_000_000;
 
+/// A peer that has taken nothing from this node for so long may be ignoring it.
+const PROMPT_US: u64 = 1_200_000;
+
 /// How many batch numbers are remembered.
 const OVERTAKEN: usize = 1024;
 
@@ -75,8 +78,8 @@ struct PeerClock {
     received_us: u64,
     /// What its wall clock showed then.
     wall_us: u64,
-    /// When this node has sent the latest batch that the peer is known to have.
-    heard_us: u64,
+    /// When this node has sent what that batch names as heard. 0: that was long before.
+    echo_us: u64,
     received: Received,
     /// The batch that showed that the peer's clock had stood still. Earlier ones may be old.
     woken_at: u64,
@@ -199,6 +202,8 @@ impl PeerClocks {
         if header.sent_us >= peer_clock.sent_us {
             (peer_clock.sent_us, peer_clock.received_us) = (header.sent_us, mono_us);
             peer_clock.wall_us = header.wall_us;
+            let is_prompt = knows_us && header.heard.held_us < PROMPT_US;
+            peer_clock.echo_us = if is_prompt { header.heard.sent_us } else { 0 };
         }
         let newest = peer_clock.received.highest == header.sequence;
         let offset_us = peer_clock.offset_us(mono_us);
@@ -241,19 +246,19 @@ impl PeerClocks {
     }
 
     /// Of the peers that were heard of late, how many have a wall clock that is more than `by_us`
-    /// behind this node's, and how many there are. If `must_tell` and there is none, all count.
-    pub fn behind(&self, now: crate::Now, by_us: u64, must_tell: bool) -> (usize, usize) {
+    /// behind this node's, and how many there are. If `is_ahead` and there is none, all count.
+    pub fn behind(&self, now: crate::Now, by_us: u64, is_ahead: bool) -> (usize, usize) {
         let age_us = |peer: &PeerClock| now.mono_us.saturating_sub(peer.received_us);
-        let takes_all = must_tell && self.clocks.values().all(|peer| age_us(peer) > RECENT_US);
+        let takes_all = is_ahead && self.clocks.values().all(|peer| age_us(peer) > RECENT_US);
         let recent = self.clocks.values().filter(|peer| takes_all || age_us(peer) <= RECENT_US);
         let is_behind = |peer: &&PeerClock| {
-            // A batch that was late says nothing of the clock. But a step of this node's wall clock
-            // has lowered the bound like a freeze, and peers that ignore it never correct that.
-            let offset_us = match peer.heard_us > self.woken_us {
-                true => peer.offset_us(now.mono_us),
-                false => peer.most_us(now.mono_us),
+            // A batch that was late says nothing of the clock. But only round trips tell how late
+            // it was, and peers ignore a node that is ahead.
+            let is_dated = !is_ahead && peer.echo_us > self.woken_us;
+            let sent_us = match is_dated {
+                true => (peer.sent_us as i64).saturating_add(peer.offset_us(now.mono_us)),
+                false => peer.received_us as i64,
             };
-            let sent_us = (peer.sent_us as i64).saturating_add(offset_us);
             let passed_us = (now.mono_us as i64).saturating_sub(sent_us).max(0);
             let shows_us = peer.wall_us.saturating_add_signed(passed_us);
             shows_us.saturating_add(by_us) < now.wall_us
@@ -289,7 +294,7 @@ impl PeerClock {
             sent_us,
             received_us,
             wall_us: 0,
-            heard_us: 0,
+            echo_us: 0,
             received,
             woken_at: 0,
         }
@@ -300,7 +305,6 @@ impl PeerClock {
         let LastHeard { sent_us, held_us, .. } = header.heard;
         // What the peer has heard before a freeze would show that freeze again.
         let is_new = sent_us > woken_us;
-        self.heard_us = self.heard_us.max(sent_us);
         let heard_us = sent_us.wrapping_sub(if is_new { 0 } else { frozen_us });
         let offset_us = heard_us.wrapping_add(held_us).wrapping_sub(header.sent_us) as i64;
         // Clocks may also have drifted apart while the peer had the batch.

@@ -18,6 +18,7 @@ mod invariant;
 mod linearizability;
 mod observer;
 mod reads;
+mod records;
 #[cfg(test)]
 mod tests;
 mod version_order;
@@ -27,7 +28,7 @@ pub use invariant::{Invariant, Violation};
 use super::active_faults::ActiveFaults;
 use crate::config::Config;
 use crate::disk::Durability;
-use crate::scenario::{SentRequest, Statement, Stored, disagreement};
+use crate::scenario::{SentRequest, Statement, disagreement};
 use crate::world::World;
 use availability::{Faulty, Part, has_handed_back};
 use bytes::Bytes;
@@ -39,8 +40,9 @@ use linearizability::Histories;
 use quorate_api::{Failure, Operation, Outcome, Reply};
 use quorate_protocol::{ClientTag, InFlight};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{Answer, Record, Sibling, TOKEN_BYTES};
+use quorate_strategies::conflict::{Answer, Record, TOKEN_BYTES};
 use reads::CheckedRead;
+use records::{stored, versions_of};
 use std::collections::{BTreeMap, BTreeSet};
 use version_order::VersionOrder;
 
@@ -230,6 +232,10 @@ impl Checker {
                 Outcome::Unknown => &mut self.outcomes.unknown,
             },
         } += 1;
+        if matches!(reply, Reply::Written { .. }) && self.must_be_refused(sent) {
+            let text = format!("#{tag} was taken by a node that hears that its clock is far ahead");
+            return Err(Violation::new(Invariant::FastClock, text));
+        }
         if self.is_linearizable(sent) {
             self.linearizable.replied(world.now_us(), sent, reply);
             return Ok(());
@@ -483,18 +489,4 @@ impl Checker {
         let writes = self.keys.values_mut().flat_map(|history| &mut history.writes);
         writes.filter(move |write| write.state == State::Open && write.node == coordinator)
     }
-}
-
-/// The readable record of a key on a disk.
-fn stored(world: &World, node: NodeId, key: &[u8]) -> Option<Record> {
-    match Stored::read(world, node, key) {
-        Ok(Stored::Record { record, .. }) => Some(record),
-        _ => None,
-    }
-}
-
-/// The versions under which a record holds a value: two, where a second owner issued one, too.
-fn versions_of<'a>(record: &'a Record, value: &'a Bytes) -> impl Iterator<Item = Bytes> {
-    let has_value = move |it: &Sibling| it.live_at(0).is_some_and(|payload| payload.value == value);
-    record.siblings().filter(has_value).map(|sibling| record.share(sibling.version))
 }

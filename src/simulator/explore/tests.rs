@@ -88,6 +88,18 @@ fn the_same_violation_is_found_by_the_player_of_scripts() {
 }
 
 #[test]
+fn a_fast_node_that_takes_a_write_is_a_violation() {
+    let text = "cluster clock_check=off\nclock n1 offset=+60s\ntick 2s\nput n1 k v level=one\n";
+    assert_eq!(play(&statements(text)).unwrap().violation, None);
+    let script = Script::parse(&text.replace("cluster", "cluster nodes=3")).unwrap();
+    let mut config = script.setup().config().unwrap();
+    config.cluster.limits.clock_check = true;
+    let mut player = Player::new(&script.setup(), Checker::new(&config), Log::Off).unwrap();
+    let error = script.play(&mut player, |_| {}).unwrap_err();
+    assert!(error.to_string().contains("FastClock: "), "{error}");
+}
+
+#[test]
 fn an_increment_with_a_context_from_before_a_collected_delete_is_no_violation() {
     let script = "cluster conflict=crdt conflict.type=pn_counter grace=1s max_clock_drift=1s\n\
                   tick 1s\nadd n1 k 1\ndelete n1 k\nget n1 k as=old\ntick 20s\n\

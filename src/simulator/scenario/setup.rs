@@ -53,7 +53,7 @@ pub const NAMES: &[(&str, &str)] = &[
     ("max_clock_drift", DURATION),
     ("grace", "how long tombstones stay: a duration of at least both timeouts"),
     ("remove_failed", "how long a node may be down before the others remove it: a duration"),
-    ("uptime", "what the monotonic clocks show at the beginning: a duration"),
+    ("uptime", "what the monotonic clocks show at the beginning: 1ms or more"),
     ("in_flight", "1 to 524288"),
     ("stream_kib_per_s", "1 to 100000000"),
     ("clock_check", "on or off"),

@@ -1,4 +1,4 @@
-//! Which requests must succeed.
+//! Which requests must succeed, and which must not.
 
 use super::{Checker, RECOVERY_US, VersionOrder};
 use crate::explore::active_faults::ActiveFaults;
@@ -30,6 +30,8 @@ pub struct Faulty {
     until_us: BTreeMap<Part, u64>,
     /// A clock keeps what it has gained.
     has_drifted: bool,
+    /// The only wall clock that is wrong, by how much, and since when.
+    wrong_clock: Option<((NodeId, i64), u64)>,
 }
 
 impl Faulty {
@@ -38,6 +40,11 @@ impl Faulty {
         let ActiveFaults { down, paused, slow, low, read_only, corrupted, clocks, .. } = faults;
         self.has_drifted |= clocks.values().any(|skew| skew.drift_ppm != 0);
         let is_skewed = self.has_drifted || clocks.values().any(|skew| skew.offset_us != 0);
+        let mut wrong = clocks.iter().map(|(id, it)| (*id, it.offset_us)).filter(|it| it.1 != 0);
+        let only = wrong.next().filter(|_| wrong.next().is_none() && !self.has_drifted);
+        if only != self.wrong_clock.map(|(clock, _)| clock) {
+            self.wrong_clock = only.map(|clock| (clock, now_us));
+        }
         let is_cut = faults.cuts || faults.links || !faults.holds.is_empty();
         let nodes = [down, paused, slow, low, read_only, corrupted, &faults.flaky];
         let parts = (nodes.into_iter().flatten().copied().map(Part::Node))
@@ -97,6 +104,20 @@ impl Checker {
             && self.timeouts.of(sent) >= TIMEOUT_US
             && cluster.limits.in_flight >= IN_FLIGHT
             && !self.is_excused(world, request.node, why)
+    }
+
+    /// See [`super::Invariant::FastClock`].
+    pub(super) fn must_be_refused(&self, sent: &SentRequest) -> bool {
+        let Some(((node, ahead_us), since_us)) = self.faulty.wrong_clock else { return false };
+        let (config, drift_ms) = (&self.config, self.config.cluster.timing.max_clock_drift_ms);
+        let nodes = (1..=u64::from(config.members)).map(|id| Part::Node(NodeId(id)));
+        node == sent.request.node
+            && ahead_us > 2_000 * i64::from(drift_ms)
+            && since_us + RECOVERY_US <= sent.at_us
+            && config.cluster.limits.clock_check
+            && config.members >= 3
+            && !self.members_change
+            && nodes.chain([Part::Network]).all(|it| self.faulty.had_recovered(it, sent.at_us))
     }
 
     /// Whether nodes that were removed, and may not know it, can answer a request by themselves.

@@ -31,6 +31,9 @@ pub enum Invariant {
     /// ended. So after an unknown outcome, a client can try again. This is not checked after a
     /// clock was wrong, or stood still in a suspended machine.
     Deadlines,
+    /// The only node whose clock is far ahead acknowledges no write, once it has heard two healthy
+    /// peers for a while. This is not checked with `clock_check=off`, nor after members changed.
+    FastClock,
     /// A value is shown until it expires, and no longer. After a wrong clock this is checked for
     /// later writes, and may be off by `max_clock_drift`.
     Expiry,
