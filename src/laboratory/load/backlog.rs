@@ -19,9 +19,8 @@ pub struct Backlog {
     waited_ns: [u64; 4],
     /// Operations that were due in each quarter.
     due: [u64; 4],
-    /// Of the writes and the reads that were answered in each quarter: the sum of their waits, and
-    /// of the squares.
-    waits: [[[f64; 2]; 4]; 2],
+    /// Of those that were answered in each quarter: the sum of their waits, and of the squares.
+    waits: [[f64; 2]; 4],
 }
 
 impl Backlog {
@@ -30,7 +29,7 @@ impl Backlog {
     }
 
     /// `waited`: from the intended start until the answer.
-    pub fn answered(&mut self, waited: Range<u64>, is_read: bool, is_served: bool, end_ns: u64) {
+    pub fn answered(&mut self, waited: Range<u64>, is_served: bool, end_ns: u64) {
         let judged = self.from_ns..end_ns;
         self.answered += u64::from(judged.contains(&waited.end));
         self.errors += u64::from(!is_served && judged.contains(&waited.start));
@@ -43,8 +42,8 @@ impl Backlog {
                 waited.end.min(at_ns + quarter_ns).saturating_sub(waited.start.max(at_ns));
             if (at_ns..at_ns + quarter_ns).contains(&waited.end) {
                 let wait = waited.end.saturating_sub(waited.start) as f64;
-                let sums = &mut self.waits[usize::from(is_read)][quarter];
-                *sums = [sums[0] + wait, sums[1] + wait * wait];
+                let [sum, squares] = self.waits[quarter];
+                self.waits[quarter] = [sum + wait, squares + wait * wait];
             }
         }
     }
@@ -57,6 +56,16 @@ impl Backlog {
     /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
     /// grow, and nothing fails.
     pub fn has_built_up(&self, due: u64, end_ns: u64) -> bool {
+        self.judge(due, end_ns).0
+    }
+
+    /// The same for a part of the load. Its few operations count only if each quarter adds to it.
+    pub fn grows_steadily(&self, end_ns: u64) -> bool {
+        self.judge(self.due.iter().sum(), end_ns) == (true, true)
+    }
+
+    /// Whether there is a backlog, and whether waits have grown steadily.
+    fn judge(&self, due: u64, end_ns: u64) -> (bool, bool) {
         let measured_ns = end_ns.saturating_sub(self.from_ns);
         let missing = due.saturating_sub(self.answered);
         let [first, early, _, late] = self.in_flight;
@@ -77,16 +86,14 @@ impl Backlog {
         let is_late = is_clearly_above(late) && !is_burst;
         let is_delay = last > 2 * first && self.is_delay(6.0 * step_ns as f64);
         let grows = is_steady || (is_late || missing > due / 10 + 3 && !is_level) && !is_delay;
-        missing > due / KEPT_UP && (grows || self.errors > due / KEPT_UP)
+        (missing > due / KEPT_UP && (grows || self.errors > due / KEPT_UP), is_steady)
     }
 
     /// Ever more operations may take a slow way. But in a queue each of them waits longer, too.
     /// They weigh by their waits, so that the quick ones do not count. Waits below `least_ns`
     /// explain nothing.
     fn is_delay(&self, least_ns: f64) -> bool {
-        let each = self.waits.map(|kind| kind.map(|[sum, squares]| squares / sum));
-        let mut slow = each.iter().filter(|waits| waits[3] > least_ns / 2.0);
-        each.iter().any(|waits| waits[3] > least_ns)
-            && slow.all(|waits| (0.9..1.1).contains(&(waits[3] / waits[2])))
+        let [.., before, after] = self.waits.map(|[sum, squares]| squares / sum);
+        after > least_ns && (0.9..1.1).contains(&(after / before))
     }
 }

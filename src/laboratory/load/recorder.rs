@@ -92,6 +92,8 @@ pub struct Recorder {
     /// None: they are not kept.
     ended: Option<Ended>,
     backlog: Backlog,
+    /// That of the writes alone, and of the reads.
+    backlogs: [Backlog; 2],
 }
 
 struct KindRecord {
@@ -124,6 +126,7 @@ impl Recorder {
             served: 0,
             ended: None,
             backlog: Backlog::new(warm_up_ns),
+            backlogs: [warm_up_ns; 2].map(Backlog::new),
         }
     }
 
@@ -173,7 +176,9 @@ impl Recorder {
         let is_served = matches!(outcome, Outcome::Acknowledged { .. });
         self.served += meanwhile * u64::from(is_served);
         let is_read = matches!(done.kind, Kind::Read | Kind::Scan);
-        self.backlog.answered(done.intended_ns..done.answered_ns, is_read, is_served, end_ns);
+        for backlog in [&mut self.backlog, &mut self.backlogs[usize::from(is_read)]] {
+            backlog.answered(done.intended_ns..done.answered_ns, is_served, end_ns);
+        }
         let is_measured = self.is_measured(done.intended_ns, done.answered_ns, end_ns);
         if !is_measured && meanwhile == 0 && done.answered_ns >= self.warm_up_ns {
             return;
@@ -254,7 +259,8 @@ impl Recorder {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
-        let behind = self.backlog.has_built_up(paced.due, end_ns);
+        let behind = self.backlog.has_built_up(paced.due, end_ns)
+            || self.backlogs.iter().any(|it| it.grows_steadily(end_ns));
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
             kind: kind.name().to_string(),
             outcomes: record.outcomes,
@@ -638,16 +644,19 @@ mod tests {
     }
 
     #[test]
-    fn slow_reads_hide_no_backlog_of_writes() {
-        let mut recorder = Recorder::new(0);
-        for due in (0..1_000).map(|ms| ms * MS) {
-            let queued = due.saturating_sub(700 * MS);
-            let slow = if due < 200 * MS { MS } else { 250 * MS };
-            recorder.record(&done(Kind::Read, due, due, due + slow), ACKNOWLEDGED, NS_PER_S);
-            recorder.record(&done(Kind::Update, due, due, due + queued), ACKNOWLEDGED, NS_PER_S);
+    fn neither_quick_nor_slow_reads_hide_a_backlog_of_few_writes() {
+        for read in [MS, 250 * MS] {
+            let mut recorder = Recorder::new(0);
+            for due in (0..10_000).map(|it| it * MS / 10) {
+                let (kind, wait) = match due % (5 * MS) {
+                    0 => (Kind::Update, due / 3),
+                    _ => (Kind::Read, if due < 200 * MS { MS } else { read }),
+                };
+                recorder.record(&done(kind, due, due, due + wait), ACKNOWLEDGED, NS_PER_S);
+            }
+            let paced = PacerStats { due: 10_000, ..PacerStats::default() };
+            assert!(recorder.measured(NS_PER_S, paced, true).saturated, "{read}");
         }
-        let paced = PacerStats { due: 2_000, ..PacerStats::default() };
-        assert!(recorder.measured(NS_PER_S, paced, true).saturated);
     }
 
     #[test]

@@ -29,7 +29,7 @@ const BUSY_LOAD: f64 = 0.4;
 /// So large a share of stale reads is said unasked.
 const MANY_STALE: f64 = 0.05;
 const ONE_RING: &str = "Mind that each choice has one ring, and another may give another answer: \
-                        `draw_rings: true` tells, in place of any `seed` of a ring.";
+                        `draw_rings: true` tells.";
 const INTERVAL: &str = "gossip_interval_ms";
 
 /// How sure the answer is, with all that limits it.

@@ -39,6 +39,8 @@ fn a_closed_loop_that_a_fault_slows_down_wins_no_ranking_and_keeps_no_limit() {
     assert!(!asked("{where: 'read.p99 < 9000ms'}", &trials).sentence.contains("slowed"));
     trials.retain(|trial| trial.cell.r > 1);
     assert_eq!(asked("{lowest: read.p99, where: []}", &trials).outcome, Outcome::Best);
+    trials.iter_mut().for_each(|trial| trial.faults[0].what = "cpu".into());
+    assert_eq!(asked("{lowest: read.p99, where: []}", &trials).outcome, Outcome::Undecided);
 }
 
 #[test]
