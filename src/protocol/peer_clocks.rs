@@ -50,6 +50,9 @@ const RECENT_US: u64 = 10_000_000;
 /// A peer that has taken nothing from this node for so long may be ignoring it.
 const PROMPT_US: u64 = 1_200_000;
 
+/// Batches that have waited somewhere come in a shorter time.
+const STEADY_US: u64 = 900_000;
+
 /// How many batch numbers are remembered.
 const OVERTAKEN: usize = 1024;
 
@@ -78,8 +81,10 @@ struct PeerClock {
     received_us: u64,
     /// What its wall clock showed then.
     wall_us: u64,
-    /// When this node has sent what that batch names as heard. 0: that was long before.
+    /// When this node has sent what that batch names as heard.
     echo_us: u64,
+    /// Since when its batches come without a gap, and name nothing that it has heard of late.
+    deaf_us: Option<u64>,
     received: Received,
     /// The batch that showed that the peer's clock had stood still. Earlier ones may be old.
     woken_at: u64,
@@ -200,10 +205,12 @@ impl PeerClocks {
             peer_clock.most = fresh;
         }
         if header.sent_us >= peer_clock.sent_us {
+            let is_deaf = !knows_us || header.heard.held_us >= PROMPT_US;
+            let goes_on = mono_us.saturating_sub(peer_clock.received_us) < PROMPT_US;
+            let since_us = peer_clock.deaf_us.filter(|_| goes_on).unwrap_or(mono_us);
+            peer_clock.deaf_us = is_deaf.then_some(since_us);
             (peer_clock.sent_us, peer_clock.received_us) = (header.sent_us, mono_us);
-            peer_clock.wall_us = header.wall_us;
-            let is_prompt = knows_us && header.heard.held_us < PROMPT_US;
-            peer_clock.echo_us = if is_prompt { header.heard.sent_us } else { 0 };
+            (peer_clock.wall_us, peer_clock.echo_us) = (header.wall_us, header.heard.sent_us);
         }
         let newest = peer_clock.received.highest == header.sequence;
         let offset_us = peer_clock.offset_us(mono_us);
@@ -248,16 +255,26 @@ impl PeerClocks {
     /// Of the peers that were heard of late, how many have a wall clock that is more than `by_us`
     /// behind this node's, and how many there are. If `is_ahead` and there is none, all count.
     pub fn behind(&self, now: crate::Now, by_us: u64, is_ahead: bool) -> (usize, usize) {
-        let age_us = |peer: &PeerClock| now.mono_us.saturating_sub(peer.received_us);
-        let takes_all = is_ahead && self.clocks.values().all(|peer| age_us(peer) > RECENT_US);
-        let recent = self.clocks.values().filter(|peer| takes_all || age_us(peer) <= RECENT_US);
+        // What came before a freeze, or waited through it, is older than it seems. Who is alive
+        // speaks again soon.
+        let has_just_woken = now.mono_us.saturating_sub(self.woken_us) <= PROMPT_US;
+        let is_recent = |peer: &PeerClock| {
+            now.mono_us.saturating_sub(peer.received_us) <= RECENT_US
+                && (has_just_woken || peer.received_us > self.woken_us + FREEZE_US as u64)
+        };
+        let takes_all = is_ahead && !self.clocks.values().any(is_recent);
+        let recent = self.clocks.values().filter(|peer| takes_all || is_recent(peer));
         let is_behind = |peer: &&PeerClock| {
             // A batch that was late says nothing of the clock. But only round trips tell how late
             // it was, and peers ignore a node that is ahead.
-            let is_dated = !is_ahead && peer.echo_us > self.woken_us;
-            let sent_us = match is_dated {
-                true => (peer.sent_us as i64).saturating_add(peer.offset_us(now.mono_us)),
-                false => peer.received_us as i64,
+            let is_ignored = peer.deaf_us.is_some_and(|us| peer.received_us >= us + STEADY_US);
+            let offset_us = match peer.deaf_us.is_none() && peer.echo_us > self.woken_us {
+                true => peer.offset_us(now.mono_us),
+                false => peer.most_us(now.mono_us),
+            };
+            let sent_us = match is_ahead || is_ignored {
+                true => peer.received_us as i64,
+                false => (peer.sent_us as i64).saturating_add(offset_us),
             };
             let passed_us = (now.mono_us as i64).saturating_sub(sent_us).max(0);
             let shows_us = peer.wall_us.saturating_add_signed(passed_us);
@@ -295,6 +312,7 @@ impl PeerClock {
             received_us,
             wall_us: 0,
             echo_us: 0,
+            deaf_us: None,
             received,
             woken_at: 0,
         }
