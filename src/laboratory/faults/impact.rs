@@ -233,12 +233,20 @@ impl Baseline {
     }
 
     /// Whether at least half as many operations as usual ended in an interval, and at most a tenth
-    /// took longer than the earlier p99. One slow answer is always allowed.
+    /// took longer than the earlier p99. One slow answer is always allowed. But a rare kind must
+    /// not be mostly far slower.
     fn is_kept(&self, ended: &[Completed], interval_s: f64) -> bool {
-        let is_late =
-            |one: &&Completed| one.acknowledged && u64::from(one.response_us) > self.p99_us;
-        let late = ended.iter().filter(is_late).count();
-        ended.len() as f64 >= self.per_s * interval_s / 2.0 && late <= (ended.len() / 10).max(1)
+        let late = |all: &mut dyn Iterator<Item = &Completed>, us: u64| {
+            all.filter(|one| one.acknowledged && u64::from(one.response_us) > us).count()
+        };
+        let is_served = |writes: bool| {
+            let own = || ended.iter().filter(|one| one.writes == writes);
+            2 * late(&mut own(), RELAPSE * self.p99_us) <= own().count()
+        };
+        ended.len() as f64 >= self.per_s * interval_s / 2.0
+            && late(&mut ended.iter(), self.p99_us) <= (ended.len() / 10).max(1)
+            && is_served(false)
+            && is_served(true)
     }
 }
 
@@ -442,6 +450,18 @@ mod tests {
         let outages = faults.map(|it| it.impact.unwrap());
         let outages = outages.map(|it| (it.longest_outage_s.round(), it.outage_goes_on));
         assert_eq!(outages, [(15.0, true), (5.0, true)]);
+    }
+
+    #[test]
+    fn quick_reads_do_not_make_slow_writes_recover() {
+        let mut all = ended(20, |_, _| WELL);
+        for one in all.iter_mut().step_by(20) {
+            let is_slow = (5.0..9.0).contains(&one.end_s());
+            (one.writes, one.response_us) = (true, if is_slow { 50_000 } else { 1_000 });
+        }
+        let mut faults = [window(5.0, 9.0)];
+        judge_all(&mut faults, all, 20.0);
+        assert_eq!(faults[0].impact.as_ref().unwrap().recovered_s.map(f64::round), Some(4.0));
     }
 
     #[test]

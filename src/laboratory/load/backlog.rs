@@ -59,12 +59,12 @@ impl Backlog {
         self.judge(due, end_ns).0
     }
 
-    /// The same for a part of the load. Its few operations count only if each quarter adds to it.
-    pub fn grows_steadily(&self, end_ns: u64) -> bool {
+    /// The same for a part of the load. Its few operations must leave no doubt.
+    pub fn clearly_grows(&self, end_ns: u64) -> bool {
         self.judge(self.due.iter().sum(), end_ns) == (true, true)
     }
 
-    /// Whether there is a backlog, and whether waits have grown steadily.
+    /// Whether there is a backlog, and whether it grew in each quarter or to a tenth of the load.
     fn judge(&self, due: u64, end_ns: u64) -> (bool, bool) {
         let measured_ns = end_ns.saturating_sub(self.from_ns);
         let missing = due.saturating_sub(self.answered);
@@ -85,8 +85,10 @@ impl Backlog {
         let is_burst = wait_ns[3] > 0 && 10 * wait_ns[3] <= 11 * usual_ns;
         let is_late = is_clearly_above(late) && !is_burst;
         let is_delay = last > 2 * first && self.is_delay(6.0 * step_ns as f64);
-        let grows = is_steady || (is_late || missing > due / 10 + 3 && !is_level) && !is_delay;
-        (missing > due / KEPT_UP && (grows || self.errors > due / KEPT_UP), is_steady)
+        let is_large = missing > due / 10 + 3 && !is_level && !is_delay;
+        let grows = is_steady || is_large || is_late && !is_delay;
+        let fails = self.errors > due / KEPT_UP;
+        (missing > due / KEPT_UP && (grows || fails), is_steady || is_large && !fails)
     }
 
     /// Ever more operations may take a slow way. But in a queue each of them waits longer, too.

@@ -23,7 +23,8 @@
 //!
 //! * fewer than 99 % of the operations that were due got an answer during the measured phase, and
 //!   the backlog still grew, or operations failed
-//! * the same holds of the reads or the writes alone, and their waits grew in each quarter
+//! * the same holds of the reads or the writes alone, and their waits grew in each quarter, or a
+//!   tenth of them is left
 //! * an operation that was due was never sent
 //! * 1 % of the operations were sent more than [`LATE_US`] late
 //!

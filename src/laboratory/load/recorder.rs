@@ -260,7 +260,7 @@ impl Recorder {
         let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
         let behind = self.backlog.has_built_up(paced.due, end_ns)
-            || self.backlogs.iter().any(|it| it.grows_steadily(end_ns));
+            || self.backlogs.iter().any(|it| it.clearly_grows(end_ns));
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
             kind: kind.name().to_string(),
             outcomes: record.outcomes,
@@ -645,11 +645,11 @@ mod tests {
 
     #[test]
     fn neither_quick_nor_slow_reads_hide_a_backlog_of_few_writes() {
-        for read in [MS, 250 * MS] {
+        for (read, from) in [(MS, 0), (250 * MS, 0), (MS, 500 * MS)] {
             let mut recorder = Recorder::new(0);
             for due in (0..10_000).map(|it| it * MS / 10) {
                 let (kind, wait) = match due % (5 * MS) {
-                    0 => (Kind::Update, due / 3),
+                    0 => (Kind::Update, due.saturating_sub(from) / 2),
                     _ => (Kind::Read, if due < 200 * MS { MS } else { read }),
                 };
                 recorder.record(&done(kind, due, due, due + wait), ACKNOWLEDGED, NS_PER_S);

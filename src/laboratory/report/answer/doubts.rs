@@ -195,8 +195,8 @@ fn slowed(choice: &Choice<'_>, loads: &[usize], figures: &[&Figure]) -> Option<S
         let share = loads.iter().find_map(|load| hidden_waits(figure, &choice.at[*load]))?;
         let (name, share, figure) = (&choice.name, Figure::Outage.show(share), figure.title());
         Some(format!(
-            "faults slowed the clients of {name} down for {share} of their time, and a closed \
-             loop hides that from its {figure}"
+            "faults that may slow the clients of {name} down took {share} of the time, and a \
+             closed loop hides that from its {figure}"
         ))
     })
 }

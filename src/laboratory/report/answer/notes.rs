@@ -4,7 +4,7 @@ use super::choices::Table;
 use super::figure::{self, hidden_outages};
 use super::implied::{MANY_EMPTY, most_not_found};
 use super::setup::{self, idle};
-use super::wanted::Condition;
+use super::wanted::{Condition, Order};
 use super::{Answer, Figure, Judged, Outcome, simulated, words};
 use crate::report::capacity::is_kept;
 use crate::report::group::{
@@ -79,6 +79,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         idle(trials),
         setup::no_time_to_converge(answer, trials),
         setup::heartbeats(answer, trials),
+        setup::faults_without_load(trials),
         of_a_forwarder(answer, trials),
         without_calm_trials(trials),
     ];
@@ -261,7 +262,18 @@ fn implied_limit(answer: &Answer, info: &RunInfo) -> Option<String> {
     let is_asked = names(Figure::Failed);
     let is_out = answer.ruled_out().iter().any(|why| why.contains("failed operations"));
     let note = "The limit on failures is a default; `where: failed < 50%` would replace it.";
-    (is_out && !is_asked && goal.figure.is_of_promises()).then(|| note.to_string())
+    let (first, others) = answer.choices.split_first()?;
+    let sum = |it: &Judged| it.values.iter().sum::<f64>();
+    let is_better = |it: &&Judged| {
+        matches!(&it.failures[..], [one] if one.what.contains("failed operations"))
+            && (goal.order == Order::Lowest && it.values.len() == first.values.len())
+            && sum(it) < sum(first)
+    };
+    let better = others.iter().find(is_better).map_or(String::new(), |it| {
+        let most = goal.figure.show(it.values.iter().copied().fold(0.0, f64::max));
+        format!("But {} did better: {}. ", it.name, goal.figure.with_value(&most))
+    });
+    (is_out && !is_asked && goal.figure.is_of_promises()).then(|| better + note)
 }
 
 fn sizes_are_loads(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Option<String> {

@@ -53,3 +53,10 @@ pub(super) fn heartbeats(answer: &Answer, trials: &[Trial]) -> Option<String> {
                 the deaths between two of them.";
     is_compared.then(|| note.to_string())
 }
+
+pub(super) fn faults_without_load(trials: &[Trial]) -> Option<String> {
+    let loaded = trials.iter().filter(|trial| !trial.operations.is_empty());
+    let impacts = loaded.flat_map(|trial| &trial.faults).filter_map(|it| it.impact.as_ref());
+    let most = impacts.map(|it| it.during.acknowledged + it.during.lost).max()?;
+    (most == 0).then(|| "Mind that no request met a fault, so they tested nothing.".to_string())
+}

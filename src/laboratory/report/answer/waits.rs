@@ -25,9 +25,11 @@ fn slowed(trial: &Trial) -> f64 {
         let during = fault.impact.as_ref()?.during;
         let [from, to] = [fault.from_s, fault.to_s].map(|s| (s / trial.measured_s).min(1.0));
         let asked = (during.acknowledged + during.lost) as f64;
-        // A slow processor stops and goes on many times within its window.
-        let is_thin = MOST_THINNED * asked < (to - from) * all as f64;
-        (is_thin || fault.what.starts_with("cpu")).then_some((from, to))
+        let (inside, rest) = (to - from, all as f64 - asked);
+        let is_thin = inside < 1.0 && MOST_THINNED * asked * (1.0 - inside) < rest * inside;
+        // These may stop and go on many times within their window.
+        let is_slow = ["cpu", "link", "disk slow"].iter().any(|it| fault.what.starts_with(it));
+        (is_thin || is_slow).then_some((from, to))
     };
     let mut spans: Vec<(f64, f64)> = trial.faults.iter().filter_map(span).collect();
     spans.sort_by(|a, b| a.0.total_cmp(&b.0));

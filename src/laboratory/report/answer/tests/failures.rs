@@ -26,21 +26,23 @@ fn a_closed_loop_that_a_fault_slows_down_wins_no_ranking_and_keeps_no_limit() {
     let mut trials = with_failed_reads(|_| 0);
     for trial in &mut trials {
         trial.cell.mode = Mode::Closed { outstanding: 4 };
-        // A fault takes three tenths of the time, and gets one request in a hundred.
+        // A fault takes three tenths of the time, and gets too few requests.
         let mut impact = Impact::default();
-        impact.during.acknowledged = if trial.cell.r == 1 { 100 } else { 4_000 };
-        let (what, node, impact) = ("link".into(), "n1".into(), Some(impact));
+        impact.during.acknowledged = if trial.cell.r == 1 { 2_200 } else { 4_000 };
+        let (what, node, impact) = ("pause".into(), "n1".into(), Some(impact));
         trial.faults = vec![FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact }; 2];
     }
     for wanted in ["{lowest: read.p99, where: []}", "{where: 'read.p99 < 10ms'}"] {
         let sentence = asked(wanted, &trials).sentence;
-        assert!(sentence.contains("clients of R=1 W=1 down for 30 %"), "{wanted}: {sentence}");
+        assert!(sentence.contains("clients of R=1 W=1 down took 30 %"), "{wanted}: {sentence}");
     }
     assert!(!asked("{where: 'read.p99 < 9000ms'}", &trials).sentence.contains("slowed"));
     trials.retain(|trial| trial.cell.r > 1);
     assert_eq!(asked("{lowest: read.p99, where: []}", &trials).outcome, Outcome::Best);
-    trials.iter_mut().for_each(|trial| trial.faults[0].what = "cpu".into());
-    assert_eq!(asked("{lowest: read.p99, where: []}", &trials).outcome, Outcome::Undecided);
+    for what in ["cpu", "link", "disk slow"] {
+        trials.iter_mut().for_each(|trial| trial.faults[0].what = what.into());
+        assert_eq!(asked("{lowest: read.p99, where: []}", &trials).outcome, Outcome::Undecided);
+    }
 }
 
 #[test]
@@ -55,6 +57,27 @@ fn copies_that_are_read_just_after_a_fault_are_said_to_have_had_no_time() {
         asked("{where: convergence}", &trials).sure
     };
     assert_eq!([1.0, 0.2].map(|to_s| sure(to_s).contains("lasts to the end")), [true, false]);
+}
+
+#[test]
+fn faults_that_meet_no_request_are_said_to_test_nothing() {
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in &mut trials {
+        let (what, node, impact) = ("kill".into(), "n1".into(), Some(Impact::default()));
+        trial.faults = vec![FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact }];
+    }
+    assert!(asked("{where: []}", &trials).sure.contains("no request met a fault"));
+}
+
+#[test]
+fn a_choice_that_only_a_default_puts_out_is_shown_with_its_figure() {
+    let mut trials = with_failed_reads(|it| if it.r == 1 { 0 } else { 500 });
+    for trial in &mut trials {
+        let lost = if trial.cell.r == 1 { 50.0 } else { 0.0 };
+        trial.measures = vec![crate::report::measure::LOST_WRITES.of(lost, 900)];
+    }
+    let found = asked("{lowest: lost_writes, where: []}", &trials);
+    assert!(found.sure.contains("did better: lost 0 writes."), "{found:?}");
 }
 
 #[test]
