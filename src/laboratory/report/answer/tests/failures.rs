@@ -43,6 +43,12 @@ fn a_closed_loop_that_a_fault_slows_down_wins_no_ranking_and_keeps_no_limit() {
         trials.iter_mut().for_each(|trial| trial.faults[0].what = what.into());
         assert_eq!(asked("{lowest: read.p99, where: []}", &trials).outcome, Outcome::Undecided);
     }
+    for trial in &mut trials {
+        trial.faults.truncate(1);
+        (trial.faults[0].from_s, trial.faults[0].to_s) = (0.0, 1.0);
+    }
+    let outcome = |it| asked(&format!("{{lowest: {it}, where: []}}"), &trials).outcome;
+    assert_eq!(["read.p50", "read.p99"].map(outcome), [Outcome::Best, Outcome::Undecided]);
 }
 
 #[test]
