@@ -153,7 +153,7 @@ impl Panel {
         }
         // Markers come last: a label may be hidden by data, but not data by a label.
         self.label_spans(page, frame);
-        self.moments.iter().for_each(|moment| self.draw_moment(page, frame, moment));
+        self.draw_moments(page, frame);
         self.limits.iter().for_each(|limit| self.draw_limit(page, frame, limit));
         for series in &self.series {
             let points = series.points.iter().filter(|point| point.marker);
@@ -263,16 +263,25 @@ impl Panel {
         page.rectangle((from, frame.top), (to, frame.bottom), style::FAULT, 0.22);
     }
 
-    /// A fine line, with its name beside the lower end: the upper ends have the names of spans.
-    fn draw_moment(&self, page: &mut Drawing, frame: Frame, moment: &Moment) {
-        let x = self.place(frame, moment.x, self.y.from).0;
-        page.rectangle((x, frame.top), (x + 1.0, frame.bottom), style::INK, 0.5);
-        // Different names get different lines, or they would run into each other.
-        let above = if moment.label == self.moments[0].label { 8.0 } else { 22.0 };
-        let text =
-            Text::new(moment.label.to_string(), (x + 4.0, frame.bottom - above), 11.0, style::INK);
-        let left = (x + 4.0).min(frame.right - text.width() - 2.0);
-        labelled(page, Text { at: (left, text.at.1), ..text });
+    /// Fine lines, with names beside their lower ends, as far as these do not run into each other.
+    fn draw_moments(&self, page: &mut Drawing, frame: Frame) {
+        let mut moments: Vec<&Moment> = self.moments.iter().collect();
+        moments.sort_by(|a, b| a.x.total_cmp(&b.x));
+        let (mut free_from, mut names) = ([frame.left; 2], Vec::new());
+        for moment in moments {
+            let x = self.place(frame, moment.x, self.y.from).0;
+            page.rectangle((x, frame.top), (x + 1.0, frame.bottom), style::INK, 0.5);
+            // Different names get different rows.
+            let row = usize::from(moment.label != self.moments[0].label);
+            let y = frame.bottom - [8.0, 22.0][row];
+            let text = Text::new(moment.label.to_string(), (0.0, y), 11.0, style::INK);
+            let left = (x + 4.0).min(frame.right - text.width() - 2.0);
+            if left >= free_from[row] {
+                free_from[row] = left + text.width() + 6.0;
+                names.push(Text { at: (left, y), ..text });
+            }
+        }
+        names.into_iter().for_each(|name| labelled(page, name));
     }
 
     /// Names the spans above their beginning, as far as the names do not run into each other.
