@@ -10,7 +10,7 @@
 # machine they agree.
 name: sessions
 question: Which quorums let clients see their own writes, and never an older value than before?
-answer: {lowest: read.p50, where: [read_your_writes, monotonic_reads]}
+answer: {highest: rate, where: [read_your_writes, monotonic_reads]}
 seed: 23
 cluster:
   nodes: 3

@@ -275,7 +275,7 @@ fn figures(before: &[Trial], after: &[Trial]) -> Vec<Figure> {
         [50.0, 99.0].map(|percentile| Figure::Latency { kind: kind.clone(), percentile })
     };
     let mut figures: Vec<Figure> = kinds_of(&all).iter().flat_map(latency).collect();
-    if all.iter().any(|trial| matches!(trial.cell.mode, Mode::Closed { .. })) {
+    if all.iter().any(|trial| trial.cell.mode.is_closed()) {
         figures.push(Figure::Rate);
     }
     figures.extend([Figure::Cpu, Figure::Memory, Figure::Failed, Figure::FailedOfKind]);

@@ -232,6 +232,12 @@ pub(super) fn load_name(mode: Mode) -> String {
     }
 }
 
+impl Mode {
+    pub fn is_closed(self) -> bool {
+        matches!(self, Mode::Closed { .. })
+    }
+}
+
 /// Acknowledged operations of all kinds.
 pub(super) fn acknowledged(trial: &Trial) -> u64 {
     trial.operations.iter().map(|operation| operation.outcomes.acknowledged).sum()

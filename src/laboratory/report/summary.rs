@@ -313,7 +313,7 @@ fn target_name(target: &Target) -> String {
 fn latency_table(groups: &[Group<'_>], names: &Names, info: &RunInfo) -> TextTable {
     let mut operations = groups.iter().flat_map(|it| &it.trials).flat_map(|it| &it.operations);
     let is_all_done = operations.all(|it| it.outcomes.failed + it.outcomes.unknown == 0);
-    let has_closed = groups.iter().any(|it| matches!(it.cell.mode, Mode::Closed { .. }));
+    let has_closed = groups.iter().any(|it| it.cell.mode.is_closed());
     let is_one_workload = group::workloads(groups).len() == 1;
     let mut table = TextTable::new(vec![
         Column::new("", "R,W", Align::Left, 0),

@@ -78,7 +78,7 @@ impl TrialRunner<'_> {
         let parameters = Parameters { edges_s, tokens: self.tokens.clone(), ..parameters };
         let deaths = planned.measure.contains(&MeasureKind::Detection);
         let mut timeline = Timeline::new(self.faults, self.phases.measure_s, planned.seed, deaths);
-        let is_closed = matches!(planned.cell.mode, Mode::Closed { .. });
+        let is_closed = planned.cell.mode.is_closed();
         if is_closed && self.phases.warm_up_s < LEAD_S && timeline.begin_early(self.cluster)? {
             std::thread::sleep(Duration::from_secs_f64(LEAD_S));
         }
@@ -216,7 +216,7 @@ impl TrialRunner<'_> {
     ) -> Result<Option<Observations>, Error> {
         let warm_up_s = self.phases.warm_up_s;
         let mut none = Timeline::new(&[], 0.0, 0, false);
-        let is_closed = matches!(planned.cell.mode, Mode::Closed { .. });
+        let is_closed = planned.cell.mode.is_closed();
         if is_closed && self.run_until(load, warm_up_s - LEAD_S, &mut none, None)? {
             timeline.begin_early(self.cluster)?;
         }

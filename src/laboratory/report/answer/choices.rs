@@ -282,7 +282,12 @@ fn name(choice: &Decision<'_>, all: &[Decision<'_>]) -> String {
     let telling = names.into_iter().filter_map(|label| {
         let value = choice.labels.get(label);
         let differs = all.iter().any(|it| it.labels.get(label) != value);
-        Some(labelled(label, value.filter(|_| differs)?))
+        let is_said = |it: &str| {
+            [("replication.r", r), ("replication.w", w)]
+                .iter()
+                .any(|(name, count)| label.ends_with(name) && it.parse() == Ok(*count))
+        };
+        Some(labelled(label, value.filter(|it| differs && !is_said(it))?))
     });
     parts.extend(Some(telling.collect::<Vec<_>>().join(" + ")).filter(|it| !it.is_empty()));
     parts.join(" ")

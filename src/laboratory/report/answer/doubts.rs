@@ -5,7 +5,6 @@ use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
 use super::figure::Figure;
 use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
-use super::waits::hidden_waits;
 use super::wanted::{Condition, Goal, Limit, figures};
 use crate::report::group::distinct;
 use crate::report::measure::STALE_READS_SHARE;
@@ -175,7 +174,7 @@ fn stalls(
     })
 }
 
-/// Shorter waits hide a latency, too, if a fault causes them.
+/// Beside a fault, shorter waits hide a latency, too.
 fn slowed_down(
     asked: &Goal,
     table: &Table<'_>,
@@ -191,14 +190,9 @@ fn slowed_down(
 }
 
 fn slowed(choice: &Choice<'_>, loads: &[usize], figures: &[&Figure]) -> Option<String> {
-    figures.iter().find_map(|figure| {
-        let share = loads.iter().find_map(|load| hidden_waits(figure, &choice.at[*load]))?;
-        let (name, share, figure) = (&choice.name, Figure::Outage.show(share), figure.title());
-        Some(format!(
-            "faults that may slow the clients of {name} down took {share} of the time, and a \
-             closed loop hides that from its {figure}"
-        ))
-    })
+    let is_hidden = |it: &&&Figure| loads.iter().any(|load| it.is_hidden_in(&choice.at[*load]));
+    let figure = figures.iter().find(is_hidden)?.title();
+    Some(format!("a closed loop hides what faults do to the {figure}"))
 }
 
 /// The same for `expect`.

@@ -109,6 +109,12 @@ pub(super) fn did_you_mean<'a>(found: &str, known: impl Iterator<Item = &'a str>
 }
 
 impl Figure {
+    /// A client that waits asks nothing, so the slow times of a fault get too few requests.
+    pub fn is_hidden_in(&self, trials: &[&Trial]) -> bool {
+        let hides = |it: &&Trial| it.cell.mode.is_closed() && !it.faults.is_empty();
+        matches!(self, Figure::Latency { .. }) && trials.iter().any(hides)
+    }
+
     /// Whether it depends on what else the machine does.
     pub(crate) fn is_timed(&self) -> bool {
         matches!(self, Figure::Latency { .. } | Figure::Rate | Figure::Cpu)

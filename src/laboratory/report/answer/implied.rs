@@ -138,7 +138,7 @@ fn needs_overlap(goal: &Goal, table: &Table<'_>) -> bool {
 pub(super) fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
     match &goal.figure {
         Figure::Latency { .. } | Figure::Cpu | Figure::Memory => true,
-        Figure::Rate => trials.iter().any(|it| matches!(it.cell.mode, Mode::Closed { .. })),
+        Figure::Rate => trials.iter().any(|it| it.cell.mode.is_closed()),
         Figure::Measure(it) => MeasureKind::of(it) != MeasureKind::Detection,
         Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) => false,
         Figure::Outage | Figure::Overlap => false,

@@ -56,7 +56,6 @@ mod setup;
 mod simulated;
 #[cfg(test)]
 mod tests;
-mod waits;
 mod wanted;
 mod words;
 mod zero;
@@ -70,5 +69,4 @@ pub(super) use implied::{MANY_EMPTY, MOST_OUTAGE};
 pub(super) use luck::is_sure_miss;
 use quorate_checks::statistics;
 pub use statistics::{ALPHA, Comparison, compare, fisher, holm};
-pub(super) use waits::hidden_waits;
 pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};

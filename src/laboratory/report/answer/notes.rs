@@ -16,7 +16,7 @@ use crate::report::measure::{
     MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, NOT_FOUND_SHARE, PREDICTION_ERROR_SHARE,
     ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION,
 };
-use crate::report::trial::{FaultWindow, Mode, RunInfo, Trial};
+use crate::report::trial::{FaultWindow, RunInfo, Trial};
 use crate::report::{number, verdict};
 
 /// A cheaper choice whose median is so many times that of the next one has paid with time.
@@ -80,6 +80,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         setup::no_time_to_converge(answer, trials),
         setup::heartbeats(answer, trials),
         setup::faults_without_load(trials),
+        setup::closed_latencies(answer, info, trials),
         of_a_forwarder(answer, trials),
         without_calm_trials(trials),
     ];
@@ -214,7 +215,7 @@ fn price(answer: &Answer, trials: &[Trial]) -> Option<String> {
 
 /// In a closed loop, a slow choice has less to do.
 fn at_other_rates(answer: &Answer, trials: &[Trial]) -> Option<String> {
-    trials.iter().find(|trial| matches!(trial.cell.mode, Mode::Closed { .. }))?;
+    trials.iter().find(|trial| trial.cell.mode.is_closed())?;
     let [best, next, ..] = &answer.choices[..] else { return None };
     let table = Table::of(trials, false);
     let rates = |name: &str| {
@@ -235,7 +236,7 @@ fn at_other_rates(answer: &Answer, trials: &[Trial]) -> Option<String> {
 /// A closed loop goes as fast as the slower of store and load.
 fn limited_by_the_load(trials: &[Trial]) -> Option<String> {
     let is_limited = |trial: &Trial| {
-        matches!(trial.cell.mode, Mode::Closed { .. })
+        trial.cell.mode.is_closed()
             && load_cpu_s(trial) > BUSY_LOAD * trial.measured_s
             && 2.0 * load_cpu_per_operation_us(trial) > server_cpu_per_operation_us(trial)
     };

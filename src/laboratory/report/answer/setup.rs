@@ -1,13 +1,24 @@
 //! Setups that do not show what their author most likely wants to see.
 
-use super::{Answer, Figure};
+use super::{Answer, Figure, Outcome};
 use crate::report::group::distinct;
 use crate::report::measure::{DETECTION_TIME_S, DIVERGED_KEYS};
-use crate::report::trial::Trial;
+use crate::report::trial::{RunInfo, Trial};
 
 /// The strategies that are compared had nothing to do. More repeats would not change that.
 pub(super) fn idle(trials: &[Trial]) -> Option<String> {
-    without_compactions(trials).or_else(|| without_anti_entropy(trials))
+    without_compactions(trials)
+        .or_else(|| without_anti_entropy(trials))
+        .or_else(|| without_filters(trials))
+}
+
+fn without_filters(trials: &[Trial]) -> Option<String> {
+    let labels = trials.iter().flat_map(|trial| &trial.cell.labels);
+    let sizes = distinct(labels.filter(|(name, _)| name.ends_with("bloom_bits")));
+    let has = |counter| trials.iter().any(|it| it.counters.get(counter).is_some_and(|n| *n > 0.0));
+    let note = "No Bloom filter ruled a table out, so they saved nothing: load more `records`, or \
+                lower `cluster.engine.lsm.memtable_mib`.";
+    (sizes.len() > 1 && !has("quorate_engine_bloom_negatives_total")).then(|| note.to_string())
 }
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {
@@ -59,4 +70,20 @@ pub(super) fn faults_without_load(trials: &[Trial]) -> Option<String> {
     let impacts = loaded.flat_map(|trial| &trial.faults).filter_map(|it| it.impact.as_ref());
     let most = impacts.map(|it| it.during.acknowledged + it.during.lost).max()?;
     (most == 0).then(|| "Mind that no request met a fault, so they tested nothing.".to_string())
+}
+
+/// Short stalls that no fault explains look like slow requests, and are counted too seldom.
+pub(super) fn closed_latencies(answer: &Answer, info: &RunInfo, all: &[Trial]) -> Option<String> {
+    let goal = info.answer.clone().unwrap_or_default().goal().ok()?;
+    let limits = goal.conditions.iter().flat_map(|it| it.limits(&info.targets));
+    let mut figures = limits.chain(super::expect::limits(info)).map(|it| it.figure);
+    let is_latency = |it: &Figure| matches!(it, Figure::Latency { .. });
+    // Without a cost to compare, a run that asks nothing compares a latency.
+    let is_compared = is_latency(&goal.figure) || answer.figure != goal.figure.words();
+    let counts = matches!(answer.outcome, Outcome::Best | Outcome::Undecided | Outcome::Passed)
+        && !answer.sentence.contains("closed loop")
+        && (is_compared || figures.any(|it| is_latency(&it)));
+    let note = "The latencies are those of a closed loop, which asks less while the store is slow; \
+                at an offered `rate` they may be higher, and rank otherwise.";
+    (counts && all.iter().any(|it| it.cell.mode.is_closed())).then(|| note.to_string())
 }

@@ -1,7 +1,7 @@
 //! The values of one figure in two runs, cell by cell.
 
 use super::{CELL_ALPHA, extremes};
-use crate::report::answer::{ALPHA, Figure, fisher, hidden_waits};
+use crate::report::answer::{ALPHA, Figure, fisher};
 use crate::report::group::{Group, Names};
 use crate::report::measure::OF_EVENTS;
 use crate::report::number;
@@ -142,10 +142,9 @@ pub(super) fn sides(
         if let Some(few) = figure.too_few(&old.trials).or_else(|| figure.too_few(&new.trials)) {
             sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
         }
-        if let Some(share) = hidden_waits(figure, &new.trials) {
-            let (name, share) = (figure.title(), Figure::Outage.show(share));
-            sides.too_few =
-                Some(format!("{name} is unsure: a closed loop was slowed for {share} of its time"));
+        if figure.is_hidden_in(&new.trials) {
+            let why = "a closed loop hides what faults do to it";
+            sides.too_few = Some(format!("{} is unsure: {why}", figure.title()));
         }
         if !before.is_empty() && !after.is_empty() && (has_some(old) || has_some(new) || all_count)
         {

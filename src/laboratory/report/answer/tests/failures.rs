@@ -22,33 +22,22 @@ fn what_cannot_be_fresh_is_not_closer_than_what_fails() {
 }
 
 #[test]
-fn a_closed_loop_that_a_fault_slows_down_wins_no_ranking_and_keeps_no_limit() {
+fn a_closed_loop_beside_a_fault_ranks_no_latency_and_keeps_no_limit() {
     let mut trials = with_failed_reads(|_| 0);
+    let wanted = ["{lowest: read.p50, where: []}", "{where: 'read.p99 < 10ms'}"];
+    let is_said = |wanted, trials: &[Trial]| asked(wanted, trials).sure.contains("a closed loop,");
+    assert!(!is_said(wanted[0], &trials));
+    trials.iter_mut().for_each(|trial| trial.cell.mode = Mode::Closed { outstanding: 4 });
+    assert!(wanted.iter().all(|it| is_said(it, &trials)) && !is_said("{where: []}", &trials));
     for trial in &mut trials {
-        trial.cell.mode = Mode::Closed { outstanding: 4 };
-        // A fault takes three tenths of the time, and gets too few requests.
-        let mut impact = Impact::default();
-        impact.during.acknowledged = if trial.cell.r == 1 { 2_200 } else { 4_000 };
-        let (what, node, impact) = ("pause".into(), "n1".into(), Some(impact));
-        trial.faults = vec![FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact }; 2];
+        let (what, node) = ("cpu".into(), "n1".into());
+        trial.faults = vec![FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact: None }];
     }
-    for wanted in ["{lowest: read.p99, where: []}", "{where: 'read.p99 < 10ms'}"] {
+    for wanted in wanted {
         let sentence = asked(wanted, &trials).sentence;
-        assert!(sentence.contains("clients of R=1 W=1 down took 30 %"), "{wanted}: {sentence}");
+        assert!(sentence.contains("hides what faults do to the read p"), "{wanted}: {sentence}");
     }
-    assert!(!asked("{where: 'read.p99 < 9000ms'}", &trials).sentence.contains("slowed"));
-    trials.retain(|trial| trial.cell.r > 1);
-    assert_eq!(asked("{lowest: read.p99, where: []}", &trials).outcome, Outcome::Best);
-    for what in ["cpu", "link", "disk slow"] {
-        trials.iter_mut().for_each(|trial| trial.faults[0].what = what.into());
-        assert_eq!(asked("{lowest: read.p99, where: []}", &trials).outcome, Outcome::Undecided);
-    }
-    for trial in &mut trials {
-        trial.faults.truncate(1);
-        (trial.faults[0].from_s, trial.faults[0].to_s) = (0.0, 1.0);
-    }
-    let outcome = |it| asked(&format!("{{lowest: {it}, where: []}}"), &trials).outcome;
-    assert_eq!(["read.p50", "read.p99"].map(outcome), [Outcome::Best, Outcome::Undecided]);
+    assert!(!asked("{where: 'read.p99 < 9000ms'}", &trials).sentence.contains("hides"));
 }
 
 #[test]
@@ -98,4 +87,18 @@ fn a_short_stall_may_hide_a_low_limit_on_failures() {
     }
     let outcome = |limit| asked(&format!("{{where: 'failed < {limit}'}}"), &trials).outcome;
     assert_eq!(["0.1%", "1%"].map(outcome), [Outcome::Undecided, Outcome::Best]);
+}
+
+#[test]
+fn filters_that_rule_nothing_out_are_said_to_be_idle() {
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in &mut trials {
+        let labels = ["cluster.engine.lsm.bloom_bits", "cluster.replication.r"];
+        trial.cell.labels.extend(labels.map(|it| (it.to_string(), trial.cell.r.to_string())));
+    }
+    let found = asked("{where: []}", &trials);
+    assert!(found.sure.contains("No Bloom filter"), "{found:?}");
+    assert!(found.choices.iter().all(|it| !it.name.contains(" + ")), "R is named once: {found:?}");
+    trials[0].counters.insert("quorate_engine_bloom_negatives_total".into(), 1.0);
+    assert!(!asked("{where: []}", &trials).sure.contains("No Bloom filter"));
 }

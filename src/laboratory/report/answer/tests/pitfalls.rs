@@ -366,7 +366,8 @@ fn a_closed_loop_that_stalls_for_any_cause_keeps_no_latency_limit() {
             trial.cell.mode = Mode::Closed { outstanding: 4 };
             trial.operations[0].response.record_n(400_000, stalls).unwrap();
             let (what, node) = ("clock".into(), "n1".into());
-            trial.faults = vec![FaultWindow { what, node, from_s: 0.5, to_s: 0.6, impact: None }];
+            let fault = FaultWindow { what, node, from_s: 0.5, to_s: 0.6, impact: None };
+            trial.faults.extend((stalls == 200).then_some(fault));
         }
         let found = asked(&format!("{{where: 'read.p50 < {limit}'}}"), &trials);
         let expect = serde_yaml::from_str(&format!("read.p50 < {limit}")).unwrap();
