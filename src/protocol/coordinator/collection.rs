@@ -26,6 +26,7 @@
 //! * Nothing is removed while an owner is down, or while ranges move. With sloppy quorums every
 //!   node is asked, since an old copy that it holds for an owner would bring the value back. So
 //!   nothing is removed while any node is down.
+//! * A node that knows its clock to be ahead removes nothing: live values look expired to it.
 //! * Linearizable keys keep their tombstones, since these contain the promises of Paxos.
 //! * A node checks at most [`AT_ONCE`] keys, or [`AT_ONCE_BYTES`], between two judgements of the
 //!   failure detectors. Only a pass that is late goes as fast as the owners answer.
@@ -161,7 +162,7 @@ pub(super) struct Collection {
 impl Collection {
     /// Looks at the next notes.
     pub fn go_on(&mut self, ctx: &mut StepContext) {
-        let is_busy = self.is_scanning || !self.reading.is_empty();
+        let is_busy = self.is_scanning || !self.reading.is_empty() || ctx.is_ahead;
         if is_busy || ctx.now.mono_us < self.next_us || ctx.settings.next.is_some() {
             return;
         }
@@ -244,7 +245,7 @@ impl Collection {
     /// A key was read from all owners. `found` is None if some of them did not answer.
     pub fn ended(&mut self, ctx: &mut StepContext, key: &Bytes, found: Option<Option<&Record>>) {
         let Some((note, differed)) = self.reading.remove(key) else { return };
-        let Some(record) = found else { return };
+        let Some(record) = found.filter(|_| !ctx.is_ahead) else { return };
         let (place, epoch) = (ctx.routing.storage_key(key), ctx.routing.epoch());
         if let Some(record) = record.filter(|record| ctx.resolver.wants_pruning(record)) {
             return prune(ctx, key, record, note).save(ctx, &place);
