@@ -82,12 +82,11 @@ impl BlockCache {
 
     fn get(&self, table: u64, offset: u64) -> Option<Cached> {
         let found = self.blocks.as_ref().and_then(|blocks| blocks.get(&(table, offset)));
-        let counter = if found.is_some() { &self.hits } else { &self.misses };
-        counter.add(1);
-        found
+        found.inspect(|_| self.hits.add(1))
     }
 
     pub(super) fn insert(&self, table: u64, offset: u64, cached: Cached) {
+        self.misses.add(1);
         if let Some(blocks) = &self.blocks {
             blocks.insert((table, offset), cached);
         }
@@ -107,7 +106,7 @@ impl BlockCache {
         self.hits.get()
     }
 
-    /// How many lookups have not found their block.
+    /// How many blocks were read for it. A read that needs the disk looks for its block twice.
     pub fn misses(&self) -> u64 {
         self.misses.get()
     }
@@ -136,7 +135,7 @@ mod tests {
         assert!(cache.usage_bytes() > cache.capacity_bytes() / 2);
         assert!(cache.capacity_bytes() < (1 << 20) + 64);
         let found = (0..5_000).filter(|offset| cache.get(1, offset * 4_096).is_some()).count();
-        assert_eq!((cache.hits(), cache.misses()), (found as u64, 5_000 - found as u64));
+        assert_eq!((cache.hits(), cache.misses()), (found as u64, 5_000));
         assert!(cache.get(2, 0).is_none(), "of another table");
     }
 
@@ -155,7 +154,7 @@ mod tests {
     fn without_bytes_it_keeps_nothing() {
         let cache = BlockCache::new(0, 4_096);
         cache.insert(1, 0, block(b"value"));
-        assert!(cache.get(1, 0).is_none());
+        assert!(cache.get(1, 0).is_none() && cache.get(1, 0).is_none());
         assert_eq!((cache.usage_bytes(), cache.misses()), (0, 1));
     }
 }
