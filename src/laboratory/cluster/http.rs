@@ -70,8 +70,9 @@ pub fn gauges(page: &str) -> BTreeMap<String, f64> {
     samples(page, |name| !is_counter(name) && !name.ends_with("_bucket"))
 }
 
+/// What a cache has gained counts as one: it tells a cold cache from a small one.
 fn is_counter(name: &str) -> bool {
-    ["_total", "_sum", "_count"].iter().any(|end| name.ends_with(end))
+    ["_total", "_sum", "_count", "_cache_bytes"].iter().any(|end| name.ends_with(end))
 }
 
 fn samples(page: &str, wanted: impl Fn(&str) -> bool) -> BTreeMap<String, f64> {

@@ -3,7 +3,7 @@
 use super::choices::{Choice, Load, Table};
 use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
-use super::figure::Figure;
+use super::figure::{Figure, hidden_outages};
 use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
 use super::wanted::{Condition, Goal, Limit, figures};
 use crate::report::group::distinct;
@@ -46,7 +46,8 @@ pub(super) fn unfair(
         return all_fail(asked, table, limits, trials).or_else(|| never_ended(asked, table));
     }
     stalls(asked, table, limits, passing, trials)
-        .or_else(|| slowed_down(asked, table, limits, passing, trials))
+        .or_else(|| slowed_down(asked, table, limits, passing))
+        .or_else(|| still_down(asked, table, passing))
         .or_else(|| offered_less(asked, table, rows))
         .or_else(|| only_offered(asked, table, passing))
         .or_else(|| mostly_fails(asked, table, rows, trials))
@@ -93,13 +94,18 @@ fn only_offered(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doub
 
 /// The first choice may be so because it drops more of its tail than a rival.
 pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
+    let Figure::Latency { kind, percentile } = &asked.figure else { return None };
     let failed = asked.figure.failures()?;
+    let next = "Compare medians, and say in `where` how much may fail.";
     let (first, rivals) = passing.split_first()?;
     let first = choice(table, first)?;
     rivals.iter().filter_map(|rival| choice(table, rival)).find_map(|rival| {
-        let mut loads =
-            medians(table, first, &failed).into_iter().zip(medians(table, rival, &failed));
-        let (own, other) = loads.find(|(own, other)| own - other > asked.most_failed_of_kind())?;
+        let loads = medians(table, first, &failed).into_iter().zip(medians(table, rival, &failed));
+        let is_more = |(load, (own, other)): &(usize, (f64, f64))| {
+            let chance = chance(*other, kind, &first.at[*load]).min((100.0 - percentile) / 200.0);
+            own - other > asked.most_failed_of_kind().max(chance)
+        };
+        let (_, (own, other)) = loads.enumerate().find(is_more)?;
         let sentence = format!(
             "No verdict between {} and {}: the first has the lower {}, but more {}: {} against {}.",
             first.name,
@@ -109,8 +115,16 @@ pub(super) fn drops_more(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Op
             failed.show(own),
             failed.show(other)
         );
-        Some((sentence, "Compare medians, and say in `where` how much may fail."))
+        Some((sentence, if *percentile > 50.0 { next } else { SAY_HOW_MUCH }))
     })
+}
+
+/// How far two equal shares of failures may be apart because of which operations were drawn.
+fn chance(share: f64, kind: &str, trials: &[&Trial]) -> f64 {
+    let operations = trials.iter().flat_map(|it| &it.operations);
+    let outcomes = operations.filter(|it| is_kind(&it.kind, kind)).map(|it| it.outcomes);
+    let all: u64 = outcomes.map(|it| it.acknowledged + it.failed + it.unknown).sum();
+    3.0 * (2.0 * share * (1.0 - share) / all.max(1) as f64).sqrt()
 }
 
 /// So many fail even with the first choice that its percentile is a failure.
@@ -180,10 +194,9 @@ fn slowed_down(
     table: &Table<'_>,
     limits: &[Limit],
     passing: &[Row],
-    trials: &[Trial],
 ) -> Option<Doubt> {
     let compared = (passing.len() > 1).then_some(&asked.figure);
-    let hidden: Vec<&Figure> = compared.into_iter().chain(threatened(limits, trials)).collect();
+    let hidden = Vec::from_iter(compared.into_iter().chain(limits.iter().map(|it| &it.figure)));
     let mut may_win = passing.iter().filter(|it| !it.judged.is_behind());
     let why = may_win.find_map(|it| slowed(choice(table, it)?, &it.loads, &hidden))?;
     Some((format!("No verdict: {why}."), OFFER_A_RATE))
@@ -193,6 +206,16 @@ fn slowed(choice: &Choice<'_>, loads: &[usize], figures: &[&Figure]) -> Option<S
     let is_hidden = |it: &&&Figure| loads.iter().any(|load| it.is_hidden_in(&choice.at[*load]));
     let figure = figures.iter().find(is_hidden)?.title();
     Some(format!("a closed loop hides what faults do to the {figure}"))
+}
+
+/// A closed loop has paid for a stall only as far as the trial went.
+fn still_down(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
+    let is_down = |trial: &&&Trial| matches!(hidden_outages(trial), (s, true) if s >= 0.5);
+    let is_mostly = |all: &Vec<&Trial>| 2 * all.iter().filter(is_down).count() > all.len();
+    let may_win = passing.iter().filter(|it| is_of_rates(asked) && !it.judged.is_behind());
+    let down = may_win.filter_map(|it| choice(table, it)).find(|it| it.at.iter().any(is_mostly))?;
+    let sentence = format!("No verdict: {} had an outage that outlasted the trial.", down.name);
+    (passing.len() > 1).then_some((sentence, "Let the trial go on for longer after its faults."))
 }
 
 /// The same for `expect`.
@@ -209,7 +232,8 @@ pub(super) fn hidden_miss(
         Some(stalled(&choice.name, share, hidden))
     });
     let loads = Vec::from_iter(0..choice.at.len());
-    let why = long.or_else(|| slowed(choice, &loads, &threatened(limits, trials)))?;
+    let figures = Vec::from_iter(limits.iter().map(|it| &it.figure));
+    let why = long.or_else(|| slowed(choice, &loads, &figures))?;
     let what = format!("not shown, since {why}; offer a `rate`");
     Some(Failure { what, is_certain: true, ..Failure::default() })
 }

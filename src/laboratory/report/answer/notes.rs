@@ -16,7 +16,7 @@ use crate::report::measure::{
     MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, NOT_FOUND_SHARE, PREDICTION_ERROR_SHARE,
     ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION,
 };
-use crate::report::trial::{FaultWindow, RunInfo, Trial};
+use crate::report::trial::{RunInfo, Trial};
 use crate::report::{number, verdict};
 
 /// A cheaper choice whose median is so many times that of the next one has paid with time.
@@ -74,7 +74,8 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
             .then(|| "Each time includes a wait of `write_timeout_ms`.".to_string()),
         late_reads(trials),
         unseen_losses(answer, trials),
-        never_at_risk(info, trials),
+        setup::never_at_risk(info, trials),
+        setup::cold_cache(trials),
         left_out_loads(answer, trials),
         idle(trials),
         setup::no_time_to_converge(answer, trials),
@@ -425,26 +426,6 @@ fn unseen_losses(answer: &Answer, trials: &[Trial]) -> Option<String> {
             .any(rests_on_the_dead)
             .then(|| format!("{revived}: {name} may have had writes on them alone."))
     })
-}
-
-/// No write was lost, but those that were not on a disk were not at risk.
-fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> {
-    let has = |policy: &str| info.provenance.durability.contains(policy);
-    let faults = || trials.iter().flat_map(|trial| &trial.faults);
-    let is_lax = has("never") || has("interval");
-    trials.iter().find(|trial| Figure::Measure(LOST_WRITES).of(trial) == Some(0.0))?;
-    let (holds, note) = match faults().any(|fault| fault.what.starts_with("kill")) {
-        true => (
-            is_lax,
-            "A kill is no power failure: writes that were not synchronised survive it, but would \
-             not survive that.",
-        ),
-        false => (
-            (is_lax || has("memory")) && !faults().any(FaultWindow::ends_a_node),
-            "No node was killed, so writes that were only in memory were not at risk.",
-        ),
-    };
-    holds.then(|| note.to_string())
 }
 
 /// Rates aside: each choice has its own in a search.

@@ -2,8 +2,8 @@
 
 use super::{Answer, Figure, Outcome};
 use crate::report::group::distinct;
-use crate::report::measure::{DETECTION_TIME_S, DIVERGED_KEYS};
-use crate::report::trial::{RunInfo, Trial};
+use crate::report::measure::{DETECTION_TIME_S, DIVERGED_KEYS, LOST_WRITES};
+use crate::report::trial::{FaultWindow, RunInfo, Trial};
 
 /// The strategies that are compared had nothing to do. More repeats would not change that.
 pub(super) fn idle(trials: &[Trial]) -> Option<String> {
@@ -12,9 +12,14 @@ pub(super) fn idle(trials: &[Trial]) -> Option<String> {
         .or_else(|| without_filters(trials))
 }
 
+/// An axis may name the setting, or have it among its values.
+fn is_about((name, value): (&String, &String), setting: &str) -> bool {
+    name.contains(setting) || value.contains(setting)
+}
+
 fn without_filters(trials: &[Trial]) -> Option<String> {
     let labels = trials.iter().flat_map(|trial| &trial.cell.labels);
-    let sizes = distinct(labels.filter(|(name, _)| name.ends_with("bloom_bits")));
+    let sizes = distinct(labels.filter(|it| is_about(*it, "bloom_bits")));
     let has = |counter| trials.iter().any(|it| it.counters.get(counter).is_some_and(|n| *n > 0.0));
     let note = "No Bloom filter ruled a table out, so they saved nothing: load more `records`, or \
                 lower `cluster.engine.lsm.memtable_mib`.";
@@ -23,7 +28,7 @@ fn without_filters(trials: &[Trial]) -> Option<String> {
 
 fn without_compactions(trials: &[Trial]) -> Option<String> {
     let labels = trials.iter().flat_map(|trial| &trial.cell.labels);
-    let strategies = distinct(labels.filter(|(name, _)| name.contains("compaction")));
+    let strategies = distinct(labels.filter(|it| is_about(*it, "compaction")));
     let has = |counter| trials.iter().any(|it| it.counters.get(counter).is_some_and(|n| *n > 0.0));
     let is_idle = has("quorate_engine_writes_total") && !has("quorate_engine_compactions_total");
     let note = "No compaction ran, so its strategy made no difference: write more, or lower \
@@ -78,12 +83,53 @@ pub(super) fn closed_latencies(answer: &Answer, info: &RunInfo, all: &[Trial]) -
     let limits = goal.conditions.iter().flat_map(|it| it.limits(&info.targets));
     let mut figures = limits.chain(super::expect::limits(info)).map(|it| it.figure);
     let is_latency = |it: &Figure| matches!(it, Figure::Latency { .. });
+    let has_faults = all.iter().any(|trial| !trial.faults.is_empty());
     // Without a cost to compare, a run that asks nothing compares a latency.
     let is_compared = is_latency(&goal.figure) || answer.figure != goal.figure.words();
     let counts = matches!(answer.outcome, Outcome::Best | Outcome::Undecided | Outcome::Passed)
         && !answer.sentence.contains("closed loop")
-        && (is_compared || figures.any(|it| is_latency(&it)));
-    let note = "The latencies are those of a closed loop, which asks less while the store is slow; \
-                at an offered `rate` they may be higher, and rank otherwise.";
+        && (is_compared || figures.any(|it| is_latency(&it) || has_faults && it.is_of_failures()));
+    let note = "This is a closed loop, which asks less while the store is slow; at an offered \
+                `rate`, latencies and failures may be higher, and rank otherwise.";
     (counts && all.iter().any(|it| it.cell.mode.is_closed())).then(|| note.to_string())
+}
+
+/// Reads went to the disk for blocks that then found room, and no compaction had made new ones.
+pub(super) fn cold_cache(trials: &[Trial]) -> Option<String> {
+    let is_cold = |trial: &Trial| {
+        let [reads, misses, bytes, compactions] =
+            ["reads_total", "cache_misses_total", "cache_bytes", "compactions_total"]
+                .map(|name| trial.counters.get(&format!("quorate_engine_{name}")).copied())
+                .map(Option::unwrap_or_default);
+        misses > 0.01 * reads && bytes > 2_048.0 * misses && compactions == 0.0
+    };
+    let note = "Mind that the block cache was still filling, and some choice may have begun with \
+                more of it: raise `phases.warm_up_s`.";
+    trials.iter().any(is_cold).then(|| note.to_string())
+}
+
+/// No write was lost, but those that were not on a disk were not at risk.
+pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let has = |policy: &str| info.provenance.durability.contains(policy);
+    let faults = || trials.iter().flat_map(|trial| &trial.faults);
+    let is_lax = has("never") || has("interval");
+    trials.iter().find(|trial| Figure::Measure(LOST_WRITES).of(trial) == Some(0.0))?;
+    let is_kill = |it: &FaultWindow| it.what.starts_with("kill");
+    // A node that is stopped synchronises its disk first.
+    let forgets = |it: &&FaultWindow| is_kill(it) || has("memory") && it.ends_a_node();
+    let are_enough = |it: &Trial| {
+        distinct(it.faults.iter().filter(forgets).map(|it| &it.node)).len() >= it.cell.w as usize
+    };
+    let is_in_memory = is_lax || has("memory") || faults().any(|it| it.what.contains("lying"));
+    let note = if is_lax && faults().any(is_kill) {
+        "A kill is no power failure: writes that were not synchronised survive it, but would not \
+         survive that."
+    } else if !is_in_memory || trials.iter().all(are_enough) {
+        return None;
+    } else if faults().any(|it| forgets(&it)) {
+        "Where fewer than W nodes were killed, writes that were only in memory were not at risk."
+    } else {
+        "No node was killed, so writes that were only in memory were not at risk."
+    };
+    Some(note.to_string())
 }

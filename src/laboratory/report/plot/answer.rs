@@ -63,7 +63,8 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
         .iter_mut()
         .skip(1)
         .for_each(|(value, label)| *label = asked.show(*value).replace(" operations", ""));
-    let has_doubts = answer.choices.iter().any(|it| !it.failures.is_empty() && !answer.is_out(it));
+    let has_doubts = answer.outcome == Outcome::Undecided
+        || answer.choices.iter().any(|it| !it.failures.is_empty() && !answer.is_out(it));
     let meets = if has_doubts { "met the conditions, or may have" } else { "met the conditions" };
     let kinds = [
         ("the answer", BEST),

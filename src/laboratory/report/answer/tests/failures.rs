@@ -33,11 +33,10 @@ fn a_closed_loop_beside_a_fault_ranks_no_latency_and_keeps_no_limit() {
         let (what, node) = ("cpu".into(), "n1".into());
         trial.faults = vec![FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact: None }];
     }
-    for wanted in wanted {
+    for wanted in wanted.into_iter().chain(["{where: 'read.p99 < 9000ms'}"]) {
         let sentence = asked(wanted, &trials).sentence;
         assert!(sentence.contains("hides what faults do to the read p"), "{wanted}: {sentence}");
     }
-    assert!(!asked("{where: 'read.p99 < 9000ms'}", &trials).sentence.contains("hides"));
 }
 
 #[test]
@@ -99,6 +98,67 @@ fn filters_that_rule_nothing_out_are_said_to_be_idle() {
     let found = asked("{where: []}", &trials);
     assert!(found.sure.contains("No Bloom filter"), "{found:?}");
     assert!(found.choices.iter().all(|it| !it.name.contains(" + ")), "R is named once: {found:?}");
+    for trial in &mut trials {
+        trial.cell.labels = [("engine".into(), format!("lsm bloom_bits {}", trial.cell.r))].into();
+    }
+    assert!(asked("{where: []}", &trials).sure.contains("No Bloom filter"));
     trials[0].counters.insert("quorate_engine_bloom_negatives_total".into(), 1.0);
     assert!(!asked("{where: []}", &trials).sure.contains("No Bloom filter"));
+}
+
+#[test]
+fn a_cache_that_still_fills_is_named_and_a_full_one_is_not() {
+    let is_named = |gained: f64| {
+        let mut trials = trials(3, [1.0; 3]);
+        let grown = [("reads_total", 900.0), ("cache_misses_total", 99.0), ("cache_bytes", gained)];
+        trials[0].counters.extend(grown.map(|(it, n)| (format!("quorate_engine_{it}"), n)));
+        asked("{where: []}", &trials).sure.contains("cache was still filling")
+    };
+    assert_eq!([500_000.0, 900.0].map(is_named), [true, false]);
+}
+
+#[test]
+fn writes_in_memory_are_at_risk_only_if_w_nodes_forget_them() {
+    let sure = |durability: &str, faults: &[&str]| {
+        let (mut info, mut trials) = (sample::info(), trials(3, [1.0; 3]));
+        info.provenance.durability = durability.into();
+        trials.retain(|trial| trial.cell.w == 2);
+        for trial in &mut trials {
+            trial.measures = vec![crate::report::measure::LOST_WRITES.of(0.0, 900)];
+            for (node, what) in faults.iter().enumerate() {
+                let (what, node) = (what.to_string(), node.to_string());
+                trial.faults.push(FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact: None });
+            }
+        }
+        answer(&info, &trials).sure
+    };
+    assert!(sure("always", &["disk lying"]).contains("No node was killed"));
+    assert!(sure("never", &["stop", "stop"]).contains("No node was killed"));
+    assert!(sure("memory", &["kill"]).contains("fewer than W"));
+    for said in [sure("memory", &["kill", "stop"]), sure("always", &["kill"])] {
+        assert!(!said.contains("at risk"), "{said}");
+    }
+}
+
+#[test]
+fn a_closed_loop_that_ends_in_an_outage_wins_no_rate() {
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in &mut trials {
+        trial.cell.mode = Mode::Closed { outstanding: 4 };
+        let impact = Some(Impact { stalled_s: 2.0, outage_goes_on: true, ..Impact::default() });
+        let (what, node) = ("kill".into(), "n1".into());
+        trial.faults = vec![FaultWindow { what, node, from_s: 0.5, to_s: 1.0, impact }];
+    }
+    assert!(asked("{highest: rate, where: []}", &trials).sentence.contains("outlasted the trial"));
+}
+
+#[test]
+fn failures_that_differ_by_chance_leave_a_median_to_be_compared() {
+    let sentence = |first: u64| {
+        let mut trials = with_failed_reads(|it| if it.r == 1 { first } else { 4_000 });
+        trials.retain(|trial| trial.cell.repeat <= 3);
+        asked("{lowest: read.p50, where: []}", &trials).sentence
+    };
+    let is_doubted = |first| sentence(first).contains("but more failed");
+    assert_eq!([4_110, 4_400].map(is_doubted), [false, true], "{}", sentence(4_400));
 }
