@@ -9,7 +9,7 @@
 //! A new write gets a later timestamp than all versions in the context that its client sends. If a
 //! replica had an even later version before the write was sent, it tells the coordinator, which
 //! repeats the write with a higher timestamp. So if two writes were acknowledged by a quorum, the
-//! later one wins, even if the clocks are wrong.
+//! later one wins, even if the clocks are wrong, as long as some owner has a record of the key.
 //!
 //! # Caveats
 //!

@@ -27,6 +27,8 @@
 //!   node is asked, since an old copy that it holds for an owner would bring the value back. So
 //!   nothing is removed while any node is down.
 //! * A node that knows its clock to be ahead removes nothing: live values look expired to it.
+//! * Only the wall clock puts new versions above a removed tombstone. If all clocks go back by two
+//!   graces, one that an owner has kept can replace a later write.
 //! * Linearizable keys keep their tombstones, since these contain the promises of Paxos.
 //! * A node checks at most [`AT_ONCE`] keys, or [`AT_ONCE_BYTES`], between two judgements of the
 //!   failure detectors. Only a pass that is late goes as fast as the owners answer.
@@ -122,6 +124,13 @@ impl Note {
         Note { due_ms, expires_s, bytes, found, since }
     }
 
+    /// The clock was set back since the first read. A value may be live again.
+    fn is_of_a_fast_clock(&self, ctx: &StepContext) -> bool {
+        let timing = &ctx.settings.timing;
+        let most_ms = u64::from(timing.grace_ms()) + u64::from(timing.max_clock_drift_ms);
+        self.found != Found::Nothing && self.due_ms > ctx.wall_ms().saturating_add(most_ms)
+    }
+
     /// Wall clocks may step. After a restart, only the time since `started_us` is certain.
     fn is_due(&self, ctx: &StepContext, started_us: u64) -> bool {
         let [incarnation, us] = self.since;
@@ -205,8 +214,12 @@ impl Collection {
         let at_once = AT_ONCE.min(ctx.settings.limits.in_flight.div_ceil(4));
         let mut room_bytes = AT_ONCE_BYTES;
         for (place, note) in notes {
-            let (key, note) =
-                (storage::client_key(&storage::tombstone_record(&place)), Note::decode(&note));
+            let (record, mut note) = (storage::tombstone_record(&place), Note::decode(&note));
+            let key = storage::client_key(&record);
+            if note.is_of_a_fast_clock(ctx) {
+                (note.due_ms, note.found) = (0, Found::Nothing);
+                note.save(ctx, &record);
+            }
             self.after = Some(place);
             self.expired_s = self.expired_s.min(note.expires_s.saturating_sub(1));
             let is_first = ctx.routing.owners(&key).first() == Some(&ctx.settings.id);
