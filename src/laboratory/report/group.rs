@@ -152,7 +152,8 @@ impl Names {
             seen.dedup();
             values.insert(key, seen);
         }
-        let varying = values.iter().filter(|(_, seen)| seen.len() > 1);
+        let varying =
+            values.iter().filter(|(key, seen)| seen.len() > 1 && !key.ends_with("replication.n"));
         Self {
             several_n: trials.windows(2).any(|pair| pair[0].cell.n != pair[1].cell.n),
             several_workloads: trials.iter().any(|it| it.cell.workload != trials[0].cell.workload),

@@ -113,7 +113,9 @@ pub fn durability(engine: &quorate_config::EngineConfig) -> String {
     };
     match engine {
         quorate_config::EngineConfig::Btree(_) => {
-            format!("{policy}: what is not yet synchronised does not outlive the process")
+            format!(
+                "{policy} with btree: what is not yet synchronised does not outlive the process"
+            )
         }
         _ => policy,
     }
@@ -216,7 +218,7 @@ mod tests {
             |sync| quorate_config::BtreeConfig { sync, ..quorate_config::BtreeConfig::default() };
         let of = |sync| durability(&quorate_config::EngineConfig::Btree(btree(sync)));
         assert_eq!(of(SyncPolicy::Always), "always");
-        assert!(of(SyncPolicy::Interval).starts_with("interval 100 ms: what is not yet"));
+        assert!(of(SyncPolicy::Interval).starts_with("interval 100 ms with btree: what is not"));
         let hash = quorate_config::HashConfig {
             sync: SyncPolicy::Never,
             ..quorate_config::HashConfig::default()

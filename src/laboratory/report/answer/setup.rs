@@ -94,42 +94,67 @@ pub(super) fn closed_latencies(answer: &Answer, info: &RunInfo, all: &[Trial]) -
     (counts && all.iter().any(|it| it.cell.mode.is_closed())).then(|| note.to_string())
 }
 
-/// Reads went to the disk for blocks that then found room, and no compaction had made new ones.
+/// Reads went to the disk for blocks that then found room.
 pub(super) fn cold_cache(trials: &[Trial]) -> Option<String> {
     let is_cold = |trial: &Trial| {
-        let [reads, misses, bytes, compactions] =
-            ["reads_total", "cache_misses_total", "cache_bytes", "compactions_total"]
-                .map(|name| trial.counters.get(&format!("quorate_engine_{name}")).copied())
-                .map(Option::unwrap_or_default);
-        misses > 0.01 * reads && bytes > 2_048.0 * misses && compactions == 0.0
+        let [reads, misses, bytes] = ["reads_total", "cache_misses_total", "cache_bytes"]
+            .map(|name| trial.counters.get(&format!("quorate_engine_{name}")).copied())
+            .map(Option::unwrap_or_default);
+        misses > 0.01 * reads && bytes > 2_048.0 * misses
     };
     let note = "Mind that the block cache was still filling, and some choice may have begun with \
-                more of it: raise `phases.warm_up_s`.";
+                more of it. A longer `phases.warm_up_s` helps, but not after a restart or a \
+                compaction.";
     trials.iter().any(is_cold).then(|| note.to_string())
+}
+
+/// One copy answers a client even if its node is cut off.
+pub(super) fn clients_are_not_cut_off(trials: &[Trial]) -> Option<String> {
+    let is_spared = |trial: &Trial| {
+        trial.cell.r.min(trial.cell.w) == 1
+            && !trial.operations.is_empty()
+            && trial.faults.iter().any(|it| ["partition", "link"].contains(&it.what.as_str()))
+    };
+    let note = "Mind that faults of the network lie between the nodes: clients reach each node, so \
+                one copy can answer unharmed.";
+    trials.iter().any(is_spared).then(|| note.to_string())
 }
 
 /// No write was lost, but those that were not on a disk were not at risk.
 pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    trials.iter().find(|trial| Figure::Measure(LOST_WRITES).of(trial) == Some(0.0))?;
     let has = |policy: &str| info.provenance.durability.contains(policy);
     let faults = || trials.iter().flat_map(|trial| &trial.faults);
-    let is_lax = has("never") || has("interval");
-    trials.iter().find(|trial| Figure::Measure(LOST_WRITES).of(trial) == Some(0.0))?;
     let is_kill = |it: &FaultWindow| it.what.starts_with("kill");
-    // A node that is stopped synchronises its disk first.
-    let forgets = |it: &&FaultWindow| is_kill(it) || has("memory") && it.ends_a_node();
-    let are_enough = |it: &Trial| {
-        distinct(it.faults.iter().filter(forgets).map(|it| &it.node)).len() >= it.cell.w as usize
+    let lies = |it: &FaultWindow| it.what.contains("lying");
+    let forgets = |trial: &Trial, it: &FaultWindow| {
+        let lies_then = |disk: &FaultWindow| lies(disk) && disk.node == it.node && covers(disk, it);
+        // A node that is stopped synchronises its disk first.
+        has("memory") && it.ends_a_node()
+            || is_kill(it) && (has("with btree") || trial.faults.iter().any(lies_then))
     };
-    let is_in_memory = is_lax || has("memory") || faults().any(|it| it.what.contains("lying"));
-    let note = if is_lax && faults().any(is_kill) {
+    let are_enough = |trial: &Trial| {
+        let dead = || trial.faults.iter().filter(|it| forgets(trial, it));
+        let at_once = |last| dead().filter(|it| covers(it, last)).count();
+        dead().any(|last| at_once(last) >= trial.cell.w as usize)
+    };
+    let is_in_memory = has("memory") || has("with btree") || faults().any(lies);
+    let is_lax = has("never") || has("interval");
+    let note = if trials.iter().all(are_enough) || !is_in_memory && !is_lax {
+        return None;
+    } else if !faults().any(|it| is_kill(it) || has("memory") && it.ends_a_node()) {
+        "No node was killed, so writes that were only in memory were not at risk."
+    } else if is_in_memory {
+        "Where fewer than W nodes lost what they had not synchronised at the same time, such \
+         writes were hardly at risk."
+    } else {
         "A kill is no power failure: writes that were not synchronised survive it, but would not \
          survive that."
-    } else if !is_in_memory || trials.iter().all(are_enough) {
-        return None;
-    } else if faults().any(|it| forgets(&it)) {
-        "Where fewer than W nodes were killed, writes that were only in memory were not at risk."
-    } else {
-        "No node was killed, so writes that were only in memory were not at risk."
     };
     Some(note.to_string())
+}
+
+/// Whether a fault lasts when another one begins. Faults of one instant begin in turn.
+fn covers(fault: &FaultWindow, other: &FaultWindow) -> bool {
+    (fault.from_s..=fault.to_s + 0.05).contains(&other.from_s)
 }

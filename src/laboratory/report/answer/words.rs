@@ -295,7 +295,9 @@ fn has_too_few(found: &Findings<'_>) -> bool {
 /// Whether disturbed trials are why there is no ratio.
 fn is_too_busy(found: &Findings<'_>) -> bool {
     let mut cells = found.rows[..found.passing].iter().flat_map(|row| &row.cells);
-    found.disturbed > 0 && cells.all(|it| !it.is_empty() && it.iter().all(|value| *value > 0.0))
+    let are_few = found.repeats < 3 && cells.clone().flatten().any(|value| *value > 0.0);
+    let has_ratio = |it: &Vec<f64>| are_few || it.iter().all(|value| *value > 0.0);
+    found.disturbed > 0 && cells.all(|it| !it.is_empty() && has_ratio(it))
 }
 
 /// What would bring a verdict.

@@ -126,16 +126,24 @@ fn writes_in_memory_are_at_risk_only_if_w_nodes_forget_them() {
         for trial in &mut trials {
             trial.measures = vec![crate::report::measure::LOST_WRITES.of(0.0, 900)];
             for (node, what) in faults.iter().enumerate() {
-                let (what, node) = (what.to_string(), node.to_string());
-                trial.faults.push(FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact: None });
+                let from_s = if what.ends_with("later") { 0.7 } else { 0.2 };
+                let (what, node, to_s) = (what.to_string(), (node % 2).to_string(), from_s + 0.3);
+                trial.faults.push(FaultWindow { what, node, from_s, to_s, impact: None });
             }
         }
         answer(&info, &trials).sure
     };
     assert!(sure("always", &["disk lying"]).contains("No node was killed"));
     assert!(sure("never", &["stop", "stop"]).contains("No node was killed"));
-    assert!(sure("memory", &["kill"]).contains("fewer than W"));
-    for said in [sure("memory", &["kill", "stop"]), sure("always", &["kill"])] {
+    for said in [
+        sure("memory", &["kill", "kill later"]),
+        sure("never or never with btree: what", &["kill"]),
+        sure("never", &["kill", "kill", "disk lying later", "disk lying later"]),
+    ] {
+        assert!(said.contains("fewer than W") && !said.contains("survive"), "{said}");
+    }
+    let lying = sure("always", &["kill", "kill", "disk lying", "disk lying"]);
+    for said in [sure("memory", &["kill", "stop"]), sure("always", &["kill"]), lying] {
         assert!(!said.contains("at risk"), "{said}");
     }
 }
@@ -161,4 +169,27 @@ fn failures_that_differ_by_chance_leave_a_median_to_be_compared() {
     };
     let is_doubted = |first| sentence(first).contains("but more failed");
     assert_eq!([4_110, 4_400].map(is_doubted), [false, true], "{}", sentence(4_400));
+}
+
+#[test]
+fn one_copy_beside_a_partition_is_said_to_be_in_reach_of_clients() {
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in &mut trials {
+        let (what, node) = ("partition".into(), "n1".into());
+        trial.faults = vec![FaultWindow { what, node, from_s: 0.2, to_s: 0.5, impact: None }];
+    }
+    assert!(asked("{where: []}", &trials).sure.contains("clients reach each node"));
+    trials.retain(|trial| trial.cell.r > 1);
+    assert!(!asked("{where: []}", &trials).sure.contains("clients reach each node"));
+}
+
+#[test]
+fn none_against_some_blames_a_busy_machine_if_too_few_trials_were_calm() {
+    let mut trials = with_failed_reads(|it| if it.r == 1 { 0 } else { 60 });
+    trials.retain(|trial| trial.cell.repeat <= 3 && trial.cell.r < 3);
+    for trial in trials.iter_mut().filter(|it| it.cell.r == 1 && it.cell.repeat == 1) {
+        trial.disturbed = vec!["late".into()];
+    }
+    let found = asked("{lowest: failed, where: []}", &trials);
+    assert!(found.sure.contains("Too few trials of R=1 W=1 were calm"), "{found:?}");
 }
