@@ -134,7 +134,7 @@ impl Note {
     /// Wall clocks may step. After a restart, only the time since `started_us` is certain.
     fn is_due(&self, ctx: &StepContext, started_us: u64) -> bool {
         let [incarnation, us] = self.since;
-        let since_us = if incarnation == ctx.incarnation { us } else { started_us };
+        let since_us = if incarnation == ctx.incarnation { us.max(started_us) } else { started_us };
         // A hundredth more, for the clocks of others may be slower.
         let grace_us = u64::from(ctx.settings.timing.grace_ms()) * 1_010;
         let has_waited = ctx.now.mono_us.saturating_sub(since_us) >= grace_us;
@@ -153,7 +153,7 @@ impl Note {
 
 #[derive(Default)]
 pub(super) struct Collection {
-    /// When the first pass began.
+    /// When the first pass began, since the clock was last known to be ahead.
     started_us: Option<u64>,
     /// When the next pass through all notes begins.
     next_us: u64,
@@ -171,6 +171,7 @@ pub(super) struct Collection {
 impl Collection {
     /// Looks at the next notes.
     pub fn go_on(&mut self, ctx: &mut StepContext) {
+        self.started_us.take_if(|_| ctx.is_ahead);
         let is_busy = self.is_scanning || !self.reading.is_empty() || ctx.is_ahead;
         if is_busy || ctx.now.mono_us < self.next_us || ctx.settings.next.is_some() {
             return;
