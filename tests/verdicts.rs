@@ -187,10 +187,11 @@ fn deaths_that_are_unnoticed_at_the_end_keep_no_bound_on_detection() {
 #[test]
 fn a_last_death_counts_that_is_unnoticed_for_much_longer_than_the_others() {
     let lines = [
-        "load: {mode: none}\nphases: {measure_s: 200}\nmeasure: [detection]",
-        "cluster: {nodes: 5, strategies: {detection: phi_accrual}}",
+        "load: {mode: none}\nphases: {measure_s: 400}\nmeasure: [detection]",
+        "cluster:\n  nodes: 5",
+        "  strategies: {detection: {phi_accrual: {max_interval_ms: 60000, window: 20}}}",
         "faults:\n  - kill: {node: 1, at_s: 1, restart_after_s: 20}",
-        "  - link: {from: 2, delay: constant(80s), at_s: 30}\n  - kill: {node: 2, at_s: 120}",
+        "  - link: {from: 2, loss: 0.9, at_s: 30}\n  - kill: {node: 2, at_s: 330}",
         "expect: undetected_deaths = 0",
     ];
     ends(1, "undetected 4 deaths", &lines);
@@ -777,4 +778,15 @@ measure: [staleness]\nanswer: {highest: rate}
 matrix: {rate: [200, 4000], quorum: [[1, 1], [2, 2]]}";
     ends(0, "of its reads were stale", &[narrow]);
     ends(0, "updates are blind", &[OPEN, "matrix: {strategies.conflict: [lww, vector_clock]}"]);
+}
+
+#[test]
+fn copies_that_a_slow_link_holds_back_die_with_their_sender() {
+    let lines = [
+        OPEN,
+        "cluster: {replication: {r: 1, w: 1}, engine: memory}\nmeasure: [promises]",
+        "expect: durability\nfaults:\n- link: {from: 1, delay: constant(300ms), at_s: 0}",
+        "- kill: {node: 1, at_s: 3.95}",
+    ];
+    ends(1, "Failed: R=1 W=1: lost", &lines);
 }

@@ -33,6 +33,10 @@ impl<E> EventQueue<E> {
         self.heap.pop().map(|entry| (entry.at_us, entry.event))
     }
 
+    pub fn remove(&mut self, is_gone: impl Fn(u64, &E) -> bool) {
+        self.heap.retain(|entry| !is_gone(entry.at_us, &entry.event));
+    }
+
     pub fn count(&self) -> usize {
         self.heap.len()
     }

@@ -15,6 +15,8 @@ use std::collections::BTreeMap;
 pub(super) struct Packet {
     pub header: Header,
     pub messages: Vec<Message>,
+    /// It passed an injected fault: so long before its arrival it leaves its sender.
+    pub travel_us: Option<u64>,
 }
 
 impl Packet {
@@ -184,7 +186,7 @@ impl Network {
     pub fn send(
         &mut self,
         now_us: u64,
-        packet: Packet,
+        mut packet: Packet,
         bytes: impl Fn(&Packet) -> u64,
     ) -> Delivery {
         let index = self.index(packet.header.from, packet.header.to);
@@ -213,6 +215,7 @@ impl Network {
         }
         let mut copies: Vec<u64> = [first_us].into_iter().chain(second_us).collect();
         if let Some(wire) = wire {
+            packet.travel_us = Some(first_us.max(second_us.unwrap_or_default()) - now_us);
             wire.pass(&mut copies, kind, bytes(&packet), random);
         }
         match copies.is_empty() {
@@ -250,6 +253,7 @@ mod tests {
         Packet {
             header,
             messages: vec![Message::Heartbeat { incarnation: 1, hears: 0, unscheduled: false }],
+            travel_us: None,
         }
     }
 

@@ -111,6 +111,11 @@ impl World {
         }
         machine.disk.stop();
         machine.is_formatted &= machine.durability != Durability::Memory;
+        // As on processes, what a fault delays waits in its sender.
+        self.queue.remove(|at_us, event| {
+            matches!(event, SimEvent::Deliver(it) if it.header.from == id
+                && it.travel_us.is_some_and(|us| at_us > self.now_us + us))
+        });
         self.disconnect(id);
         Ok(())
     }

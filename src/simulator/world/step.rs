@@ -64,7 +64,7 @@ impl World {
             return;
         }
         self.log.note(self.now_us, format_args!("{to} gets {packet:?}"));
-        let Packet { header, messages } = packet;
+        let Packet { header, messages, .. } = packet;
         self.step(to, Input::Peer { header, messages });
     }
 
@@ -148,7 +148,7 @@ impl World {
         let now = clock::read(&machine.clock, self.now_us);
         for (to, messages) in self.packets.drain(..) {
             let header = process.node.header(to, now, self.network.number(node, to));
-            let packet = Packet { header, messages };
+            let packet = Packet { header, messages, travel_us: None };
             self.stats.sent(&packet);
             match self.network.send(self.now_us, packet, Packet::bytes) {
                 Delivery::At(at_us, packet) => {
