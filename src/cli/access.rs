@@ -70,6 +70,9 @@ fn nonempty(text: &str) -> Result<String, String> {
 
 fn resolve(text: &str) -> Result<SocketAddr, String> {
     let expected = "expected HOST:PORT, such as 127.0.0.1:7101";
+    if let Some((scheme, _)) = text.split_once("://") {
+        return Err(format!("{expected}, without `{scheme}://`"));
+    }
     let mut found = text.to_socket_addrs().map_err(|error| format!("{expected}: {error}"))?;
     found.next().ok_or_else(|| format!("{expected}: the name has no address"))
 }

@@ -3,13 +3,13 @@
 use super::choices::{Choice, Load, Table};
 use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
-use super::figure::{Figure, hidden_outages};
+use super::figure::Figure;
 use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
 use super::wanted::{Condition, Goal, Limit, figures};
 use crate::report::group::distinct;
 use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
-use crate::report::trial::{Mode, RunInfo, Trial};
+use crate::report::trial::{FaultWindow, Impact, Mode, RunInfo, Trial};
 use crate::report::verdict::is_kind;
 
 const MOSTLY: f64 = 0.8;
@@ -196,10 +196,14 @@ fn slowed_down(
     passing: &[Row],
 ) -> Option<Doubt> {
     let compared = (passing.len() > 1).then_some(&asked.figure);
-    let hidden = Vec::from_iter(compared.into_iter().chain(limits.iter().map(|it| &it.figure)));
+    let hidden = Vec::from_iter(compared.into_iter().chain(latencies(limits)));
     let mut may_win = passing.iter().filter(|it| !it.judged.is_behind());
     let why = may_win.find_map(|it| slowed(choice(table, it)?, &it.loads, &hidden))?;
     Some((format!("No verdict: {why}."), OFFER_A_RATE))
+}
+
+fn latencies(limits: &[Limit]) -> impl Iterator<Item = &Figure> {
+    limits.iter().map(|it| &it.figure).filter(|it| matches!(it, Figure::Latency { .. }))
 }
 
 fn slowed(choice: &Choice<'_>, loads: &[usize], figures: &[&Figure]) -> Option<String> {
@@ -210,12 +214,14 @@ fn slowed(choice: &Choice<'_>, loads: &[usize], figures: &[&Figure]) -> Option<S
 
 /// A closed loop has paid for a stall only as far as the trial went.
 fn still_down(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
-    let is_down = |trial: &&&Trial| matches!(hidden_outages(trial), (s, true) if s >= 0.5);
+    let goes_on = |it: &Impact| it.outage_goes_on && it.longest_outage_s >= 0.1;
+    let is_late = |it: &FaultWindow| it.from_s > 0.1 && it.impact.as_ref().is_some_and(goes_on);
+    let is_down = |it: &&&Trial| it.cell.mode.is_closed() && it.faults.iter().any(is_late);
     let is_mostly = |all: &Vec<&Trial>| 2 * all.iter().filter(is_down).count() > all.len();
     let may_win = passing.iter().filter(|it| is_of_rates(asked) && !it.judged.is_behind());
     let down = may_win.filter_map(|it| choice(table, it)).find(|it| it.at.iter().any(is_mostly))?;
     let sentence = format!("No verdict: {} had an outage that outlasted the trial.", down.name);
-    (passing.len() > 1).then_some((sentence, "Let the trial go on for longer after its faults."))
+    (passing.len() > 1).then_some((sentence, "End the fault earlier, or begin it at 0."))
 }
 
 /// The same for `expect`.
@@ -232,7 +238,7 @@ pub(super) fn hidden_miss(
         Some(stalled(&choice.name, share, hidden))
     });
     let loads = Vec::from_iter(0..choice.at.len());
-    let figures = Vec::from_iter(limits.iter().map(|it| &it.figure));
+    let figures = Vec::from_iter(latencies(limits));
     let why = long.or_else(|| slowed(choice, &loads, &figures))?;
     let what = format!("not shown, since {why}; offer a `rate`");
     Some(Failure { what, is_certain: true, ..Failure::default() })

@@ -112,7 +112,12 @@ impl Figure {
     /// A client that waits asks nothing, so the slow times of a fault get too few requests.
     pub fn is_hidden_in(&self, trials: &[&Trial]) -> bool {
         let hides = |it: &&Trial| it.cell.mode.is_closed() && !it.faults.is_empty();
-        matches!(self, Figure::Latency { .. }) && trials.iter().any(hides)
+        let is_share =
+            self.is_of_failures() || matches!(self, Figure::Measure(it) if it.unit == "share");
+        let has_some = |it: &&Trial| is_share && self.of(it) > Some(0.0);
+        trials
+            .iter()
+            .any(|it| hides(it) && (matches!(self, Figure::Latency { .. }) || has_some(it)))
     }
 
     /// Whether it depends on what else the machine does.

@@ -140,18 +140,26 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     };
     let is_in_memory = has("memory") || has("with btree") || faults().any(lies);
     let is_lax = has("never") || has("interval");
-    let note = if trials.iter().all(are_enough) || !is_in_memory && !is_lax {
-        return None;
-    } else if !faults().any(|it| is_kill(it) || has("memory") && it.ends_a_node()) {
-        "No node was killed, so writes that were only in memory were not at risk."
-    } else if is_in_memory {
-        "Where fewer than W nodes lost what they had not synchronised at the same time, such \
-         writes were hardly at risk."
-    } else {
-        "A kill is no power failure: writes that were not synchronised survive it, but would not \
-         survive that."
-    };
-    Some(note.to_string())
+    if !faults().any(|it| is_kill(it) || has("memory") && it.ends_a_node()) {
+        let note = "No node was killed, so writes that were only in memory were not at risk.";
+        return (is_in_memory || is_lax).then(|| note.to_string());
+    }
+    let mut policies = info.provenance.durability.split(" or ");
+    let is_in_files = policies.any(|it| {
+        (it.starts_with("never") || it.starts_with("interval")) && !it.contains("with btree")
+    });
+    let is_honest = |it: &Trial| it.faults.iter().any(is_kill) && !it.faults.iter().any(lies);
+    let except = if has("memory") || has("with btree") { " with `lsm` and `hash`," } else { "" };
+    let survive = (is_in_files && trials.iter().any(is_honest)).then(|| {
+        format!(
+            "A kill is no power failure:{except} writes that were not synchronised survive it, but \
+             would not survive that."
+        )
+    });
+    let too_few = "Where fewer than W nodes lost what they had not synchronised at the same time, \
+                   such writes were hardly at risk.";
+    let too_few = (is_in_memory && !trials.iter().all(are_enough)).then(|| too_few.to_string());
+    survive.into_iter().chain(too_few).reduce(|one, two| format!("{one} {two}"))
 }
 
 /// Whether a fault lasts when another one begins. Faults of one instant begin in turn.

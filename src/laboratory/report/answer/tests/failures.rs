@@ -37,6 +37,12 @@ fn a_closed_loop_beside_a_fault_ranks_no_latency_and_keeps_no_limit() {
         let sentence = asked(wanted, &trials).sentence;
         assert!(sentence.contains("hides what faults do to the read p"), "{wanted}: {sentence}");
     }
+    let is_hidden = |trials: &[Trial]| {
+        asked("{lowest: failed, where: []}", trials).sentence.contains("to the share")
+    };
+    assert!(!is_hidden(&trials), "none is none at any rate");
+    trials.iter_mut().for_each(|trial| trial.operations[0].outcomes.failed = 5);
+    assert!(is_hidden(&trials), "a slow time gets too few of them");
 }
 
 #[test]
@@ -137,11 +143,13 @@ fn writes_in_memory_are_at_risk_only_if_w_nodes_forget_them() {
     assert!(sure("never", &["stop", "stop"]).contains("No node was killed"));
     for said in [
         sure("memory", &["kill", "kill later"]),
-        sure("never or never with btree: what", &["kill"]),
+        sure("always or never with btree: what", &["kill"]),
         sure("never", &["kill", "kill", "disk lying later", "disk lying later"]),
     ] {
         assert!(said.contains("fewer than W") && !said.contains("survive"), "{said}");
     }
+    let mixed = sure("never or never with btree: what", &["kill", "kill"]);
+    assert!(mixed.contains("no power failure: with `lsm` and `hash`, writes"), "{mixed}");
     let lying = sure("always", &["kill", "kill", "disk lying", "disk lying"]);
     for said in [sure("memory", &["kill", "stop"]), sure("always", &["kill"]), lying] {
         assert!(!said.contains("at risk"), "{said}");
@@ -153,11 +161,14 @@ fn a_closed_loop_that_ends_in_an_outage_wins_no_rate() {
     let mut trials = trials(3, [1.0; 3]);
     for trial in &mut trials {
         trial.cell.mode = Mode::Closed { outstanding: 4 };
-        let impact = Some(Impact { stalled_s: 2.0, outage_goes_on: true, ..Impact::default() });
+        let impact =
+            Some(Impact { longest_outage_s: 0.3, outage_goes_on: true, ..Impact::default() });
         let (what, node) = ("kill".into(), "n1".into());
         trial.faults = vec![FaultWindow { what, node, from_s: 0.5, to_s: 1.0, impact }];
     }
     assert!(asked("{highest: rate, where: []}", &trials).sentence.contains("outlasted the trial"));
+    trials.iter_mut().for_each(|trial| trial.faults[0].from_s = 0.0);
+    assert!(!asked("{highest: rate, where: []}", &trials).sentence.contains("outlasted"));
 }
 
 #[test]
