@@ -47,6 +47,9 @@ const DRIFT_ONE_IN: u64 = 1_000;
 /// What a peer's wall clock showed counts for this long.
 const RECENT_US: u64 = 10_000_000;
 
+/// The same for a node that is ahead. Those who ignore it send it nothing but gossip.
+const REMEMBERED_US: u64 = 600_000_000;
+
 /// A peer that has taken nothing from this node for so long may be ignoring it.
 const PROMPT_US: u64 = 1_200_000;
 
@@ -258,8 +261,9 @@ impl PeerClocks {
         // What came before a freeze, or waited through it, is older than it seems. Who is alive
         // speaks again soon.
         let has_just_woken = now.mono_us.saturating_sub(self.woken_us) <= PROMPT_US;
+        let recent_us = if is_ahead { REMEMBERED_US } else { RECENT_US };
         let is_recent = |peer: &PeerClock| {
-            now.mono_us.saturating_sub(peer.received_us) <= RECENT_US
+            now.mono_us.saturating_sub(peer.received_us) <= recent_us
                 && (has_just_woken || peer.received_us > self.woken_us + FREEZE_US as u64)
         };
         let takes_all = is_ahead && !self.clocks.values().any(is_recent);

@@ -28,6 +28,7 @@ use super::purpose::Purpose;
 use super::{ClientRequest, FollowUp, UNTRACKED, conclude};
 use crate::Branch;
 use crate::quorum::Quorum;
+use crate::readiness::CLOCK_AHEAD;
 use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
 use crate::wheel::TICK_US;
@@ -380,7 +381,15 @@ impl Read {
             Some(record) => ctx.resolver.answer(record, ctx.wall_ms()),
             None => Answer::default(),
         };
+        let looks_expired = |record: &Record| {
+            record.siblings().any(|it| it.payload.is_some() && it.live_at(ctx.wall_ms()).is_none())
+        };
         match self.purpose {
+            Purpose::Reply if ctx.is_ahead && self.merged.as_ref().is_some_and(looks_expired) => {
+                let what = format!("a value may only seem expired: {CLOCK_AHEAD}");
+                let reply = Reply::Failed(Failure::Overloaded { what });
+                conclude(ctx, self.client.tag, self.client.kind, reply);
+            }
             Purpose::Reply => {
                 conclude(ctx, self.client.tag, self.client.kind, Reply::Read(answer));
             }

@@ -39,7 +39,7 @@ pub fn collect(
     place: &Bytes,
     hash: u64,
 ) {
-    if latch.record.as_ref().map_or(0, |_| latch.hash) != hash {
+    if latch.record.as_ref().map_or(0, |_| latch.hash) != hash || ctx.is_ahead {
         return;
     }
     ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) });
