@@ -790,3 +790,37 @@ fn copies_that_a_slow_link_holds_back_die_with_their_sender() {
     ];
     ends(1, "Failed: R=1 W=1: lost", &lines);
 }
+
+#[test]
+fn a_closed_loop_keeps_no_limit_on_failures_by_asking_less_while_it_fails() {
+    let lines = |limit| {
+        format!(
+            "load: {{mode: closed, outstanding: 2}}\nphases: {{warm_up_s: 0, measure_s: 2}}\n\
+             cluster: {{timing: {{write_timeout_ms: 20}}}}\nexpect: failed < {limit}\n\
+             faults: [link: {{delay: constant(20ms), at_s: 0.5, for_s: 1}}]"
+        )
+    };
+    ends(1, "hides what faults do to the share of failed", &[&lines("9%")]);
+    ends(0, "This is a closed loop", &[&lines("60%")]);
+}
+
+#[test]
+fn the_replay_of_a_simulation_says_that_it_is_the_same() {
+    let folder = tempfile::tempdir().unwrap();
+    let faults = "faults: [kill: {node: 1, at_s: 1}]\nmeasure: [promises]\nrepeats: 2";
+    experiment(folder.path(), &format!("{BASE}{OPEN}\n{faults}")).output().unwrap();
+    let mut replay = Command::new(PROGRAM);
+    let output = replay.args(["replay", "results/x"]).current_dir(&folder).output().unwrap();
+    let text = String::from_utf8_lossy(&output.stdout);
+    assert!(text.contains("Reproduced: each of 2 trials"), "{text}{}", stderr(&output));
+}
+
+#[test]
+fn a_rival_that_is_far_slower_loses_whether_or_not_it_missed_a_limit() {
+    let lines = [
+        "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 5}\nrepeats: 4",
+        "network: {delay: constant(5ms)}\nmatrix: {quorum: [[1, 1], [2, 2]]}",
+        "faults: [{kill: {node: 1, at_s: 1}}, {kill: {node: 2, at_s: 1}}]\nanswer: {highest: rate}",
+    ];
+    ends(0, "R=1 W=1 is the only one", &lines);
+}

@@ -34,6 +34,15 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     };
     let found = difference(&before, summary.run(), &[]).map_err(|message| anyhow!(message))?;
     let width = text::terminal_width().unwrap_or(120).max(80);
-    print(format!("{}\n{}", found.text(width), summary.answer_text(width)))?;
+    let (old, new) = (&before.trials, &summary.run().trials);
+    let is_same = old.len() == new.len()
+        && old.iter().zip(new).all(|(a, b)| {
+            (&a.operations, &a.measures, &a.faults) == (&b.operations, &b.measures, &b.faults)
+        });
+    let compared = match is_same {
+        true => format!("Reproduced: each of {} trials gave the same figures.\n", new.len()),
+        false => found.text(width),
+    };
+    print(format!("{compared}\n{}", summary.answer_text(width)))?;
     Ok(code)
 }

@@ -207,6 +207,10 @@ impl<'a> Table<'a> {
         self.loads.iter().all(|load| matches!(load.mode, Mode::Open { .. }))
     }
 
+    pub fn is_closed(&self) -> bool {
+        self.loads.iter().all(|load| load.mode.is_closed())
+    }
+
     pub fn are_open(&self, loads: &[usize]) -> bool {
         loads.iter().all(|load| matches!(self.loads[*load].mode, Mode::Open { .. }))
     }

@@ -196,32 +196,59 @@ fn slowed_down(
     passing: &[Row],
 ) -> Option<Doubt> {
     let compared = (passing.len() > 1).then_some(&asked.figure);
-    let hidden = Vec::from_iter(compared.into_iter().chain(latencies(limits)));
     let mut may_win = passing.iter().filter(|it| !it.judged.is_behind());
-    let why = may_win.find_map(|it| slowed(choice(table, it)?, &it.loads, &hidden))?;
+    let why = may_win.find_map(|it| slowed(choice(table, it)?, &it.loads, compared, limits))?;
     Some((format!("No verdict: {why}."), OFFER_A_RATE))
 }
 
-fn latencies(limits: &[Limit]) -> impl Iterator<Item = &Figure> {
-    limits.iter().map(|it| &it.figure).filter(|it| matches!(it, Figure::Latency { .. }))
+fn slowed(
+    choice: &Choice<'_>,
+    loads: &[usize],
+    compared: Option<&Figure>,
+    limits: &[Limit],
+) -> Option<String> {
+    let cells = || loads.iter().map(|load| &choice.at[*load]);
+    let is_hidden = |it: &&Figure| cells().any(|trials| it.is_hidden_in(trials));
+    let failed = |trials: &Vec<&Trial>| {
+        number::median(&Vec::from_iter(trials.iter().map(|it| failed_in_time(it))))
+    };
+    let may_break = |it: &&Limit| match &it.figure {
+        Figure::Latency { .. } => true,
+        figure => figure.is_of_failures() && cells().any(|all| failed(all) > Some(it.value)),
+    };
+    let limited = limits.iter().filter(may_break).map(|it| &it.figure);
+    let figure = compared.into_iter().chain(limited).find(is_hidden)?.title();
+    Some(format!("a closed loop hides what faults do to the {figure}"))
 }
 
-fn slowed(choice: &Choice<'_>, loads: &[usize], figures: &[&Figure]) -> Option<String> {
-    let is_hidden = |it: &&&Figure| loads.iter().any(|load| it.is_hidden_in(&choice.at[*load]));
-    let figure = figures.iter().find(is_hidden)?.title();
-    Some(format!("a closed loop hides what faults do to the {figure}"))
+/// The share of operations that faults would fail if these were asked evenly over time.
+fn failed_in_time(trial: &Trial) -> f64 {
+    let window = |it: &FaultWindow| {
+        let during = it.impact.as_ref()?.during;
+        let share = during.lost as f64 / (during.lost + during.acknowledged).max(1) as f64;
+        Some((it.from_s, it.to_s.min(trial.measured_s), share))
+    };
+    let mut windows: Vec<_> = trial.faults.iter().filter_map(window).collect();
+    windows.sort_by(|a, b| a.0.total_cmp(&b.0));
+    // Faults may overlap.
+    let add = |(sum, end): (f64, f64), (from, to, share): (f64, f64, f64)| {
+        (sum + share * (to - from.max(end)).max(0.0), to.max(end))
+    };
+    windows.into_iter().fold((0.0, 0.0), add).0 / trial.measured_s
 }
 
 /// A closed loop has paid for a stall only as far as the trial went.
 fn still_down(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt> {
-    let goes_on = |it: &Impact| it.outage_goes_on && it.longest_outage_s >= 0.1;
-    let is_late = |it: &FaultWindow| it.from_s > 0.1 && it.impact.as_ref().is_some_and(goes_on);
-    let is_down = |it: &&&Trial| it.cell.mode.is_closed() && it.faults.iter().any(is_late);
+    let is_down = |trial: &&&Trial| {
+        let is_late = |it: &Impact| (0.1..0.95 * trial.measured_s).contains(&it.longest_outage_s);
+        let mut impacts = trial.faults.iter().filter_map(|it| it.impact.as_ref());
+        trial.cell.mode.is_closed() && impacts.any(|it| it.outage_goes_on && is_late(it))
+    };
     let is_mostly = |all: &Vec<&Trial>| 2 * all.iter().filter(is_down).count() > all.len();
     let may_win = passing.iter().filter(|it| is_of_rates(asked) && !it.judged.is_behind());
     let down = may_win.filter_map(|it| choice(table, it)).find(|it| it.at.iter().any(is_mostly))?;
     let sentence = format!("No verdict: {} had an outage that outlasted the trial.", down.name);
-    (passing.len() > 1).then_some((sentence, "End the fault earlier, or begin it at 0."))
+    (passing.len() > 1).then_some((sentence, "Let the store recover in time, or offer a `rate`."))
 }
 
 /// The same for `expect`.
@@ -238,8 +265,7 @@ pub(super) fn hidden_miss(
         Some(stalled(&choice.name, share, hidden))
     });
     let loads = Vec::from_iter(0..choice.at.len());
-    let figures = Vec::from_iter(latencies(limits));
-    let why = long.or_else(|| slowed(choice, &loads, &figures))?;
+    let why = long.or_else(|| slowed(choice, &loads, None, limits))?;
     let what = format!("not shown, since {why}; offer a `rate`");
     Some(Failure { what, is_certain: true, ..Failure::default() })
 }

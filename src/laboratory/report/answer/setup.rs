@@ -82,15 +82,15 @@ pub(super) fn closed_latencies(answer: &Answer, info: &RunInfo, all: &[Trial]) -
     let goal = info.answer.clone().unwrap_or_default().goal().ok()?;
     let limits = goal.conditions.iter().flat_map(|it| it.limits(&info.targets));
     let mut figures = limits.chain(super::expect::limits(info)).map(|it| it.figure);
-    let is_latency = |it: &Figure| matches!(it, Figure::Latency { .. });
-    let has_faults = all.iter().any(|trial| !trial.faults.is_empty());
-    // Without a cost to compare, a run that asks nothing compares a latency.
-    let is_compared = is_latency(&goal.figure) || answer.figure != goal.figure.words();
+    let is_diluted = |it: Figure| matches!(it, Figure::Latency { .. }) || it.is_of_failures();
+    // CPU has a note of its own.
+    let is_compared = answer.outcome != Outcome::Passed
+        && [Figure::Rate, Figure::Cpu].iter().all(|it| it.words() != answer.figure);
     let counts = matches!(answer.outcome, Outcome::Best | Outcome::Undecided | Outcome::Passed)
         && !answer.sentence.contains("closed loop")
-        && (is_compared || figures.any(|it| is_latency(&it) || has_faults && it.is_of_failures()));
+        && (is_compared || figures.any(is_diluted));
     let note = "This is a closed loop, which asks less while the store is slow; at an offered \
-                `rate`, latencies and failures may be higher, and rank otherwise.";
+                `rate`, figures may be worse, and rank otherwise.";
     (counts && all.iter().any(|it| it.cell.mode.is_closed())).then(|| note.to_string())
 }
 
@@ -127,11 +127,13 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     let faults = || trials.iter().flat_map(|trial| &trial.faults);
     let is_kill = |it: &FaultWindow| it.what.starts_with("kill");
     let lies = |it: &FaultWindow| it.what.contains("lying");
+    let lies_then = |trial: &Trial, kill: &FaultWindow| {
+        trial.faults.iter().any(|disk| lies(disk) && disk.node == kill.node && covers(disk, kill))
+    };
     let forgets = |trial: &Trial, it: &FaultWindow| {
-        let lies_then = |disk: &FaultWindow| lies(disk) && disk.node == it.node && covers(disk, it);
         // A node that is stopped synchronises its disk first.
         has("memory") && it.ends_a_node()
-            || is_kill(it) && (has("with btree") || trial.faults.iter().any(lies_then))
+            || is_kill(it) && (has("with btree") || lies_then(trial, it))
     };
     let are_enough = |trial: &Trial| {
         let dead = || trial.faults.iter().filter(|it| forgets(trial, it));
@@ -148,8 +150,8 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     let is_in_files = policies.any(|it| {
         (it.starts_with("never") || it.starts_with("interval")) && !it.contains("with btree")
     });
-    let is_honest = |it: &Trial| it.faults.iter().any(is_kill) && !it.faults.iter().any(lies);
-    let except = if has("memory") || has("with btree") { " with `lsm` and `hash`," } else { "" };
+    let is_honest = |it: &Trial| it.faults.iter().any(|kill| is_kill(kill) && !lies_then(it, kill));
+    let except = if is_in_memory { " with `lsm` or `hash` on an honest disk," } else { "" };
     let survive = (is_in_files && trials.iter().any(is_honest)).then(|| {
         format!(
             "A kill is no power failure:{except} writes that were not synchronised survive it, but \

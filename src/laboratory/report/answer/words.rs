@@ -90,7 +90,7 @@ fn is_behind(found: &Findings<'_>, first: &Row, row: &Row) -> bool {
     let sign = if found.goal.order == Order::Highest { -1.0 } else { 1.0 };
     let level = ALPHA / (found.rows.len() - 1) as f64;
     let mut by_load = row.judged.values.iter().zip(&first.judged.values);
-    !super::decide::is_of_rates(found.goal)
+    (!super::decide::is_of_rates(found.goal) || found.table.is_closed())
         && by_load.all(|(own, best)| sign * (own - best) > 0.0)
         && super::fairness::compare(&found.goal.figure, row, first)
             .is_some_and(|it| sign * it.difference > 0.0 && it.p() <= level)

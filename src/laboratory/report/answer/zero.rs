@@ -45,7 +45,7 @@ pub(super) fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -
             ("none".to_string(), "had none, and each of all others had some")
         }
         true => (value(figure, first), "that counts had none, and each of all others had some"),
-        false => (value(figure, first), "was over twice as good as any other"),
+        false => (value(figure, first), "beat all others by more than a factor of 2"),
     };
     let sentence =
         format!("{name} {}: {own}. {other}: {}.", is_the_best(found), value(figure, next));

@@ -146,10 +146,10 @@ fn writes_in_memory_are_at_risk_only_if_w_nodes_forget_them() {
         sure("always or never with btree: what", &["kill"]),
         sure("never", &["kill", "kill", "disk lying later", "disk lying later"]),
     ] {
-        assert!(said.contains("fewer than W") && !said.contains("survive"), "{said}");
+        assert!(said.contains("fewer than W") && !said.contains("failure: writes"), "{said}");
     }
     let mixed = sure("never or never with btree: what", &["kill", "kill"]);
-    assert!(mixed.contains("no power failure: with `lsm` and `hash`, writes"), "{mixed}");
+    assert!(mixed.contains("no power failure: with `lsm` or `hash`"), "{mixed}");
     let lying = sure("always", &["kill", "kill", "disk lying", "disk lying"]);
     for said in [sure("memory", &["kill", "stop"]), sure("always", &["kill"]), lying] {
         assert!(!said.contains("at risk"), "{said}");
@@ -167,7 +167,9 @@ fn a_closed_loop_that_ends_in_an_outage_wins_no_rate() {
         trial.faults = vec![FaultWindow { what, node, from_s: 0.5, to_s: 1.0, impact }];
     }
     assert!(asked("{highest: rate, where: []}", &trials).sentence.contains("outlasted the trial"));
-    trials.iter_mut().for_each(|trial| trial.faults[0].from_s = 0.0);
+    trials.iter_mut().for_each(|trial| {
+        trial.faults[0].impact.as_mut().unwrap().longest_outage_s = trial.measured_s;
+    });
     assert!(!asked("{highest: rate, where: []}", &trials).sentence.contains("outlasted"));
 }
 
