@@ -47,8 +47,8 @@ const DRIFT_ONE_IN: u64 = 1_000;
 /// What a peer's wall clock showed counts for this long.
 const RECENT_US: u64 = 10_000_000;
 
-/// The same for a node that is ahead. Those who ignore it send it nothing but gossip.
-const REMEMBERED_US: u64 = 600_000_000;
+/// The same of a witness. Those who ignore a fast node send it nothing but gossip.
+const WITNESS_US: u64 = 600_000_000;
 
 /// A peer that has taken nothing from this node for so long may be ignoring it.
 const PROMPT_US: u64 = 1_200_000;
@@ -88,6 +88,8 @@ struct PeerClock {
     echo_us: u64,
     /// Since when its batches come without a gap, and name nothing that it has heard of late.
     deaf_us: Option<u64>,
+    /// Its clock was behind while this node took its own to be ahead.
+    is_witness: bool,
     received: Received,
     /// The batch that showed that the peer's clock had stood still. Earlier ones may be old.
     woken_at: u64,
@@ -255,20 +257,21 @@ impl PeerClocks {
         }
     }
 
-    /// Of the peers that were heard of late, how many have a wall clock that is more than `by_us`
-    /// behind this node's, and how many there are. If `is_ahead` and there is none, all count.
-    pub fn behind(&self, now: crate::Now, by_us: u64, is_ahead: bool) -> (usize, usize) {
+    /// Whether most peers that were heard of late have a wall clock that is more than `by_us`
+    /// behind this node's. If `is_ahead` and there is none, all count. Who else is heard changes
+    /// nothing while each witness is still behind.
+    pub fn are_behind(&mut self, now: crate::Now, by_us: u64, is_ahead: bool) -> bool {
         // What came before a freeze, or waited through it, is older than it seems. Who is alive
         // speaks again soon.
         let has_just_woken = now.mono_us.saturating_sub(self.woken_us) <= PROMPT_US;
-        let recent_us = if is_ahead { REMEMBERED_US } else { RECENT_US };
+        let is_fresh = |peer: &PeerClock| peer.received_us > self.woken_us + FREEZE_US as u64;
         let is_recent = |peer: &PeerClock| {
-            now.mono_us.saturating_sub(peer.received_us) <= recent_us
-                && (has_just_woken || peer.received_us > self.woken_us + FREEZE_US as u64)
+            now.mono_us.saturating_sub(peer.received_us) <= RECENT_US
+                && (has_just_woken || is_fresh(peer))
         };
         let takes_all = is_ahead && !self.clocks.values().any(is_recent);
-        let recent = self.clocks.values().filter(|peer| takes_all || is_recent(peer));
-        let is_behind = |peer: &&PeerClock| {
+        let counts = |peer: &PeerClock| takes_all || is_recent(peer);
+        let is_behind = |peer: &PeerClock| {
             // A batch that was late says nothing of the clock. But only round trips tell how late
             // it was, and peers ignore a node that is ahead.
             let is_ignored = peer.deaf_us.is_some_and(|us| peer.received_us >= us + STEADY_US);
@@ -284,7 +287,18 @@ impl PeerClocks {
             let shows_us = peer.wall_us.saturating_add_signed(passed_us);
             shows_us.saturating_add(by_us) < now.wall_us
         };
-        (recent.clone().filter(is_behind).count(), recent.count())
+        let heard = self.clocks.values().filter(|peer| counts(peer));
+        let (behind, heard) = (heard.clone().filter(|peer| is_behind(peer)).count(), heard.count());
+        let is_remembered = |it: &&PeerClock| now.mono_us <= it.received_us + WITNESS_US;
+        let mut witnesses = self.clocks.values().filter(|it| it.is_witness).filter(is_remembered);
+        let stands = witnesses.clone().next().is_some() && witnesses.all(is_behind);
+        // A single peer may as well be wrong itself.
+        let are_behind = stands || (is_ahead || behind >= 2) && 2 * behind > heard;
+        for peer in self.clocks.values_mut() {
+            let is_new = are_behind && is_recent(peer) && is_fresh(peer) && is_behind(peer);
+            peer.is_witness = is_new || stands && peer.is_witness;
+        }
+        are_behind
     }
 
     pub fn note_voter(&mut self, peer: NodeId, incarnation: u64) {
@@ -317,6 +331,7 @@ impl PeerClock {
             wall_us: 0,
             echo_us: 0,
             deaf_us: None,
+            is_witness: false,
             received,
             woken_at: 0,
         }

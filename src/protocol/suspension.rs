@@ -42,10 +42,8 @@ impl Node {
     /// The others ignore a node whose clock is far ahead. But what it stores meanwhile would
     /// replace their newer writes once the clock is right again.
     pub(super) fn compare_wall_clocks(&mut self, now: Now) {
-        let (behind, heard) = self.peer_clocks.behind(now, self.clock.drift_max_us, self.is_ahead);
-        // A single peer may as well be wrong itself.
-        let is_sure = self.is_ahead || behind >= 2;
-        self.is_ahead = self.settings.limits.clock_check && is_sure && 2 * behind > heard;
+        self.is_ahead = self.settings.limits.clock_check
+            && self.peer_clocks.are_behind(now, self.clock.drift_max_us, self.is_ahead);
     }
 
     /// A hypervisor can freeze a machine together with its monotonic clock. Then only other

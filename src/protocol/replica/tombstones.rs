@@ -39,7 +39,8 @@ pub fn collect(
     place: &Bytes,
     hash: u64,
 ) {
-    if latch.record.as_ref().map_or(0, |_| latch.hash) != hash || ctx.is_ahead {
+    let may_be_live = ctx.is_ahead && !storage::is_copy(place);
+    if latch.record.as_ref().map_or(0, |_| latch.hash) != hash || may_be_live {
         return;
     }
     ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) });
