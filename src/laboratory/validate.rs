@@ -386,11 +386,15 @@ fn history_fits(spec: &Spec, workload: &Workload, wanted: MeasureKind) -> Result
                        `ttl_s`";
         return Err(message.to_string());
     }
-    let record_bytes = workload.least_bytes();
-    if record_bytes < STAMP_BYTES {
+    let updates = workload.share(|it| it.update + it.read_modify_write) > 0.0;
+    let is_field = updates && workload.shrinks_records();
+    let (parts, what) = if is_field { (workload.field_count, "fields") } else { (1, "records") };
+    let bytes = workload.least_bytes() / parts as usize;
+    if bytes < STAMP_BYTES {
+        let or = if is_field { ", or `workload.update: record`" } else { "" };
         return Err(format!(
-            "values of {record_bytes} bytes cannot name their writer; allowed: records of at least \
-             {STAMP_BYTES} bytes"
+            "values of {bytes} bytes cannot name their writer; allowed: {what} of at least \
+             {STAMP_BYTES} bytes{or}"
         ));
     }
     let asks_all = spec.cluster.replication.read_fanout == ReadFanout::All;
