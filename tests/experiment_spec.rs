@@ -965,7 +965,8 @@ fn a_plan_warns_if_it_cannot_choose() {
     assert!(warning("matrix: {nodes: [3, 5]}").contains("there is one choice"));
     assert_eq!(warning("matrix: {quorum: [[1, 1], [2, 2]]}\nrepeats: 3") + &warning(""), "");
     let closed = "load: {mode: closed, outstanding: 4}\nfaults: [kill: {node: 1, at_s: 0}]";
-    assert!(warning(closed).contains("a closed loop hides"));
+    let two = format!("{closed}\nmatrix: {{quorum: [[1, 1], [2, 2]]}}");
+    assert!(warning(&two).contains("a closed loop hides") && warning(closed).is_empty());
     let own_loads = "matrix: {load: [{rate: 300, route: any}, {rate: 600, route: replica}]}";
     assert!(warning(own_loads).contains("no load is offered to all"));
     let of_rates = |lines: &str| {

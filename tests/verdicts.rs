@@ -797,7 +797,8 @@ fn a_closed_loop_keeps_no_limit_on_failures_by_asking_less_while_it_fails() {
         format!(
             "load: {{mode: closed, outstanding: 2}}\nphases: {{warm_up_s: 0, measure_s: 2}}\n\
              cluster: {{timing: {{write_timeout_ms: 20}}}}\nexpect: failed < {limit}\n\
-             faults: [link: {{delay: constant(20ms), at_s: 0.5, for_s: 1}}]"
+             faults:\n- link: {{delay: constant(20ms), at_s: 0.5, for_s: 1}}\n\
+             - clock: {{node: 1, ahead_ms: 1, at_s: 0}}"
         )
     };
     ends(1, "hides what faults do to the share of failed", &[&lines("9%")]);
@@ -823,4 +824,24 @@ fn a_rival_that_is_far_slower_loses_whether_or_not_it_missed_a_limit() {
         "faults: [{kill: {node: 1, at_s: 1}}, {kill: {node: 2, at_s: 1}}]\nanswer: {highest: rate}",
     ];
     ends(0, "R=1 W=1 is the only one", &lines);
+}
+
+#[test]
+fn updates_that_are_too_short_to_be_judged_are_refused() {
+    let folder = tempfile::tempdir().unwrap();
+    let base = BASE.replace("field_count: 1", "field_count: 10");
+    let yaml =
+        format!("{base}{OPEN}\nmeasure: [promises]\nmatrix: {{workload.field_length: [99, 20]}}");
+    let output = experiment(folder.path(), &yaml).output().unwrap();
+    assert!(stderr(&output).contains("allowed: fields of at least 28 bytes"), "{output:?}");
+}
+
+#[test]
+fn a_closed_loop_beside_a_fault_keeps_no_limit_on_stale_reads() {
+    let lines = [
+        "load: {mode: closed, outstanding: 2}\nphases: {warm_up_s: 0, measure_s: 1}",
+        "cluster: {replication: {r: 1, w: 1}}\nmeasure: [staleness]\nexpect: stale_reads < 90%",
+        "faults: [link: {node: 3, delay: constant(20ms), at_s: 0.2, for_s: 0.5}]",
+    ];
+    ends(1, "a closed loop hides what faults do to the stale reads", &lines);
 }

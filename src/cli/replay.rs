@@ -34,7 +34,8 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     };
     let found = difference(&before, summary.run(), &[]).map_err(|message| anyhow!(message))?;
     let width = text::terminal_width().unwrap_or(120).max(80);
-    let (old, new) = (&before.trials, &summary.run().trials);
+    // Both from their files, since JSON may change the last digit of a number.
+    let (old, new) = (&before.trials, &read(&summary.dir)?.trials);
     let is_same = old.len() == new.len()
         && old.iter().zip(new).all(|(a, b)| {
             (&a.operations, &a.measures, &a.faults) == (&b.operations, &b.measures, &b.faults)

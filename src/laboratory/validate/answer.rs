@@ -69,16 +69,16 @@ impl Plan {
         if !is_sought && !share_a_load(self.trials.iter().map(|it| &it.cell)) {
             return Some("note: no load is offered to all choices, so none can win".to_string());
         }
+        if cells.all(|cell| same_choice(cell, first)) {
+            let note = "note: there is one choice, and nothing to compare it with: the other axes \
+                        are loads, at each of which it must do what is asked";
+            return self.spec.matrix.0.iter().any(|it| it.1.len() > 1).then(|| note.to_string());
+        }
         let hides = |it: &Planned| it.cell.mode.is_closed() && !it.faults.is_empty();
         if matches!(figure, Figure::Latency { .. }) && self.trials.iter().any(hides) {
             let note = "note: a closed loop hides what faults do to a latency, so none is ranked: \
                         offer a `rate`, or ask for `highest: rate`";
             return Some(note.to_string());
-        }
-        if cells.all(|cell| same_choice(cell, first)) {
-            let note = "note: there is one choice, and nothing to compare it with: the other axes \
-                        are loads, at each of which it must do what is asked";
-            return self.spec.matrix.0.iter().any(|it| it.1.len() > 1).then(|| note.to_string());
         }
         let least = figure.least_trials();
         ((self.spec.repeats as usize) < least).then(|| {

@@ -5,11 +5,11 @@ use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
 use super::figure::Figure;
 use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
-use super::wanted::{Condition, Goal, Limit, figures};
+use super::wanted::{Condition, Goal, Limit, Relation, figures};
 use crate::report::group::distinct;
 use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
-use crate::report::trial::{FaultWindow, Impact, Mode, RunInfo, Trial};
+use crate::report::trial::{Impact, Mode, RunInfo, Trial};
 use crate::report::verdict::is_kind;
 
 const MOSTLY: f64 = 0.8;
@@ -209,32 +209,38 @@ fn slowed(
 ) -> Option<String> {
     let cells = || loads.iter().map(|load| &choice.at[*load]);
     let is_hidden = |it: &&Figure| cells().any(|trials| it.is_hidden_in(trials));
-    let failed = |trials: &Vec<&Trial>| {
-        number::median(&Vec::from_iter(trials.iter().map(|it| failed_in_time(it))))
-    };
-    let may_break = |it: &&Limit| match &it.figure {
-        Figure::Latency { .. } => true,
-        figure => figure.is_of_failures() && cells().any(|all| failed(all) > Some(it.value)),
+    let may_break = |limit: &&Limit| {
+        let failed = |trials: &Vec<&Trial>| {
+            number::median(&Vec::from_iter(
+                trials.iter().map(|it| failed_in_time(&limit.figure, it)),
+            ))
+        };
+        match limit.figure.is_of_failures() {
+            true => cells().any(|trials| failed(trials) > Some(limit.value)),
+            false => limit.relation != Relation::NearBest,
+        }
     };
     let limited = limits.iter().filter(may_break).map(|it| &it.figure);
     let figure = compared.into_iter().chain(limited).find(is_hidden)?.title();
     Some(format!("a closed loop hides what faults do to the {figure}"))
 }
 
-/// The share of operations that faults would fail if these were asked evenly over time.
-fn failed_in_time(trial: &Trial) -> f64 {
-    let window = |it: &FaultWindow| {
-        let during = it.impact.as_ref()?.during;
-        let share = during.lost as f64 / (during.lost + during.acknowledged).max(1) as f64;
-        Some((it.from_s, it.to_s.min(trial.measured_s), share))
+/// The share of operations that would fail if they were asked evenly over time.
+fn failed_in_time(figure: &Figure, trial: &Trial) -> f64 {
+    let counts = |kind: &str| match figure {
+        Figure::Failed => kind == "all",
+        Figure::FailedOf(wanted) => is_kind(kind, wanted),
+        _ => true,
     };
-    let mut windows: Vec<_> = trial.faults.iter().filter_map(window).collect();
-    windows.sort_by(|a, b| a.0.total_cmp(&b.0));
-    // Faults may overlap.
-    let add = |(sum, end): (f64, f64), (from, to, share): (f64, f64, f64)| {
-        (sum + share * (to - from.max(end)).max(0.0), to.max(end))
+    let of_kind = |kind: &String| {
+        let parts = trial.series.iter().filter(|it| it.kind == *kind).map(|it| {
+            let lost = it.failed + it.unknown;
+            it.length_s * lost as f64 / (lost + it.acknowledged).max(1) as f64
+        });
+        parts.sum::<f64>() / trial.measured_s
     };
-    windows.into_iter().fold((0.0, 0.0), add).0 / trial.measured_s
+    let kinds = distinct(trial.series.iter().map(|it| &it.kind).filter(|it| counts(it)));
+    kinds.into_iter().map(of_kind).fold(0.0, f64::max)
 }
 
 /// A closed loop has paid for a stall only as far as the trial went.

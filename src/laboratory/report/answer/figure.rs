@@ -112,9 +112,7 @@ impl Figure {
     /// A client that waits asks nothing, so the slow times of a fault get too few requests.
     pub fn is_hidden_in(&self, trials: &[&Trial]) -> bool {
         let hides = |it: &&Trial| it.cell.mode.is_closed() && !it.faults.is_empty();
-        let is_share =
-            self.is_of_failures() || matches!(self, Figure::Measure(it) if it.unit == "share");
-        let has_some = |it: &&Trial| is_share && self.of(it) > Some(0.0);
+        let has_some = |it: &&Trial| self.is_share() && self.of(it) > Some(0.0);
         trials
             .iter()
             .any(|it| hides(it) && (matches!(self, Figure::Latency { .. }) || has_some(it)))
@@ -244,11 +242,13 @@ impl Figure {
             .then(|| if self.adds_up() { compare_sums(a, b) } else { compare(a, b) })?
     }
 
+    pub(super) fn is_share(&self) -> bool {
+        self.is_of_failures() || matches!(self, Figure::Measure(it) if it.unit == "share")
+    }
+
     /// Whether it counts events, or is their share. Then only the sum of the trials matters.
     pub(crate) fn adds_up(&self) -> bool {
-        let is_share = matches!(self, Figure::Measure(it) if it.unit == "share");
-        let fails = matches!(self, Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_));
-        is_share || fails || self.counts_violations() || self.is_rare()
+        self.is_share() || self.counts_violations() || self.is_rare()
     }
 
     /// The values whose geometric mean stands for these.

@@ -82,7 +82,7 @@ pub(super) fn closed_latencies(answer: &Answer, info: &RunInfo, all: &[Trial]) -
     let goal = info.answer.clone().unwrap_or_default().goal().ok()?;
     let limits = goal.conditions.iter().flat_map(|it| it.limits(&info.targets));
     let mut figures = limits.chain(super::expect::limits(info)).map(|it| it.figure);
-    let is_diluted = |it: Figure| matches!(it, Figure::Latency { .. }) || it.is_of_failures();
+    let is_diluted = |it: Figure| matches!(it, Figure::Latency { .. }) || it.is_share();
     // CPU has a note of its own.
     let is_compared = answer.outcome != Outcome::Passed
         && [Figure::Rate, Figure::Cpu].iter().all(|it| it.words() != answer.figure);
@@ -90,7 +90,7 @@ pub(super) fn closed_latencies(answer: &Answer, info: &RunInfo, all: &[Trial]) -
         && !answer.sentence.contains("closed loop")
         && (is_compared || figures.any(is_diluted));
     let note = "This is a closed loop, which asks less while the store is slow; at an offered \
-                `rate`, figures may be worse, and rank otherwise.";
+                `rate`, figures may differ, and rank otherwise.";
     (counts && all.iter().any(|it| it.cell.mode.is_closed())).then(|| note.to_string())
 }
 
