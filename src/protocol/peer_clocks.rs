@@ -47,8 +47,8 @@ const DRIFT_ONE_IN: u64 = 1_000;
 /// What a peer's wall clock showed counts for this long.
 const RECENT_US: u64 = 10_000_000;
 
-/// The same of a witness. Those who ignore a fast node send it nothing but gossip.
-const WITNESS_US: u64 = 600_000_000;
+/// The same if it showed this node to be ahead. Such a peer sends it nothing but gossip.
+const REMEMBERED_US: u64 = 600_000_000;
 
 /// A peer that has taken nothing from this node for so long may be ignoring it.
 const PROMPT_US: u64 = 1_200_000;
@@ -89,7 +89,7 @@ struct PeerClock {
     /// Since when its batches come without a gap, and name nothing that it has heard of late.
     deaf_us: Option<u64>,
     /// Its clock was behind while this node took its own to be ahead.
-    is_witness: bool,
+    was_behind: bool,
     received: Received,
     /// The batch that showed that the peer's clock had stood still. Earlier ones may be old.
     woken_at: u64,
@@ -258,8 +258,8 @@ impl PeerClocks {
     }
 
     /// Whether most peers that were heard of late have a wall clock that is more than `by_us`
-    /// behind this node's. If `is_ahead` and there is none, all count. Who else is heard changes
-    /// nothing while each witness is still behind.
+    /// behind this node's. If `is_ahead` and there is none, all count. The result stands while all
+    /// peers that have led to it are still behind.
     pub fn are_behind(&mut self, now: crate::Now, by_us: u64, is_ahead: bool) -> bool {
         // What came before a freeze, or waited through it, is older than it seems. Who is alive
         // speaks again soon.
@@ -289,14 +289,14 @@ impl PeerClocks {
         };
         let heard = self.clocks.values().filter(|peer| counts(peer));
         let (behind, heard) = (heard.clone().filter(|peer| is_behind(peer)).count(), heard.count());
-        let is_remembered = |it: &&PeerClock| now.mono_us <= it.received_us + WITNESS_US;
-        let mut witnesses = self.clocks.values().filter(|it| it.is_witness).filter(is_remembered);
-        let stands = witnesses.clone().next().is_some() && witnesses.all(is_behind);
+        let is_remembered = |it: &&PeerClock| now.mono_us <= it.received_us + REMEMBERED_US;
+        let mut earlier = self.clocks.values().filter(|it| it.was_behind).filter(is_remembered);
+        let stands = earlier.clone().next().is_some() && earlier.all(is_behind);
         // A single peer may as well be wrong itself.
         let are_behind = stands || (is_ahead || behind >= 2) && 2 * behind > heard;
         for peer in self.clocks.values_mut() {
             let is_new = are_behind && is_recent(peer) && is_fresh(peer) && is_behind(peer);
-            peer.is_witness = is_new || stands && peer.is_witness;
+            peer.was_behind = is_new || stands && peer.was_behind;
         }
         are_behind
     }
@@ -331,7 +331,7 @@ impl PeerClock {
             wall_us: 0,
             echo_us: 0,
             deaf_us: None,
-            is_witness: false,
+            was_behind: false,
             received,
             woken_at: 0,
         }

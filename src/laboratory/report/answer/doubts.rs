@@ -188,7 +188,7 @@ fn stalls(
     })
 }
 
-/// Beside a fault, shorter waits hide a latency, too.
+/// Beside a fault, shorter waits hide latencies and shares, too.
 fn slowed_down(
     asked: &Goal,
     table: &Table<'_>,

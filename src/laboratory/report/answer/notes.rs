@@ -82,7 +82,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         setup::no_time_to_converge(answer, trials),
         setup::heartbeats(answer, trials),
         setup::faults_without_load(trials),
-        setup::closed_latencies(answer, info, trials),
+        setup::closed_loop(answer, info, trials),
         of_a_forwarder(answer, trials),
         without_calm_trials(trials),
     ];

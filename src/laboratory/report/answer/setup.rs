@@ -78,7 +78,7 @@ pub(super) fn faults_without_load(trials: &[Trial]) -> Option<String> {
 }
 
 /// Short stalls that no fault explains look like slow requests, and are counted too seldom.
-pub(super) fn closed_latencies(answer: &Answer, info: &RunInfo, all: &[Trial]) -> Option<String> {
+pub(super) fn closed_loop(answer: &Answer, info: &RunInfo, all: &[Trial]) -> Option<String> {
     let goal = info.answer.clone().unwrap_or_default().goal().ok()?;
     let limits = goal.conditions.iter().flat_map(|it| it.limits(&info.targets));
     let mut figures = limits.chain(super::expect::limits(info)).map(|it| it.figure);
