@@ -47,9 +47,6 @@ const DRIFT_ONE_IN: u64 = 1_000;
 /// What a peer's wall clock showed counts for this long.
 const RECENT_US: u64 = 10_000_000;
 
-/// The same if it showed this node to be ahead. Such a peer sends it nothing but gossip.
-const REMEMBERED_US: u64 = 600_000_000;
-
 /// A peer that has taken nothing from this node for so long may be ignoring it.
 const PROMPT_US: u64 = 1_200_000;
 
@@ -257,9 +254,9 @@ impl PeerClocks {
         }
     }
 
-    /// Whether most peers that were heard of late have a wall clock that is more than `by_us`
-    /// behind this node's. If `is_ahead` and there is none, all count. The result stands while all
-    /// peers that have led to it are still behind.
+    /// Whether most peers have a wall clock that is more than `by_us` behind this node's. Those
+    /// count that were heard of late, and those that have led to this result before: they ignore a
+    /// node that is ahead, and send it nothing but gossip. If `is_ahead` and there is none, all do.
     pub fn are_behind(&mut self, now: crate::Now, by_us: u64, is_ahead: bool) -> bool {
         // What came before a freeze, or waited through it, is older than it seems. Who is alive
         // speaks again soon.
@@ -269,8 +266,8 @@ impl PeerClocks {
             now.mono_us.saturating_sub(peer.received_us) <= RECENT_US
                 && (has_just_woken || is_fresh(peer))
         };
-        let takes_all = is_ahead && !self.clocks.values().any(is_recent);
-        let counts = |peer: &PeerClock| takes_all || is_recent(peer);
+        let counts = |peer: &PeerClock| peer.was_behind || is_recent(peer);
+        let takes_all = is_ahead && !self.clocks.values().any(counts);
         let is_behind = |peer: &PeerClock| {
             // A batch that was late says nothing of the clock. But only round trips tell how late
             // it was, and peers ignore a node that is ahead.
@@ -287,16 +284,13 @@ impl PeerClocks {
             let shows_us = peer.wall_us.saturating_add_signed(passed_us);
             shows_us.saturating_add(by_us) < now.wall_us
         };
-        let heard = self.clocks.values().filter(|peer| counts(peer));
+        let heard = self.clocks.values().filter(|peer| takes_all || counts(peer));
         let (behind, heard) = (heard.clone().filter(|peer| is_behind(peer)).count(), heard.count());
-        let is_remembered = |it: &&PeerClock| now.mono_us <= it.received_us + REMEMBERED_US;
-        let mut earlier = self.clocks.values().filter(|it| it.was_behind).filter(is_remembered);
-        let stands = earlier.clone().next().is_some() && earlier.all(is_behind);
         // A single peer may as well be wrong itself.
-        let are_behind = stands || (is_ahead || behind >= 2) && 2 * behind > heard;
+        let are_behind = (is_ahead || behind >= 2) && 2 * behind > heard;
         for peer in self.clocks.values_mut() {
-            let is_new = are_behind && is_recent(peer) && is_fresh(peer) && is_behind(peer);
-            peer.was_behind = is_new || stands && peer.was_behind;
+            let is_known = peer.was_behind || is_recent(peer) && is_fresh(peer);
+            peer.was_behind = are_behind && is_known && is_behind(peer);
         }
         are_behind
     }
