@@ -793,16 +793,39 @@ fn copies_that_a_slow_link_holds_back_die_with_their_sender() {
 
 #[test]
 fn a_closed_loop_keeps_no_limit_on_failures_by_asking_less_while_it_fails() {
-    let lines = |limit| {
+    let lines = [
+        "load: {mode: closed, outstanding: 2}\nphases: {warm_up_s: 0, measure_s: 2}",
+        "cluster: {timing: {write_timeout_ms: 20}}\nexpect: failed < 9%",
+        "faults:\n- link: {delay: constant(20ms), at_s: 0.5, for_s: 1}",
+        "- clock: {node: 1, ahead_ms: 1, at_s: 0}",
+    ];
+    ends(1, "hides what faults do to the share of failed", &lines);
+}
+
+#[test]
+fn a_closed_loop_keeps_a_limit_on_failures_only_if_they_took_little_of_its_time() {
+    let lines = |faults: &str| {
         format!(
             "load: {{mode: closed, outstanding: 2}}\nphases: {{warm_up_s: 0, measure_s: 2}}\n\
-             cluster: {{timing: {{write_timeout_ms: 20}}}}\nexpect: failed < {limit}\n\
-             faults:\n- link: {{delay: constant(20ms), at_s: 0.5, for_s: 1}}\n\
-             - clock: {{node: 1, ahead_ms: 1, at_s: 0}}"
+             cluster: {{timing: {{write_timeout_ms: 20, read_timeout_ms: 20}}}}\n\
+             matrix: {{quorum: [[3, 3]]}}\nexpect: failed < 5%\nfaults: [{faults}]"
         )
     };
-    ends(1, "hides what faults do to the share of failed", &[&lines("9%")]);
-    ends(0, "This is a closed loop", &[&lines("60%")]);
+    let loss = |at_s, for_s| format!("link: {{loss: 1, at_s: {at_s}, for_s: {for_s}}}");
+    let often = [0.16, 0.56, 0.96, 1.36].map(|at_s| loss(at_s, 0.08)).join(", ");
+    ends(1, "hides what faults do to the share of failed", &[&lines(&often)]);
+    ends(0, "This is a closed loop", &[&lines(&loss(1.0, 0.005)).replace("5%", "20%")]);
+}
+
+#[test]
+fn a_loser_of_a_closed_loop_is_not_said_to_keep_a_limit_that_its_stalls_hide() {
+    let lines = [
+        "load: {mode: closed, outstanding: 2}\nphases: {warm_up_s: 0, measure_s: 3}\nrepeats: 3",
+        "network: {delay: constant(2ms)}\nmatrix: {quorum: [[1, 1], [1, 3]]}",
+        "faults: [partition: {shape: node, node: 1, at_s: 1, for_s: 1}]",
+        "answer: {highest: rate, where: 'failed < 5%'}",
+    ];
+    ends(0, "that are not ruled out, and kept failed", &lines);
 }
 
 #[test]

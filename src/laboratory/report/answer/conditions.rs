@@ -13,7 +13,8 @@ use crate::report::trial::{Hidden, RunInfo, Trial};
 use std::collections::BTreeMap;
 
 pub(super) const UNTESTED: &str = "not judged, or no operation put it to the test";
-const UNDECIDED: &str = "this load cannot show durability: later writes may hide a loss";
+const UNDECIDED: &str = "this load cannot show durability";
+const HIDDEN: &str = "this load cannot show durability: later writes may hide a loss";
 const ORDER: &str = "Write at a majority without `sloppy`, or choose `vector_clock`";
 const INSERT: &str = "Choose a workload that only inserts, such as `d`";
 /// So many choices that are no answer are named.
@@ -296,10 +297,10 @@ pub(super) fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String
     let gone: u64 = trials.iter().map(|trial| missed_by_all(trial)).sum();
     Some(match hidden.filter(|_| *figure == Figure::Measure(LOST_WRITES))? {
         Hidden::Unread => {
-            format!("after a fault each key was written first, so {UNDECIDED}. {INSERT}")
+            format!("after a fault each key was written first, so {HIDDEN}. {INSERT}")
         }
         Hidden::Covered => {
-            format!("enough nodes forgot data to lose a write, so {UNDECIDED}. {INSERT}")
+            format!("enough nodes forgot data to lose a write, so {HIDDEN}. {INSERT}")
         }
         Hidden::Clocks => {
             format!("a wrong clock can lose writes of this quorum, so {UNDECIDED}. {ORDER}")
@@ -309,7 +310,7 @@ pub(super) fn hidden_losses(figure: &Figure, trials: &[&Trial]) -> Option<String
         }
         Hidden::Missed(reads) => {
             let what = "missed writes that other copies may have";
-            format!("up to {reads} of the reads of a trial {what}, so {UNDECIDED}")
+            format!("up to {reads} of the reads of a trial {what}, so {HIDDEN}")
         }
     })
 }

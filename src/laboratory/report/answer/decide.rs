@@ -90,6 +90,9 @@ pub struct Judged {
     /// Its ratio is open, but each of its trials was worse than each of this clear loser's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trails: Option<String>,
+    /// It missed nothing, but its trials could not show that it meets the conditions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unshown: bool,
 }
 
 /// A condition that a choice did not meet, at the load where most trials missed it.
@@ -228,6 +231,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let precision = if offers_rates { RATE_PRECISION } else { 1.0 };
     let comparisons = compare_to_first(&mut rows, passing, &goal.figure, floor, precision);
     luck::mark_trailing(&mut rows[..passing], &goal);
+    doubts::mark_unshown(&asked, &table, &limits, &mut rows[..passing], info, trials);
     let compared = rows[..passing].iter().flat_map(|row| &row.cells);
     let unlucky = luck::unlucky(&asked, &table, &limits, &rows);
     let findings = Findings {
@@ -417,6 +421,7 @@ fn judge(
         values,
         ratio: None,
         trails: None,
+        is_unshown: false,
         late_at: searched.find_map(|column| late::missed_rate(info, table, choice, limits, column)),
     };
     let all_cells = counted.iter().map(|load| all_values(table, goal, &choice.at[*load])).collect();

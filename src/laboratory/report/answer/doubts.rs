@@ -3,7 +3,7 @@
 use super::choices::{Choice, Load, Table};
 use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
-use super::figure::Figure;
+use super::figure::{Figure, STALL_US};
 use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
 use super::wanted::{Condition, Goal, Limit, Relation, figures};
 use crate::report::group::distinct;
@@ -211,9 +211,8 @@ fn slowed(
     let is_hidden = |it: &&Figure| cells().any(|trials| it.is_hidden_in(trials));
     let may_break = |limit: &&Limit| {
         let failed = |trials: &Vec<&Trial>| {
-            number::median(&Vec::from_iter(
-                trials.iter().map(|it| failed_in_time(&limit.figure, it)),
-            ))
+            let each = trials.iter().filter_map(|it| most_failed(&limit.figure, it));
+            number::median(&Vec::from_iter(each))
         };
         match limit.figure.is_of_failures() {
             true => cells().any(|trials| failed(trials) > Some(limit.value)),
@@ -225,22 +224,15 @@ fn slowed(
     Some(format!("a closed loop hides what faults do to the {figure}"))
 }
 
-/// The share of operations that would fail if they were asked evenly over time.
-fn failed_in_time(figure: &Figure, trial: &Trial) -> f64 {
-    let counts = |kind: &str| match figure {
-        Figure::Failed => kind == "all",
-        Figure::FailedOf(wanted) => is_kind(kind, wanted),
-        _ => true,
-    };
-    let of_kind = |kind: &String| {
-        let parts = trial.series.iter().filter(|it| it.kind == *kind).map(|it| {
-            let lost = it.failed + it.unknown;
-            it.length_s * lost as f64 / (lost + it.acknowledged).max(1) as f64
-        });
-        parts.sum::<f64>() / trial.measured_s
-    };
-    let kinds = distinct(trial.series.iter().map(|it| &it.kind).filter(|it| counts(it)));
-    kinds.into_iter().map(of_kind).fold(0.0, f64::max)
+/// The most that could fail if operations were asked evenly over time. Each failure may stand for
+/// all that its client did not ask during a wait too short to be a stall.
+fn most_failed(figure: &Figure, trial: &Trial) -> Option<f64> {
+    let Mode::Closed { outstanding } = trial.cell.mode else { return figure.of(trial) };
+    let outcomes = trial.operations.iter().map(|it| it.outcomes);
+    let asked: u64 = outcomes.map(|it| it.acknowledged + it.failed + it.unknown).sum();
+    let waits = f64::from(outstanding) * trial.measured_s * 1e6 / f64::from(STALL_US);
+    let share = figure.of(trial)? * (asked as f64 / waits).max(1.0);
+    Some((share + Figure::Outage.of(trial)?).min(1.0))
 }
 
 /// A closed loop has paid for a stall only as far as the trial went.
@@ -274,6 +266,25 @@ pub(super) fn hidden_miss(
     let why = long.or_else(|| slowed(choice, &loads, None, limits))?;
     let what = format!("not shown, since {why}; offer a `rate`");
     Some(Failure { what, is_certain: true, ..Failure::default() })
+}
+
+/// The doubts above look only at choices that may win. This marks the others, which lose whether or
+/// not they keep the limits, if their trials could not show that.
+pub(super) fn mark_unshown(
+    asked: &Goal,
+    table: &Table<'_>,
+    limits: &[Limit],
+    passing: &mut [Row],
+    info: &RunInfo,
+    trials: &[Trial],
+) {
+    for row in passing.iter_mut().skip(1) {
+        let counts =
+            |it: &Choice<'_>, load| it.name == row.judged.name && row.loads.contains(&load);
+        let is_hidden = |it| hidden_miss(table, it, limits, trials).is_some();
+        row.judged.is_unshown = choice(table, row).is_some_and(is_hidden)
+            || untested(None, &asked.conditions, (table, counts), info, trials).is_some();
+    }
 }
 
 /// The latencies and shares of failures whose limits the stalls may have broken.

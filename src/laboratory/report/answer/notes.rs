@@ -63,7 +63,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         tuned(answer, info),
         (info.draws_rings == Some(false)).then(|| ONE_RING.to_string()),
         counters_beside_values(trials),
-        overtaken_reads(answer, trials).filter(|_| answer.outcome != Outcome::Passed),
+        overtaken_reads(answer, trials).filter(|_| info.answer.is_some() || info.expect.is_none()),
         empty_reads(answer, trials),
         conflicts(answer, trials),
         lost_writes(answer, trials)

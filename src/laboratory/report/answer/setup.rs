@@ -51,13 +51,16 @@ pub(super) fn no_time_to_converge(answer: &Answer, trials: &[Trial]) -> Option<S
     let is_asked = answer.figure == diverged.words()
         || answer.choices.iter().any(|it| it.reasons().contains("diverged"))
         || answer.unmet.iter().any(|it| it.contains("diverged"));
-    let is_cut_short = |trial: &Trial| {
-        diverged.of(trial) > Some(0.0)
-            && trial.faults.iter().any(|fault| fault.to_s >= 0.99 * trial.measured_s)
+    let differing = trials.iter().filter(|trial| is_asked && diverged.of(trial) > Some(0.0));
+    let ends = differing.flat_map(|trial| trial.faults.iter().map(|it| trial.measured_s - it.to_s));
+    let when = match ends.reduce(f64::min)? {
+        ..0.05 => "a fault lasts to the end, and the copies are read just after it".to_string(),
+        left_s => format!("the copies are read {left_s:.1} s after the last fault"),
     };
-    let note = "Mind that a fault lasts to the end, and the copies are read just after it. To give \
-                hints and repair some time, end it earlier: `restart_after_s`, or `for_s`.";
-    (is_asked && trials.iter().any(is_cut_short)).then(|| note.to_string())
+    Some(format!(
+        "Mind that {when}. To give hints and repair more time, raise `measure_s`, or end the \
+         fault earlier: `restart_after_s`, or `for_s`."
+    ))
 }
 
 pub(super) fn heartbeats(answer: &Answer, trials: &[Trial]) -> Option<String> {

@@ -136,8 +136,7 @@ fn best(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Said {
     if let Some(sentence) = at_each_load(found) {
         return (Outcome::Best, sentence, sure(found, first, rivals), None);
     }
-    let did = clauses(found);
-    let value = value(&found.goal.figure, first);
+    let (did, value) = (clauses(found), value(&found.goal.figure, first));
     let sentence = match rivals.first().and_then(|row| Some((&row.judged.name, row.judged.ratio?)))
     {
         None if all == 1 && did.is_empty() => format!("{name}: {value}."),
@@ -149,6 +148,9 @@ fn best(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Said {
         Some((next, ratio)) => {
             let that = match (did.is_empty(), passing == all) {
                 (true, _) => format!("of {all} choices"),
+                _ if rivals.iter().any(|it| it.judged.is_unshown) => {
+                    format!("of the {passing} choices that are not ruled out, and {did}")
+                }
                 (false, true) if all == 2 => format!("of 2 choices, which both {did}"),
                 (false, true) => format!("of {all} choices, which all {did}"),
                 (false, false) => format!("of the {passing} choices that {did}"),
@@ -200,7 +202,7 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
         .map(|it| it.name.as_str())
         .collect();
     let did = match clauses(found) {
-        did if did.is_empty() => String::new(),
+        did if did.is_empty() || tied.iter().any(|it| it.is_unshown) => String::new(),
         did if names.len() == 2 => format!("both {did}, and "),
         did => format!("all {did}, and "),
     };

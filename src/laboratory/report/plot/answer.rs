@@ -64,6 +64,7 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
         .skip(1)
         .for_each(|(value, label)| *label = asked.show(*value).replace(" operations", ""));
     let has_doubts = answer.outcome == Outcome::Undecided
+        || answer.choices.iter().any(|it| it.is_unshown)
         || answer.choices.iter().any(|it| !it.failures.is_empty() && !answer.is_out(it));
     let meets = if has_doubts { "met the conditions, or may have" } else { "met the conditions" };
     let kinds = [

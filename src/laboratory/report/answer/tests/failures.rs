@@ -56,7 +56,8 @@ fn copies_that_are_read_just_after_a_fault_are_said_to_have_had_no_time() {
         }
         asked("{where: convergence}", &trials).sure
     };
-    assert_eq!([1.0, 0.2].map(|to_s| sure(to_s).contains("lasts to the end")), [true, false]);
+    assert!(sure(1.0).contains("lasts to the end"));
+    assert!(sure(0.2).contains("read 0.8 s after the last fault"));
 }
 
 #[test]
