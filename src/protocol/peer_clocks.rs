@@ -295,6 +295,11 @@ impl PeerClocks {
         are_behind
     }
 
+    /// A peer that has left no longer counts for [`Self::are_behind`] once it is silent.
+    pub fn has_left(&mut self, peer: NodeId) {
+        self.clocks.entry(peer).and_modify(|clock| clock.was_behind = false);
+    }
+
     pub fn note_voter(&mut self, peer: NodeId, incarnation: u64) {
         let voted = self.voted.entry(peer).or_default();
         *voted = incarnation.max(*voted);
