@@ -99,12 +99,18 @@ async fn count(State(node): State<Arc<NodeHandle>>, mut request: Request, next: 
     let Ok((call, room)) = node.begin(origin.map(|it| Arc::clone(&it.0.0)), bytes) else {
         return Problem::unavailable("too many requests are open").into_response();
     };
-    call.has_body(request.body().size_hint().upper().map_or(usize::MAX, |it| it as usize));
+    let sent = request.body().size_hint().upper().map_or(usize::MAX, |it| it as usize);
+    call.has_body(sent);
     request.extensions_mut().insert(Arc::clone(&call));
-    if request.version() == Version::HTTP_2 {
+    let is_http2 = request.version() == Version::HTTP_2;
+    if is_http2 {
         request = request.map(whole);
     }
-    let (head, body) = next.run(request).await.into_parts();
+    let (mut head, body) = next.run(request).await.into_parts();
+    // A body that was not read ends the connection. The client must not send more on it.
+    if !is_http2 && sent > 0 && matches!(head.status.as_u16(), 400 | 404 | 405 | 413) {
+        head.headers.insert(header::CONNECTION, header::HeaderValue::from_static("close"));
+    }
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
     call.has_body(body.len());
     Response::from_parts(head, tie(Some(room), body).into())
