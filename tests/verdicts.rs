@@ -562,7 +562,8 @@ fn operations_of_the_warm_up_are_no_chances_to_break_a_promise() {
     let slow = "load: {mode: closed, outstanding: 2}\nphases: {warm_up_s: 0.2, measure_s: 2}\n\
                 faults: [{link: {delay: constant(400ms), at_s: 0}}]\nmeasure: [promises]";
     ends(1, "too few reads that could have broken it", &[slow, "expect: read_your_writes"]);
-    ends(1, "too few operations", &[slow, "expect: {failed: 0}"]);
+    let always = slow.replace("faults: [{link: {", "network: {").replace(", at_s: 0}}]", "}");
+    ends(1, "too few operations", &[&always, "expect: {failed: 0}"]);
     let counters = "cluster: {strategies: {conflict: {crdt: {type: g_counter}}}}\n\
                     matrix: {workload: [{base: f, field_count: 1}]}";
     ends(1, "No verdict on lost updates", &[slow, counters, "expect: no_lost_updates"]);
@@ -815,6 +816,26 @@ fn a_closed_loop_keeps_a_limit_on_failures_only_if_they_took_little_of_its_time(
     let often = [0.16, 0.56, 0.96, 1.36].map(|at_s| loss(at_s, 0.08)).join(", ");
     ends(1, "hides what faults do to the share of failed", &[&lines(&often)]);
     ends(0, "This is a closed loop", &[&lines(&loss(1.0, 0.005)).replace("5%", "20%")]);
+}
+
+#[test]
+fn a_closed_loop_that_only_stalls_keeps_no_limit_on_failures() {
+    let lines = [
+        "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 2}",
+        "faults: [link: {delay: constant(100ms), at_s: 1, for_s: 0.5}]\nexpect: failed < 1%",
+    ];
+    ends(1, "hides what faults do to the share of failed", &lines);
+}
+
+#[test]
+fn updates_on_both_sides_of_a_partition_are_concurrent() {
+    let lines = [
+        "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 2}\nmeasure: [promises]",
+        "cluster: {strategies: {conflict: vector_clock}}\nexpect: no_lost_updates",
+        "matrix: {quorum: [[1, 1]], workload: [{base: f, field_count: 1}]}",
+        "faults: [partition: {shape: halves, at_s: 0.2, for_s: 1.5}]",
+    ];
+    ends(0, "Passed: every choice", &lines);
 }
 
 #[test]

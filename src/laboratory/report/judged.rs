@@ -18,8 +18,8 @@ pub struct Judged {
     /// Reads that followed an acknowledged write of a client to their key. Only they can be stale.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reads_after_writes: Option<u64>,
-    /// Read-modify-writes that began before another one of their key had ended; of counters, all
-    /// increments.
+    /// Read-modify-writes that began before another one of their key had ended, or whose read was
+    /// stale; of counters, all increments.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub concurrent_updates: Option<u64>,
     /// Why more writes may have been lost than the ledger has.

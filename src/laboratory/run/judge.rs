@@ -22,7 +22,7 @@ use quorate_checks::{
 };
 use quorate_workloads::Kind;
 use rayon::iter::ParallelIterator;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// What the judges found in a history.
@@ -74,8 +74,10 @@ pub fn judge(
     if planned.measure.iter().any(|kind| kind.needs_history()) && kept.share < 1.0 {
         judgement.judged.share = Some(kept.share);
     }
+    let mut stale_us = BTreeSet::new();
     if planned.measure.iter().any(|kind| kind.judges_reads()) {
         let reads = staleness::measure(&history, measured.phase_us.clone());
+        stale_us.extend(reads.stale.iter().map(|read| read.at_us));
         judgement.measures.extend(stale_reads(&reads));
         let chances = history.keys().map(|it| reads_after_writes(it, &measured.phase_us));
         judgement.judged.reads_after_writes = Some(chances.sum());
@@ -92,7 +94,8 @@ pub fn judge(
     }
     if planned.measure.contains(&MeasureKind::Promises) {
         judgement.add_promises(&history, has_end, measured.phase_us.start);
-        let chances = history.keys().map(|it| concurrent_updates(it, &measured.phase_us));
+        let chances =
+            history.keys().map(|it| concurrent_updates(it, &measured.phase_us, &stale_us));
         judgement.judged.concurrent_updates = Some(chances.sum());
         judgement.measures.retain(|it| has_served || it.value > 0.0);
         // Writing to memory cannot fail.
@@ -151,9 +154,14 @@ fn reads_after_writes(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
     reads.filter(|it| it.invoked_us > first_us && phase_us.contains(&it.invoked_us)).count() as u64
 }
 
-/// How many measured updates of a key began to read before an earlier one was acknowledged. Refused
-/// ones count: that is how a store keeps them from being lost.
-fn concurrent_updates(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
+/// How many measured updates of a key began to read before an earlier one was acknowledged, or at
+/// one of the times of stale reads. Refused ones count: that is how a store keeps them from being
+/// lost.
+fn concurrent_updates(
+    of_key: &[Operation],
+    phase_us: &Range<u64>,
+    stale_us: &BTreeSet<u64>,
+) -> u64 {
     let (mut read_us, mut ended_us, mut count) = (BTreeMap::new(), 0, 0);
     for it in of_key {
         if matches!(it.action, Action::Read(_)) {
@@ -164,7 +172,8 @@ fn concurrent_updates(of_key: &[Operation], phase_us: &Range<u64>) -> u64 {
             // Any increment can be lost.
             count += 1;
         } else if it.is_update {
-            count += u64::from(read_us.get(&it.client).is_some_and(|at_us| *at_us < ended_us));
+            let has_missed = |at_us: &u64| *at_us < ended_us || stale_us.contains(at_us);
+            count += u64::from(read_us.get(&it.client).is_some_and(has_missed));
             ended_us = ended_us.max(if it.outcome == Outcome::Done { it.ended_us } else { 0 });
         }
     }

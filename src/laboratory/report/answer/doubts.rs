@@ -210,29 +210,32 @@ fn slowed(
     let cells = || loads.iter().map(|load| &choice.at[*load]);
     let is_hidden = |it: &&Figure| cells().any(|trials| it.is_hidden_in(trials));
     let may_break = |limit: &&Limit| {
-        let failed = |trials: &Vec<&Trial>| {
-            let each = trials.iter().filter_map(|it| most_failed(&limit.figure, it));
+        let most = |trials: &Vec<&Trial>| {
+            let each = trials.iter().filter_map(|it| most_in_time(&limit.figure, it));
             number::median(&Vec::from_iter(each))
         };
-        match limit.figure.is_of_failures() {
-            true => cells().any(|trials| failed(trials) > Some(limit.value)),
-            false => limit.relation != Relation::NearBest,
+        match limit.figure.is_of_failures() || limit.relation != Relation::NearBest {
+            true if limit.figure.is_share() => cells().any(|it| most(it) > Some(limit.value)),
+            is_judged => is_judged && is_hidden(&&limit.figure),
         }
     };
-    let limited = limits.iter().filter(may_break).map(|it| &it.figure);
-    let figure = compared.into_iter().chain(limited).find(is_hidden)?.title();
+    let limited = || limits.iter().find(may_break).map(|it| &it.figure);
+    let figure = compared.filter(is_hidden).or_else(limited)?.title();
     Some(format!("a closed loop hides what faults do to the {figure}"))
 }
 
-/// The most that could fail if operations were asked evenly over time. Each failure may stand for
-/// all that its client did not ask during a wait too short to be a stall.
-fn most_failed(figure: &Figure, trial: &Trial) -> Option<f64> {
-    let Mode::Closed { outstanding } = trial.cell.mode else { return figure.of(trial) };
+/// The most that a share could be if a closed loop beside a fault had asked evenly over time. All
+/// that was not asked during a stall may count. A failure may stand for a wait just short of one.
+fn most_in_time(figure: &Figure, trial: &Trial) -> Option<f64> {
+    let Mode::Closed { outstanding } = trial.cell.mode else { return None };
+    let seen = figure.of(trial).filter(|_| !trial.faults.is_empty())?;
+    if seen > 0.0 && !figure.is_of_failures() {
+        return Some(f64::MAX);
+    }
     let outcomes = trial.operations.iter().map(|it| it.outcomes);
     let asked: u64 = outcomes.map(|it| it.acknowledged + it.failed + it.unknown).sum();
     let waits = f64::from(outstanding) * trial.measured_s * 1e6 / f64::from(STALL_US);
-    let share = figure.of(trial)? * (asked as f64 / waits).max(1.0);
-    Some((share + Figure::Outage.of(trial)?).min(1.0))
+    Some((seen * (asked as f64 / waits).max(1.0) + Figure::Outage.of(trial)?).min(1.0))
 }
 
 /// A closed loop has paid for a stall only as far as the trial went.

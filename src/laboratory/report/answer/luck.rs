@@ -120,17 +120,23 @@ pub(super) fn lead_in_every_trial(found: &Findings<'_>) -> Option<String> {
                     && a.iter().all(|a| b.iter().all(|b| sign * a < sign * b))
             })
     };
-    open.iter().find_map(|own| {
+    let figure = found.goal.figure.title();
+    let hint = if is_busy { " That is only a hint: a busy machine can do that." } else { "" };
+    let first = open.iter().find_map(|own| {
         let behind = open.iter().filter(|other| leads(own, other));
         let behind: Vec<&str> = behind.map(|other| &other.judged.name[..]).collect();
-        let (name, figure) = (&own.judged.name, found.goal.figure.title());
-        let hint = if is_busy { " That is only a hint: a busy machine can do that." } else { "" };
+        let name = &own.judged.name;
         (behind.len() + 1 == open.len()).then(|| {
             let behind = list(&behind);
             format!(
                 " Yet each trial of {name}, calm or not, beat each of {behind} in {figure}.{hint}"
             )
         })
+    });
+    first.or_else(|| {
+        let is_last = |own| open.iter().filter(|it| leads(it, own)).count() + 1 == open.len();
+        let name = &open.iter().copied().find(|own| is_last(own))?.judged.name;
+        Some(format!(" Yet each trial of {name} was worse than each of the others.{hint}"))
     })
 }
 

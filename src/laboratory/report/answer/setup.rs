@@ -52,14 +52,17 @@ pub(super) fn no_time_to_converge(answer: &Answer, trials: &[Trial]) -> Option<S
         || answer.choices.iter().any(|it| it.reasons().contains("diverged"))
         || answer.unmet.iter().any(|it| it.contains("diverged"));
     let differing = trials.iter().filter(|trial| is_asked && diverged.of(trial) > Some(0.0));
+    let mut faults = differing.clone().flat_map(|trial| &trial.faults);
     let ends = differing.flat_map(|trial| trial.faults.iter().map(|it| trial.measured_s - it.to_s));
     let when = match ends.reduce(f64::min)? {
         ..0.05 => "a fault lasts to the end, and the copies are read just after it".to_string(),
         left_s => format!("the copies are read {left_s:.1} s after the last fault"),
     };
+    let disk = " But a node whose disk has failed a write takes no more until it is restarted.";
+    let disk = if faults.any(|it| it.what.starts_with("disk")) { disk } else { "" };
     Some(format!(
-        "Mind that {when}. To give hints and repair more time, raise `measure_s`, or end the \
-         fault earlier: `restart_after_s`, or `for_s`."
+        "Mind that {when}. Hints and repair, unless they are `none`, may need more time: a higher \
+         `measure_s`, or a lower `restart_after_s` or `for_s`.{disk}"
     ))
 }
 

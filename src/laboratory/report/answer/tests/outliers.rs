@@ -271,3 +271,12 @@ fn a_quorum_that_cannot_be_linearizable_sets_no_standard_for_failures() {
     assert!(found.sentence.starts_with("R=2 W=2 is the only one"), "{found:?}");
     assert!(found.sure.contains("lost updates, 6 in all"), "{found:?}");
 }
+
+#[test]
+fn a_tie_names_a_choice_that_is_last_in_every_trial() {
+    let mut trials = trials(4, [1.0, 1.0, 1.2]);
+    let outlier = trials.iter_mut().find(|it| it.cell.r == 3).unwrap();
+    outlier.processes[0].cpu_user_s *= 30.0;
+    let found = asked(FRESH, &trials);
+    assert!(found.sure.contains("R=3 W=3 was worse than each of the others"), "{found:?}");
+}
