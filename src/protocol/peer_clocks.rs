@@ -33,7 +33,7 @@
 
 use quorate_api::{Header, LastHeard};
 use quorate_strategies::NodeId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// How far the offset may be above the lower bound. This allows for the time on the way.
 const SLACK_US: i64 = 5_000;
@@ -257,7 +257,15 @@ impl PeerClocks {
     /// Whether most peers have a wall clock that is more than `by_us` behind this node's. Those
     /// count that were heard of late, and those that have led to this result before: they ignore a
     /// node that is ahead, and send it nothing but gossip. If `is_ahead` and there is none, all do.
-    pub fn are_behind(&mut self, now: crate::Now, by_us: u64, is_ahead: bool) -> bool {
+    /// The `removed` never count.
+    pub fn are_behind(
+        &mut self,
+        now: crate::Now,
+        by_us: u64,
+        is_ahead: bool,
+        removed: &BTreeSet<NodeId>,
+    ) -> bool {
+        let peers = || self.clocks.iter().filter(|(id, _)| !removed.contains(id)).map(|it| it.1);
         // What came before a freeze, or waited through it, is older than it seems. Who is alive
         // speaks again soon.
         let has_just_woken = now.mono_us.saturating_sub(self.woken_us) <= PROMPT_US;
@@ -267,7 +275,7 @@ impl PeerClocks {
                 && (has_just_woken || is_fresh(peer))
         };
         let counts = |peer: &PeerClock| peer.was_behind || is_recent(peer);
-        let takes_all = is_ahead && !self.clocks.values().any(counts);
+        let takes_all = is_ahead && !peers().any(counts);
         let is_behind = |peer: &PeerClock| {
             // A batch that was late says nothing of the clock. But only round trips tell how late
             // it was, and peers ignore a node that is ahead.
@@ -284,7 +292,7 @@ impl PeerClocks {
             let shows_us = peer.wall_us.saturating_add_signed(passed_us);
             shows_us.saturating_add(by_us) < now.wall_us
         };
-        let heard = self.clocks.values().filter(|peer| takes_all || counts(peer));
+        let heard = peers().filter(|peer| takes_all || counts(peer));
         let (behind, heard) = (heard.clone().filter(|peer| is_behind(peer)).count(), heard.count());
         // A single peer may as well be wrong itself.
         let are_behind = (is_ahead || behind >= 2) && 2 * behind > heard;
@@ -293,11 +301,6 @@ impl PeerClocks {
             peer.was_behind = are_behind && is_known && is_behind(peer);
         }
         are_behind
-    }
-
-    /// A peer that has left no longer counts for [`Self::are_behind`] once it is silent.
-    pub fn has_left(&mut self, peer: NodeId) {
-        self.clocks.entry(peer).and_modify(|clock| clock.was_behind = false);
     }
 
     pub fn note_voter(&mut self, peer: NodeId, incarnation: u64) {

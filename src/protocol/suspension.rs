@@ -42,9 +42,9 @@ impl Node {
     /// The others ignore a node whose clock is far ahead. But what it stores meanwhile would
     /// replace their newer writes once the clock is right again.
     pub(super) fn compare_wall_clocks(&mut self, now: Now) {
-        self.settings.removed.iter().for_each(|peer| self.peer_clocks.has_left(*peer));
+        let (by_us, removed) = (self.clock.drift_max_us, &self.settings.removed);
         self.is_ahead = self.settings.limits.clock_check
-            && self.peer_clocks.are_behind(now, self.clock.drift_max_us, self.is_ahead);
+            && self.peer_clocks.are_behind(now, by_us, self.is_ahead, removed);
     }
 
     /// A hypervisor can freeze a machine together with its monotonic clock. Then only other
