@@ -66,6 +66,10 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Poll, ready};
 
+/// A body that was not read ends a connection of HTTP/1. The client must not send more on it.
+const CLOSE: [(header::HeaderName, header::HeaderValue); 1] =
+    [(header::CONNECTION, header::HeaderValue::from_static("close"))];
+
 /// All routes of a node.
 pub fn router(node: Arc<NodeHandle>) -> Router {
     Router::new()
@@ -97,19 +101,17 @@ async fn count(State(node): State<Arc<NodeHandle>>, mut request: Request, next: 
     let bytes = if request.uri().path() == "/health/live" { 0 } else { 2 * SMALL_BYTES };
     let origin = request.extensions().get::<ConnectInfo<Origin>>();
     let Ok((call, room)) = node.begin(origin.map(|it| Arc::clone(&it.0.0)), bytes) else {
-        return Problem::unavailable("too many requests are open").into_response();
+        return (CLOSE, Problem::unavailable("too many requests are open")).into_response();
     };
     let sent = request.body().size_hint().upper().map_or(usize::MAX, |it| it as usize);
     call.has_body(sent);
     request.extensions_mut().insert(Arc::clone(&call));
-    let is_http2 = request.version() == Version::HTTP_2;
-    if is_http2 {
+    if request.version() == Version::HTTP_2 {
         request = request.map(whole);
     }
     let (mut head, body) = next.run(request).await.into_parts();
-    // A body that was not read ends the connection. The client must not send more on it.
-    if !is_http2 && sent > 0 && matches!(head.status.as_u16(), 400 | 404 | 405 | 413) {
-        head.headers.insert(header::CONNECTION, header::HeaderValue::from_static("close"));
+    if sent > 0 && matches!(head.status.as_u16(), 400 | 404 | 405 | 413) {
+        head.headers.extend(CLOSE);
     }
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
     call.has_body(body.len());
@@ -134,7 +136,7 @@ fn whole(mut body: Body) -> Body {
 async fn when_open(State(node): State<Arc<NodeHandle>>, request: Request, next: Next) -> Response {
     match node.shared.is_open() {
         true => next.run(request).await,
-        false => Problem::unavailable(node.shared.why_closed()).into_response(),
+        false => (CLOSE, Problem::unavailable(node.shared.why_closed())).into_response(),
     }
 }
 
