@@ -828,6 +828,15 @@ fn a_closed_loop_that_only_stalls_keeps_no_limit_on_failures() {
 }
 
 #[test]
+fn clients_that_wait_through_a_fault_test_only_what_the_quorum_promises() {
+    let setup = "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 4}\n\
+                 network: {delay: constant(2ms)}\nmatrix: {quorum: [[3, 2]]}\nmeasure: [promises]\n\
+                 faults: [partition: {shape: node, node: 1, at_s: 1, for_s: 1}]";
+    ends(1, "waited through the fault `partition", &[setup, "expect: durability"]);
+    ends(0, "Passed", &[setup, "expect: [read_your_writes, 'stale_reads = 0']"]);
+}
+
+#[test]
 fn updates_on_both_sides_of_a_partition_are_concurrent() {
     let lines = [
         "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 2}\nmeasure: [promises]",

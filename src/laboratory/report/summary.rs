@@ -208,7 +208,7 @@ impl Summary {
             notes.push((
                 "SATURATED".into(),
                 "the load was not kept up with: response times measure the growing backlog, not \
-                 the store; offer less"
+                 the store; offer less. A stall can also do that, to single short trials"
                     .into(),
             ));
         }

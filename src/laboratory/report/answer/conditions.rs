@@ -214,11 +214,13 @@ pub(super) fn failures_at(
     limits.iter().enumerate().filter_map(failure).collect()
 }
 
-/// A condition is said once: at the load where most trials missed it, of equals at the last.
+/// A condition is said once: at the load where the largest share of the trials missed it, of equals
+/// at the last.
 pub(super) fn worst_of_each(failures: Vec<(usize, Failure)>) -> Vec<Failure> {
     let mut worst: BTreeMap<usize, Failure> = BTreeMap::new();
     for (place, failure) in failures {
-        if worst.get(&place).is_none_or(|known| known.missed <= failure.missed) {
+        let is_milder = |it: &Failure| it.missed * failure.trials <= failure.missed * it.trials;
+        if worst.get(&place).is_none_or(is_milder) {
             worst.insert(place, failure);
         }
     }

@@ -197,10 +197,10 @@ pub const RATE_PRECISION: f64 = 1.1;
 /// Answers the question of a run from its trials alone.
 pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     let mut answer = left_out::checked(trials, |it| best_choice(info, it).held_against(info, it));
+    answer.expected = answer.expected_sentence(info, trials);
     answer.sure = notes::beside(&answer, info, trials);
     answer.next = notes::next(&answer, info, trials);
     answer.invalid = notes::invalid_data(trials);
-    answer.expected = answer.expected_sentence(info, trials);
     answer.effects.retain(|_| info.answer.is_some() || info.expect.is_none());
     if info.interrupted { answer.so_far() } else { answer.without_skipped(info) }
 }

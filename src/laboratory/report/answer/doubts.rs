@@ -18,6 +18,7 @@ const SAY_HOW_MUCH: &str = "Say in `where` how much may fail: `failed < 1%`.";
 
 const OFFER_A_RATE: &str = "Clients that wait send nothing. Offer a `rate` instead.";
 
+const WAIT_LESS: &str = "Shorten the timeouts in `cluster.timing`, or offer a `rate`.";
 const RUN_LONGER: &str = "Run longer, or with more of them.";
 
 const SEE_ERRORS: &str = "Most operations of one kind failed: see the errors in summary.txt.";
@@ -231,6 +232,9 @@ fn most_in_time(figure: &Figure, trial: &Trial) -> Option<f64> {
     let seen = figure.of(trial).filter(|_| !trial.faults.is_empty())?;
     if seen > 0.0 && !figure.is_of_failures() {
         return Some(f64::MAX);
+    } else if *figure == Figure::Measure(STALE_READS_SHARE) && figure.by_luck(&[trial]).is_none() {
+        // The quorum promises that.
+        return Some(0.0);
     }
     let outcomes = trial.operations.iter().map(|it| it.outcomes);
     let asked: u64 = outcomes.map(|it| it.acknowledged + it.failed + it.unknown).sum();
@@ -267,7 +271,7 @@ pub(super) fn hidden_miss(
     });
     let loads = Vec::from_iter(0..choice.at.len());
     let why = long.or_else(|| slowed(choice, &loads, None, limits))?;
-    let what = format!("not shown, since {why}; offer a `rate`");
+    let what = format!("not shown, since {why}; offer a `rate`, or shorten the timeouts");
     Some(Failure { what, is_certain: true, ..Failure::default() })
 }
 
@@ -387,7 +391,8 @@ pub(super) fn untested(
             let faults = |trial: &Trial| trial.cell.labels.get("faults").cloned();
             let untested = distinct(all.iter().map(|it| faults(it))).into_iter().find_map(|name| {
                 let with: Vec<_> = all.iter().copied().filter(|it| faults(it) == name).collect();
-                Some((figure.untested(&with)?, MEET_MORE))
+                let waited = || Some((figure.waited(&with)?, WAIT_LESS));
+                figure.untested(&with).map(|had| (had, MEET_MORE)).or_else(waited)
             });
             let fails = all.iter().any(|it| Figure::FailedOfKind.of(it) > Some(MOSTLY));
             let found = untested.or(few.map(|had| (had, RUN_LONGER)));

@@ -135,7 +135,8 @@ pub(super) fn lead_in_every_trial(found: &Findings<'_>) -> Option<String> {
     });
     first.or_else(|| {
         let is_last = |own| open.iter().filter(|it| leads(it, own)).count() + 1 == open.len();
-        let name = &open.iter().copied().find(|own| is_last(own))?.judged.name;
+        let last = &open.iter().copied().find(|own| is_last(own))?.judged;
+        let name = &last.ratio.and(Some(last))?.name;
         Some(format!(" Yet each trial of {name} was worse than each of the others.{hint}"))
     })
 }

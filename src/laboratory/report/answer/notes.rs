@@ -51,7 +51,9 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         setup::never_at_risk(info, trials),
         setup::clients_are_not_cut_off(trials),
         info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
-        outage_in_a_closed_loop(answer, trials).map(|what| format!("Mind that {what}.")),
+        outage_in_a_closed_loop(answer, trials)
+            .filter(|what| !answer.expected.as_ref().is_some_and(|it| it.contains(what)))
+            .map(|what| format!("Mind that {what}.")),
         price(answer, trials).filter(|_| is_best),
         at_other_rates(answer, trials),
         limited_by_the_load(trials),
@@ -385,8 +387,8 @@ fn stale_reads(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
         writes && it.cell.w < it.cell.n && Figure::Measure(STALE_READS_SHARE).of(it).is_none()
     };
     if kept.clone().any(|it| is_unwatched(it) && !it.overlaps()) {
-        let why = "its other copies may fall behind at that rate; `measure: [staleness]` shows it";
-        return Some(format!("Mind that {why}."));
+        let why = "may fall behind at that rate; `measure: [staleness]` shows it";
+        return Some(format!("Mind that the other copies of {best} {why}."));
     }
     let most = kept.map(|it| figure::stale_reads(it)).fold(0.0, f64::max);
     let share = words::percent(most);

@@ -1,14 +1,14 @@
 //! Whether trials had enough operations to show something. A figure that nothing has put to the
 //! test looks perfect.
 
-use super::figure::Figure;
+use super::figure::{Figure, STALL_US};
 use super::implied::MOST_FAILED;
 use super::wanted::{Limit, Relation};
 use crate::report::measure::{
-    BROKEN_LINEARIZABILITY, BROKEN_READ_YOUR_WRITES, LOST_UPDATES, Quantity, SESSIONS,
-    SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION,
+    BROKEN_LINEARIZABILITY, BROKEN_READ_YOUR_WRITES, DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES,
+    Quantity, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION,
 };
-use crate::report::trial::Trial;
+use crate::report::trial::{FaultWindow, Impact, Mode, Trial};
 use crate::report::{group, number, verdict};
 
 /// That nothing went wrong says something only if it could have so many times.
@@ -48,6 +48,21 @@ impl Figure {
         let (chances, what) = self.chances(trials)?;
         let is_none = trials.iter().all(|trial| self.of(trial).is_none_or(|it| it == 0.0));
         (is_none && chances < LEAST_CHANCES).then(|| lacks(chances, what, LEAST_CHANCES as f64))
+    }
+
+    /// Says so if nothing broke this promise, but the clients of a closed loop waited through a
+    /// fault that could have.
+    pub(super) fn waited(&self, trials: &[&Trial]) -> Option<String> {
+        let is_none = trials.iter().all(|it| self.of(it).is_none_or(|it| it == 0.0));
+        let is_at_risk = match self {
+            Figure::Measure(LOST_WRITES | DIVERGED_KEYS) => {
+                is_none && !trials.iter().all(|it| it.by_paxos)
+            }
+            _ => self.is_of_promises() && self.by_luck(trials).is_some(),
+        };
+        let mut each = trials.iter().filter(|_| is_at_risk).map(|it| waited_through(it));
+        let fault = each.next()?.filter(|_| each.all(|it| it.is_some()))?;
+        Some(format!("clients that waited through the fault `{}`", fault.what))
     }
 
     /// How many operations could have made it more than 0, and which. None: that is not counted.
@@ -118,6 +133,17 @@ impl Figure {
         };
         trials.iter().all(|trial| self.of(trial).is_none_or(|it| it == 0.0)).then_some(why)
     }
+}
+
+/// A fault during which each client of a closed loop has stalled, and asked next to nothing.
+fn waited_through(trial: &Trial) -> Option<&FaultWindow> {
+    let Mode::Closed { outstanding } = trial.cell.mode else { return None };
+    let is_few = |it: &Impact| {
+        it.during.acknowledged + it.during.lost < LEAST_CHANCES * u64::from(outstanding)
+    };
+    let outage_s = Figure::Outage.of(trial)? * trial.measured_s;
+    let is_long = |it: &&FaultWindow| outage_s.min(it.to_s - it.from_s) * 1e6 >= STALL_US.into();
+    trial.faults.iter().filter(is_long).find(|it| it.impact.as_ref().is_some_and(is_few))
 }
 
 impl Limit {

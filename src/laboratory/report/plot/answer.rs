@@ -9,6 +9,7 @@ use super::style::{self, LineStyle};
 use crate::report::answer::{self, Answer, Outcome, Table};
 use crate::report::group::{deciding, is_disturbed};
 use crate::report::reader::Run;
+use crate::report::trial::Trial;
 
 const BEST: (u8, u8, u8) = (0xe6, 0x9f, 0x00);
 const MEETS: (u8, u8, u8) = (0x56, 0xb4, 0xe9);
@@ -36,10 +37,10 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
             let middle = asked.middle(&values);
             let name = format!("{}, {}", table.load_name(load), judged.name);
             let shown = middle.map_or("no data".to_string(), |it| asked.show_median(it, trials));
-            let trouble = deciding(trials).into_iter().find_map(|trial| trial.trouble());
+            let trouble = trouble(&deciding(trials));
             let is_out = answer.is_out(judged);
             let missed = judged.failures.first().map(|_| if is_out { "out" } else { "in doubt" });
-            let marks = trouble.into_iter().chain(missed);
+            let marks = trouble.as_deref().into_iter().chain(missed);
             let marks: String = marks.map(|mark| format!(" ({mark})")).collect();
             labels.push(format!("{}{marks}: {shown}", name.trim_start_matches(", ")));
             let colour = if is_out { MISSES } else { MEETS };
@@ -80,6 +81,13 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
     let how = format!("A dot is a trial that counts; a bar is their {middle}.{off}");
     let notes = vec![format!("{} {}", answer.sentence, answer.sure), how];
     Some(Figure { panel_height: figure.panels[0].y.height(), legend, notes, ..figure })
+}
+
+/// `SATURATED`, or `SATURATED in 1 of 3`.
+fn trouble(trials: &[&Trial]) -> Option<String> {
+    let what = trials.iter().find_map(|trial| trial.trouble())?;
+    let (some, all) = (trials.iter().filter_map(|it| it.trouble()).count(), trials.len());
+    Some(if some < all { format!("{what} in {some} of {all}") } else { what.to_string() })
 }
 
 fn most_on_scale(bars: &[Bar], dots: &[Series]) -> f64 {
