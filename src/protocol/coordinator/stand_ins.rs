@@ -8,6 +8,9 @@
 //! A copy lies apart from the records that a node owns, so that nothing mistakes it for one.
 //! [`Owners::stand_ins`](crate::routing::Owners::stand_ins) says who took part for whom.
 //!
+//! A removal can fail unnoticed, so passes go on until one finds nothing. No tombstone is collected
+//! while any member has a copy of its key, even one that owns the key by now.
+//!
 //! # Caveats
 //!
 //! * A read may ask other nodes than the write did. So R + W > N does not make reads fresh: every
@@ -146,16 +149,18 @@ impl StandIns {
         if self.epoch != ctx.routing.epoch() {
             // This node may own some of the keys by now.
             (self.epoch, self.next_us, self.settled_at) = (ctx.routing.epoch(), 0, None);
+            self.has_failed |= self.after.is_some();
         }
         if self.bytes(ctx.counters) > 0 || !self.lacking.is_empty() {
             self.watch_members(ctx);
         }
         let is_busy = self.is_scanning || !self.returning.is_empty();
+        let has_leftovers = self.pass_bytes.1 > 0 && !ctx.settings.lost.is_forced;
         // A node that was removed may hold what was deleted since.
         if !is_member(ctx, ctx.settings.id)
             || is_busy
             || ctx.now.mono_us < self.next_us
-            || self.is_settled(ctx.counters, ctx.routing.epoch())
+            || self.is_settled(ctx.counters, ctx.routing.epoch()) && !has_leftovers
         {
             return;
         }
@@ -185,13 +190,14 @@ impl StandIns {
         let copies = copies.unwrap_or_default();
         let Some((last, _)) = copies.last() else {
             let has_failed = std::mem::take(&mut self.has_failed);
+            let is_repeated = self.settled_at == Some(self.begun_at) && self.pass_bytes.1 > 0;
             self.passed = (self.begun_at, self.begun_us);
             self.settled_at = (!has_failed).then_some(self.begun_at);
             let is_settled = self.settled_at == Some(ctx.counters.copies_held);
             self.lacking
                 .retain(|id, _| !is_settled && !self.served.contains(id) && is_member(ctx, *id));
             self.counted_bytes = if has_failed { self.pass_bytes } else { (self.pass_bytes.0, 0) };
-            let pause_us = if has_failed { 2 * self.pause_us } else { 0 };
+            let pause_us = if has_failed || is_repeated { 2 * self.pause_us } else { 0 };
             self.pause_us = pause_us.clamp(FIRST_PAUSE_US, LONGEST_PAUSE_US);
             (self.after, self.next_us) = (None, ctx.now.mono_us + self.pause_us);
             return Vec::new();

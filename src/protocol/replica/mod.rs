@@ -76,6 +76,9 @@ pub const RESTORED: RequestId = 1;
 enum Load {
     /// To answer a Read, or a ReadSynced. `hash`: see [`Damage::hash`].
     Read { from: NodeId, id: RequestId, expires_us: u64, syncs: bool, hash: u64 },
+    /// Before a ReadSynced. An owner may still have a copy from its time as a stand-in, which would
+    /// bring the value back once the tombstone is gone.
+    Copy { from: NodeId, id: RequestId, expires_us: u64, storage_key: Bytes },
     /// To make a change, and then those that wait in the latch of the key.
     Change { key: Bytes, first: Work },
     /// To answer a Fetch. `is_new`: this node did not have all its data when the scan began.
@@ -237,15 +240,27 @@ impl Replica {
         }
         let (sent_us, expires_us) = (sender.sent_us, sender.own_us(deadline_us));
         match job {
-            Some(job) => {
-                self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, job });
+            Some(job) => self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, job }),
+            None if syncs && !stand_in && ctx.keeps_copies => {
+                let key = storage::copy_key(&storage_key);
+                let ticket = self.loads.insert(Load::Copy { from, id, expires_us, storage_key });
+                ctx.out.push(Effect::Load { ticket, key, expires_us });
             }
-            None => {
-                let hash = self.damage.hash(&storage_key);
-                let ticket = self.loads.insert(Load::Read { from, id, expires_us, syncs, hash });
-                ctx.out.push(Effect::Load { ticket, key: storage_key, expires_us });
-            }
+            None => self.read(ctx, (from, id), storage_key, expires_us, syncs),
         }
+    }
+
+    fn read(
+        &mut self,
+        ctx: &mut StepContext,
+        (from, id): (NodeId, RequestId),
+        key: Bytes,
+        expires_us: u64,
+        syncs: bool,
+    ) {
+        let hash = self.damage.hash(&key);
+        let ticket = self.loads.insert(Load::Read { from, id, expires_us, syncs, hash });
+        ctx.out.push(Effect::Load { ticket, key, expires_us });
     }
 
     /// Merges a record that this node has fetched from another owner.
@@ -322,6 +337,10 @@ impl Replica {
     ) {
         match self.loads.remove(ticket) {
             Some(Load::Change { key, first }) => self.make_waiting_changes(ctx, key, first, result),
+            Some(Load::Copy { from, id, expires_us, storage_key }) => match result {
+                Ok(None) => self.read(ctx, (from, id), storage_key, expires_us, true),
+                _ => refuse(ctx, from, id, Refused::Overloaded),
+            },
             Some(Load::Read { from, id, expires_us, syncs, hash }) => {
                 match result.and_then(decode).inspect(|_| self.damage.was_whole(hash)) {
                     Err(error) => refuse(ctx, from, id, self.damage.failed(ctx, hash, error)),
@@ -339,7 +358,9 @@ impl Replica {
 
     /// Only the loads of reads expire.
     pub fn skipped(&mut self, ctx: &mut StepContext, ticket: Ticket) {
-        if let Some(Load::Read { from, id, .. }) = self.loads.remove(ticket) {
+        if let Some(Load::Read { from, id, .. } | Load::Copy { from, id, .. }) =
+            self.loads.remove(ticket)
+        {
             refuse(ctx, from, id, Refused::Expired);
         }
     }

@@ -223,3 +223,25 @@ fn a_request_may_ask_for_owners_alone_and_needs_copies_to_ask_for_others() {
     let refused = failure(cluster.call(1, Request { sloppy: Some(true), ..get("apple") }));
     assert!(refused.to_string().contains("`handoff: neighbour`"), "{refused}");
 }
+
+#[test]
+fn a_tombstone_stays_while_an_owner_has_an_old_copy() {
+    let mut settings = settings(3, 3);
+    settings.replication.sloppy = true;
+    settings.timing.tombstone_grace_ms = 5_000;
+    let mut cluster = Cluster::start(settings);
+    token(cluster.call(1, put("apple", "red")));
+    cluster.run(3_000 * MS);
+    let place = cluster.node(2).routing.storage_key(b"apple");
+    let disk = cluster.disks.get_mut(&NodeId(2)).unwrap();
+    disk.insert(storage::copy_key(&place), disk[&place].clone());
+    token(cluster.call(1, request("apple", Operation::Delete)));
+    cluster.run(60_000 * MS);
+    assert!(cluster.stored(1, "apple").is_some());
+
+    cluster.crash(NodeId(2));
+    bring_back(&mut cluster, &[2]);
+    cluster.run(50_000 * MS);
+    assert_eq!(copies(&cluster), 0);
+    assert!((1..=3).all(|id| cluster.stored(id, "apple").is_none()));
+}
