@@ -375,7 +375,8 @@ impl Checker {
         if self.config.cluster.replication.sloppy {
             owners.extend(world.ids());
         }
-        self.order.check_read(history, &read, |since_us| data_loss.of(&owners, since_us))?;
+        let lost = |us| data_loss.with_rebuilds(&owners, us, &self.config.cluster.replication);
+        self.order.check_read(history, &read, lost)?;
         let origins = answer.values.iter().filter_map(|it| history.origin(&it.payload.value));
         let values: Vec<usize> = origins.collect();
         history.show(&answer.context, values.iter().copied());

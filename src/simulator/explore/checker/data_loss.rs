@@ -4,7 +4,7 @@ use super::availability::Faulty;
 use crate::disk::Durability;
 use crate::scenario::{DiskFault, Statement};
 use crate::world::{Crash, World};
-use quorate_config::SyncPolicy;
+use quorate_config::{Replication, SyncPolicy};
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,6 +18,8 @@ pub struct DataLoss {
     ever: BTreeSet<NodeId>,
     /// When the node got an empty disk. In this case it first reads its data from the other owners.
     emptied_us: BTreeMap<NodeId, u64>,
+    /// Until when reads of the node's disk have failed.
+    flaky_us: BTreeMap<NodeId, u64>,
     /// Nodes that an operator has forced to leave, and when he first asked for it.
     forced_us: BTreeMap<NodeId, u64>,
     /// Those of them that had a fault before they had left. The others must be read to their end.
@@ -29,6 +31,8 @@ pub struct DataLoss {
 pub struct Lost {
     pub unnoticed: usize,
     pub emptied: usize,
+    /// Unreadable copies that the others may have replaced. Only what nobody else had is lost so.
+    pub rebuilt: usize,
 }
 
 impl Lost {
@@ -37,14 +41,20 @@ impl Lost {
     pub fn left(self, copies: usize, n: usize) -> usize {
         let left = copies.saturating_sub(self.unnoticed + self.emptied);
         let comes_back = self.unnoticed == 0 && left > 0 && left + 1 > n / 2;
-        if comes_back { copies } else { left }
+        if copies <= self.rebuilt {
+            0
+        } else if comes_back {
+            copies
+        } else {
+            left
+        }
     }
 }
 
 impl DataLoss {
     pub fn new(durability: Durability) -> Self {
-        let (last_us, ever, emptied_us, forced_us, given_up) = Default::default();
-        DataLoss { durability, last_us, ever, emptied_us, forced_us, given_up }
+        let (last_us, ever, emptied_us, flaky_us, forced_us, given_up) = Default::default();
+        DataLoss { durability, last_us, ever, emptied_us, flaky_us, forced_us, given_up }
     }
 
     pub fn apply(&mut self, now_us: u64, statement: &Statement) {
@@ -59,6 +69,9 @@ impl DataLoss {
             }
             // A corrupted disk may lose data at any time until it is replaced.
             Statement::Disk { node, fault: DiskFault::Rot } => self.lost(node, u64::MAX),
+            Statement::Disk { node, fault: DiskFault::Flaky { percent } } => {
+                self.flaky_us.insert(node, if percent > 0 { u64::MAX } else { now_us });
+            }
             Statement::Change(ref change) if change.force => {
                 for node in &change.leave {
                     self.forced_us.entry(*node).or_insert(now_us);
@@ -117,7 +130,16 @@ impl DataLoss {
             nodes.iter().filter(|node| is_since(lost, **node, since_us)).count()
         };
         let given_up = nodes.iter().filter(|node| self.given_up.contains(node)).count();
-        Lost { unnoticed: count(&self.last_us) + given_up, emptied: count(&self.emptied_us) }
+        let unnoticed = count(&self.last_us) + given_up;
+        Lost { unnoticed, emptied: count(&self.emptied_us), rebuilt: 0 }
+    }
+
+    /// The same for a key that is not linearizable. Fewer of its copies are rebuilt than a write
+    /// has by default, and no majority.
+    pub fn with_rebuilds(&self, nodes: &[NodeId], since_us: u64, quorums: &Replication) -> Lost {
+        let flaky = nodes.iter().filter(|node| is_since(&self.flaky_us, **node, since_us));
+        let most = quorums.w.needed(quorums.n).saturating_sub(1).min(quorums.n / 2);
+        Lost { rebuilt: flaky.count().min(most), ..self.of(nodes, since_us) }
     }
 }
 
@@ -153,7 +175,7 @@ mod tests {
 
     #[test]
     fn an_emptied_disk_gets_back_what_a_majority_had() {
-        let lost = |unnoticed, emptied| Lost { unnoticed, emptied };
+        let lost = |unnoticed, emptied| Lost { unnoticed, emptied, rebuilt: 0 };
         assert_eq!(lost(0, 1).left(2, 3), 2);
         assert_eq!(lost(0, 2).left(2, 3), 0);
         assert_eq!(lost(0, 1).left(1, 3), 0);
@@ -163,14 +185,28 @@ mod tests {
     }
 
     #[test]
+    fn read_errors_excuse_only_the_loss_of_a_write_below_the_quorum() {
+        let mut data_loss = DataLoss::new(Durability::Log(SyncPolicy::Always));
+        let nodes = [1, 2, 3].map(NodeId);
+        for node in nodes {
+            data_loss.apply(10, &Statement::Disk { node, fault: DiskFault::Flaky { percent: 5 } });
+        }
+        let lost = data_loss.with_rebuilds(&nodes, 0, &Replication::default());
+        assert_eq!([lost.left(1, 3), lost.left(2, 3)], [0, 2]);
+    }
+
+    #[test]
     fn a_rotten_disk_is_trusted_again_when_it_is_replaced() {
         let mut data_loss = DataLoss::new(Durability::Log(SyncPolicy::Always));
         data_loss.apply(10, &Statement::Disk { node: ONE, fault: DiskFault::Rot });
-        assert_eq!(data_loss.of(&[ONE, NodeId(2)], 1_000), Lost { unnoticed: 1, emptied: 0 });
+        assert_eq!(
+            data_loss.of(&[ONE, NodeId(2)], 1_000),
+            Lost { unnoticed: 1, ..Lost::default() }
+        );
         let options = StartOptions { empty: true, epoch: None };
         data_loss.apply(20, &Statement::Start { node: ONE, options });
         assert_eq!(data_loss.of(&[ONE, NodeId(2)], 1_000), Lost::default());
-        assert_eq!(data_loss.of(&[ONE, NodeId(2)], 15), Lost { unnoticed: 0, emptied: 1 });
+        assert_eq!(data_loss.of(&[ONE, NodeId(2)], 15), Lost { emptied: 1, ..Lost::default() });
         assert!(data_loss.since(ONE, 20));
     }
 }

@@ -153,7 +153,8 @@ impl Histories {
             let n = world.owners(key).len();
             let majority = n / 2 + 1;
             let owners: Vec<NodeId> = history.owners.iter().copied().collect();
-            let lost = Lost { emptied: history.emptied, unnoticed: data_loss.ever(&owners) };
+            let lost =
+                Lost { emptied: history.emptied, unnoticed: data_loss.ever(&owners), rebuilt: 0 };
             if lost.left(majority, n) < majority {
                 continue;
             }
