@@ -4,8 +4,10 @@
 //! Staleness for Practical Partial Quorums", VLDB 2012, Table 3, with the tail of YMMR's writes as
 //! the authors' simulator has it (α = 3.5; the paper prints 3.35). Writes on
 //! their way to a replica (W) have another distribution than all other messages (A, R, S).
+//! A disk draws its synchronisations from W.
 
 use crate::duration::{format_duration, parse_duration};
+use quorate_api::Message;
 use rand::{Rng, RngExt};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
@@ -62,6 +64,22 @@ pub enum MessageKind {
     Answer,
     /// Heartbeats, gossip and all else.
     Other,
+}
+
+impl MessageKind {
+    /// Both phases of Paxos are writes: the replica saves before it answers.
+    pub fn of(message: &Message) -> MessageKind {
+        match message {
+            Message::Apply { .. }
+            | Message::Merge { .. }
+            | Message::Prepare { .. }
+            | Message::Accept { .. } => MessageKind::Write,
+            Message::Applied { .. } | Message::Stored { .. } => MessageKind::Ack,
+            Message::Read { .. } | Message::ReadSynced { .. } => MessageKind::Read,
+            Message::Found { .. } => MessageKind::Answer,
+            _ => MessageKind::Other,
+        }
+    }
 }
 
 /// The share of the first distribution; the rest is exponential with this rate per millisecond.

@@ -93,8 +93,8 @@ impl Machine {
     }
 
     /// Added to a read or a synchronisation.
-    pub fn slow_us(&self, random: &mut impl Rng) -> u64 {
-        self.disk_fault.slow.map_or(0, |slow| slow.sample(MessageKind::Other, random))
+    pub fn slow_us(&self, kind: MessageKind, random: &mut impl Rng) -> u64 {
+        self.disk_fault.slow.map_or(0, |slow| slow.sample(kind, random))
     }
 
     pub fn read_fails(&self, random: &mut impl Rng) -> bool {

@@ -38,20 +38,10 @@ impl Packet {
 
     /// The kind of the packet: `Write` if it contains a write, otherwise that of its first message.
     fn kind(&self) -> MessageKind {
-        let writes = self.messages.iter().any(|message| kind(message) == MessageKind::Write);
-        let first = || self.messages.first().map_or(MessageKind::Other, kind);
+        let writes =
+            self.messages.iter().any(|message| MessageKind::of(message) == MessageKind::Write);
+        let first = || self.messages.first().map_or(MessageKind::Other, MessageKind::of);
         if writes { MessageKind::Write } else { first() }
-    }
-}
-
-/// What a message is for.
-pub(super) fn kind(message: &Message) -> MessageKind {
-    match message {
-        Message::Apply { .. } | Message::Merge { .. } => MessageKind::Write,
-        Message::Applied { .. } | Message::Stored { .. } => MessageKind::Ack,
-        Message::Read { .. } | Message::ReadSynced { .. } => MessageKind::Read,
-        Message::Found { .. } => MessageKind::Answer,
-        _ => MessageKind::Other,
     }
 }
 

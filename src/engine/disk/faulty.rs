@@ -57,7 +57,8 @@ impl Trouble {
             let (fault, random) = &mut *self.fault.lock();
             let fails = fault.errors > 0.0 && random.random::<f64>() < fault.errors;
             let slow = fault.slow.filter(|_| access != Access::Write);
-            (*fault, fails, slow.map_or(0, |slow| slow.sample(MessageKind::Other, random)))
+            let kind = if access == Access::Sync { MessageKind::Write } else { MessageKind::Read };
+            (*fault, fails, slow.map_or(0, |slow| slow.sample(kind, random)))
         };
         if slow_us > 0 {
             std::thread::sleep(Duration::from_micros(slow_us));

@@ -69,14 +69,15 @@ impl FaultyLink {
         let mut packets: Vec<(MessageKind, Vec<Message>)> = Vec::new();
         let apart = self.wire.tells_kinds_apart();
         for message in std::mem::take(&mut self.held) {
-            let kind = kind(&message);
+            let kind = MessageKind::of(&message);
             match packets.iter_mut().find(|(of, _)| !apart || *of == kind) {
                 Some((_, messages)) => messages.push(message),
                 None => packets.push((kind, vec![message])),
             }
         }
         for (kind, messages) in packets {
-            let writes = messages.iter().any(|message| self::kind(message) == MessageKind::Write);
+            let writes =
+                messages.iter().any(|message| MessageKind::of(message) == MessageKind::Write);
             self.send(if writes { MessageKind::Write } else { kind }, &messages, stamp);
         }
         let now_us = self.faults.clocks.true_us();
@@ -120,16 +121,5 @@ impl FaultyLink {
     /// When the next frame arrives.
     pub fn next(&self) -> Option<u64> {
         self.under_way.first_key_value().map(|((at_us, _), _)| *at_us)
-    }
-}
-
-/// What a message is for.
-fn kind(message: &Message) -> MessageKind {
-    match message {
-        Message::Apply { .. } | Message::Merge { .. } => MessageKind::Write,
-        Message::Applied { .. } | Message::Stored { .. } => MessageKind::Ack,
-        Message::Read { .. } | Message::ReadSynced { .. } => MessageKind::Read,
-        Message::Found { .. } => MessageKind::Answer,
-        _ => MessageKind::Other,
     }
 }

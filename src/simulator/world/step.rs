@@ -4,7 +4,7 @@ use super::topology::OPERATOR;
 use super::{ProcessEvent, Scan, SimEvent, SimOutput, World, index};
 use crate::clock;
 use crate::machine::{Machine, Saves};
-use crate::network::{Cause, Delivery, Packet, kind};
+use crate::network::{Cause, Delivery, Packet};
 use bytes::Bytes;
 use quorate_api::{Failure, Message, Reply};
 use quorate_config::SyncPolicy;
@@ -134,7 +134,8 @@ impl World {
     fn add_to_packet(&mut self, from: NodeId, to: NodeId, message: Message) {
         let apart = self.network.tells_kinds_apart(from, to);
         let fits = |(receiver, messages): &&mut (NodeId, Vec<Message>)| {
-            *receiver == to && (!apart || kind(&messages[0]) == kind(&message))
+            *receiver == to
+                && (!apart || MessageKind::of(&messages[0]) == MessageKind::of(&message))
         };
         match self.packets.iter_mut().rev().find(fits) {
             Some((_, messages)) => messages.push(message),
@@ -188,8 +189,8 @@ impl World {
     }
 
     fn read_takes_us(&mut self, node: NodeId) -> u64 {
-        let slow_us = self.machines[index(node)].slow_us(&mut self.random);
-        slow_us + self.config.disk.read.sample(MessageKind::Other, &mut self.random)
+        let slow_us = self.machines[index(node)].slow_us(MessageKind::Read, &mut self.random);
+        slow_us + self.config.disk.read.sample(MessageKind::Read, &mut self.random)
     }
 
     fn start_scan(&mut self, node: NodeId, scan: Scan) {
@@ -242,7 +243,7 @@ impl World {
     fn start_commit(&mut self, node: NodeId) {
         let machine = &mut self.machines[index(node)];
         let waits = machine.durability.syncs_each_commit();
-        let slow_us = if waits { machine.slow_us(&mut self.random) } else { 0 };
+        let slow_us = if waits { machine.slow_us(MessageKind::Write, &mut self.random) } else { 0 };
         let Some(process) = &mut machine.process else { return };
         if process.committing.is_some() || process.saves.tickets.is_empty() {
             return;
@@ -251,7 +252,7 @@ impl World {
         let slow_us = slow_us + machine.disk_fault.write_us(bytes);
         process.committing = Some(std::mem::take(&mut process.saves));
         let commit = self.config.disk.commit;
-        let takes_us = slow_us + commit.sample(MessageKind::Other, &mut self.random);
+        let takes_us = slow_us + commit.sample(MessageKind::Write, &mut self.random);
         self.schedule(self.now_us + takes_us, node, ProcessEvent::Committed);
     }
 

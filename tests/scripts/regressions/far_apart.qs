@@ -30,11 +30,11 @@ get n1 k
    150.568 ms  n5 hears n3
    150.579 ms  n2 hears n3
    151.205 ms  n5 hears n4
-  1461.256 ms  n4 add k 1: done (quorum, 2 of 3) after 461.256 ms
-  1826.284 ms  n2 add k 1: done (quorum, 2 of 3) after 826.284 ms
-  2176.319 ms  n5 add k 1: done (quorum, 2 of 3) after 1176.319 ms
-  2696.497 ms  n1 add k 1: done (quorum, 2 of 3) after 1696.497 ms
-  2997.778 ms  n1 add k 1: done (quorum, 2 of 3) after 1997.778 ms
-  4341.356 ms  n3 add k 1: done (quorum, 2 of 3) after 3341.356 ms
-  4350.000 ms  settled
-  4500.492 ms  n1 get k: 6 (quorum, 2 of 3) after 150.492 ms
+  1462.889 ms  n4 add k 1: done (quorum, 2 of 3) after 462.889 ms
+  1883.348 ms  n1 add k 1: done (quorum, 2 of 3) after 883.348 ms
+  2191.021 ms  n1 add k 1: done (quorum, 2 of 3) after 1191.021 ms
+  2485.993 ms  n3 add k 1: done (quorum, 2 of 3) after 1485.993 ms
+  2791.563 ms  n2 add k 1: done (quorum, 2 of 3) after 1791.563 ms
+  3287.628 ms  n5 add k 1: done (quorum, 2 of 3) after 2287.628 ms
+  3290.000 ms  settled
+  3440.536 ms  n1 get k: 6 (quorum, 2 of 3) after 150.536 ms
