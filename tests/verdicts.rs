@@ -833,7 +833,38 @@ fn clients_that_wait_through_a_fault_test_only_what_the_quorum_promises() {
                  network: {delay: constant(2ms)}\nmatrix: {quorum: [[3, 2]]}\nmeasure: [promises]\n\
                  faults: [partition: {shape: node, node: 1, at_s: 1, for_s: 1}]";
     ends(1, "waited through the fault `partition", &[setup, "expect: durability"]);
+    ends(1, "Offer a `rate`", &[setup, "expect: durability"]);
     ends(0, "Passed", &[setup, "expect: [read_your_writes, 'stale_reads = 0']"]);
+    let each = ["cluster: {nodes: 4}", "cluster: {nodes: 4, replication: {sloppy: true}}"];
+    cannot_guard("stale_reads > 1x", "waited through the fault", &[setup, "repeats: 3"], each);
+}
+
+#[test]
+fn a_fault_of_writes_meets_those_of_paxos() {
+    let lines = [
+        OPEN,
+        "cluster: {replication: {linearizable: ['']}}\nexpect: write.p50 > 20ms",
+        "faults: [link: {messages: write, delay: constant(20ms), at_s: 0}]",
+    ];
+    ends(0, "Passed", &lines);
+}
+
+#[test]
+fn a_spinning_disk_commits_slower_than_an_ssd() {
+    for disk in ["disk: {commit: lnkd_ssd}", "faults: [disk: {node: 1, slow: lnkd_ssd, at_s: 0}]"] {
+        let alone = "cluster: {nodes: 1, replication: {n: 1}}\nexpect: write.p90 < 4ms";
+        ends(0, "Passed", &[OPEN, alone, disk]);
+        ends(1, "wanted below 4", &[OPEN, alone, &disk.replace("ssd", "disk")]);
+    }
+}
+
+#[test]
+fn a_constant_rate_meets_the_stops_of_a_slow_processor() {
+    let lines = [
+        "load: {rate: 50}\nphases: {warm_up_s: 0, measure_s: 10}\nexpect: read.p99 < 5ms",
+        "faults: [cpu: {node: 1, share: 0.5, at_s: 0.005}]",
+    ];
+    ends(1, "wanted below 5", &lines);
 }
 
 #[test]

@@ -5,6 +5,8 @@ use super::kinds::{
 };
 use super::throttle::PERIOD;
 use crate::report::trial::FaultWindow;
+use rand::{RngExt, SeedableRng};
+use rand_xoshiro::SplitMix64;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Step {
@@ -48,18 +50,21 @@ pub fn steps(faults: &[Fault], measure_s: f64, seed: u64) -> Vec<Step> {
 }
 
 /// The same for a simulation. There nobody else stops a slow processor again and again.
+/// The periods vary: with equal ones, a load at a constant rate could miss every stop.
 pub fn fine_steps(faults: &[Fault], measure_s: f64, seed: u64) -> Vec<Step> {
-    let period_s = PERIOD.as_secs_f64();
     steps_of(faults, |fault| {
         let spans = spans(fault, measure_s, seed);
         let Fault::Cpu(CpuTrouble { share, .. }) = fault else { return spans };
-        let stops = spans.into_iter().flat_map(|(from_s, to_s)| {
+        let (mut stops, mut random) = (Vec::new(), SplitMix64::seed_from_u64(seed));
+        for (mut at_s, to_s) in spans {
             let to_s = to_s.unwrap_or(measure_s);
-            let stops = (0..).map(move |n| from_s + f64::from(n) * period_s);
-            let until_s = move |at_s: f64| (at_s + (1.0 - share) * period_s).min(to_s);
-            stops.take_while(move |at_s| *at_s < to_s).map(move |it| (it, Some(until_s(it))))
-        });
-        stops.collect()
+            while at_s < to_s {
+                let period_s = PERIOD.as_secs_f64() * random.random_range(0.8..1.2);
+                stops.push((at_s, Some((at_s + (1.0 - share) * period_s).min(to_s))));
+                at_s += period_s;
+            }
+        }
+        stops
     })
 }
 
@@ -182,10 +187,11 @@ mod tests {
 
     #[test]
     fn a_slow_processor_of_a_simulation_stops_for_a_part_of_each_period() {
-        let cpu = CpuTrouble { node: ONE, share: 0.25, at_s: 1.0, for_s: Some(0.05) };
+        let cpu = CpuTrouble { node: ONE, share: 0.25, at_s: 1.0, for_s: Some(3.0) };
         let steps = fine_steps(&[Fault::Cpu(cpu)], 5.0, 1);
-        let times: Vec<f64> = steps.iter().map(|step| (step.at_s * 1e3).round()).collect();
-        assert_eq!(times, [1_000.0, 1_015.0, 1_020.0, 1_035.0, 1_040.0, 1_050.0]);
+        let stops_s = || steps.chunks(2).map(|stop| stop[1].at_s - stop[0].at_s);
+        assert!((stops_s().sum::<f64>() - 2.25).abs() < 0.005 && stops_s().all(|it| it < 0.018));
+        assert!(steps.iter().all(|step| (1.0..=4.0).contains(&step.at_s)));
         assert_eq!(windows(&[Fault::Cpu(cpu)], 5.0, 1).len(), 1, "people see one fault");
     }
 

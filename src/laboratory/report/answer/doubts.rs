@@ -18,7 +18,7 @@ const SAY_HOW_MUCH: &str = "Say in `where` how much may fail: `failed < 1%`.";
 
 const OFFER_A_RATE: &str = "Clients that wait send nothing. Offer a `rate` instead.";
 
-const WAIT_LESS: &str = "Shorten the timeouts in `cluster.timing`, or offer a `rate`.";
+const WAIT_LESS: &str = "Offer a `rate`. Shorter timeouts in `cluster.timing` may help, too.";
 const RUN_LONGER: &str = "Run longer, or with more of them.";
 
 const SEE_ERRORS: &str = "Most operations of one kind failed: see the errors in summary.txt.";

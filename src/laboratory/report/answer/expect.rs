@@ -65,6 +65,7 @@ impl Answer {
         unmet.extend(skipped.map(|store| format!("{store}: not measured")));
         let is_in = |choice: &Choice<'_>, _| !out.contains(&&choice.name);
         let untested = doubts::untested(None, &conditions(info), (&table, is_in), info, trials);
+        let next = untested.as_ref().map(|(_, next)| next.to_string());
         unmet.extend(untested.map(|(sentence, _)| sentence.trim_end_matches('.').to_string()));
         let is_test = info.expect.is_some() && info.answer.is_none();
         let invalid = notes::invalid_data(trials).filter(|_| is_test);
@@ -77,7 +78,7 @@ impl Answer {
         let lead = if is_test { "Failed:" } else { "Not as expected." };
         let sentence = format!("{lead} {}.", unmet.join(". "));
         let sure = late::disturbed(self.choices.iter());
-        Answer { outcome: Outcome::NotAsExpected, sentence, sure, next: None, unmet, ..self }
+        Answer { outcome: Outcome::NotAsExpected, sentence, sure, next, unmet, ..self }
     }
 
     /// What `expect` asks has held, and nobody has asked which choice is the best.

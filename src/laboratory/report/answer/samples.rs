@@ -52,7 +52,7 @@ impl Figure {
 
     /// Says so if nothing broke this promise, but the clients of a closed loop waited through a
     /// fault that could have.
-    pub(super) fn waited(&self, trials: &[&Trial]) -> Option<String> {
+    pub(crate) fn waited(&self, trials: &[&Trial]) -> Option<String> {
         let is_none = trials.iter().all(|it| self.of(it).is_none_or(|it| it == 0.0));
         let is_at_risk = match self {
             Figure::Measure(LOST_WRITES | DIVERGED_KEYS) => {

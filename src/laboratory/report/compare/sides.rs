@@ -139,7 +139,8 @@ pub(super) fn sides(
         sides.is_missing |= !before.is_empty() && after.is_empty()
             || new.trials.iter().any(|trial| figure.left_out(trial).is_some())
             || matches!(figure, Figure::Measure(_)) && lacking(new) > lacking(old);
-        if let Some(few) = figure.too_few(&old.trials).or_else(|| figure.too_few(&new.trials)) {
+        let few = figure.too_few(&old.trials).or_else(|| figure.too_few(&new.trials));
+        if let Some(few) = few.or_else(|| figure.waited(&new.all)) {
             sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
         }
         if figure.is_hidden_in(&new.trials) {
