@@ -231,7 +231,7 @@ fn owners_are_repaired_when_somebody_asks_and_a_plan_says_what_would_move() {
     // Nodes may have found some by themselves, before they were asked.
     assert!(said(&["repair"]).contains("all owners that run are equal"));
     assert_eq!(said(&["repair"]), "all owners that run are equal\n");
-    let plan = said(&["plan", "--join", "1"]);
+    let plan = said(&["plan", "--join", "n4"]);
     assert!(plan.starts_with("4 nodes and 3 replicas of each key after the change"), "{plan}");
     let joined = plan.lines().find(|line| line.starts_with("n4")).unwrap();
     assert!(joined.contains('–') && joined.ends_with("n1, n2, n3"), "{plan}");

@@ -4,7 +4,7 @@ use super::{say, serve};
 use anyhow::Context;
 use quorate_config::{Address, MemberConfig, NodeConfig};
 use quorate_server::ServeError;
-use quorate_strategies::NodeId;
+use quorate_strategies::{Member, NodeId};
 use std::fs;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -23,15 +23,23 @@ pub struct Args {
     /// Where HTTP clients reach it
     #[arg(long, value_name = "HOST:PORT", value_parser = address)]
     http: Address,
-    /// Its share of the data, relative to other nodes
+    #[command(flatten)]
+    place: Place,
+}
+
+// What decides, beside its id, which keys a new node gets.
+#[derive(Clone, Debug, clap::Args)]
+pub(super) struct Place {
+    /// A new node's share of the data, relative to other nodes
     #[arg(long, default_value_t = 1)]
-    weight: u32,
+    #[arg(value_parser = clap::value_parser!(u32).range(1..=Member::MAX_WEIGHT.into()))]
+    pub weight: u32,
     /// The rack in which it stands
     #[arg(long, default_value = "", hide_default_value = true)]
-    rack: String,
+    pub rack: String,
     /// The data centre in which it stands
     #[arg(long, default_value = "", hide_default_value = true)]
-    data_center: String,
+    pub data_center: String,
 }
 
 fn address(text: &str) -> Result<Address, String> {
@@ -39,7 +47,7 @@ fn address(text: &str) -> Result<Address, String> {
 }
 
 pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
-    let Args { id, like, grpc, http, weight, rack, data_center } = args;
+    let Args { id, like, grpc, http, place: Place { weight, rack, data_center } } = args;
     let like = NodeConfig::load(&like)?;
     let others = like.members.into_iter().filter(|member| member.id != id);
     let config = NodeConfig {

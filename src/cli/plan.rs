@@ -1,6 +1,7 @@
 //! `quorate cluster plan`: what would move if nodes joined or left.
 
 use super::access::{ClusterArgs, node_id};
+use super::join::Place;
 use super::text::TextTable;
 use super::{COULD_NOT_RUN, print_result, say};
 use quorate_client::Client;
@@ -14,14 +15,11 @@ use std::process::ExitCode;
 /// Show what would move if nodes joined or left. Changes nothing
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// So many nodes join
-    #[arg(long, value_name = "COUNT", default_value_t = 0)]
-    #[arg(value_parser = clap::value_parser!(u64).range(..=1_000))]
-    join: u64,
-    /// Share of the data of each that joins, relative to other nodes
-    #[arg(long, default_value_t = 1)]
-    #[arg(value_parser = clap::value_parser!(u32).range(1..=Member::MAX_WEIGHT.into()))]
-    weight: u32,
+    /// Nodes that join, such as n4. What a node gets depends on its id
+    #[arg(long, value_name = "ID[,ID]", value_delimiter = ',', value_parser = node_id)]
+    join: Vec<NodeId>,
+    #[command(flatten)]
+    place: Place,
     /// Nodes that leave, such as n3
     #[arg(long, value_name = "ID[,ID]", value_delimiter = ',', value_parser = node_id)]
     leave: Vec<NodeId>,
@@ -30,10 +28,15 @@ pub struct Args {
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
-    let Args { join, weight, leave, access } = args;
+    let Args { join, place, leave, access } = args;
+    let member = |id| {
+        let Place { weight, rack, data_center } = place.clone();
+        Member { id, weight, rack, data_center }
+    };
+    let join: Vec<Member> = BTreeSet::from_iter(join).into_iter().map(member).collect();
     let answers = access.with_client(async |client: &Client| client.status_all().await)?;
     let running: Vec<StatusReply> = answers.into_iter().filter_map(|(_, it)| it.ok()).collect();
-    match Plan::new(&running, join, weight, &leave) {
+    match Plan::new(&running, &join, &leave) {
         Ok(plan) => {
             print_result(access.json, || plan.as_json(), || plan.as_text())?;
             Ok(ExitCode::SUCCESS)
@@ -66,12 +69,7 @@ struct Node {
 }
 
 impl Plan {
-    fn new(
-        running: &[StatusReply],
-        join: u64,
-        weight: u32,
-        leave: &[NodeId],
-    ) -> Result<Plan, String> {
+    fn new(running: &[StatusReply], join: &[Member], leave: &[NodeId]) -> Result<Plan, String> {
         let status = running.iter().max_by_key(|status| status.epoch).ok_or("no node answers")?;
         if let Some(it) = status.members.iter().find(|it| !it.change.is_empty()) {
             return Err(format!("n{} is still {}; plan when that has ended", it.id, it.change));
@@ -87,10 +85,14 @@ impl Plan {
             let known = members.iter().map(|it| it.id.to_string()).collect::<Vec<_>>().join(", ");
             return Err(format!("{stranger} is no member; allowed: {known}"));
         }
-        let last = members.iter().map(|it| it.id.0).max().unwrap_or_default();
-        let joining = (1..=join).map(|n| Member { weight, ..Member::new(NodeId(last + n)) });
+        for new in join {
+            if members.iter().any(|it| it.id == new.id) {
+                return Err(format!("{} is a member already; allowed: ids of new nodes", new.id));
+            }
+            quorate_server::check_location(&members, new)?;
+        }
         let stay = members.iter().filter(|it| !leave.contains(&it.id)).cloned();
-        let later: Vec<Member> = stay.chain(joining).collect();
+        let later: Vec<Member> = stay.chain(join.iter().cloned()).collect();
         let replicas = status.replicas as usize;
         if later.len() < replicas {
             let left = later.len();
@@ -212,7 +214,7 @@ mod tests {
     #[test]
     fn a_joining_node_gets_its_part_of_all_copies() {
         // Each of three nodes holds one copy of 3 GiB. The fourth one takes a quarter of each.
-        let plan = Plan::new(&running(3), 1, 1, &[]).unwrap();
+        let plan = Plan::new(&running(3), &[Member::new(NodeId(4))], &[]).unwrap();
         let joined = &plan.nodes[&NodeId(4)];
         assert!((0.6..0.9).contains(&joined.receives), "{joined:?}");
         assert_eq!((joined.owns_now, joined.from.len()), (0.0, 3));
@@ -223,16 +225,29 @@ mod tests {
     }
 
     #[test]
+    fn a_joining_node_needs_a_new_id_and_a_location_if_all_members_have_one() {
+        let mut east = running(3);
+        east[2].members.iter_mut().for_each(|it| it.data_center = "east".to_string());
+        let plan = |id, place: &str| {
+            let new = Member { data_center: place.to_string(), ..Member::new(NodeId(id)) };
+            Plan::new(&east, &[new], &[]).map(|plan| plan.nodes[&NodeId(id)].owns_then)
+        };
+        assert!(plan(1, "east").unwrap_err().starts_with("n1 is a member already"));
+        assert!(plan(6, "").unwrap_err().contains("`--data-center east`"));
+        assert!(plan(6, "east").unwrap() < 0.9 && plan(6, "west").unwrap() > 0.99);
+    }
+
+    #[test]
     fn a_change_that_cannot_be_is_refused() {
         let refused = |leave: &[u64]| {
             let leave: Vec<NodeId> = leave.iter().copied().map(NodeId).collect();
-            Plan::new(&running(3), 0, 1, &leave).unwrap_err()
+            Plan::new(&running(3), &[], &leave).unwrap_err()
         };
         assert_eq!(refused(&[9]), "n9 is no member; allowed: n1, n2, n3");
         assert_eq!(refused(&[1]), "2 nodes would remain; allowed: 3 or more");
-        assert_eq!(Plan::new(&[], 1, 1, &[]).unwrap_err(), "no node answers");
+        assert_eq!(Plan::new(&[], &[], &[]).unwrap_err(), "no node answers");
         let mut changing = running(4);
         changing[3].members[3].change = "joining".to_string();
-        assert!(Plan::new(&changing, 1, 1, &[]).unwrap_err().contains("n4 is still joining"));
+        assert!(Plan::new(&changing, &[], &[]).unwrap_err().contains("n4 is still joining"));
     }
 }

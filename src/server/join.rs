@@ -242,5 +242,23 @@ fn joining(
         rack: new.rack.clone(),
         data_center: new.data_center.clone(),
     };
+    check_location(&members.members, &member).map_err(Status::invalid_argument)?;
     Ok(Some((member, address)))
+}
+
+/// A node without a location would be alone in a nameless one, and could get a copy of every key.
+///
+/// # Errors
+/// If all members name a data centre or a rack, and the new one does not.
+pub fn check_location(members: &[Member], new: &Member) -> Result<(), String> {
+    let check = |field: &str, of: fn(&Member) -> &str| match members.iter().map(of).min() {
+        Some(name) if !name.is_empty() && of(new).is_empty() => Err(format!(
+            "all members have a `{field}`, and {} has none; name one in its file, or as in \
+             `--{} {name}`",
+            new.id,
+            field.replace('_', "-")
+        )),
+        _ => Ok(()),
+    };
+    check("data_center", |it| &it.data_center).and(check("rack", |it| &it.rack))
 }
