@@ -453,3 +453,21 @@ fn a_node_that_gets_an_earlier_folder_back_reads_what_it_has_acknowledged_since(
     terminate(&mut cluster, 1);
     until("the write is read", || (read(&cluster).text() == "new").then_some(()));
 }
+
+#[test]
+fn a_node_whose_folder_is_gone_takes_no_more_writes() {
+    let mut cluster = Cluster::start(3, QUICK);
+    fs::rename(cluster.data_path(1), cluster.data_path(1).with_extension("old")).unwrap();
+    cluster.wait_for(1, "/health/ready", 503);
+    assert!(cluster.log(1).contains("engine is gone"), "{}", cluster.log(1));
+    assert_ne!(put(&cluster, 2, "/v1/kv/k?w=3", "lost").status, 200);
+}
+
+#[test]
+fn a_delete_with_an_empty_token_is_refused() {
+    let cluster = Cluster::start(3, QUICK);
+    assert_eq!(cluster.request(1, "DELETE", "/v1/kv/k", &[("If-Match", "\"\"")], b"").status, 400);
+    let mut delete = Command::new(env!("CARGO_BIN_EXE_quorate"));
+    let output = delete.args(["delete", "k", "--context="]).output().unwrap();
+    assert!(String::from_utf8_lossy(&output.stderr).contains("`--context` is empty"), "{output:?}");
+}

@@ -15,6 +15,10 @@ pub struct Args {
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Args { key, context } = args;
+    anyhow::ensure!(
+        context.context.as_ref().is_none_or(|token| !token.is_empty()),
+        "`--context` is empty, and covers no value; allowed: the context of a read, or none"
+    );
     let options = key.options(context.context);
     let delete = async |client: &Client| client.delete(key.key(), &options).await;
     let written = key.access.with_client(delete)?;

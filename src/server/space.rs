@@ -33,7 +33,7 @@ pub fn problem(space: Space) -> Option<&'static str> {
 }
 
 /// Tells the node whenever the free space crosses the reserve or half of it, and when its engine
-/// has failed.
+/// has failed or its folder is gone.
 pub async fn watch_space(node: Arc<NodeHandle>) {
     if node.config.cluster.engine == EngineConfig::Memory {
         return;
@@ -43,7 +43,8 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
     let mut unfinished = (0, Instant::now());
     loop {
         let watched = Arc::clone(&node);
-        let Ok((stats, mut room)) = tokio::task::spawn_blocking(move || look(&watched)).await
+        let Ok((stats, mut room)) =
+            tokio::task::spawn_blocking(move || look(&watched, has_failed)).await
         else {
             return;
         };
@@ -68,9 +69,15 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
 }
 
 /// The files that the engine keeps for reuse go before any write is refused.
-fn look(node: &NodeHandle) -> (Stats, Room) {
+fn look(node: &NodeHandle, has_failed: bool) -> (Stats, Room) {
     let (engine, reserve) = (node.storage.engine(), node.config.cluster.limits.disk_reserve_mib);
-    let stats = engine.stats();
+    let mut stats = engine.stats();
+    // Open files take writes even then, but no restart would find them.
+    let folder = node.config.data.join(super::identity::ENGINE);
+    if !has_failed && std::fs::exists(&folder).is_ok_and(|exists| !exists) {
+        tracing::error!("{} is gone; this node takes no more writes", folder.display());
+        stats.is_read_only = true;
+    }
     let room = || {
         let free = free_bytes(&node.config.data).unwrap_or(u64::MAX);
         Room::of(free, &stats, node.storage.waiting_bytes() as u64, reserve << 20)

@@ -213,6 +213,10 @@ fn request(
 ) -> Result<Request, Problem> {
     let key = key(uri)?;
     let mut context = context(headers)?;
+    if operation == Operation::Delete && context.as_ref().is_some_and(Bytes::is_empty) {
+        let why = "`If-Match` is empty, and covers no value; allowed: a version, or no such header";
+        return Err(Problem::bad_request(why));
+    }
     if operation != Operation::Get && headers.contains_key(header::IF_UNMODIFIED_SINCE) {
         return Err(Problem::bad_request("found `If-Unmodified-Since`; allowed: `If-Match`"));
     }
