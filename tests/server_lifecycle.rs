@@ -459,8 +459,14 @@ fn a_node_whose_folder_is_gone_takes_no_more_writes() {
     let mut cluster = Cluster::start(3, QUICK);
     fs::rename(cluster.data_path(1), cluster.data_path(1).with_extension("old")).unwrap();
     cluster.wait_for(1, "/health/ready", 503);
-    assert!(cluster.log(1).contains("engine is gone"), "{}", cluster.log(1));
+    assert!(cluster.log(1).contains("was removed or replaced"), "{}", cluster.log(1));
     assert_ne!(put(&cluster, 2, "/v1/kv/k?w=3", "lost").status, 200);
+
+    // As in a copy that has taken the place of the folder.
+    let copy = cluster.data_path(2).join("copy");
+    fs::write(&copy, "").unwrap();
+    fs::rename(copy, cluster.data_path(2).join("engine/LOCK")).unwrap();
+    cluster.wait_for(2, "/health/ready", 503);
 }
 
 #[test]

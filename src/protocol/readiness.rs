@@ -1,6 +1,6 @@
 //! Whether a node can serve clients, and why not.
 
-use crate::{Node, Settings};
+use crate::{Health, Node, Settings};
 use quorate_api::READ_ONLY;
 
 /// Why a node that was removed is not ready.
@@ -21,6 +21,12 @@ impl Node {
     /// also accept writes.
     pub fn is_ready(&self) -> bool {
         self.why_not_ready().is_none()
+    }
+
+    /// Whether it has heard most owners of each range since its start, or given up on them. A
+    /// sloppy quorum is ready sooner, perhaps with peers whose clocks are as wrong as its own.
+    pub fn knows_its_peers(&self) -> bool {
+        self.routing.has_quorum(|id| self.health(id) != Health::Unheard)
     }
 
     pub fn why_not_ready(&self) -> Option<&'static str> {

@@ -441,7 +441,10 @@ impl Driver {
     /// a new cluster all owners are empty at first, and find out within moments that there is
     /// nothing to read.
     fn publish_ready(&mut self) {
-        let why_not = self.node.why_not_ready();
+        let why_not = self.node.why_not_ready().or_else(|| {
+            let is_early = !self.shared.is_open() && !self.node.knows_its_peers();
+            is_early.then_some("this node has just started, and waits to hear from its peers")
+        });
         let ready = why_not.is_none();
         let unheard = |id| self.node.health(id) == Health::Unheard;
         let now_us = self.now.mono_us;

@@ -114,7 +114,7 @@ impl NodeHandle {
             id: status.id.0,
             incarnation: status.incarnation,
             epoch: status.epoch,
-            ready: status.ready && !self.shared.is_stopping(),
+            ready: status.ready && self.shared.is_open() && !self.shared.is_stopping(),
             members: status.members.iter().map(member_status).collect(),
             partitioning: json(serde_json::to_string(&strategies.partitioning)),
             replicas: status.replicas as u32,

@@ -7,6 +7,8 @@ use quorate_config::EngineConfig;
 use quorate_engine::Stats;
 use quorate_engine::disk::free_bytes;
 use quorate_protocol::{Input, Space};
+use std::io;
+use std::os::unix::fs::MetadataExt;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -40,11 +42,12 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
     }
     node.storage.engine().set_reserve(node.config.cluster.limits.disk_reserve_mib << 20);
     let (mut before, mut has_failed) = (Space::Enough, false);
+    let lock = lock_file(&node).ok();
     let mut unfinished = (0, Instant::now());
     loop {
         let watched = Arc::clone(&node);
         let Ok((stats, mut room)) =
-            tokio::task::spawn_blocking(move || look(&watched, has_failed)).await
+            tokio::task::spawn_blocking(move || look(&watched, lock.filter(|_| !has_failed))).await
         else {
             return;
         };
@@ -68,14 +71,24 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
     }
 }
 
+/// Device and inode of the file that every engine holds open.
+fn lock_file(node: &NodeHandle) -> io::Result<(u64, u64)> {
+    let found = node.config.data.join(super::identity::ENGINE).join("LOCK").metadata()?;
+    Ok((found.dev(), found.ino()))
+}
+
 /// The files that the engine keeps for reuse go before any write is refused.
-fn look(node: &NodeHandle, has_failed: bool) -> (Stats, Room) {
+fn look(node: &NodeHandle, lock: Option<(u64, u64)>) -> (Stats, Room) {
     let (engine, reserve) = (node.storage.engine(), node.config.cluster.limits.disk_reserve_mib);
     let mut stats = engine.stats();
     // Open files take writes even then, but no restart would find them.
-    let folder = node.config.data.join(super::identity::ENGINE);
-    if !has_failed && std::fs::exists(&folder).is_ok_and(|exists| !exists) {
-        tracing::error!("{} is gone; this node takes no more writes", folder.display());
+    let is_gone = |own| match lock_file(node) {
+        Ok(found) => found != own,
+        Err(error) => error.kind() == io::ErrorKind::NotFound,
+    };
+    if lock.is_some_and(is_gone) {
+        let folder = node.config.data.display();
+        tracing::error!("{folder} was removed or replaced; this node takes no more writes");
         stats.is_read_only = true;
     }
     let room = || {

@@ -243,7 +243,6 @@ impl StandIns {
         let deadline_us = u64::MAX;
         let request =
             KeyRequest { id: UNTRACKED, key, epoch, deadline_us, stand_in: true, for_read: false };
-        ctx.counters.copies_returned += 1;
         ctx.send(ctx.settings.id, Message::Collect { request, hash });
     }
 }

@@ -47,7 +47,9 @@ pub fn collect(
     let is_over = |record: &mut Record| record.ends_at_ms().is_some() || storage::is_copy(place);
     if latch.record.take_if(is_over).is_some() {
         let hash = std::mem::take(&mut latch.hash);
-        if !storage::is_copy(place) {
+        if storage::is_copy(place) {
+            ctx.counters.copies_returned += 1;
+        } else {
             ctx.counters.collected += 1;
             ctx.summary.change(place, hash, 0);
         }

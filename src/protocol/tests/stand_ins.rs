@@ -245,3 +245,14 @@ fn a_tombstone_stays_while_an_owner_has_an_old_copy() {
     assert_eq!(copies(&cluster), 0);
     assert!((1..=3).all(|id| cluster.stored(id, "apple").is_none()));
 }
+
+#[test]
+fn a_starting_node_does_not_know_its_peers_by_one_stand_in() {
+    let (mut cluster, _) = sloppy("lww");
+    lose(&mut cluster, &[1, 3, 4, 5, 6]);
+    cluster.boot(NodeId(1), 200);
+    cluster.run(250 * MS);
+    assert!(cluster.node(1).is_ready() && !cluster.node(1).knows_its_peers());
+    cluster.run(5_000 * MS);
+    assert!(cluster.node(1).knows_its_peers(), "it has given up on them");
+}

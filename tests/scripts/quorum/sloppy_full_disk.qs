@@ -41,7 +41,7 @@ status n1
   4501.500 ms  n2 hears n1 n3 n4 n5 n6, n5 hears n1 n2 n3 n4 n6, n6 hears n1 n2 n3 n4 n5
   4501.700 ms  n1 hears n2 n5 n6, n3 hears n2 n5 n6, n4 hears n2 n5 n6
 n1 runs, not ready, epoch 1; sees n2 up, n3 up, n4 up, n5 up, n6 up
-n1 counts read repairs 1, repair merges 3, hints 6, writes saved for owners that were down 2, copies handed back 7, refused for the storage 8
+n1 counts read repairs 1, repair merges 3, hints 6, writes saved for owners that were down 2, refused for the storage 8
  64502.200 ms  n2 lives in epoch 2
  64502.400 ms  n1 lives in epoch 2
  64502.400 ms  n3 lives in epoch 2
@@ -75,4 +75,4 @@ n1 counts read repairs 1, repair merges 3, hints 6, writes saved for owners that
 670300.000 ms  n1 counts n5 as failed
 670300.000 ms  n1 counts n6 as failed
 n1 runs, not ready, epoch 3; sees n2 failed, n3 failed, n4 failed, n5 failed, n6 failed
-n1 counts read repairs 1, repair merges 3, hints 6, writes saved for owners that were down 2, copies handed back 9, late answers 1, refused for the storage 14
+n1 counts read repairs 1, repair merges 3, hints 6, writes saved for owners that were down 2, late answers 1, refused for the storage 14
