@@ -836,7 +836,12 @@ fn clients_that_wait_through_a_fault_test_only_what_the_quorum_promises() {
     ends(1, "Offer a `rate`", &[setup, "expect: durability"]);
     ends(0, "Passed", &[setup, "expect: [read_your_writes, 'stale_reads = 0']"]);
     let each = ["cluster: {nodes: 4}", "cluster: {nodes: 4, replication: {sloppy: true}}"];
-    cannot_guard("stale_reads > 1x", "waited through the fault", &[setup, "repeats: 3"], each);
+    cannot_guard(
+        "broken_read_your_writes > 1x",
+        "waited through the fault",
+        &[setup, "repeats: 3"],
+        each,
+    );
 }
 
 #[test]
@@ -886,7 +891,29 @@ fn a_loser_of_a_closed_loop_is_not_said_to_keep_a_limit_that_its_stalls_hide() {
         "faults: [partition: {shape: node, node: 1, at_s: 1, for_s: 1}]",
         "answer: {highest: rate, where: 'failed < 5%'}",
     ];
-    ends(0, "that are not ruled out, and kept failed", &lines);
+    ends(0, "that are not ruled out; it kept failed", &lines);
+}
+
+#[test]
+fn a_clear_loser_that_is_untested_withholds_no_verdict() {
+    let lines = [
+        "load: {mode: closed, outstanding: 2}\nphases: {warm_up_s: 0.3, measure_s: 3}\nrepeats: 3",
+        "network: {delay: constant(2ms)}\nmatrix: {quorum: [[2, 2], [3, 3]]}",
+        "faults: [link: {from: 1, to: 2, loss: 1, at_s: 1, for_s: 1}]",
+        "measure: [promises, messages]",
+        "answer: {lowest: request_messages_per_operation, where: durability}",
+    ];
+    ends(0, "not ruled out; it had no lost writes", &lines);
+}
+
+#[test]
+fn no_guard_on_failures_passes_while_a_closed_loop_stalls() {
+    let lines = [
+        "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0, measure_s: 6}\nrepeats: 3",
+        "network: {delay: constant(5ms)}",
+        "faults: [link: {delay: constant(100ms), at_s: 1, for_s: 0.3}]",
+    ];
+    cannot_guard("failed > 1x", "a closed loop hides", &lines, ["", ""]);
 }
 
 #[test]

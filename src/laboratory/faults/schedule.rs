@@ -52,10 +52,11 @@ pub fn steps(faults: &[Fault], measure_s: f64, seed: u64) -> Vec<Step> {
 /// The same for a simulation. There nobody else stops a slow processor again and again.
 /// The periods vary: with equal ones, a load at a constant rate could miss every stop.
 pub fn fine_steps(faults: &[Fault], measure_s: f64, seed: u64) -> Vec<Step> {
+    let mut random = SplitMix64::seed_from_u64(seed);
     steps_of(faults, |fault| {
         let spans = spans(fault, measure_s, seed);
         let Fault::Cpu(CpuTrouble { share, .. }) = fault else { return spans };
-        let (mut stops, mut random) = (Vec::new(), SplitMix64::seed_from_u64(seed));
+        let mut stops = Vec::new();
         for (mut at_s, to_s) in spans {
             let to_s = to_s.unwrap_or(measure_s);
             while at_s < to_s {
@@ -68,7 +69,10 @@ pub fn fine_steps(faults: &[Fault], measure_s: f64, seed: u64) -> Vec<Step> {
     })
 }
 
-fn steps_of(faults: &[Fault], spans: impl Fn(&Fault) -> Vec<(f64, Option<f64>)>) -> Vec<Step> {
+fn steps_of(
+    faults: &[Fault],
+    mut spans: impl FnMut(&Fault) -> Vec<(f64, Option<f64>)>,
+) -> Vec<Step> {
     let mut steps = Vec::new();
     for (place, fault) in faults.iter().enumerate() {
         for (from_s, to_s) in spans(fault) {
@@ -192,6 +196,8 @@ mod tests {
         let stops_s = || steps.chunks(2).map(|stop| stop[1].at_s - stop[0].at_s);
         assert!((stops_s().sum::<f64>() - 2.25).abs() < 0.005 && stops_s().all(|it| it < 0.018));
         assert!(steps.iter().all(|step| (1.0..=4.0).contains(&step.at_s)));
+        let two = fine_steps(&[Fault::Cpu(cpu), Fault::Cpu(cpu)], 5.0, 1);
+        assert_ne!(two[2].at_s, two[3].at_s, "each fault has periods of its own");
         assert_eq!(windows(&[Fault::Cpu(cpu)], 5.0, 1).len(), 1, "people see one fault");
     }
 

@@ -16,9 +16,11 @@ const MOSTLY: f64 = 0.8;
 
 const SAY_HOW_MUCH: &str = "Say in `where` how much may fail: `failed < 1%`.";
 
-const OFFER_A_RATE: &str = "Clients that wait send nothing. Offer a `rate` instead.";
+const OFFER_A_RATE: &str = "Clients that wait send nothing. Offer a `rate` instead; promises to \
+    clients then need a run of their own.";
 
-const WAIT_LESS: &str = "Offer a `rate`. Shorter timeouts in `cluster.timing` may help, too.";
+const WAIT_LESS: &str = "Offer a `rate`, unless you test promises to clients. Or let the fault \
+    last ten times as long as `read_timeout_ms` and `write_timeout_ms` of `cluster.timing`.";
 const RUN_LONGER: &str = "Run longer, or with more of them.";
 
 const SEE_ERRORS: &str = "Most operations of one kind failed: see the errors in summary.txt.";
@@ -227,7 +229,7 @@ fn slowed(
 
 /// The most that a share could be if a closed loop beside a fault had asked evenly over time. All
 /// that was not asked during a stall may count. A failure may stand for a wait just short of one.
-fn most_in_time(figure: &Figure, trial: &Trial) -> Option<f64> {
+pub(crate) fn most_in_time(figure: &Figure, trial: &Trial) -> Option<f64> {
     let Mode::Closed { outstanding } = trial.cell.mode else { return None };
     let seen = figure.of(trial).filter(|_| !trial.faults.is_empty())?;
     if seen > 0.0 && !figure.is_of_failures() {
@@ -333,7 +335,13 @@ fn untested_answer(
             false => place.is_some(),
         }
     };
-    untested(Some(&asked.figure), &asked.conditions, (table, counts), info, trials)
+    let may_win = |choice: &Choice<'_>, load: usize| {
+        let is_behind = |row: &Row| row.judged.name == choice.name && row.judged.is_behind();
+        counts(choice, load) && !passing.iter().any(is_behind)
+    };
+    // Of a clear loser, only the figure by which it loses must be known.
+    untested(Some(&asked.figure), &asked.conditions, (table, may_win), info, trials)
+        .or_else(|| untested(Some(&asked.figure), &[], (table, counts), info, trials))
 }
 
 /// A figure looks perfect, but nothing has put it to the test. `counts`: whether the verdict rests

@@ -242,7 +242,7 @@ impl Figure {
             .then(|| if self.adds_up() { compare_sums(a, b) } else { compare(a, b) })?
     }
 
-    pub(super) fn is_share(&self) -> bool {
+    pub(crate) fn is_share(&self) -> bool {
         self.is_of_failures() || matches!(self, Figure::Measure(it) if it.unit == "share")
     }
 

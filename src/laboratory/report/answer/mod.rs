@@ -63,6 +63,7 @@ mod zero;
 pub(super) use choices::{Choice, Table};
 pub use choices::{same_choice, same_load, share_a_load};
 pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer};
+pub(super) use doubts::most_in_time;
 pub use effects::Effect;
 pub use figure::{Figure, KINDS, STALL_US};
 pub(super) use implied::{MANY_EMPTY, MOST_OUTAGE};

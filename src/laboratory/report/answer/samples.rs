@@ -60,9 +60,10 @@ impl Figure {
             }
             _ => self.is_of_promises() && self.by_luck(trials).is_some(),
         };
-        let mut each = trials.iter().filter(|_| is_at_risk).map(|it| waited_through(it));
-        let fault = each.next()?.filter(|_| each.all(|it| it.is_some()))?;
-        Some(format!("clients that waited through the fault `{}`", fault.what))
+        let each: Vec<_> = trials.iter().filter_map(|it| waited_through(it)).collect();
+        let FaultWindow { what, from_s, .. } =
+            each.first().filter(|_| is_at_risk && 2 * each.len() > trials.len())?;
+        Some(format!("clients that waited through the fault `{what}` at {from_s:.1} s"))
     }
 
     /// How many operations could have made it more than 0, and which. None: that is not counted.

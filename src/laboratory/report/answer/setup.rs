@@ -59,7 +59,11 @@ pub(super) fn no_time_to_converge(answer: &Answer, trials: &[Trial]) -> Option<S
         left_s => format!("the copies are read {left_s:.1} s after the last fault"),
     };
     let disk = " But a node whose disk has failed a write takes no more until it is restarted.";
-    let disk = if faults.any(|it| it.what.starts_with("disk")) { disk } else { "" };
+    let disk = if faults.any(|it| it.what.contains(" full") || it.what.contains(" failing")) {
+        disk
+    } else {
+        ""
+    };
     Some(format!(
         "Mind that {when}. Hints and repair, unless they are `none`, may need more time: a higher \
          `measure_s`, or a lower `restart_after_s` or `for_s`.{disk}"

@@ -149,7 +149,7 @@ fn best(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Said {
             let that = match (did.is_empty(), passing == all) {
                 (true, _) => format!("of {all} choices"),
                 _ if rivals.iter().any(|it| it.judged.is_unshown) => {
-                    format!("of the {passing} choices that are not ruled out, and {did}")
+                    format!("of the {passing} choices that are not ruled out; it {did}")
                 }
                 (false, true) if all == 2 => format!("of 2 choices, which both {did}"),
                 (false, true) => format!("of {all} choices, which all {did}"),

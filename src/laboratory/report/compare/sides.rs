@@ -1,7 +1,7 @@
 //! The values of one figure in two runs, cell by cell.
 
 use super::{CELL_ALPHA, extremes};
-use crate::report::answer::{ALPHA, Figure, fisher};
+use crate::report::answer::{ALPHA, Figure, fisher, most_in_time};
 use crate::report::group::{Group, Names};
 use crate::report::measure::OF_EVENTS;
 use crate::report::number;
@@ -143,7 +143,8 @@ pub(super) fn sides(
         if let Some(few) = few.or_else(|| figure.waited(&new.all)) {
             sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
         }
-        if figure.is_hidden_in(&new.trials) {
+        let may_have_some = |it: &&_| figure.is_share() && most_in_time(figure, it) > Some(0.0);
+        if figure.is_hidden_in(&new.trials) || new.trials.iter().any(may_have_some) {
             let why = "a closed loop hides what faults do to it";
             sides.too_few = Some(format!("{} is unsure: {why}", figure.title()));
         }

@@ -190,7 +190,10 @@ pub fn decision(columns: &Columns<'_>, answer: &Answer) -> Decision {
             figure: if is_bound { format!("at least {figure}") } else { figure },
             latencies: kinds.iter().map(|kind| [at(kind, 50.0), at(kind, 99.0)]).collect(),
             cpu: cpu.map(|us| format!("{us:.0} µs")).unwrap_or_default(),
-            met: format!("{} of {}", judged.trials - judged.missed, judged.trials),
+            met: match judged.is_unshown {
+                true => "not shown".to_string(),
+                false => format!("{} of {}", judged.trials - judged.missed, judged.trials),
+            },
         }
     };
     let rows: Vec<Row> = answer.choices.iter().enumerate().map(row).collect();

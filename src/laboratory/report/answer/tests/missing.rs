@@ -175,9 +175,13 @@ fn a_promise_to_a_client_needs_reads_that_test_it_of_every_choice_that_may_win()
 
 #[test]
 fn the_reads_of_one_choice_do_not_test_another_one() {
-    let mut trials = trials(4, [1.0, 2.0, 3.0]);
-    let second = trials.iter_mut().filter(|trial| trial.cell.r == 2);
-    second.for_each(|trial| trial.judged.reads_after_writes = Some(2));
-    let said = asked(FRESH, &trials).sentence;
+    let at_cost = |cost| {
+        let mut trials = trials(4, [1.0, cost, 3.0]);
+        let second = trials.iter_mut().filter(|trial| trial.cell.r == 2);
+        second.for_each(|trial| trial.judged.reads_after_writes = Some(2));
+        asked(FRESH, &trials)
+    };
+    let said = at_cost(1.0).sentence;
     assert!(said.starts_with("No verdict on stale reads: R=2 W=2 had too few reads"), "{said}");
+    assert!(at_cost(2.0).choices[1].is_unshown, "it loses anyway");
 }
