@@ -59,7 +59,7 @@ pub(super) fn run_node(file: &Path, log_json: bool, test: UnderTest) -> anyhow::
     {
         tracing::warn!("goes on without huge pages: {error}");
     }
-    quorate_server::run(config, test, stop_signal())?;
+    quorate_server::run(config, test, Box::pin(stop_signal()))?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -90,7 +90,8 @@ pub struct UnderTest {
 pub fn run(
     config: NodeConfig,
     test: UnderTest,
-    stop: impl Future<Output = ()>,
+    // Not generic, so that the node is compiled here, and optimised as this crate is.
+    mut stop: std::pin::Pin<Box<dyn Future<Output = ()>>>,
 ) -> Result<(), ServeError> {
     listener::raise_limit();
     let mut builder = match config.threads {
@@ -103,7 +104,6 @@ pub fn run(
     };
     let runtime = builder.enable_all().build().map_err(ServeError::Threads)?;
     let result = runtime.block_on(async {
-        tokio::pin!(stop);
         // A node that joins may have to wait for the others.
         let running = tokio::select! {
             running = Running::start(config, test) => running?,

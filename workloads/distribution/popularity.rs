@@ -10,6 +10,8 @@ use super::{ExactZipf, Exponential, GrayZipf, Hotspot, KeyChooser, Law, Scramble
 /// [`LEAST_PLACED_RANKS`]. The millions of ranks behind them fall evenly on all records.
 const PLACED_RANKS_PER_RECORD: u64 = 4;
 const LEAST_PLACED_RANKS: u64 = 1 << 20;
+/// More would not change the order of a few records.
+const MOST_RANKS_PER_RECORD: u64 = 2_048;
 
 impl KeyChooser {
     /// A weight for each of the first `records` records, proportional to the probability that it is
@@ -30,7 +32,8 @@ impl KeyChooser {
 
 impl ScrambledZipf {
     fn weigh(&self, weights: &mut [f64]) {
-        let placed = (self.keys.saturating_mul(PLACED_RANKS_PER_RECORD)).max(LEAST_PLACED_RANKS);
+        let least = LEAST_PLACED_RANKS.min(self.keys.saturating_mul(MOST_RANKS_PER_RECORD));
+        let placed = (self.keys.saturating_mul(PLACED_RANKS_PER_RECORD)).max(least);
         weights.fill((1.0 - self.ranks.below(placed)) / self.keys as f64);
         let mut below = 0.0;
         for rank in 0..placed {

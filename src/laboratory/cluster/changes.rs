@@ -39,8 +39,8 @@ impl Cluster {
         let first = self.nodes.first().expect("a cluster has nodes");
         let dir = first.folder().to_path_buf();
         let file = dir.join(format!("{}.yaml", first.member.id));
-        let text = fs::read_to_string(&file).map_err(Error::io("read", &file))?;
-        let config: NodeConfig = serde_yaml::from_str(&text).expect("this program has written it");
+        let config = NodeConfig::load(&file).map_err(std::io::Error::other);
+        let config = config.map_err(Error::io("read", &file))?;
         let ((grpc, held_grpc), (http, held_http)) = (free_port(&dir)?, free_port(&dir)?);
         let member = Member { id, grpc, http };
         let data_center = config.members.last().map(|last| last.data_center.clone());
