@@ -255,21 +255,24 @@ impl PeerClocks {
     }
 
     /// Whether most peers have a wall clock that is more than `by_us` behind this node's. Those
-    /// count that were heard of late, and those that have led to this result before: they ignore a
-    /// node that is ahead, and send it nothing but gossip. If `is_ahead` and there is none, all do.
-    /// The `removed` never count.
+    /// count that were heard of late, and those that have led to this result before. If
+    /// `is_ahead` and there is none, all do. The `removed` never count.
     pub fn are_behind(
         &mut self,
         now: crate::Now,
         by_us: u64,
+        heartbeat_us: u64,
         is_ahead: bool,
         removed: &BTreeSet<NodeId>,
     ) -> bool {
         let peers = || self.clocks.iter().filter(|(id, _)| !removed.contains(id)).map(|it| it.1);
         // What came before a freeze, or waited through it, is older than it seems. Who is alive
         // speaks again soon.
-        let has_just_woken = now.mono_us.saturating_sub(self.woken_us) <= PROMPT_US;
-        let is_fresh = |peer: &PeerClock| peer.received_us > self.woken_us + FREEZE_US as u64;
+        let has_just_woken = now.mono_us.saturating_sub(self.woken_us)
+            <= PROMPT_US.max(heartbeat_us + 2 * FREEZE_US as u64);
+        let is_fresh = |peer: &PeerClock| {
+            self.frozen_us == 0 || peer.received_us > self.woken_us + FREEZE_US as u64
+        };
         let is_recent = |peer: &PeerClock| {
             now.mono_us.saturating_sub(peer.received_us) <= RECENT_US
                 && (has_just_woken || is_fresh(peer))

@@ -31,6 +31,12 @@ impl Node {
         if let Err(Drift { ahead_ms }) = followed {
             self.counters.clock_drift_dropped += 1;
             self.membership.mute(header.from);
+            // The header of an empty answer shows the peer what is wrong.
+            let asks = |it: &_| matches!(it, Message::Heartbeat { .. } | Message::Gossip { .. });
+            if messages.iter().any(asks) {
+                let message = Message::GossipReply { members: Vec::new(), wanted: Vec::new() };
+                out.push(Effect::Send { to: header.from, message });
+            }
             out.push(Effect::Event(Event::ClockDrift { peer: header.from, ahead_ms }));
             return;
         }

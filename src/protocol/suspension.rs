@@ -43,8 +43,9 @@ impl Node {
     /// replace their newer writes once the clock is right again.
     pub(super) fn compare_wall_clocks(&mut self, now: Now) {
         let (by_us, removed) = (self.clock.drift_max_us, &self.settings.removed);
+        let heartbeat_us = u64::from(self.settings.timing.heartbeat_interval_ms) * 1_000;
         self.is_ahead = self.settings.limits.clock_check
-            && self.peer_clocks.are_behind(now, by_us, self.is_ahead, removed);
+            && self.peer_clocks.are_behind(now, by_us, heartbeat_us, self.is_ahead, removed);
     }
 
     /// A hypervisor can freeze a machine together with its monotonic clock. Then only other

@@ -443,7 +443,7 @@ impl Driver {
     fn publish_ready(&mut self) {
         let why_not = self.node.why_not_ready().or_else(|| {
             let is_early = !self.shared.is_open() && !self.node.knows_its_peers();
-            is_early.then_some("this node has just started, and waits to hear from its peers")
+            is_early.then_some("most owners of some range have not been heard yet")
         });
         let ready = why_not.is_none();
         let unheard = |id| self.node.health(id) == Health::Unheard;

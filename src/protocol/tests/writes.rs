@@ -307,6 +307,28 @@ fn a_node_whose_clock_is_far_ahead_takes_no_writes() {
 }
 
 #[test]
+fn a_minority_with_fast_clocks_learns_of_it_at_once_and_does_not_forget() {
+    for (restarts, phase_ms) in [(true, 0), (false, 0), (false, 500), (false, 950)] {
+        let mut settings = settings(7, 3);
+        settings.timing.gossip_interval_ms = 60_000;
+        let mut cluster = Cluster::start(settings);
+        cluster.run((20_000 + phase_ms) * MS);
+        for id in (1..=3).map(NodeId) {
+            cluster.wall_offset_us.insert(id, 3_600_000_000);
+            if restarts {
+                cluster.crash(id);
+                cluster.boot(id, 101);
+            }
+        }
+        for round in 0..40 {
+            cluster.run(300 * MS);
+            let why = failure(cluster.call(1, at(Level::One, put("apple", "old")))).to_string();
+            assert!(why.contains("wall clock"), "{restarts} {phase_ms} {round}: {why}");
+        }
+    }
+}
+
+#[test]
 fn a_write_that_waited_while_the_process_was_stopped_is_refused() {
     let mut cluster = Cluster::three();
     // Nothing was stepped for three seconds: neither timers nor requests.
