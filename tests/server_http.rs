@@ -204,3 +204,14 @@ fn a_node_reports_its_status_and_metrics() {
     let owned: f64 = members.iter().map(|member| member["owns_first"].as_f64().unwrap()).sum();
     assert!((owned - 1.0).abs() < 1e-9, "{owned}");
 }
+
+#[test]
+fn a_client_is_told_that_a_body_which_nobody_reads_ends_its_connection() {
+    use std::io::{BufRead, BufReader, Write};
+    let cluster = start(1, "");
+    let mut stream = std::net::TcpStream::connect(cluster.http(1)).unwrap();
+    stream.write_all(b"DELETE /v1/kv/k HTTP/1.1\r\ncontent-length: 2\r\n\r\n").unwrap();
+    let lines = BufReader::new(stream).lines().map(Result::unwrap);
+    let head: Vec<String> = lines.take_while(|it| !it.is_empty()).collect();
+    assert!(head[0].contains("204") && head.contains(&"connection: close".into()), "{head:?}");
+}

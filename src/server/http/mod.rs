@@ -55,7 +55,7 @@ use super::process::Process;
 use axum::Router;
 use axum::body::{Body, HttpBody};
 use axum::extract::{ConnectInfo, Request, State};
-use axum::http::{StatusCode, Version, header};
+use axum::http::{Method, StatusCode, Version, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post, put};
@@ -109,8 +109,9 @@ async fn count(State(node): State<Arc<NodeHandle>>, mut request: Request, next: 
     if request.version() == Version::HTTP_2 {
         request = request.map(whole);
     }
+    let is_read = [Method::PUT, Method::POST].contains(request.method());
     let (mut head, body) = next.run(request).await.into_parts();
-    if sent > 0 && matches!(head.status.as_u16(), 400 | 404 | 405 | 413) {
+    if sent > 0 && (!is_read || matches!(head.status.as_u16(), 400 | 404 | 405 | 413)) {
         head.headers.extend(CLOSE);
     }
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
