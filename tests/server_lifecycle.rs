@@ -461,12 +461,32 @@ fn a_node_whose_folder_is_gone_takes_no_more_writes() {
     cluster.wait_for(1, "/health/ready", 503);
     assert!(cluster.log(1).contains("was removed or replaced"), "{}", cluster.log(1));
     assert_ne!(put(&cluster, 2, "/v1/kv/k?w=3", "lost").status, 200);
+    let mut repair = Command::new(env!("CARGO_BIN_EXE_quorate"));
+    repair.args(["cluster", "repair", "--cluster", &cluster.grpc(2).to_string()]);
+    let said = format!("{:?}", repair.output().unwrap());
+    assert!(said.contains("n1 takes no writes since an error"), "{said}");
 
     // As in a copy that has taken the place of the folder.
     let copy = cluster.data_path(2).join("copy");
     fs::write(&copy, "").unwrap();
     fs::rename(copy, cluster.data_path(2).join("engine/LOCK")).unwrap();
     cluster.wait_for(2, "/health/ready", 503);
+}
+
+#[test]
+fn a_node_notices_that_its_working_directory_has_moved_with_its_data() {
+    let mut cluster = Cluster::prepare(1, "replication: {n: 1}");
+    let home = cluster.data_path(1).with_extension("home");
+    fs::create_dir(&home).unwrap();
+    let yaml = fs::read_to_string(cluster.config_path(1)).unwrap();
+    let yaml = yaml.replace(cluster.data_path(1).to_str().unwrap(), "n1");
+    fs::write(home.join("n1.yaml"), yaml).unwrap();
+    let mut serve = Command::new(env!("CARGO_BIN_EXE_quorate"));
+    serve.args(["serve", "--config", "n1.yaml"]).current_dir(&home);
+    cluster.adopt(1, serve.stderr(fs::File::create(cluster.log_path(1)).unwrap()).spawn().unwrap());
+    cluster.wait_ready(1);
+    fs::rename(&home, home.with_extension("old")).unwrap();
+    cluster.wait_for(1, "/health/ready", 503);
 }
 
 #[test]

@@ -37,8 +37,8 @@ use quorate_strategies::conflict::{Answer, Attempt, Change, Record};
 use quorate_strategies::partitioning::TokenRange;
 
 /// Why a node is not ready after an error of its disk.
-pub const READ_ONLY: &str =
-    "this node could not write to its disk; see its log, fix the cause, and restart it";
+pub const READ_ONLY: &str = "this node takes no writes since an error of its disk; see its log, \
+    fix the cause, and restart it";
 
 /// The header of a batch of messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -255,7 +255,6 @@ async fn settled(client: &Client, began: Instant) -> Vec<StatusReply> {
         }
         if poll == POLLS_UNTIL_WORD {
             say("still repairing; each node must read all its records");
-            say("if this lasts, some node may take no writes: see its log");
         }
     }
     Vec::new()

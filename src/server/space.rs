@@ -5,10 +5,10 @@ use super::handle::NodeHandle;
 use super::inbox::Inbound;
 use quorate_config::EngineConfig;
 use quorate_engine::Stats;
-use quorate_engine::disk::free_bytes;
+use quorate_engine::disk::{Disk, Real, free_bytes};
 use quorate_protocol::{Input, Space};
 use std::io;
-use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -42,15 +42,12 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
     }
     node.storage.engine().set_reserve(node.config.cluster.limits.disk_reserve_mib << 20);
     let (mut before, mut has_failed) = (Space::Enough, false);
-    let lock = lock_file(&node).ok();
+    let lock = Arc::new(LockFile::of(&node.config.data).ok());
     let mut unfinished = (0, Instant::now());
     loop {
-        let watched = Arc::clone(&node);
-        let Ok((stats, mut room)) =
-            tokio::task::spawn_blocking(move || look(&watched, lock.filter(|_| !has_failed))).await
-        else {
-            return;
-        };
+        let (watched, lock) = (Arc::clone(&node), Arc::clone(&lock));
+        let look = move || look(&watched, Option::as_ref(&lock).filter(|_| !has_failed));
+        let Ok((stats, mut room)) = tokio::task::spawn_blocking(look).await else { return };
         if room.unfinished >= unfinished.0 || unfinished.1.elapsed() > GIVING_BACK {
             unfinished = (room.unfinished, Instant::now());
         }
@@ -71,24 +68,35 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
     }
 }
 
-/// Device and inode of the file that every engine holds open.
-fn lock_file(node: &NodeHandle) -> io::Result<(u64, u64)> {
-    let found = node.config.data.join(super::identity::ENGINE).join("LOCK").metadata()?;
-    Ok((found.dev(), found.ino()))
+/// The file that every engine holds open.
+struct LockFile {
+    /// Absolute, since the working directory moves along with a folder above the data.
+    path: PathBuf,
+    inode: Option<(u64, u64)>,
+}
+
+impl LockFile {
+    fn of(data: &Path) -> io::Result<LockFile> {
+        let path = std::path::absolute(data)?.join(super::identity::ENGINE).join("LOCK");
+        Ok(LockFile { inode: Real.inode(&path)?, path })
+    }
+
+    fn is_gone(&self) -> bool {
+        match Real.inode(&self.path) {
+            Ok(found) => found != self.inode,
+            Err(error) => error.kind() == io::ErrorKind::NotFound,
+        }
+    }
 }
 
 /// The files that the engine keeps for reuse go before any write is refused.
-fn look(node: &NodeHandle, lock: Option<(u64, u64)>) -> (Stats, Room) {
+fn look(node: &NodeHandle, lock: Option<&LockFile>) -> (Stats, Room) {
     let (engine, reserve) = (node.storage.engine(), node.config.cluster.limits.disk_reserve_mib);
     let mut stats = engine.stats();
     // Open files take writes even then, but no restart would find them.
-    let is_gone = |own| match lock_file(node) {
-        Ok(found) => found != own,
-        Err(error) => error.kind() == io::ErrorKind::NotFound,
-    };
-    if lock.is_some_and(is_gone) {
+    if lock.is_some_and(LockFile::is_gone) {
         let folder = node.config.data.display();
-        tracing::error!("{folder} was removed or replaced; this node takes no more writes");
+        tracing::error!("the data in {folder}/ was removed or replaced; no more writes are taken");
         stats.is_read_only = true;
     }
     let room = || {

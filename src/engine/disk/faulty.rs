@@ -147,6 +147,10 @@ impl Disk for Faulty {
         }
     }
 
+    fn inode(&self, path: &Path) -> io::Result<Option<(u64, u64)>> {
+        self.disk.inode(path)
+    }
+
     fn lock(&self, path: &Path) -> io::Result<Option<Box<dyn Any + Send + Sync>>> {
         self.disk.lock(path)
     }

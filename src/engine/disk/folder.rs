@@ -5,18 +5,24 @@ use bytes::Bytes;
 use quorate_storage::EngineError;
 use std::any::Any;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// A folder on a disk. Clones refer to the same folder.
 #[derive(Clone)]
 pub struct Folder {
     disk: Arc<dyn Disk>,
     path: PathBuf,
+    lock: Arc<OnceLock<LockFile>>,
+}
+
+struct LockFile {
+    path: PathBuf,
+    inode: (u64, u64),
 }
 
 impl Folder {
     pub fn new(disk: Arc<dyn Disk>, path: &Path) -> Self {
-        Folder { disk, path: path.to_path_buf() }
+        Folder { disk, path: path.to_path_buf(), lock: Arc::default() }
     }
 
     pub fn path(&self) -> &Path {
@@ -39,6 +45,9 @@ impl Folder {
 
     pub fn open(&self, name: &str, mode: Mode) -> Result<Handle, EngineError> {
         let path = self.path_of(name);
+        if mode != Mode::Read {
+            self.is_ours().map_err(EngineError::io(&path))?;
+        }
         let file = self.disk.open(&path, mode).map_err(EngineError::io(&path))?;
         Ok(Handle { path, file })
     }
@@ -65,6 +74,7 @@ impl Folder {
 
     pub fn rename(&self, from: &str, to: &str) -> Result<(), EngineError> {
         let to = self.path_of(to);
+        self.is_ours().map_err(EngineError::io(&to))?;
         self.disk.rename(&self.path_of(from), &to).map_err(EngineError::io(&to))
     }
 
@@ -95,7 +105,7 @@ impl Folder {
     /// space.
     pub fn remove(&self, name: &str) {
         let path = self.path_of(name);
-        if let Err(error) = self.disk.remove(&path) {
+        if let Err(error) = self.is_ours().and_then(|()| self.disk.remove(&path)) {
             tracing::warn!(path = %path.display(), %error, "cannot remove an obsolete file");
         }
     }
@@ -105,8 +115,22 @@ impl Folder {
         self.create()?;
         let path = self.path_of(lock_name);
         let lock = self.disk.lock(&path).map_err(EngineError::io(&path))?;
+        if let Some(inode) = self.disk.inode(&path).map_err(EngineError::io(&path))? {
+            self.lock.get_or_init(|| LockFile { path, inode });
+        }
         let what = "in use by another process; one process at a time";
         lock.ok_or_else(|| EngineError::refused(&self.path, what))
+    }
+
+    /// Fails if the path no longer leads to the folder that was locked. A new table there, and its
+    /// entry in the manifest that is still open, would ruin both folders.
+    fn is_ours(&self) -> std::io::Result<()> {
+        match self.lock.get() {
+            Some(lock) if self.disk.inode(&lock.path)? != Some(lock.inode) => {
+                Err(std::io::Error::other("the folder was replaced while it was in use"))
+            }
+            _ => Ok(()),
+        }
     }
 }
 
@@ -162,5 +186,25 @@ impl Handle {
 
     pub fn sync(&self) -> Result<(), EngineError> {
         self.file.sync_data().map_err(EngineError::io(&self.path))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+
+    #[test]
+    fn nothing_is_changed_in_a_folder_that_has_replaced_the_locked_one() {
+        let dir = tempfile::tempdir().unwrap();
+        let own = Folder::new(Arc::new(crate::disk::Real), &dir.path().join("data"));
+        let _lock = own.acquire("LOCK").unwrap();
+        std::fs::rename(own.path(), dir.path().join("old")).unwrap();
+        let other = own.sibling(own.path());
+        other.acquire("LOCK").unwrap();
+        other.replace("table", b"other").unwrap();
+        assert!(own.open("new", Mode::Create).is_err() && own.rename("table", "new").is_err());
+        own.remove("table");
+        assert_eq!(other.list().unwrap(), ["LOCK", "table"]);
     }
 }

@@ -71,6 +71,11 @@ pub trait Disk: Send + Sync {
     /// Makes the names of a folder durable.
     fn sync_dir(&self, dir: &Path) -> io::Result<()>;
 
+    /// Device and inode of a file. None where nobody else can put another file in its place.
+    fn inode(&self, _path: &Path) -> io::Result<Option<(u64, u64)>> {
+        Ok(None)
+    }
+
     /// Takes an advisory lock, released when the returned value is dropped or the process
     /// ends. None: another process holds it.
     fn lock(&self, path: &Path) -> io::Result<Option<Box<dyn Any + Send + Sync>>>;

@@ -76,6 +76,10 @@ impl Disk for Real {
         fs::File::open(dir)?.sync_all()
     }
 
+    fn inode(&self, path: &Path) -> io::Result<Option<(u64, u64)>> {
+        path.metadata().map(|found| Some((found.dev(), found.ino())))
+    }
+
     fn lock(&self, path: &Path) -> io::Result<Option<Box<dyn Any + Send + Sync>>> {
         let mut options = OpenOptions::new();
         let file = options.create(true).truncate(false).write(true).open(path);
