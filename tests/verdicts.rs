@@ -833,7 +833,8 @@ fn clients_that_wait_through_a_fault_test_only_what_the_quorum_promises() {
                  network: {delay: constant(2ms)}\nmatrix: {quorum: [[3, 2]]}\nmeasure: [promises]\n\
                  faults: [partition: {shape: node, node: 1, at_s: 1, for_s: 1}]";
     ends(1, "waited through the fault `partition", &[setup, "expect: durability"]);
-    ends(1, "Offer a `rate`", &[setup, "expect: durability"]);
+    let loads = setup.replace("[[3, 2]]", "[[1, 3]], workload.base: [a, c]");
+    ends(1, "Offer a `rate`", &[&loads, "expect: durability"]);
     ends(0, "Passed", &[setup, "expect: [read_your_writes, 'stale_reads = 0']"]);
     let each = ["cluster: {nodes: 4}", "cluster: {nodes: 4, replication: {sloppy: true}}"];
     cannot_guard(
@@ -914,6 +915,20 @@ fn no_guard_on_failures_passes_while_a_closed_loop_stalls() {
         "faults: [link: {delay: constant(100ms), at_s: 1, for_s: 0.3}]",
     ];
     cannot_guard("failed > 1x", "a closed loop hides", &lines, ["", ""]);
+    let disks = ["", "disk: {commit: constant(20ms)}"];
+    cannot_guard("update.p50 > 1.5x", "a closed loop hides", &lines, disks);
+}
+
+#[test]
+fn an_untested_choice_is_not_named_for_the_load_at_which_it_leads() {
+    let lines = [
+        "load: {mode: closed, outstanding: 1}\nphases: {warm_up_s: 0.3, measure_s: 3}\nrepeats: 3",
+        "network: {delay: constant(1ms)}\ncluster: {nodes: 5}\nmeasure: [promises, messages]",
+        "faults: [partition: {shape: halves, at_s: 1.5}]",
+        "answer: {lowest: request_messages_per_operation, where: read_your_writes}",
+        "matrix: {replication: [{n: 5, r: 1, w: 5}, {n: 3, r: 2, w: 1}], workload.base: [b, a]}",
+    ];
+    ends(3, "R=2 W=1 had clients that waited", &lines);
 }
 
 #[test]
@@ -955,4 +970,13 @@ fn a_closed_loop_beside_a_fault_keeps_no_limit_on_stale_reads() {
         "faults: [link: {node: 3, delay: constant(20ms), at_s: 0.2, for_s: 0.5}]",
     ];
     ends(1, "a closed loop hides what faults do to the stale reads", &lines);
+}
+
+#[test]
+fn refusing_stale_updates_rules_no_better_choice_out_unasked() {
+    let setup = "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 3}\nrepeats: 3
+network: {delay: exponential(3ms)}\nmeasure: [promises]
+matrix: {replication.linearizable: [[], ['']], workload: [{base: f, field_count: 1}]}";
+    ends(3, "but fails more often", &[setup, "answer: {lowest: read.p50}"]);
+    ends(0, "is the only one", &[setup, "answer: {lowest: read.p50, where: no_lost_updates}"]);
 }

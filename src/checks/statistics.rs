@@ -153,8 +153,15 @@ pub fn compare_sums(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
         (1..=a.len()).map(|it| (b.len() + it) as f64 / it as f64).product()
     };
     // Even trials that lie far apart are dealt out so again in two of all ways.
-    if 2.0 / a.iter().zip(b).map(ways).product::<f64>() > 0.6 * ALPHA {
+    let least_p = 2.0 / a.iter().zip(b).map(ways).product::<f64>();
+    if least_p > 0.6 * ALPHA {
         return Some(found);
+    }
+    // The logarithm of a sum near 0 is unsure, but not which side is the lower one.
+    let is_far_below = |(a, b): (&Cell, &Cell)| a.iter().all(|a| b.iter().all(|b| 2.0 * a < *b));
+    if a.iter().zip(b).all(is_far_below) || b.iter().zip(a).all(is_far_below) {
+        let error = found.difference.abs() / found.limit(least_p.max(ALPHA / 20.0));
+        return Some(Comparison { error: error.min(found.error), ..found });
     }
     let mut loads: Vec<(Cell, usize)> =
         a.iter().zip(b).map(|(a, b)| ([&a[..], b].concat(), a.len())).collect();
@@ -513,5 +520,11 @@ mod tests {
         let loads = |low: f64| [vec![low, 1.01 * low], vec![2.0 * low, 2.01 * low]];
         assert!(compare_sums(&loads(20.0), &loads(1.0)).is_some_and(|it| it.p() < ALPHA));
         assert!(p([15.0, 12.0, 18.0, 14.0, 20.0], low).is_some_and(|p| p < ALPHA));
+    }
+
+    #[test]
+    fn one_small_count_among_zeros_does_not_hide_a_wide_gap() {
+        let (few, many) = (vec![0.0, 0.0, 1.0, 0.0, 0.0], vec![99.0, 97.0, 105.0, 121.0, 98.0]);
+        assert!(compare_sums(&[few], &[many]).is_some_and(|it| it.p() < ALPHA / 2.0));
     }
 }

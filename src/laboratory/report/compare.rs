@@ -89,6 +89,9 @@ pub struct Line {
     /// Says so if some cell has too few operations for this figure.
     #[serde(skip)]
     too_few: Option<String>,
+    /// Why it may only seem to have been better before.
+    #[serde(skip)]
+    flattered: Option<&'static str>,
     /// The lowest and the highest ratio that is sure for one cell, of three trials at least.
     pub by_cell: [f64; 2],
     /// The names of these two cells, where they are known.
@@ -147,13 +150,12 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         let (low, high) = it.as_ref().map_or((f64::NAN, f64::NAN), |it| it.interval(level));
         let [before, after] = sides.middles(figure);
         let shown = [before, after].map(|value| figure.show(value));
-        let ratio = it.as_ref().map(Comparison::ratio);
         let (by_cell, cell_names) = sides.by_cell(figure);
         Line {
             figure: figure.title(),
             before,
             after,
-            ratio,
+            ratio: it.as_ref().map(Comparison::ratio),
             low,
             high,
             alone: it.as_ref().map_or((low, high), |it| it.interval(ALPHA)).into(),
@@ -163,6 +165,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             is_new: sides.is_new(figure),
             is_missing: sides.is_missing,
             too_few: sides.too_few.clone(),
+            flattered: sides.flattered,
             by_cell,
             cell_names,
             is_capacity: false,
@@ -231,6 +234,7 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         is_new: false,
         is_missing: false,
         too_few: None,
+        flattered: None,
         by_cell: extremes(each()),
         cell_names: [None, None],
         shown: [before, after].map(|rate| Figure::Rate.show(rate)),
@@ -308,7 +312,7 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
     let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
     let line = |name: &&String| {
         let value =
-            |of: &BTreeMap<String, String>| of.get(*name).map_or("none", |it| it).to_string();
+            |of: &BTreeMap<String, String>| of.get(*name).map_or("not set", |it| it).to_string();
         let (old, new) = (value(&before), value(&after));
         (old != new).then(|| format!("{name}: {old} before, {new} after"))
     };
@@ -374,7 +378,8 @@ fn notes(before: &Run, after: &Run) -> Vec<String> {
 }
 
 fn ratio(ratio: f64) -> String {
-    if ratio < 1_000.0 { format!("{ratio:.2}") } else { "∞".to_string() }
+    let digits = if (5e-5..0.01).contains(&ratio) { 4 } else { 2 };
+    if ratio < 1_000.0 { format!("{ratio:.digits$}") } else { "∞".to_string() }
 }
 
 impl Difference {
@@ -398,7 +403,9 @@ impl Difference {
         ]);
         let mut cells = Vec::new();
         for line in &self.lines {
-            let ratio = line.ratio.map_or(number::NONE.to_string(), |it| format!("{it:.2}"));
+            let ratio = line.ratio.map_or(number::NONE.to_string(), |it| {
+                if it < 1.0 { ratio(it) } else { format!("{it:.2}") }
+            });
             let interval = match line.ratio {
                 Some(_) => format!("{}–{}", self::ratio(line.low), self::ratio(line.high)),
                 None => String::new(),
@@ -655,6 +662,19 @@ mod tests {
             }
         }
         assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed reads went"));
+    }
+
+    #[test]
+    fn no_guard_fails_against_a_run_that_hid_its_slow_requests() {
+        let mut runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
+        for trial in &mut runs[1].trials {
+            trial.operations[0].response.record_n(90_000, 100).unwrap();
+        }
+        assert_eq!(fails("read.p99 > 1.1x", &runs), Ok(true));
+        runs[0].trials.iter_mut().for_each(|it| it.operations[0].outcomes.failed = 100);
+        assert!(
+            fails("read.p99 > 1.1x", &runs).unwrap_err().contains("more failed in the earlier")
+        );
     }
 
     #[test]

@@ -5,7 +5,7 @@ use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
 use super::figure::{Figure, STALL_US};
 use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
-use super::wanted::{Condition, Goal, Limit, Relation, figures};
+use super::wanted::{Condition, Goal, Limit, Order, Relation, figures};
 use crate::report::group::distinct;
 use crate::report::measure::STALE_READS_SHARE;
 use crate::report::number;
@@ -33,6 +33,20 @@ pub(super) type Doubt = (String, &'static str);
 
 pub(super) fn choice<'a, 'b>(table: &'a Table<'b>, row: &Row) -> Option<&'a Choice<'b>> {
     table.choices.iter().find(|it| it.name == row.judged.name)
+}
+
+/// Whether an answer may name this row: it is not clearly behind, or it leads at some load.
+fn may_win(asked: &Goal, row: &Row, passing: &[Row]) -> bool {
+    !row.judged.is_behind() || leads(asked, row, &passing[0])
+}
+
+/// Whether its median is the better one at some load.
+pub(super) fn leads(asked: &Goal, row: &Row, first: &Row) -> bool {
+    let is_better = |(own, first)| match asked.order {
+        Order::Highest => own > first,
+        _ => own < first,
+    };
+    row.judged.values.iter().zip(&first.judged.values).any(is_better)
 }
 
 /// The first reason why the choices cannot be judged. `passing` of the rows meet all limits.
@@ -182,7 +196,7 @@ fn stalls(
         _ if hidden.is_of_failures() => 0.0,
         _ => all.iter().map(|shares| shares[load]).fold(f64::MAX, f64::min),
     };
-    let may_win = |(row, _): &(&Row, _)| !row.judged.ratio.is_some_and(|it| it.is_real);
+    let may_win = |(row, _): &(&Row, _)| may_win(asked, row, passing);
     passing.iter().zip(&all).filter(may_win).find_map(|(row, shares)| {
         let (_, share) =
             shares.iter().enumerate().find(|(load, it)| *it - shared(*load) >= most)?;
@@ -199,7 +213,7 @@ fn slowed_down(
     passing: &[Row],
 ) -> Option<Doubt> {
     let compared = (passing.len() > 1).then_some(&asked.figure);
-    let mut may_win = passing.iter().filter(|it| !it.judged.is_behind());
+    let mut may_win = passing.iter().filter(|it| may_win(asked, it, passing));
     let why = may_win.find_map(|it| slowed(choice(table, it)?, &it.loads, compared, limits))?;
     Some((format!("No verdict: {why}."), OFFER_A_RATE))
 }
@@ -252,7 +266,7 @@ fn still_down(asked: &Goal, table: &Table<'_>, passing: &[Row]) -> Option<Doubt>
         trial.cell.mode.is_closed() && impacts.any(|it| it.outage_goes_on && is_late(it))
     };
     let is_mostly = |all: &Vec<&Trial>| 2 * all.iter().filter(is_down).count() > all.len();
-    let may_win = passing.iter().filter(|it| is_of_rates(asked) && !it.judged.is_behind());
+    let may_win = passing.iter().filter(|it| is_of_rates(asked) && may_win(asked, it, passing));
     let down = may_win.filter_map(|it| choice(table, it)).find(|it| it.at.iter().any(is_mostly))?;
     let sentence = format!("No verdict: {} had an outage that outlasted the trial.", down.name);
     (passing.len() > 1).then_some((sentence, "Let the store recover in time, or offer a `rate`."))
@@ -336,7 +350,7 @@ fn untested_answer(
         }
     };
     let may_win = |choice: &Choice<'_>, load: usize| {
-        let is_behind = |row: &Row| row.judged.name == choice.name && row.judged.is_behind();
+        let is_behind = |row: &Row| row.judged.name == choice.name && !may_win(asked, row, passing);
         counts(choice, load) && !passing.iter().any(is_behind)
     };
     // Of a clear loser, only the figure by which it loses must be known.
@@ -399,11 +413,11 @@ pub(super) fn untested(
             let faults = |trial: &Trial| trial.cell.labels.get("faults").cloned();
             let untested = distinct(all.iter().map(|it| faults(it))).into_iter().find_map(|name| {
                 let with: Vec<_> = all.iter().copied().filter(|it| faults(it) == name).collect();
-                let waited = || Some((figure.waited(&with)?, WAIT_LESS));
-                figure.untested(&with).map(|had| (had, MEET_MORE)).or_else(waited)
+                figure.untested(&with).map(|had| (had, MEET_MORE))
             });
+            let waited = || cells.iter().find_map(|it| Some((figure.waited(it)?, WAIT_LESS)));
             let fails = all.iter().any(|it| Figure::FailedOfKind.of(it) > Some(MOSTLY));
-            let found = untested.or(few.map(|had| (had, RUN_LONGER)));
+            let found = untested.or_else(waited).or(few.map(|had| (had, RUN_LONGER)));
             found.map(|(had, next)| (had, if fails { SEE_ERRORS } else { next }))
         };
         let (figure, (had, next)) = asked.iter().find_map(|it| Some((it, lacks(it)?)))?;

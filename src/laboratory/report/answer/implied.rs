@@ -2,6 +2,8 @@
 
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
+use super::decide::Row;
+use super::doubts::{Doubt, choice, leads};
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
@@ -183,6 +185,30 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
         }
     }
     kept.into_iter().map(Condition::Limit).collect()
+}
+
+/// A better rival is out only by a limit that nobody has asked for, and it refuses stale updates as
+/// it should.
+pub(super) fn refuses_rightly(asked: &Goal, table: &Table<'_>, rows: &[Row]) -> Option<Doubt> {
+    let refuses = |it: &Choice<'_>| it.contends && it.at.concat().into_iter().any(has_conflicts);
+    let (first, rivals) = rows.split_first().filter(|_| asked.allowed_failures().is_none())?;
+    choice(table, first).filter(|it| !refuses(it))?;
+    let is_out = |it: &&Row| !it.judged.failures.is_empty() && leads(asked, it, first);
+    let rival =
+        rivals.iter().filter(is_out).filter_map(|it| choice(table, it)).find(|it| refuses(it))?;
+    let sentence = format!(
+        "No verdict between {} and {}: the second is better in {}, but fails more often.",
+        first.judged.name,
+        rival.name,
+        asked.figure.title()
+    );
+    Some((sentence, "Say in `where` how much may fail, or ask for `no_lost_updates`."))
+}
+
+/// Whether an update was refused because another one came first.
+pub(super) fn has_conflicts(trial: &Trial) -> bool {
+    let mut errors = trial.operations.iter().flat_map(|it| it.errors.keys());
+    errors.any(|error| error.contains("has another version"))
 }
 
 impl Table<'_> {

@@ -137,7 +137,9 @@ pub(super) fn lead_in_every_trial(found: &Findings<'_>) -> Option<String> {
         let is_last = |own| open.iter().filter(|it| leads(it, own)).count() + 1 == open.len();
         let last = &open.iter().copied().find(|own| is_last(own))?.judged;
         let name = &last.ratio.and(Some(last))?.name;
-        Some(format!(" Yet each trial of {name} was worse than each of the others.{hint}"))
+        let others = open.iter().map(|it| &it.judged.name[..]).filter(|it| it != name);
+        let others = list(&Vec::from_iter(others));
+        Some(format!(" Yet each trial of {name} was worse than each of {others}.{hint}"))
     })
 }
 

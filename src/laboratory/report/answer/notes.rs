@@ -346,10 +346,9 @@ fn empty_reads(answer: &Answer, trials: &[Trial]) -> Option<String> {
 /// A store that refuses a stale update does what it should.
 fn conflicts(answer: &Answer, trials: &[Trial]) -> Option<String> {
     answer.choices.iter().find(|it| !it.failures.is_empty())?;
-    let mut errors = trials.iter().flat_map(|it| &it.operations).flat_map(|it| it.errors.keys());
     let note = "Updates that were refused because another one came first count as failed; \
                 a limit on `failed` in `where` says how many may.";
-    errors.any(|error| error.contains("has another version")).then(|| note.to_string())
+    trials.iter().any(super::implied::has_conflicts).then(|| note.to_string())
 }
 
 /// Of the choices that are not ruled out. A promise that was not asked for may be broken, too.

@@ -102,6 +102,9 @@ impl Guard {
             let what = if line.is_missing { "it in some trials" } else { "some cells" };
             return Err(format!("{name} cannot be compared: the later run lacks {what}"));
         }
+        if let Some(why) = line.flattered.filter(|_| fails && !line.is_new) {
+            return Err(format!("{name} went from {before} to {after}, but {why}"));
+        }
         if fails { Ok(true) } else { self.is_ruled_out(line, difference).map(|()| false) }
     }
 

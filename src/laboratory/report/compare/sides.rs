@@ -1,10 +1,13 @@
 //! The values of one figure in two runs, cell by cell.
 
 use super::{CELL_ALPHA, extremes};
-use crate::report::answer::{ALPHA, Figure, fisher, most_in_time};
+use crate::report::answer::{ALPHA, Figure, MOST_OUTAGE, fisher, most_in_time, same_choice};
 use crate::report::group::{Group, Names};
 use crate::report::measure::OF_EVENTS;
 use crate::report::number;
+use crate::report::trial::Cell;
+
+const HIDDEN: &str = "a closed loop hides what faults do to it";
 
 #[derive(Default)]
 pub(super) struct Sides {
@@ -13,6 +16,7 @@ pub(super) struct Sides {
     names: Vec<String>,
     pub is_missing: bool,
     pub too_few: Option<String>,
+    pub flattered: Option<&'static str>,
 }
 
 /// One cell in both runs.
@@ -143,11 +147,10 @@ pub(super) fn sides(
         if let Some(few) = few.or_else(|| figure.waited(&new.all)) {
             sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
         }
-        let may_have_some = |it: &&_| figure.is_share() && most_in_time(figure, it) > Some(0.0);
-        if figure.is_hidden_in(&new.trials) || new.trials.iter().any(may_have_some) {
-            let why = "a closed loop hides what faults do to it";
-            sides.too_few = Some(format!("{} is unsure: {why}", figure.title()));
+        if is_hidden(figure, new) {
+            sides.too_few = Some(format!("{} is unsure: {HIDDEN}", figure.title()));
         }
+        sides.flattered = sides.flattered.or(flattered(figure, old, new));
         if !before.is_empty() && !after.is_empty() && (has_some(old) || has_some(new) || all_count)
         {
             sides.names.push(format!("{}, {}", names.line(new.cell), names.load(new.cell)));
@@ -155,9 +158,38 @@ pub(super) fn sides(
             sides.after.push(after);
         }
     }
-    let (old, new): (Vec<_>, Vec<_>) = pairs.iter().map(|(a, b)| (&a.all[..], &b.all[..])).unzip();
-    if let Some(had) = figure.untested(&old.concat()).or_else(|| figure.untested(&new.concat())) {
+    if let Some(had) = pairs.iter().find_map(|(like, _)| untested(figure, pairs, like.cell)) {
         sides.too_few = Some(format!("{} is unsure: a run had {had}", figure.title()));
     }
     (!sides.before.is_empty()).then_some(sides)
+}
+
+/// No choice vouches for another one, and no trial without a fault for those with it.
+fn untested(figure: &Figure, pairs: &[(&Group<'_>, &Group<'_>)], like: &Cell) -> Option<String> {
+    let is_alike =
+        |it: &Cell| same_choice(it, like) && it.labels.get("faults") == like.labels.get("faults");
+    let alike = pairs.iter().filter(|(old, _)| is_alike(old.cell));
+    let (old, new): (Vec<_>, Vec<_>) = alike.map(|(a, b)| (&a.all[..], &b.all[..])).unzip();
+    figure.untested(&old.concat()).or_else(|| figure.untested(&new.concat()))
+}
+
+fn is_hidden(figure: &Figure, cell: &Group<'_>) -> bool {
+    let may_have_some = |it: &&_| figure.is_share() && most_in_time(figure, it) > Some(0.0);
+    figure.is_hidden_in(&cell.trials) || cell.trials.iter().any(may_have_some)
+}
+
+/// Why the earlier run may only seem to have been better.
+fn flattered(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<&'static str> {
+    let has_fallen = |share: Figure, by: f64| {
+        let of = |it: &Group<'_>| mean(it.trials.iter().map(|it| share.of(it).unwrap_or(0.0)));
+        matches!(figure, Figure::Latency { .. }) && of(old) > of(new) + by
+    };
+    if is_hidden(figure, old) {
+        Some(HIDDEN)
+    } else if has_fallen(Figure::Outage, MOST_OUTAGE) {
+        Some("the earlier run stalled more, which a closed loop hides")
+    } else {
+        has_fallen(figure.failures()?, figure.most_failed())
+            .then_some("more failed in the earlier run, and failures have no latency")
+    }
 }

@@ -278,5 +278,5 @@ fn a_tie_names_a_choice_that_is_last_in_every_trial() {
     let outlier = trials.iter_mut().find(|it| it.cell.r == 3).unwrap();
     outlier.processes[0].cpu_user_s *= 30.0;
     let found = asked(FRESH, &trials);
-    assert!(found.sure.contains("R=3 W=3 was worse than each of the others"), "{found:?}");
+    assert!(found.sure.contains("R=3 W=3 was worse than each of R="), "{found:?}");
 }
