@@ -108,6 +108,7 @@ fn bad_requests_say_what_is_allowed() {
         ("PUT", "/v1/kv/k?w=all&w=one", &[], b"a", 400, "found `w` twice"),
         ("PUT", "/v1/kv/k", &[("if-none-match", "*")], b"", 400, "only linearizable keys"),
         ("PUT", "/v1/kv/k", &[("if-unmodified-since", "x")], b"", 400, "allowed: `If-Match`"),
+        ("DELETE", "/v1/kv/k", &[], b"{}", 400, "takes no body"),
         ("DELETE", "/v1/kv/k", &[("if-none-match", "*")], b"", 400, "only linearizable keys"),
         ("PUT", "/v1/kv/k", &[JSON], b"[]", 400, "no object; expected {\"value\": \"text\"}"),
         ("PUT", "/v1/kv/k", &[JSON], b" [\"x\", 5]", 400, "malformed JSON body: it is no object"),
@@ -210,8 +211,8 @@ fn a_client_is_told_that_a_body_which_nobody_reads_ends_its_connection() {
     use std::io::{BufRead, BufReader, Write};
     let cluster = start(1, "");
     let mut stream = std::net::TcpStream::connect(cluster.http(1)).unwrap();
-    stream.write_all(b"DELETE /v1/kv/k HTTP/1.1\r\ncontent-length: 2\r\n\r\n").unwrap();
+    stream.write_all(b"GET /health/live HTTP/1.1\r\ncontent-length: 2\r\n\r\n").unwrap();
     let lines = BufReader::new(stream).lines().map(Result::unwrap);
     let head: Vec<String> = lines.take_while(|it| !it.is_empty()).collect();
-    assert!(head[0].contains("204") && head.contains(&"connection: close".into()), "{head:?}");
+    assert!(head[0].contains("200") && head.contains(&"connection: close".into()), "{head:?}");
 }

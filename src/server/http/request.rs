@@ -96,6 +96,9 @@ pub async fn delete(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let query = Query::parse(&uri, &["w", "sloppy"])?;
+    if headers.get(header::CONTENT_LENGTH).is_some_and(|bytes| bytes != "0") {
+        return Err(Problem::bad_request("DELETE takes no body; send a version as If-Match"));
+    }
     let request = request(
         &node,
         &uri,
