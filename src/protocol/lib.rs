@@ -87,7 +87,7 @@ pub use branch::Branch;
 pub use clock::next_actor;
 pub use delays::{DelayHistogram, Delays};
 pub use io::{ClientTag, Effect, Event, Input, Now, Space, Ticket, Timer};
-pub use readiness::HAS_LEFT;
+pub use readiness::{CLOCK_AHEAD, HAS_LEFT};
 pub use routing::Routing;
 pub use settings::{Address, BadSettings, Boot, Settings, keeps_copies};
 pub use status::{

@@ -7,7 +7,7 @@ use quorate_api::READ_ONLY;
 pub const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
 const SUPERSEDED: &str = "the others have heard a later start of this node, and ignore this one; \
     stop any other process with its id, check its clock, and restart it";
-pub(super) const CLOCK_AHEAD: &str = "the wall clock of this node is more than \
+pub const CLOCK_AHEAD: &str = "the wall clock of this node is more than \
     `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes \
     no writes; either side may be wrong, or this machine has slept";
 const OUTDATED: &str = "nodes of a later epoch of this cluster run, and this one does not know \

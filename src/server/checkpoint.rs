@@ -18,7 +18,8 @@ pub fn is_whole(storage: &Storage, identity: &Identity) -> Result<bool, ServeErr
         return Ok(storage.engine().get(&BOOTSTRAPPED)?.is_some());
     }
     tracing::warn!(
-        "the engine was restored, or has lost its latest writes; reading all data from the others"
+        "the engine was restored or copied, or has lost its latest writes; \
+         reading all data from the others"
     );
     // This also drops the progress of an earlier bootstrap, which the loss may have brought back.
     storage.unmark()?;

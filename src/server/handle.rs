@@ -110,7 +110,11 @@ impl NodeHandle {
         let stored = self.storage.engine().stats();
         let hot_keys = report.driver.hot_keys.iter().cloned();
         let open_us = status.unacknowledged.values().chain(&status.unseen_copies_us);
-        let read_only = self.shared.why_not_ready().filter(|why| *why == quorate_api::READ_ONLY);
+        let takes_no_writes = match self.shared.why_not_ready() {
+            Some(why @ quorate_api::READ_ONLY) => Some(why.replace("this node ", "")),
+            Some(why @ quorate_protocol::CLOCK_AHEAD) => Some(format!("says: {why}")),
+            _ => None,
+        };
         StatusReply {
             id: status.id.0,
             incarnation: status.incarnation,
@@ -137,7 +141,7 @@ impl NodeHandle {
                 .storage
                 .problem()
                 .or_else(|| space::problem(status.space).map(str::to_string))
-                .or_else(|| read_only?.strip_prefix("this node ").map(str::to_string))
+                .or(takes_no_writes)
                 .or_else(|| waits_for_data(status))
                 .unwrap_or_default(),
             hot_keys: hot_keys.map(|(key, share)| HotKey { key, share }).collect(),

@@ -28,6 +28,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -67,6 +68,10 @@ struct Stored {
     /// first. If a peer has heard another one in between, the folder lacks writes.
     #[serde(default)]
     starts: Vec<u64>,
+    /// The [`stamp`] of the folder, from a start until an orderly stop. A copy that was made
+    /// meanwhile has another one, and may lack writes.
+    #[serde(default)]
+    running_in: Option<u64>,
 }
 
 /// What every format has in common.
@@ -150,6 +155,7 @@ pub struct Identity {
     stored: Mutex<Stored>,
     /// No incarnation has had the folder before this one.
     pub is_first: bool,
+    stamp: u64,
     _lock: Lock,
 }
 
@@ -171,7 +177,11 @@ impl Identity {
         }
         create(folder).map_err(io_error(folder))?;
         let lock = lock(&folder.join(LOCK))?;
-        let earlier = read(&folder.join(FILE), wall_s)?;
+        let stamp = stamp(folder).map_err(io_error(folder))?;
+        let earlier = read(&folder.join(FILE), wall_s)?.map(|it| match it.running_in {
+            Some(other) if other != stamp => it.incomplete(),
+            _ => it,
+        });
         // Without data, settings may be corrected. But not under a fingerprint that is kept: the
         // peers would take that for a proof of equal settings.
         let has_data = folder.join(ENGINE).exists();
@@ -205,11 +215,24 @@ impl Identity {
             members,
             checkpoint,
             starts,
+            running_in: Some(stamp),
         };
+        stored.write(folder)?;
         let (stored, is_first) = (stored.into(), before.is_none());
-        let identity = Identity { folder: folder.to_path_buf(), stored, is_first, _lock: lock };
-        identity.stored.lock().write(folder)?;
-        Ok(identity)
+        Ok(Identity { folder: folder.to_path_buf(), stored, is_first, stamp, _lock: lock })
+    }
+
+    /// A folder that has replaced the locked one keeps its own identity, which shows what it lacks.
+    fn save(&self, stored: &Stored) -> Result<(), IdentityError> {
+        if stamp(&self.folder).map_err(io_error(&self.folder))? != self.stamp {
+            return Err(io_error(&self.folder)(io::Error::other("the folder was replaced")));
+        }
+        stored.write(&self.folder)
+    }
+
+    /// No write follows, so a copy is as good as the folder. The next checkpoint saves this.
+    pub fn stop(&self) {
+        self.stored.lock().running_in = None;
     }
 
     pub fn boot(&self) -> Boot {
@@ -234,7 +257,7 @@ impl Identity {
     pub fn keep_checkpoint(&self, checkpoint: u64) -> Result<(), IdentityError> {
         let mut stored = self.stored.lock();
         stored.checkpoint = checkpoint;
-        stored.write(&self.folder)
+        self.save(&stored)
     }
 
     /// Makes the next incarnation later than this one.
@@ -244,7 +267,7 @@ impl Identity {
             return Ok(());
         }
         stored.incarnation = incarnation;
-        stored.write(&self.folder)
+        self.save(&stored)
     }
 
     pub fn fingerprint(&self) -> Option<u64> {
@@ -278,7 +301,7 @@ impl Identity {
         state.apply(settings);
         let mut stored = self.stored.lock();
         stored.members = Some(state);
-        stored.write(&self.folder)
+        self.save(&stored)
     }
 
     /// Keeps the members of a new epoch. When this returns they are on disk.
@@ -288,7 +311,7 @@ impl Identity {
     pub fn keep(&self, fingerprint: u64, members: ClusterState) -> Result<(), IdentityError> {
         let mut stored = self.stored.lock();
         (stored.fingerprint, stored.members) = (Some(fingerprint), Some(members));
-        stored.write(&self.folder)
+        self.save(&stored)
     }
 }
 
@@ -408,6 +431,13 @@ fn create(folder: &Path) -> io::Result<()> {
     Ok(())
 }
 
+/// Tells a folder from its copies, by the inode and the birth of its lock file.
+fn stamp(folder: &Path) -> io::Result<u64> {
+    let file = folder.join(LOCK).metadata()?;
+    let born = file.created().ok().and_then(|at| at.duration_since(std::time::UNIX_EPOCH).ok());
+    Ok(file.ino() ^ born.unwrap_or_default().as_micros() as u64)
+}
+
 fn lock(path: &Path) -> Result<Lock, IdentityError> {
     let mut options = File::options();
     let options = options.read(true).write(true).create(true).truncate(false);
@@ -486,6 +516,33 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let boots = [1_000, 1_000, 10, 5_000].map(|at| start(folder.path(), at));
         assert_eq!(boots.map(|boot| boot.incarnation), [1_000, 1_001, 1_002, 5_000]);
+    }
+
+    #[test]
+    fn a_plain_copy_is_trusted_only_after_an_orderly_stop() {
+        let node = tempfile::tempdir().unwrap();
+        let checkpoint_of_copy = || {
+            let copy = tempfile::tempdir().unwrap();
+            fs::copy(node.path().join(FILE), copy.path().join(FILE)).unwrap();
+            claim(copy.path(), 1).unwrap().checkpoint()
+        };
+        start(node.path(), 1);
+        let identity = claim(node.path(), 1).unwrap();
+        assert_eq!([identity.checkpoint(), checkpoint_of_copy()], [0, 2]);
+        identity.stop();
+        identity.keep_checkpoint(1).unwrap();
+        assert_eq!(checkpoint_of_copy(), 1);
+    }
+
+    #[test]
+    fn a_folder_that_replaces_that_of_a_running_node_keeps_its_identity() {
+        let dir = tempfile::tempdir().unwrap();
+        let [data, volume, under] = ["data", "volume", "under"].map(|it| dir.path().join(it));
+        start(&volume, 100);
+        let running = claim(&data, 1).unwrap();
+        fs::rename(&data, under).and_then(|()| fs::rename(volume, &data)).unwrap();
+        assert!(running.keep_checkpoint(1).is_err());
+        assert_eq!(claim(&data, 1).unwrap().starts(), [100, 101]);
     }
 
     #[test]

@@ -77,7 +77,7 @@ struct LockFile {
 
 impl LockFile {
     fn of(data: &Path) -> io::Result<LockFile> {
-        let path = std::path::absolute(data)?.join(super::identity::ENGINE).join("LOCK");
+        let path = absolute(data)?.join(super::identity::ENGINE).join("LOCK");
         Ok(LockFile { inode: Real.inode(&path)?, path })
     }
 
@@ -87,6 +87,20 @@ impl LockFile {
             Err(error) => error.kind() == io::ErrorKind::NotFound,
         }
     }
+}
+
+/// Follows no link, which may be changed, and does not lead through a working directory that the
+/// path leaves at once.
+fn absolute(path: &Path) -> io::Result<PathBuf> {
+    if path.is_absolute() {
+        return Ok(path.to_path_buf());
+    }
+    let (mut base, mut rest) = (std::env::current_dir()?, path.strip_prefix(".").unwrap_or(path));
+    while let Ok(below) = rest.strip_prefix("..") {
+        base.pop();
+        rest = below;
+    }
+    Ok(base.join(rest))
 }
 
 /// The files that the engine keeps for reuse go before any write is refused.
@@ -179,6 +193,12 @@ mod tests {
             [250, 300].map(|free| after(free, Space::Critical)),
             [Space::Low, Space::Enough]
         );
+    }
+
+    #[test]
+    fn data_beside_the_working_directory_is_not_looked_for_through_it() {
+        let beside = std::env::current_dir().map(|it| it.with_file_name("n1"));
+        assert_eq!(absolute(Path::new("./../n1")).ok(), beside.ok());
     }
 
     #[test]

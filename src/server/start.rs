@@ -276,6 +276,7 @@ impl Running {
         finish(&mut self.grpc, "the gRPC listener").await;
         finish(&mut self.driver, "the driver").await;
         self.storage.stop();
+        self.identity.stop();
         checkpoint::advance(&self.storage, &self.identity);
         self.storage.engine().close()?;
         tracing::info!("stopped");
