@@ -32,7 +32,10 @@ pub(super) fn verify(args: &Verify) -> anyhow::Result<ExitCode> {
 }
 
 pub(super) fn stats(args: &Stats) -> anyhow::Result<ExitCode> {
-    let survey = args.place.survey(Inspection::stats)?;
+    let mut survey = args.place.survey(Inspection::stats)?;
+    if !survey.tables.is_empty() {
+        survey.unchecked.push("the records in the tables; `engine verify` reads them".to_string());
+    }
     show(&survey, args.place.json, tables(&survey) + &levels(&survey))
 }
 
@@ -211,7 +214,8 @@ fn rest(survey: &Survey) -> String {
     let unchecked: String =
         survey.unchecked.iter().map(|what| format!("not looked at: {what}\n")).collect();
     let verdict = match survey.damage.len() {
-        0 => "no damage found\n".to_string(),
+        0 if unchecked.is_empty() => "no damage found\n".to_string(),
+        0 => "no damage found in the rest\n".to_string(),
         found => format!("{} found\n", count(found, "damage")),
     };
     [
