@@ -977,6 +977,6 @@ fn refusing_stale_updates_rules_no_better_choice_out_unasked() {
     let setup = "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 3}\nrepeats: 3
 network: {delay: exponential(3ms)}\nmeasure: [promises]
 matrix: {replication.linearizable: [[], ['']], workload: [{base: f, field_count: 1}]}";
-    ends(3, "but fails more often", &[setup, "answer: {lowest: read.p50}"]);
+    ends(3, "ruled out for refusing stale updates", &[setup, "answer: {lowest: read.p50}"]);
     ends(0, "is the only one", &[setup, "answer: {lowest: read.p50, where: no_lost_updates}"]);
 }

@@ -89,9 +89,8 @@ pub struct Line {
     /// Says so if some cell has too few operations for this figure.
     #[serde(skip)]
     too_few: Option<String>,
-    /// Why it may only seem to have been better before.
     #[serde(skip)]
-    flattered: Option<&'static str>,
+    flattered: Option<sides::Flattered>,
     /// The lowest and the highest ratio that is sure for one cell, of three trials at least.
     pub by_cell: [f64; 2],
     /// The names of these two cells, where they are known.
@@ -165,7 +164,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             is_new: sides.is_new(figure),
             is_missing: sides.is_missing,
             too_few: sides.too_few.clone(),
-            flattered: sides.flattered,
+            flattered: sides.flattered.clone(),
             by_cell,
             cell_names,
             is_capacity: false,
@@ -675,6 +674,18 @@ mod tests {
         assert!(
             fails("read.p99 > 1.1x", &runs).unwrap_err().contains("more failed in the earlier")
         );
+    }
+
+    #[test]
+    fn a_cell_that_hid_its_slow_requests_does_not_excuse_another_one() {
+        let mut runs = [run(&[500.0, 600.0], 1.0), run(&[500.0, 600.0], 1.0)];
+        for trial in &mut runs[1].trials {
+            trial.operations[0].response.record_n(90_000, 100).unwrap();
+        }
+        let first =
+            runs[0].trials.iter_mut().filter(|it| it.cell.mode == Mode::Open { rate: 500.0 });
+        first.for_each(|it| it.operations[0].outcomes.failed = 100);
+        assert_eq!(fails("read.p99 > 1.1x", &runs), Ok(true));
     }
 
     #[test]

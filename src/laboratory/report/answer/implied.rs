@@ -7,8 +7,8 @@ use super::doubts::{Doubt, choice, leads};
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::report::group::deciding;
-use crate::report::measure::{BROKEN_LINEARIZABILITY, NOT_FOUND_SHARE};
-use crate::report::trial::{Mode, RunInfo, Trial};
+use crate::report::measure::{BROKEN_LINEARIZABILITY, LOST_UPDATES, NOT_FOUND_SHARE};
+use crate::report::trial::{Mode, OperationResult, RunInfo, Trial};
 use crate::spec::MeasureKind;
 use std::cmp::Reverse;
 
@@ -187,28 +187,44 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
     kept.into_iter().map(Condition::Limit).collect()
 }
 
-/// A better rival is out only by a limit that nobody has asked for, and it refuses stale updates as
-/// it should.
+/// A rival that leads at some load is out only by a limit that nobody has asked for, because it
+/// refuses stale updates as it should. The first choice may lose them instead.
 pub(super) fn refuses_rightly(asked: &Goal, table: &Table<'_>, rows: &[Row]) -> Option<Doubt> {
-    let refuses = |it: &Choice<'_>| it.contends && it.at.concat().into_iter().any(has_conflicts);
-    let (first, rivals) = rows.split_first().filter(|_| asked.allowed_failures().is_none())?;
+    let is_settled = asked.allowed_failures().is_some()
+        || asked.figures().any(|(_, it)| *it == Figure::Measure(LOST_UPDATES));
+    let (first, rivals) = rows.split_first().filter(|_| !is_settled)?;
+    let refuses = |it: &Choice<'_>| it.at.concat().into_iter().any(has_conflicts);
     choice(table, first).filter(|it| !refuses(it))?;
-    let is_out = |it: &&Row| !it.judged.failures.is_empty() && leads(asked, it, first);
-    let rival =
-        rivals.iter().filter(is_out).filter_map(|it| choice(table, it)).find(|it| refuses(it))?;
+    let serves = |all: &OperationResult| {
+        let lost = all.outcomes.failed + all.outcomes.unknown;
+        let allowed = MOST_FAILED * (lost + all.outcomes.acknowledged) as f64;
+        lost.saturating_sub(conflicts(all)) as f64 <= allowed
+    };
+    let only_refuses = |it: &&Choice<'_>| {
+        it.contends
+            && refuses(it)
+            && it.at.iter().flatten().flat_map(|it| &it.operations).all(serves)
+    };
+    let out = rivals.iter().filter(|it| !it.judged.failures.is_empty() && leads(asked, it, first));
+    let rival = out.filter_map(|it| choice(table, it)).find(only_refuses)?;
     let sentence = format!(
-        "No verdict between {} and {}: the second is better in {}, but fails more often.",
-        first.judged.name,
-        rival.name,
-        asked.figure.title()
+        "No verdict between {} and {}: the second is ruled out for refusing stale updates.",
+        first.judged.name, rival.name
     );
     Some((sentence, "Say in `where` how much may fail, or ask for `no_lost_updates`."))
 }
 
-/// Whether an update was refused because another one came first.
+/// The updates that were refused because another one came first.
+fn conflicts(all: &OperationResult) -> u64 {
+    all.errors
+        .iter()
+        .filter(|(error, _)| error.contains("has another version"))
+        .map(|it| it.1)
+        .sum()
+}
+
 pub(super) fn has_conflicts(trial: &Trial) -> bool {
-    let mut errors = trial.operations.iter().flat_map(|it| it.errors.keys());
-    errors.any(|error| error.contains("has another version"))
+    trial.operations.iter().any(|all| conflicts(all) > 0)
 }
 
 impl Table<'_> {

@@ -345,7 +345,7 @@ fn empty_reads(answer: &Answer, trials: &[Trial]) -> Option<String> {
 
 /// A store that refuses a stale update does what it should.
 fn conflicts(answer: &Answer, trials: &[Trial]) -> Option<String> {
-    answer.choices.iter().find(|it| !it.failures.is_empty())?;
+    answer.choices.iter().find(|it| !it.failures.is_empty() || it.missed > 0)?;
     let note = "Updates that were refused because another one came first count as failed; \
                 a limit on `failed` in `where` says how many may.";
     trials.iter().any(super::implied::has_conflicts).then(|| note.to_string())

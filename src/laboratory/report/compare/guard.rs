@@ -1,6 +1,6 @@
 //! A guard fails if a figure has surely changed by some ratio, and passes if it surely has not.
 
-use super::sides::{Change, parted};
+use super::sides::{Change, Flattered, parted};
 use super::{Difference, Line, NOT_SIMULATED, ratio};
 use crate::report::answer::{Figure, MANY_EMPTY, MOST_OUTAGE};
 use std::fmt;
@@ -102,7 +102,9 @@ impl Guard {
             let what = if line.is_missing { "it in some trials" } else { "some cells" };
             return Err(format!("{name} cannot be compared: the later run lacks {what}"));
         }
-        if let Some(why) = line.flattered.filter(|_| fails && !line.is_new) {
+        if let Some(Flattered { why, other_ratios }) = line.flattered.as_ref().filter(|_| fails)
+            && !(line.is_new || other_ratios.iter().any(|it| beyond(*it)))
+        {
             return Err(format!("{name} went from {before} to {after}, but {why}"));
         }
         if fails { Ok(true) } else { self.is_ruled_out(line, difference).map(|()| false) }

@@ -7,7 +7,7 @@ use crate::report::measure::OF_EVENTS;
 use crate::report::number;
 use crate::report::trial::Cell;
 
-const HIDDEN: &str = "a closed loop hides what faults do to it";
+const HIDDEN: &str = "a closed loop hides what faults do to it; offer a `rate`";
 
 #[derive(Default)]
 pub(super) struct Sides {
@@ -16,7 +16,29 @@ pub(super) struct Sides {
     names: Vec<String>,
     pub is_missing: bool,
     pub too_few: Option<String>,
-    pub flattered: Option<&'static str>,
+    pub flattered: Option<Flattered>,
+}
+
+/// In some cell, the earlier run may only seem to have been better.
+#[derive(Clone, Debug)]
+pub(super) struct Flattered {
+    pub why: String,
+    /// The changes that the other cells show for sure: in one of them, or in all together.
+    pub other_ratios: Vec<f64>,
+}
+
+impl Flattered {
+    fn of(pairs: &[(&Group<'_>, &Group<'_>)], names: &Names, figure: &Figure) -> Option<Self> {
+        let why = pairs.iter().find_map(|(old, new)| {
+            let why = flattered(figure, old, new)?;
+            Some(format!("at {}, {} {why}", names.line(new.cell), names.load(new.cell)))
+        })?;
+        let others = pairs.iter().filter(|(old, new)| flattered(figure, old, new).is_none());
+        let others = sides(&Vec::from_iter(others.copied()), names, figure).unwrap_or_default();
+        let all = figure.compare(&others.after, &others.before).filter(|it| it.p() <= ALPHA);
+        let each = others.by_cell(figure).0.into_iter().filter(|it| *it != 1.0);
+        Some(Flattered { why, other_ratios: each.chain(all.map(|it| it.ratio())).collect() })
+    }
 }
 
 /// One cell in both runs.
@@ -137,7 +159,7 @@ pub(super) fn sides(
     let has_some = |group: &Group<'_>| values(group).iter().any(|value| *value > 0.0);
     let all_count = OF_EVENTS.iter().all(|(mean, _)| *figure != Figure::Measure(*mean))
         || !pairs.iter().any(|(old, new)| has_some(old) || has_some(new));
-    let mut sides = Sides::default();
+    let mut sides = Sides { flattered: Flattered::of(pairs, names, figure), ..Sides::default() };
     for (old, new) in pairs {
         let (before, after) = (values(old), values(new));
         sides.is_missing |= !before.is_empty() && after.is_empty()
@@ -150,7 +172,6 @@ pub(super) fn sides(
         if is_hidden(figure, new) {
             sides.too_few = Some(format!("{} is unsure: {HIDDEN}", figure.title()));
         }
-        sides.flattered = sides.flattered.or(flattered(figure, old, new));
         if !before.is_empty() && !after.is_empty() && (has_some(old) || has_some(new) || all_count)
         {
             sides.names.push(format!("{}, {}", names.line(new.cell), names.load(new.cell)));
