@@ -4,7 +4,7 @@ use super::error::Problem;
 use super::response::{self, Form};
 use crate::calls::Call;
 use crate::handle::NodeHandle;
-use axum::body::Body;
+use axum::body::{Body, HttpBody};
 use axum::extract::{Extension, State};
 use axum::http::{HeaderMap, Uri, header};
 use axum::response::Response;
@@ -94,9 +94,10 @@ pub async fn delete(
     Extension(call): Extension<Arc<Call>>,
     uri: Uri,
     headers: HeaderMap,
+    body: Body,
 ) -> Result<Response, Problem> {
     let query = Query::parse(&uri, &["w", "sloppy"])?;
-    if headers.get(header::CONTENT_LENGTH).is_some_and(|bytes| bytes != "0") {
+    if !body.is_end_stream() && read(&node, body, 0, 0).await.is_err() {
         return Err(Problem::bad_request("DELETE takes no body; send a version as If-Match"));
     }
     let request = request(
