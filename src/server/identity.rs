@@ -68,10 +68,10 @@ struct Stored {
     /// first. If a peer has heard another one in between, the folder lacks writes.
     #[serde(default)]
     starts: Vec<u64>,
-    /// The [`stamp`] of the folder, from a start until an orderly stop. A copy that was made
-    /// meanwhile has another one, and may lack writes.
+    /// The [`stamp`]s of the folder and this file, from a start until an orderly stop. A copy that
+    /// was made meanwhile has other ones, and may lack writes.
     #[serde(default)]
-    running_in: Option<u64>,
+    running_in: Option<[u64; 2]>,
 }
 
 /// What every format has in common.
@@ -177,9 +177,9 @@ impl Identity {
         }
         create(folder).map_err(io_error(folder))?;
         let lock = lock(&folder.join(LOCK))?;
-        let stamp = stamp(folder).map_err(io_error(folder))?;
+        let stamps @ [stamp, _] = [folder, &folder.join(FILE)].map(stamp);
         let earlier = read(&folder.join(FILE), wall_s)?.map(|it| match it.running_in {
-            Some(other) if other != stamp => it.incomplete(),
+            Some(other) if other != stamps => it.incomplete(),
             _ => it,
         });
         // Without data, settings may be corrected. But not under a fingerprint that is kept: the
@@ -215,7 +215,7 @@ impl Identity {
             members,
             checkpoint,
             starts,
-            running_in: Some(stamp),
+            running_in: Some(stamps),
         };
         stored.write(folder)?;
         let (stored, is_first) = (stored.into(), before.is_none());
@@ -224,7 +224,8 @@ impl Identity {
 
     /// A folder that has replaced the locked one keeps its own identity, which shows what it lacks.
     fn save(&self, stored: &Stored) -> Result<(), IdentityError> {
-        if stamp(&self.folder).map_err(io_error(&self.folder))? != self.stamp {
+        let there = read(&self.folder.join(FILE), u64::MAX).ok().flatten();
+        if stamp(&self.folder) != self.stamp || there.is_some_and(|it| it.actor != stored.actor) {
             return Err(io_error(&self.folder)(io::Error::other("the folder was replaced")));
         }
         stored.write(&self.folder)
@@ -375,7 +376,8 @@ impl Stored {
         let new = folder.join("identity.json.new");
         let write = || -> io::Result<()> {
             let mut file = File::create(&new)?;
-            let mut fields = serde_json::to_value(self)?;
+            let running_in = self.running_in.map(|_| [folder, &new].map(stamp));
+            let mut fields = serde_json::to_value(Stored { running_in, ..self.clone() })?;
             fields[CHECKSUM] = checksum(&fields).into();
             file.write_all(&serde_json::to_vec(&fields)?)?;
             file.sync_all()?;
@@ -431,11 +433,11 @@ fn create(folder: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Tells a folder from its copies, by the inode and the birth of its lock file.
-fn stamp(folder: &Path) -> io::Result<u64> {
-    let file = folder.join(LOCK).metadata()?;
+/// Tells a file or a folder from its copies, by its inode and its birth. 0: there is none.
+fn stamp(path: &Path) -> u64 {
+    let Ok(file) = path.metadata() else { return 0 };
     let born = file.created().ok().and_then(|at| at.duration_since(std::time::UNIX_EPOCH).ok());
-    Ok(file.ino() ^ born.unwrap_or_default().as_micros() as u64)
+    file.ino() ^ born.unwrap_or_default().as_micros() as u64
 }
 
 fn lock(path: &Path) -> Result<Lock, IdentityError> {
@@ -523,15 +525,20 @@ mod tests {
         let node = tempfile::tempdir().unwrap();
         let checkpoint_of_copy = || {
             let copy = tempfile::tempdir().unwrap();
-            fs::copy(node.path().join(FILE), copy.path().join(FILE)).unwrap();
+            fs::hard_link(node.path().join(FILE), copy.path().join(FILE)).unwrap();
             claim(copy.path(), 1).unwrap().checkpoint()
         };
         start(node.path(), 1);
+        fs::remove_file(node.path().join(LOCK)).unwrap();
         let identity = claim(node.path(), 1).unwrap();
+        let backup = fs::read(node.path().join(FILE)).unwrap();
         assert_eq!([identity.checkpoint(), checkpoint_of_copy()], [0, 2]);
         identity.stop();
         identity.keep_checkpoint(1).unwrap();
         assert_eq!(checkpoint_of_copy(), 1);
+        drop(identity);
+        fs::write(node.path().join(FILE), backup).unwrap();
+        assert_eq!(claim(node.path(), 1).unwrap().checkpoint(), 2, "it was put back in place");
     }
 
     #[test]
