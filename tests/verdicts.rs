@@ -978,5 +978,18 @@ fn refusing_stale_updates_rules_no_better_choice_out_unasked() {
 network: {delay: exponential(3ms)}\nmeasure: [promises]
 matrix: {replication.linearizable: [[], ['']], workload: [{base: f, field_count: 1}]}";
     ends(3, "ruled out for refusing stale updates", &[setup, "answer: {lowest: read.p50}"]);
+    let all_fail =
+        "faults: [link: {loss: 1, at_s: 1, for_s: 0.05}]\nanswer: {lowest: lost_updates}";
+    ends(3, "ruled out for refusing stale updates", &[setup, all_fail]);
     ends(0, "is the only one", &[setup, "answer: {lowest: read.p50, where: no_lost_updates}"]);
+}
+
+#[test]
+fn no_guard_on_costs_fails_against_a_run_that_refused_its_writes() {
+    let lines = [
+        "load: {rate: 30}\nphases: {warm_up_s: 0, measure_s: 12}",
+        "matrix: {quorum: [[1, 3]]}\nmeasure: [messages]\nrepeats: 3",
+    ];
+    let dead = "faults: [kill: {node: 1, at_s: 0}]";
+    cannot_guard("request_messages_per_operation > 1.5x", "more failed in the", &lines, [dead, ""]);
 }

@@ -378,7 +378,7 @@ fn notes(before: &Run, after: &Run) -> Vec<String> {
 
 fn ratio(ratio: f64) -> String {
     let digits = if (5e-5..0.01).contains(&ratio) { 4 } else { 2 };
-    if ratio < 1_000.0 { format!("{ratio:.digits$}") } else { "∞".to_string() }
+    if ratio < 1e6 { format!("{ratio:.digits$}") } else { "∞".to_string() }
 }
 
 impl Difference {
@@ -402,9 +402,7 @@ impl Difference {
         ]);
         let mut cells = Vec::new();
         for line in &self.lines {
-            let ratio = line.ratio.map_or(number::NONE.to_string(), |it| {
-                if it < 1.0 { ratio(it) } else { format!("{it:.2}") }
-            });
+            let ratio = line.ratio.map_or(number::NONE.to_string(), ratio);
             let interval = match line.ratio {
                 Some(_) => format!("{}–{}", self::ratio(line.low), self::ratio(line.high)),
                 None => String::new(),
@@ -686,6 +684,15 @@ mod tests {
             runs[0].trials.iter_mut().filter(|it| it.cell.mode == Mode::Open { rate: 500.0 });
         first.for_each(|it| it.operations[0].outcomes.failed = 100);
         assert_eq!(fails("read.p99 > 1.1x", &runs), Ok(true));
+    }
+
+    #[test]
+    fn a_guard_that_demands_a_gain_does_not_pass_an_unchanged_cell() {
+        let mut runs = [run(&[500.0, 600.0], 1.0), run(&[500.0, 600.0], 1.0)];
+        let first =
+            runs[0].trials.iter_mut().filter(|it| it.cell.mode == Mode::Open { rate: 500.0 });
+        first.for_each(|it| it.operations[0].response.record_n(90_000, 100).unwrap());
+        assert!(fails("read.p99 > 0.9x", &runs).unwrap_err().contains("600"));
     }
 
     #[test]

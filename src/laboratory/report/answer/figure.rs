@@ -344,7 +344,7 @@ impl Figure {
     }
 
     /// Whether any value above 0 is a counterexample to a promise.
-    pub(super) fn is_of_promises(&self) -> bool {
+    pub(crate) fn is_of_promises(&self) -> bool {
         let is_stale = matches!(self, Figure::Measure(it) if it.name.starts_with("stale_"));
         self.counts_violations() || is_stale || *self == Figure::Overlap
     }

@@ -136,11 +136,16 @@ fn needs_overlap(goal: &Goal, table: &Table<'_>) -> bool {
     is_asked && table.choices.iter().any(is_lucky)
 }
 
-/// Whether a choice can win by refusing operations. A closed loop runs faster then, too.
+/// Whether a choice can win by refusing operations.
 pub(super) fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
-    match &goal.figure {
+    gains_by_failures(&goal.figure, trials.iter().any(|it| it.cell.mode.is_closed()))
+}
+
+/// Whether a figure can look better if operations are refused. A closed loop runs faster then.
+pub(crate) fn gains_by_failures(figure: &Figure, is_closed: bool) -> bool {
+    match figure {
         Figure::Latency { .. } | Figure::Cpu | Figure::Memory => true,
-        Figure::Rate => trials.iter().any(|it| it.cell.mode.is_closed()),
+        Figure::Rate => is_closed,
         Figure::Measure(it) => MeasureKind::of(it) != MeasureKind::Detection,
         Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) => false,
         Figure::Outage | Figure::Overlap => false,
@@ -190,21 +195,20 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
 /// A rival that leads at some load is out only by a limit that nobody has asked for, because it
 /// refuses stale updates as it should. The first choice may lose them instead.
 pub(super) fn refuses_rightly(asked: &Goal, table: &Table<'_>, rows: &[Row]) -> Option<Doubt> {
+    let mut limits = asked.conditions.iter().flat_map(|it| it.limits(&[]));
     let is_settled = asked.allowed_failures().is_some()
-        || asked.figures().any(|(_, it)| *it == Figure::Measure(LOST_UPDATES));
+        || limits.any(|it| it.figure == Figure::Measure(LOST_UPDATES) && it.is_promise());
     let (first, rivals) = rows.split_first().filter(|_| !is_settled)?;
     let refuses = |it: &Choice<'_>| it.at.concat().into_iter().any(has_conflicts);
     choice(table, first).filter(|it| !refuses(it))?;
-    let serves = |all: &OperationResult| {
-        let lost = all.outcomes.failed + all.outcomes.unknown;
-        let allowed = MOST_FAILED * (lost + all.outcomes.acknowledged) as f64;
-        lost.saturating_sub(conflicts(all)) as f64 <= allowed
+    let limit =
+        Limit { figure: Figure::FailedOfKind, relation: Relation::NearBest, value: MOST_FAILED };
+    let serves = |(load, trials): (usize, &Vec<&Trial>)| {
+        let each = Vec::from_iter(deciding(trials).into_iter().map(other_failures));
+        limit.figure.middle(&each) < Some(limit.at(table, load).value)
     };
-    let only_refuses = |it: &&Choice<'_>| {
-        it.contends
-            && refuses(it)
-            && it.at.iter().flatten().flat_map(|it| &it.operations).all(serves)
-    };
+    let only_refuses =
+        |it: &&Choice<'_>| it.contends && refuses(it) && it.at.iter().enumerate().all(serves);
     let out = rivals.iter().filter(|it| !it.judged.failures.is_empty() && leads(asked, it, first));
     let rival = out.filter_map(|it| choice(table, it)).find(only_refuses)?;
     let sentence = format!(
@@ -221,6 +225,15 @@ fn conflicts(all: &OperationResult) -> u64 {
         .filter(|(error, _)| error.contains("has another version"))
         .map(|it| it.1)
         .sum()
+}
+
+/// The highest share of one kind that failed for another reason.
+fn other_failures(trial: &Trial) -> f64 {
+    let share = |all: &OperationResult| {
+        let lost = all.outcomes.failed + all.outcomes.unknown;
+        lost.saturating_sub(conflicts(all)) as f64 / (lost + all.outcomes.acknowledged) as f64
+    };
+    trial.operations.iter().map(share).fold(0.0, f64::max)
 }
 
 pub(super) fn has_conflicts(trial: &Trial) -> bool {

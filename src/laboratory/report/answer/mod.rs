@@ -66,7 +66,7 @@ pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer
 pub(super) use doubts::most_in_time;
 pub use effects::Effect;
 pub use figure::{Figure, KINDS, STALL_US};
-pub(super) use implied::{MANY_EMPTY, MOST_OUTAGE};
+pub(super) use implied::{MANY_EMPTY, MOST_OUTAGE, gains_by_failures};
 pub(super) use luck::is_sure_miss;
 use quorate_checks::statistics;
 pub use statistics::{ALPHA, Comparison, compare, fisher, holm};

@@ -150,8 +150,8 @@ impl Guard {
         line.too_few.clone().map_or(Ok(()), Err)?;
         let (worse, [before, after]) = (usize::from(self.is_more), &line.shown);
         let may_be_beyond = |it: &&Change| {
-            let ratio = if line.has_zeros { it.extremes[worse] } else { it.means[1] / it.means[0] };
-            !it.is_same && self.is_beyond(ratio)
+            let by_trials = line.has_zeros && !it.is_same;
+            self.is_beyond(if by_trials { it.extremes[worse] } else { it.means[1] / it.means[0] })
         };
         let (worst, went) = (line.alone[worse], format!("went from {before} to {after}"));
         let doubt = match (line.ratio, line.cells.iter().find(may_be_beyond)) {

@@ -1,7 +1,9 @@
 //! The values of one figure in two runs, cell by cell.
 
 use super::{CELL_ALPHA, extremes};
-use crate::report::answer::{ALPHA, Figure, MOST_OUTAGE, fisher, most_in_time, same_choice};
+use crate::report::answer::{
+    ALPHA, Figure, MOST_OUTAGE, fisher, gains_by_failures, most_in_time, same_choice,
+};
 use crate::report::group::{Group, Names};
 use crate::report::measure::OF_EVENTS;
 use crate::report::number;
@@ -201,16 +203,18 @@ fn is_hidden(figure: &Figure, cell: &Group<'_>) -> bool {
 
 /// Why the earlier run may only seem to have been better.
 fn flattered(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<&'static str> {
+    // A broken promise is no price to pay for serving more.
+    let gains = gains_by_failures(figure, old.cell.mode.is_closed()) && !figure.is_of_promises();
     let has_fallen = |share: Figure, by: f64| {
         let of = |it: &Group<'_>| mean(it.trials.iter().map(|it| share.of(it).unwrap_or(0.0)));
-        matches!(figure, Figure::Latency { .. }) && of(old) > of(new) + by
+        gains && of(old) > of(new) + by
     };
     if is_hidden(figure, old) {
         Some(HIDDEN)
-    } else if has_fallen(Figure::Outage, MOST_OUTAGE) {
+    } else if matches!(figure, Figure::Latency { .. }) && has_fallen(Figure::Outage, MOST_OUTAGE) {
         Some("the earlier run stalled more, which a closed loop hides")
     } else {
-        has_fallen(figure.failures()?, figure.most_failed())
-            .then_some("more failed in the earlier run, and failures have no latency")
+        has_fallen(figure.failures().unwrap_or(Figure::FailedOfKind), figure.most_failed())
+            .then_some("more failed in the earlier run, which can make it look better")
     }
 }
