@@ -981,6 +981,8 @@ matrix: {replication.linearizable: [[], ['']], workload: [{base: f, field_count:
     let all_fail =
         "faults: [link: {loss: 1, at_s: 1, for_s: 0.05}]\nanswer: {lowest: lost_updates}";
     ends(3, "ruled out for refusing stale updates", &[setup, all_fail]);
+    let some = setup.replace("[[], ", "[[user1], ");
+    ends(3, "ruled out for refusing stale updates", &[&some, "answer: {lowest: read.p50}"]);
     ends(0, "is the only one", &[setup, "answer: {lowest: read.p50, where: no_lost_updates}"]);
 }
 
@@ -992,4 +994,14 @@ fn no_guard_on_costs_fails_against_a_run_that_refused_its_writes() {
     ];
     let dead = "faults: [kill: {node: 1, at_s: 0}]";
     cannot_guard("request_messages_per_operation > 1.5x", "more failed in the", &lines, [dead, ""]);
+}
+
+#[test]
+fn an_outage_is_not_blamed_on_refused_updates() {
+    let setup = "load: {rate: 200}\nphases: {warm_up_s: 0, measure_s: 10}\nrepeats: 3
+network: {delay: exponential(3ms)}\nmeasure: [promises]\nanswer: {lowest: lost_updates}
+cluster: {replication: {r: 1, w: 2}}\nfaults: [link: {loss: 1, at_s: 5, for_s: 4}]
+matrix:\n  replication.linearizable: [[], ['']]
+  workload: [{field_count: 1, proportions: {read: 0.8, read_modify_write: 0.2}}]";
+    ends(0, "plain keys is the only one", &[setup]);
 }

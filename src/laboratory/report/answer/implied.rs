@@ -194,23 +194,32 @@ fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
 
 /// A rival that leads at some load is out only by a limit that nobody has asked for, because it
 /// refuses stale updates as it should. The first choice may lose them instead.
-pub(super) fn refuses_rightly(asked: &Goal, table: &Table<'_>, rows: &[Row]) -> Option<Doubt> {
+pub(super) fn refuses_rightly(
+    asked: &Goal,
+    table: &Table<'_>,
+    rows: &[Row],
+    info: &RunInfo,
+    trials: &[Trial],
+) -> Option<Doubt> {
     let mut limits = asked.conditions.iter().flat_map(|it| it.limits(&[]));
     let is_settled = asked.allowed_failures().is_some()
         || limits.any(|it| it.figure == Figure::Measure(LOST_UPDATES) && it.is_promise());
     let (first, rivals) = rows.split_first().filter(|_| !is_settled)?;
-    let refuses = |it: &Choice<'_>| it.at.concat().into_iter().any(has_conflicts);
-    choice(table, first).filter(|it| !refuses(it))?;
-    let limit =
-        Limit { figure: Figure::FailedOfKind, relation: Relation::NearBest, value: MOST_FAILED };
-    let serves = |(load, trials): (usize, &Vec<&Trial>)| {
-        let each = Vec::from_iter(deciding(trials).into_iter().map(other_failures));
-        limit.figure.middle(&each) < Some(limit.at(table, load).value)
-    };
-    let only_refuses =
-        |it: &&Choice<'_>| it.contends && refuses(it) && it.at.iter().enumerate().all(serves);
+    let may_lose = choice(table, first)?.at.iter().flatten().any(|it| !it.by_paxos);
+    (may_lose && trials.iter().any(has_conflicts)).then_some(())?;
+    // The same rules once more, with such refusals as answers.
+    let mut trials = trials.to_vec();
+    for all in trials.iter_mut().flat_map(|it| &mut it.operations) {
+        let refused = conflicts(all).min(all.outcomes.failed);
+        all.outcomes.failed -= refused;
+        all.outcomes.acknowledged += refused;
+    }
+    let mut table = Table::of(&trials, super::decide::is_of_rates(asked));
+    let limits = complete(&mut asked.clone(), &mut table, info, &trials);
     let out = rivals.iter().filter(|it| !it.judged.failures.is_empty() && leads(asked, it, first));
-    let rival = out.filter_map(|it| choice(table, it)).find(only_refuses)?;
+    let rival = out
+        .filter_map(|it| choice(&table, it))
+        .find(|it| it.at.concat().into_iter().any(has_conflicts) && table.meets(it, &limits))?;
     let sentence = format!(
         "No verdict between {} and {}: the second is ruled out for refusing stale updates.",
         first.judged.name, rival.name
@@ -225,15 +234,6 @@ fn conflicts(all: &OperationResult) -> u64 {
         .filter(|(error, _)| error.contains("has another version"))
         .map(|it| it.1)
         .sum()
-}
-
-/// The highest share of one kind that failed for another reason.
-fn other_failures(trial: &Trial) -> f64 {
-    let share = |all: &OperationResult| {
-        let lost = all.outcomes.failed + all.outcomes.unknown;
-        lost.saturating_sub(conflicts(all)) as f64 / (lost + all.outcomes.acknowledged) as f64
-    };
-    trial.operations.iter().map(share).fold(0.0, f64::max)
 }
 
 pub(super) fn has_conflicts(trial: &Trial) -> bool {
