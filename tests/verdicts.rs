@@ -1005,3 +1005,10 @@ matrix:\n  replication.linearizable: [[], ['']]
   workload: [{field_count: 1, proportions: {read: 0.8, read_modify_write: 0.2}}]";
     ends(0, "plain keys is the only one", &[setup]);
 }
+
+#[test]
+fn a_short_deadline_holds_at_a_round_rate() {
+    let slow = "network: {delay: constant(6ms)}\nexpect: failed < 1%";
+    ends(1, "wanted below 1", &[OPEN, slow, "cluster: {timing: {read_timeout_ms: 10}}"]);
+    ends(0, "Passed", &[OPEN, slow, "cluster: {timing: {read_timeout_ms: 13}}"]);
+}

@@ -202,7 +202,7 @@ impl Node {
             routing,
             clock: Clock::new(settings.timing.max_clock_drift_ms, boot.actor),
             membership: Membership::new(&settings, boot, now),
-            coordinator: Coordinator::new(now.mono_us, sequence, ids),
+            coordinator: Coordinator::new(now.mono_us, sequence, ids, &settings.timing),
             replica: Replica::new(sequence, members, settings.limits.in_flight),
             bootstrap: None,
             restoring: 0,

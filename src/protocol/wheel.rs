@@ -6,14 +6,18 @@
 //! begins again with the first. So a slot may also have ids whose time comes in a later turn. The
 //! caller checks this, and also ignores the ids of requests that have ended.
 
-/// The length of a tick, in microseconds. A deadline is noticed up to two ticks late.
+use quorate_config::Timing;
+
+/// The longest tick, in microseconds. A deadline is noticed up to two ticks late.
 pub(super) const TICK_US: u64 = 5_000;
-/// The number of slots. A turn of the wheel takes 5.12 s.
+/// The number of slots. A turn of the wheel takes up to 5.12 s.
 const SLOTS: usize = 1_024;
 
 #[derive(Debug)]
 pub(super) struct Wheel {
     slots: Vec<Vec<u64>>,
+    /// A tenth of the shortest timeout at most, so that two short ones have different effects.
+    tick_us: u64,
     /// The first tick that was not checked yet.
     next_tick: u64,
     /// The first tick with an id.
@@ -21,20 +25,22 @@ pub(super) struct Wheel {
 }
 
 impl Wheel {
-    pub fn new(now_us: u64) -> Self {
-        Wheel { slots: vec![Vec::new(); SLOTS], next_tick: now_us / TICK_US, first: None }
+    pub fn new(now_us: u64, timing: &Timing) -> Self {
+        let shortest_ms = timing.hedge_ms.min(timing.read_timeout_ms).min(timing.write_timeout_ms);
+        let tick_us = (u64::from(shortest_ms) * 100).clamp(100, TICK_US);
+        Wheel { slots: vec![Vec::new(); SLOTS], tick_us, next_tick: now_us / tick_us, first: None }
     }
 
     /// Adds an id. It will be returned after the time `at_us`.
     pub fn insert(&mut self, id: u64, at_us: u64) {
-        let tick = (at_us / TICK_US + 1).max(self.next_tick);
+        let tick = (at_us / self.tick_us + 1).max(self.next_tick);
         self.slots[tick as usize % SLOTS].push(id);
         self.first = Some(self.first.map_or(tick, |first| first.min(tick)));
     }
 
     /// When `take_due` has to be called. None: there is no id.
     pub fn next_us(&self) -> Option<u64> {
-        self.first.map(|tick| tick * TICK_US)
+        self.first.map(|tick| tick * self.tick_us)
     }
 
     /// Drops the ids of requests that have ended, up to the first one that is open.
@@ -50,7 +56,7 @@ impl Wheel {
     /// Moves the ids of all ticks up to now to `due`. If the time of an id has not come yet, the
     /// caller must insert it again.
     pub fn take_due(&mut self, now_us: u64, due: &mut Vec<u64>) {
-        let last = now_us / TICK_US;
+        let last = now_us / self.tick_us;
         let first = self.next_tick.max((last + 1).saturating_sub(SLOTS as u64));
         for tick in first..=last {
             due.append(&mut self.slots[tick as usize % SLOTS]);
@@ -71,7 +77,7 @@ mod tests {
 
     #[test]
     fn an_id_is_seen_after_its_time_and_within_two_ticks() {
-        let mut wheel = Wheel::new(1_000_000);
+        let mut wheel = Wheel::new(1_000_000, &Timing::default());
         wheel.insert(1, 1_010_000);
         assert!(take(&mut wheel, 1_010_000).is_empty());
         assert_eq!(take(&mut wheel, 1_010_000 + 2 * TICK_US), [1]);
@@ -80,7 +86,7 @@ mod tests {
 
     #[test]
     fn the_next_look_is_at_the_first_id_that_is_open() {
-        let mut wheel = Wheel::new(0);
+        let mut wheel = Wheel::new(0, &Timing::default());
         assert_eq!(wheel.next_us(), None);
         for id in [3, 1, 2] {
             wheel.insert(id, id * 10 * TICK_US);
@@ -95,7 +101,7 @@ mod tests {
 
     #[test]
     fn nothing_is_missed_over_a_long_pause() {
-        let mut wheel = Wheel::new(0);
+        let mut wheel = Wheel::new(0, &Timing::default());
         for id in 0..2_000 {
             wheel.insert(id, id * TICK_US / 2);
         }
@@ -106,7 +112,7 @@ mod tests {
 
     #[test]
     fn what_is_already_past_is_seen_at_the_next_look() {
-        let mut wheel = Wheel::new(0);
+        let mut wheel = Wheel::new(0, &Timing::default());
         take(&mut wheel, 1_000_000);
         wheel.insert(1, 10);
         assert_eq!(take(&mut wheel, 1_000_000 + TICK_US), [1]);

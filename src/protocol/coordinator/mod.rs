@@ -99,10 +99,15 @@ pub(super) struct Coordinator {
 impl Coordinator {
     /// Request ids begin at `sequence`, which differs for each start of a node. So a late answer to
     /// an earlier incarnation of the node matches no request.
-    pub fn new(now_us: u64, sequence: u64, members: impl IntoIterator<Item = NodeId>) -> Self {
+    pub fn new(
+        now_us: u64,
+        sequence: u64,
+        members: impl IntoIterator<Item = NodeId>,
+        timing: &quorate_config::Timing,
+    ) -> Self {
         Coordinator {
             pending: Table::new(sequence),
-            wheel: Wheel::new(now_us),
+            wheel: Wheel::new(now_us, timing),
             admission: Admission::new(sequence),
             reads: 0,
             writes: 0,

@@ -8,4 +8,4 @@ tick 600ms
 expect n1 holds k1 milk
 ---
     60.000 ms  all nodes hear each other
-   790.150 ms  n5 put k1 milk: done (quorum, 2 of 3) after 290.150 ms
+   774.150 ms  n5 put k1 milk: done (quorum, 2 of 3) after 274.150 ms
