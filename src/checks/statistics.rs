@@ -13,6 +13,8 @@
 //! So the interval is never narrower than Student's t allows, with the degrees of freedom that the
 //! cells really give (Welch, Biometrika 34, 1947). Nor is it more than twice as wide: among few
 //! residuals, draws that are nearly equal would make its far ends absurd.
+//!
+//! Sums are an exception: where their trials lie far apart, a permutation test may narrow it.
 
 use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};

@@ -10,7 +10,7 @@ use super::{ExactZipf, Exponential, GrayZipf, Hotspot, KeyChooser, Law, Scramble
 /// [`LEAST_PLACED_RANKS`]. The millions of ranks behind them fall evenly on all records.
 const PLACED_RANKS_PER_RECORD: u64 = 4;
 const LEAST_PLACED_RANKS: u64 = 1 << 20;
-/// More would not change the order of a few records.
+/// More would hardly change the order of a few records.
 const MOST_RANKS_PER_RECORD: u64 = 2_048;
 
 impl KeyChooser {
