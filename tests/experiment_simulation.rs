@@ -3,9 +3,9 @@
 
 use quorate_laboratory::matrix::{Plan, plan};
 use quorate_laboratory::parse::Source;
-use quorate_laboratory::report::trial::{OperationResult, Trial};
 use quorate_laboratory::run::interrupt::Interrupt;
 use quorate_laboratory::simulation::{self, Bench};
+use quorate_report::trial::{OperationResult, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 

@@ -1,4 +1,4 @@
-//! The style of the house, as a test: folder rules, lengths, leftovers, dead files, essays.
+//! The style of the house, as a test: lengths, leftovers, dead files, essays.
 //!
 //! Each rule has a reason; the message of a failure names file, line and rule. What Cargo can hold
 //! (the leaf crates' dependencies) is checked here too, so that one command says all.
@@ -13,21 +13,6 @@ use syn::visit::Visit;
 const FUNCTION_LINES_MAX: usize = 70;
 const FILE_LINES_MAX: usize = 500;
 const LINE_COLUMNS_MAX: usize = 100;
-
-/// What a folder must not name outside its tests, and why. Crates are held apart by their
-/// `Cargo.toml`, clocks and sockets by their `clippy.toml`; this is for folders within a crate.
-const FORBIDDEN: &[(&str, &[&str], &str)] = &[
-    (
-        "src/checks",
-        &["quorate_"],
-        "a judge sees a history and nothing else, so it judges processes and simulations alike",
-    ),
-    (
-        "src/laboratory/report",
-        &["quorate_client", "quorate_simulator", "tokio"],
-        "a report is files in, files out",
-    ),
-];
 
 const LEFTOVERS: &[&str] = &["todo!(", "unimplemented!(", "dbg!(", "FIXME", "XXX", "#[ignore"];
 
@@ -63,14 +48,6 @@ fn walk(folder: &Path, files: &mut Vec<PathBuf>) {
     }
 }
 
-/// The part of a file before its unit tests, comments blanked out.
-fn code(text: &str) -> String {
-    let end = text.find("#[cfg(test)]\nmod tests").unwrap_or(text.len());
-    let blank =
-        |line: &str| if line.trim_start().starts_with("//") { String::new() } else { line.into() };
-    text[..end].lines().map(blank).collect::<Vec<_>>().join("\n")
-}
-
 fn is_test_file(name: &str) -> bool {
     let folder = name.starts_with("tests/") || name.contains("/tests/");
     folder
@@ -81,24 +58,6 @@ fn is_test_file(name: &str) -> bool {
 
 fn report(problems: Vec<String>) {
     assert!(problems.is_empty(), "\n{}\n", problems.join("\n"));
-}
-
-#[test]
-fn folders_keep_to_their_rules() {
-    let mut problems = Vec::new();
-    for (name, text) in sources().iter().filter(|(name, _)| !is_test_file(name)) {
-        for (folder, words, reason) in FORBIDDEN {
-            if !name.starts_with(&format!("{folder}/")) {
-                continue;
-            }
-            for (number, line) in code(text).lines().enumerate() {
-                if let Some(word) = words.iter().find(|word| line.contains(**word)) {
-                    problems.push(format!("{name}:{}: `{word}`: {reason}", number + 1));
-                }
-            }
-        }
-    }
-    report(problems);
 }
 
 #[test]
@@ -262,6 +221,10 @@ fn pure_crates_reach_no_system_and_the_client_no_engine() {
         ("quorate-strategies", &system[..]),
         ("quorate-workloads", &system),
         ("quorate-checks", &system),
+        // A judge sees a history and nothing else, so it judges processes and simulations alike.
+        ("quorate-checks", &["quorate-schema", "quorate-strategies", "quorate-storage"]),
+        // A report is files in, files out.
+        ("quorate-report", &["tokio", "quorate-api"]),
         ("quorate-protocol", &system),
         ("quorate-client", &inside),
     ] {

@@ -8,7 +8,7 @@ use quorate_checks::ledger::{Ledger, ledger};
 use quorate_checks::{
     CHECKS, Check, Finding, History, LAST_READER, LOADER, Names, Outcome, Settings, Violation,
 };
-use quorate_laboratory::report::history;
+use quorate_report::history;
 use quorate_schema::unknown;
 use rayon::iter::ParallelIterator;
 use serde_json::json;

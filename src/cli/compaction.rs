@@ -3,7 +3,7 @@
 use super::text::{TextTable, width, wrap};
 use super::{print, print_json, say};
 use anyhow::Context;
-use quorate_laboratory::report::amplification::{Line, Point, draw, write_csv};
+use quorate_report::amplification::{Line, Point, draw, write_csv};
 use quorate_schema::yaml;
 use quorate_simulator::compaction_model::{
     self, Distribution, MEMTABLE_OVERHEAD_BYTES, Machine, Outcome, Reads, Sample, Workload,

@@ -2,8 +2,8 @@
 
 use super::{COULD_NOT_RUN, FAILED, print_result, say, text};
 use anyhow::anyhow;
-use quorate_laboratory::report::compare::{Guard, difference, settings};
-use quorate_laboratory::report::read;
+use quorate_report::compare::{Guard, difference, settings};
+use quorate_report::read;
 use std::path::PathBuf;
 use std::process::ExitCode;
 

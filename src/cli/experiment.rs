@@ -4,12 +4,12 @@ use super::{FAILED, print, say};
 use quorate_laboratory::error::Error;
 use quorate_laboratory::matrix::{Plan, plan};
 use quorate_laboratory::parse::Source;
-use quorate_laboratory::report::answer::Outcome;
-use quorate_laboratory::report::{Summary, read};
 use quorate_laboratory::run;
 use quorate_laboratory::run::interrupt::{ENDED_BY_SIGINT, Interrupt};
 use quorate_laboratory::run::provenance::Build;
 use quorate_laboratory::spec::Spec;
+use quorate_report::answer::Outcome;
+use quorate_report::{Summary, read};
 use std::path::PathBuf;
 use std::process::ExitCode;
 

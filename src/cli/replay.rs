@@ -5,10 +5,10 @@ use super::{print, text};
 use anyhow::anyhow;
 use quorate_laboratory::matrix::plan;
 use quorate_laboratory::parse::Source;
-use quorate_laboratory::report::compare::difference;
-use quorate_laboratory::report::read;
 use quorate_laboratory::run::Options;
 use quorate_laboratory::run::interrupt::ENDED_BY_SIGINT;
+use quorate_report::compare::difference;
+use quorate_report::read;
 use std::path::PathBuf;
 use std::process::ExitCode;
 

@@ -3,9 +3,9 @@
 use super::{print, text};
 use quorate_laboratory::matrix::plan;
 use quorate_laboratory::parse::Source;
-use quorate_laboratory::report::{self, Summary, listing::Listed};
 use quorate_laboratory::run::machine::{bearable_lag_ms, disturbances};
 use quorate_laboratory::spec::Spec;
+use quorate_report::{self as report, Summary, listing::Listed};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 

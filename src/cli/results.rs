@@ -1,8 +1,8 @@
 //! `quorate results`: the runs that there are, with what they were asked and what they said.
 
 use super::{print_result, text};
-use quorate_laboratory::report::listing::{Listed, list};
-use quorate_laboratory::report::text::wrap;
+use quorate_report::listing::{Listed, list};
+use quorate_report::text::wrap;
 use std::path::PathBuf;
 use std::process::ExitCode;
 

@@ -1,6 +1,6 @@
 //! How wide the text on standard output may be.
 
-pub(super) use quorate_laboratory::report::text::{TextTable, wrap};
+pub(super) use quorate_report::text::{TextTable, wrap};
 use std::io::IsTerminal;
 
 /// Used where neither the terminal nor `COLUMNS` tells a width.

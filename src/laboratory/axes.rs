@@ -2,7 +2,7 @@
 
 use super::error::SpecError;
 use super::parse::{Source, path_of, unknown};
-use crate::report::trial::{BACKEND_LABEL, TARGET_LABEL};
+use quorate_report::trial::{BACKEND_LABEL, TARGET_LABEL};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{MapAccess, Visitor};
 use serde::ser::SerializeMap;

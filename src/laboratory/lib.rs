@@ -9,7 +9,7 @@
 //!     load        write all records, warm up, measure
 //!     faults      end nodes, cut links, spoil disks and clocks meanwhile
 //!     prediction  what a model expects of stale reads
-//!     report      keep the trial; at the end draw tables and plots
+//!     report      (a crate of its own) keep the trial; at the end answer, and draw the plots
 //! ```
 //!
 //! An experiment reaches the nodes as any user does, through the client and over HTTP. The nodes do
@@ -51,9 +51,6 @@ pub mod load;
 mod prediction;
 pub mod simulation;
 pub mod target;
-
-// The answer.
-pub mod report;
 
 // From the question to the answer.
 pub mod error;

@@ -8,13 +8,14 @@ use super::spec::{Backend, ClusterSpec, Fault, Load, MeasureKind, Order, Spec, W
 use super::validate;
 use crate::faults;
 use crate::load::records::TIMEOUT_MS;
-use crate::report::answer::same_choice;
-use crate::report::trial::{Cell, Mode, TWIN_LABEL};
 use crate::run::other_build::{self, OtherBuild};
-use crate::run::{search, setup};
+use crate::run::setup;
 use crate::target::TargetChoice;
 use quorate_api::Level;
 use quorate_config::{Replication, SyncPolicy};
+use quorate_report::answer::same_choice;
+use quorate_report::search;
+use quorate_report::trial::{Cell, Mode, TWIN_LABEL};
 use quorate_schema::yaml::{self, Malformed};
 use quorate_simulator::{DiskSpeed, Link};
 use quorate_workloads::{Kind, Workload};

@@ -1,7 +1,7 @@
 //! What an experiment says under `load`: how requests are offered, and what they ask of the store.
 
-use crate::report::trial::Mode;
 use quorate_api::Level;
+use quorate_report::trial::Mode;
 use quorate_workloads::shape::mean_factor;
 use quorate_workloads::{Kind, Shape};
 use schemars::JsonSchema;

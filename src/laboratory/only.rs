@@ -3,7 +3,7 @@
 use crate::error::SpecError;
 use crate::matrix::Planned;
 use crate::parse::{Source, unknown};
-use crate::report::trial::{BACKEND_LABEL, Mode};
+use quorate_report::trial::{BACKEND_LABEL, Mode};
 use std::collections::BTreeMap;
 
 /// A trial's coordinates by name.

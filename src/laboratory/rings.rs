@@ -3,8 +3,8 @@
 use super::error::SpecError;
 use super::matrix::{Plan, Planned, mix};
 use super::parse::Source;
-use super::report::trial::Mode;
 use super::spec::Spec;
+use quorate_report::trial::Mode;
 use quorate_strategies::Choice;
 
 const SEED: &str = "seed";

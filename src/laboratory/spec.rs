@@ -7,11 +7,11 @@
 use crate::axes::Matrix;
 pub use crate::faults::kinds::Fault;
 pub use crate::offer::{Arrivals, ContextUse, Levels, Load, LoadMode, RouteSpec};
-use crate::report::answer::{Conditions, Wanted};
-use crate::report::measure::{self, Quantity};
-use crate::report::trial::{PROCESSES, SIMULATION, Target};
 use crate::target::TargetChoice;
 use quorate_config::{ClusterConfig, Limits, Replication, Strategies, Timing};
+use quorate_report::answer::{Conditions, Wanted};
+pub use quorate_report::measure::MeasureKind;
+use quorate_report::trial::{PROCESSES, SIMULATION, Target};
 use quorate_simulator::{DiskSpeed, Link};
 use quorate_strategies::Topology;
 use schemars::JsonSchema;
@@ -154,84 +154,6 @@ fn most_trials() -> usize {
 
 fn is_most_trials(it: &usize) -> bool {
     *it == most_trials()
-}
-
-/// A group of measures; what each holds stands in [`crate::report::measure`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum MeasureKind {
-    /// Messages and bytes between nodes by acknowledged operation.
-    Messages,
-    /// The share of stale reads. Takes a fresh cluster for each trial, and values that name their
-    /// writer.
-    Staleness,
-    /// How often each promise of a store was broken: lost writes, answers that no order of the
-    /// operations explains, clients that went back in time. At the end all nodes run again, and
-    /// every copy of each key is read. Also measures staleness, and takes the same.
-    Promises,
-    /// How soon after its acknowledgement a write is seen, beside what a model (PBS) predicts from
-    /// the delays of the messages. Needs `read_fanout: all`, and `load.read_back`, so that reads
-    /// come soon after writes.
-    Prediction,
-    /// How long the others take to notice a killed node. Needs a `kill` among the faults. In a
-    /// simulation also how often they are mistaken, and for how long.
-    Detection,
-    /// How far and at what cost news travels: rounds until all know that a node has started again,
-    /// bytes by node and second. Simulation only; needs a `kill` with `restart_after_s`.
-    Gossip,
-    /// What the engines write, read in vain and hold, by what they were given; and their longest
-    /// stall. Real nodes with the engine `lsm` only.
-    Storage,
-    /// What anti-entropy finds and what that costs: keys that differ between their owners, bytes to
-    /// find them, records sent to repair them. Real nodes only.
-    Repair,
-}
-
-impl MeasureKind {
-    /// Whether it tells how stale reads are.
-    pub fn judges_reads(self) -> bool {
-        matches!(self, MeasureKind::Staleness | MeasureKind::Promises)
-    }
-
-    /// Whether it needs the history of all operations.
-    pub fn needs_history(self) -> bool {
-        self.judges_reads() || self == MeasureKind::Prediction
-    }
-
-    /// The group that has this quantity.
-    pub fn of(quantity: &Quantity) -> MeasureKind {
-        if measure::PROMISES.iter().any(|(_, it)| it == quantity) {
-            return MeasureKind::Promises;
-        }
-        match *quantity {
-            measure::MESSAGES_PER_OPERATION
-            | measure::REQUEST_MESSAGES_PER_OPERATION
-            | measure::BYTES_PER_OPERATION => MeasureKind::Messages,
-            measure::STALE_READS_SHARE
-            | measure::STALE_READ_AGE_MS
-            | measure::STALE_READ_VERSIONS => MeasureKind::Staleness,
-            measure::FRESH_AT_ONCE_SHARE
-            | measure::VISIBILITY_P99_MS
-            | measure::VISIBILITY_P999_MS
-            | measure::PREDICTION_ERROR_SHARE
-            | measure::READ_P99_MS
-            | measure::WRITE_P99_MS => MeasureKind::Prediction,
-            measure::DETECTION_TIME_S
-            | measure::DETECTED_BY_ALL_S
-            | measure::UNDETECTED_DEATHS
-            | measure::MISTAKES_PER_PEER_HOUR
-            | measure::UNENDED_MISTAKES
-            | measure::MISTAKE_DURATION_S => MeasureKind::Detection,
-            measure::ROUNDS_TO_INFORM_ALL
-            | measure::UNHEARD_ANNOUNCEMENTS
-            | measure::BYTES_PER_NODE_S
-            | measure::MEMBERSHIP_MESSAGES_PER_NODE_S => MeasureKind::Gossip,
-            measure::DIFFERING_KEYS | measure::COMPARISON_BYTES | measure::REPAIRED_RECORDS => {
-                MeasureKind::Repair
-            }
-            _ => MeasureKind::Storage,
-        }
-    }
 }
 
 /// What the nodes are.

@@ -1,6 +1,6 @@
 //! CPU time and memory of the nodes and of the load, from /proc.
 
-use crate::report::trial::ProcessUse;
+use quorate_report::trial::ProcessUse;
 use std::collections::BTreeMap;
 use std::fs;
 use std::net::{IpAddr, SocketAddr};

@@ -3,9 +3,9 @@
 //! `before` begins, and `after` ends, where another fault begins or ends. Faults that overlap are
 //! not separated: each also shows the effect of the other.
 
-use crate::report::answer::STALL_US;
-use crate::report::trial::{FaultWindow, Impact, Stage};
 use crate::run::judge::Broken;
+use quorate_report::answer::STALL_US;
+use quorate_report::trial::{FaultWindow, Impact, Stage};
 
 /// Clients have recovered when they were served as before the fault for so long.
 const CALM_S: f64 = 1.0;

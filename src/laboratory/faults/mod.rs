@@ -32,7 +32,7 @@ use self::throttle::Throttle;
 use crate::cluster::Cluster;
 use crate::cluster::changes::Moving;
 use crate::error::Error;
-use crate::report::trial::{FaultWindow, Impact};
+use quorate_report::trial::{FaultWindow, Impact};
 use rustix::process::Signal;
 use std::time::{Duration, Instant};
 
@@ -238,7 +238,7 @@ impl<'a> Timeline<'a> {
 
     fn record(&mut self, step: Step, now_s: f64) {
         if step.begins {
-            let window = FaultWindow::new(self.faults, step.fault, now_s, f64::INFINITY);
+            let window = schedule::window(self.faults, step.fault, now_s, f64::INFINITY);
             self.active.push((step.fault, window));
         } else if let Some(at) = self.active.iter().position(|(fault, _)| *fault == step.fault) {
             let window = self.active.remove(at).1;
@@ -282,7 +282,7 @@ impl<'a> Timeline<'a> {
         for Watched { fault, from_s, watch, is_over } in self.watches {
             let fault = &self.faults[fault];
             let noticed = watch.finish();
-            let is_its = |it: &&mut FaultWindow| it.from_s == from_s && it.is_of(fault);
+            let is_its = |it: &&mut FaultWindow| it.from_s == from_s && fault.has(it);
             let mut counts = is_over || noticed.iter().any(|it| it.after.is_some());
             if let Some(window) = faults.windows.iter_mut().find(is_its) {
                 let dead_s = window.to_s - from_s;

@@ -4,7 +4,7 @@ use super::kinds::{
     ClockTrouble, CpuTrouble, DiskTrouble, Fault, Join, Kill, Leave, LinkTrouble, Partition, Pause,
 };
 use super::throttle::PERIOD;
-use crate::report::trial::FaultWindow;
+use quorate_report::trial::FaultWindow;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
@@ -88,7 +88,7 @@ fn steps_of(
 pub fn windows(faults: &[Fault], measure_s: f64, seed: u64) -> Vec<FaultWindow> {
     let of = |(place, fault): (usize, &Fault)| {
         let window = |(from_s, to_s): (f64, Option<f64>)| {
-            FaultWindow::new(faults, place, from_s, to_s.unwrap_or(measure_s))
+            window(faults, place, from_s, to_s.unwrap_or(measure_s))
         };
         spans(fault, measure_s, seed).into_iter().map(window).collect::<Vec<_>>()
     };
@@ -97,19 +97,19 @@ pub fn windows(faults: &[Fault], measure_s: f64, seed: u64) -> Vec<FaultWindow> 
     windows
 }
 
-impl FaultWindow {
-    pub fn new(faults: &[Fault], place: usize, from_s: f64, to_s: f64) -> FaultWindow {
-        let (what, mut node) = (faults[place].what(), faults[place].target());
-        // Two entries with the same name may do different things.
-        let is_alike = |it: &&Fault| it.what() == what && it.target() == node;
-        if let earlier @ 1.. = faults[..place].iter().filter(is_alike).count() {
-            node = format!("{node} #{}", earlier + 1);
-        }
-        FaultWindow { what, node, from_s, to_s, impact: None }
+pub fn window(faults: &[Fault], place: usize, from_s: f64, to_s: f64) -> FaultWindow {
+    let (what, mut node) = (faults[place].what(), faults[place].target());
+    // Two entries with the same name may do different things.
+    let is_alike = |it: &&Fault| it.what() == what && it.target() == node;
+    if let earlier @ 1.. = faults[..place].iter().filter(is_alike).count() {
+        node = format!("{node} #{}", earlier + 1);
     }
+    FaultWindow { what, node, from_s, to_s, impact: None }
+}
 
-    pub fn is_of(&self, fault: &Fault) -> bool {
-        self.what == fault.what() && self.node.split(" #").next() == Some(&fault.target())
+impl Fault {
+    pub fn has(&self, window: &FaultWindow) -> bool {
+        window.what == self.what() && window.node.split(" #").next() == Some(&self.target())
     }
 }
 

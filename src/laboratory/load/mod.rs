@@ -68,11 +68,11 @@ pub use recorder::LoadResult;
 pub use tokens::Tokens;
 
 use self::pacer::Pacer;
-use crate::report::trial::Interval;
 use crate::spec::{Levels, RouteSpec};
 use quorate_api::{Level, Request};
 use quorate_client::{Route, Sink};
 use quorate_config::Replication;
+use quorate_report::trial::Interval;
 use quorate_schema::OutOfRange;
 use quorate_strategies::NodeId;
 use quorate_workloads::{Arrival, Schedule, Shape, Workload};

@@ -2,7 +2,7 @@
 
 use super::in_flight::InFlight;
 use super::{CATCH_UP, PACE};
-use crate::report::trial::{Latencies, latencies};
+use quorate_report::trial::{Latencies, latencies};
 use quorate_workloads::Schedule;
 use std::num::NonZeroU64;
 use std::sync::Arc;

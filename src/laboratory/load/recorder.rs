@@ -5,12 +5,12 @@ use super::backlog::Backlog;
 use super::history::Kept;
 use super::pacer::PacerStats;
 use crate::faults::impact::{Completed, Ended};
-use crate::report::answer::STALL_US;
-use crate::report::trial::{
-    Interval, Latencies, OTHER_MESSAGES, OperationResult, Outcomes, ScheduleLag, latencies,
-};
 use quorate_api::Failure;
 use quorate_checks::Operation;
+use quorate_report::answer::STALL_US;
+use quorate_report::trial::{
+    Interval, Latencies, OTHER_MESSAGES, OperationResult, Outcomes, ScheduleLag, latencies,
+};
 use quorate_strategies::NodeId;
 use quorate_workloads::Kind;
 use std::collections::{BTreeMap, BTreeSet};

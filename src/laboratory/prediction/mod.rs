@@ -17,14 +17,14 @@ pub use delays::Delays;
 
 use crate::faults::kinds::Fault;
 use crate::matrix::Planned;
-use crate::report::measure::{
-    FRESH_AT_ONCE_SHARE, Measure, PREDICTION_ERROR_SHARE, READ_P99_MS, VISIBILITY_P99_MS,
-    VISIBILITY_P999_MS, WRITE_P99_MS,
-};
-use crate::report::trial::{Latencies, OperationResult, Visibility, latencies};
 use crate::spec::{Backend, RouteSpec};
 use quorate_checks::visibility::Seen;
 use quorate_faults::Delay;
+use quorate_report::measure::{
+    FRESH_AT_ONCE_SHARE, Measure, PREDICTION_ERROR_SHARE, READ_P99_MS, VISIBILITY_P99_MS,
+    VISIBILITY_P999_MS, WRITE_P99_MS,
+};
+use quorate_report::trial::{Latencies, OperationResult, Visibility, latencies};
 use wars::{Prediction, Quorum, quantile};
 
 const SOURCE: &str = "the model of PBS for the delays that the messages had (Bailis et al. 2012)";

@@ -1,10 +1,11 @@
 //! How long a run takes. The figures are of a release build on two cores at 3 GHz.
 
-use super::{needs_fresh, search};
+use super::needs_fresh;
 use crate::matrix::{Plan, Planned};
-use crate::report::trial::Mode;
 use crate::simulation;
 use crate::spec::Backend;
+use quorate_report::search;
+use quorate_report::trial::Mode;
 use std::time::Duration;
 
 /// Records that are loaded in a second.

@@ -7,11 +7,6 @@ use crate::load::LoadResult;
 use crate::load::history::loaded;
 use crate::matrix::Planned;
 use crate::prediction::{self, Delays};
-use crate::report::history::pack;
-use crate::report::measure::{
-    LOST_WRITES, Measure, PROMISES, STALE_READ_AGE_MS, STALE_READ_VERSIONS, STALE_READS_SHARE,
-};
-use crate::report::trial::{Example, FaultWindow, Judged, Ledger, Violation, Visibility};
 use crate::spec::MeasureKind;
 use crate::validate::has_kind;
 use hidden::hidden;
@@ -20,6 +15,11 @@ use quorate_checks::staleness::{self, Reads, Stale};
 use quorate_checks::{
     Action, CHECKS, History, LOADER, Names, Operation, Outcome, Settings, visibility,
 };
+use quorate_report::history::pack;
+use quorate_report::measure::{
+    LOST_WRITES, Measure, PROMISES, STALE_READ_AGE_MS, STALE_READ_VERSIONS, STALE_READS_SHARE,
+};
+use quorate_report::trial::{Example, FaultWindow, Judged, Ledger, Violation, Visibility};
 use quorate_workloads::Kind;
 use rayon::iter::ParallelIterator;
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,7 +3,7 @@
 use super::progress::length;
 use super::{estimate, expected, id, title};
 use crate::matrix::{self, Plan};
-use crate::report::trial::Trial;
+use quorate_report::trial::Trial;
 
 /// The trials that would run beside those that are `there` already. Of a search only the first one
 /// is known.

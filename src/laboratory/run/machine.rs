@@ -1,20 +1,13 @@
 //! What else the machine did during a trial: time that other programs and other virtual machines
 //! took, their use of disks, and waiting for a processor.
 
-use crate::report::answer::Condition;
-use crate::report::trial::{MachineUse, Mode, ScheduleLag};
 use crate::spec::Spec;
+use quorate_report::answer::Condition;
+use quorate_report::trial::{MachineUse, Mode, ScheduleLag};
 use std::collections::BTreeMap;
 use std::fs;
 use std::time::Instant;
 
-/// A trial is disturbed when others took more than this share of all processors. Two cores that do
-/// nothing else need about 1 % for themselves.
-const OTHERS: f64 = 0.10;
-/// The same for what the hypervisor took: for other machines, or for the disk of this one.
-const STOLEN: f64 = 0.03;
-/// The same for what other programs read from disks and wrote to them.
-const DISK_MIB_PER_S: f64 = 2.0;
 /// The rest of the machine's time is not wrong by this share. So much must be of unseen processes.
 const UNSEEN: f64 = 0.2;
 /// A trial itself starts no more threads than this, and as many again every four seconds.
@@ -170,33 +163,6 @@ fn ticks(stat: &str) -> Option<Ticks> {
     Some(Ticks { busy, idle: idle + wait, stolen, forks: forks.unwrap_or_default() })
 }
 
-impl MachineUse {
-    /// How much other programs did. Above 1 they have disturbed the trial.
-    pub(crate) fn crowd(&self) -> f64 {
-        (self.others / OTHERS).max((1.0 + self.others_disk_mib_per_s / DISK_MIB_PER_S).log2())
-    }
-
-    /// What of all that has disturbed the trial.
-    fn disturbances(&self) -> Vec<String> {
-        let MachineUse { others, stolen, others_disk_mib_per_s: disk, .. } = *self;
-        let mut found = Vec::new();
-        if others > OTHERS {
-            found.push(format!("other programs took {:.0} % of the processors", others * 100.0));
-        }
-        if disk > DISK_MIB_PER_S {
-            found.push(format!("other programs moved {disk:.0} MiB/s to or from disks"));
-        }
-        if stolen > STOLEN {
-            let what = "for other machines or for the disk of this one";
-            found.push(format!(
-                "the hypervisor took {:.0} % of the processors, {what}",
-                stolen * 100.0
-            ));
-        }
-        found
-    }
-}
-
 /// How late the load may be, in milliseconds. That follows from what the experiment asks, never
 /// from what a trial measured: else only the trials of the quicker choice would be left out.
 pub fn bearable_lag_ms(spec: &Spec) -> f64 {
@@ -227,7 +193,7 @@ pub fn disturbances(
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use crate::report::trial::latencies;
+    use quorate_report::trial::latencies;
 
     #[test]
     fn the_ticks_of_all_processors_are_read() {

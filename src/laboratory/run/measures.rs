@@ -2,14 +2,14 @@
 
 use crate::faults::detection::Detection;
 use crate::matrix::Planned;
-use crate::report::measure::{
+use crate::run::closed_form;
+use crate::spec::MeasureKind;
+use quorate_report::measure::{
     BYTES_PER_OPERATION, DETECTION_TIME_S, FALSE_POSITIVE_SHARE, MESSAGES_PER_OPERATION, Measure,
     REQUEST_MESSAGES_PER_OPERATION, SPACE_AMPLIFICATION, UNDETECTED_DEATHS, WRITE_AMPLIFICATION,
     WRITE_STALLS_MS,
 };
-use crate::report::measure::{COMPARISON_BYTES, DIFFERING_KEYS, REPAIRED_RECORDS};
-use crate::run::closed_form;
-use crate::spec::MeasureKind;
+use quorate_report::measure::{COMPARISON_BYTES, DIFFERING_KEYS, REPAIRED_RECORDS};
 use std::collections::BTreeMap;
 
 /// What was seen of a trial while it ran.

@@ -13,7 +13,6 @@ pub mod progress;
 pub mod provenance;
 pub mod reference;
 mod scratch;
-pub mod search;
 pub(crate) mod setup;
 pub mod trial;
 
@@ -26,8 +25,6 @@ use crate::load::batch::Batch;
 use crate::load::connection::Connection;
 use crate::load::records::Records;
 use crate::matrix::{self, Plan, Planned};
-use crate::report::trial::{FORMAT, Mode, RunInfo, SIMULATION, Trial};
-use crate::report::{RunWriter, Summary};
 use crate::run::interrupt::Interrupt;
 use crate::run::other_build::Left;
 use crate::run::progress::{Progress, length, summary_line};
@@ -36,6 +33,8 @@ use crate::run::trial::TrialRunner;
 use crate::simulation;
 use crate::spec::{Backend, Fault, Fresh};
 use crate::target::{find, promises, resolve, store_name};
+use quorate_report::trial::{FORMAT, Mode, RunInfo, SIMULATION, Trial};
+use quorate_report::{RunWriter, Summary, search};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -435,7 +434,7 @@ impl<'a> Runner<'a> {
 
     /// Records a trial; the first one creates the folder of the run.
     fn record(&mut self, trial: &Trial) -> Result<(), Error> {
-        let failed = |error: crate::report::ReportError| Error::Report(error.to_string());
+        let failed = |error: quorate_report::ReportError| Error::Report(error.to_string());
         if self.writer.is_none() {
             let spec = setup::spelled_out(self.plan);
             let writer = RunWriter::create_in(&self.options.out, &self.info, &spec);

@@ -9,12 +9,12 @@
 use crate::error::{Error, SpecError};
 use crate::matrix::Planned;
 use crate::parse::Source;
-use crate::report::trial::{Provenance, Trial};
-use crate::report::{self, Run, RunWriter};
 use crate::run::interrupt::Interrupt;
 use crate::run::machine::{bearable_lag_ms, disturbances};
 use crate::run::progress::Progress;
 use crate::spec::{Binary, Phases, Spec};
+use quorate_report::trial::{Provenance, Trial};
+use quorate_report::{Run, RunWriter};
 use quorate_workloads::Workload;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
@@ -186,7 +186,7 @@ impl OtherBuild {
             let said = fs::read_to_string(&log).unwrap_or_default();
             return if interrupt.is_set() { Ok(None) } else { Err(self.refused(&said)) };
         };
-        let Run { info, mut trials } = report::read(&run).map_err(|error| {
+        let Run { info, mut trials } = quorate_report::read(&run).map_err(|error| {
             self.refused(&format!(
                 "{error}\nthe newest of the builds can read what all others left"
             ))

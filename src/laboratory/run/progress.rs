@@ -5,8 +5,8 @@
 //! ████████████░░░░░░░░  62 %  1,998 op/s, p50 0.46 ms, p99 2.1 ms  3 min 20 s left
 //! ```
 
-use crate::report::trial::{Mode, Trial};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use quorate_report::trial::{Mode, Trial};
 use std::cell::Cell;
 use std::io::{IsTerminal, Write};
 use std::time::{Duration, Instant};

@@ -2,9 +2,9 @@
 
 use super::other_build::PROGRAM;
 use crate::matrix::Planned;
-use crate::report::trial::Provenance;
 use crate::spec::Backend;
 use quorate_config::SyncPolicy;
+use quorate_report::trial::Provenance;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;

@@ -2,11 +2,12 @@
 
 use crate::axes;
 use crate::matrix::{Plan, Planned};
-use crate::report::number;
-use crate::report::trial::{Mode, Target};
 use crate::spec::{Backend, ClusterSpec, Load};
 use crate::validate::has_kind;
 use quorate_faults::Delay;
+use quorate_report::answer::simulates;
+use quorate_report::number;
+use quorate_report::trial::{Mode, Target};
 use quorate_simulator::{DiskSpeed, Link};
 use serde_json::{Value, json};
 
@@ -19,17 +20,6 @@ const SAID: [&str; 7] = [
     "load.mode",
     "load.rate",
     "load.outstanding",
-];
-
-/// How the paths of settings begin that only real processes take. Of an engine, the simulation
-/// takes when it syncs.
-const NOT_SIMULATED: [&str; 6] = [
-    "engine.",
-    "strategies.compaction",
-    "threads",
-    "huge_pages",
-    "limits.disk_reserve_mib",
-    "load.connections",
 ];
 
 /// Without those for workloads that `--only` has left out, unless no other is left.
@@ -139,14 +129,9 @@ pub(crate) fn effective(planned: &Planned) -> Vec<(String, String)> {
     let mut all = settings(cluster, network, disk, load);
     if planned.backend == Backend::Simulation {
         let is_idle = |path: &str| path.ends_with("sync_interval_ms") && planned.syncs_always();
-        all.retain(|(path, _)| is_simulated(path) && !is_idle(path));
+        all.retain(|(path, _)| simulates(path) && !is_idle(path));
     }
     all
-}
-
-pub(crate) fn is_simulated(path: &str) -> bool {
-    let is_of_syncs = path.starts_with("engine.") && path.contains(".sync");
-    is_of_syncs || !NOT_SIMULATED.iter().any(|start| path.starts_with(start))
 }
 
 /// Each setting by its path.

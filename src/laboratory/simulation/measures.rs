@@ -5,14 +5,14 @@ use super::gossip_spread::SpreadResults;
 use crate::load::LoadResult;
 use crate::matrix::Planned;
 use crate::prediction::Delays;
-use crate::report::measure::{
+use crate::run::closed_form;
+use crate::spec::MeasureKind;
+use quorate_report::measure::{
     BYTES_PER_NODE_S, BYTES_PER_OPERATION, DETECTED_BY_ALL_S, DETECTION_TIME_S,
     MEMBERSHIP_MESSAGES_PER_NODE_S, MESSAGES_PER_OPERATION, MISTAKE_DURATION_S,
     MISTAKES_PER_PEER_HOUR, Measure, REQUEST_MESSAGES_PER_OPERATION, ROUNDS_TO_INFORM_ALL,
     UNDETECTED_DEATHS, UNENDED_MISTAKES, UNHEARD_ANNOUNCEMENTS,
 };
-use crate::run::closed_form;
-use crate::spec::MeasureKind;
 use quorate_simulator::SimStats;
 
 const US_PER_HOUR: f64 = 3.6e9;

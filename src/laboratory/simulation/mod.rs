@@ -43,8 +43,8 @@ pub use trial::Bench;
 
 use crate::error::Error;
 use crate::matrix::Planned;
-use crate::report::trial::Trial;
 use crate::spec::{LoadMode, Phases};
+use quorate_report::trial::Trial;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc;
 

@@ -16,13 +16,13 @@ use crate::load::records::Records;
 use crate::load::{Clock, InFlight, LoadResult, Parameters, Tokens};
 use crate::matrix::Planned;
 use crate::prediction::Delays;
-use crate::report::trial::{FaultWindow, Impact, Mode, Trial};
 use crate::run::interrupt::Interrupt;
 use crate::run::judge::judge;
 use crate::run::trial::{parameters, realised_skew};
 use crate::spec::{Fault, MeasureKind, Phases, Spec};
 use quorate_api::READ_ONLY;
 use quorate_faults::Delay;
+use quorate_report::trial::{FaultWindow, Impact, Mode, Trial};
 use quorate_simulator::{Config, Log, Purpose, SimStats, World, stream};
 use quorate_strategies::NodeId;
 use rand::{RngExt, SeedableRng};
@@ -223,7 +223,7 @@ fn noticed_s(
     nodes: u16,
     observed: &Observed,
 ) -> Option<f64> {
-    let fault = faults.iter().find(|fault| window.is_of(fault))?;
+    let fault = faults.iter().find(|fault| fault.has(window))?;
     let downs = observed.detection.downs.iter();
     let downs = downs.filter(|(at_s, ..)| (window.from_s..window.to_s).contains(at_s));
     let first_s = |(observer, lost): (NodeId, Vec<NodeId>)| {

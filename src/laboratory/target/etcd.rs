@@ -6,11 +6,11 @@
 use super::tasks::{Ask, Lost, Tasks, failed, found, no_counter, written};
 use super::{Connecting, Owners, Servers, Target, check_servers};
 use crate::cluster::Member;
-use crate::report::trial::Promise;
 use crate::spec::ClusterSpec;
 use bytes::Bytes;
 use prost::Message;
 use quorate_api::{Operation, Reply, Request};
+use quorate_report::trial::Promise;
 use quorate_schema::of;
 use quorate_strategies::{Entry, read};
 use schemars::JsonSchema;

@@ -3,7 +3,6 @@
 use super::quorate::{Quorate, owners, promise};
 use super::tasks::{Ask, Lost, Tasks, failed, shown};
 use super::{Connecting, Owners, Servers, Target, check_servers, is_for_all};
-use crate::report::trial::Promise;
 use crate::spec::ClusterSpec;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -13,6 +12,7 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::TokioExecutor;
 use quorate_api::{Failure, Operation, Reply, Request, token};
+use quorate_report::trial::Promise;
 use quorate_schema::of;
 use quorate_strategies::conflict::Answer;
 use quorate_strategies::{Entry, read};

@@ -2,12 +2,12 @@
 
 use super::{Connecting, Owners, Servers, Target};
 use crate::load::{OPEN_LIMIT, Store};
-use crate::report::trial::Promise;
 use crate::run::provenance::durability;
 use crate::spec::{ClusterSpec, RouteSpec};
 use quorate_api::Request;
 use quorate_client::{Client, Options, Route, Sink};
 use quorate_config::EngineConfig;
+use quorate_report::trial::Promise;
 use quorate_schema::of;
 use quorate_strategies::Entry;
 use std::sync::Arc;

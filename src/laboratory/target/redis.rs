@@ -3,11 +3,11 @@
 use super::tasks::{Ask, Lost, Tasks, failed, found, no_counter, written};
 use super::{Connecting, Owners, Servers, Target, any_server, check_servers, redis_cluster};
 use crate::cluster::Member;
-use crate::report::trial::Promise;
 use crate::spec::{ClusterSpec, RouteSpec};
 use bytes::Bytes;
 use quorate_api::{Operation, Reply, Request};
 use quorate_config::SyncPolicy;
+use quorate_report::trial::Promise;
 use quorate_schema::of;
 use quorate_strategies::{Entry, Invalid, read};
 use redis::aio::{ConnectionLike, ConnectionManager, ConnectionManagerConfig};

@@ -4,13 +4,13 @@ use super::require;
 use crate::error::SpecError;
 use crate::matrix::{Plan, Planned, counts};
 use crate::parse::Source;
-use crate::report::answer::{Condition, Figure, figures, same_choice, share_a_load};
-use crate::report::measure::{
+use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, RouteSpec, Spec};
+use quorate_report::answer::{Condition, Figure, figures, same_choice, share_a_load};
+use quorate_report::measure::{
     LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, NOT_FOUND_SHARE, SESSIONS,
     STALE_READS_SHARE, UNENDED_MOVES,
 };
-use crate::report::trial::{Mode, Target};
-use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, RouteSpec, Spec};
+use quorate_report::trial::{Mode, Target};
 use quorate_workloads::shape::Part;
 use quorate_workloads::{Kind, Workload};
 

@@ -8,11 +8,11 @@
 use super::seconds;
 use crate::faults::target::cast;
 use crate::matrix::Planned;
-use crate::report::trial::{FaultWindow, Hidden};
 use crate::spec::Fault;
 use quorate_checks::staleness::{Reads, Stale};
 use quorate_checks::{Action, History, LOADER, Operation, Outcome};
 use quorate_config::EngineConfig;
+use quorate_report::trial::{FaultWindow, Hidden};
 use rayon::iter::ParallelIterator;
 use std::collections::BTreeSet;
 

@@ -1,0 +1,285 @@
+//! Conditions that go without saying: no choice wins by leaving work undone.
+
+use super::choices::{Choice, Table};
+use super::conditions::failures_at;
+use super::decide::Row;
+use super::doubts::{Doubt, choice, leads};
+use super::figure::Figure;
+use super::wanted::{Condition, Goal, Limit, Relation};
+use crate::group::deciding;
+use crate::measure::{BROKEN_LINEARIZABILITY, LOST_UPDATES, MeasureKind, NOT_FOUND_SHARE};
+use crate::trial::{Mode, OperationResult, RunInfo, Trial};
+use std::cmp::Reverse;
+
+/// The share of operations that may fail, where the experiment does not say.
+pub(super) const MOST_FAILED: f64 = 0.01;
+/// The share of reads that may find nothing: where all records were loaded, and where reads
+/// may come before an insert has reached their replica.
+const MOST_NOT_FOUND: f64 = 0.001;
+const MOST_NOT_FOUND_OF_NEW: f64 = 0.5;
+/// So much larger a share of empty reads is more than chance.
+pub const MANY_EMPTY: f64 = 0.05;
+/// The share of the time that a closed loop may stand still.
+pub const MOST_OUTAGE: f64 = 0.1;
+
+impl Trial {
+    /// Whether each read asks an owner that has the last write.
+    pub(super) fn overlaps(&self) -> bool {
+        self.by_paxos || self.cell.r + self.cell.w > self.cell.n
+    }
+}
+
+impl Goal {
+    /// Whether a trial kept up with its load.
+    pub fn keeps_up(&self, trial: &Trial) -> bool {
+        !trial.saturated && !self.is_refused(trial)
+    }
+
+    pub(super) fn allowed_failures(&self) -> Option<f64> {
+        self.conditions.iter().find_map(|condition| match condition {
+            Condition::Limit(limit) if limit.figure == Figure::Failed => Some(limit.value),
+            _ => None,
+        })
+    }
+
+    /// How much of the compared kind may fail. A limit on `failed` raises it to half of the tail.
+    pub(super) fn most_failed_of_kind(&self) -> f64 {
+        match (&self.figure, self.allowed_failures()) {
+            (Figure::Latency { percentile, .. }, Some(_)) => {
+                self.figure.most_failed().max((100.0 - percentile) / 200.0)
+            }
+            _ => self.figure.most_failed(),
+        }
+    }
+
+    /// A rate that is refused is not kept, unless a condition says how much may fail.
+    fn is_refused(&self, trial: &Trial) -> bool {
+        let is_failed = |figure: &Figure| matches!(figure, Figure::Failed | Figure::FailedOfKind);
+        super::decide::is_of_rates(self)
+            && matches!(trial.cell.mode, Mode::Open { .. })
+            && !self.figures().any(|(_, figure)| is_failed(figure))
+            && Figure::FailedOfKind.of(trial).is_some_and(|share| share >= MOST_FAILED)
+    }
+}
+
+/// Adds them to a goal, and gives all its limits.
+pub(super) fn complete(
+    goal: &mut Goal,
+    table: &mut Table<'_>,
+    info: &RunInfo,
+    trials: &[Trial],
+) -> Vec<Limit> {
+    let limits = |goal: &Goal| -> Vec<Limit> {
+        goal.conditions.iter().flat_map(|condition| condition.limits(&info.targets)).collect()
+    };
+    if needs_overlap(goal, table) {
+        goal.conditions.push(Condition::Fresh);
+    }
+    table.find_contenders(&limits(goal));
+    let mut implied = conditions(goal, table, trials);
+    // A test that says how much may fail has no other limit on that.
+    let limits_failures = super::expect::limits(info).iter().any(|it| it.figure == Figure::Failed);
+    implied.retain(|_| info.answer.is_some() || !limits_failures);
+    if info.answer.is_some() || info.expect.is_none() {
+        implied.extend(keeps_records(goal, table, trials));
+    }
+    goal.conditions.extend(implied);
+    limits(goal)
+}
+
+fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
+    let mut all = if rewards_failures(goal, trials) { serves(goal, table) } else { Vec::new() };
+    if let Some(figure) = trials.iter().find_map(|trial| goal.figure.left_out(trial)) {
+        all.push(Condition::Limit(Limit { figure, relation: Relation::Equal, value: 0.0 }));
+    }
+    if trials.iter().any(|trial| goal.is_refused(trial)) {
+        let (figure, relation) = (Figure::FailedOfKind, Relation::Below);
+        all.push(Condition::Limit(Limit { figure, relation, value: MOST_FAILED }));
+    }
+    all
+}
+
+/// A store that has lost its records is quick and cheap, and fails nothing.
+fn keeps_records(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Option<Condition> {
+    let figure = Figure::Measure(NOT_FOUND_SHARE);
+    let is_of_reads = rewards_failures(goal, trials) || !matches!(goal.figure, Figure::Measure(_));
+    let is_open = goal.figures().all(|(_, it)| *it != figure) && !goal.figure.is_of_promises();
+    let value = (0..table.loads.len()).map(|load| most_not_found(table, load)).reduce(f64::min)?;
+    let limit = Limit { figure, relation: Relation::NearBest, value };
+    let is_plain = (0..table.loads.len()).all(|load| limit.at(table, load).value == limit.value);
+    let limit = if is_plain { Limit { relation: Relation::Below, ..limit } } else { limit };
+    let is_missed = table.choices.iter().any(|it| !table.meets(it, std::slice::from_ref(&limit)));
+    let applies = is_of_reads && is_open && table.choices.len() > 1;
+    (applies && is_missed).then_some(Condition::Limit(limit))
+}
+
+pub(super) fn most_not_found(table: &Table<'_>, load: usize) -> f64 {
+    let trials = || table.choices.iter().flat_map(|it| &it.at[load]);
+    let inserts = trials().flat_map(|it| &it.operations).any(|it| it.kind == "insert");
+    match trials().any(|it| it.removes) {
+        true => f64::INFINITY,
+        false if inserts => MOST_NOT_FOUND_OF_NEW,
+        false => MOST_NOT_FOUND,
+    }
+}
+
+/// A run with few operations may not break linearizability, but only overlapping quorums keep it.
+fn needs_overlap(goal: &Goal, table: &Table<'_>) -> bool {
+    let linearizable = Figure::Measure(BROKEN_LINEARIZABILITY);
+    let is_lucky = |choice: &Choice<'_>| {
+        let mut trials = choice.at.iter().flatten();
+        trials.all(|it| !it.overlaps() && linearizable.of(it) == Some(0.0))
+    };
+    let is_asked = goal.figures().any(|it| it == ("where", &linearizable))
+        && !goal.conditions.iter().any(|it| matches!(it, Condition::Fresh));
+    is_asked && table.choices.iter().any(is_lucky)
+}
+
+/// Whether a choice can win by refusing operations.
+pub(super) fn rewards_failures(goal: &Goal, trials: &[Trial]) -> bool {
+    gains_by_failures(&goal.figure, trials.iter().any(|it| it.cell.mode.is_closed()))
+}
+
+/// Whether a figure can look better if operations are refused. A closed loop runs faster then.
+pub(crate) fn gains_by_failures(figure: &Figure, is_closed: bool) -> bool {
+    match figure {
+        Figure::Latency { .. } | Figure::Cpu | Figure::Memory => true,
+        Figure::Rate => is_closed,
+        Figure::Measure(it) => MeasureKind::of(it) != MeasureKind::Detection,
+        Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) => false,
+        Figure::Outage | Figure::Overlap => false,
+    }
+}
+
+/// What is quick because it fails is no answer, if some other choice fails clearly less. Each rule
+/// is a condition only if a trial misses it whose choice the others leave in, or in doubt.
+fn serves(goal: &Goal, table: &Table<'_>) -> Vec<Condition> {
+    let rule = |figure: Figure, value: f64| {
+        let limit = Limit { figure, relation: Relation::NearBest, value };
+        let at: Vec<Limit> = (0..table.loads.len()).map(|load| limit.at(table, load)).collect();
+        let misses = |choice: &Choice<'_>| {
+            let is_over =
+                |limit: &Limit, it| limit.figure.of(it).is_some_and(|it| it >= limit.value);
+            let mut loads = choice.at.iter().zip(&at);
+            loads.any(|(trials, limit)| deciding(trials).into_iter().any(|it| is_over(limit, it)))
+        };
+        let out = (0..table.choices.len()).filter(|place| misses(&table.choices[*place]));
+        let is_plain = at.iter().all(|it| it.value == value);
+        let relation = if is_plain { Relation::Below } else { Relation::NearBest };
+        (out.collect::<Vec<_>>(), Limit { relation, ..limit })
+    };
+    let mut rules =
+        vec![rule(Figure::Failed, MOST_FAILED), rule(Figure::FailedOfKind, MOST_FAILED)];
+    rules.sort_by_key(|(out, _)| Reverse(out.len()));
+    // A limit of the experiment takes the place of these, but lets nobody cut off a tail.
+    rules.retain(|_| goal.allowed_failures().is_none());
+    if let Figure::Latency { kind, .. } = &goal.figure {
+        rules.push(rule(Figure::FailedOf(kind.clone()), goal.most_failed_of_kind()));
+    }
+    rules.retain(|_| table.choices.len() > 1);
+    let (missing, mut kept): (Vec<_>, Vec<_>) = rules.into_iter().unzip();
+    for (place, missing) in missing.iter().enumerate().rev() {
+        let limit = kept.remove(place);
+        let is_in = |choice: &usize| {
+            let at = |load| failures_at(table, &table.choices[*choice], &kept, load);
+            (0..table.loads.len()).flat_map(at).all(|(_, failure)| failure.varies)
+        };
+        if missing.iter().any(is_in) {
+            kept.insert(place, limit);
+        }
+    }
+    kept.into_iter().map(Condition::Limit).collect()
+}
+
+/// A rival that leads at some load is out only by a limit that nobody has asked for, because it
+/// refuses stale updates as it should. The first choice may lose them instead.
+pub(super) fn refuses_rightly(
+    asked: &Goal,
+    table: &Table<'_>,
+    rows: &[Row],
+    info: &RunInfo,
+    trials: &[Trial],
+) -> Option<Doubt> {
+    let mut limits = asked.conditions.iter().flat_map(|it| it.limits(&[]));
+    let is_settled = asked.allowed_failures().is_some()
+        || limits.any(|it| it.figure == Figure::Measure(LOST_UPDATES) && it.is_promise());
+    let (first, rivals) = rows.split_first().filter(|_| !is_settled)?;
+    let may_lose = choice(table, first)?.at.iter().flatten().any(|it| !it.by_paxos);
+    (may_lose && trials.iter().any(has_conflicts)).then_some(())?;
+    // The same rules once more, with such refusals as answers.
+    let mut trials = trials.to_vec();
+    for all in trials.iter_mut().flat_map(|it| &mut it.operations) {
+        let refused = conflicts(all).min(all.outcomes.failed);
+        all.outcomes.failed -= refused;
+        all.outcomes.acknowledged += refused;
+    }
+    let mut table = Table::of(&trials, super::decide::is_of_rates(asked));
+    let limits = complete(&mut asked.clone(), &mut table, info, &trials);
+    let out = rivals.iter().filter(|it| !it.judged.failures.is_empty() && leads(asked, it, first));
+    let rival = out
+        .filter_map(|it| choice(&table, it))
+        .find(|it| it.at.concat().into_iter().any(has_conflicts) && table.meets(it, &limits))?;
+    let sentence = format!(
+        "No verdict between {} and {}: the second is ruled out for refusing stale updates.",
+        first.judged.name, rival.name
+    );
+    Some((sentence, "Say in `where` how much may fail, or ask for `no_lost_updates`."))
+}
+
+/// The updates that were refused because another one came first.
+fn conflicts(all: &OperationResult) -> u64 {
+    all.errors
+        .iter()
+        .filter(|(error, _)| error.contains("has another version"))
+        .map(|it| it.1)
+        .sum()
+}
+
+pub(super) fn has_conflicts(trial: &Trial) -> bool {
+    trial.operations.iter().any(|all| conflicts(all) > 0)
+}
+
+impl Table<'_> {
+    /// Whether a choice keeps these limits at every load.
+    pub(super) fn meets(&self, choice: &Choice<'_>, limits: &[Limit]) -> bool {
+        (0..self.loads.len()).all(|load| failures_at(self, choice, limits, load).is_empty())
+    }
+
+    /// Only a choice that does what the experiment asks sets the standard for the others.
+    fn find_contenders(&mut self, asked: &[Limit]) {
+        let meets: Vec<bool> = self.choices.iter().map(|it| self.meets(it, asked)).collect();
+        for (choice, is_in) in self.choices.iter_mut().zip(&meets) {
+            choice.contends = *is_in || !meets.contains(&true);
+        }
+    }
+}
+
+impl Figure {
+    pub(super) fn is_of_failures(&self) -> bool {
+        matches!(self, Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_))
+    }
+}
+
+impl Limit {
+    /// What it asks at one load. A limit that is near the best allows twice what the best choice
+    /// has, but only half of the way from there to 100 %.
+    pub(super) fn at(&self, table: &Table<'_>, load: usize) -> Limit {
+        if self.relation != Relation::NearBest {
+            return self.clone();
+        }
+        let middle =
+            |it: &Choice<'_>| self.figure.middle(&table.values(&self.figure, &it.at[load]));
+        let mut contenders: Vec<_> = table.choices.iter().filter(|it| it.contends).collect();
+        // Who is out for what else he fails sets no standard for the tail.
+        if let Figure::FailedOf(_) = self.figure {
+            let any = Limit { figure: Figure::FailedOfKind, value: MOST_FAILED, ..*self };
+            let any = [any.at(table, load)];
+            contenders.retain(|it| failures_at(table, it, &any, load).is_empty());
+        }
+        let least = contenders.into_iter().filter_map(middle).reduce(f64::min).unwrap_or(0.0);
+        let is_of_records = self.figure == Figure::Measure(NOT_FOUND_SHARE);
+        let value = if is_of_records { most_not_found(table, load) } else { self.value };
+        let near = (2.0 * least).min(least.midpoint(1.0) + value);
+        Limit { relation: Relation::Below, value: value.max(near), ..self.clone() }
+    }
+}

@@ -1,0 +1,180 @@
+//! Setups that do not show what their author most likely wants to see.
+
+use super::{Answer, Figure, Outcome};
+use crate::group::distinct;
+use crate::measure::{DETECTION_TIME_S, DIVERGED_KEYS, LOST_WRITES};
+use crate::trial::{FaultWindow, RunInfo, Trial};
+
+/// The strategies that are compared had nothing to do. More repeats would not change that.
+pub(super) fn idle(trials: &[Trial]) -> Option<String> {
+    without_compactions(trials)
+        .or_else(|| without_anti_entropy(trials))
+        .or_else(|| without_filters(trials))
+}
+
+/// An axis may name the setting, or have it among its values.
+fn is_about((name, value): (&String, &String), setting: &str) -> bool {
+    name.contains(setting) || value.contains(setting)
+}
+
+fn without_filters(trials: &[Trial]) -> Option<String> {
+    let labels = trials.iter().flat_map(|trial| &trial.cell.labels);
+    let sizes = distinct(labels.filter(|it| is_about(*it, "bloom_bits")));
+    let has = |counter| trials.iter().any(|it| it.counters.get(counter).is_some_and(|n| *n > 0.0));
+    let note = "No Bloom filter ruled a table out, so they saved nothing: load more `records`, or \
+                lower `cluster.engine.lsm.memtable_mib`.";
+    (sizes.len() > 1 && !has("quorate_engine_bloom_negatives_total")).then(|| note.to_string())
+}
+
+fn without_compactions(trials: &[Trial]) -> Option<String> {
+    let labels = trials.iter().flat_map(|trial| &trial.cell.labels);
+    let strategies = distinct(labels.filter(|it| is_about(*it, "compaction")));
+    let has = |counter| trials.iter().any(|it| it.counters.get(counter).is_some_and(|n| *n > 0.0));
+    let is_idle = has("quorate_engine_writes_total") && !has("quorate_engine_compactions_total");
+    let note = "No compaction ran, so its strategy made no difference: write more, or lower \
+                `cluster.engine.lsm.memtable_mib`.";
+    (strategies.len() > 1 && is_idle).then(|| note.to_string())
+}
+
+fn without_anti_entropy(trials: &[Trial]) -> Option<String> {
+    let labels = trials.iter().flat_map(|trial| &trial.cell.labels);
+    let strategies = distinct(labels.filter(|(name, _)| name.rsplit('.').next() == Some("repair")));
+    let counters = ["quorate_comparison_bytes_total", "simulated_summaries_total"];
+    let is_idle = |it: &Trial| !counters.iter().any(|name| it.counters.contains_key(*name));
+    let note = "No owners compared their records while it was measured: run longer, or shorten \
+                the `interval_ms` of `repair`.";
+    (strategies.len() > 1 && trials.iter().all(is_idle)).then(|| note.to_string())
+}
+
+pub(super) fn no_time_to_converge(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let diverged = Figure::Measure(DIVERGED_KEYS);
+    let is_asked = answer.figure == diverged.words()
+        || answer.choices.iter().any(|it| it.reasons().contains("diverged"))
+        || answer.unmet.iter().any(|it| it.contains("diverged"));
+    let differing = trials.iter().filter(|trial| is_asked && diverged.of(trial) > Some(0.0));
+    let mut faults = differing.clone().flat_map(|trial| &trial.faults);
+    let ends = differing.flat_map(|trial| trial.faults.iter().map(|it| trial.measured_s - it.to_s));
+    let when = match ends.reduce(f64::min)? {
+        ..0.05 => "a fault lasts to the end, and the copies are read just after it".to_string(),
+        left_s => format!("the copies are read {left_s:.1} s after the last fault"),
+    };
+    let disk = " But a node whose disk has failed a write takes no more until it is restarted.";
+    let disk = if faults.any(|it| it.what.contains(" full") || it.what.contains(" failing")) {
+        disk
+    } else {
+        ""
+    };
+    Some(format!(
+        "Mind that {when}. Hints and repair, unless they are `none`, may need more time: a higher \
+         `measure_s`, or a lower `restart_after_s` or `for_s`.{disk}"
+    ))
+}
+
+pub(super) fn heartbeats(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let mut axes = trials.iter().flat_map(|trial| trial.cell.labels.keys());
+    let is_compared = answer.figure == Figure::Measure(DETECTION_TIME_S).words()
+        && axes.any(|axis| axis.ends_with("heartbeat_interval_ms"));
+    let note = "Mind that the timeouts of `heartbeat` count from the last heartbeat and do not \
+                follow its interval, so rare ones can seem quicker. A fault's `jitter_s` spreads \
+                the deaths between two of them.";
+    is_compared.then(|| note.to_string())
+}
+
+pub(super) fn faults_without_load(trials: &[Trial]) -> Option<String> {
+    let loaded = trials.iter().filter(|trial| !trial.operations.is_empty());
+    let impacts = loaded.flat_map(|trial| &trial.faults).filter_map(|it| it.impact.as_ref());
+    let most = impacts.map(|it| it.during.acknowledged + it.during.lost).max()?;
+    (most == 0).then(|| "Mind that no request met a fault, so they tested nothing.".to_string())
+}
+
+/// Short stalls that no fault explains look like slow requests, and are counted too seldom.
+pub(super) fn closed_loop(answer: &Answer, info: &RunInfo, all: &[Trial]) -> Option<String> {
+    let goal = info.answer.clone().unwrap_or_default().goal().ok()?;
+    let limits = goal.conditions.iter().flat_map(|it| it.limits(&info.targets));
+    let mut figures = limits.chain(super::expect::limits(info)).map(|it| it.figure);
+    let is_diluted = |it: Figure| matches!(it, Figure::Latency { .. }) || it.is_share();
+    // CPU has a note of its own.
+    let is_compared = answer.outcome != Outcome::Passed
+        && [Figure::Rate, Figure::Cpu].iter().all(|it| it.words() != answer.figure);
+    let counts = matches!(answer.outcome, Outcome::Best | Outcome::Undecided | Outcome::Passed)
+        && !answer.sentence.contains("closed loop")
+        && (is_compared || figures.any(is_diluted));
+    let note = "This is a closed loop, which asks less while the store is slow; at an offered \
+                `rate`, figures may differ, and rank otherwise.";
+    (counts && all.iter().any(|it| it.cell.mode.is_closed())).then(|| note.to_string())
+}
+
+/// Reads went to the disk for blocks that then found room.
+pub(super) fn cold_cache(trials: &[Trial]) -> Option<String> {
+    let is_cold = |trial: &Trial| {
+        let [reads, misses, bytes] = ["reads_total", "cache_misses_total", "cache_bytes"]
+            .map(|name| trial.counters.get(&format!("quorate_engine_{name}")).copied())
+            .map(Option::unwrap_or_default);
+        misses > 0.01 * reads && bytes > 2_048.0 * misses
+    };
+    let note = "Mind that the block cache was still filling, and some choice may have begun with \
+                more of it. A longer `phases.warm_up_s` helps, but not after a restart or a \
+                compaction.";
+    trials.iter().any(is_cold).then(|| note.to_string())
+}
+
+/// One copy answers a client even if its node is cut off.
+pub(super) fn clients_are_not_cut_off(trials: &[Trial]) -> Option<String> {
+    let is_spared = |trial: &Trial| {
+        trial.cell.r.min(trial.cell.w) == 1
+            && !trial.operations.is_empty()
+            && trial.faults.iter().any(|it| ["partition", "link"].contains(&it.what.as_str()))
+    };
+    let note = "Mind that faults of the network lie between the nodes: clients reach each node, so \
+                one copy can answer unharmed.";
+    trials.iter().any(is_spared).then(|| note.to_string())
+}
+
+/// No write was lost, but those that were not on a disk were not at risk.
+pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    trials.iter().find(|trial| Figure::Measure(LOST_WRITES).of(trial) == Some(0.0))?;
+    let has = |policy: &str| info.provenance.durability.contains(policy);
+    let faults = || trials.iter().flat_map(|trial| &trial.faults);
+    let is_kill = |it: &FaultWindow| it.what.starts_with("kill");
+    let lies = |it: &FaultWindow| it.what.contains("lying");
+    let lies_then = |trial: &Trial, kill: &FaultWindow| {
+        trial.faults.iter().any(|disk| lies(disk) && disk.node == kill.node && covers(disk, kill))
+    };
+    let forgets = |trial: &Trial, it: &FaultWindow| {
+        // A node that is stopped synchronises its disk first.
+        has("memory") && it.ends_a_node()
+            || is_kill(it) && (has("with btree") || lies_then(trial, it))
+    };
+    let are_enough = |trial: &Trial| {
+        let dead = || trial.faults.iter().filter(|it| forgets(trial, it));
+        let at_once = |last| dead().filter(|it| covers(it, last)).count();
+        dead().any(|last| at_once(last) >= trial.cell.w as usize)
+    };
+    let is_in_memory = has("memory") || has("with btree") || faults().any(lies);
+    let is_lax = has("never") || has("interval");
+    if !faults().any(|it| is_kill(it) || has("memory") && it.ends_a_node()) {
+        let note = "No node was killed, so writes that were only in memory were not at risk.";
+        return (is_in_memory || is_lax).then(|| note.to_string());
+    }
+    let mut policies = info.provenance.durability.split(" or ");
+    let is_in_files = policies.any(|it| {
+        (it.starts_with("never") || it.starts_with("interval")) && !it.contains("with btree")
+    });
+    let is_honest = |it: &Trial| it.faults.iter().any(|kill| is_kill(kill) && !lies_then(it, kill));
+    let except = if is_in_memory { " with `lsm` or `hash` on an honest disk," } else { "" };
+    let survive = (is_in_files && trials.iter().any(is_honest)).then(|| {
+        format!(
+            "A kill is no power failure:{except} writes that were not synchronised survive it, but \
+             would not survive that."
+        )
+    });
+    let too_few = "Where fewer than W nodes lost what they had not synchronised at the same time, \
+                   such writes were hardly at risk.";
+    let too_few = (is_in_memory && !trials.iter().all(are_enough)).then(|| too_few.to_string());
+    survive.into_iter().chain(too_few).reduce(|one, two| format!("{one} {two}"))
+}
+
+/// Whether a fault lasts when another one begins. Faults of one instant begin in turn.
+fn covers(fault: &FaultWindow, other: &FaultWindow) -> bool {
+    (fault.from_s..=fault.to_s + 0.05).contains(&other.from_s)
+}

@@ -1,0 +1,442 @@
+//! What an experiment wants to know, as its YAML says it: `answer: {cheapest: cpu_us_per_op, where:
+//! [targets, "stale_reads = 0"]}`.
+
+use super::figure::{Figure, did_you_mean};
+use crate::measure::{
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES, PROMISES, READ_P99_MS, UNDETECTED_DEATHS,
+    WRITE_P99_MS,
+};
+use crate::trial::{Target, Trial};
+use crate::verdict;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Which choice is the best. At most one of `cheapest`, `lowest` and `highest`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Wanted {
+    /// The choice with the least of this cost wins, such as `cpu_us_per_op` or `memory_mib`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cheapest: Option<String>,
+    /// The choice with the least of this figure wins, such as `read.p99` or `detection_time_s`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lowest: Option<String>,
+    /// The choice with the most of this figure wins. Of an axis of rates, `rate` takes for each
+    /// choice the highest that meets the conditions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub highest: Option<String>,
+    /// What a choice must do to be an answer at all: `targets`, `fresh` (a read sees every write
+    /// that was acknowledged before it, since R + W > N), a promise such as `linearizable` or
+    /// `read_your_writes`, or such as `read.p99 < 10ms`, `failed < 0.1%` and `lost_writes = 0`;
+    /// several in a list, or joined by `and`.
+    #[serde(rename = "where")]
+    pub conditions: Conditions,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(
+    untagged,
+    expecting = "no condition; allowed: text such as `read.p99 < 10ms`, a list, or a map such \
+                         as `{lost_writes: 0}`"
+)]
+pub enum Conditions {
+    One(String),
+    All(Vec<String>),
+    /// Such as `{linearizable: true, lost_writes: 0}`.
+    Each(BTreeMap<String, Value>),
+}
+
+/// What a figure must be, or `true` for a promise that must be kept.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(untagged, expecting = "no value; allowed: a number, or `true` for a promise")]
+pub enum Value {
+    Kept(bool),
+    Number(f64),
+}
+
+impl crate::trial::RunInfo {
+    /// Whether the experiment has asked anything of a choice.
+    pub fn has_limits(&self) -> bool {
+        let conditions = self.answer.iter().map(|it| &it.conditions).chain(&self.expect);
+        let mut conditions = conditions.flat_map(Conditions::parse).flatten();
+        !self.targets.is_empty() || conditions.any(|it| it != Condition::Targets)
+    }
+}
+
+impl Default for Conditions {
+    fn default() -> Self {
+        Conditions::One(TARGETS.to_string())
+    }
+}
+
+/// The condition that all targets of the experiment are met.
+const TARGETS: &str = "targets";
+/// The latency of what has failed: finite, so that it counts in a median.
+const NEVER_MS: f64 = 1e15;
+/// The condition that no read is stale.
+const FRESH: &str = "fresh";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Order {
+    Cheapest,
+    Lowest,
+    Highest,
+}
+
+/// [`Wanted`], understood.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Goal {
+    pub(super) order: Order,
+    pub figure: Figure,
+    pub conditions: Vec<Condition>,
+}
+
+/// What is wrong with a wish: the field below `answer`, and a sentence.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Refused {
+    pub field: &'static str,
+    pub message: String,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Condition {
+    Targets,
+    Fresh,
+    Limit(Limit),
+}
+
+/// `read.p99 < 10ms`, in the figure's own unit.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Limit {
+    pub figure: Figure,
+    pub relation: Relation,
+    pub value: f64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Relation {
+    Below,
+    /// Below, or not much above the best choice at the same load. No file can ask for it.
+    NearBest,
+    AtMost,
+    Equal,
+    AtLeast,
+    Above,
+}
+
+/// Longer ones first: `<=` begins with `<`.
+const RELATIONS: [(&str, Relation); 5] = [
+    ("<=", Relation::AtMost),
+    (">=", Relation::AtLeast),
+    ("<", Relation::Below),
+    (">", Relation::Above),
+    ("=", Relation::Equal),
+];
+
+impl Wanted {
+    /// # Errors
+    /// If it names two figures, or one that does not exist.
+    pub fn goal(&self) -> Result<Goal, Refused> {
+        let named = [
+            ("cheapest", Order::Cheapest, &self.cheapest),
+            ("lowest", Order::Lowest, &self.lowest),
+            ("highest", Order::Highest, &self.highest),
+        ];
+        let mut named =
+            named.into_iter().filter_map(|(field, order, it)| Some((field, order, it.as_ref()?)));
+        let first = named.next();
+        if let Some((field, ..)) = named.next() {
+            let message = "stands beside another goal; allowed: one of `cheapest`, `lowest` and \
+                           `highest`";
+            return Err(Refused { field, message: message.to_string() });
+        }
+        let (order, figure) = match first {
+            None => (Order::Cheapest, Figure::Cpu),
+            Some((field, order, name)) => {
+                (order, Figure::parse(name).map_err(|message| Refused { field, message })?)
+            }
+        };
+        if order == Order::Cheapest && figure == Figure::Rate {
+            let message = "a rate is no cost; allowed: `highest: rate`".to_string();
+            return Err(Refused { field: "cheapest", message });
+        }
+        let refused = |message| Refused { field: "where", message };
+        Ok(Goal { order, figure, conditions: self.conditions.parse().map_err(refused)? })
+    }
+}
+
+impl Conditions {
+    /// # Errors
+    /// A sentence that says what is allowed.
+    pub fn parse(&self) -> Result<Vec<Condition>, String> {
+        let condition = |(name, value): (&String, &Value)| match value {
+            Value::Kept(true) => Ok(name.clone()),
+            Value::Kept(false) => Err(format!("`{name}: false` asks nothing; allowed: `true`")),
+            Value::Number(number) => Ok(format!("{name} = {number}")),
+        };
+        let all = match self {
+            Conditions::One(text) => vec![text.clone()],
+            Conditions::All(list) => list.clone(),
+            Conditions::Each(map) => map.iter().map(condition).collect::<Result<_, _>>()?,
+        };
+        all.iter().flat_map(|text| text.split(" and ")).map(Condition::parse).collect()
+    }
+}
+
+impl Goal {
+    /// Whether a trial meets every condition.
+    pub fn is_met_by(&self, trial: &Trial, targets: &[Target]) -> bool {
+        let mut limits = self.conditions.iter().flat_map(|condition| condition.limits(targets));
+        limits.all(|limit| limit.holds(trial))
+    }
+
+    /// Whether a trial breaks a promise among the conditions. One that was cut is not judged to its
+    /// end.
+    pub fn is_broken_by(&self, trial: &Trial, targets: &[Target]) -> bool {
+        let limits = self.conditions.iter().flat_map(|condition| condition.limits(targets));
+        let mut judged = limits.filter(|limit| !trial.cut || limit.seen(trial).is_some());
+        judged.any(|limit| limit.is_promise() && !limit.holds(trial))
+    }
+
+    /// The ceilings for tails of latency, in milliseconds. And false if a latency is compared
+    /// whose kind has none.
+    pub fn tail_limits(&self, targets: &[Target]) -> (Vec<f64>, bool) {
+        let limits = self.conditions.iter().flat_map(|condition| condition.limits(targets));
+        let tail = |limit: Limit| match &limit.figure {
+            Figure::Latency { kind, percentile: 99.0.. } if !limit.allows(f64::MAX) => {
+                Some((kind.clone(), limit.value))
+            }
+            _ => None,
+        };
+        let (kinds, limits_ms): (Vec<String>, _) = limits.filter_map(tail).unzip();
+        let is_limited = match &self.figure {
+            Figure::Latency { kind, .. } => kinds.iter().any(|it| verdict::is_kind(kind, it)),
+            _ => true,
+        };
+        (limits_ms, is_limited)
+    }
+
+    /// Every figure that must be measured.
+    pub fn figures(&self) -> impl Iterator<Item = (&'static str, &Figure)> {
+        let field = match self.order {
+            Order::Cheapest => "cheapest",
+            Order::Lowest => "lowest",
+            Order::Highest => "highest",
+        };
+        let limits = figures(&self.conditions).map(|figure| ("where", figure));
+        std::iter::once((field, &self.figure)).chain(limits)
+    }
+}
+
+/// Every figure that conditions name.
+pub fn figures(conditions: &[Condition]) -> impl Iterator<Item = &Figure> {
+    conditions.iter().filter_map(|condition| match condition {
+        Condition::Targets | Condition::Fresh => None,
+        Condition::Limit(limit) => Some(&limit.figure),
+    })
+}
+
+impl Condition {
+    fn parse(text: &str) -> Result<Condition, String> {
+        let text = text.trim();
+        if text == TARGETS {
+            return Ok(Condition::Targets);
+        }
+        if text == FRESH {
+            return Ok(Condition::Fresh);
+        }
+        if let Some((_, broken)) = PROMISES.iter().find(|(name, _)| *name == text) {
+            let (figure, relation) = (Figure::Measure(*broken), Relation::Equal);
+            return Ok(Condition::Limit(Limit { figure, relation, value: 0.0 }));
+        }
+        let split = |(sign, relation): (&str, Relation)| {
+            text.split_once(sign).map(|(name, limit)| (name.trim(), relation, limit.trim()))
+        };
+        let Some((name, relation, limit)) = RELATIONS.into_iter().find_map(split) else {
+            let promises = PROMISES.iter().map(|(name, _)| *name);
+            let meant = did_you_mean(text, promises.chain([TARGETS, FRESH]));
+            return Err(format!(
+                "`{text}` is no condition{meant} allowed: `{TARGETS}`, `{FRESH}`, a promise such \
+                 as `linearizable`, or such as `read.p99 < 10ms`"
+            ));
+        };
+        let figure = Figure::parse(name)?;
+        let digits = limit.len()
+            - limit.trim_start_matches(|c: char| c.is_ascii_digit() || ".,_".contains(c)).len();
+        let (number, unit) = limit.split_at(digits);
+        // A comma groups thousands: `0,5` is not 5.
+        let is_group = |digits: &str| digits.split('.').next().is_some_and(|it| it.len() == 3);
+        let is_plain = number.split(',').skip(1).all(is_group) && !number.starts_with("0,");
+        let number: Option<f64> = number.replace(['_', ','], "").parse().ok().filter(|_| is_plain);
+        match (number, figure.scale(unit.trim())) {
+            (Some(1.0..), _)
+                if unit.is_empty() && figure.scale("%").is_some() && text.contains('<') =>
+            {
+                Err(format!(
+                    "`{name}` is a share, no count; allowed: such as `< {limit}%` or `= 0`"
+                ))
+            }
+            (Some(_), Some(_))
+                if relation == Relation::Equal && matches!(figure, Figure::Latency { .. }) =>
+            {
+                Err(format!("a latency is hardly ever equal; allowed: such as `{name} < {limit}`"))
+            }
+            (Some(number), Some(scale)) => {
+                Ok(Condition::Limit(Limit { figure, relation, value: number * scale }))
+            }
+            (None, _) => {
+                Err(format!("`{limit}` is no number; allowed: such as `{}`", figure.show(1.0)))
+            }
+            (_, None) => {
+                let example = figure.show(1.0);
+                Err(format!(
+                    "{} has no unit `{}`; allowed: such as `{example}`",
+                    figure.words(),
+                    unit.trim()
+                ))
+            }
+        }
+    }
+
+    /// The condition as limits, of which each is judged by itself.
+    pub(super) fn limits(&self, targets: &[Target]) -> Vec<Limit> {
+        let limit = |target: &Target| Limit {
+            figure: Figure::Latency { kind: target.kind.clone(), percentile: target.percentile },
+            relation: Relation::Below,
+            value: target.below_ms,
+        };
+        match self {
+            Condition::Targets => targets.iter().map(limit).collect(),
+            Condition::Fresh => {
+                let (figure, relation) = (Figure::Overlap, Relation::AtLeast);
+                vec![Limit { figure, relation, value: 1.0 }]
+            }
+            Condition::Limit(limit) => vec![limit.clone()],
+        }
+    }
+}
+
+impl Limit {
+    /// Whether one counterexample is enough to break it.
+    pub(super) fn is_promise(&self) -> bool {
+        let is_ceiling = matches!(self.relation, Relation::Below | Relation::AtMost);
+        self.relation == Relation::Equal
+            || self.figure == Figure::Overlap
+            || (is_ceiling && (self.figure.counts_violations() || self.value == 0.0))
+    }
+
+    /// What is held against it. Below a ceiling for a latency, failed operations count as slow.
+    pub(super) fn seen(&self, trial: &Trial) -> Option<f64> {
+        match &self.figure {
+            Figure::Latency { kind, percentile } if !self.allows(f64::MAX) => {
+                let kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
+                let ms = kinds.map(|all| verdict::of_all(all, *percentile) / 1_000.0);
+                ms.reduce(f64::max).map(|ms| ms.min(NEVER_MS))
+            }
+            Figure::Measure(it @ (READ_P99_MS | WRITE_P99_MS)) if !self.allows(f64::MAX) => {
+                let kind = if *it == READ_P99_MS { "read" } else { "write" };
+                let failed = Figure::FailedOf(kind.to_string()).of(trial);
+                if failed >= Some(0.01) { Some(NEVER_MS) } else { self.figure.of(trial) }
+            }
+            // More may be lost, so it can only break a limit.
+            Figure::Measure(LOST_WRITES) if trial.judged.hidden.is_some() => {
+                self.figure.of(trial).filter(|lost| !self.allows(*lost))
+            }
+            figure => figure.of(trial),
+        }
+    }
+
+    /// Whether failures made a trial miss it.
+    pub(super) fn fails_too_often(&self, trial: &Trial) -> bool {
+        let of_acknowledged = self.figure.of(trial).is_some_and(|value| self.allows(value));
+        self.seen(trial).is_some_and(|it| it == NEVER_MS || of_acknowledged && !self.allows(it))
+    }
+
+    /// A trial that has no such operations has no slow ones, and one without deaths notices none
+    /// late. Otherwise one without the figure meets nothing.
+    pub(super) fn holds(&self, trial: &Trial) -> bool {
+        if let Figure::Latency { kind, .. } = &self.figure
+            && trial.operations.iter().all(|all| !verdict::is_kind(&all.kind, kind))
+        {
+            return true;
+        }
+        let has_no_death = matches!(
+            self.figure,
+            Figure::Measure(DETECTION_TIME_S | DETECTED_BY_ALL_S | UNDETECTED_DEATHS)
+        ) && trial.cell.labels.contains_key("faults")
+            && !trial.faults.iter().any(|fault| fault.ends_a_node());
+        self.seen(trial).map_or(has_no_death, |value| self.allows(value))
+    }
+
+    pub(super) fn allows(&self, value: f64) -> bool {
+        match self.relation {
+            Relation::Below | Relation::NearBest => value < self.value,
+            Relation::AtMost => value <= self.value,
+            Relation::Equal => value == self.value,
+            Relation::AtLeast => value >= self.value,
+            Relation::Above => value > self.value,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+
+    fn wanted(yaml: &str) -> Result<Goal, Refused> {
+        serde_yaml::from_str::<Wanted>(yaml).unwrap().goal()
+    }
+
+    #[test]
+    fn the_default_is_the_least_cpu_that_meets_the_targets() {
+        let expected = Goal {
+            order: Order::Cheapest,
+            figure: Figure::Cpu,
+            conditions: vec![Condition::Targets],
+        };
+        assert_eq!(Wanted::default().goal().unwrap(), expected);
+    }
+
+    #[test]
+    fn conditions_have_units_and_may_be_joined() {
+        let goal =
+            wanted("{highest: rate, where: 'read.p99 < 0.01 s and failed <= 0.1%'}").unwrap();
+        let limits: Vec<f64> = goal
+            .conditions
+            .iter()
+            .map(|condition| match condition {
+                Condition::Limit(limit) => limit.value,
+                _ => f64::NAN,
+            })
+            .collect();
+        assert_eq!((goal.order, limits), (Order::Highest, vec![10.0, 0.001]));
+    }
+
+    #[test]
+    fn a_bad_wish_names_its_field_and_what_is_allowed() {
+        for (yaml, field, said) in [
+            ("{cheapest: money}", "cheapest", "allowed: `rate`"),
+            ("{lowest: messages_per_op}", "lowest", "did you mean `messages_per_operation`?"),
+            ("{cheapest: cpu_us_per_op, highest: rate}", "highest", "one of `cheapest`"),
+            ("{where: 'read.p99'}", "where", "such as `read.p99 < 10ms`"),
+            ("{where: 'read.p99 < fast'}", "where", "`fast` is no number"),
+            (
+                "{where: ['read.p99 < 10 MiB']}",
+                "where",
+                "no unit `MiB`; allowed: such as `1.00 ms`",
+            ),
+            ("{where: 'failed < 1'}", "where", "is a share, no count"),
+            ("{where: {read.p99: 100}}", "where", "such as `read.p99 < 100`"),
+            ("{where: 'stale = 0'}", "where", "`stale` is no figure"),
+            ("{where: linearisable}", "where", "did you mean `linearizable`? allowed: `targets`"),
+            ("{where: {read_your_write: true}}", "where", "did you mean `read_your_writes`?"),
+            ("{where: {lost_write: 0}}", "where", "did you mean `lost_writes`? allowed: `rate`"),
+        ] {
+            let refused = wanted(yaml).unwrap_err();
+            assert_eq!(refused.field, field, "{yaml}");
+            assert!(refused.message.contains(said), "{yaml}: {}", refused.message);
+        }
+    }
+}

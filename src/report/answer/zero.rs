@@ -1,0 +1,53 @@
+//! Figures that are 0 in some trials. They have no ratio, and their median may hide the others.
+
+use super::decide::{Findings, Outcome, Row};
+use super::figure::Figure;
+use super::wanted::Order;
+use super::words::{Said, is_the_best, value};
+use crate::number;
+use crate::trial::Trial;
+
+impl Figure {
+    /// What to say in place of medians that are all 0, if some trial had more, calm or not:
+    /// `up to 1 key in 2 of 5 trials`.
+    pub(crate) fn seldom(&self, medians: &[f64], trials: &[&Trial]) -> Option<String> {
+        let all: Vec<f64> = trials.iter().filter_map(|trial| self.of(trial)).collect();
+        let some = all.iter().filter(|value| **value > 0.0).count();
+        let most = self.show(number::spread(&all)?.1);
+        let is_hidden = some > 0 && number::spread(medians) == Some((0.0, 0.0));
+        is_hidden.then(|| format!("up to {most} in {some} of {} trials", all.len()))
+    }
+
+    /// The median of these trials with its unit, unless it is a 0 that hides some of them.
+    pub(crate) fn show_median(&self, median: f64, trials: &[&Trial]) -> String {
+        self.seldom(&[median], trials).unwrap_or_else(|| self.show(median))
+    }
+}
+
+/// There is no ratio to 0. But chance puts three trials below three others only once in 20 runs,
+/// and more seldom below half of them.
+pub(super) fn is_far_behind(found: &Findings<'_>, first: &Row, row: &Row) -> bool {
+    let (low, high) = if found.goal.order == Order::Highest { (row, first) } else { (first, row) };
+    let is_below = |(low, high): (&Vec<f64>, &Vec<f64>)| {
+        let ends = number::spread(low).zip(number::spread(high));
+        ends.is_some_and(|((_, most), (least, _))| 2.0 * most < least)
+    };
+    let has_three = |row: &Row| row.cells.iter().flatten().count() >= 3;
+    let has_zero = low.cells.iter().flatten().any(|value| *value == 0.0);
+    has_zero && has_three(low) && has_three(high) && low.cells.iter().zip(&high.cells).all(is_below)
+}
+
+pub(super) fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
+    let next = rivals.first().filter(|row| row.judged.ratio.is_none())?;
+    let (name, other, figure) = (&first.judged.name, &next.judged.name, &found.goal.figure);
+    let (own, sure) = match first.cells.iter().flatten().all(|value| *value == 0.0) {
+        true if first.judged.seldom.is_none() => {
+            ("none".to_string(), "had none, and each of all others had some")
+        }
+        true => (value(figure, first), "that counts had none, and each of all others had some"),
+        false => (value(figure, first), "beat all others by more than a factor of 2"),
+    };
+    let sentence =
+        format!("{name} {}: {own}. {other}: {}.", is_the_best(found), value(figure, next));
+    Some((Outcome::Best, sentence, format!("Each trial of {name} {sure}."), None))
+}

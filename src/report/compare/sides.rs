@@ -1,0 +1,220 @@
+//! The values of one figure in two runs, cell by cell.
+
+use super::{CELL_ALPHA, extremes};
+use crate::answer::{
+    ALPHA, Figure, MOST_OUTAGE, fisher, gains_by_failures, most_in_time, same_choice,
+};
+use crate::group::{Group, Names};
+use crate::measure::OF_EVENTS;
+use crate::number;
+use crate::trial::Cell;
+
+const HIDDEN: &str = "a closed loop hides what faults do to it; offer a `rate`";
+
+#[derive(Default)]
+pub(super) struct Sides {
+    pub before: Vec<Vec<f64>>,
+    pub after: Vec<Vec<f64>>,
+    names: Vec<String>,
+    pub is_missing: bool,
+    pub too_few: Option<String>,
+    pub flattered: Option<Flattered>,
+}
+
+/// In some cell, the earlier run may only seem to have been better.
+#[derive(Clone, Debug)]
+pub(super) struct Flattered {
+    pub why: String,
+    /// The changes that the other cells show for sure: in one of them, or in all together.
+    pub other_ratios: Vec<f64>,
+}
+
+impl Flattered {
+    fn of(pairs: &[(&Group<'_>, &Group<'_>)], names: &Names, figure: &Figure) -> Option<Self> {
+        let why = pairs.iter().find_map(|(old, new)| {
+            let why = flattered(figure, old, new)?;
+            Some(format!("at {}, {} {why}", names.line(new.cell), names.load(new.cell)))
+        })?;
+        let others = pairs.iter().filter(|(old, new)| flattered(figure, old, new).is_none());
+        let others = sides(&Vec::from_iter(others.copied()), names, figure).unwrap_or_default();
+        let all = figure.compare(&others.after, &others.before).filter(|it| it.p() <= ALPHA);
+        let each = others.by_cell(figure).0.into_iter().filter(|it| *it != 1.0);
+        Some(Flattered { why, other_ratios: each.chain(all.map(|it| it.ratio())).collect() })
+    }
+}
+
+/// One cell in both runs.
+#[derive(Clone, Debug)]
+pub(super) struct Change {
+    /// Before and after.
+    pub means: [f64; 2],
+    /// The lowest and the highest ratio of a later trial to an earlier one.
+    pub extremes: [f64; 2],
+    /// How often chance puts all later trials above all earlier ones.
+    chance: f64,
+    /// The highest value of both runs.
+    most: f64,
+    pub is_same: bool,
+    pub words: String,
+}
+
+/// The worst cell whose trials have parted, if chance does not part so many of all cells. This
+/// judges what no interval can: counts that are often 0, and tails that jump.
+pub(super) fn parted(cells: &[Change], has_parted: impl Fn(&Change) -> bool) -> Option<&Change> {
+    let size = |cell: &Change| (cell.means[1] - cell.means[0]).abs();
+    let found = cells.iter().filter(|cell| has_parted(cell));
+    let worst = found.max_by(|a, b| size(a).total_cmp(&size(b)))?;
+    // Cells with next to nothing could not have changed so much.
+    let alike = || cells.iter().filter(|cell| 10.0 * cell.most >= size(worst));
+    // How often chance parts none of them, one, two and so on.
+    let mut counts = vec![1.0];
+    for Change { chance, .. } in alike() {
+        let (stays, grows) = (counts.iter().chain(&[0.0]), [0.0].iter().chain(&counts));
+        counts = stays.zip(grows).map(|(a, b)| a * (1.0 - chance) + b * chance).collect();
+    }
+    let by_chance: f64 = counts.iter().skip(alike().filter(|it| has_parted(it)).count()).sum();
+    (by_chance <= ALPHA * 1.001).then_some(worst)
+}
+
+fn mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
+    let count = values.len() as f64;
+    values.sum::<f64>() / count
+}
+
+impl Sides {
+    pub fn has_zeros(&self) -> bool {
+        self.before.iter().chain(&self.after).flatten().any(|value| *value == 0.0)
+    }
+
+    pub fn cells(&self, figure: &Figure) -> Vec<Change> {
+        let change = |((old, new), name): ((&Vec<f64>, &Vec<f64>), &String)| {
+            let means = [old, new].map(|cell| mean(cell.iter().copied()));
+            let [before, after] = means.map(|mean| figure.show(mean));
+            let [from, to] = [old, new].map(|cell| number::spread(cell).unwrap_or_default());
+            Change {
+                means,
+                extremes: [to.0 / from.1, to.1 / from.0],
+                chance: fisher((new.len(), new.len()), (0, old.len())),
+                most: from.1.max(to.1),
+                is_same: old == new,
+                words: format!("went from {before} to {after} at {name}"),
+            }
+        };
+        self.before.iter().zip(&self.after).zip(&self.names).map(change).collect()
+    }
+
+    /// Before and after, by the same kind of mean. Each cell counts once, however many of its
+    /// trials were calm.
+    pub fn middles(&self, figure: &Figure) -> [f64; 2] {
+        let is_plain = self.has_zeros() || figure.adds_up();
+        let scaled = |value: &f64| if is_plain { *value } else { value.ln() };
+        [&self.before, &self.after]
+            .map(|cells| mean(cells.iter().map(|cell| mean(cell.iter().map(scaled)))))
+            .map(|middle| if is_plain { middle } else { middle.exp() })
+    }
+
+    /// Whether some cell had no violation at all before, and has one now.
+    pub fn is_new(&self, figure: &Figure) -> bool {
+        let has_some = |cell: &Vec<f64>| cell.iter().any(|value| *value > 0.0);
+        let mut cells = self.before.iter().zip(&self.after);
+        figure.counts_violations() && cells.any(|(old, new)| !has_some(old) && has_some(new))
+    }
+
+    /// The lowest and the highest ratio that is sure for one cell, and the names of these cells.
+    pub fn by_cell(&self, figure: &Figure) -> ([f64; 2], [Option<String>; 2]) {
+        // Every cell is one more chance to be wrong.
+        let alpha = CELL_ALPHA / self.before.len() as f64;
+        let cells = self.before.chunks(1).zip(self.after.chunks(1)).zip(&self.names);
+        let cells = cells.filter(|((old, new), _)| old[0].len().min(new[0].len()) >= 3);
+        let intervals: Vec<_> = cells
+            .filter_map(|((old, new), name)| {
+                Some((figure.compare(new, old)?.interval(alpha), name))
+            })
+            .collect();
+        let [mut low, mut high] = extremes(intervals.iter().map(|(interval, _)| *interval));
+        if matches!(figure, Figure::Latency { percentile: 95.0.., .. }) {
+            let cells = self.cells(figure);
+            low = parted(&cells, |it| it.extremes[1] < 1.0).map_or(1.0, |_| low);
+            high = parted(&cells, |it| it.extremes[0] > 1.0).map_or(1.0, |_| high);
+        }
+        let lowest = intervals.iter().find(|(interval, _)| interval.1 == low);
+        let highest = intervals.iter().find(|(interval, _)| interval.0 == high);
+        ([low, high], [lowest, highest].map(|found| found.map(|(_, name)| name.to_string())))
+    }
+}
+
+pub(super) fn sides(
+    pairs: &[(&Group<'_>, &Group<'_>)],
+    names: &Names,
+    figure: &Figure,
+) -> Option<Sides> {
+    let values = |group: &Group<'_>| -> Vec<f64> {
+        let trials = if figure.counts_violations() { &group.all } else { &group.trials };
+        trials.iter().filter_map(|trial| figure.of(trial)).collect()
+    };
+    // It may be the worst trials that lack a measure.
+    let lacking = |group: &Group<'_>| {
+        let lacks = group.all.iter().filter(|trial| !trial.cut && figure.of(trial).is_none());
+        lacks.count() as f64 / group.all.len() as f64
+    };
+    // Cells without stale reads say nothing of how stale those of other cells are.
+    let has_some = |group: &Group<'_>| values(group).iter().any(|value| *value > 0.0);
+    let all_count = OF_EVENTS.iter().all(|(mean, _)| *figure != Figure::Measure(*mean))
+        || !pairs.iter().any(|(old, new)| has_some(old) || has_some(new));
+    let mut sides = Sides { flattered: Flattered::of(pairs, names, figure), ..Sides::default() };
+    for (old, new) in pairs {
+        let (before, after) = (values(old), values(new));
+        sides.is_missing |= !before.is_empty() && after.is_empty()
+            || new.trials.iter().any(|trial| figure.left_out(trial).is_some())
+            || matches!(figure, Figure::Measure(_)) && lacking(new) > lacking(old);
+        let few = figure.too_few(&old.trials).or_else(|| figure.too_few(&new.trials));
+        if let Some(few) = few.or_else(|| figure.waited(&new.all)) {
+            sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
+        }
+        if is_hidden(figure, new) {
+            sides.too_few = Some(format!("{} is unsure: {HIDDEN}", figure.title()));
+        }
+        if !before.is_empty() && !after.is_empty() && (has_some(old) || has_some(new) || all_count)
+        {
+            sides.names.push(format!("{}, {}", names.line(new.cell), names.load(new.cell)));
+            sides.before.push(before);
+            sides.after.push(after);
+        }
+    }
+    if let Some(had) = pairs.iter().find_map(|(like, _)| untested(figure, pairs, like.cell)) {
+        sides.too_few = Some(format!("{} is unsure: a run had {had}", figure.title()));
+    }
+    (!sides.before.is_empty()).then_some(sides)
+}
+
+/// No choice vouches for another one, and no trial without a fault for those with it.
+fn untested(figure: &Figure, pairs: &[(&Group<'_>, &Group<'_>)], like: &Cell) -> Option<String> {
+    let is_alike =
+        |it: &Cell| same_choice(it, like) && it.labels.get("faults") == like.labels.get("faults");
+    let alike = pairs.iter().filter(|(old, _)| is_alike(old.cell));
+    let (old, new): (Vec<_>, Vec<_>) = alike.map(|(a, b)| (&a.all[..], &b.all[..])).unzip();
+    figure.untested(&old.concat()).or_else(|| figure.untested(&new.concat()))
+}
+
+fn is_hidden(figure: &Figure, cell: &Group<'_>) -> bool {
+    let may_have_some = |it: &&_| figure.is_share() && most_in_time(figure, it) > Some(0.0);
+    figure.is_hidden_in(&cell.trials) || cell.trials.iter().any(may_have_some)
+}
+
+/// Why the earlier run may only seem to have been better.
+fn flattered(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<&'static str> {
+    // A broken promise is no price to pay for serving more.
+    let gains = gains_by_failures(figure, old.cell.mode.is_closed()) && !figure.is_of_promises();
+    let has_fallen = |share: Figure, by: f64| {
+        let of = |it: &Group<'_>| mean(it.trials.iter().map(|it| share.of(it).unwrap_or(0.0)));
+        gains && of(old) > of(new) + by
+    };
+    if is_hidden(figure, old) {
+        Some(HIDDEN)
+    } else if matches!(figure, Figure::Latency { .. }) && has_fallen(Figure::Outage, MOST_OUTAGE) {
+        Some("the earlier run stalled more, which a closed loop hides")
+    } else {
+        has_fallen(figure.failures().unwrap_or(Figure::FailedOfKind), figure.most_failed())
+            .then_some("more failed in the earlier run, which can make it look better")
+    }
+}

@@ -1,0 +1,39 @@
+//! What became of the acknowledged writes: a bar for each cell, with a part for each fate.
+
+use super::axis::Axis;
+use super::figure::{Figure, Sample};
+use super::panel::{Bar, Panel};
+use crate::group::{self, Names};
+use crate::ledger::{self, TITLE, bars, colour, legend};
+use crate::reader::Run;
+
+/// How much of its row a bar fills.
+pub(super) const THICKNESS: f64 = 0.7;
+
+/// The figure, where writes were followed.
+pub(super) fn figures(run: &Run) -> Vec<Figure> {
+    let bars = bars(&group::groups(&run.trials), &Names::of(&run.trials));
+    if bars.is_empty() {
+        return Vec::new();
+    }
+    let label = |bar: &ledger::Bar| format!("{}, {}: {}", bar.choice, bar.load, bar.lost);
+    let rows = || (0..).map(f64::from).zip(&bars);
+    let y = Axis::rows(bars.iter().map(label).collect());
+    let parts = rows().flat_map(|(row, bar)| {
+        let half = THICKNESS / 2.0;
+        bar.parts.iter().map(move |part| Bar {
+            x: (part.from, part.from + part.width),
+            y: (row - half, row + half),
+            colour: colour(part.fate),
+        })
+    });
+    let x = Axis::linear("share of the acknowledged writes (%)", 100.0, 5);
+    let panel = Panel { y, bars: parts.collect(), ..Panel::new(String::new(), x, Vec::new()) };
+    let legend = legend(&bars).into_iter().map(|entry| {
+        (format!("{}: {}", entry.fate, entry.fate.about()), Sample::Area(colour(entry.fate)))
+    });
+    let panel_height = panel.y.height();
+    let figure = Figure::new(&run.info, "ledger".to_string(), TITLE, vec![panel]);
+    let notes = vec![ledger::HIDDEN.to_string()];
+    vec![Figure { panel_height, legend: legend.collect(), notes, ..figure }]
+}

@@ -1,0 +1,121 @@
+//! A measure against the parameter that the experiment varies, beside what a formula predicts.
+
+use super::axis::Axis;
+use super::figure::{Figure, Sample, lines_legend};
+use super::ledger::THICKNESS;
+use super::panel::{Bar, DataPoint, Panel, Series, share_y};
+use super::percentiles::capital;
+use super::style;
+use super::sweep::{Sweep, line_names};
+use crate::files::file_name;
+use crate::group::{self, Group, Names, distinct};
+use crate::measure::Measure;
+use crate::measured;
+use crate::number::significant;
+use crate::reader::Run;
+
+/// One figure per measure: a panel for each sweep, a line for each combination of what else varies.
+pub(super) fn figures(run: &Run) -> Vec<Figure> {
+    let groups = group::groups(&run.trials);
+    let mut figures = Vec::new();
+    for kind in measured::kinds(&run.trials) {
+        let with = groups.iter().filter(|group| measured::of(group, &kind.name).is_some());
+        let sweeps = Sweep::all(with.clone());
+        if sweeps.iter().any(|sweep| ["R", "W"].contains(&sweep.x.as_str())) {
+            figures.push(bars(run, kind, &with.collect::<Vec<_>>()));
+        } else if !sweeps.is_empty() {
+            figures.push(figure(run, kind, &sweeps));
+        }
+    }
+    figures
+}
+
+fn figure(run: &Run, kind: &Measure, sweeps: &[Sweep<'_, '_>]) -> Figure {
+    let names = line_names(sweeps);
+    let mut panels: Vec<Panel> = sweeps.iter().map(|sweep| panel(kind, sweep, &names)).collect();
+    share_y(&mut panels, |values| Axis::fitting(&axis_name(kind), values));
+    let columns = panels.len().min(2);
+    for (index, panel) in panels.iter_mut().enumerate() {
+        panel.show_y = index % columns == 0;
+    }
+    let sources = sources(kind, sweeps);
+    let mut legend = lines_legend(&names);
+    if !sources.is_empty() {
+        legend.push(("expected, see below".into(), Sample::Expected));
+    }
+    let by = distinct(sweeps.iter().map(|sweep| sweep.x.as_str())).join(" and by ");
+    let title = format!("{} · by {by}", capital(&words(kind)));
+    let name = format!("measure-{}", file_name(&kind.name));
+    let notes = sources.iter().map(|source| format!("expected: {source}")).collect();
+    let figure = Figure::new(&run.info, name, &title, panels);
+    Figure { columns, panel_height: 340.0, legend, notes, ..figure }
+}
+
+/// Quorums are choices, not points on an axis: a bar for each cell.
+fn bars(run: &Run, kind: &Measure, groups: &[&Group<'_>]) -> Figure {
+    let (names, mut labels, mut values) = (Names::of(&run.trials), Vec::new(), Vec::new());
+    for group in groups {
+        let Some(found) = measured::of(group, &kind.name) else { continue };
+        let expected = found.expected.map(|it| format!(", expected {}", significant(it.value)));
+        let (choice, load) = (names.line(group.cell), names.load(group.cell));
+        labels.push(format!("{choice}, {load}: {}{}", found.text(), expected.unwrap_or_default()));
+        values.push(found.value);
+    }
+    let (half, colour) = (THICKNESS / 2.0, style::line(0).colour);
+    let bar =
+        |(row, value): (f64, &f64)| Bar { x: (0.0, *value), y: (row - half, row + half), colour };
+    let x = Axis::linear(&axis_name(kind), values.iter().copied().fold(0.0, f64::max), 5);
+    let (y, bars) = (Axis::rows(labels), (0..).map(f64::from).zip(&values).map(bar).collect());
+    let panel = Panel { y, bars, ..Panel::new(String::new(), x, Vec::new()) };
+    let name = format!("measure-{}", file_name(&kind.name));
+    let figure = Figure::new(&run.info, name, &capital(&words(kind)), vec![panel]);
+    let notes = vec!["The median trial; in brackets the lowest and the highest.".to_string()];
+    Figure { panel_height: figure.panels[0].y.height(), notes, ..figure }
+}
+
+/// `lost_writes` without its unit would be `lost`.
+fn words(kind: &Measure) -> String {
+    let is_counted = kind.name.ends_with(&format!("_{}", kind.unit)) && kind.unit.len() > 2;
+    if is_counted { kind.name.replace('_', " ") } else { kind.words() }
+}
+
+/// `detection time (s)`.
+pub(super) fn axis_name(kind: &Measure) -> String {
+    match words(kind) {
+        words if kind.unit.is_empty() || words.ends_with(&format!(" {}", kind.unit)) => words,
+        words => format!("{words} ({})", kind.unit),
+    }
+}
+
+fn panel(kind: &Measure, sweep: &Sweep<'_, '_>, names: &[String]) -> Panel {
+    let xs: Vec<f64> = sweep.cells.iter().filter_map(|(_, at)| sweep.x_of(at)).collect();
+    let mut series = Vec::new();
+    for line in sweep.lines() {
+        let found = sweep.points(&line, |x, group| {
+            Some((x, measured::of(group, &kind.name)?, group.is_disturbed()))
+        });
+        let style = style::line(sweep.number(&line, names));
+        let expected = |(x, it, _): &(f64, measured::Measured<'_>, bool)| {
+            Some(DataPoint { marker: true, hollow: true, ..DataPoint::at(*x, it.expected?.value) })
+        };
+        let expected: Vec<DataPoint> = found.iter().filter_map(expected).collect();
+        if !expected.is_empty() {
+            series.push(Series { expected: true, ..Series::new(style, expected, 1.4) });
+        }
+        let points = found.iter().map(|(x, it, disturbed)| DataPoint {
+            disturbed: *disturbed,
+            spread: it.spread,
+            marker: true,
+            ..DataPoint::at(*x, it.value)
+        });
+        series.push(Series::new(style, points.collect(), 1.8));
+    }
+    Panel::new(String::new(), Axis::fitting(&sweep.x, &xs), series)
+}
+
+/// Where expected values come from, each source once.
+fn sources(kind: &Measure, sweeps: &[Sweep<'_, '_>]) -> Vec<String> {
+    let groups = sweeps.iter().flat_map(|sweep| &sweep.cells).map(|(group, _)| *group);
+    let expected = groups.filter_map(|group| measured::of(group, &kind.name)?.expected);
+    distinct(expected.map(|expected| expected.source.clone()))
+}
