@@ -38,16 +38,19 @@ fn figure(run: &Run, sweeps: &[Sweep<'_, '_>]) -> Figure {
     let mut series = Vec::new();
     for sweep in sweeps {
         for line in sweep.lines() {
-            let points = sweep.points(&line, |_, group| {
+            let points = sweep.points(&line, |setting, group| {
                 let (time, rate) = measures(group)?;
-                let at = DataPoint::at(time, rate.max(y.from));
+                let at =
+                    DataPoint { setting: Some(setting), ..DataPoint::at(time, rate.max(y.from)) };
                 Some(DataPoint { marker: true, disturbed: group.is_disturbed(), ..at })
             });
             series.push(Series::new(style::line(sweep.number(&line, &names)), points, 1.8));
         }
     }
     let x = Axis::fitting(&axis_name(&DETECTION_TIME_S.of(0.0, 0)), &times);
-    let panel = Panel { y, limits, ..Panel::new("to the lower left is better".into(), x, series) };
+    let settings = group::distinct(sweeps.iter().map(|it| it.x.as_str())).join(" or ");
+    let heading = format!("to the lower left is better; beside each point: {settings}");
+    let panel = Panel { y, limits, ..Panel::new(heading, x, series) };
     let name = "detection-time-by-mistakes".to_string();
     let figure = Figure::new(&run.info, name, "Detection time against mistake rate", vec![panel]);
     Figure { legend: lines_legend(&names), ..figure }

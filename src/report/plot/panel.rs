@@ -16,6 +16,8 @@ pub(super) struct DataPoint {
     pub hollow: bool,
     /// Of disturbed trials alone.
     pub disturbed: bool,
+    /// Written beside it, where no axis shows what tells the points of a line apart.
+    pub setting: Option<f64>,
 }
 
 impl DataPoint {
@@ -154,6 +156,7 @@ impl Panel {
         // Markers come last: a label may be hidden by data, but not data by a label.
         self.label_spans(page, frame);
         self.draw_moments(page, frame);
+        self.label_points(page, frame);
         self.limits.iter().for_each(|limit| self.draw_limit(page, frame, limit));
         for series in &self.series {
             let points = series.points.iter().filter(|point| point.marker);
@@ -172,6 +175,25 @@ impl Panel {
             let middle = ((frame.left + frame.right) / 2.0, (frame.top + frame.bottom) / 2.0);
             let text = Text::new(self.empty.clone(), middle, 13.0, style::QUIET);
             labelled(page, text.anchored(Anchor::Middle));
+        }
+    }
+
+    /// A label that would cover another one is left out.
+    fn label_points(&self, page: &mut Drawing, frame: Frame) {
+        let mut taken: Vec<(Point, f64)> = Vec::new();
+        for point in self.series.iter().flat_map(|series| &series.points) {
+            let Some(setting) = point.setting else { continue };
+            let (x, y) = self.place(frame, point.x, point.y);
+            let text = Text::new(setting.to_string(), (x, y), 11.0, style::INK);
+            let width = text.width();
+            let at = ((x + 6.0).min(frame.right - width), (y - 11.0).max(frame.top + 7.0));
+            let is_clear = |((x, y), wide): &(Point, f64)| {
+                (at.1 - y).abs() > 13.0 || at.0 > x + wide + 4.0 || *x > at.0 + width + 4.0
+            };
+            if taken.iter().all(is_clear) {
+                taken.push((at, width));
+                labelled(page, Text { at, ..text });
+            }
         }
     }
 

@@ -111,7 +111,15 @@ pub(super) fn latency(group: &Group<'_>, kind: &str, percentile: f64, x: f64) ->
     let ms: Vec<f64> = us.into_iter().map(|us| us / 1_000.0).filter(|ms| *ms > 0.0).collect();
     let spread = number::spread(&ms).filter(|_| ms.len() > 1);
     let (hollow, disturbed) = (group.has_trouble(), group.is_disturbed());
-    Some(DataPoint { x, y: number::median(&ms)?, spread, marker: true, hollow, disturbed })
+    Some(DataPoint {
+        setting: None,
+        x,
+        y: number::median(&ms)?,
+        spread,
+        marker: true,
+        hollow,
+        disturbed,
+    })
 }
 
 /// A line ends where no operation lies beyond: a higher percentile would repeat the maximum.

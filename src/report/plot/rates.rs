@@ -45,7 +45,7 @@ fn cpu(group: &Group<'_>) -> Option<DataPoint> {
     let spread = number::spread(&us).filter(|_| us.len() > 1);
     let (hollow, disturbed) = (group.has_trouble(), group.is_disturbed());
     let (x, y) = (rate(group)?, number::median(&us)?);
-    Some(DataPoint { x, y, spread, marker: true, hollow, disturbed })
+    Some(DataPoint { setting: None, x, y, spread, marker: true, hollow, disturbed })
 }
 
 /// What the experiment asks for: the processor time, with a panel for each workload.

@@ -59,7 +59,7 @@ fn both(group: &Group<'_>, line: usize) -> [Series; 2] {
             let x = number::median(&of(&|point| point.after_ms))?;
             let y = number::median(&shares)?;
             let disturbed = group.is_disturbed() && !expected;
-            Some(DataPoint { x, y, spread, marker: true, hollow: false, disturbed })
+            Some(DataPoint { setting: None, x, y, spread, marker: true, hollow: false, disturbed })
         };
         let points = (0..count).filter_map(point).collect();
         let width = if expected { 1.4 } else { 1.8 };
