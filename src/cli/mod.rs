@@ -58,9 +58,11 @@ use std::io::{ErrorKind, Read, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
+const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("QUORATE_COMMIT"), ")");
+
 /// A wind tunnel for Dynamo-style key-value stores: the store and the laboratory in one binary.
 #[derive(Debug, Parser)]
-#[command(name = "quorate", version, arg_required_else_help = true)]
+#[command(name = "quorate", version = VERSION, arg_required_else_help = true)]
 #[command(after_help = "To begin, in the folder of the sources: `quorate experiment \
                   experiments/smoke.yaml` measures a small cluster \
                   for half a minute.\n\nExit codes: 0 it ran; 1 it ran and failed, or found \
