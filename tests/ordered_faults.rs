@@ -117,3 +117,13 @@ fn peers_ignore_a_node_whose_clock_is_far_ahead_until_it_is_right_again() {
     until("the clock is right again", || cluster.log(1).contains("faults have ended"));
     cluster.wait_complete(2);
 }
+
+#[test]
+fn a_node_whose_disk_hangs_is_not_ready_until_it_answers() {
+    let cluster = start(1, "replication: {n: 1, r: 1, w: 1}");
+    let says = |words| cluster.request(1, "GET", "/health/ready", &[], b"").text().contains(words);
+    order(&cluster, 1, SHORT_MS, json!({"disk": {"slow": "constant(8s)"}}));
+    assert_eq!(put(&cluster, 1, "a").status, 504);
+    until("the node names its disk", || says("for its disk"));
+    until("the node is ready again", || says("ready"));
+}

@@ -458,7 +458,7 @@ impl Driver {
         if let Some(Err(error)) = self.node.superseded_by().map(|it| self.identity.go_above(it)) {
             tracing::warn!("cannot note the incarnation that the others know: {error}");
         }
-        self.shared.set_ready(why_not);
+        self.shared.set_ready(why_not.or(self.storage.hangs().then_some(super::storage::HANGS)));
     }
 
     fn stats(&self) -> DriverStats {

@@ -111,7 +111,9 @@ impl NodeHandle {
         let hot_keys = report.driver.hot_keys.iter().cloned();
         let open_us = status.unacknowledged.values().chain(&status.unseen_copies_us);
         let takes_no_writes = match self.shared.why_not_ready() {
-            Some(why @ quorate_api::READ_ONLY) => Some(why.replace("this node ", "")),
+            Some(why @ (quorate_api::READ_ONLY | super::storage::HANGS)) => {
+                Some(why.replace("this node ", ""))
+            }
             Some(why @ quorate_protocol::CLOCK_AHEAD) => Some(format!("says: {why}")),
             _ => None,
         };
@@ -119,7 +121,10 @@ impl NodeHandle {
             id: status.id.0,
             incarnation: status.incarnation,
             epoch: status.epoch,
-            ready: status.ready && self.shared.is_open() && !self.shared.is_stopping(),
+            ready: status.ready
+                && !self.storage.hangs()
+                && self.shared.is_open()
+                && !self.shared.is_stopping(),
             members: status.members.iter().map(member_status).collect(),
             partitioning: json(serde_json::to_string(&strategies.partitioning)),
             replicas: status.replicas as u32,

@@ -86,12 +86,17 @@ pub struct Storage {
     /// Since the last slow one.
     quick_commits: AtomicU32,
     distrusted_until_us: AtomicU64,
+    /// From when the writer's present commit counts as hung.
+    hangs_from_us: AtomicU64,
     /// The last error of a read, and when it was logged.
     reported: Mutex<Reported>,
     /// Of commits.
     refused: Mutex<Reported>,
     threads: Mutex<Vec<JoinHandle<()>>>,
 }
+
+const HANGS_US: u64 = 5_000_000;
+pub const HANGS: &str = "this node has waited more than 5 s for its disk to take a write";
 
 /// An error that stays is logged so often.
 const REPORTED_US: u64 = 60_000_000;
@@ -233,6 +238,7 @@ impl Storage {
             clocks,
             quick_commits: AtomicU32::new(0),
             distrusted_until_us: AtomicU64::new(0),
+            hangs_from_us: AtomicU64::new(u64::MAX),
             reported: Mutex::default(),
             refused: Mutex::default(),
             threads: Mutex::default(),
@@ -309,6 +315,10 @@ impl Storage {
             && self.engine.has_room((saves.bytes + FRAMING_BYTES) as u64)
     }
 
+    pub fn hangs(&self) -> bool {
+        self.clocks.true_us() > self.hangs_from_us.load(Relaxed)
+    }
+
     /// Bytes that wait for the disk.
     pub fn waiting_bytes(&self) -> usize {
         self.waiting_bytes.load(Relaxed)
@@ -362,7 +372,9 @@ impl Storage {
             thread::yield_now();
             let Some(saves) = self.saves.take(Saves::take) else { return };
             let bytes = saves.bytes;
+            self.hangs_from_us.store(self.clocks.true_us() + HANGS_US, Relaxed);
             let saved = self.commit(saves);
+            self.hangs_from_us.store(u64::MAX, Relaxed);
             self.waiting_bytes.fetch_sub(bytes, Relaxed);
             // The driver is gone only if the node is stopping; then nobody waits for the result.
             let _ = inbox.blocking_send(saved);
