@@ -31,6 +31,11 @@ fn ends(code: i32, words: &str, lines: &[&str]) {
 /// Runs an experiment with each of two further lines. The guard between them must not pass.
 #[track_caller]
 fn cannot_guard(guard: &str, words: &str, lines: &[&str], each: [&str; 2]) {
+    guard_ends(2, guard, words, lines, each);
+}
+
+#[track_caller]
+fn guard_ends(code: i32, guard: &str, words: &str, lines: &[&str], each: [&str; 2]) {
     let folders = each.map(|line| {
         let folder = tempfile::tempdir().unwrap();
         let yaml = format!("{BASE}{}\n{line}", lines.join("\n"));
@@ -44,7 +49,7 @@ fn cannot_guard(guard: &str, words: &str, lines: &[&str], each: [&str; 2]) {
         .args(["--fail-if", guard])
         .output()
         .unwrap();
-    assert!(output.status.code() == Some(2) && stderr(&output).contains(words), "{output:?}");
+    assert!(output.status.code() == Some(code) && stderr(&output).contains(words), "{output:?}");
 }
 
 #[test]
@@ -1011,4 +1016,46 @@ fn a_short_deadline_holds_at_a_round_rate() {
     let slow = "network: {delay: constant(6ms)}\nexpect: failed < 1%";
     ends(1, "wanted below 1", &[OPEN, slow, "cluster: {timing: {read_timeout_ms: 10}}"]);
     ends(0, "Passed", &[OPEN, slow, "cluster: {timing: {read_timeout_ms: 13}}"]);
+}
+
+#[test]
+fn a_few_earlier_failures_do_not_excuse_a_tenfold_median() {
+    let lines = [OPEN, "repeats: 3\ncluster: {timing: {read_timeout_ms: 100}}"];
+    let lossy = "network: {delay: constant(1ms)}\nfaults: [link: {loss: 1, at_s: 1, for_s: 0.3}]";
+    let each = [lossy, "network: {delay: constant(10ms)}"];
+    guard_ends(1, "read.p50 > 2x", "more than 2 times", &lines, each);
+    cannot_guard("read.p97 > 2x", "more failed in the", &lines, each);
+}
+
+const CONTENDED: &str = "measure: [promises]\nrepeats: 5\nphases: {warm_up_s: 0, measure_s: 3}
+matrix:\n  workload: [{base: f, field_count: 1}]";
+
+#[test]
+fn a_slow_run_does_not_pass_a_guard_by_doing_fewer_updates() {
+    let lines = ["load: {mode: closed, outstanding: 8}", CONTENDED];
+    let [quick, slow] = ["network: {delay: constant(5ms)}", "network: {delay: constant(20ms)}"];
+    cannot_guard("lost_updates > 1x", "breaks fewer promises", &lines, [quick, slow]);
+    cannot_guard("lost_updates > 1.5x", "breaks fewer promises", &lines, [slow, quick]);
+}
+
+#[test]
+fn a_cell_with_faults_does_not_excuse_the_first_failures_of_another_one() {
+    let lines = [
+        "load: {mode: closed, outstanding: 8}\nphases: {warm_up_s: 0, measure_s: 2}\nrepeats: 5",
+        "network: {delay: exponential(3ms)}",
+        "matrix: {faults: [none: [], dead: [kill: {node: 1, at_s: 1}]]}",
+    ];
+    let each = ["", "cluster: {timing: {write_timeout_ms: 5}}"];
+    guard_ends(1, "failed > 2x", "more than 2 times", &lines, each);
+}
+
+#[test]
+fn what_seldom_breaks_a_promise_does_not_beat_what_refuses_to() {
+    let lines = [
+        "load: {rate: 200}\ncluster: {replication: {r: 1, w: 3}}",
+        "network: {delay: exponential(3ms)}\nanswer: {lowest: broken_linearizability}",
+        CONTENDED,
+        "  replication.linearizable: [[], ['']]",
+    ];
+    ends(3, "ruled out for refusing stale updates", &lines);
 }

@@ -215,7 +215,11 @@ pub(super) fn refuses_rightly(
     }
     let mut table = Table::of(&trials, super::decide::is_of_rates(asked));
     let limits = complete(&mut asked.clone(), &mut table, info, &trials);
-    let out = rivals.iter().filter(|it| !it.judged.failures.is_empty() && leads(asked, it, first));
+    // The medians of rare counts are all 0.
+    let sum = |row: &Row| row.cells.iter().flatten().sum::<f64>();
+    let breaks_fewer = |it| asked.figure.is_of_promises() && sum(it) < sum(first);
+    let out = rivals.iter().filter(|it| !it.judged.failures.is_empty());
+    let out = out.filter(|it| leads(asked, it, first) || breaks_fewer(it));
     let rival = out
         .filter_map(|it| choice(&table, it))
         .find(|it| it.at.concat().into_iter().any(has_conflicts) && table.meets(it, &limits))?;

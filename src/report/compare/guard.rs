@@ -76,10 +76,7 @@ impl Guard {
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
             Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),
-            None if line.has_zeros => {
-                let least = |it: &Change| it.extremes[usize::from(!self.is_more)];
-                parted(&line.cells, |it| beyond(least(it))).is_some()
-            }
+            None if line.has_zeros => self.has_parted(&line.cells),
             None if !beyond(line.after / line.before) => false,
             _ => {
                 let advice = format!("chance cannot be told; {}", difference.advice());
@@ -102,12 +99,18 @@ impl Guard {
             let what = if line.is_missing { "it in some trials" } else { "some cells" };
             return Err(format!("{name} cannot be compared: the later run lacks {what}"));
         }
-        if let Some(Flattered { why, other_ratios }) = line.flattered.as_ref().filter(|_| fails)
+        if let Some(Flattered { why, other_ratios, other_cells }) =
+            line.flattered.as_ref().filter(|_| fails)
             && !(line.is_new || other_ratios.iter().any(|it| beyond(*it)))
+            && !self.has_parted(other_cells)
         {
             return Err(format!("{name} went from {before} to {after}, but {why}"));
         }
         if fails { Ok(true) } else { self.is_ruled_out(line, difference).map(|()| false) }
+    }
+
+    fn has_parted(&self, cells: &[Change]) -> bool {
+        parted(cells, |it| self.is_beyond(it.extremes[usize::from(!self.is_more)])).is_some()
     }
 
     fn is_beyond(&self, ratio: f64) -> bool {

@@ -4,12 +4,14 @@ use super::{CELL_ALPHA, extremes};
 use crate::answer::{
     ALPHA, Figure, MOST_OUTAGE, fisher, gains_by_failures, most_in_time, same_choice,
 };
-use crate::group::{Group, Names};
+use crate::group::{Group, Names, achieved};
 use crate::measure::OF_EVENTS;
 use crate::number;
 use crate::trial::Cell;
 
 const HIDDEN: &str = "a closed loop hides what faults do to it; offer a `rate`";
+const OTHER_WORK: &str = "a run that does fewer operations breaks fewer promises; offer both the \
+    same `rate` for the same time";
 
 #[derive(Default)]
 pub(super) struct Sides {
@@ -25,8 +27,10 @@ pub(super) struct Sides {
 #[derive(Clone, Debug)]
 pub(super) struct Flattered {
     pub why: String,
-    /// The changes that the other cells show for sure: in one of them, or in all together.
+    /// The changes that are sure all the same: in one cell, or in the other ones together.
     pub other_ratios: Vec<f64>,
+    /// The other cells, if they have zeros, and so no ratio.
+    pub other_cells: Vec<Change>,
 }
 
 impl Flattered {
@@ -39,8 +43,28 @@ impl Flattered {
         let others = sides(&Vec::from_iter(others.copied()), names, figure).unwrap_or_default();
         let all = figure.compare(&others.after, &others.before).filter(|it| it.p() <= ALPHA);
         let each = others.by_cell(figure).0.into_iter().filter(|it| *it != 1.0);
-        Some(Flattered { why, other_ratios: each.chain(all.map(|it| it.ratio())).collect() })
+        let alpha = CELL_ALPHA / pairs.len() as f64;
+        let each = each.chain(pairs.iter().filter_map(|it| least_growth(figure, *it, alpha)));
+        let other_ratios = each.chain(all.map(|it| it.ratio())).collect();
+        let other_cells = if others.has_zeros() { others.cells(figure) } else { Vec::new() };
+        Some(Flattered { why, other_ratios, other_cells })
     }
+}
+
+/// How much a figure has surely grown, even if the earlier run's failures were its slowest requests,
+/// or if it had done as many operations.
+fn least_growth(figure: &Figure, (old, new): (&Group<'_>, &Group<'_>), alpha: f64) -> Option<f64> {
+    let at_worst = |trial| match figure {
+        Figure::Latency { kind, percentile } if !old.cell.mode.is_closed() => {
+            let percentile = percentile / (1.0 - figure.failures()?.of(trial)?);
+            let figure = Figure::Latency { kind: kind.clone(), percentile };
+            (percentile < 100.0).then_some(figure)?.of(trial)
+        }
+        _ => Some(figure.of(trial)? * other_work(figure, old, new)?.max(1.0)),
+    };
+    let before = old.trials.iter().copied().map(at_worst).collect::<Option<_>>()?;
+    let after = new.trials.iter().map(|it| figure.of(it)).collect::<Option<_>>()?;
+    Some(figure.compare(&[after], &[before])?.interval(alpha).0).filter(|least| *least > 1.0)
 }
 
 /// One cell in both runs.
@@ -174,6 +198,9 @@ pub(super) fn sides(
         if is_hidden(figure, new) {
             sides.too_few = Some(format!("{} is unsure: {HIDDEN}", figure.title()));
         }
+        if other_work(figure, old, new).is_some_and(|times| times < 1.0) {
+            sides.too_few = Some(format!("{} is unsure: {OTHER_WORK}", figure.title()));
+        }
         if !before.is_empty() && !after.is_empty() && (has_some(old) || has_some(new) || all_count)
         {
             sides.names.push(format!("{}, {}", names.line(new.cell), names.load(new.cell)));
@@ -201,6 +228,18 @@ fn is_hidden(figure: &Figure, cell: &Group<'_>) -> bool {
     figure.is_hidden_in(&cell.trials) || cell.trials.iter().any(may_have_some)
 }
 
+/// How many times the operations the later run did, if both broke a promise, and if they are more
+/// than a tenth apart.
+fn other_work(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<f64> {
+    let work = |group: &Group<'_>| {
+        let rate = |it| if group.cell.mode.is_closed() { achieved(it) } else { 1.0 };
+        let has_some = || group.all.iter().any(|it| figure.of(it) > Some(0.0));
+        (figure.counts_violations() && has_some())
+            .then(|| mean(group.all.iter().map(|it| rate(it) * it.measured_s)))
+    };
+    Some(work(new)? / work(old)?).filter(|times| !(0.9..=1.1).contains(times))
+}
+
 /// Why the earlier run may only seem to have been better.
 fn flattered(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<&'static str> {
     // A broken promise is no price to pay for serving more.
@@ -211,6 +250,8 @@ fn flattered(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<&'stat
     };
     if is_hidden(figure, old) {
         Some(HIDDEN)
+    } else if other_work(figure, old, new) > Some(1.0) {
+        Some(OTHER_WORK)
     } else if matches!(figure, Figure::Latency { .. }) && has_fallen(Figure::Outage, MOST_OUTAGE) {
         Some("the earlier run stalled more, which a closed loop hides")
     } else {
