@@ -1,7 +1,7 @@
 //! Whose data this is: a small file in the data folder.
 //!
 //! ```text
-//!   {"format":2,"id":1,"incarnation":1763683200,"actor":1311768467463790320,"layout":{…}}
+//!   {"format":3,"id":1,"incarnation":1763683200,"actor":1311768467463790320,"layout":{…}}
 //! ```
 //!
 //! # Invariants
@@ -17,6 +17,10 @@
 //!   configuration, for instance, some keys would be looked for where nobody has stored them.
 //! * Members change while the cluster runs. The members of the latest epoch that this node knows
 //!   are kept here before it acts by them, and count for more than those in its configuration.
+
+mod error;
+
+pub use error::IdentityError;
 
 use super::layout::Layout;
 use parking_lot::Mutex;
@@ -41,8 +45,8 @@ const LOCK: &str = "identity.lock";
 const STARTS: usize = 1_000;
 
 /// Of everything in the folder. It grows whenever an older version could misread the data. Files
-/// without a number are of format 1.
-const FORMAT: u32 = 2;
+/// without a number are of format 1. Format 2 differs only in how it placed keys.
+const FORMAT: u32 = 3;
 
 /// A stored incarnation this far ahead of the clock is a mistake: peers ignore such a node.
 const YEAR_S: u64 = 366 * 24 * 3600;
@@ -83,69 +87,6 @@ struct AnyFormat {
 
 fn first_format() -> u32 {
     1
-}
-
-#[derive(Debug, thiserror::Error)]
-pub enum IdentityError {
-    #[error("{path}: {source}")]
-    Io { path: String, source: io::Error },
-    #[error("{path}: another process uses this data folder")]
-    InUse { path: String },
-    #[error("{path}: the data is of {of}, and this folder of another node or of other settings")]
-    OtherSnapshot { path: String, of: NodeId },
-    #[error("{path}: this is the folder of an engine; a node has these files in `{ENGINE}` below")]
-    IsEngine { path: String },
-    #[error(
-        "{path}: the data folder belongs to node {found}, not to {expected}; correct `id` or `data`"
-    )]
-    OtherNode { path: String, found: NodeId, expected: NodeId },
-    #[error(
-        "{path}: the data is of format {found}, and this version of quorate reads format {FORMAT}; \
-         use the version that wrote it, or move the folder away to start this node empty"
-    )]
-    OtherFormat { path: String, found: u32 },
-    #[error(
-        "{path}: this data was written with other settings: {changes}; keys would be looked for \
-         where they are not. Change the settings back; addresses, timing and limits may change. To \
-         keep the new ones, start all nodes with empty folders and write the data again"
-    )]
-    OtherLayout { path: String, changes: String },
-    #[error(
-        "{path}: `members` was {was} and is {is}, but it only names the nodes of a new cluster: \
-         change it back. To add a node, run `quorate cluster join`; to remove one, run \
-         `quorate cluster leave`. If this node was to join, but was started without `join` before, \
-         move its folder away"
-    )]
-    OtherMembers { path: String, was: String, is: String },
-    #[error(
-        "{path}: the cluster of this data knows {id} at {was}, but `members` says {is}. To change \
-         addresses, name all of {all} under `members`, without `join`, in the file of every node. \
-         A restored copy must name no address of a cluster that runs: it would take that node out"
-    )]
-    OtherAddress { path: String, id: NodeId, was: String, is: String, all: String },
-    #[error(
-        "{path}: {id} has left the cluster, and its id is not used again; give the node another \
-         `id` and `data`, and start it with `join`"
-    )]
-    HasLeft { path: String, id: NodeId },
-    #[error(
-        "{path}: there is data, but no {FILE} that says whose it is; restore that file, or move \
-         the whole folder away to start this node empty"
-    )]
-    Missing { path: String },
-    #[error(
-        "{path}: not an identity ({what}); restore it, or move the whole data folder away to start \
-         this node empty"
-    )]
-    Damaged { path: String, what: String },
-    #[error(
-        "{path}: `incarnation` is {incarnation}, over a year ahead of the clock ({wall_s} seconds \
-         since 1970); correct the clock, or if it was wrong at an earlier start, put its present \
-         reading in the place of that number; the data is not affected"
-    )]
-    AheadOfTime { path: String, incarnation: u64, wall_s: u64 },
-    #[error("{path}: holds the {FILE} of an earlier start of this node; allowed: a new folder")]
-    Older { path: String },
 }
 
 /// A locked data folder. The lock ends with this value, or with the process.
@@ -457,7 +398,7 @@ fn read(path: &Path, wall_s: u64) -> Result<Option<Stored>, IdentityError> {
     let damaged = |what: String| IdentityError::Damaged { path: path.display().to_string(), what };
     let malformed = |error: serde_json::Error| damaged(error.to_string());
     let found = serde_json::from_slice::<AnyFormat>(&bytes).map_err(malformed)?.format;
-    if found != FORMAT {
+    if !(2..=FORMAT).contains(&found) {
         return Err(IdentityError::OtherFormat { path: path.display().to_string(), found });
     }
     let stored: Stored = serde_json::from_slice(&bytes).map_err(malformed)?;
@@ -465,6 +406,11 @@ fn read(path: &Path, wall_s: u64) -> Result<Option<Stored>, IdentityError> {
     // Earlier versions wrote none.
     if fields.get(CHECKSUM).is_some_and(|written| *written != checksum(&fields)) {
         return Err(damaged("it does not match its checksum".to_string()));
+    }
+    let later = || stored.members.iter().flat_map(|it| it.next.iter().chain([&it.members]));
+    let moves = |members: &Vec<_>| stored.layout.was_placed_otherwise(members);
+    if found == 2 && (moves(&stored.layout.members) || later().any(moves)) {
+        return Err(IdentityError::OtherPlacement { path: path.display().to_string() });
     }
     if stored.incarnation > wall_s.saturating_add(YEAR_S) {
         let (path, incarnation) = (path.display().to_string(), stored.incarnation);
@@ -511,6 +457,19 @@ mod tests {
 
     fn start(folder: &Path, wall_s: u64) -> Boot {
         Identity::claim(folder, NodeId(1), layout(3), wall_s).unwrap().boot()
+    }
+
+    #[test]
+    fn data_of_format_2_is_refused_only_if_its_keys_would_move() {
+        for (rack, is_taken) in [("", true), ("a", false)] {
+            let (folder, mut layout) = (tempfile::tempdir().unwrap(), layout(5));
+            layout.members[0].data_center = "far".to_string();
+            layout.members[1].rack = rack.to_string();
+            let claim = || Identity::claim(folder.path(), NodeId(1), layout.clone(), 1);
+            let stored = claim().unwrap().stored.lock().clone();
+            Stored { format: 2, ..stored }.write(folder.path()).unwrap();
+            assert_eq!(claim().is_ok(), is_taken);
+        }
     }
 
     #[test]
@@ -649,7 +608,7 @@ mod tests {
         }
         let old = claim(r#"{"id":1,"incarnation":7,"actor":1}"#).to_string();
         assert!(
-            old.contains("is of format 1, and this version of quorate reads format 2"),
+            old.contains("is of format 1, and this version of quorate reads format 3"),
             "{old}"
         );
         let ahead = claim(&good.replace(":1000,", ":99999999999,"));

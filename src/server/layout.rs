@@ -12,6 +12,7 @@ use quorate_config::NodeConfig;
 use quorate_protocol::keeps_copies;
 use quorate_strategies::{Choice, Conflict, Member, Partitioning, Topology};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use xxhash_rust::xxh3::xxh3_64;
 
 /// The settings that decide on which nodes a key lies, and how its records are read.
@@ -43,6 +44,14 @@ impl Layout {
             keeps_copies: keeps_copies(&cluster.replication, &cluster.strategies.handoff),
             members: Topology::new(1, members).members,
         }
+    }
+
+    /// Whether data of format 2 may lie on other ones of these members. It was spread over racks,
+    /// whatever their data centres.
+    pub fn was_placed_otherwise(&self, members: &[Member]) -> bool {
+        let centres = BTreeSet::from_iter(members.iter().map(|it| &it.data_center)).len();
+        let racks = BTreeSet::from_iter(members.iter().map(|it| (&it.data_center, &it.rack))).len();
+        centres > 1 && (racks > centres || self.replicas > centres + 1)
     }
 
     pub fn describe_members(&self) -> String {
@@ -96,8 +105,10 @@ pub fn fingerprint(config: &NodeConfig) -> u64 {
     let mut addresses: Vec<_> =
         config.members.iter().map(|member| (member.id, member.grpc.to_string())).collect();
     addresses.sort();
-    let json = serde_json::to_vec(&(Layout::of(config), addresses));
+    let layout = Layout::of(config);
+    let json = serde_json::to_vec(&(&layout, addresses));
     xxh3_64(&json.expect("plain data with string keys is JSON"))
+        ^ u64::from(layout.was_placed_otherwise(&layout.members))
 }
 
 #[cfg(test)]

@@ -168,9 +168,9 @@ fn owners(
             first = joiner;
         } else if held.len() == width
             && held.last().is_some_and(|(last, _)| score >= *last)
-            && (racks.is_single() || !racks.adds_rack(joiner, held.iter().map(|(_, owner)| *owner)))
+            && (racks.is_single() || !racks.improves(joiner, &list))
         {
-            // This member has a worse score than all owners, and adds no new rack.
+            // This member has a worse score than all owners, and does not spread them better.
             continue;
         }
         let place = held.partition_point(|(other, _)| *other <= score);

@@ -41,6 +41,18 @@ fn racks<'a>(members: impl Iterator<Item = &'a Member>) -> usize {
     members.map(|member| &member.rack).collect::<BTreeSet<_>>().len()
 }
 
+#[test]
+fn racks_do_not_keep_owners_from_spreading_over_data_centres() {
+    let mut topology = Topology::first(9, 3);
+    topology.members.iter_mut().for_each(|member| member.rack = member.id.to_string());
+    for ((name, partitioner), each) in subjects().into_iter().zip([1, 2].into_iter().cycle()) {
+        for (_, owners) in partitioner.place(&topology, 3 * each).ranges() {
+            let count = |centre| owners.iter().filter(|id| (id.0 - 1) / 3 == centre).count();
+            assert_eq!([0, 1, 2].map(count), [each; 3], "{name}");
+        }
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(8))]
 

@@ -11,15 +11,16 @@
 //!
 //! # Invariants (tested for every strategy in `laws.rs`)
 //!
-//! * A range has `min(N, members)` different owners. They are in different racks if there are
-//!   enough racks.
+//! * A range has `min(N, members)` different owners. They are spread as evenly as can be over the
+//!   data centres, and within each over different racks.
 //! * The same topology always gives the same placement, on every node.
 //! * When a node joins, only that node gains ranges. No range moves from one old member to another.
 //!
 //! # Caveats
 //!
-//! * Two racks with the same name in different data centres count as different racks. Apart from
-//!   that, data centres have no effect. It is not possible to ask for a number of replicas in each.
+//! * Two racks with the same name in different data centres count as different racks.
+//! * Each data centre gets an equal share of the replicas, however few nodes it has. It is not
+//!   possible to ask for a number of replicas in each.
 //! * All keys are assumed to get the same load. Ranges with much load are not split.
 //! * Under `hash_slots`, the last invariant holds only if each node that joins has a higher id than
 //!   all members.

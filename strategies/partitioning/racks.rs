@@ -1,83 +1,98 @@
-//! Distributes the owners of a key over different racks. All partitioners use this.
+//! Distributes the owners of a key evenly over the data centres, and within them over different
+//! racks. All partitioners use this.
 
 use crate::Member;
+use std::collections::BTreeMap;
 
-/// The rack of each member. Racks in different data centres are different, even if they have the
+/// Where each member is. Racks in different data centres are different, even if they have the
 /// same name.
 pub(super) struct Racks {
     /// The number of the rack of each member, in the order of the topology.
-    rack_of: Vec<u32>,
-    count: usize,
+    rack_of: Vec<usize>,
+    racks: Vec<Rack>,
+}
+
+struct Rack {
+    data_center: usize,
+    members: usize,
+}
+
+/// What speaks against one more owner in some rack. The least is the best.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Crowding {
+    owners_in_data_center: usize,
+    rack_has_owner: bool,
 }
 
 impl Racks {
     pub(super) fn new(members: &[Member]) -> Self {
-        let name = |member: &Member| (member.data_center.clone(), member.rack.clone());
-        let mut names = members.iter().map(name).collect::<Vec<_>>();
-        names.sort_unstable();
-        names.dedup();
-        let number = |member| names.binary_search(&name(member)).expect("every name is listed");
-        let rack_of = members.iter().map(|member| number(member) as u32).collect();
-        Racks { rack_of, count: names.len() }
+        let (mut data_centers, mut numbers) = (BTreeMap::new(), BTreeMap::new());
+        let (mut rack_of, mut racks) = (Vec::new(), Vec::new());
+        for member in members {
+            let next = data_centers.len();
+            let data_center = *data_centers.entry(&member.data_center).or_insert(next);
+            let rack = *numbers.entry((data_center, &member.rack)).or_insert_with(|| {
+                racks.push(Rack { data_center, members: 0 });
+                racks.len() - 1
+            });
+            racks[rack].members += 1;
+            rack_of.push(rack);
+        }
+        Racks { rack_of, racks }
     }
 
     /// Whether all members are in one rack, so that there is nothing to spread.
     pub(super) fn is_single(&self) -> bool {
-        self.count == 1
+        self.racks.len() == 1
     }
 
-    /// Whether `member` should replace one of `owners`: two of them are in the same rack, and
-    /// `member` is in a new one.
-    pub(super) fn adds_rack(&self, member: usize, owners: impl Iterator<Item = usize>) -> bool {
-        let mut met = Vec::new();
-        let mut shared = false;
-        for owner in owners {
-            shared |= met.contains(&self.rack_of[owner]);
-            met.push(self.rack_of[owner]);
-        }
-        shared && !met.contains(&self.rack_of[member])
+    /// Whether `owners` would be spread better if `member` replaced one of them.
+    pub(super) fn improves(&self, member: usize, owners: &[usize]) -> bool {
+        owners.iter().any(|owner| {
+            let others = || owners.iter().filter(|other| *other != owner);
+            let crowding = |of: usize| self.crowding(self.rack_of[of], others());
+            crowding(member) < crowding(*owner)
+        })
     }
 
-    /// Chooses `width` members from `candidates`. First come the first member of each rack, and
-    /// then the others, both in their order.
+    /// Chooses `width` members from `candidates`: each time the first of the least crowded ones.
     ///
     /// If a new candidate is added, the result may change only by this candidate. So when a node
     /// joins, ranges move only to this node.
     pub(super) fn spread(
         &self,
-        candidates: impl IntoIterator<Item = usize>,
+        candidates: impl IntoIterator<Item = usize> + Clone,
         width: usize,
     ) -> Vec<usize> {
         let mut chosen = Vec::with_capacity(width);
-        let mut racks_met = Vec::with_capacity(width);
-        let mut left_out = Vec::new();
-        for member in candidates {
-            if chosen.len() == width {
-                break;
-            }
-            if chosen.contains(&member) || left_out.contains(&member) {
-                continue;
-            }
-            if racks_met.len() == self.count {
-                chosen.push(member);
-            } else if !racks_met.contains(&self.rack_of[member]) {
-                racks_met.push(self.rack_of[member]);
-                chosen.push(member);
-            } else if left_out.len() < width {
-                left_out.push(member);
-            }
-            if racks_met.len() == self.count {
-                fill(&mut chosen, &mut left_out, width);
-            }
+        while chosen.len() < width {
+            let left = || candidates.clone().into_iter().filter(|it| !chosen.contains(it));
+            let crowding = |member: &usize| self.crowding(self.rack_of[*member], chosen.iter());
+            // Knowing the best that can come saves a walk around the whole ring.
+            let least = self.least_crowding(&chosen);
+            let best = left().find(|it| Some(crowding(it)) == least);
+            let Some(best) = best.or_else(|| left().min_by_key(crowding)) else { break };
+            chosen.push(best);
         }
-        fill(&mut chosen, &mut left_out, width);
         chosen
     }
-}
 
-fn fill(chosen: &mut Vec<usize>, left_out: &mut Vec<usize>, width: usize) {
-    let room = width - chosen.len();
-    chosen.extend(left_out.drain(..).take(room));
+    /// Of the racks that have a member who is no owner.
+    fn least_crowding(&self, owners: &[usize]) -> Option<Crowding> {
+        let taken = |rack: usize| owners.iter().filter(|it| self.rack_of[**it] == rack).count();
+        let open = (0..self.racks.len()).filter(|rack| taken(*rack) < self.racks[*rack].members);
+        open.map(|rack| self.crowding(rack, owners.iter())).min()
+    }
+
+    fn crowding<'a>(&self, rack: usize, owners: impl Iterator<Item = &'a usize>) -> Crowding {
+        let mut found = Crowding::default();
+        for other in owners.map(|owner| self.rack_of[*owner]) {
+            let is_near = self.racks[other].data_center == self.racks[rack].data_center;
+            found.owners_in_data_center += usize::from(is_near);
+            found.rack_has_owner |= other == rack;
+        }
+        found
+    }
 }
 
 #[cfg(test)]
@@ -106,6 +121,28 @@ mod tests {
         let racks = racks(&["a", "a", "b", "a", "c"]);
         assert_eq!(racks.spread([3, 1, 0, 1], 3), [3, 1, 0]);
         assert_eq!(racks.spread([3, 1], 1), [3]);
+    }
+
+    #[test]
+    fn data_centres_come_before_racks_and_a_join_displaces_one_owner_at_most() {
+        // Every way to put six members into two racks in each of three data centres.
+        for places in 0..6_u64.pow(6) {
+            let place = |member: usize| places / 6_u64.pow(member as u32) % 6;
+            let members = [0, 1, 2, 3, 4, 5].map(|member| Member {
+                data_center: (place(member) / 2).to_string(),
+                rack: (place(member) % 2).to_string(),
+                ..Member::new(NodeId(member as u64))
+            });
+            let (racks, width) = (Racks::new(&members), 2 + places as usize % 3);
+            let owners = racks.spread(0..6, width);
+            let near = |of| owners.iter().filter(|it| place(**it) / 2 == place(of) / 2).count();
+            for member in 0..6 {
+                let is_even = owners.iter().all(|owner| near(*owner) <= near(member) + 1);
+                assert!(is_even || owners.contains(&member), "{members:?}: {owners:?}");
+                let before = racks.spread((0..6).filter(|it| *it != member), width);
+                assert!(owners.iter().all(|it| *it == member || before.contains(it)), "{places}");
+            }
+        }
     }
 
     #[test]
