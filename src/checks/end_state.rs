@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 /// No acknowledged write is missing at the end.
 pub fn durability(operations: &[Operation], settings: &Settings) -> Finding {
     let settled_us = settled_us(operations, settings);
-    let finding = durable(operations, settled_us);
+    let finding = durable(operations, settings.keeps_siblings, settled_us);
     // A copy that was not read may have it.
     if operations.iter().any(is_unread) {
         let undecided = finding.undecided + finding.broken;
@@ -29,7 +29,9 @@ pub fn durability(operations: &[Operation], settings: &Settings) -> Finding {
     let is_late = late_us(operations, settings).is_some() && finding.broken == 0;
     let done = operations.iter().filter(|operation| operation.outcome == Outcome::Done);
     let last_us = done.map(|operation| operation.invoked_us).max().filter(|_| is_late);
-    let gone = last_us.map_or(0, |us| durable(operations, us - 1).broken).min(finding.kept);
+    let gone = last_us
+        .map_or(0, |us| durable(operations, settings.keeps_siblings, us - 1).broken)
+        .min(finding.kept);
     Finding { kept: finding.kept - gone, undecided: finding.undecided + gone, ..finding }
 }
 
@@ -46,8 +48,8 @@ fn is_unread(operation: &Operation) -> bool {
     operation.client == LAST_READER && operation.outcome != Outcome::Done
 }
 
-fn durable(operations: &[Operation], settled_us: u64) -> Finding {
-    let Some(register) = Register::new(operations) else {
+fn durable(operations: &[Operation], keeps_siblings: bool, settled_us: u64) -> Finding {
+    let Some(register) = Register::new(operations, keeps_siblings) else {
         return counter(operations, settled_us);
     };
     let mut finding = Finding::default();
@@ -60,7 +62,7 @@ fn durable(operations: &[Operation], settled_us: u64) -> Finding {
         return finding;
     };
     let latest_us = writes().map(|(_, write)| write.invoked_us).max().unwrap_or_default();
-    let key = Key::new(operations, settled_us);
+    let key = Key::new(operations, keeps_siblings, settled_us);
     for (place, write) in writes() {
         // Otherwise a newer write had replaced it, and only that one can be lost.
         let is_last = write.ended_us >= latest_us;

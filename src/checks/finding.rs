@@ -11,11 +11,13 @@ pub struct Settings {
     /// Reads show the end state if they began after this, and after the last write of their key.
     /// A history with reads of [`crate::LAST_READER`] says so itself.
     pub settled_us: u64,
+    /// The store keeps concurrent writes side by side. A history that shows some says so itself.
+    pub keeps_siblings: bool,
 }
 
 impl Default for Settings {
     fn default() -> Self {
-        Settings { budget: 1_000_000, settled_us: 0 }
+        Settings { budget: 1_000_000, settled_us: 0, keeps_siblings: false }
     }
 }
 

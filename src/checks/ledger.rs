@@ -113,7 +113,8 @@ pub struct Ledger {
 
 /// Follows every acknowledged write of a history to its end.
 pub fn ledger(history: &History) -> Ledger {
-    let settings = Settings { settled_us: history.settled_us(), ..Settings::default() };
+    let (settled_us, keeps_siblings) = (history.settled_us(), history.has_siblings);
+    let settings = Settings { settled_us, keeps_siblings, ..Settings::default() };
     let of_key = |operations: &[Operation]| of_key(operations, &settings);
     history.keys().map(of_key).reduce(Ledger::default, Ledger::and)
 }
@@ -124,7 +125,7 @@ fn of_key(operations: &[Operation], settings: &Settings) -> Ledger {
         return Ledger { writes: of_counter(operations, settled_us), ..Ledger::default() };
     }
     let mut ledger = Ledger::default();
-    let key = Key::new(operations, settled_us);
+    let key = Key::new(operations, settings.keeps_siblings, settled_us);
     for (place, write) in operations.iter().enumerate() {
         let Some(fate) = key.fate(place) else { continue };
         *ledger.writes.entry(fate).or_default() += 1;
@@ -185,6 +186,8 @@ pub(crate) struct Key<'a> {
     deletes_until_us: u64,
     /// A store that keeps siblings lets no update replace what it had not seen.
     has_siblings: bool,
+    /// Some key had siblings, so this one may have had some that nobody has read.
+    keeps_siblings: bool,
     /// What each read-modify-write had read.
     origins: BTreeMap<usize, Answer>,
     /// All answers, in the order of their invocation.
@@ -194,7 +197,7 @@ pub(crate) struct Key<'a> {
 }
 
 impl<'a> Key<'a> {
-    pub fn new(operations: &'a [Operation], settled_us: u64) -> Key<'a> {
+    pub fn new(operations: &'a [Operation], keeps_siblings: bool, settled_us: u64) -> Key<'a> {
         let contents = Contents::new(operations);
         let mut key = Key {
             read_us: vec![u64::MAX; contents.len()],
@@ -205,6 +208,7 @@ impl<'a> Key<'a> {
             blind_until_us: 0,
             deletes_until_us: 0,
             has_siblings: operations.iter().any(|it| matches!(it.action, Action::Sibling(_))),
+            keeps_siblings,
             origins: BTreeMap::new(),
             answers: Vec::new(),
             last: 0,
@@ -331,13 +335,20 @@ impl<'a> Key<'a> {
         let Operation { invoked_us: began_us, client, .. } = self.operations[place];
         let last = self.answers[self.last..].iter().cloned();
         let shown = last.flat_map(|answer| &self.contents.found[answer]);
-        let mut writers = shown.filter(|it| **it != NONE).flat_map(|it| self.contents.writers(*it));
+        let writers = shown.filter(|it| **it != NONE).flat_map(|it| self.contents.writers(*it));
         // A write without an answer may take effect at any later time.
         let is_open = |it: &Operation| {
             let touches = it.ended_us == began_us && it.client != client;
             it.ended_us > began_us || touches || it.outcome == Outcome::Unknown
         };
-        writers.any(|it| *it != NONE && is_open(&self.operations[*it as usize]))
+        // A delete may have missed the older sibling, and removed this one.
+        let may_be_deleted = self.keeps_siblings && self.operations[place].action != Action::Delete;
+        let was_missed = |older: &Operation| {
+            let mut early = self.operations.iter().take_while(|it| it.invoked_us <= older.ended_us);
+            early.any(|it| it.action == Action::Delete && it.writes() && it.ended_us >= began_us)
+        };
+        let mut writers = writers.filter_map(|it| self.operations.get(*it as usize));
+        writers.any(|it| is_open(it) || may_be_deleted && was_missed(it))
     }
 
     /// Whether somebody saw a content gone after one of these writes had deleted it.

@@ -32,11 +32,13 @@ pub struct Register<'a> {
     pub contents: Contents,
     /// For each write of a content the latest end up to there.
     latest_end: Vec<Option<u64>>,
+    /// In a store that keeps siblings: when each delete began, and the latest end up to there.
+    deletes: Vec<(u64, u64)>,
 }
 
 impl<'a> Register<'a> {
     /// None for counters and values that are appended to.
-    pub fn new(operations: &'a [Operation]) -> Option<Register<'a>> {
+    pub fn new(operations: &'a [Operation], keeps_siblings: bool) -> Option<Register<'a>> {
         if operations.iter().any(Operation::accumulates) {
             return None;
         }
@@ -52,7 +54,13 @@ impl<'a> Register<'a> {
                 Some(*latest)
             }));
         }
-        Some(Register { operations, contents, latest_end })
+        let is_delete = |it: &&Operation| keeps_siblings && it.action == Action::Delete;
+        let deletes = operations.iter().filter(is_delete).filter(|it| it.writes());
+        let deletes = deletes.scan(0, |latest, delete| {
+            *latest = delete.ended_us.max(*latest);
+            Some((delete.invoked_us, *latest))
+        });
+        Some(Register { operations, contents, latest_end, deletes: deletes.collect() })
     }
 
     /// All reads with an answer, in the order of their invocation.
@@ -71,7 +79,13 @@ impl<'a> Register<'a> {
         let shown = self.contents.found[first..first + answer.len()].iter();
         let shown = shown.map(|content| (self.span(*content, answer[0].ended_us), *content));
         let (span, content) = shown.max_by_key(|(span, content)| (span.ended, *content))?;
-        let has_siblings = answer.len() > 1;
+        // A delete that began too early to see this value may have removed newer ones. It is like a
+        // sibling that no read shows.
+        let until = span.ended.min(Some(answer[0].ended_us));
+        let early = &self.deletes[..self.deletes.partition_point(|it| Some(it.0) <= until)];
+        let ended = early.last().map(|it| it.1).max(span.ended);
+        let has_siblings = answer.len() > 1 || ended != span.ended;
+        let span = Span { ended, ..span };
         Some(Read { place: first, operation: &answer[0], span, content, has_siblings })
     }
 

@@ -145,7 +145,7 @@ fn judge(
     rule: Rule,
 ) -> Finding {
     let mut finding = Finding::default();
-    let Some(register) = Register::new(operations) else { return finding };
+    let Some(register) = Register::new(operations, settings.keeps_siblings) else { return finding };
     let mut known =
         Known { register: &register, sessions: BTreeMap::new(), readers: BTreeMap::new() };
     let reads: Vec<Read> = register.reads().collect();

@@ -40,8 +40,10 @@ pub struct Reads {
 }
 
 /// Checks that no read is stale.
-pub fn check(operations: &[Operation], _: &Settings) -> Finding {
-    let Some(register) = Register::new(operations) else { return Finding::default() };
+pub fn check(operations: &[Operation], settings: &Settings) -> Finding {
+    let Some(register) = Register::new(operations, settings.keeps_siblings) else {
+        return Finding::default();
+    };
     let writes = Writes::new(operations);
     let mut finding = Finding::default();
     for read in register.reads() {
@@ -63,7 +65,7 @@ pub fn check(operations: &[Operation], _: &Settings) -> Finding {
 pub fn measure(history: &History, within_us: Range<u64>) -> Reads {
     let of_key = |operations: &[Operation]| {
         let mut reads = Reads::default();
-        let Some(register) = Register::new(operations) else {
+        let Some(register) = Register::new(operations, history.has_siblings) else {
             return of_counter(operations, &within_us);
         };
         let writes = Writes::new(operations);

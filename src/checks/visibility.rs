@@ -26,14 +26,14 @@ pub struct Seen {
 /// The reads that began within some time and followed a write of their key, by the time since then.
 /// What was loaded before the history is none.
 pub fn measure(history: &History, within_us: Range<u64>) -> Vec<Seen> {
-    let of_key = |operations| of_key(operations, &within_us);
+    let of_key = |operations| of_key(operations, history.has_siblings, &within_us);
     let mut all: Vec<Seen> = history.keys().flat_map_iter(of_key).collect();
     all.par_sort_unstable();
     all
 }
 
-fn of_key(operations: &[Operation], within_us: &Range<u64>) -> Vec<Seen> {
-    let Some(register) = Register::new(operations) else { return Vec::new() };
+fn of_key(operations: &[Operation], keeps_siblings: bool, within_us: &Range<u64>) -> Vec<Seen> {
+    let Some(register) = Register::new(operations, keeps_siblings) else { return Vec::new() };
     let is_done = |it: &&Operation| it.writes() && it.outcome == Outcome::Done && it.ended_us > 0;
     // In the order of their invocation: the last of them is the newest.
     let writes: Vec<&Operation> = operations.iter().filter(is_done).collect();

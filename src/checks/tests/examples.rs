@@ -97,6 +97,19 @@ fn of_siblings_the_newest_decides() {
 }
 
 #[test]
+fn a_delete_may_leave_the_older_sibling_only_if_it_began_too_early_to_see_it() {
+    let siblings = [read(1, 32, 33), done(Action::Sibling(Value(2)), 32, 33)];
+    let broken = |delete_us, seen: &[Operation]| {
+        let delete = done(Action::Delete, delete_us, 40).by(7);
+        let all = [&[write(1, 5, 10), write(2, 20, 30), delete, read(1, 50, 60)], seen].concat();
+        ["fresh_reads", "read_your_writes", "durability"].map(|name| counts(name, &all).1 > 0)
+    };
+    assert_eq!(broken(1, &siblings), [false; 3]);
+    assert_eq!(broken(11, &siblings), [true; 3]);
+    assert_eq!(broken(1, &[]), [true; 3], "a register has no older value left");
+}
+
+#[test]
 fn each_session_guarantee_is_broken_alone() {
     let guarantees =
         ["read_your_writes", "monotonic_reads", "monotonic_writes", "writes_follow_reads"];
