@@ -1059,3 +1059,22 @@ fn what_seldom_breaks_a_promise_does_not_beat_what_refuses_to() {
     ];
     ends(3, "ruled out for refusing stale updates", &lines);
 }
+
+#[test]
+fn a_rare_kind_of_write_does_not_rank_all_writes_but_can_miss_a_limit() {
+    let setup =
+        "network: {delay: exponential(5ms)}\nrepeats: 3\nmatrix:\n  quorum: [[2, 2], [3, 1]]
+  workload: [{field_count: 1, proportions: {update: 0.9, read_modify_write: 0.1}}]";
+    ends(0, "R=3 W=1 has the lowest write p50", &[OPEN, setup, "answer: {lowest: write.p50}"]);
+    ends(1, "wanted below 3", &[OPEN, setup, "expect: write.p50 < 3ms"]);
+}
+
+#[test]
+fn a_delete_that_removes_the_newer_sibling_makes_no_read_stale() {
+    let setup = "cluster: {nodes: 5, strategies: {conflict: vector_clock}}\nload: {rate: 2000}
+phases: {warm_up_s: 0, measure_s: 4}\nnetwork: {delay: exponential(10ms), ordered: false}
+measure: [promises]\nexpect: [stale_reads = 0, durability]\nmatrix:
+  workload: [{field_count: 1, proportions: {read: 0.5, update: 0.3, delete: 0.2}}]";
+    ends(0, "Passed", &[setup, "  quorum: [[3, 1]]"]);
+    ends(1, "stale reads", &[setup, "  quorum: [[1, 1]]"]);
+}

@@ -3,6 +3,7 @@
 use super::number;
 use super::trial::{Latencies, OperationResult, Target, Trial};
 use rayon::prelude::*;
+use std::borrow::Cow;
 
 /// Whether one kind of operation of one trial met its targets.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,6 +66,16 @@ pub(super) fn of_all(operation: &OperationResult, percentile: f64) -> f64 {
         of_acknowledged @ ..=100.000_000_1 => at(&operation.response, of_acknowledged),
         _ => f64::INFINITY,
     }
+}
+
+/// Microseconds at a percentile of the acknowledged operations that `wanted` names. None if some
+/// kind of them was never acknowledged.
+pub(super) fn of_kinds(trial: &Trial, wanted: &str, percentile: f64) -> Option<f64> {
+    let mut kinds = trial.operations.iter().filter(|all| is_kind(&all.kind, wanted));
+    kinds.clone().all(|kind| !kind.response.is_empty()).then_some(())?;
+    let mut all = Cow::Borrowed(&kinds.next()?.response);
+    kinds.try_for_each(|kind| all.to_mut().add(&kind.response)).ok()?;
+    Some(at(&all, percentile))
 }
 
 /// Microseconds at a percentile from 0 to 100; not a number when the histogram is empty.

@@ -242,7 +242,7 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
     if let Some(count) = trials.iter().find_map(|trial| limit.figure.left_out(trial)) {
         return format!("{} is unknown because of {}", limit.figure.title(), count.title());
     }
-    let values: Vec<f64> = trials.iter().filter_map(|trial| limit.figure.of(trial)).collect();
+    let values: Vec<f64> = trials.iter().filter_map(|trial| limit.of_acknowledged(trial)).collect();
     if let Some(hidden) = hidden_losses(&limit.figure, trials)
         && values.iter().all(|value| limit.allows(*value))
     {

@@ -69,8 +69,8 @@ fn failed(all: &OperationResult) -> f64 {
 /// One number of a trial.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Figure {
-    /// Response time at a percentile, in milliseconds. `write` stands for the slowest kind that
-    /// writes.
+    /// Response time at a percentile, in milliseconds. `write` stands for all writes together,
+    /// but a ceiling holds for each kind of them.
     Latency { kind: String, percentile: f64 },
     /// Acknowledged operations per second.
     Rate,
@@ -162,10 +162,7 @@ impl Figure {
     pub fn of(&self, trial: &Trial) -> Option<f64> {
         let value = match self {
             Figure::Latency { kind, percentile } => {
-                let at = |all: &OperationResult| verdict::at(&all.response, *percentile) / 1_000.0;
-                let kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
-                // Nothing is slower than a kind that was never acknowledged.
-                kinds.map(at).reduce(|a, b| if b > a || b.is_nan() { b } else { a })?
+                verdict::of_kinds(trial, kind, *percentile)? / 1_000.0
             }
             Figure::Rate if trial.cell.mode == Mode::Idle => return None,
             Figure::Rate => group::achieved(trial),

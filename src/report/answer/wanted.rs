@@ -347,9 +347,18 @@ impl Limit {
         }
     }
 
+    /// The same without the failed operations.
+    pub(super) fn of_acknowledged(&self, trial: &Trial) -> Option<f64> {
+        let of_all = self.figure.of(trial)?;
+        let Figure::Latency { kind, percentile } = &self.figure else { return Some(of_all) };
+        let kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
+        let ms = kinds.map(|all| verdict::at(&all.response, *percentile) / 1_000.0);
+        if self.allows(f64::MAX) { Some(of_all) } else { ms.reduce(f64::max) }
+    }
+
     /// Whether failures made a trial miss it.
     pub(super) fn fails_too_often(&self, trial: &Trial) -> bool {
-        let of_acknowledged = self.figure.of(trial).is_some_and(|value| self.allows(value));
+        let of_acknowledged = self.of_acknowledged(trial).is_some_and(|value| self.allows(value));
         self.seen(trial).is_some_and(|it| it == NEVER_MS || of_acknowledged && !self.allows(it))
     }
 

@@ -51,8 +51,8 @@ impl Flattered {
     }
 }
 
-/// How much a figure has surely grown, even if the earlier run's failures were its slowest requests,
-/// or if it had done as many operations.
+/// How much a figure has surely grown, even if the earlier run's failures were its slowest
+/// requests, or if it had done as many operations.
 fn least_growth(figure: &Figure, (old, new): (&Group<'_>, &Group<'_>), alpha: f64) -> Option<f64> {
     let at_worst = |trial| match figure {
         Figure::Latency { kind, percentile } if !old.cell.mode.is_closed() => {
