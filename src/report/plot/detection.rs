@@ -49,7 +49,7 @@ fn figure(run: &Run, sweeps: &[Sweep<'_, '_>]) -> Figure {
     }
     let x = Axis::fitting(&axis_name(&DETECTION_TIME_S.of(0.0, 0)), &times);
     let settings = group::distinct(sweeps.iter().map(|it| it.x.as_str())).join(" or ");
-    let heading = format!("to the lower left is better; beside each point: {settings}");
+    let heading = format!("to the lower left is better; labels: {settings}");
     let panel = Panel { y, limits, ..Panel::new(heading, x, series) };
     let name = "detection-time-by-mistakes".to_string();
     let figure = Figure::new(&run.info, name, "Detection time against mistake rate", vec![panel]);

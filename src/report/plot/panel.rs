@@ -178,19 +178,24 @@ impl Panel {
         }
     }
 
-    /// A label that would cover another one is left out.
+    /// A label that would meet another one, or a marker, is left out.
     fn label_points(&self, page: &mut Drawing, frame: Frame) {
         let mut taken: Vec<(Point, f64)> = Vec::new();
-        for point in self.series.iter().flat_map(|series| &series.points) {
+        let all =
+            self.series.iter().flat_map(|of| of.points.iter().map(|it| (it, of.style.colour)));
+        for (point, colour) in all.clone() {
             let Some(setting) = point.setting else { continue };
             let (x, y) = self.place(frame, point.x, point.y);
-            let text = Text::new(setting.to_string(), (x, y), 11.0, style::INK);
+            let text = Text::new(setting.to_string(), (x, y), 11.0, colour);
             let width = text.width();
             let at = ((x + 6.0).min(frame.right - width), (y - 11.0).max(frame.top + 7.0));
             let is_clear = |((x, y), wide): &(Point, f64)| {
                 (at.1 - y).abs() > 13.0 || at.0 > x + wide + 4.0 || *x > at.0 + width + 4.0
             };
-            if taken.iter().all(is_clear) {
+            let mut markers = all.clone().map(|(it, _)| self.place(frame, it.x, it.y));
+            let covers =
+                |(x, y): Point| (at.1 - y).abs() < 9.0 && x > at.0 - 4.0 && x < at.0 + width + 4.0;
+            if taken.iter().all(is_clear) && !markers.any(covers) {
                 taken.push((at, width));
                 labelled(page, Text { at, ..text });
             }
