@@ -11,7 +11,7 @@ pub struct Settings {
     /// Reads show the end state if they began after this, and after the last write of their key.
     /// A history with reads of [`crate::LAST_READER`] says so itself.
     pub settled_us: u64,
-    /// The store keeps concurrent writes side by side. A history that shows some says so itself.
+    /// For the judge of one key; [`crate::Check::judge`] takes it from the history.
     pub keeps_siblings: bool,
 }
 

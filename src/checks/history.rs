@@ -185,8 +185,8 @@ pub struct History {
     operations: Vec<Operation>,
     /// The last instant before the reads of [`LAST_READER`]. 0 if there are none.
     settled_us: u64,
-    /// Some read has returned several values.
-    pub(crate) has_siblings: bool,
+    /// The store keeps concurrent writes side by side. At first: some read has shown that.
+    pub keeps_siblings: bool,
 }
 
 impl History {
@@ -203,8 +203,8 @@ impl History {
         operations.par_sort_by_key(|it| (it.key, it.invoked_us, it.client));
         let last = operations.par_iter().filter(|it| it.client == LAST_READER);
         let settled_us = last.map(|it| it.invoked_us.saturating_sub(1)).min().unwrap_or_default();
-        let has_siblings = operations.iter().any(|it| matches!(it.action, Action::Sibling(_)));
-        Ok(History { operations, settled_us, has_siblings })
+        let keeps_siblings = operations.iter().any(|it| matches!(it.action, Action::Sibling(_)));
+        Ok(History { operations, settled_us, keeps_siblings })
     }
 
     pub fn operations(&self) -> &[Operation] {

@@ -113,7 +113,7 @@ pub struct Ledger {
 
 /// Follows every acknowledged write of a history to its end.
 pub fn ledger(history: &History) -> Ledger {
-    let (settled_us, keeps_siblings) = (history.settled_us(), history.has_siblings);
+    let (settled_us, keeps_siblings) = (history.settled_us(), history.keeps_siblings);
     let settings = Settings { settled_us, keeps_siblings, ..Settings::default() };
     let of_key = |operations: &[Operation]| of_key(operations, &settings);
     history.keys().map(of_key).reduce(Ledger::default, Ledger::and)
@@ -347,8 +347,13 @@ impl<'a> Key<'a> {
             let mut early = self.operations.iter().take_while(|it| it.invoked_us <= older.ended_us);
             early.any(|it| it.action == Action::Delete && it.writes() && it.ended_us >= began_us)
         };
-        let mut writers = writers.filter_map(|it| self.operations.get(*it as usize));
-        writers.any(|it| is_open(it) || may_be_deleted && was_missed(it))
+        let may_stay = |writer: usize| {
+            let heir = self.successors[self.contents.left[writer] as usize];
+            heir.is_none_or(|(heir, _)| self.operations[heir].outcome != Outcome::Done)
+        };
+        let mut writers =
+            writers.filter_map(|it| Some((*it as usize, self.operations.get(*it as usize)?)));
+        writers.any(|(at, it)| is_open(it) || may_be_deleted && may_stay(at) && was_missed(it))
     }
 
     /// Whether somebody saw a content gone after one of these writes had deleted it.

@@ -142,7 +142,7 @@ impl Check {
     /// Judges all keys of a history, in parallel.
     pub fn judge(&self, history: &History, settings: &Settings) -> Finding {
         let settled_us = settings.settled_us.max(history.settled_us());
-        let keeps_siblings = settings.keeps_siblings || history.has_siblings;
+        let keeps_siblings = history.keeps_siblings;
         let settings = Settings { settled_us, keeps_siblings, ..*settings };
         let writes = history.operations().iter().filter(|it| it.writes());
         let busy_us = writes.map(|it| it.invoked_us).max().filter(|_| settled_us == 0);

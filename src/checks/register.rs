@@ -5,7 +5,8 @@
 //! so.
 
 use crate::contents::{Contents, NONE};
-use crate::history::{Action, Operation, Outcome};
+use crate::history::{Action, Operation, Outcome, Value};
+use std::collections::BTreeMap;
 
 /// When a write took place. None is before the history, and `u64::MAX` perhaps still to come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,6 +35,8 @@ pub struct Register<'a> {
     latest_end: Vec<Option<u64>>,
     /// In a store that keeps siblings: when each delete began, and the latest end up to there.
     deletes: Vec<(u64, u64)>,
+    /// If there are such deletes: when an update that had read a value was first acknowledged.
+    replaced_us: BTreeMap<u32, u64>,
 }
 
 impl<'a> Register<'a> {
@@ -60,7 +63,10 @@ impl<'a> Register<'a> {
             *latest = delete.ended_us.max(*latest);
             Some((delete.invoked_us, *latest))
         });
-        Some(Register { operations, contents, latest_end, deletes: deletes.collect() })
+        let deletes: Vec<_> = deletes.collect();
+        let replaced_us =
+            if deletes.is_empty() { BTreeMap::new() } else { replaced(operations, &contents) };
+        Some(Register { operations, contents, latest_end, deletes, replaced_us })
     }
 
     /// All reads with an answer, in the order of their invocation.
@@ -83,7 +89,8 @@ impl<'a> Register<'a> {
         // sibling that no read shows.
         let until = span.ended.min(Some(answer[0].ended_us));
         let early = &self.deletes[..self.deletes.partition_point(|it| Some(it.0) <= until)];
-        let ended = early.last().map(|it| it.1).max(span.ended);
+        let may_stay = self.replaced_us.get(&content).is_none_or(|it| *it >= answer[0].invoked_us);
+        let ended = early.last().filter(|_| may_stay).map(|it| it.1).max(span.ended);
         let has_siblings = answer.len() > 1 || ended != span.ended;
         let span = Span { ended, ..span };
         Some(Read { place: first, operation: &answer[0], span, content, has_siblings })
@@ -123,4 +130,25 @@ impl<'a> Register<'a> {
             _ => None,
         }
     }
+}
+
+/// Of the values that were written once.
+fn replaced(operations: &[Operation], contents: &Contents) -> BTreeMap<u32, u64> {
+    let (mut last_reads, mut replaced) = (BTreeMap::new(), BTreeMap::new());
+    let all = operations.iter().zip(&contents.found);
+    for (it, found) in all.filter(|(it, _)| it.outcome == Outcome::Done) {
+        let read: &mut Vec<u32> = last_reads.entry(it.client).or_default();
+        match it.action {
+            Action::Read(Value::NOTHING) => read.clear(),
+            Action::Read(_) => *read = vec![*found],
+            Action::Sibling(_) => read.push(*found),
+            _ if it.is_update => {
+                for content in read.iter().filter(|it| contents.writers(**it).len() == 1) {
+                    replaced.entry(*content).or_insert(it.ended_us);
+                }
+            }
+            _ => {}
+        }
+    }
+    replaced
 }

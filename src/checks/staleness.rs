@@ -65,7 +65,7 @@ pub fn check(operations: &[Operation], settings: &Settings) -> Finding {
 pub fn measure(history: &History, within_us: Range<u64>) -> Reads {
     let of_key = |operations: &[Operation]| {
         let mut reads = Reads::default();
-        let Some(register) = Register::new(operations, history.has_siblings) else {
+        let Some(register) = Register::new(operations, history.keeps_siblings) else {
             return of_counter(operations, &within_us);
         };
         let writes = Writes::new(operations);

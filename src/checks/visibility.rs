@@ -26,7 +26,7 @@ pub struct Seen {
 /// The reads that began within some time and followed a write of their key, by the time since then.
 /// What was loaded before the history is none.
 pub fn measure(history: &History, within_us: Range<u64>) -> Vec<Seen> {
-    let of_key = |operations| of_key(operations, history.has_siblings, &within_us);
+    let of_key = |operations| of_key(operations, history.keeps_siblings, &within_us);
     let mut all: Vec<Seen> = history.keys().flat_map_iter(of_key).collect();
     all.par_sort_unstable();
     all

@@ -34,6 +34,9 @@ pub struct Args {
     /// What each key of a history of Jepsen holds at first, such as 0; otherwise nothing
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     initial: Option<String>,
+    /// The store keeps concurrent writes side by side, even if no read shows that
+    #[arg(long)]
+    siblings: bool,
     /// Configurations that the search for an order may visit, for each key
     #[arg(long, value_name = "NUMBER", default_value_t = Settings::default().budget)]
     budget: usize,
@@ -87,7 +90,8 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         anyhow::ensure!(!imported.is_table(), "{shown} is a table: {OWN_START}");
         imported.start_with(value);
     }
-    let history = History::new(std::mem::take(&mut imported.operations))?;
+    let mut history = History::new(std::mem::take(&mut imported.operations))?;
+    history.keeps_siblings |= args.siblings;
     let settings = Settings { budget: args.budget, ..Settings::default() };
     let has_ledger = args.promise.is_empty() && history.settled_us() > 0;
     let checks =

@@ -62,7 +62,11 @@ impl Default for Load {
 impl crate::matrix::Planned {
     /// Whether timestamps decide between concurrent writes.
     pub fn is_by_clocks(&self) -> bool {
-        self.cluster.strategies.conflict.name() != "vector_clock" && !self.counts()
+        !self.keeps_siblings() && !self.counts()
+    }
+
+    pub fn keeps_siblings(&self) -> bool {
+        self.cluster.strategies.conflict.name() == "vector_clock"
     }
 
     pub fn removes_records(&self) -> bool {

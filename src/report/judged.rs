@@ -22,6 +22,9 @@ pub struct Judged {
     /// stale; of counters, all increments.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub concurrent_updates: Option<u64>,
+    /// The operations of clients that were judged, with the warm-up; in a closed loop, those done.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub operations: Option<u64>,
     /// Why more writes may have been lost than the ledger has.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hidden: Option<Hidden>,

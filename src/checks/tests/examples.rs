@@ -46,6 +46,57 @@ fn an_update_is_lost_if_the_one_that_replaced_it_had_not_seen_it() {
 }
 
 #[test]
+fn a_write_that_timed_out_excuses_a_lost_update_only_where_a_read_shows_it() {
+    for (action, shown) in [(Action::Write(Value(4)), 4), (Action::Delete, 0)] {
+        let broken = |last| {
+            let operations = [
+                write(5, 0, 1),
+                Operation { outcome: Outcome::Unknown, ..done(action, 2, 3) },
+                read(5, 10, 20).by(1),
+                read(5, 12, 22).by(2),
+                write(6, 30, 40).by(1).updating(),
+                write(7, 32, 42).by(2).updating(),
+                read(last, 50, 51),
+            ];
+            find("no_lost_updates", &operations).broken
+        };
+        assert_eq!((broken(7), broken(shown)), (1, 0));
+    }
+}
+
+#[test]
+fn a_stale_read_before_a_delete_makes_no_update_lost() {
+    let operations = [
+        write(1, 0, 1),
+        read(1, 10, 11).by(1),
+        write(2, 20, 21).by(1).updating(),
+        read(1, 30, 31).by(2),
+        done(Action::Delete, 40, 41),
+        read(0, 50, 51),
+    ];
+    assert_eq!(counts("no_lost_updates", &operations), (1, 0, 0));
+}
+
+#[test]
+fn a_slow_delete_does_not_excuse_a_value_that_an_update_had_replaced() {
+    for is_update in [false, true] {
+        let mut history = History::new(vec![
+            done(Action::Delete, 0, 40).by(1),
+            write(5, 10, 11),
+            read(5, 20, 21),
+            Operation { is_update, ..write(6, 30, 31) },
+            read(5, 50, 51),
+        ])
+        .unwrap();
+        history.keeps_siblings = true;
+        for check in CHECKS.iter().filter(|it| ["durability", "fresh_reads"].contains(&it.name)) {
+            let found = check.judge(&history, &Settings::default());
+            assert_eq!(found.broken > 0, is_update, "{}", check.name);
+        }
+    }
+}
+
+#[test]
 fn an_update_that_was_read_and_then_deleted_is_not_lost() {
     let operations = [
         write(1, 0, 1),

@@ -60,10 +60,12 @@ pub fn judge(
     // Loading, the warm-up and the last reads alone keep every promise.
     let mut of_phase = operations.iter().filter(|it| it.invoked_us >= measured.phase_us.start);
     let has_served = of_phase.any(|it| it.outcome == Outcome::Done);
+    let work = work(&operations, planned.cell.mode.is_closed());
     operations.extend(last_reads);
     operations.extend(loaded(&operations, planned.records, planned.counts()));
     // Fails only if an operation ends before it begins, which the load's own clock rules out.
-    let Ok(history) = History::new(operations) else { return Judgement::default() };
+    let Ok(mut history) = History::new(operations) else { return Judgement::default() };
+    history.keeps_siblings |= planned.keeps_siblings();
     let mut judgement = Judgement::default();
     let is_absent = |kind: &&str| {
         has_kind(&planned.workload, &planned.load, kind)
@@ -97,11 +99,19 @@ pub fn judge(
         let chances =
             history.keys().map(|it| concurrent_updates(it, &measured.phase_us, &stale_us));
         judgement.judged.concurrent_updates = Some(chances.sum());
+        judgement.judged.operations = Some(work);
         judgement.measures.retain(|it| has_served || it.value > 0.0);
         // Writing to memory cannot fail.
         judgement.judged.history = pack(history.operations()).unwrap_or_default();
     }
     judgement
+}
+
+/// How many operations could break a promise. A read-modify-write is one.
+fn work(operations: &[Operation], is_closed: bool) -> u64 {
+    let whole =
+        operations.iter().filter(|it| !it.is_update && !matches!(it.action, Action::Sibling(_)));
+    whole.filter(|it| !is_closed || it.outcome == Outcome::Done).count() as u64
 }
 
 impl Judgement {
