@@ -45,7 +45,7 @@ use bytes::Bytes;
 use change::make_change;
 use damage::Damage;
 use latch::{Job, Latch, Work};
-use quorate_api::{KeyRequest, Message, Refused, RequestId};
+use quorate_api::{KeyRequest, Message, Refused, RequestId, room};
 use quorate_strategies::KeyHash;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
@@ -56,8 +56,9 @@ pub(super) struct Replica {
     loads: Table<Load>,
     saves: Saves,
     damage: Damage,
-    /// Changes that wait in latches until the record is loaded.
+    /// Changes that wait in latches until the record is loaded, and the bytes that they bring.
     queued: usize,
+    queued_bytes: usize,
     /// The most loads, saves and queued changes. Further requests are refused as "overloaded".
     limit: usize,
     /// Set after a save has failed. Other replicas may have the version that could not be saved
@@ -71,6 +72,9 @@ pub(super) struct Replica {
 /// The request id of records that this node has fetched from other owners. Requests of coordinators
 /// have greater ids.
 pub const RESTORED: RequestId = 1;
+
+/// The most that changes may bring while they wait for their records.
+const QUEUED_BYTES: usize = 128 << 20;
 
 /// Why a record is being loaded.
 enum Load {
@@ -159,6 +163,7 @@ impl Replica {
             },
             damage: Damage::new(sequence),
             queued: 0,
+            queued_bytes: 0,
             limit: in_flight_each.saturating_mul(coordinators).min(quorate_config::IN_FLIGHT_MAX),
             read_only: false,
             space: Space::Enough,
@@ -314,6 +319,10 @@ impl Replica {
 
     /// Makes a change, after loading the record if the key has no latch yet.
     fn change(&mut self, ctx: &mut StepContext, key: Bytes, work: Work) {
+        let bytes = work.job.bytes();
+        if !room::has_room(self.queued_bytes, QUEUED_BYTES, bytes) && work.id != RESTORED {
+            return refuse(ctx, work.from, work.id, Refused::Overloaded);
+        }
         match self.latches.entry(key.clone()) {
             Entry::Vacant(latch) => {
                 latch.insert(Latch { loading: true, ..Latch::default() });
@@ -327,6 +336,7 @@ impl Replica {
             }
         }
         self.queued += 1;
+        self.queued_bytes += bytes;
     }
 
     pub fn loaded(
@@ -375,6 +385,8 @@ impl Replica {
     ) {
         let Some(latch) = self.latches.get_mut(&key) else { return };
         self.queued -= 1 + latch.waiting.len();
+        self.queued_bytes -=
+            latch.waiting.iter().chain([&first]).map(|it| it.job.bytes()).sum::<usize>();
         let waiting = std::iter::once(first).chain(std::mem::take(&mut latch.waiting));
         latch.loading = false;
         if let Ok(Some(record)) = &result {

@@ -303,6 +303,19 @@ fn a_key_of_others_is_refused() {
 }
 
 #[test]
+fn changes_that_wait_for_a_read_of_the_disk_are_bounded_in_bytes() {
+    let (mut solo, value) = (Solo::new(), Bytes::from(vec![7; 8 << 20]));
+    let change = Change::Put(Payload { value, ..Payload::default() });
+    let large = || apply_to(of_key(2), change.clone());
+    let ticket = solo.tell_and_load(large());
+    let refused = [Message::Refused { id: 2, reason: Refused::Overloaded }];
+    assert_eq!((1..30).find(|_| sent(&solo.tell(large())) == refused), Some(17));
+    assert_eq!(sent(&solo.tell(apply(3, "small"))), []);
+    solo.step(Input::Loaded { ticket, result: Err("no answer".into()) });
+    solo.tell_and_load(large());
+}
+
+#[test]
 fn a_full_replica_answers_overloaded() {
     let mut solo = Solo::new();
     let limit = 64 * 3;
