@@ -125,5 +125,25 @@ fn a_node_whose_disk_hangs_is_not_ready_until_it_answers() {
     order(&cluster, 1, SHORT_MS, json!({"disk": {"slow": "constant(8s)"}}));
     assert_eq!(put(&cluster, 1, "a").status, 504);
     until("the node names its disk", || says("for its disk"));
-    until("the node is ready again", || says("ready"));
+    until("the node is ready again", || put(&cluster, 1, "b").status == 200 && says("ready"));
+}
+
+#[test]
+fn a_disk_that_hangs_is_noticed_in_reads_and_in_the_background() {
+    let engines = ["hash", "{lsm: {sync: interval}}", "{hash: {sync: interval}}"];
+    let nodes = engines.map(|engine| {
+        let cluster = start(1, &format!("replication: {{n: 1, r: 1, w: 1}}\n  engine: {engine}"));
+        assert_eq!(put(&cluster, 1, "a").status, 200);
+        order(&cluster, 1, FOR_GOOD_MS, json!({"disk": {"slow": "constant(60s)"}}));
+        cluster
+    });
+    assert_ne!(get(&nodes[0], 1, "a"), 200);
+    for cluster in &nodes[1..] {
+        let mut keys = (0..).map(|number| format!("k{number}"));
+        until("writes wait for the disk", || put(cluster, 1, &keys.next().unwrap()).status != 200);
+    }
+    for cluster in &nodes {
+        let ready = || cluster.request(1, "GET", "/health/ready", &[], b"");
+        until("the node names its disk", || ready().text().contains("for its disk"));
+    }
 }

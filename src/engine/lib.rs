@@ -69,6 +69,7 @@ mod lsm;
 mod memory;
 pub mod memtable;
 mod owner;
+mod sync_lag;
 pub mod table;
 mod threads;
 pub mod wal;

@@ -275,10 +275,16 @@ impl Running {
         let _ = self.inbox.send(Inbound::End).await;
         finish(&mut self.grpc, "the gRPC listener").await;
         finish(&mut self.driver, "the driver").await;
-        self.storage.stop();
-        self.identity.stop();
-        checkpoint::advance(&self.storage, &self.identity);
-        self.storage.engine().close()?;
+        // The lease of a fault of the disk must be able to end meanwhile.
+        let closed = tokio::task::spawn_blocking(move || {
+            self.storage.stop();
+            self.identity.stop();
+            checkpoint::advance(&self.storage, &self.identity);
+            self.storage.engine().close()
+        });
+        closed
+            .await
+            .map_err(|it| ServeError::Ended { what: "the engine", reason: it.to_string() })??;
         tracing::info!("stopped");
         Ok(())
     }

@@ -11,8 +11,10 @@
 //! many bytes, the readers also get the records that are in memory.
 
 mod loads;
+mod watchdog;
 
 pub use loads::Range;
+pub use watchdog::HANGS;
 
 use super::clocks::Clocks;
 use super::inbox::{Inbound, Sender};
@@ -26,6 +28,7 @@ use quorate_protocol::{Input, Ticket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::thread::{self, JoinHandle};
+use watchdog::Watchdog;
 
 /// Threads that wait for reads from the disk.
 const READERS: usize = 4;
@@ -86,17 +89,14 @@ pub struct Storage {
     /// Since the last slow one.
     quick_commits: AtomicU32,
     distrusted_until_us: AtomicU64,
-    /// From when the writer's present commit counts as hung.
-    hangs_from_us: AtomicU64,
+    /// One for each thread.
+    watchdogs: [Watchdog; 1 + READERS],
     /// The last error of a read, and when it was logged.
     reported: Mutex<Reported>,
     /// Of commits.
     refused: Mutex<Reported>,
     threads: Mutex<Vec<JoinHandle<()>>>,
 }
-
-const HANGS_US: u64 = 5_000_000;
-pub const HANGS: &str = "this node has waited more than 5 s for its disk to take a write";
 
 /// An error that stays is logged so often.
 const REPORTED_US: u64 = 60_000_000;
@@ -238,21 +238,25 @@ impl Storage {
             clocks,
             quick_commits: AtomicU32::new(0),
             distrusted_until_us: AtomicU64::new(0),
-            hangs_from_us: AtomicU64::new(u64::MAX),
+            watchdogs: Default::default(),
             reported: Mutex::default(),
             refused: Mutex::default(),
             threads: Mutex::default(),
         });
-        let spawn = |name: String, work: fn(&Storage, &Sender), inbox: Sender| {
-            let storage = Arc::clone(&storage);
-            thread::Builder::new().name(name).spawn(move || work(&storage, &inbox))
-        };
+        let spawn =
+            |name: String, number: usize, work: fn(&Storage, &Watchdog, &Sender), inbox: Sender| {
+                let storage = Arc::clone(&storage);
+                thread::Builder::new()
+                    .name(name)
+                    .spawn(move || work(&storage, &storage.watchdogs[number], &inbox))
+            };
         let mut threads = Vec::with_capacity(READERS + 1);
         if commits == Commits::Threaded {
-            threads.push(spawn("writer".into(), Storage::write, inbox.clone())?);
+            threads.push(spawn("writer".into(), READERS, Storage::write, inbox.clone())?);
         }
         for number in 0..READERS {
-            threads.push(spawn(format!("reader-{number}"), Storage::read, inbox.for_readers())?);
+            let name = format!("reader-{number}");
+            threads.push(spawn(name, number, Storage::read, inbox.for_readers())?);
         }
         *storage.threads.lock() = threads;
         Ok(storage)
@@ -316,7 +320,8 @@ impl Storage {
     }
 
     pub fn hangs(&self) -> bool {
-        self.clocks.true_us() > self.hangs_from_us.load(Relaxed)
+        let now_us = self.clocks.true_us();
+        self.watchdogs.iter().any(|it| it.hangs(now_us))
     }
 
     /// Bytes that wait for the disk.
@@ -366,15 +371,13 @@ impl Storage {
     }
 
     /// The writer's thread.
-    fn write(&self, inbox: &Sender) {
+    fn write(&self, watchdog: &Watchdog, inbox: &Sender) {
         loop {
             // Let the driver add to the batch first if it is about to.
             thread::yield_now();
             let Some(saves) = self.saves.take(Saves::take) else { return };
             let bytes = saves.bytes;
-            self.hangs_from_us.store(self.clocks.true_us() + HANGS_US, Relaxed);
-            let saved = self.commit(saves);
-            self.hangs_from_us.store(u64::MAX, Relaxed);
+            let saved = watchdog.watch(&self.clocks, || self.commit(saves));
             self.waiting_bytes.fetch_sub(bytes, Relaxed);
             // The driver is gone only if the node is stopping; then nobody waits for the result.
             let _ = inbox.blocking_send(saved);
@@ -382,14 +385,15 @@ impl Storage {
     }
 
     /// A reader's thread.
-    fn read(&self, inbox: &Sender) {
+    fn read(&self, watchdog: &Watchdog, inbox: &Sender) {
         while let Some((ticket, read)) = self.loads.take(Loads::next) {
             let answer = match read {
                 Read::Record { expires_us, .. } if self.clocks.now().mono_us >= expires_us => {
                     Inbound::Input(Input::Skipped { ticket })
                 }
                 Read::Record { key, .. } => {
-                    let result = self.engine.get(&key).map_err(|error| self.report(error));
+                    let result = watchdog.watch(&self.clocks, || self.engine.get(&key));
+                    let result = result.map_err(|error| self.report(error));
                     if let Some(bytes) = large_bytes(&result) {
                         self.loads.state.lock().work.found_large(key, bytes);
                     }

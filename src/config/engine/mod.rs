@@ -138,7 +138,7 @@ impl CompressionByLevel {
 pub enum SyncPolicy {
     /// Before the acknowledgement; those who wait share one synchronisation.
     Always,
-    /// Within the interval. A power failure takes at most an interval.
+    /// After the interval. A power failure takes that much, and up to 2 s more of a slow disk.
     Interval,
     /// When the operating system pleases.
     Never,

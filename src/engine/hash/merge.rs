@@ -38,7 +38,7 @@ pub fn start_threads(store: &Arc<Store>) -> Result<Vec<JoinHandle<()>>, EngineEr
     if store.options.sync == SyncPolicy::Interval {
         work.push(("hash-sync", |store| {
             while store.wait(Some(store.options.sync_interval)) {
-                store.sync()?;
+                store.lag.during(|| store.sync())?;
             }
             Ok(())
         }));

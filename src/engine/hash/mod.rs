@@ -20,7 +20,7 @@
 //!
 //! * `sync: always`: a batch is on disk before its commit returns. Threads that commit together
 //!   share one synchronisation.
-//! * `interval`: a power failure loses at most the commits of the last interval.
+//! * `interval`: a power failure loses the commits of the last interval, and of the sync before.
 //! * `never`: a power failure loses all commits since the last fsync of the active file.
 //! * With `interval` and `never`, a crash of the process loses nothing.
 //! * A commit may override the setting. If it is synchronised, all earlier commits are, too.
@@ -141,7 +141,8 @@ impl Engine for HashLog {
 
     fn has_room(&self, bytes: u64) -> bool {
         let writes_zeros = self.store.options.sync == SyncPolicy::Always;
-        self.store.active.try_lock().is_some_and(|it| !writes_zeros || it.has_room(bytes))
+        !self.store.lag.holds_up(self.store.options.sync)
+            && self.store.active.try_lock().is_some_and(|it| !writes_zeros || it.has_room(bytes))
     }
 
     fn peek(&self, key: &[u8]) -> Result<Peek, EngineError> {

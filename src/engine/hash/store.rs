@@ -7,6 +7,7 @@ use crate::counter::Counter;
 use crate::disk::{Folder, Mode};
 use crate::failure::Failure;
 use crate::group::Groups;
+use crate::sync_lag::SyncLag;
 use crate::threads::Shared;
 use crate::{EngineError, Stats, Write, wal};
 use parking_lot::{Condvar, Mutex, RwLock};
@@ -64,6 +65,7 @@ pub struct Store {
     pub signals: Mutex<Signals>,
     pub changed: Condvar,
     pub failure: Failure,
+    pub lag: SyncLag,
     pub reads: Counter,
     /// Counts what was written.
     pub stats: Mutex<Stats>,
@@ -114,6 +116,7 @@ impl Store {
             signals: Mutex::new(Signals { is_due: true, ..Signals::default() }),
             changed: Condvar::new(),
             failure: Failure::default(),
+            lag: SyncLag::default(),
             reads: Counter::default(),
             stats: Mutex::default(),
         }
@@ -155,7 +158,7 @@ impl Store {
         }
         wal::check_batch(writes.iter().map(wal::Change::from))
             .map_err(|what| EngineError::refused(self.folder.path(), what))?;
-        let must_sync = sync.unwrap_or(self.options.sync) == SyncPolicy::Always;
+        let must_sync = self.lag.must_sync(sync.unwrap_or(self.options.sync));
         self.groups.submit(Batch { writes, must_sync }, |group| {
             self.failure.check()?;
             let written = group.chunks(GROUP_BATCHES).try_for_each(|group| self.write(group));

@@ -80,11 +80,12 @@ fn maintain_log(tree: &Tree) -> Result<(), EngineError> {
         }
         let segment_due = std::mem::take(&mut requests.segment_due);
         drop(requests);
-        if segment_due {
-            wal::maintain(&tree.commit_log.log, FillSpeed::Throttled, &|| signals.is_closing())?;
-        }
-        if is_interval {
-            tree.commit_log.sync()?;
-        }
+        let log = &tree.commit_log;
+        log.lag.during(|| {
+            if segment_due {
+                wal::maintain(&log.log, FillSpeed::Throttled, &|| signals.is_closing())?;
+            }
+            if is_interval { log.sync() } else { Ok(()) }
+        })?;
     }
 }

@@ -14,6 +14,7 @@ use super::tree::Tree;
 use crate::counter::Counter;
 use crate::entry::Item;
 use crate::group::Groups;
+use crate::sync_lag::SyncLag;
 use crate::wal::{self, Change, Log};
 use parking_lot::{Mutex, MutexGuard};
 use quorate_config::SyncPolicy;
@@ -26,6 +27,7 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 /// The write-ahead log, and the groups of commits that wait for it.
 pub struct CommitLog {
     pub log: Mutex<Log>,
+    pub lag: SyncLag,
     groups: Groups<Vec<Write>>,
     writes: Counter,
     written_bytes: AtomicU64,
@@ -38,6 +40,7 @@ impl CommitLog {
     pub fn new(log: Log) -> Self {
         CommitLog {
             log: Mutex::new(log),
+            lag: SyncLag::default(),
             groups: Groups::default(),
             writes: Counter::default(),
             written_bytes: AtomicU64::new(0),
@@ -112,11 +115,10 @@ impl Tree {
             .map_err(|what| EngineError::refused(self.shared.folder.path(), what))?;
         let bytes = batch.iter().map(Write::bytes).sum();
         self.throttle.slow_down(&self.shared, &self.flusher, bytes);
-        match sync.unwrap_or(self.shared.options.sync) {
-            SyncPolicy::Always => {
-                self.commit_log.groups.submit(batch, |batches| self.commit_group(&batches))?;
-            }
-            SyncPolicy::Interval | SyncPolicy::Never => self.commit_alone(&batch)?,
+        if self.commit_log.lag.must_sync(sync.unwrap_or(self.shared.options.sync)) {
+            self.commit_log.groups.submit(batch, |batches| self.commit_group(&batches))?;
+        } else {
+            self.commit_alone(&batch)?;
         }
         self.work_inline()
     }

@@ -235,6 +235,7 @@ impl Engine for Lsm {
 
     fn has_room(&self, bytes: u64) -> bool {
         !self.tree.throttle.is_limited()
+            && !self.tree.commit_log.lag.holds_up(self.tree.shared.options.sync)
             && !self.tree.is_memtable_full()
             && self.tree.commit_log.log.try_lock().is_some_and(|log| log.has_room(bytes))
     }
