@@ -51,7 +51,8 @@ impl Layout {
     pub fn was_placed_otherwise(&self, members: &[Member]) -> bool {
         let centres = BTreeSet::from_iter(members.iter().map(|it| &it.data_center)).len();
         let racks = BTreeSet::from_iter(members.iter().map(|it| (&it.data_center, &it.rack))).len();
-        centres > 1 && (racks > centres || self.replicas > centres + 1)
+        let most = centres + usize::from(self.partitioning.name() == "vnodes");
+        centres > 1 && (racks > centres || self.replicas > most)
     }
 
     pub fn describe_members(&self) -> String {

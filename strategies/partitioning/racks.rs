@@ -68,13 +68,25 @@ impl Racks {
         while chosen.len() < width {
             let left = || candidates.clone().into_iter().filter(|it| !chosen.contains(it));
             let crowding = |member: &usize| self.crowding(self.rack_of[*member], chosen.iter());
-            // Knowing the best that can come saves a walk around the whole ring.
+            // Knowing the best that can come saves a look at all candidates.
             let least = self.least_crowding(&chosen);
             let best = left().find(|it| Some(crowding(it)) == least);
             let Some(best) = best.or_else(|| left().min_by_key(crowding)) else { break };
             chosen.push(best);
         }
         chosen
+    }
+
+    /// Makes a member the first candidate. No more than `width` of its rack can be chosen, so no
+    /// more stay.
+    pub(super) fn put_first(&self, candidates: &mut Vec<usize>, member: usize, width: usize) {
+        let mut near = 0;
+        candidates.retain(|other| {
+            let is_near = self.rack_of[*other] == self.rack_of[member];
+            near += usize::from(is_near && *other != member);
+            *other != member && (!is_near || near < width)
+        });
+        candidates.insert(0, member);
     }
 
     /// Of the racks that have a member who is no owner.

@@ -64,13 +64,18 @@ impl Partitioner for Vnodes {
         }
         let ring = self.ring(topology);
         let racks = Racks::new(&topology.members);
-        let lists = (0..ring.len())
-            .map(|start| {
-                let clockwise = ring[start..].iter().chain(&ring[..start]);
-                racks.spread(clockwise.map(|(_, member)| *member as usize), width)
-            })
-            .map(|list| list.into_iter().map(|member| topology.members[member].id).collect())
-            .collect::<Vec<Vec<NodeId>>>();
+        // Twice around the ring, backwards, with the members that come next clockwise. A walk from
+        // each token to a member with few tokens would take quadratic time.
+        let backwards = ring.iter().rev().map(|(_, member)| *member as usize);
+        let mut next = Vec::new();
+        backwards.clone().for_each(|member| racks.put_first(&mut next, member, width));
+        let owners = backwards.map(|member| {
+            racks.put_first(&mut next, member, width);
+            let list = racks.spread(next.iter().copied(), width);
+            list.into_iter().map(|member| topology.members[member].id).collect()
+        });
+        let mut lists: Vec<Vec<NodeId>> = owners.collect();
+        lists.reverse();
         let ends = ring.iter().map(|(token, _)| *token).zip(lists.iter().map(Vec::as_slice));
         // The arc after the last token belongs to the first token. Ranges do not continue at 0, so
         // this arc is a separate range.
@@ -98,5 +103,30 @@ impl Vnodes {
         name[..8].copy_from_slice(&member.id.0.to_le_bytes());
         name[8..].copy_from_slice(&number.to_le_bytes());
         xxh3_64_with_seed(&name, self.seed)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Member;
+
+    #[test]
+    fn owners_are_those_of_a_walk_from_each_token() {
+        for seed in 0..200_u64 {
+            let member = |id: u64| {
+                let place = xxh3_64(&(seed << 8 | id).to_le_bytes());
+                let data_center = (place % (1 + seed % 3)).to_string();
+                Member { data_center, rack: (place >> 63).to_string(), ..Member::new(NodeId(id)) }
+            };
+            let topology = Topology::new(1, (0..12).map(member).collect());
+            let (vnodes, width) = (Vnodes { per_node: 4, seed }, 1 + seed as usize % 5);
+            let (ring, placement) = (vnodes.ring(&topology), vnodes.place(&topology, width));
+            for (start, (token, _)) in ring.iter().enumerate() {
+                let walk = ring[start..].iter().chain(&ring).map(|it| it.1 as usize);
+                let owners = Racks::new(&topology.members).spread(walk, width);
+                assert!(placement.owners(Token(*token)).iter().map(|it| it.0 as usize).eq(owners));
+            }
+        }
     }
 }
