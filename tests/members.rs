@@ -133,6 +133,7 @@ fn hints_are_shown_paused_and_resumed() {
     let mut cluster = Cluster::start(3, QUICK);
     cluster.kill(3);
     write_all(&cluster, 1, "kept");
+    wait_for_a_hint(&cluster);
     let seeds = cluster.grpc(1).to_string();
     let said = |command: &str| {
         let output = quorate(&["hints", command, "--cluster", &seeds]);
@@ -327,11 +328,17 @@ fn metric(cluster: &Cluster, node: usize, name: &str) -> u64 {
     line.unwrap_or_else(|| panic!("no {name} in\n{page}")).parse().unwrap()
 }
 
+/// A node that is back before the writes have ended needs none.
+fn wait_for_a_hint(cluster: &Cluster) {
+    common::until("a write leaves a hint", || metric(cluster, 1, "quorate_hints_total") > 0);
+}
+
 #[test]
 fn a_node_that_was_away_gets_the_writes_that_it_missed() {
     let mut cluster = Cluster::start(3, QUICK);
     cluster.kill(3);
     write_all(&cluster, 1, "missed");
+    wait_for_a_hint(&cluster);
     cluster.spawn(3);
     let started = std::time::Instant::now();
     // Longer than a write waits for its last owner. Then it leaves the hint.
