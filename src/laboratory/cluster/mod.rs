@@ -467,6 +467,8 @@ fn spawn(arguments: &[OsString], log: &Path, out: File) -> Result<Child, Error> 
     Command::new(PROGRAM)
         .arg0("quorate")
         .args(arguments)
+        // `cargo run` hands on what is meant for the compiler, and Redis would heed it.
+        .env_remove("MALLOC_CONF")
         .stdin(Stdio::null())
         .stdout(out)
         .stderr(both)
