@@ -109,6 +109,16 @@ fn a_measure_is_drawn_against_what_varies_with_the_closed_form_beside_it() {
 }
 
 #[test]
+fn a_choice_without_settings_is_drawn_beside_those_whose_settings_vary() {
+    let (folder, mut trials) = (tempfile::tempdir().unwrap(), detectors());
+    trials[0].cell.labels.insert("strategies.detection".into(), "heartbeat".into());
+    write(folder.path(), "simulation", trials);
+    for plot in ["measure-detection_time_s", "detection-time-by-mistakes"] {
+        assert!(svg(folder.path(), plot).contains("heartbeat"), "{plot}");
+    }
+}
+
+#[test]
 fn cells_of_two_backends_are_set_side_by_side() {
     let folder = tempfile::tempdir().unwrap();
     let mut trials = Vec::new();

@@ -17,9 +17,10 @@ use crate::reader::Run;
 
 /// The figure, where some cells have both measures.
 pub(super) fn figures(run: &Run) -> Vec<Figure> {
-    let groups = group::groups(&run.trials);
-    let sweeps = Sweep::all(groups.iter().filter(|group| measures(group).is_some()));
-    if sweeps.is_empty() { Vec::new() } else { vec![figure(run, &sweeps)] }
+    let mut groups = group::groups(&run.trials);
+    groups.retain(|group| measures(group).is_some());
+    let sweeps = Sweep::all(groups.iter());
+    if sweeps.is_empty() { Vec::new() } else { vec![figure(run, &groups, &sweeps)] }
 }
 
 /// Detection time and mistake rate of a cell.
@@ -28,24 +29,26 @@ fn measures(group: &Group<'_>) -> Option<(f64, f64)> {
     Some((value(DETECTION_TIME_S.name)?, value(MISTAKES_PER_PEER_HOUR.name)?))
 }
 
-fn figure(run: &Run, sweeps: &[Sweep<'_, '_>]) -> Figure {
-    let names = line_names(sweeps);
-    let cells = sweeps.iter().flat_map(|sweep| &sweep.cells);
-    let (times, rates): (Vec<f64>, Vec<f64>) =
-        cells.filter_map(|(group, _)| measures(group)).unzip();
+fn figure(run: &Run, groups: &[Group<'_>], sweeps: &[Sweep<'_, '_>]) -> Figure {
+    let mut names = line_names(sweeps);
+    let (times, rates): (Vec<f64>, Vec<f64>) = groups.iter().filter_map(measures).unzip();
     let limits = limits(run);
     let y = rate_axis(&rates.into_iter().chain(limits.iter().map(|it| it.y)).collect::<Vec<_>>());
+    let point = |setting, group: &Group<'_>| {
+        let (time, rate) = measures(group)?;
+        let at = DataPoint { setting, ..DataPoint::at(time, rate.max(y.from)) };
+        Some(DataPoint { marker: true, disturbed: group.is_disturbed(), ..at })
+    };
     let mut series = Vec::new();
     for sweep in sweeps {
         for line in sweep.lines() {
-            let points = sweep.points(&line, |setting, group| {
-                let (time, rate) = measures(group)?;
-                let at =
-                    DataPoint { setting: Some(setting), ..DataPoint::at(time, rate.max(y.from)) };
-                Some(DataPoint { marker: true, disturbed: group.is_disturbed(), ..at })
-            });
+            let points = sweep.points(&line, |setting, group| point(Some(setting), group));
             series.push(Series::new(style::line(sweep.number(&line, &names)), points, 1.8));
         }
+    }
+    for group in groups.iter().filter(|group| !sweeps.iter().any(|it| it.has(group))) {
+        series.push(Series::new(style::line(names.len()), Vec::from_iter(point(None, group)), 1.8));
+        names.push(group::Names::of(&run.trials).line(group.cell));
     }
     let x = Axis::fitting(&axis_name(&DETECTION_TIME_S.of(0.0, 0)), &times);
     let settings = group::distinct(sweeps.iter().map(|it| it.x.as_str())).join(" or ");

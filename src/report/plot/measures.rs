@@ -21,7 +21,10 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
     for kind in measured::kinds(&run.trials) {
         let with = groups.iter().filter(|group| measured::of(group, &kind.name).is_some());
         let sweeps = Sweep::all(with.clone());
-        if sweeps.iter().any(|sweep| ["R", "W"].contains(&sweep.x.as_str())) {
+        let is_apart = |group| !sweeps.is_empty() && !sweeps.iter().any(|it| it.has(group));
+        if with.clone().any(is_apart)
+            || sweeps.iter().any(|sweep| ["R", "W"].contains(&sweep.x.as_str()))
+        {
             figures.push(bars(run, kind, &with.collect::<Vec<_>>()));
         } else if !sweeps.is_empty() {
             figures.push(figure(run, kind, &sweeps));

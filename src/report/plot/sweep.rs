@@ -115,6 +115,10 @@ impl<'a, 'b> Sweep<'a, 'b> {
         Some(Sweep { x, cells, others })
     }
 
+    pub fn has(&self, group: &Group<'_>) -> bool {
+        self.cells.iter().any(|(it, _)| it.cell == group.cell)
+    }
+
     pub fn x_of(&self, at: &Coordinates) -> Option<f64> {
         number(at.get(&self.x)?)
     }

@@ -35,11 +35,13 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
                 if part > 0 {
                     name.push_str(&format!("-part-{}", part + 1));
                 }
-                figures.push(figure(run, name, &title, shown));
+                figures.push((part, figure(run, name, &title, shown)));
             }
         }
     }
-    figures
+    // If there are too many, further repeats go first.
+    figures.sort_by_key(|(part, _)| *part);
+    figures.into_iter().map(|(_, figure)| figure).collect()
 }
 
 /// `R=1 W=3 lww` as `r1-w3-lww`.
