@@ -1066,7 +1066,7 @@ fn a_rare_kind_of_write_does_not_rank_all_writes_but_can_miss_a_limit() {
         "network: {delay: exponential(5ms)}\nrepeats: 3\nmatrix:\n  quorum: [[2, 2], [3, 1]]
   workload: [{field_count: 1, proportions: {update: 0.9, read_modify_write: 0.1}}]";
     ends(0, "R=3 W=1 has the lowest write p50", &[OPEN, setup, "answer: {lowest: write.p50}"]);
-    ends(1, "wanted below 3", &[OPEN, setup, "expect: write.p50 < 3ms"]);
+    ends(1, "read modify write p50", &[OPEN, setup, "expect: write.p50 < 3ms"]);
 }
 
 #[test]
@@ -1077,4 +1077,56 @@ measure: [promises]\nexpect: [stale_reads = 0, durability]\nmatrix:
   workload: [{field_count: 1, proportions: {read: 0.5, update: 0.3, delete: 0.2}}]";
     ends(0, "Passed", &[setup, "  quorum: [[3, 1]]"]);
     ends(1, "stale reads", &[setup, "  quorum: [[1, 1]]"]);
+}
+
+#[test]
+fn vector_clocks_lose_no_updates_beside_deletes_and_stale_reads() {
+    let setup = "load: {mode: closed, outstanding: 8}\nphases: {warm_up_s: 0, measure_s: 0.5}
+measure: [promises]\nexpect: no_lost_updates\nmatrix:\n  quorum: [[1, 1]]
+  workload.proportions: [{read: 0.5, read_modify_write: 0.4, delete: 0.1}]";
+    ends(0, "Passed", &[setup, "  strategies.conflict: [vector_clock]"]);
+    ends(1, "updates, wanted none", &[setup, "  strategies.conflict: [lww]"]);
+}
+
+#[test]
+fn a_long_warm_up_of_the_earlier_run_does_not_excuse_lost_updates() {
+    let lines = ["load: {rate: 500}\nmeasure: [promises]\nrepeats: 3
+network: {delay: exponential(5ms)}\nmatrix: {workload.base: [f]}"];
+    let each = ["phases: {warm_up_s: 4, measure_s: 2}", "phases: {warm_up_s: 0, measure_s: 2}"];
+    cannot_guard("lost_updates > 1.2x", "breaks fewer promises", &lines, each);
+}
+
+#[test]
+fn a_load_at_which_both_leaders_fail_nothing_withholds_no_verdict() {
+    let setup = "cluster: {nodes: 6}\nfaults: [kill: {node: dc1, at_s: 1}]\nrepeats: 5
+matrix: {data_centers: [2, 3], replication.n: [3, 4, 5]}\nanswer: {lowest: failed}";
+    ends(0, "Sure", &[OPEN, setup]);
+}
+
+#[test]
+fn a_run_that_does_too_little_to_read_stale_data_passes_no_guard() {
+    let lines = ["cluster: {replication: {r: 1, w: 2}}\nload: {mode: closed, outstanding: 4}
+phases: {warm_up_s: 0, measure_s: 2}\nmeasure: [promises]\nrepeats: 3"];
+    let each = ["network: {delay: exponential(1ms)}", "network: {delay: constant(30ms)}"];
+    cannot_guard("stale_reads > 1.1x", "breaks fewer promises", &lines, each);
+}
+
+#[test]
+fn a_rare_kind_of_write_neither_fails_nor_is_too_rare_for_all_writes() {
+    let setup = "network: {delay: exponential(5ms)}\nrepeats: 5\nload: {rate: 500}
+phases: {warm_up_s: 0, measure_s: 2}\nmatrix:
+  workload: [{field_count: 1, proportions: {update: 0.995, delete: 0.005}}]
+  load.levels: [{update: one, delete: all}, {update: quorum}]";
+    ends(0, "has the lowest", &[setup, "answer: {lowest: write.p99}"]);
+    let dead =
+        "faults: [kill: {node: 3, at_s: 0}]\nanswer: {lowest: write.p50, where: failed < 5%}";
+    ends(0, "of 2 choices, which both", &[setup, dead]);
+}
+
+#[test]
+fn a_wrong_value_of_the_command_line_is_not_blamed_on_the_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut run = experiment(folder.path(), &format!("{BASE}{OPEN}"));
+    let said = stderr(&run.args(["--set", "load.rate=-1"]).output().unwrap());
+    assert!(said.contains("--set load.rate=-1") && !said.contains(".yaml"), "{said}");
 }

@@ -150,6 +150,10 @@ pub fn additive(cells: &[Vec<f64>]) -> Vec<Vec<f64>> {
 /// a difference is also chance if trials that are dealt out anew often differ as much (a
 /// permutation test). That takes four trials of each choice at one load, or more loads.
 pub fn compare_sums(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
+    // A load at which neither has any adds nothing to the sums.
+    let is_none = |cell: &Cell| !cell.is_empty() && cell.iter().all(|it| *it == 0.0);
+    let loads = (a.len() == b.len()).then(|| a.iter().cloned().zip(b.iter().cloned()))?;
+    let (a, b): &(Vec<_>, Vec<_>) = &loads.filter(|(a, b)| !is_none(a) || !is_none(b)).unzip();
     let found = compare(&additive(a), &additive(b))?;
     let ways = |(a, b): (&Cell, &Cell)| -> f64 {
         (1..=a.len()).map(|it| (b.len() + it) as f64 / it as f64).product()

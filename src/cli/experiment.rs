@@ -74,7 +74,8 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     let source = Source::read(&file)?;
     let mut settings = args.settings;
     settings.extend(args.seed.map(|seed| format!("seed={seed}")));
-    let plan = plan(&source, source.parse(&settings)?, &args.only)?;
+    let plan = plan(&source, source.parse(&settings)?, &args.only)
+        .map_err(|error| error.with_settings(&settings))?;
     if args.dry_run {
         let there = args.resume.as_deref().map(read).transpose()?;
         print(run::listing(&plan, &there.map(|run| run.trials).unwrap_or_default()))?;

@@ -73,3 +73,17 @@ impl fmt::Display for SpecError {
 }
 
 impl std::error::Error for SpecError {}
+
+impl SpecError {
+    /// Names a setting in place of the file's line, if the field has its value from there.
+    pub fn with_settings(self, settings: &[String]) -> SpecError {
+        let sets_field = |setting: &&String| {
+            let rest = setting.split_once('=').and_then(|it| self.field.strip_prefix(it.0));
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+        };
+        match settings.iter().rfind(sets_field) {
+            Some(setting) => SpecError { file: format!("--set {setting}"), line: None, ..self },
+            None => self,
+        }
+    }
+}

@@ -68,14 +68,12 @@ pub(super) fn of_all(operation: &OperationResult, percentile: f64) -> f64 {
     }
 }
 
-/// Microseconds at a percentile of the acknowledged operations that `wanted` names. None if some
-/// kind of them was never acknowledged.
+/// Microseconds at a percentile of the acknowledged operations that `wanted` names.
 pub(super) fn of_kinds(trial: &Trial, wanted: &str, percentile: f64) -> Option<f64> {
     let mut kinds = trial.operations.iter().filter(|all| is_kind(&all.kind, wanted));
-    kinds.clone().all(|kind| !kind.response.is_empty()).then_some(())?;
     let mut all = Cow::Borrowed(&kinds.next()?.response);
     kinds.try_for_each(|kind| all.to_mut().add(&kind.response)).ok()?;
-    Some(at(&all, percentile))
+    (!all.is_empty()).then(|| at(&all, percentile))
 }
 
 /// Microseconds at a percentile from 0 to 100; not a number when the histogram is empty.

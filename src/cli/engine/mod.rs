@@ -29,7 +29,7 @@ use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// Look into the folder of an engine that is not open: verify, dump, stats, snapshot, restore
+/// Look into the folder of an engine that is not open; verify, copy or salvage it
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Exit codes: 0 sound, or done; 1 damage was found; 2 the folder is missing, \

@@ -120,6 +120,12 @@ pub fn share_a_load<'a>(cells: impl Iterator<Item = &'a Cell>) -> bool {
 }
 
 impl<'a> Table<'a> {
+    /// How many were run, calm or not.
+    pub fn repeats(&self) -> u32 {
+        let trials = self.choices.iter().flat_map(|choice| &choice.at).flatten();
+        trials.map(|it| it.cell.repeat).max().unwrap_or(0)
+    }
+
     /// The trials of a choice at a load, and those of its twin.
     pub fn with_twins(&self, trials: &[&'a Trial], load: usize) -> Vec<&'a Trial> {
         let twins = self.twin.iter().flat_map(|twin| &twin.at[load]);

@@ -249,8 +249,10 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         return hidden;
     }
     let failing = trials.iter().filter(|trial| limit.fails_too_often(trial));
-    let of_kind = limit.figure.failures().unwrap_or(Figure::FailedOfKind);
-    let failed: Vec<f64> = failing.filter_map(|trial| of_kind.of(trial)).collect();
+    let kinds = limit.figure.by_kind(trials);
+    let of_kinds = kinds.iter().map(|it| it.failures().unwrap_or(Figure::FailedOfKind));
+    let worst = |trial: &&Trial| of_kinds.clone().filter_map(|it| it.of(trial)).reduce(f64::max);
+    let failed: Vec<f64> = failing.filter_map(worst).collect();
     if let Some(share) = number::median(&failed) {
         let (share, name) = (percent(share), limit.figure.words());
         return format!("{share} of one kind failed, too many for {name} {}", bound(limit));
@@ -276,7 +278,8 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         let seems_equal = value != limit.value && shown == limit.figure.show(limit.value);
         let more = if value > limit.value { "just over " } else { "just under " };
         let least = hidden_losses(&limit.figure, trials).map_or("", |_| "at least ");
-        limit.figure.with_value(&format!("{}{shown}", if seems_equal { more } else { least }))
+        slowest_kind(limit, trials)
+            .with_value(&format!("{}{shown}", if seems_equal { more } else { least }))
     });
     let seen = seen.unwrap_or_else(|| format!("{} without data", limit.figure.title()));
     let missed = values.iter().filter(|value| !limit.allows(**value)).count();
@@ -284,6 +287,15 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
     let is_of_time = limit.figure == Figure::Measure(crate::measure::UNDETECTED_DEATHS);
     let when = if is_of_time { " (the node was back, or the trial over, too soon)" } else { "" };
     format!("{seen}{which}{when}, wanted {}", bound(limit))
+}
+
+/// What has missed a limit. A ceiling on `write` holds for each kind of write.
+fn slowest_kind(limit: &Limit, trials: &[&Trial]) -> Figure {
+    let each = limit.figure.by_kind(trials);
+    let are_several = each.len() > 1 && !limit.allows(f64::MAX);
+    let sum = |of: &Figure| trials.iter().filter_map(|it| of.of(it)).sum::<f64>();
+    let slowest = each.into_iter().max_by(|a, b| sum(a).total_cmp(&sum(b)));
+    slowest.filter(|_| are_several).unwrap_or_else(|| limit.figure.clone())
 }
 
 /// Only a read of all copies that misses a write shows that it is gone.

@@ -392,7 +392,7 @@ pub(super) fn untested(
         }
         _ => None,
     });
-    let limits: Vec<Limit> = conditions.iter().flat_map(|it| it.limits(&[])).collect();
+    let limits: Vec<Limit> = conditions.iter().flat_map(|it| it.limits(&info.targets)).collect();
     let of_choice = |choice: &Choice<'_>| {
         let used = choice.at.iter().enumerate().filter(|(load, _)| counts(choice, *load));
         let cells: Vec<&[&Trial]> = used.map(|(_, trials)| &trials[..]).collect();

@@ -58,12 +58,17 @@ fn not_found(trial: &Trial) -> f64 {
 
 fn none_succeeded(trial: &Trial, kind: &str) -> bool {
     let operations = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
-    operations.map(failed).reduce(f64::min) == Some(1.0)
+    operations.filter_map(|it| failed([it])).reduce(f64::min) == Some(1.0)
 }
 
-fn failed(all: &OperationResult) -> f64 {
-    let lost = (all.outcomes.failed + all.outcomes.unknown) as f64;
-    lost / (lost + all.outcomes.acknowledged as f64)
+/// Their share of failed operations. None: there were no operations.
+fn failed<'a>(kinds: impl IntoIterator<Item = &'a OperationResult>) -> Option<f64> {
+    let (mut lost, mut done) = (0, 0);
+    for OperationResult { outcomes, .. } in kinds {
+        lost += outcomes.failed + outcomes.unknown;
+        done += outcomes.acknowledged;
+    }
+    (lost + done > 0).then(|| lost as f64 / (lost + done) as f64)
 }
 
 /// One number of a trial.
@@ -82,7 +87,7 @@ pub enum Figure {
     Failed,
     /// The same of the kind that fails most. Rare writes can all fail beside many reads.
     FailedOfKind,
-    /// The same of one kind, or of the worst one that `write` stands for.
+    /// The same of one kind, or of all writes together.
     FailedOf(String),
     /// The outages of a closed loop, as a share of the time. Its clients wait, so few of
     /// their operations fail.
@@ -170,17 +175,13 @@ impl Figure {
                 Some(group::server_cpu_per_operation_us(trial)).filter(|it| *it > 0.0)?
             }
             Figure::Memory => Some(group::server_memory_mib(trial)).filter(|it| *it > 0.0)?,
-            Figure::Failed => {
-                let count = |of: fn(&OperationResult) -> u64| -> f64 {
-                    trial.operations.iter().map(of).sum::<u64>() as f64
-                };
-                let lost = count(|all| all.outcomes.failed + all.outcomes.unknown);
-                lost / (lost + count(|all| all.outcomes.acknowledged))
+            Figure::Failed => failed(&trial.operations)?,
+            Figure::FailedOfKind => {
+                trial.operations.iter().filter_map(|it| failed([it])).reduce(f64::max)?
             }
-            Figure::FailedOfKind => trial.operations.iter().map(failed).reduce(f64::max)?,
             Figure::FailedOf(kind) => {
                 let kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
-                kinds.map(failed).fold(0.0, f64::max)
+                failed(kinds).unwrap_or(0.0)
             }
             Figure::Outage => hidden_outages(trial).0 / trial.measured_s,
             Figure::Overlap if stale_reads(trial) > 0.0 || !trial.overlaps() => 0.0,
@@ -207,6 +208,15 @@ impl Figure {
             }
         };
         value.is_finite().then_some(value)
+    }
+
+    /// A latency of all writes as that of each kind, as a ceiling takes it. Others as they are.
+    pub(super) fn by_kind(&self, trials: &[&Trial]) -> Vec<Figure> {
+        let Figure::Latency { kind, percentile } = self else { return vec![self.clone()] };
+        let absent = trials.iter().flat_map(|trial| trial.judged.absent.clone());
+        let kinds = group::distinct(group::kinds_of(trials).into_iter().chain(absent));
+        let kinds = kinds.into_iter().filter(|it| verdict::is_kind(it, kind));
+        kinds.map(|kind| Figure::Latency { kind, percentile: *percentile }).collect()
     }
 
     /// The failures that a latency leaves out.

@@ -216,7 +216,8 @@ pub(super) fn refuses_rightly(
     let mut table = Table::of(&trials, super::decide::is_of_rates(asked));
     let limits = complete(&mut asked.clone(), &mut table, info, &trials);
     // The medians of rare counts are all 0.
-    let sum = |row: &Row| row.cells.iter().flatten().sum::<f64>();
+    let mean = |cell: &Vec<f64>| cell.iter().sum::<f64>() / cell.len().max(1) as f64;
+    let sum = |row: &Row| row.cells.iter().map(mean).sum::<f64>();
     let breaks_fewer = |it| asked.figure.is_of_promises() && sum(it) < sum(first);
     let out = rivals.iter().filter(|it| !it.judged.failures.is_empty());
     let out = out.filter(|it| leads(asked, it, first) || breaks_fewer(it));

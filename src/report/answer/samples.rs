@@ -27,19 +27,20 @@ impl Figure {
         // Of so many, the slowest is beyond the percentile in half of the trials.
         let needed = (std::f64::consts::LN_2 * 100.0 / (100.0 - percentile)).floor().max(1.0);
         let needed = if needed.is_finite() { needed } else { 1.0 };
-        let absent = trials.iter().flat_map(|trial| trial.judged.absent.clone());
-        let kinds = group::kinds_of(trials).into_iter().chain(absent);
-        let mut kinds = kinds.filter(|it| verdict::is_kind(it, kind));
-        kinds.find_map(|kind| {
-            let count = |trial: &&Trial| {
-                let of = trial.operations.iter().find(|it| it.kind == kind).map(|it| &it.outcomes);
-                of.map_or(0.0, |of| of.acknowledged as f64)
-            };
-            let usual = number::median(&trials.iter().map(count).collect::<Vec<_>>())?;
-            (usual < needed).then(|| {
-                let (usual, needed) = (number::grouped(usual), number::grouped(needed));
-                format!("only {usual} of the kind `{kind}` in a trial, and it takes {needed}")
-            })
+        let kinds = self.by_kind(trials);
+        let kind = match &kinds[..] {
+            [] => return None,
+            [Figure::Latency { kind, .. }] => kind,
+            _ => kind,
+        };
+        let count = |trial: &&Trial| {
+            let of = trial.operations.iter().filter(|it| verdict::is_kind(&it.kind, kind));
+            of.map(|it| it.outcomes.acknowledged).sum::<u64>() as f64
+        };
+        let usual = number::median(&trials.iter().map(count).collect::<Vec<_>>())?;
+        (usual < needed).then(|| {
+            let (usual, needed) = (number::grouped(usual), number::grouped(needed));
+            format!("only {usual} of the kind `{kind}` in a trial, and it takes {needed}")
         })
     }
 
@@ -148,10 +149,13 @@ fn waited_through(trial: &Trial) -> Option<&FaultWindow> {
 }
 
 impl Limit {
-    /// Says so if these trials have too few operations for a ceiling on a share. Without any
-    /// failure it is shown only if there was room for three (the rule of three).
+    /// Says so if these trials have too few operations for a ceiling. Without any failure, one
+    /// on a share is shown only if there was room for three (the rule of three).
     pub(super) fn too_few(&self, trials: &[&Trial]) -> Option<String> {
         let is_ceiling = matches!(self.relation, Relation::Below | Relation::AtMost);
+        if is_ceiling && matches!(self.figure, Figure::Latency { .. }) {
+            return self.figure.by_kind(trials).iter().find_map(|it| it.too_few(trials));
+        }
         let needed = Some((3.0 / self.value).round()).filter(|it| is_ceiling && it.is_finite())?;
         let (found, what) = match self.figure {
             Figure::Failed => (operations(trials), "operations"),

@@ -185,9 +185,8 @@ fn too_few_trials(found: &Findings<'_>, first: &Judged, tied: &[&Judged], out: &
     let sure: Vec<String> =
         (*missed > 0).then_some(own).into_iter().chain(out.iter().map(reason)).collect();
     let sure = sure.join(" ");
-    let mut all = found.table.choices.iter().flat_map(|choice| &choice.at).flatten();
     let next = match found.disturbed {
-        _ if all.all(|trial| trial.cell.repeat < 3) => {
+        _ if found.table.repeats() < 3 => {
             "Measure with more `repeats`: it takes 3 at least.".to_string()
         }
         0 => LONGER.to_string(),
@@ -299,7 +298,8 @@ fn is_too_busy(found: &Findings<'_>) -> bool {
     let mut cells = found.rows[..found.passing].iter().flat_map(|row| &row.cells);
     let are_few = found.repeats < 3 && cells.clone().flatten().any(|value| *value > 0.0);
     let has_ratio = |it: &Vec<f64>| are_few || it.iter().all(|value| *value > 0.0);
-    found.disturbed > 0 && cells.all(|it| !it.is_empty() && has_ratio(it))
+    let could_tell = found.disturbed > 0 && (found.offers_rates || found.table.repeats() >= 3);
+    could_tell && cells.all(|it| !it.is_empty() && has_ratio(it))
 }
 
 /// What would bring a verdict.

@@ -7,11 +7,11 @@ use crate::answer::{
 use crate::group::{Group, Names, achieved};
 use crate::measure::OF_EVENTS;
 use crate::number;
-use crate::trial::Cell;
+use crate::trial::{Cell, Trial};
 
 const HIDDEN: &str = "a closed loop hides what faults do to it; offer a `rate`";
 const OTHER_WORK: &str = "a run that does fewer operations breaks fewer promises; offer both the \
-    same `rate` for the same time";
+    same `rate` for the same time, warm-up included";
 
 #[derive(Default)]
 pub(super) struct Sides {
@@ -228,16 +228,31 @@ fn is_hidden(figure: &Figure, cell: &Group<'_>) -> bool {
     figure.is_hidden_in(&cell.trials) || cell.trials.iter().any(may_have_some)
 }
 
-/// How many times the operations the later run did, if both broke a promise, and if they are more
-/// than a tenth apart.
+/// How many times the operations the later run did, if that may be why one broke fewer promises.
 fn other_work(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<f64> {
-    let work = |group: &Group<'_>| {
-        let rate = |it| if group.cell.mode.is_closed() { achieved(it) } else { 1.0 };
-        let has_some = || group.all.iter().any(|it| figure.of(it) > Some(0.0));
-        (figure.counts_violations() && has_some())
-            .then(|| mean(group.all.iter().map(|it| rate(it) * it.measured_s)))
+    // Only trials that judge promises count them.
+    let are_counted = old.all.iter().chain(&new.all).all(|it| it.judged.operations.is_some());
+    let work = |it: &&Trial| match it.judged.operations {
+        Some(count) if are_counted && !figure.is_share() => count as f64,
+        _ if it.cell.mode.is_closed() => achieved(it) * it.measured_s,
+        _ => it.measured_s,
     };
-    Some(work(new)? / work(old)?).filter(|times| !(0.9..=1.1).contains(times))
+    let Figure::Measure(quantity) = figure else { return None };
+    let broken = |trial: &&Trial| {
+        let found = trial.measures.iter().find(|it| it.name == quantity.name)?;
+        Some(if figure.is_share() { found.value * found.samples as f64 } else { found.value })
+    };
+    let [before, after] = [old, new].map(|it| it.all.iter().filter_map(broken).sum::<f64>());
+    let times = mean(new.all.iter().map(work)) / mean(old.all.iter().map(work));
+    // None at all says little of a run that would have had only a few at the rate of the other.
+    let misses = |count: f64, share: f64| share < 0.5 && count * share < 10.0;
+    let matters = match (before > 0.0, after > 0.0) {
+        (true, true) => figure.counts_violations() && !(0.9..=1.1).contains(&times),
+        (true, false) => misses(before, times),
+        (false, true) => misses(after, 1.0 / times),
+        (false, false) => false,
+    };
+    (matters && (figure.counts_violations() || figure.is_share())).then_some(times)
 }
 
 /// Why the earlier run may only seem to have been better.

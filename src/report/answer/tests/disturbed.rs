@@ -129,3 +129,12 @@ fn one_calm_trial_passes_no_test_that_all_trials_fail() {
     let found = answer(&RunInfo { expect, ..sample::info() }, &trials);
     assert!(!found.unmet.is_empty() && found.sure.contains("too few are calm"), "{found:?}");
 }
+
+#[test]
+fn two_repeats_are_too_few_on_any_machine() {
+    let mut trials = trials(2, [1.0, 1.01, 1.02]);
+    let retried = Trial { disturbed: vec!["late".into()], ..trials[0].clone() };
+    trials.push(retried);
+    let found = asked("{lowest: read.p99, where: []}", &trials);
+    assert!(found.next.as_ref().unwrap().contains("`repeats: 5`"), "{found:?}");
+}
