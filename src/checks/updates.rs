@@ -32,7 +32,7 @@ fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> 
     let mut seen: BTreeSet<Value> = BTreeSet::new();
     // The last read of each client, and what it showed.
     let mut reads: BTreeMap<u32, (usize, Vec<Value>)> = BTreeMap::new();
-    let mut updates: Vec<(usize, usize)> = Vec::new();
+    let mut updates = Vec::new();
     let mut has_end = false;
     for (place, operation) in operations.iter().enumerate() {
         match operation.action {
@@ -50,51 +50,74 @@ fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> 
             _ if !operation.writes() => {}
             _ if operation.is_update => {
                 let Some((read, values)) = reads.get(&operation.client) else { continue };
-                seen.extend(values);
-                updates.push((*read, place));
+                updates.push((*read, place, values.clone()));
             }
             _ => {}
         }
     }
-    let (blind, shown) = (blind_writes(operations, keeps_siblings), Shown::new(operations));
-    let mut finding = Finding::default();
-    for (read, place) in &updates {
-        let Operation { action: Action::Write(value), invoked_us, ended_us, outcome, .. } =
-            operations[*place]
-        else {
-            continue;
-        };
-        match outcome {
-            Outcome::Done if !has_end => finding.undecided += 1,
-            Outcome::Done => {
-                let is_replaced = || {
-                    // A sibling that one read lacks may be on another replica.
-                    let until_us = match keeps_siblings {
-                        true => u64::MAX,
-                        false => shown.gone_us(value, invoked_us, ended_us),
-                    };
-                    let began = blind.partition_point(|(began_us, _)| *began_us <= until_us);
-                    blind[..began].last().is_some_and(|(_, latest_us)| *latest_us >= invoked_us)
-                };
-                finding.judge(seen.contains(&value) || !blind.is_empty() && is_replaced(), || {
-                    let began_us = operations[*read].invoked_us;
-                    let is_rival = |(_, it): &&(usize, usize)| {
-                        it != place && operations[*it].ended_us > began_us
-                    };
-                    let rival = updates.iter().find(is_rival).map(|(read, it)| [*read, *it]);
-                    let places = rival.into_iter().flatten().chain([*read, *place]);
-                    let reason = "an acknowledged update was replaced by one that had not seen it";
-                    Violation::new(reason, operations, places)
-                });
-            }
-            Outcome::NotDone | Outcome::Unknown => {}
+    let shown = Shown::new(operations);
+    let blind = blind_writes(operations, &shown, keeps_siblings);
+    let is_replaced = |value: Value, write: &Operation| {
+        if blind.is_empty() || !shown.values.contains_key(&value) {
+            return false;
         }
+        // A sibling that one read lacks may be on another replica.
+        let gone = if keeps_siblings { None } else { shown.gone(value, write) };
+        let until_us = gone.map_or(u64::MAX, |(read, _)| read.ended_us);
+        let began = blind.partition_point(|(began_us, _)| *began_us <= until_us);
+        blind[..began].last().is_some_and(|(_, latest_us)| *latest_us >= write.invoked_us)
+    };
+    // An update without an answer is not judged, so it keeps what it had read only if it stays.
+    for (_, place, had_read) in updates.iter().rev() {
+        let write = &operations[*place];
+        let stays = |value| seen.contains(&value) || is_replaced(value, write);
+        if write.outcome == Outcome::Done
+            || !matches!(write.action, Action::Write(it) if !stays(it))
+        {
+            seen.extend(had_read);
+        }
+    }
+    let mut finding = Finding::default();
+    for (read, place, _) in &updates {
+        let write = &operations[*place];
+        let (Action::Write(value), Outcome::Done) = (write.action, write.outcome) else { continue };
+        if !has_end {
+            finding.undecided += 1;
+            continue;
+        }
+        finding.judge(seen.contains(&value) || is_replaced(value, write), || {
+            let heir = shown.gone(value, write).map(|(_, it)| Action::Write(it));
+            let rival = updates
+                .iter()
+                .find(|it| Some(operations[it.1].action) == heir && !it.2.contains(&value));
+            proof(operations, [*read, *place], rival.map(|it| [it.0, it.1]))
+        });
     }
     finding
 }
 
+/// Of the reads and the writes of two updates. Without a rival, the last read shows the loss.
+fn proof(operations: &[Operation], lost: [usize; 2], rival: Option<[usize; 2]>) -> Violation {
+    let Some(rival) = rival else {
+        let is_read =
+            |it: &Operation| matches!(it.action, Action::Read(_)) && it.outcome == Outcome::Done;
+        let reason = "an acknowledged update is gone, with all that had seen it";
+        return Violation::new(
+            reason,
+            operations,
+            lost.into_iter().chain(operations.iter().rposition(is_read)),
+        );
+    };
+    let reason = "an acknowledged update was replaced by one that had not seen it";
+    Violation::new(reason, operations, rival.into_iter().chain(lost))
+}
+
 /// From when each blind write may have landed, and until when any up to it may have.
-fn blind_writes(operations: &[Operation], keeps_siblings: bool) -> Vec<(u64, u64)> {
+fn blind_writes(
+    operations: &[Operation],
+    shown: &Shown<'_>,
+    keeps_siblings: bool,
+) -> Vec<(u64, u64)> {
     let (mut spans, mut latest_us) = (Vec::new(), 0);
     let mut unknown = BTreeSet::new();
     for it in operations {
@@ -111,41 +134,55 @@ fn blind_writes(operations: &[Operation], keeps_siblings: bool) -> Vec<(u64, u64
             // No read need show this one.
             _ => ended_us = u64::MAX,
         }
+        // It may be written once more before its answer, but then a read would show it again.
+        if let Action::Write(value) = it.action {
+            let read_us = shown.until_us.get(&value).filter(|us| **us >= it.invoked_us);
+            ended_us = read_us.map_or(ended_us, |us| ended_us.min(*us));
+        }
         latest_us = ended_us.max(latest_us);
         spans.push((it.invoked_us, latest_us));
     }
     spans
 }
 
-/// What the reads of a key without siblings have shown.
+/// What the reads of a key have shown.
 struct Shown<'a> {
     reads: Vec<(&'a Operation, Value)>,
     /// From when each value is known to exist, and when its last read began.
     values: BTreeMap<Value, (u64, u64)>,
+    /// When the reads of each value had all ended.
+    until_us: BTreeMap<Value, u64>,
 }
 
 impl<'a> Shown<'a> {
     fn new(operations: &'a [Operation]) -> Self {
-        let mut shown =
-            Shown { reads: Vec::new(), values: BTreeMap::from([(Value::NOTHING, (0, 0))]) };
+        let mut shown = Shown {
+            reads: Vec::new(),
+            until_us: BTreeMap::new(),
+            values: BTreeMap::from([(Value::NOTHING, (0, 0))]),
+        };
         for it in operations.iter().filter(|it| it.outcome == Outcome::Done) {
-            let (Action::Read(value) | Action::Write(value)) = it.action else { continue };
+            let (Action::Read(value) | Action::Sibling(value) | Action::Write(value)) = it.action
+            else {
+                continue;
+            };
             let (known_us, read_us) = shown.values.entry(value).or_insert((u64::MAX, 0));
             *known_us = it.ended_us.min(*known_us);
             if !it.writes() {
                 *read_us = it.invoked_us;
+                let until_us = shown.until_us.entry(value).or_default();
+                *until_us = it.ended_us.max(*until_us);
                 shown.reads.push((it, value));
             }
         }
         shown
     }
 
-    /// When a read found the value of an acknowledged write gone for good. One that shows an older
-    /// value may only be stale.
-    fn gone_us(&self, value: Value, invoked_us: u64, ended_us: u64) -> u64 {
-        let since_us = ended_us.max(self.values[&value].1);
+    /// The read that found the value of a write gone for good, and what it showed. One that shows
+    /// an older value may only be stale.
+    fn gone(&self, value: Value, write: &Operation) -> Option<(&'a Operation, Value)> {
+        let since_us = write.ended_us.max(self.values.get(&value)?.1);
         let later = self.reads.partition_point(|(read, _)| read.invoked_us <= since_us);
-        let gone = self.reads[later..].iter().find(|(_, it)| self.values[it].0 >= invoked_us);
-        gone.map_or(u64::MAX, |(read, _)| read.ended_us)
+        self.reads[later..].iter().copied().find(|(_, it)| self.values[it].0 > write.invoked_us)
     }
 }

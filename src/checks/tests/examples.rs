@@ -97,6 +97,49 @@ fn a_slow_delete_does_not_excuse_a_value_that_an_update_had_replaced() {
 }
 
 #[test]
+fn an_update_that_timed_out_keeps_what_it_had_read_only_if_it_stays() {
+    let broken = |last| {
+        let operations = [
+            write(1, 0, 1),
+            read(1, 10, 11),
+            write(2, 20, 21).updating(),
+            read(2, 30, 31),
+            Operation { outcome: Outcome::Unknown, ..write(3, 40, 41).updating() },
+            read(last, 50, 51),
+        ];
+        find("no_lost_updates", &operations).broken
+    };
+    assert_eq!((broken(1), broken(3)), (1, 0));
+}
+
+#[test]
+fn the_proof_of_a_lost_update_shows_its_rival_and_not_its_predecessor() {
+    let operations = [
+        read(0, 1, 2),
+        write(2, 3, 6).updating(),
+        read(2, 5, 7).by(2),
+        read(2, 7, 8).by(3),
+        write(3, 8, 9).by(2).updating(),
+        write(4, 10, 11).by(3).updating(),
+        read(4, 90, 91),
+    ];
+    assert_eq!(find("no_lost_updates", &operations).example.unwrap().window, operations[2..6]);
+}
+
+#[test]
+fn a_write_with_a_late_answer_does_not_excuse_the_loss_of_an_update_that_had_read_it() {
+    let operations = [
+        write(2, 10, 55),
+        read(2, 20, 30).by(2),
+        read(2, 20, 30).by(3),
+        write(3, 31, 40).by(2).updating(),
+        write(4, 70, 80).by(3).updating(),
+        read(4, 90, 91),
+    ];
+    assert_eq!(counts("no_lost_updates", &operations), (1, 1, 0));
+}
+
+#[test]
 fn an_update_that_was_read_and_then_deleted_is_not_lost() {
     let operations = [
         write(1, 0, 1),
