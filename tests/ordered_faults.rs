@@ -145,5 +145,8 @@ fn a_disk_that_hangs_is_noticed_in_reads_and_in_the_background() {
     for cluster in &nodes {
         let ready = || cluster.request(1, "GET", "/health/ready", &[], b"");
         until("the node names its disk", || ready().text().contains("for its disk"));
+        for path in ["/metrics", "/v1/status", "/health/live"] {
+            assert_eq!(cluster.request(1, "GET", path, &[], b"").status, 200, "{path}");
+        }
     }
 }

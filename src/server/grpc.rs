@@ -147,7 +147,7 @@ impl Store for ClientService {
 
     async fn status(&self, _: Request<StatusRequest>) -> Result<Response<StatusReply>, Status> {
         match self.port.node.report().await {
-            Some(report) => Ok(Response::new(self.port.node.status(&report))),
+            Some(report) => Ok(Response::new(self.port.node.status(&report).await)),
             None => Err(Status::unavailable(STOPPING)),
         }
     }

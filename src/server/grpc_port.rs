@@ -178,7 +178,7 @@ impl GrpcPort {
         Ok(match ask {
             Ask::Status | Ask::Repair | Ask::Scrub | Ask::Hints { .. } => {
                 match self.node.report().await {
-                    Some(report) => Told::Status(self.node.status(&report)),
+                    Some(report) => Told::Status(self.node.status(&report).await),
                     None => Told::Refused(STOPPING.to_string()),
                 }
             }

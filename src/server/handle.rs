@@ -10,10 +10,12 @@ use super::space;
 use super::storage::Storage;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_config::NodeConfig;
+use quorate_engine::Stats;
 use quorate_protocol::{Health, MemberChange};
 use quorate_strategies::Member;
 use quorate_wire::{HotKey, MemberStatus, StatusReply};
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::sync::oneshot;
 
 /// Why a request is refused before the node has heard its peers.
@@ -38,6 +40,9 @@ pub struct NodeHandle {
     pub calls: Budget,
     pub backlogs: Budget,
     pub open: Arc<Calls>,
+    /// One thread at most waits for the figures of the engine.
+    asks_engine: Arc<tokio::sync::Mutex<()>>,
+    pub last_stats: parking_lot::Mutex<Stats>,
 }
 
 impl NodeHandle {
@@ -58,6 +63,8 @@ impl NodeHandle {
             bodies: Budget::new(&open, Room::LargeBodies),
             large_messages: Arc::default(),
             large_batches: Arc::default(),
+            asks_engine: Arc::default(),
+            last_stats: Default::default(),
             calls: Budget::new(&open, Room::Calls),
             backlogs: Budget::new(&open, Room::Backlogs),
             open,
@@ -101,13 +108,28 @@ impl NodeHandle {
         answered.await.ok()
     }
 
+    /// An engine may have to wait for its disk to tell. Then these are the last known figures.
+    pub async fn engine_stats(&self, patience: Duration) -> Stats {
+        let fresh = async {
+            let turn = Arc::clone(&self.asks_engine).lock_owned().await;
+            let storage = Arc::clone(&self.storage);
+            tokio::task::spawn_blocking(move || (storage.engine().stats(), turn)).await
+        };
+        let patience = if self.storage.hangs() { patience / 10 } else { patience };
+        if let Ok(Ok((stats, _turn))) = tokio::time::timeout(patience, fresh).await {
+            self.last_stats.lock().clone_from(&stats);
+            return stats;
+        }
+        self.last_stats.lock().clone()
+    }
+
     /// Members, their health and what they own: for clients that route requests, and for operators.
-    pub fn status(&self, report: &Report) -> StatusReply {
+    pub async fn status(&self, report: &Report) -> StatusReply {
         let status = &report.node;
         let cluster = &self.config.cluster;
         let strategies = &cluster.strategies;
         let json = |value: serde_json::Result<String>| value.unwrap_or_default();
-        let stored = self.storage.engine().stats();
+        let stored = self.engine_stats(Duration::from_millis(200)).await;
         let hot_keys = report.driver.hot_keys.iter().cloned();
         let open_us = status.unacknowledged.values().chain(&status.unseen_copies_us);
         let takes_no_writes = match self.shared.why_not_ready() {

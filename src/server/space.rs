@@ -107,6 +107,7 @@ fn absolute(path: &Path) -> io::Result<PathBuf> {
 fn look(node: &NodeHandle, lock: Option<&LockFile>) -> (Stats, Room) {
     let (engine, reserve) = (node.storage.engine(), node.config.cluster.limits.disk_reserve_mib);
     let mut stats = engine.stats();
+    node.last_stats.lock().clone_from(&stats);
     // Open files take writes even then, but no restart would find them.
     if lock.is_some_and(LockFile::is_gone) {
         let folder = node.config.data.display();

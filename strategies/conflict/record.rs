@@ -72,6 +72,11 @@ impl fmt::Debug for Record {
 }
 
 impl Record {
+    /// The same in memory of its own.
+    pub fn detached(&self) -> Record {
+        Record(Bytes::copy_from_slice(&self.0))
+    }
+
     /// `siblings` must be in ascending order of their versions.
     pub fn new(context: &[u8], siblings: &[Sibling]) -> Record {
         debug_assert!(siblings.is_sorted_by(|a, b| a.version < b.version), "{siblings:?}");

@@ -208,7 +208,8 @@ impl Write {
     fn ask_to_issue(&mut self, ctx: &mut StepContext, id: RequestId) {
         let candidates = self.may_issue(ctx);
         let among = candidates.minus(self.silent).or(candidates);
-        let issuer = ctx.membership.first_choice(&self.owners, among, ctx.now.mono_us);
+        let once = matches!(self.change, Change::Increment(_));
+        let issuer = ctx.membership.issuer(&self.owners, among, once, ctx.now.mono_us);
         let Some(issuer) = issuer else { return };
         let Stamp { actor, time, .. } = ctx.stamp();
         let attempt = Attempt { actor, time };

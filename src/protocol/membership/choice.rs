@@ -1,6 +1,6 @@
 //! Which members are slow, and whom to ask first.
 
-use super::{Membership, SLOW_US};
+use super::{FLAPPING_US, Membership, SLOW_US};
 use crate::Health;
 use crate::routing::{Owners, Set};
 use quorate_strategies::NodeId;
@@ -48,12 +48,24 @@ impl Membership {
             || self.index(id).is_some_and(|index| self.members[index].slow_until_us > now_us)
     }
 
+    /// The first choice for a write. One that can be sent only `once` must not be what finds out
+    /// whether a member is still slow.
+    pub fn issuer(&self, owners: &Owners, among: Set, once: bool, now_us: u64) -> Option<usize> {
+        among.positions().min_by_key(|position| {
+            let id = owners.at(*position);
+            let until_us = self.index(id).map_or(0, |index| self.members[index].slow_until_us);
+            let lately_us = if once && now_us < until_us + FLAPPING_US { until_us } else { 0 };
+            (self.rank(id, now_us), lately_us)
+        })
+    }
+
+    fn rank(&self, id: NodeId, now_us: u64) -> (bool, bool, bool) {
+        (self.is_slow(id, now_us), id != self.id, self.health(id) != Health::Up)
+    }
+
     /// Chooses the owner to ask first. Owners that were not slow recently come first. Among equals,
     /// this node itself comes first, and then nodes that are up.
     pub fn first_choice(&self, owners: &Owners, among: Set, now_us: u64) -> Option<usize> {
-        among.positions().min_by_key(|position| {
-            let id = owners.at(*position);
-            (self.is_slow(id, now_us), id != self.id, self.health(id) != Health::Up)
-        })
+        among.positions().min_by_key(|position| self.rank(owners.at(*position), now_us))
     }
 }

@@ -44,6 +44,21 @@ impl Job {
         }
     }
 
+    /// Copies what it brings. A slice of a frame keeps all of that in memory.
+    pub fn detach(&mut self) {
+        let copy = |bytes: &mut Bytes| *bytes = Bytes::copy_from_slice(bytes);
+        match self {
+            Job::Apply { change, context, .. } => {
+                context.iter_mut().for_each(copy);
+                if let Change::Put(payload) = &mut **change {
+                    [&mut payload.value, &mut payload.content_type].into_iter().for_each(copy);
+                }
+            }
+            Job::Merge { record, .. } | Job::Accept { record, .. } => *record = record.detached(),
+            Job::Prepare { .. } | Job::Collect { .. } => {}
+        }
+    }
+
     /// Whether it may store a value.
     pub fn adds_data(&self) -> bool {
         match self {

@@ -76,6 +76,11 @@ pub const RESTORED: RequestId = 1;
 /// The most that changes may bring while they wait for their records.
 const QUEUED_BYTES: usize = 128 << 20;
 
+/// Behind so many changes or bytes, a change below this size is copied out of its frame.
+const BACKLOG: usize = 256;
+const BACKLOG_BYTES: usize = 8 << 20;
+const DETACHED_BYTES: usize = 1 << 20;
+
 /// Why a record is being loaded.
 enum Load {
     /// To answer a Read, or a ReadSynced. `hash`: see [`Damage::hash`].
@@ -318,10 +323,15 @@ impl Replica {
     }
 
     /// Makes a change, after loading the record if the key has no latch yet.
-    fn change(&mut self, ctx: &mut StepContext, key: Bytes, work: Work) {
+    fn change(&mut self, ctx: &mut StepContext, key: Bytes, mut work: Work) {
         let bytes = work.job.bytes();
         if !room::has_room(self.queued_bytes, QUEUED_BYTES, bytes) && work.id != RESTORED {
             return refuse(ctx, work.from, work.id, Refused::Overloaded);
+        }
+        let is_behind = self.queued_bytes + self.saves.bytes > BACKLOG_BYTES
+            || self.queued + self.saves.open.len() > BACKLOG;
+        if is_behind && bytes < DETACHED_BYTES {
+            work.job.detach();
         }
         match self.latches.entry(key.clone()) {
             Entry::Vacant(latch) => {

@@ -310,7 +310,10 @@ fn changes_that_wait_for_a_read_of_the_disk_are_bounded_in_bytes() {
     let ticket = solo.tell_and_load(large());
     let refused = [Message::Refused { id: 2, reason: Refused::Overloaded }];
     assert_eq!((1..30).find(|_| sent(&solo.tell(large())) == refused), Some(17));
-    assert_eq!(sent(&solo.tell(apply(3, "small"))), []);
+    let frame = Bytes::from(vec![7; 1 << 20]);
+    let small = Change::Put(Payload { value: frame.slice(..9), ..Payload::default() });
+    assert_eq!(sent(&solo.tell(apply_to(of_key(3), small))), []);
+    assert!(frame.is_unique(), "a small change waits without its frame");
     solo.step(Input::Loaded { ticket, result: Err("no answer".into()) });
     solo.tell_and_load(large());
 }

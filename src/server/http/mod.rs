@@ -165,7 +165,7 @@ async fn metrics(State(node): State<Arc<NodeHandle>>) -> Response {
     };
     let snapshot = Snapshot {
         report: *report,
-        engine: node.storage.engine().stats(),
+        engine: node.engine_stats(std::time::Duration::from_secs(3)).await,
         process: Process::read(),
         ready: node.shared.why_not_ready().is_none(),
     };
@@ -180,7 +180,7 @@ async fn metrics(State(node): State<Arc<NodeHandle>>) -> Response {
 
 async fn status(State(node): State<Arc<NodeHandle>>) -> Response {
     match node.report().await {
-        Some(report) => response::status(&node.status(&report)),
+        Some(report) => response::status(&node.status(&report).await),
         None => Problem::stopping().into_response(),
     }
 }

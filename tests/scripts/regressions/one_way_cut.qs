@@ -30,4 +30,4 @@ color belongs to n4, n2, n3
   7100.200 ms  n4 hears n1
   7100.400 ms  n1 hears n4
   8517.850 ms  n1 add color 1: done (quorum, 2 of 3) after 0.950 ms
-  8518.400 ms  n4 get color: 3 (quorum, 2 of 3) after 0.550 ms
+  8518.250 ms  n4 get color: 3 (quorum, 2 of 3) after 0.400 ms
