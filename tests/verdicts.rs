@@ -1034,8 +1034,8 @@ matrix:\n  workload: [{base: f, field_count: 1}]";
 fn a_slow_run_does_not_pass_a_guard_by_doing_fewer_updates() {
     let lines = ["load: {mode: closed, outstanding: 8}", CONTENDED];
     let [quick, slow] = ["network: {delay: constant(5ms)}", "network: {delay: constant(20ms)}"];
-    cannot_guard("lost_updates > 1x", "breaks fewer promises", &lines, [quick, slow]);
-    cannot_guard("lost_updates > 1.5x", "breaks fewer promises", &lines, [slow, quick]);
+    cannot_guard("lost_updates > 1x", "a run that does less", &lines, [quick, slow]);
+    cannot_guard("lost_updates > 1.5x", "a run that does less", &lines, [slow, quick]);
 }
 
 #[test]
@@ -1093,7 +1093,9 @@ fn a_long_warm_up_of_the_earlier_run_does_not_excuse_lost_updates() {
     let lines = ["load: {rate: 500}\nmeasure: [promises]\nrepeats: 3
 network: {delay: exponential(5ms)}\nmatrix: {workload.base: [f]}"];
     let each = ["phases: {warm_up_s: 4, measure_s: 2}", "phases: {warm_up_s: 0, measure_s: 2}"];
-    cannot_guard("lost_updates > 1.2x", "breaks fewer promises", &lines, each);
+    cannot_guard("lost_updates > 1.2x", "a run that does less", &lines, each);
+    let as_long = ["phases: {warm_up_s: 0, measure_s: 6}", each[0]];
+    cannot_guard("lost_updates > 1.5x", "a run that does less", &lines, as_long);
 }
 
 #[test]
@@ -1108,7 +1110,7 @@ fn a_run_that_does_too_little_to_read_stale_data_passes_no_guard() {
     let lines = ["cluster: {replication: {r: 1, w: 2}}\nload: {mode: closed, outstanding: 4}
 phases: {warm_up_s: 0, measure_s: 2}\nmeasure: [promises]\nrepeats: 3"];
     let each = ["network: {delay: exponential(1ms)}", "network: {delay: constant(30ms)}"];
-    cannot_guard("stale_reads > 1.1x", "breaks fewer promises", &lines, each);
+    cannot_guard("stale_reads > 1.1x", "a run that does less", &lines, each);
 }
 
 #[test]
@@ -1129,4 +1131,21 @@ fn a_wrong_value_of_the_command_line_is_not_blamed_on_the_file() {
     let mut run = experiment(folder.path(), &format!("{BASE}{OPEN}"));
     let said = stderr(&run.args(["--set", "load.rate=-1"]).output().unwrap());
     assert!(said.contains("--set load.rate=-1") && !said.contains(".yaml"), "{said}");
+}
+
+#[test]
+fn a_few_short_trials_without_mistakes_pass_no_guard() {
+    let lines = ["load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 30}"];
+    let each = ["repeats: 12\nnetwork: {loss: 0.25}", "repeats: 1"];
+    let detector = "cluster: {strategies: {detection: heartbeat}}
+faults: [kill: {node: 1, at_s: 20}]";
+    cannot_guard("mistakes_per_peer_hour > 1.5x", "does less", &[lines[0], detector], each);
+}
+
+#[test]
+fn a_decision_that_ends_all_losses_explains_them() {
+    let setup = "load: {rate: 500}\nphases: {warm_up_s: 0, measure_s: 1}\nmeasure: [promises]
+network: {delay: exponential(5ms)}\nrepeats: 3\nanswer: {lowest: lost_updates}
+matrix: {workload.base: [f], quorum: [[1, 3], [2, 2]], strategies.conflict: [lww, vector_clock]}";
+    ends(3, "what was lost, strategies.conflict explains", &[setup]);
 }

@@ -161,7 +161,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             has_zeros: sides.has_zeros(),
             cells: sides.cells(figure),
             is_real,
-            is_new: sides.is_new(figure),
+            is_new: sides.is_new,
             is_missing: sides.is_missing,
             too_few: sides.too_few.clone(),
             flattered: sides.flattered.clone(),
@@ -715,14 +715,14 @@ mod tests {
         runs.iter_mut().for_each(|run| run.trials.truncate(1));
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("more `repeats`"));
         runs[1].trials[0].operations[0].outcomes.failed = 500;
-        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed operations went"));
+        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("of one kind went"));
     }
 
     #[test]
     fn a_guard_does_not_pass_a_tail_that_fails_instead() {
         let mut runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
         runs[1].trials.iter_mut().for_each(|it| it.operations[0].outcomes.failed = 1);
-        assert!(fails("read.p99.9 > 3x", &runs).unwrap_err().contains("failed operations went"));
+        assert!(fails("read.p99.9 > 3x", &runs).unwrap_err().contains("of one kind went"));
         assert_eq!(fails("read.p50 > 3x", &runs), Ok(false));
     }
 
@@ -755,7 +755,7 @@ mod tests {
             }
         }
         assert_eq!(fails("failed > 1.1x", &runs), Ok(true));
-        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed operations went"));
+        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("of one kind went"));
         let found = difference(&runs[0], &runs[1], &[]).unwrap();
         assert!(found.lines.iter().all(|line| line.after >= line.before));
     }

@@ -71,14 +71,16 @@ pub(super) fn sheet(groups: &[Group<'_>], names: &Names) -> (Vec<String>, Vec<Ve
 
 /// The table of the summary. None: nothing was seen of any fault.
 pub(super) fn table(groups: &[Group<'_>], names: &Names) -> Option<TextTable> {
-    // What is left out first says least.
-    let dispensable = [0, 0, 0, 3, 3, 7, 0, 0, 6, 0, 1, 0, 1, 0, 0, 2, 0];
+    let mut rows: Vec<_> = groups.iter().flat_map(|group| rows(group, names)).collect();
+    // What is left out first says least. A count of harm stays.
+    let dispensable = [0, 0, 0, 3, 3, 7, 1, 0, 6, 0, 1, 1, 1, 0, 0, 2, 0];
     let column = |(index, (upper, lower)): (usize, &(&str, &str))| {
         let align = if index < 3 { Align::Left } else { Align::Right };
-        Column::new(upper, lower, align, dispensable[index])
+        let is_harm = ["errors", "stale reads"].contains(upper)
+            && rows.iter().any(|row| !["", "0"].contains(&row[index].as_str()));
+        Column::new(upper, lower, align, if is_harm { 0 } else { dispensable[index] })
     };
     let mut table = TextTable::new(HEADINGS.iter().enumerate().map(column).collect());
-    let mut rows: Vec<_> = groups.iter().flat_map(|group| rows(group, names)).collect();
     // The load stands there only if there are several.
     if groups.iter().all(|group| names.load(group.cell) == names.load(groups[0].cell)) {
         rows.iter_mut().for_each(|row| row[1].clear());

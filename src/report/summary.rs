@@ -239,7 +239,11 @@ impl Summary {
         }
         if self.run.trials.iter().any(|trial| trial.cell.repeat > 1) {
             let spread = "median of the repeats; beneath it their min–max; failures are summed";
-            notes.push(("spread".into(), spread.into()));
+            let mut measures = self.run.trials.iter().flat_map(|it| &it.measures);
+            let has_mean =
+                measures.any(|it| it.name == crate::measure::MISTAKES_PER_PEER_HOUR.name);
+            let mean = if has_mean { "; of mistakes per hour the mean" } else { "" };
+            notes.push(("spread".into(), format!("{spread}{mean}")));
         }
         notes
     }

@@ -150,7 +150,8 @@ impl Answer {
         let part = |it: &super::Effect| format!("{} explains {}", it.decision, percent(it.share));
         let parts: Vec<String> = self.effects.iter().take(4).map(part).collect();
         let parts = list(&parts.iter().map(String::as_str).collect::<Vec<_>>());
-        let figure = &self.figure;
+        // The words for lost writes and lost updates leave that to the unit.
+        let figure = if self.figure == "lost" { "what was lost" } else { &self.figure };
         (!parts.is_empty()).then(|| format!("Of the differences in {figure}, {parts}."))
     }
 }

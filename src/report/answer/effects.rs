@@ -3,11 +3,12 @@
 //! An analysis of variance of the logarithms (Fisher, "The Design of Experiments", 1935): the
 //! spread of all trials is divided into what each decision makes, what two of them make only
 //! together, and chance. Exact for a full matrix with the same number of repeats; with disturbed
-//! trials left out the shares are near.
+//! trials left out the shares are near. If some value is 0, the plain values are taken.
 
-use super::choices::{Table, decisions};
+use super::choices::{Choice, Table, decisions};
 use super::figure::Figure;
 use crate::group::{deciding, distinct};
+use crate::trial::Trial;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -80,12 +81,22 @@ pub(super) fn effects(table: &Table<'_>, figure: &Figure) -> Vec<Effect> {
 }
 
 fn points(table: &Table<'_>, figure: &Figure) -> Vec<Point> {
+    let mut trials = table.choices.iter().flat_map(|choice| &choice.at).flatten();
+    let has_zero = trials.any(|it| figure.of(it) == Some(0.0));
     let mut points = Vec::new();
     for load in 0..table.loads.len() {
         let at_load = table.choices.iter().flat_map(|choice| deciding(&choice.at[load]));
-        let value = |trial| table.value(figure, trial).filter(|value| *value > 0.0).map(f64::ln);
+        let value = |trial: &Trial| {
+            table.value(figure, trial).map(|it| if has_zero { it } else { it.ln() })
+        };
         let found = at_load.filter_map(|it| Some((value(it)?, decisions(&it.cell))));
         let found: Vec<(f64, BTreeMap<String, String>)> = found.collect();
+        // A decision that leaves no figure at all may be the one that matters.
+        let has_some =
+            |it: &Choice<'_>| deciding(&it.at[load]).into_iter().any(|it| value(it).is_some());
+        if !found.is_empty() && !table.choices.iter().all(has_some) {
+            return Vec::new();
+        }
         let mean = found.iter().map(|it| it.0).sum::<f64>() / found.len().max(1) as f64;
         let point = |(value, levels)| Point { value: value - mean, levels };
         points.extend(found.into_iter().map(point));

@@ -6,7 +6,8 @@ use super::implied::MOST_FAILED;
 use super::wanted::{Limit, Relation};
 use crate::measure::{
     BROKEN_LINEARIZABILITY, BROKEN_READ_YOUR_WRITES, DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES,
-    Quantity, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION,
+    NOT_FOUND_SHARE, Quantity, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE,
+    WRITE_AMPLIFICATION,
 };
 use crate::trial::{FaultWindow, Impact, Mode, Trial};
 use crate::{group, number, verdict};
@@ -42,6 +43,23 @@ impl Figure {
             let (usual, needed) = (number::grouped(usual), number::grouped(needed));
             format!("only {usual} of the kind `{kind}` in a trial, and it takes {needed}")
         })
+    }
+
+    /// How often something went wrong in these trials. 0 if it is no count, share or rate of that.
+    pub(crate) fn events(&self, trials: &[&Trial]) -> f64 {
+        let of = |trial: &&Trial| {
+            Some(match self {
+                Figure::Measure(it) if self.is_rare() => samples(it, &[trial]) as f64,
+                Figure::Measure(NOT_FOUND_SHARE) | Figure::Failed => {
+                    self.of(trial)? * operations(&[trial]) as f64
+                }
+                Figure::Measure(it) if self.is_share() => {
+                    self.of(trial)? * samples(it, &[trial]) as f64
+                }
+                _ => self.of(trial).filter(|_| self.counts_violations())?,
+            })
+        };
+        trials.iter().filter_map(of).sum()
     }
 
     /// Says so if it is 0 in all these trials, and could hardly have been anything else.

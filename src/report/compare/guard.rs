@@ -138,9 +138,8 @@ impl Guard {
             } else {
                 1.0
             };
-            let what = if figure == Figure::FailedOfKind { Figure::Failed } else { figure };
             let cell = line.cells.iter().find(|it| it.means[1] > times * it.means[0] + most)?;
-            Some(format!("{name} cannot be compared: {} {}", what.words(), cell.words))
+            Some(format!("{name} cannot be compared: {} {}", figure.words(), cell.words))
         };
         let own = self.figure.failures().map(|it| (it, self.figure.most_failed()));
         let most = most.into_iter().chain(own);

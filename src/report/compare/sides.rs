@@ -10,8 +10,8 @@ use crate::number;
 use crate::trial::{Cell, Trial};
 
 const HIDDEN: &str = "a closed loop hides what faults do to it; offer a `rate`";
-const OTHER_WORK: &str = "a run that does fewer operations breaks fewer promises; offer both the \
-    same `rate` for the same time, warm-up included";
+const OTHER_WORK: &str = "less goes wrong in a run that does less; give both the same `rate`, \
+    `phases` and `repeats`";
 
 #[derive(Default)]
 pub(super) struct Sides {
@@ -19,6 +19,8 @@ pub(super) struct Sides {
     pub after: Vec<Vec<f64>>,
     names: Vec<String>,
     pub is_missing: bool,
+    /// Some cell had no violation at all before, and has one now.
+    pub is_new: bool,
     pub too_few: Option<String>,
     pub flattered: Option<Flattered>,
 }
@@ -60,7 +62,7 @@ fn least_growth(figure: &Figure, (old, new): (&Group<'_>, &Group<'_>), alpha: f6
             let figure = Figure::Latency { kind: kind.clone(), percentile };
             (percentile < 100.0).then_some(figure)?.of(trial)
         }
-        _ => Some(figure.of(trial)? * other_work(figure, old, new)?.max(1.0)),
+        _ => Some(figure.of(trial)? * other_work(figure, old, new)?.1.max(1.0)),
     };
     let before = old.trials.iter().copied().map(at_worst).collect::<Option<_>>()?;
     let after = new.trials.iter().map(|it| figure.of(it)).collect::<Option<_>>()?;
@@ -137,13 +139,6 @@ impl Sides {
             .map(|middle| if is_plain { middle } else { middle.exp() })
     }
 
-    /// Whether some cell had no violation at all before, and has one now.
-    pub fn is_new(&self, figure: &Figure) -> bool {
-        let has_some = |cell: &Vec<f64>| cell.iter().any(|value| *value > 0.0);
-        let mut cells = self.before.iter().zip(&self.after);
-        figure.counts_violations() && cells.any(|(old, new)| !has_some(old) && has_some(new))
-    }
-
     /// The lowest and the highest ratio that is sure for one cell, and the names of these cells.
     pub fn by_cell(&self, figure: &Figure) -> ([f64; 2], [Option<String>; 2]) {
         // Every cell is one more chance to be wrong.
@@ -198,12 +193,16 @@ pub(super) fn sides(
         if is_hidden(figure, new) {
             sides.too_few = Some(format!("{} is unsure: {HIDDEN}", figure.title()));
         }
-        if other_work(figure, old, new).is_some_and(|times| times < 1.0) {
+        if other_work(figure, old, new).is_some_and(|(least, _)| least < 0.9) {
             sides.too_few = Some(format!("{} is unsure: {OTHER_WORK}", figure.title()));
         }
         if !before.is_empty() && !after.is_empty() && (has_some(old) || has_some(new) || all_count)
         {
             sides.names.push(format!("{}, {}", names.line(new.cell), names.load(new.cell)));
+            sides.is_new |= figure.counts_violations()
+                && !has_some(old)
+                && has_some(new)
+                && !did_more(figure, old, new);
             sides.before.push(before);
             sides.after.push(after);
         }
@@ -228,31 +227,34 @@ fn is_hidden(figure: &Figure, cell: &Group<'_>) -> bool {
     figure.is_hidden_in(&cell.trials) || cell.trials.iter().any(may_have_some)
 }
 
-/// How many times the operations the later run did, if that may be why one broke fewer promises.
-fn other_work(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<f64> {
-    // Only trials that judge promises count them.
-    let are_counted = old.all.iter().chain(&new.all).all(|it| it.judged.operations.is_some());
-    let work = |it: &&Trial| match it.judged.operations {
-        Some(count) if are_counted && !figure.is_share() => count as f64,
-        _ if it.cell.mode.is_closed() => achieved(it) * it.measured_s,
-        _ => it.measured_s,
+/// How many times the work the later run did, at least and at most, if that may be why less went
+/// wrong in one of them.
+fn other_work(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<(f64, f64)> {
+    let times = |of: fn(&Trial) -> f64| {
+        mean(new.all.iter().map(|it| of(it))) / mean(old.all.iter().map(|it| of(it)))
     };
-    let Figure::Measure(quantity) = figure else { return None };
-    let broken = |trial: &&Trial| {
-        let found = trial.measures.iter().find(|it| it.name == quantity.name)?;
-        Some(if figure.is_share() { found.value * found.samples as f64 } else { found.value })
+    let measured = match old.cell.mode.is_closed() && !figure.is_rare() {
+        true => times(|it| achieved(it) * it.measured_s),
+        false => times(|it| it.measured_s),
     };
-    let [before, after] = [old, new].map(|it| it.all.iter().filter_map(broken).sum::<f64>());
-    let times = mean(new.all.iter().map(work)) / mean(old.all.iter().map(work));
+    // Promises are judged in the warm-up too, but faults come only afterwards.
+    let judged = times(|it| it.judged.operations.map_or(f64::NAN, |it| it as f64));
+    let judged = if figure.counts_violations() { judged } else { measured };
+    let (least, most) = (measured.min(judged), measured.max(judged));
+    let repeats = new.all.len() as f64 / old.all.len() as f64;
+    let [before, after] = [old, new].map(|it| figure.events(&it.all));
     // None at all says little of a run that would have had only a few at the rate of the other.
     let misses = |count: f64, share: f64| share < 0.5 && count * share < 10.0;
-    let matters = match (before > 0.0, after > 0.0) {
-        (true, true) => figure.counts_violations() && !(0.9..=1.1).contains(&times),
-        (true, false) => misses(before, times),
-        (false, true) => misses(after, 1.0 / times),
-        (false, false) => false,
-    };
-    (matters && (figure.counts_violations() || figure.is_share())).then_some(times)
+    match (before > 0.0, after > 0.0) {
+        (true, true) => figure.counts_violations().then_some((least, most)),
+        (true, false) => misses(before, least * repeats).then_some((least * repeats, 1.0)),
+        (false, true) => misses(after, 1.0 / (most * repeats)).then_some((1.0, most * repeats)),
+        (false, false) => None,
+    }
+}
+
+fn did_more(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> bool {
+    other_work(figure, old, new).is_some_and(|(_, most)| most > 1.1)
 }
 
 /// Why the earlier run may only seem to have been better.
@@ -265,7 +267,7 @@ fn flattered(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<&'stat
     };
     if is_hidden(figure, old) {
         Some(HIDDEN)
-    } else if other_work(figure, old, new) > Some(1.0) {
+    } else if did_more(figure, old, new) {
         Some(OTHER_WORK)
     } else if matches!(figure, Figure::Latency { .. }) && has_fallen(Figure::Outage, MOST_OUTAGE) {
         Some("the earlier run stalled more, which a closed loop hides")

@@ -48,7 +48,8 @@ fn figure(run: &Run, groups: &[Group<'_>], sweeps: &[Sweep<'_, '_>]) -> Figure {
     }
     for group in groups.iter().filter(|group| !sweeps.iter().any(|it| it.has(group))) {
         series.push(Series::new(style::line(names.len()), Vec::from_iter(point(None, group)), 1.8));
-        names.push(group::Names::of(&run.trials).line(group.cell));
+        let name = group::Names::of(&run.trials).labels(group.cell);
+        names.push(if names.contains(&name) { format!("{name}, defaults") } else { name });
     }
     let x = Axis::fitting(&axis_name(&DETECTION_TIME_S.of(0.0, 0)), &times);
     let settings = group::distinct(sweeps.iter().map(|it| it.x.as_str())).join(" or ");

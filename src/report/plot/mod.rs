@@ -84,8 +84,8 @@ fn figures(run: &Run) -> Vec<Figure> {
     figures.extend(visibility::figures(run));
     figures.extend(measures::figures(run));
     figures.extend(percentiles::figures(run));
-    figures.extend(timeline::figures(run));
     figures.truncate(MOST);
+    figures.extend(timeline::figures(run).into_iter().take(2 * MOST));
     let mut taken = BTreeSet::new();
     for figure in &mut figures {
         figure.name = free_name(&figure.name, &taken);
