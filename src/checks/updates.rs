@@ -8,7 +8,8 @@
 //!
 //! An update is not lost if a later one began with its value, or if the key still holds it at the
 //! end. Nor if a write that did not ask for the old value may have replaced it, before anybody
-//! found it gone. A counter must show all its increments at the end.
+//! found it gone. But of updates that began with the same value, a store without siblings keeps one
+//! at most. A counter must show all its increments at the end.
 //!
 //! Such a blind write may land after its client gave up. That counts only where a read shows it:
 //! what replaced it unread would have replaced the update, too.
@@ -77,6 +78,7 @@ fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> 
             seen.extend(had_read);
         }
     }
+    let forks = if keeps_siblings { BTreeMap::new() } else { forks(operations, &updates, &seen) };
     let mut finding = Finding::default();
     for (read, place, _) in &updates {
         let write = &operations[*place];
@@ -85,15 +87,52 @@ fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> 
             finding.undecided += 1;
             continue;
         }
-        finding.judge(seen.contains(&value) || is_replaced(value, write), || {
+        let fork = forks.get(place).copied();
+        finding.judge(seen.contains(&value) || fork.is_none() && is_replaced(value, write), || {
             let heir = shown.gone(value, write).map(|(_, it)| Action::Write(it));
             let rival = updates
                 .iter()
                 .find(|it| Some(operations[it.1].action) == heir && !it.2.contains(&value));
-            proof(operations, [*read, *place], rival.map(|it| [it.0, it.1]))
+            proof(operations, [*read, *place], fork.or(rival.map(|it| [it.0, it.1])))
         });
     }
     finding
+}
+
+/// The places of its read and its write, and what it had read.
+type Update = (usize, usize, Vec<Value>);
+
+/// For acknowledged updates that began with the same value: the other one that may have stayed.
+fn forks(
+    operations: &[Operation],
+    updates: &[Update],
+    seen: &BTreeSet<Value>,
+) -> BTreeMap<usize, [usize; 2]> {
+    let mut heirs: BTreeMap<Value, Vec<(bool, usize, usize)>> = BTreeMap::new();
+    for (read, place, had_read) in updates {
+        if let (Action::Write(value), Outcome::Done, [parent]) =
+            (operations[*place].action, operations[*place].outcome, &had_read[..])
+        {
+            heirs.entry(*parent).or_default().push((seen.contains(&value), *place, *read));
+        }
+    }
+    // A key may hold these several times.
+    let mut written = BTreeSet::new();
+    heirs.remove(&Value::NOTHING);
+    for it in operations {
+        if let Action::Write(value) = it.action
+            && !written.insert(value)
+        {
+            heirs.remove(&value);
+        }
+    }
+    let mut forks = BTreeMap::new();
+    for mut all in heirs.into_values() {
+        all.sort_unstable();
+        let Some((_, place, read)) = all.pop() else { continue };
+        forks.extend(all.iter().map(|other| (other.1, [read, place])));
+    }
+    forks
 }
 
 /// Of the reads and the writes of two updates. Without a rival, the last read shows the loss.
@@ -119,18 +158,29 @@ fn blind_writes(
     keeps_siblings: bool,
 ) -> Vec<(u64, u64)> {
     let (mut spans, mut latest_us) = (Vec::new(), 0);
-    let mut unknown = BTreeSet::new();
+    // By what a read would show, when the first one without an answer began.
+    let unknown =
+        operations.iter().rev().filter(|it| it.outcome == Outcome::Unknown && !it.is_update);
+    let shows = |it: &Operation| match it.action {
+        Action::Write(value) => Some((value, it.invoked_us)),
+        Action::Delete => Some((Value::NOTHING, it.invoked_us)),
+        _ => None,
+    };
+    let mut unknown: BTreeMap<Value, u64> = unknown.filter_map(shows).collect();
     for it in operations {
         let mut ended_us = it.ended_us;
         match (it.action, it.outcome) {
-            // A read of nothing does not tell which delete it shows.
-            (Action::Read(Value::NOTHING), Outcome::Done) if unknown.contains(&Value::NOTHING) => {}
             (Action::Read(value) | Action::Sibling(value), Outcome::Done)
-                if unknown.remove(&value) => {}
+                if unknown.get(&value).is_some_and(|began_us| *began_us <= ended_us) =>
+            {
+                // A read of nothing does not tell which delete it shows.
+                if value != Value::NOTHING {
+                    unknown.remove(&value);
+                }
+            }
             _ if !it.writes() || it.is_update => continue,
-            (_, Outcome::Done) => {}
-            (Action::Write(value), _) => _ = unknown.insert(value),
-            (Action::Delete, _) if !keeps_siblings => _ = unknown.insert(Value::NOTHING),
+            (_, Outcome::Done) | (Action::Write(_), _) => {}
+            (Action::Delete, _) if !keeps_siblings => {}
             // No read need show this one.
             _ => ended_us = u64::MAX,
         }
@@ -181,7 +231,7 @@ impl<'a> Shown<'a> {
     /// The read that found the value of a write gone for good, and what it showed. One that shows
     /// an older value may only be stale.
     fn gone(&self, value: Value, write: &Operation) -> Option<(&'a Operation, Value)> {
-        let since_us = write.ended_us.max(self.values.get(&value)?.1);
+        let since_us = self.values.get(&value).map(|(known_us, read_us)| *known_us.max(read_us))?;
         let later = self.reads.partition_point(|(read, _)| read.invoked_us <= since_us);
         self.reads[later..].iter().copied().find(|(_, it)| self.values[it].0 > write.invoked_us)
     }

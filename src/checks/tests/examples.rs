@@ -41,7 +41,7 @@ fn an_update_is_lost_if_the_one_that_replaced_it_had_not_seen_it() {
     let merged = [siblings[0], siblings[1], write(8, 60, 61).updating(), read(8, 70, 71)];
     assert_eq!(count(&merged), (3, 0, 0));
     let blind = [write(9, 60, 61), read(9, 70, 71)];
-    assert_eq!(count(&blind), (2, 0, 0), "its client replaced whatever was there");
+    assert_eq!(count(&blind), (1, 1, 0), "one of the two was gone before");
     assert_eq!(count(&[]), (0, 0, 2), "nobody looked at the end");
 }
 
@@ -53,14 +53,12 @@ fn a_write_that_timed_out_excuses_a_lost_update_only_where_a_read_shows_it() {
                 write(5, 0, 1),
                 Operation { outcome: Outcome::Unknown, ..done(action, 2, 3) },
                 read(5, 10, 20).by(1),
-                read(5, 12, 22).by(2),
                 write(6, 30, 40).by(1).updating(),
-                write(7, 32, 42).by(2).updating(),
                 read(last, 50, 51),
             ];
             find("no_lost_updates", &operations).broken
         };
-        assert_eq!((broken(7), broken(shown)), (1, 0));
+        assert_eq!((broken(5), broken(shown)), (1, 0));
     }
 }
 
@@ -131,7 +129,7 @@ fn a_write_with_a_late_answer_does_not_excuse_the_loss_of_an_update_that_had_rea
     let operations = [
         write(2, 10, 55),
         read(2, 20, 30).by(2),
-        read(2, 20, 30).by(3),
+        read(0, 20, 30).by(3),
         write(3, 31, 40).by(2).updating(),
         write(4, 70, 80).by(3).updating(),
         read(4, 90, 91),
