@@ -22,16 +22,17 @@ pub fn has_room(queued: usize, limit: usize, bytes: usize) -> bool {
     queued <= limit || queued <= limit + (SIZES.len() - size_class(bytes)) * STEP_BYTES
 }
 
-/// The size of the value that a change brings.
-pub fn value_bytes(change: &Change) -> usize {
-    if let Change::Put(payload) = change { payload.value.len() } else { 0 }
+/// The size of the value and the context that a change brings.
+pub fn change_bytes(change: &Change, context: Option<&[u8]>) -> usize {
+    let value = if let Change::Put(payload) = change { payload.value.len() } else { 0 };
+    value + context.map_or(0, <[u8]>::len)
 }
 
 impl Message {
     /// The size of the values and records in it.
     pub fn data_bytes(&self) -> usize {
         match self {
-            Message::Apply { change, .. } => value_bytes(change),
+            Message::Apply { change, context, .. } => change_bytes(change, context.as_deref()),
             Message::Applied { record, .. }
             | Message::Merge { record, .. }
             | Message::Accept { record, .. }

@@ -26,6 +26,8 @@ const REFRESH_MOST: Duration = Duration::from_secs(5);
 
 /// How long the members may take to agree on a change.
 const CHANGE_LIMIT: Duration = Duration::from_secs(30);
+/// How long one may take to begin some work. A frozen member costs each order so much.
+const ORDER_LIMIT: Duration = Duration::from_secs(5);
 
 /// Returns the members of `layout`, with their connections. Takes a member from `known` if its
 /// address is unchanged, and connects to every other member. Each new connection has a receiver,
@@ -172,7 +174,7 @@ pub(super) async fn change(node: &Node, change: MembersChange) -> Result<(), Cli
 /// Asks for something whose answer is the status.
 pub(super) async fn order(node: &Node, order: &Ask) -> Result<StatusReply, ClientError> {
     let address = node.address().to_string();
-    let answer = status_after(&address, order, CHANGE_LIMIT).await;
+    let answer = status_after(&address, order, ORDER_LIMIT).await;
     answer.map_err(|cause| ClientError::Unreachable { node: node.id, address, cause })
 }
 

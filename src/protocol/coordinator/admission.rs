@@ -18,7 +18,7 @@
 //! * Writes to linearizable keys are bounded by `limits.in_flight`, and by their wait for a turn.
 
 use crate::step_context::StepContext;
-use quorate_api::room::{SIZE_CLASSES, has_room, size_class, value_bytes};
+use quorate_api::room::{SIZE_CLASSES, change_bytes, has_room, size_class};
 use quorate_api::{Failure, Message, Refused, RequestId};
 use quorate_strategies::KeyHash;
 use quorate_strategies::conflict::Change;
@@ -99,10 +99,11 @@ impl Admission {
         &mut self,
         ctx: &StepContext,
         change: &Change,
+        context: Option<&[u8]>,
         needed: u32,
     ) -> Result<Admitted, Failure> {
         let level = needed as usize % LEVELS;
-        let bytes = self.queues[level].admit(ctx, change)?;
+        let bytes = self.queues[level].admit(ctx, change_bytes(change, context))?;
         Ok(Admitted { at_us: ctx.now.mono_us, level, bytes })
     }
 
@@ -154,9 +155,9 @@ impl Admission {
 }
 
 impl Queue {
-    fn admit(&mut self, ctx: &StepContext, change: &Change) -> Result<u64, Failure> {
+    fn admit(&mut self, ctx: &StepContext, bytes: usize) -> Result<u64, Failure> {
         let now_us = ctx.now.mono_us;
-        let bytes = OVERHEAD_BYTES + value_bytes(change) as u64;
+        let bytes = OVERHEAD_BYTES + bytes as u64;
         let (class, all) = (size_class(bytes as usize), self.bytes.iter().sum::<u64>());
         if all == 0 {
             self.quick_us = now_us;

@@ -134,8 +134,9 @@ impl Write {
         }
         let timing = &ctx.settings.timing;
         let timeout_ms = client.timeout_ms.unwrap_or(timing.write_timeout_ms);
+        let admitted = admission.admit(ctx, &change, context.as_deref(), quorum.progress(alive).1);
         Ok(Write {
-            admitted: admission.admit(ctx, &change, quorum.progress(alive).1)?,
+            admitted: admitted?,
             client,
             change,
             context,
@@ -280,6 +281,7 @@ impl Write {
         if !self.current.stored.insert(position) {
             return;
         }
+        ctx.membership.has_stored(from);
         if let Some(token) = newer_version {
             self.current.with_newer.insert(position);
             self.current.newer_version = ctx.resolver.join(&self.current.newer_version, &token);

@@ -1,6 +1,6 @@
 //! Which members are slow, and whom to ask first.
 
-use super::{FLAPPING_US, Membership, SLOW_US};
+use super::{Membership, SLOW_US};
 use crate::Health;
 use crate::routing::{Owners, Set};
 use quorate_strategies::NodeId;
@@ -11,10 +11,15 @@ impl Membership {
         if let Some(index) = self.index(id) {
             let member = &mut self.members[index];
             member.slow_until_us = now_us + SLOW_US;
+            self.unproven.insert(id);
             if !member.is_watched && id != self.id {
                 member.probe(now_us, &self.detection);
             }
         }
+    }
+
+    pub fn has_stored(&mut self, id: NodeId) {
+        self.unproven.remove(&id);
     }
 
     /// Whether a member goes down again and again. It then gets no hints for a while.
@@ -53,9 +58,7 @@ impl Membership {
     pub fn issuer(&self, owners: &Owners, among: Set, once: bool, now_us: u64) -> Option<usize> {
         among.positions().min_by_key(|position| {
             let id = owners.at(*position);
-            let until_us = self.index(id).map_or(0, |index| self.members[index].slow_until_us);
-            let lately_us = if once && now_us < until_us + FLAPPING_US { until_us } else { 0 };
-            (self.rank(id, now_us), lately_us)
+            (once && self.unproven.contains(&id), self.rank(id, now_us))
         })
     }
 

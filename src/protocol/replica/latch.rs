@@ -38,7 +38,7 @@ impl Job {
     /// Of the value or record that it brings.
     pub fn bytes(&self) -> usize {
         match self {
-            Job::Apply { change, .. } => room::value_bytes(change),
+            Job::Apply { change, context, .. } => room::change_bytes(change, context.as_deref()),
             Job::Merge { record, .. } | Job::Accept { record, .. } => record.bytes().len(),
             Job::Prepare { .. } | Job::Collect { .. } => 0,
         }

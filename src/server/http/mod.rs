@@ -152,7 +152,7 @@ async fn ready(State(node): State<Arc<NodeHandle>>) -> (StatusCode, String) {
     match node.shared.why_not_ready() {
         // A driver that is stuck cannot say so.
         None if tokio::time::timeout(STUCK, node.report()).await.is_err() => {
-            (StatusCode::SERVICE_UNAVAILABLE, "too busy to answer\n".to_string())
+            (StatusCode::SERVICE_UNAVAILABLE, "too busy to answer, or its disk hangs\n".to_string())
         }
         None => (StatusCode::OK, "ready\n".to_string()),
         Some(why) => (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n")),
