@@ -1149,3 +1149,40 @@ network: {delay: exponential(5ms)}\nrepeats: 3\nanswer: {lowest: lost_updates}
 matrix: {workload.base: [f], quorum: [[1, 3], [2, 2]], strategies.conflict: [lww, vector_clock]}";
     ends(3, "what was lost, strategies.conflict explains", &[setup]);
 }
+
+#[test]
+fn a_longer_run_does_not_dilute_a_fault_for_a_guard() {
+    let lines = ["load: {rate: 100}\nrepeats: 4\nmatrix: {quorum: [[3, 3]]}
+faults: [partition: {shape: node, at_s: 0, for_s: 2}]"];
+    let [short, long] = ["phases: {measure_s: 4}", "phases: {measure_s: 12}"];
+    cannot_guard("failed > 1.5x", "a fault weighs less", &lines, [short, long]);
+    cannot_guard("failed > 1.5x", "a fault weighs less", &lines, [long, short]);
+}
+
+#[test]
+fn a_limit_on_stale_reads_that_even_arrivals_keep_is_called_lucky() {
+    let setup = "matrix: {quorum: [[1, 1]]}\nmeasure: [staleness]";
+    let answer = "answer: {lowest: read.p50, where: stale_reads < 5%}";
+    ends(0, "`arrival: poisson`", &[OPEN, setup, answer]);
+    ends(0, "by luck", &[OPEN, setup, "expect: stale_reads < 5%"]);
+}
+
+#[test]
+fn copies_that_differ_by_a_lossy_network_are_said_to_need_time() {
+    let setup = "network: {loss: 0.2}\nmeasure: [promises]\nexpect: convergence";
+    ends(1, "may need more time", &[OPEN, setup]);
+}
+
+#[test]
+fn a_guard_that_is_written_as_a_wish_is_refused() {
+    cannot_guard("read.p99 < 1.1x", "a guard says what fails", &[OPEN], ["", ""]);
+}
+
+#[test]
+fn slow_answers_beside_blind_writes_hide_no_lost_updates() {
+    let setup = "load: {rate: 1000, arrival: poisson}\nphases: {warm_up_s: 0, measure_s: 2}
+faults: [disk: {node: 3, at_s: 0, slow: constant(400ms)}]\nnetwork: {delay: exponential(1ms)}
+measure: [promises]\nexpect: no_lost_updates\nmatrix:\n  quorum: [[2, 3]]
+  workload.proportions: [{read: 0.2, read_modify_write: 0.5, update: 0.3}]";
+    ends(1, "updates, wanted none", &[setup]);
+}

@@ -5,8 +5,9 @@ use super::number::{self, NONE};
 use super::text::{Align, Column, TextTable};
 use super::trial::{FaultWindow, Impact, Stage, Trial};
 
-pub(super) const HOW: &str = "errors and latencies are of the median trial, of all kinds \
-    together; `during` has each operation that was open at some time of the fault. The outage is \
+pub(super) const HOW: &str = "counts are of the median trial and latencies of the median \
+    occurrence, of all kinds together; `during` has each operation that was open at some time of \
+    the fault, also one of the warm-up. The outage is \
     that of the worst range in the worst trial, and lasts until the range next acknowledges a \
     request: with few requests, one timeout makes it long. Small ranges get few, so it cannot \
     rank partitionings";
@@ -120,8 +121,8 @@ fn name(fault: &FaultWindow) -> String {
     words.join(" ")
 }
 
-/// Medians over the repeats of a fault, in one trial and in all trials of the cell. But every lost
-/// write counts, and so does the longest outage.
+/// Medians over the repeats of a fault, in one trial and in all trials of the cell. But counts are
+/// summed in each trial, every lost write counts, and so does the longest outage.
 fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
     let faults = || group.trials.iter().flat_map(|trial| &trial.faults);
     let row = |label: String| {
@@ -136,21 +137,24 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
         let stages = [|it: &Impact| it.before, |it: &Impact| it.during, |it: &Impact| it.after];
         let of_trial = |trial: &&Trial| lost_writes(trial, |fault| name(fault) == label);
         let lost_writes = group.all.iter().filter_map(of_trial).reduce(|a, b| a + b);
-        let mut cells = vec![names.line(group.cell), names.load(group.cell), label];
+        let count = |of: &dyn Fn(&Impact) -> Option<u64>| {
+            let sum = |trial: &&Trial| {
+                let own = trial.faults.iter().filter(|fault| name(fault) == label);
+                own.filter_map(|it| Some(of(it.impact.as_ref()?)? as f64)).reduce(|a, b| a + b)
+            };
+            number::median(&Vec::from_iter(group.trials.iter().filter_map(sum)))
+                .map(number::grouped)
+        };
+        let mut cells = vec![names.line(group.cell), names.load(group.cell), label.clone()];
         let served = |us: u64| (us > 0).then_some(us as f64);
         cells.extend(stages.map(|at| middle(&|it| served(at(it).response_p50_us), number::ms)));
         cells.extend(stages.map(|at| middle(&|it| served(at(it).response_p99_us), number::ms)));
         let lost = [stages[1], stages[2]];
         // Nothing is known of the time after a fault that lasts to the end.
         let known = |it: Stage| Some(it).filter(|it| it.acknowledged + it.lost > 0);
-        cells
-            .extend(lost.map(|at| middle(&|it| Some(known(at(it))?.lost as f64), number::grouped)));
+        cells.extend(lost.map(|at| count(&|it| Some(known(at(it))?.lost)).unwrap_or(NONE.into())));
         // Empty where nothing was judged.
-        let judged = |of: &dyn Fn(&Impact) -> Option<u64>| {
-            let count = middle(&|it| Some(of(it)? as f64), number::grouped);
-            if count == NONE { String::new() } else { count }
-        };
-        cells.extend(lost.map(|at| judged(&|it| known(at(it))?.stale_reads)));
+        cells.extend(lost.map(|at| count(&|it| known(at(it))?.stale_reads).unwrap_or_default()));
         let shown = |all| group.lost_at_least().to_string() + &number::grouped(all as f64);
         cells.push(lost_writes.map_or(String::new(), shown));
         let longest = seen.iter().max_by(|a, b| a.longest_outage_s.total_cmp(&b.longest_outage_s));

@@ -176,7 +176,7 @@ pub(super) fn failures_at(
         let limit = &limit.at(table, load);
         let mut trials = match limit.is_promise() {
             true => table.with_twins(&choice.at[load], load),
-            false => deciding(&choice.at[load]),
+            false => limit.figure.telling(deciding(&choice.at[load])),
         };
         // A trial that was cut short is not judged to its end.
         trials.retain(|trial| !trial.cut || limit.seen(trial).is_some());

@@ -12,8 +12,8 @@ use crate::trial::Trial;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A share of the spread is shown when it is so many times what chance would make of it.
-const ABOVE_CHANCE: f64 = 4.0;
+/// At most about so many of the runs in which nothing matters name some effect.
+const FALSE_EFFECTS: f64 = 0.01;
 
 /// What one decision, or two together, explain.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -56,9 +56,10 @@ pub(super) fn effects(table: &Table<'_>, figure: &Figure) -> Vec<Effect> {
     }
     let chance = (total - squares(&cells)) / freedom as f64;
     let mut effects = Vec::new();
-    let mut add = |decision: String, squares: f64, freedom: usize| {
-        if freedom > 0 && squares / freedom as f64 > ABOVE_CHANCE * chance && squares > total / 1e3
-        {
+    let terms = (names.len() * (names.len() + 1) / 2) as f64;
+    let mut add = |decision: String, squares: f64, own: usize| {
+        let ratio = squares / own as f64 / chance.max(total * ROUNDING);
+        if own > 0 && squares > total / 1e3 && tail(ratio, [own, freedom]) * terms < FALSE_EFFECTS {
             effects.push(Effect { decision, share: squares / total });
         }
     };
@@ -78,6 +79,14 @@ pub(super) fn effects(table: &Table<'_>, figure: &Figure) -> Vec<Effect> {
     }
     effects.sort_by(|a, b| b.share.total_cmp(&a.share));
     effects
+}
+
+/// How often chance makes such a ratio of variances, if that is seldom. Its cube root is nearly
+/// normal (Paulson, "An approximate normalization of the analysis of variance distribution", 1942).
+fn tail(ratio: f64, freedom: [usize; 2]) -> f64 {
+    let ([above, below], root) = (freedom.map(|it| 2.0 / (9.0 * it as f64)), ratio.cbrt());
+    let z = ((1.0 - below) * root - (1.0 - above)) / (below * root * root + above).sqrt();
+    if z > 1.0 { (-z * z / 2.0).exp() / (z * std::f64::consts::TAU.sqrt()) } else { 1.0 }
 }
 
 fn points(table: &Table<'_>, figure: &Figure) -> Vec<Point> {
@@ -152,5 +161,12 @@ mod tests {
         let once: Vec<_> = once.cloned().collect();
         assert_eq!((once.len(), effects(&Table::of(&once, false), &Figure::Cpu)), (4, Vec::new()));
         assert!(found[0].share > 0.9 && found[1].share < 0.1, "{found:?}");
+    }
+
+    #[test]
+    fn chance_is_that_of_the_tables_of_f() {
+        for (ratio, freedom) in [(8.53, [1, 16]), (21.2, [1, 4]), (4.43, [4, 20])] {
+            assert!((0.009..0.014).contains(&tail(ratio, freedom)), "{}", tail(ratio, freedom));
+        }
     }
 }

@@ -23,7 +23,7 @@ impl Answer {
         let missed = trials.iter().filter(|trial| !limits.iter().all(|it| it.holds(trial)));
         let mut faults = trials.iter().flat_map(|trial| &trial.faults);
         let failed = trials.iter().filter_map(|it| Figure::Failed.of(it)).fold(0.0, f64::max);
-        let mut promises = limits.iter().filter(|limit| limit.is_promise());
+        let mut promises = limits.iter().filter(|it| it.is_promise() || it.figure.is_of_promises());
         let reservation = if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) {
             Some("a join or leave had not ended; raise `phases.measure_s`".to_string())
         } else if failed > 0.1 {

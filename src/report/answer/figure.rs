@@ -219,6 +219,16 @@ impl Figure {
         kinds.map(|kind| Figure::Latency { kind, percentile: *percentile }).collect()
     }
 
+    /// A mean of bad events is of the trials that had some, if any had.
+    pub(crate) fn telling<'a>(&self, mut trials: Vec<&'a Trial>) -> Vec<&'a Trial> {
+        let events = OF_EVENTS.iter().find(|(mean, _)| *self == Figure::Measure(*mean));
+        let count = |trial: &Trial| Figure::Measure(events?.1).of(trial);
+        if trials.iter().any(|it| count(it) > Some(0.0)) {
+            trials.retain(|it| count(it) != Some(0.0));
+        }
+        trials
+    }
+
     /// The failures that a latency leaves out.
     pub fn failures(&self) -> Option<Figure> {
         let Figure::Latency { kind, .. } = self else { return None };

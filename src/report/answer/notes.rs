@@ -141,7 +141,8 @@ fn targets(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
 fn kept_by_luck(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Option<String> {
     let goal = info.answer.as_ref()?.goal().ok()?;
     let limits: Vec<_> = goal.conditions.iter().flat_map(|it| it.limits(&[])).collect();
-    let promises = limits.iter().filter(|it| it.is_promise()).map(|it| &it.figure);
+    let promises = limits.iter().filter(|it| it.is_promise() || it.figure.is_of_promises());
+    let promises = promises.map(|it| &it.figure);
     let figures = promises.chain(Some(&goal.figure).filter(|it| it.is_of_promises()));
     let choices = Table::of(trials, false).choices;
     let leading = if answer.outcome == Outcome::Best { 1 } else { answer.choices.len() };
@@ -151,7 +152,12 @@ fn kept_by_luck(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Option<Str
         let (figure, why) = figures.clone().find_map(|it| Some((it, it.by_luck(&own)?)))?;
         let (count, which) = figure.chances(&own)?;
         let count = number::grouped(count as f64);
-        Some(format!("But {why}, so {name} may have been lucky in its {count} {which}."))
+        let is_even = figure.is_of_promises()
+            && !own.iter().any(|it| it.cell.mode.is_closed())
+            && !info.setup.contains("poisson")
+            && !own[0].cell.labels.contains_key("load.arrival");
+        let even = if is_even { " Requests meet more often with `arrival: poisson`." } else { "" };
+        Some(format!("But {why}, so {name} may have been lucky in its {count} {which}.{even}"))
     })
 }
 

@@ -21,7 +21,11 @@ impl Choice<'_> {
 impl Table<'_> {
     /// The figure of those trials that decide.
     pub fn values(&self, figure: &Figure, trials: &[&Trial]) -> Vec<f64> {
-        deciding(trials).iter().filter_map(|trial| self.value(figure, trial)).collect()
+        figure
+            .telling(deciding(trials))
+            .iter()
+            .filter_map(|trial| self.value(figure, trial))
+            .collect()
     }
 }
 

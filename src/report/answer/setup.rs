@@ -52,6 +52,11 @@ pub(super) fn no_time_to_converge(answer: &Answer, trials: &[Trial]) -> Option<S
         || answer.choices.iter().any(|it| it.reasons().contains("diverged"))
         || answer.unmet.iter().any(|it| it.contains("diverged"));
     let differing = trials.iter().filter(|trial| is_asked && diverged.of(trial) > Some(0.0));
+    if differing.clone().any(|trial| trial.faults.is_empty()) {
+        let note = "Mind that the copies are read just after the last write. Hints and repair may \
+                    need more time: end with some seconds of reads, by `workload.later`.";
+        return Some(note.to_string());
+    }
     let mut faults = differing.clone().flat_map(|trial| &trial.faults);
     let ends = differing.flat_map(|trial| trial.faults.iter().map(|it| trial.measured_s - it.to_s));
     let when = match ends.reduce(f64::min)? {

@@ -40,7 +40,14 @@ impl Guard {
             return Err(format!("`{}` is no ratio; {allowed}; {hint}", text[at + 1..].trim()));
         };
         let figure = Figure::parse(text[..at].trim())?;
-        Ok(Guard { figure, is_more: text[at..].starts_with('>'), ratio })
+        let is_more = text[at..].starts_with('>');
+        let is_good = figure == Figure::Rate;
+        if is_more == is_good && if is_good { ratio < 1.0 } else { ratio > 1.0 } {
+            return Err(format!(
+                "`{text}` is what you wish for, but a guard says what fails; {allowed}"
+            ));
+        }
+        Ok(Guard { figure, is_more, ratio })
     }
 
     /// What is said of a guard that has passed.

@@ -13,6 +13,8 @@ const HIDDEN: &str = "a closed loop hides what faults do to it; offer a `rate`";
 const OTHER_WORK: &str = "less goes wrong in a run that does less; give both the same `rate`, \
     `phases` and `repeats`";
 
+const DILUTED: &str = "a fault weighs less in a longer run; give both the same `phases`";
+
 #[derive(Default)]
 pub(super) struct Sides {
     pub before: Vec<Vec<f64>>,
@@ -57,6 +59,7 @@ impl Flattered {
 /// requests, or if it had done as many operations.
 fn least_growth(figure: &Figure, (old, new): (&Group<'_>, &Group<'_>), alpha: f64) -> Option<f64> {
     let at_worst = |trial| match figure {
+        _ if is_diluted(figure, old, new) => None,
         Figure::Latency { kind, percentile } if !old.cell.mode.is_closed() => {
             let percentile = percentile / (1.0 - figure.failures()?.of(trial)?);
             let figure = Figure::Latency { kind: kind.clone(), percentile };
@@ -169,7 +172,7 @@ pub(super) fn sides(
 ) -> Option<Sides> {
     let values = |group: &Group<'_>| -> Vec<f64> {
         let trials = if figure.counts_violations() { &group.all } else { &group.trials };
-        trials.iter().filter_map(|trial| figure.of(trial)).collect()
+        figure.telling(trials.clone()).iter().filter_map(|trial| figure.of(trial)).collect()
     };
     // It may be the worst trials that lack a measure.
     let lacking = |group: &Group<'_>| {
@@ -193,7 +196,11 @@ pub(super) fn sides(
         if is_hidden(figure, new) {
             sides.too_few = Some(format!("{} is unsure: {HIDDEN}", figure.title()));
         }
-        if other_work(figure, old, new).is_some_and(|(least, _)| least < 0.9) {
+        if is_diluted(figure, old, new) {
+            sides.too_few = Some(format!("{} is unsure: {DILUTED}", figure.title()));
+        }
+        let did_less = other_work(figure, old, new).is_some_and(|(least, _)| least < 0.9);
+        if did_less || !has_some(old) && did_more(figure, old, new) {
             sides.too_few = Some(format!("{} is unsure: {OTHER_WORK}", figure.title()));
         }
         if !before.is_empty() && !after.is_empty() && (has_some(old) || has_some(new) || all_count)
@@ -253,6 +260,16 @@ fn other_work(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<(f64,
     }
 }
 
+/// Whether it is a figure of the whole measured phase, of which faults may take unequal parts.
+fn is_diluted(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> bool {
+    let length_s = |it: &Group<'_>| it.all.iter().find(|it| !it.cut).map(|it| it.measured_s);
+    let lengths = length_s(old).zip(length_s(new));
+    (figure.is_share() || figure.is_timed())
+        && old.all.iter().chain(&new.all).any(|it| !it.faults.is_empty())
+        && old.all.iter().chain(&new.all).any(|it| figure.of(it) > Some(0.0))
+        && lengths.is_some_and(|(old, new)| !(0.9..=1.1).contains(&(new / old)))
+}
+
 fn did_more(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> bool {
     other_work(figure, old, new).is_some_and(|(_, most)| most > 1.1)
 }
@@ -267,6 +284,8 @@ fn flattered(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<&'stat
     };
     if is_hidden(figure, old) {
         Some(HIDDEN)
+    } else if is_diluted(figure, old, new) {
+        Some(DILUTED)
     } else if did_more(figure, old, new) {
         Some(OTHER_WORK)
     } else if matches!(figure, Figure::Latency { .. }) && has_fallen(Figure::Outage, MOST_OUTAGE) {

@@ -31,6 +31,14 @@ fn without_stale_reads_their_age_is_zero() {
 }
 
 #[test]
+fn trials_without_stale_reads_do_not_lower_the_age_of_those_of_others() {
+    let mut trials = trials(3, [1.0; 3]);
+    trials.retain(|it| it.cell.r == 3);
+    trials[0].measures = vec![STALE_READS_SHARE.of(0.1, 100), STALE_READ_AGE_MS.of(7.0, 10)];
+    assert_eq!(unmet("stale_read_age_ms < 1", &trials).len(), 1);
+}
+
+#[test]
 fn a_time_that_never_ends_keeps_no_limit_and_wins_nothing() {
     for (mean, count) in [
         (MOVING_TIME_S, UNENDED_MOVES),
