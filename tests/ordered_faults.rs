@@ -150,3 +150,15 @@ fn a_disk_that_hangs_is_noticed_in_reads_and_in_the_background() {
         }
     }
 }
+
+#[test]
+fn hints_wait_sees_the_write_that_a_quiet_node_has_just_taken() {
+    let cluster = start(3, "engine: memory");
+    assert_eq!(put(&cluster, 1, "before").status, 200);
+    order(&cluster, 1, 500, json!({"links": [link(3, Some("write"), json!({"loss": 1.0}))]}));
+    assert_eq!(cluster.request(1, "PUT", "/v1/kv/a", &[], b"value").status, 200);
+    let mut wait = std::process::Command::new(env!("CARGO_BIN_EXE_quorate"));
+    wait.args(["hints", "wait", "--cluster", &cluster.grpc(1).to_string()]);
+    assert!(wait.output().unwrap().status.success());
+    assert_eq!(cluster.request(3, "GET", "/v1/kv/a?r=one", &[], b"").status, 200);
+}

@@ -365,29 +365,6 @@ impl Node {
             && !self.replica.saves_copies()
     }
 
-    /// The status of the node. This is slow with many ranges, so do not call it for every request.
-    pub fn status(&self) -> Status {
-        Status {
-            id: self.settings.id,
-            incarnation: self.boot.incarnation,
-            epoch: self.routing.epoch(),
-            newest_epoch: self.newest_epoch,
-            ready: self.is_ready(),
-            replicas: self.settings.replication.n,
-            members: self.membership.status(&self.settings, self.routing.shares()),
-            in_flight: self.in_flight(),
-            behind: self.coordinator.behind(self.stepped_us),
-            unacknowledged: self.coordinator.unacknowledged(self.stepped_us),
-            unseen_copies_us: self.coordinator.stand_ins.unseen_us(&self.counters, self.stepped_us),
-            space: self.replica.space,
-            has_empty_disk: self.has_empty_disk(),
-            outdated: self.outdated(),
-            hints_paused: self.coordinator.handoff.is_paused,
-            is_comparing: self.coordinator.is_comparing(),
-            counters: self.counters.clone(),
-        }
-    }
-
     pub fn counters(&self) -> &Counters {
         &self.counters
     }

@@ -180,7 +180,8 @@ impl Driver {
             }
             Inbound::Input(input) => self.step(input),
             Inbound::Status(reply) => {
-                let (node, members) = (self.node.status(), self.node.cluster_state());
+                let node = self.node.status_at(self.clocks.now().mono_us);
+                let members = self.node.cluster_state();
                 let report = Report { node, members, driver: self.stats() };
                 let _ = reply.send(Box::new(report));
             }

@@ -11,7 +11,7 @@ impl Membership {
         if let Some(index) = self.index(id) {
             let member = &mut self.members[index];
             member.slow_until_us = now_us + SLOW_US;
-            self.unproven.insert(id);
+            self.unproven.insert(id, now_us);
             if !member.is_watched && id != self.id {
                 member.probe(now_us, &self.detection);
             }
@@ -58,7 +58,7 @@ impl Membership {
     pub fn issuer(&self, owners: &Owners, among: Set, once: bool, now_us: u64) -> Option<usize> {
         among.positions().min_by_key(|position| {
             let id = owners.at(*position);
-            (once && self.unproven.contains(&id), self.rank(id, now_us))
+            (self.unproven.get(&id).filter(|_| once), self.rank(id, now_us))
         })
     }
 

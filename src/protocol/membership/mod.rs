@@ -66,7 +66,7 @@ use quorate_strategies::partitioning::Share;
 use quorate_strategies::{Choice, Detection, NodeId, Topology};
 use rand::SeedableRng;
 use rand_xoshiro::Xoshiro256PlusPlus;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 const YEAR_S: u64 = 365 * 24 * 3_600;
 
@@ -82,8 +82,8 @@ pub(super) struct Membership {
     incarnation: u64,
     /// Ascending by id, this node included.
     members: Vec<Member>,
-    /// Those that were found slow, and have stored no write since.
-    unproven: BTreeSet<NodeId>,
+    /// When those were last found slow that have stored no write since.
+    unproven: BTreeMap<NodeId, u64>,
     detection: Choice<Detection>,
     heartbeat_interval_us: u64,
     gossip_interval_us: u64,
@@ -203,7 +203,7 @@ impl Membership {
         let mut membership = Membership {
             id: settings.id,
             incarnation: boot.incarnation,
-            unproven: BTreeSet::new(),
+            unproven: BTreeMap::new(),
             members: Vec::new(),
             detection: settings.detection.clone(),
             heartbeat_interval_us,
