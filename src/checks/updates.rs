@@ -29,17 +29,16 @@ pub fn check(operations: &[Operation], settings: &Settings) -> Finding {
     register(operations, settled_us, settings.keeps_siblings)
 }
 
-fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> Finding {
+/// All updates, and the values that were read at the end.
+fn updates(operations: &[Operation], settled_us: u64) -> (Vec<Update>, BTreeSet<Value>) {
     let mut seen: BTreeSet<Value> = BTreeSet::new();
     // The last read of each client, and what it showed.
     let mut reads: BTreeMap<u32, (usize, Vec<Value>)> = BTreeMap::new();
     let mut updates = Vec::new();
-    let mut has_end = false;
     for (place, operation) in operations.iter().enumerate() {
         match operation.action {
             Action::Read(value) | Action::Sibling(value) if operation.outcome == Outcome::Done => {
                 if operation.invoked_us > settled_us {
-                    has_end = true;
                     seen.insert(value);
                 }
                 let read = reads.entry(operation.client).or_default();
@@ -56,6 +55,12 @@ fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> 
             _ => {}
         }
     }
+    (updates, seen)
+}
+
+fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> Finding {
+    let (updates, mut seen) = updates(operations, settled_us);
+    let has_end = !seen.is_empty();
     let shown = Shown::new(operations);
     let blind = blind_writes(operations, &shown, keeps_siblings);
     let is_replaced = |value: Value, write: &Operation| {
@@ -95,6 +100,12 @@ fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> 
                 .find(|it| Some(operations[it.1].action) == heir && !it.2.contains(&value));
             proof(operations, [*read, *place], fork.or(rival.map(|it| [it.0, it.1])))
         });
+    }
+    // A lost branch counts by its last update. If all of those are excused, the fork itself counts.
+    let mut forked = updates.iter().filter_map(|it| Some(([it.0, it.1], *forks.get(&it.1)?)));
+    if let Some((lost, rival)) = forked.next().filter(|_| has_end && finding.broken == 0) {
+        finding.kept -= 1;
+        finding.judge(false, || proof(operations, lost, Some(rival)));
     }
     finding
 }

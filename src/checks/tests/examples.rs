@@ -42,6 +42,13 @@ fn an_update_is_lost_if_the_one_that_replaced_it_had_not_seen_it() {
     assert_eq!(count(&merged), (3, 0, 0));
     let blind = [write(9, 60, 61), read(9, 70, 71)];
     assert_eq!(count(&blind), (1, 1, 0), "one of the two was gone before");
+    let both_go_on = [
+        read(6, 50, 51),
+        write(16, 52, 53).updating(),
+        read(7, 54, 55),
+        write(17, 56, 63).updating(),
+    ];
+    assert_eq!(count(&[&both_go_on[..], &blind].concat()), (3, 1, 0));
     assert_eq!(count(&[]), (0, 0, 2), "nobody looked at the end");
 }
 
