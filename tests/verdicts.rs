@@ -1186,3 +1186,10 @@ measure: [promises]\nexpect: no_lost_updates\nmatrix:\n  quorum: [[2, 3]]
   workload.proportions: [{read: 0.2, read_modify_write: 0.5, update: 0.3}]";
     ends(1, "updates, wanted none", &[setup]);
 }
+
+#[test]
+fn a_winner_that_fails_through_a_short_fault_is_said_to() {
+    let setup = "load: {rate: 50}\nphases: {measure_s: 200}\nrepeats: 3
+faults: [kill: {node: 1, at_s: 3, restart_after_s: 1}]\nmatrix: {quorum: [[1, 3], [2, 2]]}";
+    ends(0, "Mind that during a fault", &[setup, "answer: {lowest: read.p50}"]);
+}

@@ -73,6 +73,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
             .map(|it| format!("Mind that {it}.")),
         best.and_then(|it| lost_updates(&it.name, answer, trials)),
         best.and_then(|it| stale_reads(&it.name, info, trials)),
+        best.and_then(|it| setup::diluted_outage(&it.name, trials)),
         rounds_of_two_lengths(answer, trials),
         (answer.figure == Figure::Measure(MOVING_TIME_S).words())
             .then(|| "Each time includes a wait of `write_timeout_ms`.".to_string()),
@@ -282,7 +283,12 @@ fn implied_limit(answer: &Answer, info: &RunInfo) -> Option<String> {
     };
     let better = others.iter().find(is_better).map_or(String::new(), |it| {
         let most = goal.figure.show(it.values.iter().copied().fold(0.0, f64::max));
-        format!("But {} did better: {}. ", it.name, goal.figure.with_value(&most))
+        let worst = it.seldom.as_ref().map_or(String::new(), |it| format!(", though {it}"));
+        format!(
+            "But {} did better in the median: {}{worst}. ",
+            it.name,
+            goal.figure.with_value(&most)
+        )
     });
     (is_out && !is_asked && goal.figure.is_of_promises()).then(|| better + note)
 }

@@ -1,5 +1,6 @@
 //! Setups that do not show what their author most likely wants to see.
 
+use super::choices::Table;
 use super::{Answer, Figure, Outcome};
 use crate::group::distinct;
 use crate::measure::{DETECTION_TIME_S, DIVERGED_KEYS, LOST_WRITES};
@@ -46,6 +47,19 @@ fn without_anti_entropy(trials: &[Trial]) -> Option<String> {
     (strategies.len() > 1 && trials.iter().all(is_idle)).then(|| note.to_string())
 }
 
+/// In a long trial, a choice can fail through a whole fault and keep the limit on failures.
+pub(super) fn diluted_outage(best: &str, trials: &[Trial]) -> Option<String> {
+    let own = Table::of(trials, false).choices.into_iter().find(|it| it.name == best)?.at.concat();
+    let diluted = own.iter().filter(|it| Figure::FailedOfKind.of(it) < Some(0.01));
+    let share = |fault: &FaultWindow| {
+        let during = fault.impact.as_ref()?.during;
+        Some(during.lost as f64 / (during.lost + during.acknowledged).max(1) as f64)
+    };
+    let most = diluted.flat_map(|it| &it.faults).filter_map(share).fold(0.0, f64::max);
+    let shown = Figure::Failed.show(most);
+    (most > 0.1).then(|| format!("Mind that during a fault up to {shown} failed with {best}."))
+}
+
 pub(super) fn no_time_to_converge(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let diverged = Figure::Measure(DIVERGED_KEYS);
     let is_asked = answer.figure == diverged.words()
@@ -53,8 +67,8 @@ pub(super) fn no_time_to_converge(answer: &Answer, trials: &[Trial]) -> Option<S
         || answer.unmet.iter().any(|it| it.contains("diverged"));
     let differing = trials.iter().filter(|trial| is_asked && diverged.of(trial) > Some(0.0));
     if differing.clone().any(|trial| trial.faults.is_empty()) {
-        let note = "Mind that the copies are read just after the last write. Hints and repair may \
-                    need more time: end with some seconds of reads, by `workload.later`.";
+        let note = "Mind that the copies are read just after the load. If it writes to the end, \
+                    hints and repair may need more time: see `workload.later`.";
         return Some(note.to_string());
     }
     let mut faults = differing.clone().flat_map(|trial| &trial.faults);

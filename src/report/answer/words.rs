@@ -251,8 +251,8 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             .chain(&first.judged.values)
             .all(|it| *it == 0.0) =>
         {
-            let others = if names.len() < found.passing { " All others had some." } else { "" };
-            format!("Each of these had none in most trials.{others}")
+            let are_all = tied.iter().chain([&&first.judged]).all(|it| it.seldom.is_none());
+            format!("Each of these had none in {} trials.", if are_all { "all" } else { "most" })
         }
         None if has_too_few(found) => "This may vary too much for fewer than 3 trials.".to_string(),
         None if found.repeats > 1 => "Some values are 0 or missing: there is no ratio.".to_string(),

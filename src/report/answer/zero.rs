@@ -49,5 +49,11 @@ pub(super) fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -
     };
     let sentence =
         format!("{name} {}: {own}. {other}: {}.", is_the_best(found), value(figure, next));
+    let others = if found.passing < found.rows.len() {
+        "the others that are not ruled out"
+    } else {
+        "all others"
+    };
+    let sure = sure.replace("all others", others);
     Some((Outcome::Best, sentence, format!("Each trial of {name} {sure}."), None))
 }

@@ -172,7 +172,7 @@ pub(super) fn sides(
 ) -> Option<Sides> {
     let values = |group: &Group<'_>| -> Vec<f64> {
         let trials = if figure.counts_violations() { &group.all } else { &group.trials };
-        figure.telling(trials.clone()).iter().filter_map(|trial| figure.of(trial)).collect()
+        trials.iter().filter_map(|trial| figure.of(trial)).collect()
     };
     // It may be the worst trials that lack a measure.
     let lacking = |group: &Group<'_>| {
@@ -185,7 +185,12 @@ pub(super) fn sides(
         || !pairs.iter().any(|(old, new)| has_some(old) || has_some(new));
     let mut sides = Sides { flattered: Flattered::of(pairs, names, figure), ..Sides::default() };
     for (old, new) in pairs {
-        let (before, after) = (values(old), values(new));
+        let (mut before, mut after) = (values(old), values(new));
+        if !all_count && has_some(old) && has_some(new) {
+            // Nor do such trials.
+            before.retain(|it| *it > 0.0);
+            after.retain(|it| *it > 0.0);
+        }
         sides.is_missing |= !before.is_empty() && after.is_empty()
             || new.trials.iter().any(|trial| figure.left_out(trial).is_some())
             || matches!(figure, Figure::Measure(_)) && lacking(new) > lacking(old);
@@ -264,7 +269,8 @@ fn other_work(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<(f64,
 fn is_diluted(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> bool {
     let length_s = |it: &Group<'_>| it.all.iter().find(|it| !it.cut).map(|it| it.measured_s);
     let lengths = length_s(old).zip(length_s(new));
-    (figure.is_share() || figure.is_timed())
+    let is_rate = matches!(figure, Figure::Measure(it) if it.name.contains("_per_"));
+    (figure.is_share() || figure.is_timed() || is_rate)
         && old.all.iter().chain(&new.all).any(|it| !it.faults.is_empty())
         && old.all.iter().chain(&new.all).any(|it| figure.of(it) > Some(0.0))
         && lengths.is_some_and(|(old, new)| !(0.9..=1.1).contains(&(new / old)))

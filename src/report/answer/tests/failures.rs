@@ -78,7 +78,7 @@ fn a_choice_that_only_a_default_puts_out_is_shown_with_its_figure() {
         trial.measures = vec![crate::measure::LOST_WRITES.of(lost, 900)];
     }
     let found = asked("{lowest: lost_writes, where: []}", &trials);
-    assert!(found.sure.contains("did better: lost 0 writes."), "{found:?}");
+    assert!(found.sure.contains("did better in the median: lost 0 writes."), "{found:?}");
 }
 
 #[test]

@@ -39,6 +39,17 @@ fn trials_without_stale_reads_do_not_lower_the_age_of_those_of_others() {
 }
 
 #[test]
+fn a_few_trials_with_stale_reads_are_not_surely_behind_none() {
+    let mut trials = trials(8, [1.0; 3]);
+    trials.retain(|it| it.cell.r > 1);
+    for trial in trials.iter_mut().filter(|it| it.cell.r == 2 && it.cell.repeat <= 3) {
+        trial.measures = vec![STALE_READS_SHARE.of(0.01, 100), STALE_READ_AGE_MS.of(7.0, 1)];
+    }
+    let found = asked("{lowest: stale_read_age_ms}", &trials).sentence;
+    assert!(found.starts_with("No verdict"), "{found}");
+}
+
+#[test]
 fn a_time_that_never_ends_keeps_no_limit_and_wins_nothing() {
     for (mean, count) in [
         (MOVING_TIME_S, UNENDED_MOVES),
