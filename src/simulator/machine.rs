@@ -2,9 +2,11 @@
 
 use super::disk::{Disk, Durability};
 use super::world::SimEvent;
+use quorate_api::Message;
 use quorate_faults::{Clock, DiskFault, MessageKind};
 use quorate_protocol::{Boot, Node, Settings, Ticket, Timer};
 use quorate_storage::Write;
+use quorate_strategies::NodeId;
 use rand::{Rng, RngExt};
 
 /// Kinds of timers, one pending each.
@@ -32,11 +34,15 @@ pub(super) struct Machine {
     pub boot: Option<Boot>,
     /// Of the last process; each start has the next one.
     pub pid: u32,
+    /// Its peers keep their messages for its next process, if that starts before this time.
+    pub awaited_until_us: u64,
 }
 
 pub(super) struct Process {
     pub node: Node,
     timers: [Option<u64>; TIMERS],
+    /// Messages for peers that have just been killed.
+    pub outbox: Vec<(NodeId, Vec<Message>)>,
     pub saves: Saves,
     /// The commit that is running.
     pub committing: Option<Saves>,
@@ -60,6 +66,7 @@ impl Process {
         Process {
             node,
             timers: [None; TIMERS],
+            outbox: Vec::new(),
             saves: Saves::default(),
             committing: None,
             syncs: false,
@@ -89,6 +96,7 @@ impl Machine {
             has_left: false,
             boot: None,
             pid: 0,
+            awaited_until_us: 0,
         }
     }
 

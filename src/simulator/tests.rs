@@ -167,3 +167,16 @@ fn what_is_held_arrives_when_it_is_released() {
     let after = run(&mut world, 50 * MS);
     assert!(after.iter().any(|it| matches!(it, SimOutput::Reply { tag: 5, .. })), "{after:?}");
 }
+
+#[test]
+fn a_request_waits_through_a_short_restart_of_a_replica() {
+    for (down_ms, is_done) in [(300, true), (1_100, false)] {
+        let mut world = world(3, 1);
+        world.crash(NodeId(3), Crash::Kill).unwrap();
+        world.submit(NodeId(1), 1, Request { level: Some(Level::All), ..get("k") }).unwrap();
+        run(&mut world, down_ms * MS);
+        world.start(NodeId(3), StartOptions::default()).unwrap();
+        let is_read = |it: &SimOutput| matches!(it, SimOutput::Reply { reply: Reply::Read(_), .. });
+        assert_eq!(run(&mut world, 50 * MS).iter().any(is_read), is_done, "{down_ms} ms");
+    }
+}

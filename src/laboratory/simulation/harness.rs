@@ -96,7 +96,7 @@ impl<'a> Harness<'a> {
     pub fn kill(&mut self, node: NodeId) {
         self.detection.crashed(self.world.now_us(), node);
         // A node that does not run stays as it is.
-        let _ = self.world.crash(node, Crash::Process);
+        let _ = self.world.crash(node, Crash::Kill);
         self.take_outputs();
     }
 

@@ -128,7 +128,7 @@ fn violation(
 /// The kind of fault that a statement injects, if it injects one.
 fn fault(statement: &Statement) -> Option<&'static str> {
     Some(match statement {
-        Statement::Crash { how: Crash::Process, .. } => "crash",
+        Statement::Crash { how: Crash::Process | Crash::Kill, .. } => "crash",
         Statement::Crash { how: Crash::PowerCut, .. } => "power_cut",
         Statement::Start { options, .. } if options.empty => "empty",
         Statement::Partition(_) => "partition",

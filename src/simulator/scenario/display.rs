@@ -28,6 +28,7 @@ impl Display for Statement {
             Statement::Hold { from, to } => write!(f, "hold {from} -> {to}"),
             Statement::Release { from, to } => write!(f, "release {from} -> {to}"),
             Statement::Crash { node, how: Crash::Process } => write!(f, "crash {node}"),
+            Statement::Crash { node, how: Crash::Kill } => write!(f, "kill {node}"),
             Statement::Crash { node, how: Crash::PowerCut } => write!(f, "power_cut {node}"),
             Statement::Start { node, options } => start(f, *node, options),
             Statement::Change(change) => change.fmt(f),

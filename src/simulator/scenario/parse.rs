@@ -56,6 +56,7 @@ pub(super) const VERBS: &[(&str, &str)] = &[
     ("hold", "hold NODE -> NODE"),
     ("release", "release NODE -> NODE"),
     ("crash", "crash NODE"),
+    ("kill", "kill NODE"),
     ("power_cut", "power_cut NODE"),
     ("restart", "restart NODE [empty] [epoch=NUMBER]"),
     ("join", "join NODE [replaces NODE …] [via=NODE]"),
@@ -140,6 +141,7 @@ impl Parser<'_> {
                 }
             }
             "crash" => Statement::Crash { node: self.node()?, how: Crash::Process },
+            "kill" => Statement::Crash { node: self.node()?, how: Crash::Kill },
             "power_cut" => Statement::Crash { node: self.node()?, how: Crash::PowerCut },
             "restart" => Statement::Start { node: self.node()?, options: self.start_options()? },
             "join" | "leave" | "force_leave" | "cancel" => Statement::Change(self.change(verb)?),

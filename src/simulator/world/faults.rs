@@ -11,11 +11,16 @@ use quorate_storage::Engine;
 use quorate_strategies::NodeId;
 use rand::Rng;
 
+/// How long a real node keeps its messages for a peer without a connection.
+const OUTBOX_US: u64 = 1_000_000;
+
 /// How a process ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Crash {
-    /// The process is killed. What it had handed to the operating system survives.
+    /// The process ends unnoticed. What it had handed to the operating system survives.
     Process,
+    /// The same, but its peers see their connections close, and keep their messages for a while.
+    Kill,
     /// The machine loses power. What was not synchronised may be gone.
     PowerCut,
 }
@@ -81,6 +86,7 @@ impl World {
         if let Some(loaded) = self.inputs.pop_front() {
             self.step(id, loaded);
         }
+        self.reconnect(id);
         Ok(())
     }
 
@@ -117,6 +123,12 @@ impl World {
                 && it.travel_us.is_some_and(|us| at_us > self.now_us + us))
         });
         self.disconnect(id);
+        if how == Crash::Kill {
+            self.machines[index(id)].awaited_until_us = self.now_us + OUTBOX_US;
+            for peer in self.ids().filter(|peer| *peer != id) {
+                self.schedule(self.now_us, peer, ProcessEvent::Disconnected(id));
+            }
+        }
         Ok(())
     }
 

@@ -59,6 +59,8 @@ pub(super) enum ProcessEvent {
     Committed,
     /// The disk is synchronised, because `sync` is `interval`.
     Synced,
+    /// The connection to a peer has closed.
+    Disconnected(NodeId),
     /// The free space has changed.
     Space,
     Timer(Timer),

@@ -56,6 +56,7 @@ impl World {
             ProcessEvent::Synced => format!("{node} synchronises its disk"),
             ProcessEvent::Timer(Timer::Sweep) => format!("{node} checks its deadlines"),
             ProcessEvent::Timer(_) => return None,
+            ProcessEvent::Disconnected(peer) => format!("{node} loses its connection to {peer}"),
             ProcessEvent::Request { tag, .. } => format!("{node} receives client request {tag}"),
         })
     }

@@ -47,6 +47,7 @@ impl World {
                 self.step(node, Input::Change { tag: OPERATOR, change });
             }
             ProcessEvent::Space => self.step(node, Input::Space(self.machines[index(node)].space)),
+            ProcessEvent::Disconnected(peer) => self.step(node, Input::Disconnected { peer }),
             ProcessEvent::Committed => self.committed(node),
             ProcessEvent::Synced => self.synced(node),
             ProcessEvent::Timer(timer) => self.timer_due(node, timer),
@@ -143,9 +144,24 @@ impl World {
         }
     }
 
+    /// A node has started. Its peers send what they have kept for it, unless that is too old.
+    pub(super) fn reconnect(&mut self, node: NodeId) {
+        let until_us = std::mem::take(&mut self.machines[index(node)].awaited_until_us);
+        for peer in self.ids() {
+            let Some(process) = &mut self.machines[index(peer)].process else { continue };
+            let is_fresh = self.now_us < until_us && process.paused.is_none();
+            let kept = process.outbox.extract_if(.., |(to, _)| *to == node);
+            self.packets.extend(kept.filter(|_| is_fresh));
+            self.send_packets(peer);
+        }
+    }
+
     fn send_packets(&mut self, node: NodeId) {
-        let machine = &self.machines[index(node)];
-        let Some(process) = machine.process.as_ref() else { return };
+        let is_awaited = |to| self.now_us < self.machines[index(to)].awaited_until_us;
+        let kept: Vec<_> = self.packets.extract_if(.., |(to, _)| is_awaited(*to)).collect();
+        let machine = &mut self.machines[index(node)];
+        let Some(process) = machine.process.as_mut() else { return };
+        process.outbox.extend(kept);
         let now = clock::read(&machine.clock, self.now_us);
         for (to, messages) in self.packets.drain(..) {
             let header = process.node.header(to, now, self.network.number(node, to));

@@ -14,6 +14,7 @@ impl Generator {
         let faults: Vec<Fault> = self.faults.iter().copied().collect();
         let node = self.node();
         match self.pick(&faults) {
+            Fault::Crash if node.0.is_multiple_of(2) => self.crash(node, Crash::Kill),
             Fault::Crash => self.crash(node, Crash::Process),
             Fault::PowerCut => self.crash(node, Crash::PowerCut),
             Fault::Empty => self.replace(node),
