@@ -122,11 +122,18 @@ fn known(answers: &Answers) -> impl Iterator<Item = (NodeId, NodeId, u64)> {
     })
 }
 
+fn dropped(answers: &Answers) -> u64 {
+    answers.iter().flat_map(|(_, answer)| answer).map(|status| status.hints_dropped).sum()
+}
+
 fn as_text(answers: &Answers) -> String {
     let mut text = String::new();
     let mut known: Vec<_> = known(answers).collect();
     known.sort_unstable();
-    if known.is_empty() {
+    let dropped = dropped(answers);
+    if known.is_empty() && dropped > 0 {
+        text.push_str("no hints are left\n");
+    } else if known.is_empty() {
         text.push_str("no node lacks writes, as far as the others know\n");
     } else {
         let mut table = TextTable::plain(&["behind", "known to", "for"], &[2]);
@@ -135,6 +142,12 @@ fn as_text(answers: &Answers) -> String {
             table.row(vec![behind.to_string(), id.to_string(), seconds]);
         }
         text.push_str(&table.to_string());
+    }
+    if dropped > 0 {
+        text.push_str(&format!(
+            "{dropped} hints found no room since the nodes started, so owners may lack writes \
+             until `quorate cluster repair` has run\n"
+        ));
     }
     for (id, answer) in answers {
         match answer {
@@ -157,6 +170,8 @@ fn as_json(answers: &Answers) -> Value {
     let paused = answers.iter().filter(|(_, it)| it.as_ref().is_ok_and(|it| it.hints_paused));
     json!({
         "behind": known(answers).map(row).collect::<Vec<_>>(),
+        "dropped": dropped(answers),
+        "unreached": Vec::from_iter(answers.iter().filter(|it| it.1.is_err()).map(|it| it.0.0)),
         "paused": paused.map(|(id, _)| id.0).collect::<Vec<_>>(),
     })
 }
@@ -175,5 +190,12 @@ mod tests {
         };
         assert!(found("up").is_some_and(|why| why.starts_with("n3 is up")));
         assert_eq!(found("down"), None);
+    }
+
+    #[test]
+    fn after_dropped_hints_nobody_is_called_complete() {
+        let status = StatusReply { hints_dropped: 20, ..Default::default() };
+        let text = as_text(&vec![(NodeId(1), Ok(status))]);
+        assert!(text.starts_with("no hints are left\n20 hints found no room"), "{text}");
     }
 }

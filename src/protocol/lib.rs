@@ -284,7 +284,7 @@ impl Node {
                 replica.scanned(&mut ctx, ticket, result);
                 self.tell_complete();
             }
-            Input::Saved { ticket: HINTS, .. } => _ = self.coordinator.handoff.unsaved.pop_front(),
+            Input::Saved { ticket: HINTS, .. } => self.coordinator.handoff.saved(),
             Input::Saved { ticket, result } => {
                 let (_, replica, mut ctx) = self.split(now, out);
                 let was_marking = replica.unsaved_marks > 0;

@@ -157,11 +157,14 @@ impl NodeHandle {
             repair: json(serde_json::to_string(&strategies.repair)),
             engine: json(serde_json::to_string(&cluster.engine)),
             version: env!("CARGO_PKG_VERSION").to_string(),
-            data_bytes: stored.memtable_bytes + stored.table_bytes,
+            data_bytes: stored.memtable_bytes
+                + stored.table_bytes
+                + stored.value_bytes.saturating_sub(stored.dead_value_bytes),
             behind: status.behind.iter().map(|(id, _)| id.0).collect(),
             comparing: status.is_comparing,
             differing_keys: status.counters.differing_keys,
             behind_for_ms: status.behind.iter().map(|(_, for_us)| for_us / 1_000).collect(),
+            hints_dropped: status.counters.hints_dropped,
             hints_paused: status.hints_paused,
             oldest_write_ms: open_us.max().map_or(0, |us| us / 1_000 + 1),
             problem: self

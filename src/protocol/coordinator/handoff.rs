@@ -39,6 +39,10 @@ const AT_ONCE: usize = 64;
 /// Fewer are if their records may have more bytes than this together.
 const AT_ONCE_BYTES: usize = 8 << 20;
 
+/// The memory for hints that wait for the disk, and what each takes beside its key.
+const UNSAVED_BYTES: usize = 64 << 20;
+const OVERHEAD_BYTES: usize = 128;
+
 /// After so long a pass gives way to that of another node. A slow one must not hold up the others.
 const TURN_US: u64 = 1_000_000;
 
@@ -57,8 +61,10 @@ pub(crate) struct Handoff {
     pub is_surveying: bool,
     /// At least the bytes of the hints that this incarnation keeps for each node.
     bytes: BTreeMap<NodeId, u64>,
-    /// The nodes of the hints that are being saved, oldest first. A scan does not find these yet.
-    pub unsaved: VecDeque<NodeId>,
+    /// The node and the memory of each hint that is being saved, oldest first. A scan does not find
+    /// these yet.
+    unsaved: VecDeque<(NodeId, usize)>,
+    unsaved_bytes: usize,
     /// Makes the pauses of coordinators differ.
     seed: u64,
     /// The latest time that this knows.
@@ -126,6 +132,7 @@ impl Handoff {
             is_surveying: false,
             bytes: BTreeMap::new(),
             unsaved: VecDeque::new(),
+            unsaved_bytes: 0,
             seed,
             now_us,
             is_paused: false,
@@ -186,7 +193,7 @@ impl Handoff {
 
     /// A node may lack the record of a key.
     pub fn note(&mut self, ctx: &mut StepContext, node: NodeId, key: &[u8]) {
-        if self.lacks_space {
+        if self.lacks_space || self.unsaved_bytes >= UNSAVED_BYTES {
             ctx.counters.hints_dropped += 1;
             return;
         }
@@ -202,9 +209,15 @@ impl Handoff {
         }
         *self.bytes.entry(node).or_default() += hint.len() as u64;
         ctx.counters.hints += 1;
-        self.unsaved.push_back(node);
+        self.unsaved.push_back((node, hint.len() + OVERHEAD_BYTES));
+        self.unsaved_bytes += hint.len() + OVERHEAD_BYTES;
         let record = Bytes::from_static(b"1");
         ctx.out.push(Effect::Save { ticket: HINTS, key: hint, record, expires_s: 0 });
+    }
+
+    /// The save of the oldest hint has ended.
+    pub fn saved(&mut self) {
+        self.unsaved_bytes -= self.unsaved.pop_front().map_or(0, |(_, bytes)| bytes);
     }
 
     /// Reads the next hints, if there may be some for a node that is up.
@@ -229,7 +242,7 @@ impl Handoff {
             let resumed = self.suspended.remove(&node);
             (self.latest, self.turn_ends_us) = (node, now_us + TURN_US);
             let (pass, stopped) = (Pass::new(node), self.stopped_after.remove(&node));
-            let needs_another = stopped.is_some() || self.unsaved.contains(&node);
+            let needs_another = stopped.is_some() || self.unsaved.iter().any(|it| it.0 == node);
             let after = stopped.unwrap_or_else(|| pass.after.clone());
             let largest_bytes = ctx.settings.limits.value_bytes;
             self.present = resumed.or(Some(Pass { after, needs_another, largest_bytes, ..pass }));

@@ -313,3 +313,17 @@ fn an_overload_of_large_writes_sheds_no_small_ones() {
     (0..50).for_each(|number| _ = cluster.send(1, large(number, 8)));
     token(cluster.call(1, put("apple", "red")));
 }
+
+#[test]
+fn hints_that_wait_for_a_hung_disk_are_bounded_in_bytes() {
+    let mut cluster = limited(settings(4, 3), Limits { key_bytes: 60_000, ..Limits::default() });
+    cluster.crash(NodeId(4));
+    cluster.run(1_000 * MS);
+    cluster.process(1).save_gap_us = 1_000_000 * MS;
+    for number in 0..1_500 {
+        cluster.send(1, at(Level::One, large(number % 8, 60_000)));
+        cluster.run(20 * MS);
+    }
+    let counters = cluster.counters(1);
+    assert!(counters.hints < 1_200 && counters.hints_dropped > 0, "{counters:?}");
+}
