@@ -316,7 +316,8 @@ matrix:
         let ledger = trial.judged.ledger.as_ref().unwrap();
         let lost = ledger.writes.get("overwritten").copied().unwrap_or_default();
         assert_eq!(lost, lost_updates(&trial.judged.history), "{:?}", trial.cell);
-        assert_eq!(lost as f64, measure(trial, "lost_updates"));
+        // Of a lost chain of updates, only the last one was overwritten.
+        assert!((lost..=2 * lost).contains(&(measure(trial, "lost_updates") as u64)));
         assert_eq!(
             ledger.examples.iter().filter(|it| it.fate == "overwritten").count() as u64,
             lost.min(3)

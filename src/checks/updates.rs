@@ -6,8 +6,8 @@
 //!   client 2       read 5 ├──┤ write 7 ├──┤     read 7 ├──┤    6 is lost: nobody had seen it
 //! ```
 //!
-//! An update is not lost if a later one began with its value, or if the key still holds it at the
-//! end. Nor if a write that did not ask for the old value may have replaced it, before anybody
+//! An update is kept if the key holds it at the end, or if one that is kept began with its value.
+//! Also if a write that did not ask for the old value may have replaced it, before anybody
 //! found it gone. But of updates that began with the same value, a store without siblings keeps one
 //! at most. A counter must show all its increments at the end.
 //!
@@ -55,13 +55,38 @@ fn updates(operations: &[Operation], settled_us: u64) -> (Vec<Update>, BTreeSet<
             _ => {}
         }
     }
+    parents_first(operations, &mut updates);
     (updates, seen)
 }
 
+/// With a coarse clock, an update may stand before the one whose value it has read.
+fn parents_first(operations: &[Operation], updates: &mut [Update]) {
+    let began_us = |it: &Update| operations[it.1].invoked_us;
+    for tied in updates.chunk_by_mut(|a, b| began_us(a) == began_us(b)).filter(|it| it.len() > 1) {
+        let writes = tied.iter().enumerate().filter_map(|(at, it)| match operations[it.1].action {
+            Action::Write(value) => Some((value, at)),
+            _ => None,
+        });
+        let writers: BTreeMap<Value, usize> = writes.collect();
+        let mut depths: BTreeMap<usize, usize> = tied.iter().map(|it| (it.1, 0)).collect();
+        for _ in 0..writers.len() {
+            let mut has_changed = false;
+            for (_, place, had_read) in tied.iter() {
+                let parents = had_read.iter().filter_map(|it| writers.get(it));
+                let depth = parents.map(|at| depths[&tied[*at].1] + 1).max().unwrap_or(0);
+                has_changed |= depths.insert(*place, depth) != Some(depth);
+            }
+            if !has_changed {
+                break;
+            }
+        }
+        tied.sort_by_key(|it| depths[&it.1]);
+    }
+}
+
 fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> Finding {
-    let (updates, mut seen) = updates(operations, settled_us);
-    let has_end = !seen.is_empty();
-    let shown = Shown::new(operations);
+    let (updates, mut held) = updates(operations, settled_us);
+    let (has_end, shown) = (!held.is_empty(), Shown::new(operations));
     let blind = blind_writes(operations, &shown, keeps_siblings);
     let is_replaced = |value: Value, write: &Operation| {
         if blind.is_empty() || !shown.values.contains_key(&value) {
@@ -73,77 +98,122 @@ fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> 
         let began = blind.partition_point(|(began_us, _)| *began_us <= until_us);
         blind[..began].last().is_some_and(|(_, latest_us)| *latest_us >= write.invoked_us)
     };
-    // An update without an answer is not judged, so it keeps what it had read only if it stays.
-    for (_, place, had_read) in updates.iter().rev() {
-        let write = &operations[*place];
-        let stays = |value| seen.contains(&value) || is_replaced(value, write);
-        if write.outcome == Outcome::Done
-            || !matches!(write.action, Action::Write(it) if !stays(it))
-        {
-            seen.extend(had_read);
-        }
-    }
-    let forks = if keeps_siblings { BTreeMap::new() } else { forks(operations, &updates, &seen) };
-    let mut finding = Finding::default();
-    for (read, place, _) in &updates {
-        let write = &operations[*place];
-        let (Action::Write(value), Outcome::Done) = (write.action, write.outcome) else { continue };
-        if !has_end {
-            finding.undecided += 1;
+    let lineage = Lineage::new(operations, &updates);
+    let is_open = |it: &&Operation| it.action == Action::Delete && it.outcome == Outcome::Unknown;
+    let open_delete_us = operations.iter().find(is_open).map_or(u64::MAX, |it| it.invoked_us);
+    // Of the branches of a tree, only one can have stayed.
+    let mut stayed: BTreeMap<usize, usize> = lineage.stayed(&held);
+    let (mut finding, mut example) = (Finding::default(), None);
+    for (number, (_, place, had_read)) in updates.iter().enumerate().rev() {
+        let (write, tree) = (&operations[*place], lineage.trees[number]);
+        let Action::Write(value) = write.action else {
+            held.extend(had_read);
+            continue;
+        };
+        let stays = held.contains(&value) || is_replaced(value, write);
+        if write.outcome != Outcome::Done {
+            held.extend(had_read.iter().filter(|_| stays));
             continue;
         }
-        let fork = forks.get(place).copied();
-        finding.judge(seen.contains(&value) || fork.is_none() && is_replaced(value, write), || {
-            let heir = shown.gone(value, write).map(|(_, it)| Action::Write(it));
-            let rival = updates
-                .iter()
-                .find(|it| Some(operations[it.1].action) == heir && !it.2.contains(&value));
-            proof(operations, [*read, *place], fork.or(rival.map(|it| [it.0, it.1])))
-        });
+        let is_leaf = lineage.is_leaf[number];
+        let is_forked =
+            is_leaf && !keeps_siblings && stayed.get(&tree).is_some_and(|it| *it != number);
+        let gone = if stays { None } else { shown.gone(value, write) };
+        let heir = gone.and_then(|it| lineage.writers.get(&it.1).copied());
+        // A late delete may have made room for an update that had found nothing.
+        let other = heir.map(|it| lineage.trees[it]).filter(|it| *it != tree);
+        let may_be_deleted = other.is_some_and(|it| updates[it].2 == [Value::NOTHING])
+            && gone.is_some_and(|(read, _)| open_delete_us <= read.ended_us);
+        if has_end && (is_forked || !stays && !may_be_deleted) {
+            finding.broken += 1;
+            let heir = heir.filter(|it| !updates[*it].2.contains(&value));
+            example = example.filter(|_| !is_leaf).or(Some((number, heir, is_forked)));
+            continue;
+        }
+        *if has_end && stays { &mut finding.kept } else { &mut finding.undecided } += 1;
+        stayed.extend(is_leaf.then_some((tree, number)));
+        held.extend(had_read);
     }
-    // A lost branch counts by its last update. If all of those are excused, the fork itself counts.
-    let mut forked = updates.iter().filter_map(|it| Some(([it.0, it.1], *forks.get(&it.1)?)));
-    if let Some((lost, rival)) = forked.next().filter(|_| has_end && finding.broken == 0) {
-        finding.kept -= 1;
-        finding.judge(false, || proof(operations, lost, Some(rival)));
-    }
+    let places = |number: usize| [updates[number].0, updates[number].1];
+    finding.example = example.map(|(lost, heir, is_forked)| {
+        let fork = lineage.fork(lost).filter(|_| is_forked);
+        let (lost, rival) = fork.map_or((lost, heir), |[lost, rival]| (lost, Some(rival)));
+        proof(operations, places(lost), rival.map(places))
+    });
     finding
 }
 
 /// The places of its read and its write, and what it had read.
 type Update = (usize, usize, Vec<Value>);
 
-/// For acknowledged updates that began with the same value: the other one that may have stayed.
-fn forks(
-    operations: &[Operation],
-    updates: &[Update],
-    seen: &BTreeSet<Value>,
-) -> BTreeMap<usize, [usize; 2]> {
-    let mut heirs: BTreeMap<Value, Vec<(bool, usize, usize)>> = BTreeMap::new();
-    for (read, place, had_read) in updates {
-        if let (Action::Write(value), Outcome::Done, [parent]) =
-            (operations[*place].action, operations[*place].outcome, &had_read[..])
-        {
-            heirs.entry(*parent).or_default().push((seen.contains(&value), *place, *read));
+/// Which update began with the value of which, by their numbers. That gives trees. A value that a
+/// key may hold several times is nobody's parent.
+#[derive(Default)]
+struct Lineage {
+    writers: BTreeMap<Value, usize>,
+    parents: Vec<Option<Value>>,
+    /// The first update of its tree.
+    trees: Vec<usize>,
+    /// The updates of a value that are acknowledged, or that lead to such a one.
+    branches: BTreeMap<Value, Vec<usize>>,
+    /// It is acknowledged, and no such update descends from it.
+    is_leaf: Vec<bool>,
+}
+
+impl Lineage {
+    fn new(operations: &[Operation], updates: &[Update]) -> Lineage {
+        let written = |it: &Operation| match it.action {
+            Action::Write(value) if it.writes() => Some(value),
+            _ => None,
+        };
+        let (mut once, mut trees) = (BTreeSet::new(), BTreeMap::new());
+        let again = operations.iter().filter_map(written).filter(|it| !once.insert(*it));
+        let again: BTreeSet<Value> = again.chain([Value::NOTHING]).collect();
+        let mut lineage = Lineage { is_leaf: vec![false; updates.len()], ..Lineage::default() };
+        for (number, (_, place, had_read)) in updates.iter().enumerate() {
+            let parent = had_read.first().copied().filter(|it| !again.contains(it));
+            let tree = parent.map_or(number, |it| *trees.entry(it).or_insert(number));
+            if let Some(value) = written(&operations[*place]) {
+                trees.entry(value).or_insert(tree);
+                lineage.writers.insert(value, number);
+            }
+            lineage.parents.push(parent);
+            lineage.trees.push(tree);
         }
-    }
-    // A key may hold these several times.
-    let mut written = BTreeSet::new();
-    heirs.remove(&Value::NOTHING);
-    for it in operations {
-        if let Action::Write(value) = it.action
-            && !written.insert(value)
-        {
-            heirs.remove(&value);
+        for (number, (_, place, _)) in updates.iter().enumerate().rev() {
+            let Some(value) = written(&operations[*place]) else { continue };
+            let goes_on = lineage.branches.contains_key(&value);
+            lineage.is_leaf[number] = !goes_on && operations[*place].outcome == Outcome::Done;
+            if let Some(parent) = lineage.parents[number]
+                && (goes_on || lineage.is_leaf[number])
+            {
+                lineage.branches.entry(parent).or_default().push(number);
+            }
         }
+        lineage
     }
-    let mut forks = BTreeMap::new();
-    for mut all in heirs.into_values() {
-        all.sort_unstable();
-        let Some((_, place, read)) = all.pop() else { continue };
-        forks.extend(all.iter().map(|other| (other.1, [read, place])));
+
+    /// By their trees, the last acknowledged updates that have led to these values.
+    fn stayed(&self, values: &BTreeSet<Value>) -> BTreeMap<usize, usize> {
+        let writers = values.iter().filter_map(|it| self.writers.get(it));
+        let leaves = writers.filter_map(|it| self.ancestors(*it).find(|it| self.is_leaf[*it]));
+        leaves.map(|it| (self.trees[it], it)).collect()
     }
-    forks
+
+    /// From this update on.
+    fn ancestors(&self, number: usize) -> impl Iterator<Item = usize> {
+        let parent =
+            |own: &usize| self.writers.get(&self.parents[*own]?).filter(|it| *it < own).copied();
+        std::iter::successors(Some(number), parent)
+    }
+
+    /// The first updates of the branch of a leaf, and of its nearest rival.
+    fn fork(&self, leaf: usize) -> Option<[usize; 2]> {
+        self.ancestors(leaf).find_map(|own| {
+            let rivals = self.branches.get(&self.parents[own]?)?;
+            Some([own, *rivals.iter().find(|it| **it != own)?])
+        })
+    }
 }
 
 /// Of the reads and the writes of two updates. Without a rival, the last read shows the loss.

@@ -48,7 +48,7 @@ fn an_update_is_lost_if_the_one_that_replaced_it_had_not_seen_it() {
         read(7, 54, 55),
         write(17, 56, 63).updating(),
     ];
-    assert_eq!(count(&[&both_go_on[..], &blind].concat()), (3, 1, 0));
+    assert_eq!(count(&[&both_go_on[..], &blind].concat()), (2, 2, 0));
     assert_eq!(count(&[]), (0, 0, 2), "nobody looked at the end");
 }
 
@@ -387,4 +387,66 @@ fn the_proof_for_a_counter_keeps_its_delete_and_shows_numbers() {
     let example = find("linearizable", &operations).example.unwrap();
     let text = example.timeline(&Names { value: &|it| it.to_string(), time: &|us| us.to_string() });
     assert!(text.contains("delete") && !text.contains('#'), "{text}");
+}
+
+#[test]
+fn each_fork_counts_also_if_it_began_with_a_timeout() {
+    let fork = |at: u64| {
+        [
+            write(at + 1, at, at + 1),
+            read(at + 1, at + 2, at + 3),
+            read(at + 1, at + 2, at + 3).by(2),
+            write(at + 2, at + 4, at + 5).updating(),
+            write(at + 3, at + 4, at + 9).by(2).updating().with(Outcome::Unknown),
+            read(at + 3, at + 10, at + 11).by(2),
+            read(at + 2, at + 12, at + 13),
+            write(at + 4, at + 14, at + 15).by(2).updating(),
+        ]
+    };
+    let all = [&fork(0)[..], &fork(20), &[write(99, 50, 51), read(99, 60, 61)]].concat();
+    assert_eq!(counts("no_lost_updates", &all), (2, 2, 0));
+}
+
+#[test]
+fn a_late_delete_may_make_room_for_an_update_of_nothing() {
+    for (delete, expected) in [(Outcome::Unknown, (0, 0, 1)), (Outcome::NotDone, (0, 1, 0))] {
+        let operations = [
+            read(0, 30, 40),
+            write(2, 50, 60).updating().with(Outcome::Unknown),
+            done(Action::Delete, 61, 65).by(3).with(delete),
+            read(0, 70, 80).by(2),
+            write(3, 90, 100).by(2).updating(),
+            read(2, 900, 910),
+        ];
+        assert_eq!(counts("no_lost_updates", &operations), expected);
+    }
+}
+
+#[test]
+fn two_increments_that_write_the_same_number_are_a_lost_update() {
+    let operations = [
+        write(5, 0, 1),
+        read(5, 10, 20),
+        read(5, 10, 20).by(2),
+        write(6, 30, 40).updating(),
+        write(6, 30, 40).by(2).updating(),
+        read(6, 50, 51),
+    ];
+    assert_eq!(counts("no_lost_updates", &operations), (1, 1, 0));
+}
+
+#[test]
+fn all_updates_of_a_lost_chain_count_whatever_the_clock() {
+    for step_us in [0, 10] {
+        let update = |number: u64| {
+            let at_us = 10 + number * step_us;
+            let both = [read(number, at_us, at_us), write(number + 1, at_us, at_us).updating()];
+            both.map(|it| it.by(9 - number as u32))
+        };
+        let with = |last| {
+            let all = [[write(1, 0, 1), read(last, 90, 91)], update(3), update(2), update(1)];
+            counts("no_lost_updates", &all.concat())
+        };
+        assert_eq!([with(4), with(2), with(1)], [(3, 0, 0), (1, 2, 0), (0, 3, 0)]);
+    }
 }
