@@ -1190,6 +1190,27 @@ measure: [promises]\nexpect: no_lost_updates\nmatrix:\n  quorum: [[2, 3]]
 #[test]
 fn a_winner_that_fails_through_a_short_fault_is_said_to() {
     let setup = "load: {rate: 50}\nphases: {measure_s: 200}\nrepeats: 3
-faults: [kill: {node: 1, at_s: 3, restart_after_s: 1}]\nmatrix: {quorum: [[1, 3], [2, 2]]}";
-    ends(0, "Mind that during a fault", &[setup, "answer: {lowest: read.p50}"]);
+faults: [kill: {node: 1, at_s: 3, restart_after_s: 1.2}]
+matrix: {quorum: [[1, 3], [2, 2]], workload.proportions: [{read: 0.92, update: 0.08}]}";
+    for asked in ["answer: {lowest: read.p50}", "expect: [write.p50 < 20ms]"] {
+        ends(0, "100 % of the writes failed with R=1 W=3", &[setup, asked]);
+    }
+}
+
+#[test]
+fn neither_a_load_without_mistakes_nor_a_young_one_takes_the_verdict_on_their_length() {
+    let setup = "load: {mode: none}\nphases: {measure_s: 100}\nrepeats: 40\nmeasure: [detection]
+network: {delay: exponential(20ms)}\nanswer: {lowest: mistake_duration_s}
+matrix:\n  network.loss: [0, 0.1]\n  strategies.detection:
+  - heartbeat: {suspect_after_ms: 1300, down_after_ms: 1800}
+  - heartbeat: {suspect_after_ms: 1300, down_after_ms: 3200}";
+    ends(0, "1800 has the lowest mean mistake duration", &[setup]);
+}
+
+#[test]
+fn with_faults_highest_rates_need_runs_of_one_length() {
+    let each = ["phases: {measure_s: 8}", "phases: {measure_s: 4}"];
+    let rates = "matrix: {rate: [50, 55]}\nanswer: {highest: rate}
+faults: [link: {delay: constant(5ms), at_s: 1, for_s: 1}]";
+    cannot_guard("rate < 0.8x", "the same `phases`", &[rates], each);
 }

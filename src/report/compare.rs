@@ -216,6 +216,8 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
     let (before, after) = (mean(|old, _| old.kept), mean(|_, new| new.kept));
     let (low, high) = (mean(|old, new| new.by(old).0), mean(|old, new| new.by(old).1));
     let each = || both.iter().map(|(old, new)| new.by(old));
+    let pairs = runs[0].1.iter().flat_map(|old| runs[1].1.iter().map(move |new| (old, new)));
+    let mut pairs = pairs.filter(|(old, new)| old.cell.at_any_rate() == new.cell.at_any_rate());
     // No choice is shown to be good by the others.
     let alone = each().fold([low, high], |[low, high], it| [low.min(it.0), high.max(it.1)]);
     Some(Line {
@@ -232,7 +234,9 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         is_real: !(low..=high).contains(&1.0),
         is_new: false,
         is_missing: false,
-        too_few: None,
+        too_few: pairs
+            .any(|(old, new)| sides::is_diluted(&Figure::Rate, old, new))
+            .then(|| format!("{} is unsure: {}", Figure::Rate.title(), sides::DILUTED)),
         flattered: None,
         by_cell: extremes(each()),
         cell_names: [None, None],
@@ -869,5 +873,28 @@ mod tests {
             assert!(Guard::parse(text).unwrap_err().contains("such as `read.p99 > 1.1x`"));
         }
         assert!(Guard::parse("speed > 1.1x").unwrap_err().contains("is no figure"));
+    }
+
+    #[test]
+    fn stale_reads_of_a_disturbed_trial_let_no_guard_pass() {
+        let mut runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
+        for trial in runs.iter_mut().flat_map(|run| &mut run.trials) {
+            trial.measures = vec![crate::measure::STALE_READS_SHARE.of(0.0, 900)];
+        }
+        assert_eq!(fails("stale_reads > 1x", &runs), Ok(false));
+        runs[1].trials[0].measures[0].value = 0.03;
+        runs[1].trials[0].disturbed = vec!["a busy core".into()];
+        assert!(fails("stale_reads > 1x", &runs).is_err());
+    }
+
+    #[test]
+    fn totals_need_runs_of_one_length() {
+        let mut runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
+        for trial in runs.iter_mut().flat_map(|run| &mut run.trials) {
+            trial.measures = vec![crate::measure::COMPARISON_BYTES.of(1e3, 900)];
+        }
+        assert_eq!(fails("comparison_bytes > 1.1x", &runs), Ok(false));
+        runs[1].trials.iter_mut().for_each(|it| it.measured_s /= 2.0);
+        assert!(fails("comparison_bytes > 1.1x", &runs).unwrap_err().contains("same `phases`"));
     }
 }

@@ -80,7 +80,8 @@ quantities! {
         "acknowledged writes that no newer write had replaced, and that no copy has at the end, \
          when all nodes run again; also deletes that have left the value there";
     LOST_UPDATES: "lost_updates", "updates",
-        "acknowledged read-modify-writes that were replaced by one that had not seen their result";
+        "acknowledged read-modify-writes that were replaced by one that had not seen their result, \
+         or that are gone with all that had seen it";
     DIVERGED_KEYS: "diverged_keys", "keys",
         "keys of which the copies differ at the end";
     BROKEN_LINEARIZABILITY: "broken_linearizability", "keys",
@@ -187,6 +188,16 @@ pub const OF_EVENTS: [(Quantity, Quantity); 3] = [
     (STALE_READ_AGE_MS, STALE_READS_SHARE),
     (STALE_READ_VERSIONS, STALE_READS_SHARE),
     (MISTAKE_DURATION_S, MISTAKES_PER_PEER_HOUR),
+];
+
+/// What grows with the length of a trial, besides broken promises.
+pub const GROWING: [Quantity; 6] = [
+    WRITE_AMPLIFICATION,
+    SPACE_AMPLIFICATION,
+    WRITE_STALLS_MS,
+    DIFFERING_KEYS,
+    COMPARISON_BYTES,
+    REPAIRED_RECORDS,
 ];
 
 /// The promises to a client that comes back.

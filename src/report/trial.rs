@@ -188,6 +188,9 @@ pub struct Impact {
     /// None: nobody was lost, or it was not noticed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub noticed_s: Option<f64>,
+    /// The shares of the reads and of the writes that failed while it lasted.
+    #[serde(default)]
+    pub failed_shares: [f64; 2],
 }
 
 /// Operations that ended within some time.

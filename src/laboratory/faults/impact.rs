@@ -112,9 +112,17 @@ pub fn judge(
             longest_outage_s,
             outage_goes_on,
             stalled_s,
+            failed_shares: failed_shares(ended.iter().filter(|it| is_hit(it))),
             noticed_s: fault.impact.take().and_then(|impact| impact.noticed_s),
         });
     }
+}
+
+/// Of reads and of writes.
+fn failed_shares<'a>(ended: impl Iterator<Item = &'a Completed>) -> [f64; 2] {
+    let mut counts = [[0.0_f64; 2]; 2];
+    ended.for_each(|it| counts[usize::from(it.writes)][usize::from(it.acknowledged)] += 1.0);
+    counts.map(|[failed, done]| failed / (failed + done).max(1.0))
 }
 
 /// For each fault, how long requests have stalled, all added up. A request stalls if it takes long,

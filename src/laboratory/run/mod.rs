@@ -214,7 +214,9 @@ impl<'a> Runner<'a> {
             if spec.searches_rate() { ("search", "searches") } else { ("trial", "trials") };
         let what = if number == 1 { one } else { many };
         self.progress.say(&format!("{}: {}", spec.name, spec.question));
-        self.progress.say(&format!("{number} {what}, about {expected}"));
+        let done = Some(self.finished.len()).filter(|done| *done > 0);
+        let done = done.map_or(String::new(), |done| format!(" in all; already measured: {done}"));
+        self.progress.say(&format!("{number} {what}, about {expected}{done}"));
         self.plan.warning().inspect(|warning| self.progress.say(warning));
         if !drawn.is_empty() {
             self.progress.say(&format!("faults that were drawn:\n{}", drawn.trim_end()));

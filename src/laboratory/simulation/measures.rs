@@ -104,7 +104,12 @@ fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
         let measure = MISTAKES_PER_PEER_HOUR.of(rate, results.mistakes);
         measures.push(measure.noting("the samples are mistakes"));
     }
-    measures.extend(MISTAKE_DURATION_S.mean(&results.mistake_durations_s));
-    measures.push(UNENDED_MISTAKES.outlasting(&results.cut_off_s, &results.mistake_durations_s));
+    // It takes a heartbeat to end a mistake, so a young one is no sign that it would have lasted.
+    let young_s = 3.0 * planned.cluster.timing.heartbeat_interval_ms as f64 / 1e3;
+    let mut durations_s = results.mistake_durations_s.clone();
+    let longest_s = durations_s.iter().copied().fold(0.0, f64::max);
+    durations_s.extend(results.cut_off_s.iter().filter(|it| (longest_s..young_s).contains(it)));
+    measures.extend(MISTAKE_DURATION_S.mean(&durations_s));
+    measures.push(UNENDED_MISTAKES.outlasting(&results.cut_off_s, &durations_s));
     measures
 }

@@ -108,10 +108,20 @@ pub fn kinds(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), Spec
             );
         }
     }
-    let has_death = cells.iter().any(|it| ends_a_node(&it.faults) && it.cluster.nodes > 1);
-    let detection = spec.measure.iter().position(|it| *it == MeasureKind::Detection && !has_death);
+    // Mistakes need no death.
+    let sought = spec.answer.as_ref().and_then(|it| it.goal().ok()).map(|it| it.figure);
+    let all = goal.iter().chain(&expected).flat_map(|it| figures(it)).chain(&sought);
+    let of_detection = all.filter_map(|figure| match figure {
+        Figure::Measure(it) if MeasureKind::of(it) == MeasureKind::Detection => Some(it.name),
+        _ => None,
+    });
+    let is_of_mistakes = of_detection.map(|name| name.contains("mistake")).min() == Some(true);
+    let can_tell =
+        |it: &Planned| (is_of_mistakes || ends_a_node(&it.faults)) && it.cluster.nodes > 1;
+    let is_idle = !cells.iter().any(can_tell);
+    let detection = spec.measure.iter().position(|it| *it == MeasureKind::Detection && is_idle);
     let message = "nobody dies whom the others could notice; allowed: with a `kill` under \
-                   `faults`, in a cluster of 2 nodes and more";
+                   `faults` or a question of mistakes alone, in a cluster of 2 nodes and more";
     detection.map_or(Ok(()), |at| Err(source.error(&format!("measure[{at}]"), message)))
 }
 

@@ -2,8 +2,8 @@
 //!
 //! An analysis of variance of the logarithms (Fisher, "The Design of Experiments", 1935): the
 //! spread of all trials is divided into what each decision makes, what two of them make only
-//! together, and chance. Exact for a full matrix with the same number of repeats; with disturbed
-//! trials left out the shares are near. If some value is 0, the plain values are taken.
+//! together, and chance. It takes a full matrix, and as many trials of each cell: otherwise a large
+//! effect leaks into the others. If some value is 0, the plain values are taken.
 
 use super::choices::{Choice, Table, decisions};
 use super::figure::Figure;
@@ -42,12 +42,11 @@ pub(super) fn effects(table: &Table<'_>, figure: &Figure) -> Vec<Effect> {
     let total: f64 = points.iter().map(|point| point.value.powi(2)).sum();
     // Decisions that change together cannot be told apart.
     let count = |names: &[&String]| levels(&points, names).len();
-    let is_crossed = |a, b| a == b || count(&[a, b]) == count(&[a]) * count(&[b]);
-    let is_matrix = names.iter().all(|a| names.iter().all(|b| is_crossed(a, b)));
+    let all: Vec<&String> = names.iter().collect();
+    let is_matrix = count(&all) as f64 == all.iter().map(|it| count(&[it]) as f64).product::<f64>();
     if names.len() < 2 || total < ROUNDING || !is_matrix {
         return Vec::new();
     }
-    let all: Vec<&String> = names.iter().collect();
     let cells = levels(&points, &all);
     let freedom = points.len().saturating_sub(cells.len());
     if freedom < cells.len() {
@@ -94,18 +93,18 @@ fn points(table: &Table<'_>, figure: &Figure) -> Vec<Point> {
     let has_zero = trials.any(|it| figure.of(it) == Some(0.0));
     let mut points = Vec::new();
     for load in 0..table.loads.len() {
-        let at_load = table.choices.iter().flat_map(|choice| deciding(&choice.at[load]));
-        let value = |trial: &Trial| {
-            table.value(figure, trial).map(|it| if has_zero { it } else { it.ln() })
+        let point = |trial: &Trial| {
+            let value = table.value(figure, trial)?;
+            Some((if has_zero { value } else { value.ln() }, decisions(&trial.cell)))
         };
-        let found = at_load.filter_map(|it| Some((value(it)?, decisions(&it.cell))));
-        let found: Vec<(f64, BTreeMap<String, String>)> = found.collect();
+        let of = |it: &Choice<'_>| deciding(&it.at[load]).into_iter().filter_map(point).collect();
+        let cells: Vec<Vec<_>> = table.choices.iter().map(of).collect();
+        let least = cells.iter().map(Vec::len).min().unwrap_or(0);
         // A decision that leaves no figure at all may be the one that matters.
-        let has_some =
-            |it: &Choice<'_>| deciding(&it.at[load]).into_iter().any(|it| value(it).is_some());
-        if !found.is_empty() && !table.choices.iter().all(has_some) {
+        if least == 0 && cells.iter().any(|it| !it.is_empty()) {
             return Vec::new();
         }
+        let found: Vec<_> = cells.into_iter().flat_map(|it| it.into_iter().take(least)).collect();
         let mean = found.iter().map(|it| it.0).sum::<f64>() / found.len().max(1) as f64;
         let point = |(value, levels)| Point { value: value - mean, levels };
         points.extend(found.into_iter().map(point));
@@ -161,6 +160,10 @@ mod tests {
         let once: Vec<_> = once.cloned().collect();
         assert_eq!((once.len(), effects(&Table::of(&once, false), &Figure::Cpu)), (4, Vec::new()));
         assert!(found[0].share > 0.9 && found[1].share < 0.1, "{found:?}");
+        trials
+            .retain(|it| it.cell.r == 1 || it.cell.labels["engine"] == "lsm" || it.cell.repeat < 5);
+        let uneven = effects(&Table::of(&trials, false), &Figure::Cpu);
+        assert!((uneven[1].share - found[1].share).abs() < 0.005, "{uneven:?}");
     }
 
     #[test]

@@ -71,7 +71,8 @@ pub(super) fn lucky(
     let asked = limits.iter().filter(|it| !it.is_promise() && it.relation != Relation::NearBest);
     let mut all = asked.flat_map(|limit| loads().map(move |load| (limit, load)));
     all.find_map(|(limit, load)| {
-        let (limit, trials) = (limit.at(table, load), deciding(&first.at[load]));
+        let (limit, trials) =
+            (limit.at(table, load), limit.figure.telling(deciding(&first.at[load])));
         let seen: Vec<f64> = trials.iter().filter_map(|it| limit.seen(it)).collect();
         let ratio = number::median(&seen)? / limit.value;
         let is_near = ratio.max(1.0 / ratio) < NEAR || limit.figure.is_rare();
@@ -250,6 +251,10 @@ pub(crate) fn is_sure_miss(info: &RunInfo, both: [&[&Trial]; 2], loads: usize) -
 
 /// Whether the trials [`part`] at a limit, or far beyond it.
 fn part_at(limit: &Limit, both: [&[&Trial]; 2], loads: usize) -> bool {
+    let telling = both.map(|trials| limit.figure.telling(trials.to_vec()));
+    // Against trials without any events, those of the others that had none must stay.
+    let has_some = both[1].iter().any(|it| limit.seen(it) > Some(0.0));
+    let both = if has_some { [&telling[0][..], &telling[1][..]] } else { both };
     let seen: Vec<f64> = both[0].iter().filter_map(|it| limit.seen(it)).collect();
     let (least, most) = number::spread(&seen).unwrap_or_default();
     let is_like_its = |value: f64| match limit.allows(f64::MAX) {

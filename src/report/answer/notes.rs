@@ -73,7 +73,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
             .map(|it| format!("Mind that {it}.")),
         best.and_then(|it| lost_updates(&it.name, answer, trials)),
         best.and_then(|it| stale_reads(&it.name, info, trials)),
-        best.and_then(|it| setup::diluted_outage(&it.name, trials)),
+        setup::diluted_outage(answer, trials),
         rounds_of_two_lengths(answer, trials),
         (answer.figure == Figure::Measure(MOVING_TIME_S).words())
             .then(|| "Each time includes a wait of `write_timeout_ms`.".to_string()),

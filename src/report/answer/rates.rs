@@ -21,13 +21,7 @@ impl Choice<'_> {
 impl Table<'_> {
     /// The figure of those trials that decide.
     pub fn values(&self, figure: &Figure, trials: &[&Trial]) -> Vec<f64> {
-        let mut counted = figure.telling(deciding(trials));
-        // Against a cell that has only zeros, those of the others must stay.
-        let has_none =
-            |cell: &Vec<&Trial>| deciding(cell).iter().all(|it| figure.of(it) == Some(0.0));
-        if counted.len() < trials.len() && self.choices.iter().flat_map(|it| &it.at).any(has_none) {
-            counted = deciding(trials);
-        }
+        let counted = figure.telling(deciding(trials));
         counted.iter().filter_map(|trial| self.value(figure, trial)).collect()
     }
 }

@@ -48,16 +48,21 @@ fn without_anti_entropy(trials: &[Trial]) -> Option<String> {
 }
 
 /// In a long trial, a choice can fail through a whole fault and keep the limit on failures.
-pub(super) fn diluted_outage(best: &str, trials: &[Trial]) -> Option<String> {
-    let own = Table::of(trials, false).choices.into_iter().find(|it| it.name == best)?.at.concat();
-    let diluted = own.iter().filter(|it| Figure::FailedOfKind.of(it) < Some(0.01));
-    let share = |fault: &FaultWindow| {
-        let during = fault.impact.as_ref()?.during;
-        Some(during.lost as f64 / (during.lost + during.acknowledged).max(1) as f64)
-    };
-    let most = diluted.flat_map(|it| &it.faults).filter_map(share).fold(0.0, f64::max);
+pub(super) fn diluted_outage(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let mut choices = Table::of(trials, false).choices;
+    choices.retain(|it| match answer.outcome {
+        Outcome::Best => answer.choices.first().is_some_and(|best| best.name == it.name),
+        outcome => outcome == Outcome::Passed,
+    });
+    let all = choices.iter().flat_map(|choice| {
+        let own = choice.at.iter().flatten().filter(|it| Figure::FailedOfKind.of(it) < Some(0.1));
+        let impacts = own.flat_map(|it| &it.faults).filter_map(|it| it.impact.as_ref());
+        let shares = impacts.flat_map(|it| it.failed_shares.into_iter().zip(["reads", "writes"]));
+        shares.map(|(share, kind)| (share, kind, &choice.name))
+    });
+    let (most, kind, name) = all.max_by(|a, b| a.0.total_cmp(&b.0)).filter(|it| it.0 > 0.2)?;
     let shown = Figure::Failed.show(most);
-    (most > 0.1).then(|| format!("Mind that during a fault up to {shown} failed with {best}."))
+    Some(format!("Mind that during a fault up to {shown} of the {kind} failed with {name}."))
 }
 
 pub(super) fn no_time_to_converge(answer: &Answer, trials: &[Trial]) -> Option<String> {

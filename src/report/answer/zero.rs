@@ -4,6 +4,7 @@ use super::decide::{Findings, Outcome, Row};
 use super::figure::Figure;
 use super::wanted::Order;
 use super::words::{Said, is_the_best, value};
+use crate::measure::OF_EVENTS;
 use crate::number;
 use crate::trial::Trial;
 
@@ -34,7 +35,14 @@ pub(super) fn is_far_behind(found: &Findings<'_>, first: &Row, row: &Row) -> boo
     };
     let has_three = |row: &Row| row.cells.iter().flatten().count() >= 3;
     let has_zero = low.cells.iter().flatten().any(|value| *value == 0.0);
-    has_zero && has_three(low) && has_three(high) && low.cells.iter().zip(&high.cells).all(is_below)
+    // The cells of such a mean lack the trials without events.
+    let is_seldom = OF_EVENTS.iter().any(|(mean, _)| found.goal.figure == Figure::Measure(*mean))
+        && high.all_cells.iter().flatten().any(|value| *value == 0.0);
+    has_zero
+        && !is_seldom
+        && has_three(low)
+        && has_three(high)
+        && low.cells.iter().zip(&high.cells).all(is_below)
 }
 
 pub(super) fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {

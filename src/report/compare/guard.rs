@@ -70,6 +70,7 @@ impl Guard {
         if let Some(why) = difference.notes.iter().find(forbids) {
             return Err(format!("{name} cannot be compared: {why}"));
         }
+        line.too_few.clone().filter(|_| line.is_capacity).map_or(Ok(()), Err)?;
         let beyond = |ratio| self.is_beyond(ratio);
         let ([before, after], worst) = (&line.shown, line.alone[usize::from(self.is_more)]);
         let fails = match line.ratio {

@@ -5,15 +5,17 @@ use crate::answer::{
     ALPHA, Figure, MOST_OUTAGE, fisher, gains_by_failures, most_in_time, same_choice,
 };
 use crate::group::{Group, Names, achieved};
-use crate::measure::OF_EVENTS;
+use crate::measure::{GROWING, LOST_WRITES, OF_EVENTS};
 use crate::number;
 use crate::trial::{Cell, Trial};
 
 const HIDDEN: &str = "a closed loop hides what faults do to it; offer a `rate`";
+const COVERED: &str = "later writes may hide losses; choose a workload that only inserts";
 const OTHER_WORK: &str = "less goes wrong in a run that does less; give both the same `rate`, \
     `phases` and `repeats`";
 
-const DILUTED: &str = "a fault weighs less in a longer run; give both the same `phases`";
+pub(super) const DILUTED: &str =
+    "totals grow and a fault weighs less in a longer run; give both the same `phases`";
 
 #[derive(Default)]
 pub(super) struct Sides {
@@ -171,7 +173,11 @@ pub(super) fn sides(
     figure: &Figure,
 ) -> Option<Sides> {
     let values = |group: &Group<'_>| -> Vec<f64> {
-        let trials = if figure.counts_violations() { &group.all } else { &group.trials };
+        // A busy machine changes how many reads are stale, but it excuses none.
+        let is_hidden =
+            figure.is_of_promises() && group.trials.iter().all(|it| figure.of(it) == Some(0.0));
+        let trials =
+            if figure.counts_violations() || is_hidden { &group.all } else { &group.trials };
         trials.iter().filter_map(|trial| figure.of(trial)).collect()
     };
     // It may be the worst trials that lack a measure.
@@ -204,6 +210,9 @@ pub(super) fn sides(
         if is_diluted(figure, old, new) {
             sides.too_few = Some(format!("{} is unsure: {DILUTED}", figure.title()));
         }
+        if hides_losses(figure, new) {
+            sides.too_few = Some(format!("{} is unsure: {COVERED}", figure.title()));
+        }
         let did_less = other_work(figure, old, new).is_some_and(|(least, _)| least < 0.9);
         if did_less || !has_some(old) && did_more(figure, old, new) {
             sides.too_few = Some(format!("{} is unsure: {OTHER_WORK}", figure.title()));
@@ -232,6 +241,10 @@ fn untested(figure: &Figure, pairs: &[(&Group<'_>, &Group<'_>)], like: &Cell) ->
     let alike = pairs.iter().filter(|(old, _)| is_alike(old.cell));
     let (old, new): (Vec<_>, Vec<_>) = alike.map(|(a, b)| (&a.all[..], &b.all[..])).unzip();
     figure.untested(&old.concat()).or_else(|| figure.untested(&new.concat()))
+}
+
+fn hides_losses(figure: &Figure, cell: &Group<'_>) -> bool {
+    *figure == Figure::Measure(LOST_WRITES) && cell.all.iter().any(|it| it.judged.hidden.is_some())
 }
 
 fn is_hidden(figure: &Figure, cell: &Group<'_>) -> bool {
@@ -265,13 +278,15 @@ fn other_work(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<(f64,
     }
 }
 
-/// Whether it is a figure of the whole measured phase, of which faults may take unequal parts.
-fn is_diluted(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> bool {
+/// Whether the runs differ in length, and the figure grows with that, or faults weigh less in it.
+pub(super) fn is_diluted(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> bool {
     let length_s = |it: &Group<'_>| it.all.iter().find(|it| !it.cut).map(|it| it.measured_s);
     let lengths = length_s(old).zip(length_s(new));
+    let is_timed = figure.is_timed() || matches!(figure, Figure::Measure(it) if it.unit == "ms");
     let is_rate = matches!(figure, Figure::Measure(it) if it.name.contains("_per_"));
-    (figure.is_share() || figure.is_timed() || is_rate)
-        && old.all.iter().chain(&new.all).any(|it| !it.faults.is_empty())
+    let grows = *figure == Figure::Memory || GROWING.map(Figure::Measure).contains(figure);
+    let has_faults = old.all.iter().chain(&new.all).any(|it| !it.faults.is_empty());
+    (grows || has_faults && (figure.is_share() || is_timed || is_rate))
         && old.all.iter().chain(&new.all).any(|it| figure.of(it) > Some(0.0))
         && lengths.is_some_and(|(old, new)| !(0.9..=1.1).contains(&(new / old)))
 }
