@@ -28,7 +28,7 @@ enum Command {
     Pause(ClusterArgs),
     /// Go on repairing
     Resume(ClusterArgs),
-    /// Wait until all nodes that run have what they missed
+    /// Wait until the hints for all nodes that run are delivered
     Wait(ClusterArgs),
 }
 
@@ -145,8 +145,8 @@ fn as_text(answers: &Answers) -> String {
     }
     if dropped > 0 {
         text.push_str(&format!(
-            "{dropped} hints found no room since the nodes started, so owners may lack writes \
-             until `quorate cluster repair` has run\n"
+            "{dropped} hints were not kept since the nodes started, so owners may lack writes \
+             unless `quorate cluster repair` has run since\n"
         ));
     }
     for (id, answer) in answers {
@@ -196,6 +196,6 @@ mod tests {
     fn after_dropped_hints_nobody_is_called_complete() {
         let status = StatusReply { hints_dropped: 20, ..Default::default() };
         let text = as_text(&vec![(NodeId(1), Ok(status))]);
-        assert!(text.starts_with("no hints are left\n20 hints found no room"), "{text}");
+        assert!(text.starts_with("no hints are left\n20 hints were not kept"), "{text}");
     }
 }

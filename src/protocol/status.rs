@@ -166,7 +166,7 @@ pub struct Counters {
     pub hints: u64,
     /// Hints that were removed, because the owner has the write now.
     pub hints_done: u64,
-    /// Hints that were not saved, because of `limits.hints_mib`, or a full or hung disk.
+    /// Hints that were not saved, because of `handoff`, `limits.hints_mib`, or a full or hung disk.
     pub hints_dropped: u64,
     /// Sloppy quorums: writes of copies that this node has saved for owners that were down.
     pub copies_held: u64,

@@ -215,7 +215,7 @@ fn replication(registry: &mut Registry, report: &Report) {
             ("never_acknowledged", silent, of.never_acknowledged),
             ("hints", "Hints kept for replicas that missed a write", of.hints),
             ("hints_done", "Hints whose replica has the write now", of.hints_done),
-            ("hints_dropped", "Hints and copies that found no room", of.hints_dropped),
+            ("hints_dropped", "Hints and copies that were not kept", of.hints_dropped),
             ("copies_held", "Writes saved for owners that were down", of.copies_held),
             ("copies_returned", "Copies that their owners have now", of.copies_returned),
             ("comparisons", "Comparisons of records begun with other owners", of.comparisons),

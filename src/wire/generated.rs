@@ -256,7 +256,7 @@ pub struct StatusReply {
     /// At least the age of each write or copy of which it does not know yet who lacks it.
     #[prost(uint64, tag = "23")]
     pub oldest_write_ms: u64,
-    /// Hints and copies that found no room since it has started.
+    /// Hints and copies that were not kept since it has started.
     #[prost(uint64, tag = "24")]
     pub hints_dropped: u64,
 }

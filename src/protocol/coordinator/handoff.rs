@@ -62,8 +62,8 @@ pub(crate) struct Handoff {
     /// At least the bytes of the hints that this incarnation keeps for each node.
     bytes: BTreeMap<NodeId, u64>,
     /// The node and the memory of each hint that is being saved, oldest first. A scan does not find
-    /// these yet.
-    unsaved: VecDeque<(NodeId, usize)>,
+    /// these yet. None: it is being removed.
+    unsaved: VecDeque<(Option<NodeId>, usize)>,
     unsaved_bytes: usize,
     /// Makes the pauses of coordinators differ.
     seed: u64,
@@ -209,13 +209,17 @@ impl Handoff {
         }
         *self.bytes.entry(node).or_default() += hint.len() as u64;
         ctx.counters.hints += 1;
-        self.unsaved.push_back((node, hint.len() + OVERHEAD_BYTES));
-        self.unsaved_bytes += hint.len() + OVERHEAD_BYTES;
+        self.wait_for_disk(Some(node), &hint);
         let record = Bytes::from_static(b"1");
         ctx.out.push(Effect::Save { ticket: HINTS, key: hint, record, expires_s: 0 });
     }
 
-    /// The save of the oldest hint has ended.
+    fn wait_for_disk(&mut self, node: Option<NodeId>, hint: &[u8]) {
+        self.unsaved.push_back((node, hint.len() + OVERHEAD_BYTES));
+        self.unsaved_bytes += hint.len() + OVERHEAD_BYTES;
+    }
+
+    /// The oldest save or removal has ended.
     pub fn saved(&mut self) {
         self.unsaved_bytes -= self.unsaved.pop_front().map_or(0, |(_, bytes)| bytes);
     }
@@ -223,7 +227,8 @@ impl Handoff {
     /// Reads the next hints, if there may be some for a node that is up.
     pub fn go_on(&mut self, ctx: &mut StepContext) {
         self.now_us = ctx.now.mono_us;
-        if self.is_paused || self.is_surveying || !self.repairing.is_empty() {
+        let is_full = self.unsaved_bytes >= UNSAVED_BYTES;
+        if self.is_paused || is_full || self.is_surveying || !self.repairing.is_empty() {
             return;
         }
         let now_us = ctx.now.mono_us;
@@ -242,7 +247,8 @@ impl Handoff {
             let resumed = self.suspended.remove(&node);
             (self.latest, self.turn_ends_us) = (node, now_us + TURN_US);
             let (pass, stopped) = (Pass::new(node), self.stopped_after.remove(&node));
-            let needs_another = stopped.is_some() || self.unsaved.iter().any(|it| it.0 == node);
+            let needs_another =
+                stopped.is_some() || self.unsaved.iter().any(|it| it.0 == Some(node));
             let after = stopped.unwrap_or_else(|| pass.after.clone());
             let largest_bytes = ctx.settings.limits.value_bytes;
             self.present = resumed.or(Some(Pass { after, needs_another, largest_bytes, ..pass }));
@@ -338,7 +344,8 @@ impl Handoff {
         }
         if is_done && is_last {
             ctx.counters.hints_done += 1;
-            ctx.out.push(Effect::Remove { ticket: 0, key: hint });
+            self.wait_for_disk(None, &hint);
+            ctx.out.push(Effect::Remove { ticket: HINTS, key: hint });
         } else if let Some(pass) = &mut self.present {
             pass.needs_another = true;
         }

@@ -447,6 +447,8 @@ impl Coordinator {
             let down_for_ms = ctx.membership.down_for_us(*owner, ctx.now.mono_us) / 1_000;
             if !has_it && ctx.hint_keeper.kept(down_for_ms) != Kept::Nothing {
                 self.handoff.note_if_room(ctx, *owner, write.key());
+            } else if !has_it {
+                ctx.counters.hints_dropped += 1;
             }
         }
     }

@@ -327,3 +327,22 @@ fn hints_that_wait_for_a_hung_disk_are_bounded_in_bytes() {
     let counters = cluster.counters(1);
     assert!(counters.hints < 1_200 && counters.hints_dropped > 0, "{counters:?}");
 }
+
+#[test]
+fn a_hung_disk_does_not_have_the_same_hints_removed_for_ever() {
+    let mut cluster = limited(settings(3, 3), Limits { key_bytes: 60_000, ..Limits::default() });
+    cluster.isolate(3);
+    cluster.run(1_000 * MS);
+    for number in 0..=100 {
+        if number == 100 {
+            cluster.run(3_000 * MS);
+            cluster.process(1).save_gap_us = 1_000_000 * MS;
+        }
+        cluster.call(1, at(Level::One, large(number, 60_000)));
+    }
+    cluster.run(3_000 * MS);
+    cluster.heal();
+    cluster.run(30_000 * MS);
+    let done = cluster.counters(1).hints_done;
+    assert!((100..1_200).contains(&done), "{done}");
+}
