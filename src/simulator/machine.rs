@@ -34,15 +34,15 @@ pub(super) struct Machine {
     pub boot: Option<Boot>,
     /// Of the last process; each start has the next one.
     pub pid: u32,
-    /// Its peers keep their messages for its next process, if that starts before this time.
-    pub awaited_until_us: u64,
+    /// Its peers keep their messages for its next process, since it was killed at this time.
+    pub killed_us: Option<u64>,
 }
 
 pub(super) struct Process {
     pub node: Node,
     timers: [Option<u64>; TIMERS],
-    /// Messages for peers that have just been killed.
-    pub outbox: Vec<(NodeId, Vec<Message>)>,
+    /// Messages for peers that were killed, and until when they are kept.
+    pub outbox: Vec<(u64, NodeId, Vec<Message>)>,
     pub saves: Saves,
     /// The commit that is running.
     pub committing: Option<Saves>,
@@ -96,7 +96,7 @@ impl Machine {
             has_left: false,
             boot: None,
             pid: 0,
-            awaited_until_us: 0,
+            killed_us: None,
         }
     }
 

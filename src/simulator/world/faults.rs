@@ -11,9 +11,6 @@ use quorate_storage::Engine;
 use quorate_strategies::NodeId;
 use rand::Rng;
 
-/// How long a real node keeps its messages for a peer without a connection.
-const OUTBOX_US: u64 = 1_000_000;
-
 /// How a process ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Crash {
@@ -124,7 +121,7 @@ impl World {
         });
         self.disconnect(id);
         if how == Crash::Kill {
-            self.machines[index(id)].awaited_until_us = self.now_us + OUTBOX_US;
+            self.machines[index(id)].killed_us = Some(self.now_us);
             for peer in self.ids().filter(|peer| *peer != id) {
                 self.schedule(self.now_us, peer, ProcessEvent::Disconnected(id));
             }

@@ -21,6 +21,9 @@ const IO_ERROR: &str = "input/output error";
 /// A link on which a packet takes longer is not healthy.
 const LATE_US: u64 = 400_000;
 
+/// So often a real node drops its messages for a peer without a connection.
+const OUTBOX_US: u64 = 1_000_000;
+
 impl World {
     /// Hands an event to the running process of a node. A paused one gets it when it is resumed.
     pub(super) fn dispatch(&mut self, node: NodeId, event: ProcessEvent) {
@@ -146,21 +149,28 @@ impl World {
 
     /// A node has started. Its peers send what they have kept for it, unless that is too old.
     pub(super) fn reconnect(&mut self, node: NodeId) {
-        let until_us = std::mem::take(&mut self.machines[index(node)].awaited_until_us);
+        let Some(_) = self.machines[index(node)].killed_us.take() else { return };
         for peer in self.ids() {
             let Some(process) = &mut self.machines[index(peer)].process else { continue };
-            let is_fresh = self.now_us < until_us && process.paused.is_none();
-            let kept = process.outbox.extract_if(.., |(to, _)| *to == node);
-            self.packets.extend(kept.filter(|_| is_fresh));
+            let kept = process.outbox.extract_if(.., |(_, to, _)| *to == node);
+            let fresh = kept.filter(|it| self.now_us < it.0 && process.paused.is_none());
+            self.packets.extend(fresh.map(|(_, to, messages)| (to, messages)));
             self.send_packets(peer);
         }
     }
 
     fn send_packets(&mut self, node: NodeId) {
-        let is_awaited = |to| self.now_us < self.machines[index(to)].awaited_until_us;
-        let kept: Vec<_> = self.packets.extract_if(.., |(to, _)| is_awaited(*to)).collect();
+        let until_us = |to| {
+            let dead_us = self.now_us - self.machines[index(to)].killed_us?;
+            Some(self.now_us + OUTBOX_US - dead_us % OUTBOX_US)
+        };
+        let kept = self.packets.extract_if(.., |(to, _)| until_us(*to).is_some());
+        let kept: Vec<_> = kept.filter_map(|(to, all)| Some((until_us(to)?, to, all))).collect();
         let machine = &mut self.machines[index(node)];
         let Some(process) = machine.process.as_mut() else { return };
+        if process.outbox.first().is_some_and(|it| it.0 <= self.now_us) {
+            process.outbox.retain(|it| it.0 > self.now_us);
+        }
         process.outbox.extend(kept);
         let now = clock::read(&machine.clock, self.now_us);
         for (to, messages) in self.packets.drain(..) {
