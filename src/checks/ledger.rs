@@ -337,8 +337,8 @@ impl<'a> Key<'a> {
         let shown = last.flat_map(|answer| &self.contents.found[answer]);
         let writers = shown.filter(|it| **it != NONE).flat_map(|it| self.contents.writers(*it));
         // A write without an answer may take effect at any later time.
-        let is_open = |it: &Operation| {
-            let touches = it.ended_us == began_us && it.client != client;
+        let is_open = |at: usize, it: &Operation| {
+            let touches = it.ended_us == began_us && (it.client != client || at > place);
             it.ended_us > began_us || touches || it.outcome == Outcome::Unknown
         };
         // A delete may have missed the older sibling, and removed this one.
@@ -353,7 +353,7 @@ impl<'a> Key<'a> {
         };
         let mut writers =
             writers.filter_map(|it| Some((*it as usize, self.operations.get(*it as usize)?)));
-        writers.any(|(at, it)| is_open(it) || may_be_deleted && may_stay(at) && was_missed(it))
+        writers.any(|(at, it)| is_open(at, it) || may_be_deleted && may_stay(at) && was_missed(it))
     }
 
     /// Whether somebody saw a content gone after one of these writes had deleted it.

@@ -102,7 +102,7 @@ fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> 
     let is_open = |it: &&Operation| it.action == Action::Delete && it.outcome == Outcome::Unknown;
     let open_delete_us = operations.iter().find(is_open).map_or(u64::MAX, |it| it.invoked_us);
     // Of the branches of a tree, only one can have stayed.
-    let mut stayed: BTreeMap<usize, usize> = lineage.stayed(&held);
+    let mut stayed = lineage.stayed(&held, |it, at| is_replaced(it, &operations[updates[at].1]));
     let (mut finding, mut example) = (Finding::default(), None);
     for (number, (_, place, had_read)) in updates.iter().enumerate().rev() {
         let (write, tree) = (&operations[*place], lineage.trees[number]);
@@ -111,10 +111,6 @@ fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> 
             continue;
         };
         let stays = held.contains(&value) || is_replaced(value, write);
-        if write.outcome != Outcome::Done {
-            held.extend(had_read.iter().filter(|_| stays));
-            continue;
-        }
         let is_leaf = lineage.is_leaf[number];
         let is_forked =
             is_leaf && !keeps_siblings && stayed.get(&tree).is_some_and(|it| *it != number);
@@ -124,7 +120,10 @@ fn register(operations: &[Operation], settled_us: u64, keeps_siblings: bool) -> 
         let other = heir.map(|it| lineage.trees[it]).filter(|it| *it != tree);
         let may_be_deleted = other.is_some_and(|it| updates[it].2 == [Value::NOTHING])
             && gone.is_some_and(|(read, _)| open_delete_us <= read.ended_us);
-        if has_end && (is_forked || !stays && !may_be_deleted) {
+        if write.outcome != Outcome::Done {
+            held.extend(had_read.iter().filter(|_| stays || may_be_deleted));
+            continue;
+        } else if has_end && (is_forked || !stays && !may_be_deleted) {
             finding.broken += 1;
             let heir = heir.filter(|it| !updates[*it].2.contains(&value));
             example = example.filter(|_| !is_leaf).or(Some((number, heir, is_forked)));
@@ -193,11 +192,22 @@ impl Lineage {
         lineage
     }
 
-    /// By their trees, the last acknowledged updates that have led to these values.
-    fn stayed(&self, values: &BTreeSet<Value>) -> BTreeMap<usize, usize> {
+    /// By their trees, the last acknowledged updates that have led to these values. Of other trees,
+    /// the end of the longest branch that may have stayed.
+    fn stayed(
+        &self,
+        values: &BTreeSet<Value>,
+        may_stay: impl Fn(Value, usize) -> bool,
+    ) -> BTreeMap<usize, usize> {
+        let mut depths = Vec::new();
+        for number in 0..self.trees.len() {
+            depths.push(self.ancestors(number).nth(1).map_or(0, |parent| depths[parent] + 1));
+        }
+        let others = self.writers.iter().filter(|it| self.is_leaf[*it.1] && may_stay(*it.0, *it.1));
+        let others: BTreeSet<(usize, usize)> = others.map(|(_, it)| (depths[*it], *it)).collect();
         let writers = values.iter().filter_map(|it| self.writers.get(it));
         let leaves = writers.filter_map(|it| self.ancestors(*it).find(|it| self.is_leaf[*it]));
-        leaves.map(|it| (self.trees[it], it)).collect()
+        others.iter().map(|it| it.1).chain(leaves).map(|it| (self.trees[it], it)).collect()
     }
 
     /// From this update on.

@@ -450,3 +450,17 @@ fn all_updates_of_a_lost_chain_count_whatever_the_clock() {
         assert_eq!([with(4), with(2), with(1)], [(3, 0, 0), (1, 2, 0), (0, 3, 0)]);
     }
 }
+
+#[test]
+fn a_client_replaces_its_own_write_of_the_same_instant() {
+    let lost = |last| counts("durability", &[write(2, 5, 5), write(3, 5, 5), read(last, 9, 9)]).1;
+    assert_eq!((lost(3), lost(2)), (0, 1));
+}
+
+#[test]
+fn of_two_chains_before_a_blind_write_the_shorter_one_is_lost() {
+    let update = |old, new, us| [read(old, us, us + 1), write(new, us + 2, us + 3).updating()];
+    let end = [write(9, 50, 51), read(9, 60, 61)];
+    let all = [update(1, 2, 10), update(2, 3, 20), update(1, 4, 30), end].concat();
+    assert_eq!(counts("no_lost_updates", &all), (2, 1, 0));
+}
