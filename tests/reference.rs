@@ -14,7 +14,8 @@ use serde_json::Value;
 use std::fmt::Write;
 use std::fs;
 
-const PAGES: [&str; 3] = ["docs/experiments.md", "docs/strategies.md", "docs/engine.md"];
+const PAGES: [&str; 4] =
+    ["results/README.md", "docs/experiments.md", "docs/strategies.md", "docs/engine.md"];
 
 /// The block at a path: `faults.pause` is what each `pause` of the list `faults` may have.
 fn block<'a>(schema: &'a Value, path: &str) -> &'a Value {
@@ -73,6 +74,12 @@ fn strategies<F: Family>() -> String {
 
 /// What belongs between a marker that says `about` and its end.
 fn generated(about: &str) -> String {
+    if about == "measures" {
+        let all = quorate_report::measure::QUANTITIES.iter();
+        let rows = all.map(|it| format!("| `{}` | {} | {} |\n", it.name, it.unit, it.about));
+        return "| measure | unit | meaning |\n|---|---|---|\n".to_string()
+            + &String::from_iter(rows);
+    }
     let (kind, path) = about.split_once(' ').unwrap_or((about, ""));
     match (kind, path) {
         ("experiment", path) => table(block(of::<Spec>().as_value(), path)),

@@ -1214,3 +1214,12 @@ fn with_faults_highest_rates_need_runs_of_one_length() {
 faults: [link: {delay: constant(5ms), at_s: 1, for_s: 1}]";
     cannot_guard("rate < 0.8x", "the same `phases`", &[rates], each);
 }
+
+#[test]
+fn mistakes_that_never_end_are_neither_short_nor_absent() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nrepeats: 3";
+    let cut = "phases: {measure_s: 10}\nfaults: [partition: {shape: halves, at_s: 5}]";
+    ends(1, "unended", &[setup, cut, "expect: [mistake_duration_s < 3]"]);
+    let deaf = "phases: {warm_up_s: 20, measure_s: 200}\nnetwork: {loss: 1}";
+    ends(1, "Failed:", &[setup, deaf, "expect: [mistakes_per_peer_hour < 5]"]);
+}

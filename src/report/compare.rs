@@ -174,7 +174,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     let each = || pairs.iter().map(|(old, new)| (old.is_disturbed(), new.is_disturbed()));
     let disturbed = SIDES.map(|which| each().filter(|it| *it == which).count());
     let mut notes = notes(before, after);
-    notes.extend(compared.iter().filter_map(|(_, sides)| sides.too_few.clone()));
+    notes.extend(distinct(compared.iter().filter_map(|(_, sides)| sides.note())));
     if pairs.len() > 1 {
         let mean = format!("the geometric mean over those of the {} cells", pairs.len());
         let zeros = "the plain mean of shares, of broken promises, and where some value is 0";

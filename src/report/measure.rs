@@ -190,16 +190,6 @@ pub const OF_EVENTS: [(Quantity, Quantity); 3] = [
     (MISTAKE_DURATION_S, MISTAKES_PER_PEER_HOUR),
 ];
 
-/// What grows with the length of a trial, besides broken promises.
-pub const GROWING: [Quantity; 6] = [
-    WRITE_AMPLIFICATION,
-    SPACE_AMPLIFICATION,
-    WRITE_STALLS_MS,
-    DIFFERING_KEYS,
-    COMPARISON_BYTES,
-    REPAIRED_RECORDS,
-];
-
 /// The promises to a client that comes back.
 pub const SESSIONS: [Quantity; 4] = [
     BROKEN_READ_YOUR_WRITES,

@@ -64,7 +64,8 @@ pub(super) fn of<'a>(group: &Group<'a>, name: &str) -> Option<Measured<'a>> {
     // Mistakes are rare: the median trial may have none.
     let mean = values.iter().sum::<f64>() / values.len() as f64;
     let median = number::median(&values)?;
-    let value = if name == measure::MISTAKES_PER_PEER_HOUR.name { mean } else { median };
+    let is_averaged = crate::answer::Figure::parse(name).is_ok_and(|it| it.is_averaged());
+    let value = if is_averaged { mean } else { median };
     let least = if name == measure::LOST_WRITES.name { group.lost_at_least() } else { "" };
     Some(Measured { value, least, spread, trials: all.len(), expected })
 }

@@ -78,7 +78,8 @@ impl DetectionMonitor {
         self.advance(now_us);
         (self.counting, self.began_us) = (true, now_us);
         self.crashes.clear();
-        self.results = DetectionResults::default();
+        self.results =
+            DetectionResults { mistakes: self.mistaken.len() as u64, ..Default::default() };
     }
 
     /// Ends the count. Crashes that have just happened, and that nobody has detected, are left out.
@@ -122,7 +123,7 @@ impl DetectionMonitor {
         self.down[index] = true;
         if let Some(detected @ None) = self.crashes.get_mut(&pair) {
             *detected = Some(seconds(now_us - self.crashed_us[pair.1]));
-        } else if self.states[pair.1] == State::Up {
+        } else if self.states[pair.1] != State::Down {
             self.results.mistakes += u64::from(self.counting);
             self.mistaken.insert(pair, now_us);
         }
@@ -221,10 +222,11 @@ impl DetectionMonitor {
 
     fn advance(&mut self, now_us: u64) {
         let alive = self.states.iter().filter(|state| **state == State::Up).count() as u128;
+        let peers = self.states.iter().filter(|state| **state != State::Down).count() as u128;
         let passed = u128::from(now_us - self.now_us);
         self.now_us = now_us;
         if self.counting {
-            self.results.watched_us += passed * alive * alive.saturating_sub(1);
+            self.results.watched_us += passed * alive * peers.saturating_sub(1);
         }
     }
 }
@@ -321,13 +323,13 @@ mod tests {
     }
 
     #[test]
-    fn a_pause_is_neither_a_crash_nor_a_mistake() {
+    fn to_take_a_pause_for_a_crash_is_a_mistake() {
         let mut monitor = monitor();
         monitor.paused(5 * S, ONE);
         down(&mut monitor, 8, TWO, ONE);
         monitor.resumed(9 * S, ONE);
         up(&mut monitor, 9, TWO, ONE);
         let results = monitor.end(10 * S);
-        assert_eq!((results.mistakes, results.detections_s.len(), results.undetected), (0, 0, 0));
+        assert_eq!((results.mistakes, results.detections_s.len(), results.undetected), (1, 0, 0));
     }
 }

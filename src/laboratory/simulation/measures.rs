@@ -2,6 +2,7 @@
 
 use super::detection::DetectionResults;
 use super::gossip_spread::SpreadResults;
+use crate::faults::kinds::Fault;
 use crate::load::LoadResult;
 use crate::matrix::Planned;
 use crate::prediction::Delays;
@@ -104,11 +105,14 @@ fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
         let measure = MISTAKES_PER_PEER_HOUR.of(rate, results.mistakes);
         measures.push(measure.noting("the samples are mistakes"));
     }
-    // It takes a heartbeat to end a mistake, so a young one is no sign that it would have lasted.
+    // It takes a heartbeat to end a mistake, so one young one by chance is no sign that they last.
     let young_s = 3.0 * planned.cluster.timing.heartbeat_interval_ms as f64 / 1e3;
     let mut durations_s = results.mistake_durations_s.clone();
     let longest_s = durations_s.iter().copied().fold(0.0, f64::max);
-    durations_s.extend(results.cut_off_s.iter().filter(|it| (longest_s..young_s).contains(it)));
+    let only_deaths = planned.faults.iter().all(|it| matches!(it, Fault::Kill(_) | Fault::Stop(_)));
+    if let [one_s] = Vec::from_iter(results.cut_off_s.iter().filter(|it| **it > longest_s))[..] {
+        durations_s.extend((only_deaths && *one_s < young_s).then_some(one_s));
+    }
     measures.extend(MISTAKE_DURATION_S.mean(&durations_s));
     measures.push(UNENDED_MISTAKES.outlasting(&results.cut_off_s, &durations_s));
     measures

@@ -295,6 +295,11 @@ fn is_measured(
         Figure::Cpu | Figure::Memory if spec.backend == Backend::Simulation => {
             "simulated nodes cost no processor time and no memory; allowed: other figures".into()
         }
+        Figure::Measure(it)
+            if it.name.contains("mistake") && spec.backend != Backend::Simulation =>
+        {
+            "mistakes are not measured on processes; allowed: with `backend: simulation`".into()
+        }
         Figure::Measure(NOT_FOUND_SHARE) => return Ok(()),
         Figure::Measure(quantity) if [MOVING_TIME_S, UNENDED_MOVES].contains(quantity) => {
             if spec.faults.iter().any(Fault::moves_data) {

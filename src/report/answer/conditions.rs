@@ -184,7 +184,7 @@ pub(super) fn failures_at(
         let values: Vec<f64> = trials.iter().filter_map(|trial| limit.seen(trial)).collect();
         let fails = match limit.figure.middle(&values) {
             Some(middle) if !limit.is_promise() => {
-                !limit.allows(middle) || !limit.figure.is_rare() && 2 * missed > trials.len()
+                !limit.allows(middle) || !limit.figure.is_averaged() && 2 * missed > trials.len()
             }
             _ => missed > 0,
         };

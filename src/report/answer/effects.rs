@@ -90,11 +90,12 @@ fn tail(ratio: f64, freedom: [usize; 2]) -> f64 {
 
 fn points(table: &Table<'_>, figure: &Figure) -> Vec<Point> {
     let mut trials = table.choices.iter().flat_map(|choice| &choice.at).flatten();
-    let has_zero = trials.any(|it| figure.of(it) == Some(0.0));
+    let has_zero = figure.is_of_events() || trials.any(|it| figure.of(it) == Some(0.0));
     let mut points = Vec::new();
     for load in 0..table.loads.len() {
         let point = |trial: &Trial| {
-            let value = table.value(figure, trial)?;
+            let value =
+                table.value(figure, trial).filter(|it| *it > 0.0 || !figure.is_of_events())?;
             Some((if has_zero { value } else { value.ln() }, decisions(&trial.cell)))
         };
         let of = |it: &Choice<'_>| deciding(&it.at[load]).into_iter().filter_map(point).collect();

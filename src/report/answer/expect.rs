@@ -36,11 +36,13 @@ impl Answer {
             outage
         };
         let did = clauses_of(&conditions(info), !info.targets.is_empty());
+        let middle =
+            if limits.iter().all(|it| it.figure.is_averaged()) { "mean" } else { "median" };
         is_kept.then(|| match (missed.count(), reservation) {
             (0, None) => format!("Every choice {did}"),
             (0, Some(what)) => format!("Every choice {did}, but {what}"),
             (some, what) => format!(
-                "In the median every choice {did}, but not in {some} of {all} trials{}",
+                "In the {middle} every choice {did}, but not in {some} of {all} trials{}",
                 what.map_or(String::new(), |what| format!("; and {what}"))
             ),
         })

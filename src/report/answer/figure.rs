@@ -265,7 +265,7 @@ impl Figure {
 
     /// Whether it counts events, or is their share. Then only the sum of the trials matters.
     pub(crate) fn adds_up(&self) -> bool {
-        self.is_share() || self.counts_violations() || self.is_rare()
+        self.is_share() || self.counts_violations() || self.is_averaged()
     }
 
     /// The values whose geometric mean stands for these.
@@ -276,7 +276,17 @@ impl Figure {
     /// What several trials had together. The median would hide events that most of them lack.
     pub fn middle(&self, values: &[f64]) -> Option<f64> {
         let mean = || values.iter().sum::<f64>() / values.len() as f64;
-        (self.is_rare() && !values.is_empty()).then(mean).or_else(|| number::median(values))
+        (self.is_averaged() && !values.is_empty()).then(mean).or_else(|| number::median(values))
+    }
+
+    /// Whether it is a mean of bad events, such as the age of stale reads.
+    pub(crate) fn is_of_events(&self) -> bool {
+        OF_EVENTS.iter().any(|(mean, _)| *self == Figure::Measure(*mean))
+    }
+
+    /// Trials with few events mostly lack the long ones, so their median would be too low.
+    pub(crate) fn is_averaged(&self) -> bool {
+        self.is_rare() || self.is_of_events()
     }
 
     /// Whether it is a rate of events of which a trial has few.
@@ -308,7 +318,7 @@ impl Figure {
             Figure::Outage => "time in stalls".to_string(),
             Figure::Overlap => "fresh copies".to_string(),
             Figure::Measure(STALE_READ_VERSIONS) => "mean lag of stale reads".to_string(),
-            Figure::Measure(it) if OF_EVENTS.iter().any(|(mean, _)| mean == it) => {
+            Figure::Measure(it) if self.is_of_events() => {
                 format!("mean {}", it.of(0.0, 0).words())
             }
             Figure::Measure(quantity) => quantity.of(0.0, 0).words(),

@@ -75,7 +75,7 @@ pub(super) fn lucky(
             (limit.at(table, load), limit.figure.telling(deciding(&first.at[load])));
         let seen: Vec<f64> = trials.iter().filter_map(|it| limit.seen(it)).collect();
         let ratio = number::median(&seen)? / limit.value;
-        let is_near = ratio.max(1.0 / ratio) < NEAR || limit.figure.is_rare();
+        let is_near = ratio.max(1.0 / ratio) < NEAR || limit.figure.is_averaged();
         let (least, most) = number::spread(&seen).filter(|_| is_near)?;
         // A trial may have 0. So far from that, logarithms are as good as the values themselves.
         let shifted = |value: &f64| value + 10.0 * limit.value;

@@ -52,10 +52,14 @@ pub(super) fn diluted_outage(answer: &Answer, trials: &[Trial]) -> Option<String
     let mut choices = Table::of(trials, false).choices;
     choices.retain(|it| match answer.outcome {
         Outcome::Best => answer.choices.first().is_some_and(|best| best.name == it.name),
+        Outcome::Undecided => answer
+            .choices
+            .iter()
+            .any(|own| own.name == it.name && own.failures.is_empty() && !own.is_behind()),
         outcome => outcome == Outcome::Passed,
     });
     let all = choices.iter().flat_map(|choice| {
-        let own = choice.at.iter().flatten().filter(|it| Figure::FailedOfKind.of(it) < Some(0.1));
+        let own = choice.at.iter().flatten();
         let impacts = own.flat_map(|it| &it.faults).filter_map(|it| it.impact.as_ref());
         let shares = impacts.flat_map(|it| it.failed_shares.into_iter().zip(["reads", "writes"]));
         shares.map(|(share, kind)| (share, kind, &choice.name))

@@ -4,7 +4,6 @@ use super::decide::{Findings, Outcome, Row};
 use super::figure::Figure;
 use super::wanted::Order;
 use super::words::{Said, is_the_best, value};
-use crate::measure::OF_EVENTS;
 use crate::number;
 use crate::trial::Trial;
 
@@ -36,7 +35,7 @@ pub(super) fn is_far_behind(found: &Findings<'_>, first: &Row, row: &Row) -> boo
     let has_three = |row: &Row| row.cells.iter().flatten().count() >= 3;
     let has_zero = low.cells.iter().flatten().any(|value| *value == 0.0);
     // The cells of such a mean lack the trials without events.
-    let is_seldom = OF_EVENTS.iter().any(|(mean, _)| found.goal.figure == Figure::Measure(*mean))
+    let is_seldom = found.goal.figure.is_of_events()
         && high.all_cells.iter().flatten().any(|value| *value == 0.0);
     has_zero
         && !is_seldom

@@ -5,7 +5,7 @@ use crate::answer::{
     ALPHA, Figure, MOST_OUTAGE, fisher, gains_by_failures, most_in_time, same_choice,
 };
 use crate::group::{Group, Names, achieved};
-use crate::measure::{GROWING, LOST_WRITES, OF_EVENTS};
+use crate::measure::LOST_WRITES;
 use crate::number;
 use crate::trial::{Cell, Trial};
 
@@ -15,7 +15,7 @@ const OTHER_WORK: &str = "less goes wrong in a run that does less; give both the
     `phases` and `repeats`";
 
 pub(super) const DILUTED: &str =
-    "totals grow and a fault weighs less in a longer run; give both the same `phases`";
+    "totals grow, and a phase or a fault weighs less in a longer run; give both the same `phases`";
 
 #[derive(Default)]
 pub(super) struct Sides {
@@ -113,6 +113,11 @@ fn mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
 }
 
 impl Sides {
+    /// Its doubt. What holds for all figures does not name this one.
+    pub fn note(&self) -> Option<String> {
+        self.too_few.as_deref().map(|it| if it.ends_with(DILUTED) { DILUTED } else { it }.into())
+    }
+
     pub fn has_zeros(&self) -> bool {
         self.before.iter().chain(&self.after).flatten().any(|value| *value == 0.0)
     }
@@ -187,8 +192,8 @@ pub(super) fn sides(
     };
     // Cells without stale reads say nothing of how stale those of other cells are.
     let has_some = |group: &Group<'_>| values(group).iter().any(|value| *value > 0.0);
-    let all_count = OF_EVENTS.iter().all(|(mean, _)| *figure != Figure::Measure(*mean))
-        || !pairs.iter().any(|(old, new)| has_some(old) || has_some(new));
+    let all_count =
+        !figure.is_of_events() || !pairs.iter().any(|(old, new)| has_some(old) || has_some(new));
     let mut sides = Sides { flattered: Flattered::of(pairs, names, figure), ..Sides::default() };
     for (old, new) in pairs {
         let (mut before, mut after) = (values(old), values(new));
@@ -278,15 +283,12 @@ fn other_work(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<(f64,
     }
 }
 
-/// Whether the runs differ in length, and the figure grows with that, or faults weigh less in it.
+/// Whether the runs differ in length, which may change any figure. For broken promises see
+/// [`other_work`].
 pub(super) fn is_diluted(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> bool {
     let length_s = |it: &Group<'_>| it.all.iter().find(|it| !it.cut).map(|it| it.measured_s);
     let lengths = length_s(old).zip(length_s(new));
-    let is_timed = figure.is_timed() || matches!(figure, Figure::Measure(it) if it.unit == "ms");
-    let is_rate = matches!(figure, Figure::Measure(it) if it.name.contains("_per_"));
-    let grows = *figure == Figure::Memory || GROWING.map(Figure::Measure).contains(figure);
-    let has_faults = old.all.iter().chain(&new.all).any(|it| !it.faults.is_empty());
-    (grows || has_faults && (figure.is_share() || is_timed || is_rate))
+    !figure.counts_violations()
         && old.all.iter().chain(&new.all).any(|it| figure.of(it) > Some(0.0))
         && lengths.is_some_and(|(old, new)| !(0.9..=1.1).contains(&(new / old)))
 }

@@ -77,7 +77,7 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
     let legend = kinds.map(|(name, colour)| (name.to_string(), Sample::Area(colour))).collect();
     let panel = Panel { y: Axis::rows(labels), bars, ..Panel::new(String::new(), x, series) };
     let figure = Figure::new(&run.info, "answer".into(), &capital(&asked.title()), vec![panel]);
-    let middle = if asked.is_rare() { "mean" } else { "median" };
+    let middle = if asked.is_averaged() { "mean" } else { "median" };
     let how = format!("A dot is a trial that counts; a bar is their {middle}.{off}");
     let notes = vec![format!("{} {}", answer.sentence, answer.sure), how];
     Some(Figure { panel_height: figure.panels[0].y.height(), legend, notes, ..figure })

@@ -204,3 +204,14 @@ fn the_reads_of_one_choice_do_not_test_another_one() {
     assert!(said.starts_with("No verdict on stale reads: R=2 W=2 had too few reads"), "{said}");
     assert!(at_cost(2.0).choices[1].is_unshown, "it loses anyway");
 }
+
+#[test]
+fn one_trial_with_old_stale_reads_counts_for_their_mean_age() {
+    let mut trials = trials(5, [1.0; 3]);
+    trials.retain(|it| it.cell.r == 1);
+    for trial in &mut trials {
+        let age_ms = if trial.cell.repeat == 1 { 46.0 } else { 1.0 };
+        trial.measures = vec![STALE_READS_SHARE.of(0.01, 100), STALE_READ_AGE_MS.of(age_ms, 1)];
+    }
+    assert_eq!(unmet("stale_read_age_ms < 5", &trials).len(), 1);
+}
