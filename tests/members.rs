@@ -151,7 +151,7 @@ fn hints_are_shown_paused_and_resumed() {
     let waited = quorate(&["hints", "wait", "--cluster", &cluster.grpc(1).to_string()]);
     assert_eq!(waited.status.code(), Some(1));
     said("resume");
-    assert_eq!(said("wait"), "no node lacks writes, as far as the others know\n");
+    assert!(said("wait").starts_with("no hints are left"));
 }
 
 #[test]

@@ -131,10 +131,8 @@ fn as_text(answers: &Answers) -> String {
     let mut known: Vec<_> = known(answers).collect();
     known.sort_unstable();
     let dropped = dropped(answers);
-    if known.is_empty() && dropped > 0 {
-        text.push_str("no hints are left\n");
-    } else if known.is_empty() {
-        text.push_str("no node lacks writes, as far as the others know\n");
+    if known.is_empty() {
+        text.push_str("no hints are left; `quorate cluster repair` finds writes that left none\n");
     } else {
         let mut table = TextTable::plain(&["behind", "known to", "for"], &[2]);
         for (behind, id, for_ms) in known {
@@ -196,6 +194,6 @@ mod tests {
     fn after_dropped_hints_nobody_is_called_complete() {
         let status = StatusReply { hints_dropped: 20, ..Default::default() };
         let text = as_text(&vec![(NodeId(1), Ok(status))]);
-        assert!(text.starts_with("no hints are left\n20 hints were not kept"), "{text}");
+        assert!(text.contains("\n20 hints were not kept"), "{text}");
     }
 }

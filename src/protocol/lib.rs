@@ -284,7 +284,10 @@ impl Node {
                 replica.scanned(&mut ctx, ticket, result);
                 self.tell_complete();
             }
-            Input::Saved { ticket: HINTS, .. } => self.coordinator.handoff.saved(),
+            Input::Saved { ticket: HINTS, result } => {
+                let is_lost = self.coordinator.handoff.saved() && result.is_err();
+                self.counters.hints_dropped += u64::from(is_lost);
+            }
             Input::Saved { ticket, result } => {
                 let (_, replica, mut ctx) = self.split(now, out);
                 let was_marking = replica.unsaved_marks > 0;

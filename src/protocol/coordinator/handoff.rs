@@ -219,9 +219,11 @@ impl Handoff {
         self.unsaved_bytes += hint.len() + OVERHEAD_BYTES;
     }
 
-    /// The oldest save or removal has ended.
-    pub fn saved(&mut self) {
-        self.unsaved_bytes -= self.unsaved.pop_front().map_or(0, |(_, bytes)| bytes);
+    /// The oldest save or removal has ended. Returns whether it was a save.
+    pub fn saved(&mut self) -> bool {
+        let (node, bytes) = self.unsaved.pop_front().unwrap_or_default();
+        self.unsaved_bytes -= bytes;
+        node.is_some()
     }
 
     /// Reads the next hints, if there may be some for a node that is up.
