@@ -297,7 +297,8 @@ impl<'a> Key<'a> {
         if showing().count() == last.len() && self.was_gone(content, later) {
             return Fate::Resurrected;
         }
-        let blind = later.first().map(|place| (*place, false));
+        let blind = self.next_at_once(place).filter(|it| !self.origins.contains_key(it));
+        let blind = blind.or(later.first().copied()).map(|place| (place, false));
         let successor = self.successors[content as usize].into_iter().chain(blind).min();
         let must_stay = self.has_siblings && self.blind_until_us < write.invoked_us;
         match successor {
@@ -328,6 +329,17 @@ impl<'a> Key<'a> {
         let ended_us = self.operations[place].ended_us;
         let mut later = self.operations[place..].iter().filter(|it| it.invoked_us > ended_us);
         !later.any(|it| it.writes() && it.outcome == Outcome::Done)
+            && self
+                .next_at_once(place)
+                .is_none_or(|it| self.operations[it].outcome != Outcome::Done)
+    }
+
+    /// The next write of the same client, if it began the instant that this one ended.
+    fn next_at_once(&self, place: usize) -> Option<usize> {
+        let Operation { client, ended_us, .. } = self.operations[place];
+        let from = self.operations.partition_point(|it| it.invoked_us < ended_us).max(place + 1);
+        let mut tied = self.operations[from..].iter().take_while(|it| it.invoked_us == ended_us);
+        tied.position(|it| it.client == client && it.writes()).map(|at| from + at)
     }
 
     /// Whether the key shows another write at the end that had not ended before this one began.

@@ -130,3 +130,11 @@ fn a_counter_lost_what_it_lacks() {
     assert_eq!(ends(&[]), [(Fate::Undecided, 3)]);
     assert_eq!(fates(&[add(1), delete(30, 40), copy(&[0])[0]]), [(Fate::Undecided, 1)]);
 }
+
+#[test]
+fn a_client_is_not_concurrent_with_itself() {
+    let writes = [write(2, 1, 5), write(3, 5, 9), write(4, 9, 12)];
+    let with = |last| fates(&[&writes[..], &copy(&[last])].concat());
+    assert_eq!(with(4), [(Fate::Kept, 1), (Fate::Replaced, 2)]);
+    assert_eq!(with(2), [(Fate::Kept, 1), (Fate::Replaced, 1), (Fate::Lost, 1)]);
+}

@@ -11,7 +11,7 @@ use crate::matrix::Planned;
 use crate::spec::Fault;
 use quorate_checks::staleness::{Reads, Stale};
 use quorate_checks::{Action, History, LOADER, Operation, Outcome};
-use quorate_config::EngineConfig;
+use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_report::trial::{FaultWindow, Hidden};
 use rayon::iter::ParallelIterator;
 use std::collections::BTreeSet;
@@ -35,7 +35,9 @@ pub(super) fn hidden(
             || clocks().any(|it| it.from_s < read_s)
     };
     let missed = reads.stale.iter().filter(|it| must_see && may_be_lost(it)).count() as u64;
-    let first_s = restarts().chain(clocks()).map(|it| it.from_s).fold(f64::MAX, f64::min);
+    let leaves = faults.iter().filter(|it| it.what.starts_with("leave"));
+    let first_s =
+        restarts().chain(clocks()).chain(leaves).map(|it| it.from_s).fold(f64::MAX, f64::min);
     let covers = |of_key: &[Operation]| {
         let mut writes = of_key.iter().filter(|it| it.writes());
         // Only an increment that was not counted can make up for another one.
@@ -78,6 +80,8 @@ struct Copies {
 fn copies(planned: &Planned) -> Copies {
     let [mut ended, mut emptied, mut lying] = [const { BTreeSet::new() }; 3];
     let is_memory = planned.cluster.engine == EngineConfig::Memory;
+    let buffers =
+        matches!(&planned.cluster.engine, EngineConfig::Btree(it) if it.sync != SyncPolicy::Always);
     let faults = cast(&planned.faults, planned);
     for fault in &faults {
         let (Fault::Kill(kill) | Fault::Stop(kill)) = fault else { continue };
@@ -92,12 +96,29 @@ fn copies(planned: &Planned) -> Copies {
         };
         ended.extend(kill.node.numbers());
         emptied.extend(kill.node.numbers().filter(|_| kill.loses_disk || is_memory));
-        lying.extend(kill.node.numbers().filter(has_lied));
+        let drops_buffers = buffers && matches!(fault, Fault::Kill(_));
+        lying.extend(kill.node.numbers().filter(|node| drops_buffers || has_lied(node)));
+    }
+    // A node that is dead or cut off when it leaves takes its writes along.
+    let may_silence = |fault: &Fault, node| match fault {
+        Fault::Join(_) | Fault::Leave(_) => false,
+        Fault::Disk(disk) => disk.node.contains(node),
+        _ => fault.process().is_none_or(|it| it.contains(node)),
+    };
+    let has_trouble = |node: &u16| faults.iter().any(|it| may_silence(it, *node));
+    for fault in &faults {
+        if let Fault::Leave(leave) = fault {
+            emptied.extend(leave.node.numbers().filter(has_trouble));
+        }
     }
     let w = planned.cell.w as usize;
     let replication = &planned.cluster.replication;
     // If one acceptor forgets unawares, a majority without a write can replace its last copy.
     let breaks_paxos = !replication.linearizable.is_empty()
         && (!lying.is_empty() || 2 * emptied.len() > replication.n);
-    Copies { all_die: ended.len() >= w, all_forget: breaks_paxos || (&lying | &emptied).len() >= w }
+    let may_lose_the_only = w == 1 && !faults.is_empty() && replication.remove_failed;
+    Copies {
+        all_die: ended.len() >= w,
+        all_forget: breaks_paxos || may_lose_the_only || (&lying | &emptied).len() >= w,
+    }
 }
