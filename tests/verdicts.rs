@@ -1221,5 +1221,19 @@ fn mistakes_that_never_end_are_neither_short_nor_absent() {
     let cut = "phases: {measure_s: 10}\nfaults: [partition: {shape: halves, at_s: 5}]";
     ends(1, "unended", &[setup, cut, "expect: [mistake_duration_s < 3]"]);
     let deaf = "phases: {warm_up_s: 20, measure_s: 200}\nnetwork: {loss: 1}";
-    ends(1, "Failed:", &[setup, deaf, "expect: [mistakes_per_peer_hour < 5]"]);
+    ends(1, "because of lasting mistakes", &[setup, deaf, "expect: [mistakes_per_peer_hour < 5]"]);
+}
+
+#[test]
+fn a_btree_that_is_killed_unsynchronised_is_not_called_durable() {
+    let setup = "cluster: {engine: {btree: {sync: interval}}, replication: {r: 1, w: 1}}
+measure: [promises]\nexpect: durability\nfaults: [kill: {node: 1, at_s: 1, restart_after_s: 0.3}]";
+    ends(1, "enough nodes forgot data", &[OPEN, setup]);
+}
+
+#[test]
+fn a_paused_observer_must_detect_a_death_too() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 30}
+faults: [pause: {node: 2, first_at_s: 4.9, every_s: 99, for_s: 6}, kill: {node: 1, at_s: 5}]";
+    ends(1, "wanted below 4 s", &[setup, "expect: [detected_by_all_s < 4]"]);
 }

@@ -151,6 +151,9 @@ quantities! {
     UNENDED_MISTAKES: "unended_mistakes", "mistakes",
         "mistakes that a death or the end of the trial cut off, after longer than any other had \
          lasted; the mistake duration leaves them out, so it is too low and decides nothing";
+    LASTING_MISTAKES: "lasting_mistakes", "mistakes",
+        "unended mistakes of more than ten heartbeats, and twice as long as any that ended; who \
+         stays wrong errs only once and detects in no time, so these figures decide nothing";
     ROUNDS_TO_INFORM_ALL: "rounds_to_inform_all", "rounds",
         "gossip rounds until every node knows what one of them has announced";
     UNHEARD_ANNOUNCEMENTS: "unheard_announcements", "announcements",
@@ -174,12 +177,15 @@ pub const PROMISES: &[(&str, Quantity)] = &[
     ("convergence", DIVERGED_KEYS),
 ];
 
-/// Means of times, each with the count of those that it leaves out because they had not ended.
-pub const LEFT_OUT: [(Quantity, Quantity); 5] = [
+/// Figures, each with a count of what had not ended and so makes it too low.
+pub const LEFT_OUT: [(Quantity, Quantity); 8] = [
     (MOVING_TIME_S, UNENDED_MOVES),
     (DETECTION_TIME_S, UNDETECTED_DEATHS),
     (DETECTED_BY_ALL_S, UNDETECTED_DEATHS),
     (MISTAKE_DURATION_S, UNENDED_MISTAKES),
+    (MISTAKES_PER_PEER_HOUR, LASTING_MISTAKES),
+    (DETECTION_TIME_S, LASTING_MISTAKES),
+    (DETECTED_BY_ALL_S, LASTING_MISTAKES),
     (ROUNDS_TO_INFORM_ALL, UNHEARD_ANNOUNCEMENTS),
 ];
 
@@ -242,6 +248,11 @@ fn quantile(sorted: &[f64], share: f64) -> Option<f64> {
 }
 
 impl Measure {
+    /// Whether the mean of the trials stands for them, and not their median.
+    pub(crate) fn is_averaged(&self) -> bool {
+        crate::answer::Figure::parse(&self.name).is_ok_and(|it| it.is_averaged())
+    }
+
     /// With the prediction of a formula.
     #[must_use]
     pub fn expecting(self, value: f64, source: impl Into<String>) -> Measure {
@@ -346,6 +357,7 @@ impl MeasureKind {
             | UNDETECTED_DEATHS
             | MISTAKES_PER_PEER_HOUR
             | UNENDED_MISTAKES
+            | LASTING_MISTAKES
             | MISTAKE_DURATION_S => MeasureKind::Detection,
             ROUNDS_TO_INFORM_ALL
             | UNHEARD_ANNOUNCEMENTS

@@ -64,8 +64,7 @@ pub(super) fn of<'a>(group: &Group<'a>, name: &str) -> Option<Measured<'a>> {
     // Mistakes are rare: the median trial may have none.
     let mean = values.iter().sum::<f64>() / values.len() as f64;
     let median = number::median(&values)?;
-    let is_averaged = crate::answer::Figure::parse(name).is_ok_and(|it| it.is_averaged());
-    let value = if is_averaged { mean } else { median };
+    let value = if all[0].is_averaged() { mean } else { median };
     let least = if name == measure::LOST_WRITES.name { group.lost_at_least() } else { "" };
     Some(Measured { value, least, spread, trials: all.len(), expected })
 }

@@ -240,9 +240,12 @@ impl Summary {
         if self.run.trials.iter().any(|trial| trial.cell.repeat > 1) {
             let spread = "median of the repeats; beneath it their min–max; failures are summed";
             let mut measures = self.run.trials.iter().flat_map(|it| &it.measures);
-            let has_mean =
-                measures.any(|it| it.name == crate::measure::MISTAKES_PER_PEER_HOUR.name);
-            let mean = if has_mean { "; of mistakes per hour the mean" } else { "" };
+            let has_mean = measures.any(|it| it.is_averaged());
+            let mean = if has_mean {
+                "; of rates and durations of mistakes, and of stale ages and lags, the mean"
+            } else {
+                ""
+            };
             notes.push(("spread".into(), format!("{spread}{mean}")));
         }
         notes

@@ -8,22 +8,18 @@ use quorate_simulator::Event;
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum State {
-    Up,
-    Paused,
-    Down,
-}
-
 /// (observer, observed peer)
 type Pair = (usize, usize);
 
 pub struct DetectionMonitor {
-    states: Vec<State>,
+    /// A paused node runs, too.
+    runs: Vec<bool>,
     /// Whether an observer considers a peer down: one row for each observer.
     down: Vec<bool>,
     /// Since when a running peer is considered down.
     mistaken: BTreeMap<Pair, u64>,
+    /// Since when a peer runs again that has been considered down since its crash.
+    unheard: BTreeMap<Pair, u64>,
     /// When each node crashed.
     crashed_us: Vec<u64>,
     began_us: u64,
@@ -50,6 +46,8 @@ pub struct DetectionResults {
     pub mistake_durations_s: Vec<f64>,
     /// Of the others, until a crash or the end of the count.
     pub cut_off_s: Vec<f64>,
+    /// For how long nodes had run again that an observer never took back.
+    pub unheard_s: Vec<f64>,
     /// When an observer considered a peer down, since the count began.
     pub downs: Vec<(f64, NodeId, NodeId)>,
     /// How long one running node has observed another one, summed over all pairs.
@@ -60,9 +58,10 @@ impl DetectionMonitor {
     /// For a cluster in which no node has started.
     pub fn new(nodes: usize) -> DetectionMonitor {
         DetectionMonitor {
-            states: vec![State::Down; nodes],
+            runs: vec![false; nodes],
             down: vec![false; nodes * nodes],
             mistaken: BTreeMap::new(),
+            unheard: BTreeMap::new(),
             crashed_us: vec![0; nodes],
             began_us: 0,
             crashes: BTreeMap::new(),
@@ -78,8 +77,7 @@ impl DetectionMonitor {
         self.advance(now_us);
         (self.counting, self.began_us) = (true, now_us);
         self.crashes.clear();
-        self.results =
-            DetectionResults { mistakes: self.mistaken.len() as u64, ..Default::default() };
+        self.results = DetectionResults::default();
     }
 
     /// Ends the count. Crashes that have just happened, and that nobody has detected, are left out.
@@ -87,7 +85,8 @@ impl DetectionMonitor {
         self.advance(now_us);
         self.counting = false;
         self.results.cut_off_s.extend(self.mistaken.values().map(|us| seconds(now_us - us)));
-        for victim in 0..self.states.len() {
+        self.results.unheard_s.extend(self.unheard.values().map(|us| seconds(now_us - us)));
+        for victim in 0..self.runs.len() {
             let before = self.results.detections_s.len();
             let undetected = self.conclude(victim);
             let [dead_s, all_s] =
@@ -123,7 +122,7 @@ impl DetectionMonitor {
         self.down[index] = true;
         if let Some(detected @ None) = self.crashes.get_mut(&pair) {
             *detected = Some(seconds(now_us - self.crashed_us[pair.1]));
-        } else if self.states[pair.1] != State::Down {
+        } else if self.runs[pair.1] {
             self.results.mistakes += u64::from(self.counting);
             self.mistaken.insert(pair, now_us);
         }
@@ -132,6 +131,7 @@ impl DetectionMonitor {
     fn considered_up(&mut self, now_us: u64, pair: Pair) {
         let index = self.index_of(pair);
         self.down[index] = false;
+        self.unheard.remove(&pair);
         // A heartbeat arrived after the crash of its node.
         if let Some(detected) = self.crashes.get_mut(&pair) {
             *detected = None;
@@ -144,19 +144,19 @@ impl DetectionMonitor {
     }
 
     fn index_of(&self, (observer, peer): Pair) -> usize {
-        observer * self.states.len() + peer
+        observer * self.runs.len() + peer
     }
 
     pub fn crashed(&mut self, now_us: u64, node: NodeId) {
         self.advance(now_us);
         let victim = index(node);
-        if self.states[victim] == State::Down {
+        if !self.runs[victim] {
             return;
         }
-        self.states[victim] = State::Down;
+        self.runs[victim] = false;
         self.remove_observer(victim);
-        for observer in 0..self.states.len() {
-            if self.counting && self.states[observer] == State::Up {
+        for observer in 0..self.runs.len() {
+            if self.counting && self.runs[observer] {
                 let pair = (observer, victim);
                 let already = self.down[self.index_of(pair)].then_some(0.0);
                 self.crashes.insert(pair, already);
@@ -168,10 +168,13 @@ impl DetectionMonitor {
     pub fn started(&mut self, now_us: u64, node: NodeId) {
         self.advance(now_us);
         let started = index(node);
-        if self.states[started] != State::Down {
+        if self.runs[started] {
             return;
         }
-        self.states[started] = State::Up;
+        self.runs[started] = true;
+        for pair in (0..self.runs.len()).map(|observer| (observer, started)) {
+            self.unheard.extend(self.down[self.index_of(pair)].then_some((pair, now_us)));
+        }
         self.came_back |= self.crashes.keys().any(|(_, peer)| *peer == started);
         self.results.undetected += self.conclude(started);
     }
@@ -192,41 +195,23 @@ impl DetectionMonitor {
         undetected
     }
 
-    pub fn paused(&mut self, now_us: u64, node: NodeId) {
-        self.change_state(now_us, node, State::Up, State::Paused);
-    }
-
-    pub fn resumed(&mut self, now_us: u64, node: NodeId) {
-        self.change_state(now_us, node, State::Paused, State::Up);
-    }
-
-    fn change_state(&mut self, now_us: u64, node: NodeId, from: State, to: State) {
-        self.advance(now_us);
-        let state = &mut self.states[index(node)];
-        if *state == from {
-            *state = to;
-        }
-    }
-
     /// A node that is down observes nobody, and nobody is mistaken about it.
     fn remove_observer(&mut self, node: usize) {
-        let nodes = self.states.len();
+        let nodes = self.runs.len();
         self.down[node * nodes..(node + 1) * nodes].fill(false);
-        self.mistaken.retain(|(observer, peer), since_us| {
-            let goes_on = *observer != node && *peer != node;
-            self.results.cut_off_s.extend((!goes_on).then(|| seconds(self.now_us - *since_us)));
-            goes_on
-        });
+        let ends = |pair: &Pair, _: &mut u64| pair.0 == node || pair.1 == node;
+        let length_s = |(_, since_us): (Pair, u64)| seconds(self.now_us - since_us);
+        self.results.cut_off_s.extend(self.mistaken.extract_if(.., ends).map(length_s));
+        self.results.unheard_s.extend(self.unheard.extract_if(.., ends).map(length_s));
         self.crashes.retain(|(observer, _), _| *observer != node);
     }
 
     fn advance(&mut self, now_us: u64) {
-        let alive = self.states.iter().filter(|state| **state == State::Up).count() as u128;
-        let peers = self.states.iter().filter(|state| **state != State::Down).count() as u128;
+        let alive = self.runs.iter().filter(|runs| **runs).count() as u128;
         let passed = u128::from(now_us - self.now_us);
         self.now_us = now_us;
         if self.counting {
-            self.results.watched_us += passed * alive * peers.saturating_sub(1);
+            self.results.watched_us += passed * alive * alive.saturating_sub(1);
         }
     }
 }
@@ -323,13 +308,13 @@ mod tests {
     }
 
     #[test]
-    fn to_take_a_pause_for_a_crash_is_a_mistake() {
+    fn a_node_that_is_not_taken_back_after_its_restart_is_noted() {
         let mut monitor = monitor();
-        monitor.paused(5 * S, ONE);
-        down(&mut monitor, 8, TWO, ONE);
-        monitor.resumed(9 * S, ONE);
-        up(&mut monitor, 9, TWO, ONE);
-        let results = monitor.end(10 * S);
-        assert_eq!((results.mistakes, results.detections_s.len(), results.undetected), (1, 0, 0));
+        monitor.crashed(2 * S, ONE);
+        down(&mut monitor, 3, TWO, ONE);
+        down(&mut monitor, 3, THREE, ONE);
+        monitor.started(4 * S, ONE);
+        up(&mut monitor, 5, TWO, ONE);
+        assert_eq!(monitor.end(10 * S).unheard_s, [6.0]);
     }
 }

@@ -101,13 +101,11 @@ impl<'a> Harness<'a> {
     }
 
     pub fn pause(&mut self, node: NodeId) {
-        self.detection.paused(self.world.now_us(), node);
         // A node that does not run cannot be paused.
         let _ = self.world.pause(node);
     }
 
     pub fn resume(&mut self, node: NodeId) {
-        self.detection.resumed(self.world.now_us(), node);
         let _ = self.world.resume(node);
         self.take_outputs();
     }

@@ -9,7 +9,7 @@ use crate::prediction::Delays;
 use crate::run::closed_form;
 use crate::spec::MeasureKind;
 use quorate_report::measure::{
-    BYTES_PER_NODE_S, BYTES_PER_OPERATION, DETECTED_BY_ALL_S, DETECTION_TIME_S,
+    BYTES_PER_NODE_S, BYTES_PER_OPERATION, DETECTED_BY_ALL_S, DETECTION_TIME_S, LASTING_MISTAKES,
     MEMBERSHIP_MESSAGES_PER_NODE_S, MESSAGES_PER_OPERATION, MISTAKE_DURATION_S,
     MISTAKES_PER_PEER_HOUR, Measure, REQUEST_MESSAGES_PER_OPERATION, ROUNDS_TO_INFORM_ALL,
     UNDETECTED_DEATHS, UNENDED_MISTAKES, UNHEARD_ANNOUNCEMENTS,
@@ -106,14 +106,18 @@ fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
         measures.push(measure.noting("the samples are mistakes"));
     }
     // It takes a heartbeat to end a mistake, so one young one by chance is no sign that they last.
-    let young_s = 3.0 * planned.cluster.timing.heartbeat_interval_ms as f64 / 1e3;
+    let heartbeat_s = planned.cluster.timing.heartbeat_interval_ms as f64 / 1e3;
     let mut durations_s = results.mistake_durations_s.clone();
     let longest_s = durations_s.iter().copied().fold(0.0, f64::max);
     let only_deaths = planned.faults.iter().all(|it| matches!(it, Fault::Kill(_) | Fault::Stop(_)));
     if let [one_s] = Vec::from_iter(results.cut_off_s.iter().filter(|it| **it > longest_s))[..] {
-        durations_s.extend((only_deaths && *one_s < young_s).then_some(one_s));
+        durations_s.extend((only_deaths && *one_s < 3.0 * heartbeat_s).then_some(one_s));
     }
     measures.extend(MISTAKE_DURATION_S.mean(&durations_s));
-    measures.push(UNENDED_MISTAKES.outlasting(&results.cut_off_s, &durations_s));
+    let unheard_s = results.unheard_s.iter().filter(|it| **it > 10.0 * heartbeat_s);
+    let cut_off_s: Vec<f64> = results.cut_off_s.iter().chain(unheard_s).copied().collect();
+    measures.push(UNENDED_MISTAKES.outlasting(&cut_off_s, &durations_s));
+    let lasting = cut_off_s.iter().filter(|it| **it > (10.0 * heartbeat_s).max(2.0 * longest_s));
+    measures.push(LASTING_MISTAKES.of(lasting.count() as f64, cut_off_s.len() as u64));
     measures
 }

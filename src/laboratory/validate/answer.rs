@@ -7,8 +7,8 @@ use crate::parse::Source;
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, RouteSpec, Spec};
 use quorate_report::answer::{Condition, Figure, figures, same_choice, share_a_load};
 use quorate_report::measure::{
-    LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, NOT_FOUND_SHARE, SESSIONS,
-    STALE_READS_SHARE, UNENDED_MOVES,
+    DETECTED_BY_ALL_S, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S,
+    NOT_FOUND_SHARE, SESSIONS, STALE_READS_SHARE, UNENDED_MOVES,
 };
 use quorate_report::trial::{Mode, Target};
 use quorate_workloads::shape::Part;
@@ -296,9 +296,10 @@ fn is_measured(
             "simulated nodes cost no processor time and no memory; allowed: other figures".into()
         }
         Figure::Measure(it)
-            if it.name.contains("mistake") && spec.backend != Backend::Simulation =>
+            if (it.name.contains("mistake") || *it == DETECTED_BY_ALL_S)
+                && spec.backend != Backend::Simulation =>
         {
-            "mistakes are not measured on processes; allowed: with `backend: simulation`".into()
+            format!("processes do not measure `{}`; allowed: `backend: simulation`", it.name)
         }
         Figure::Measure(NOT_FOUND_SHARE) => return Ok(()),
         Figure::Measure(quantity) if [MOVING_TIME_S, UNENDED_MOVES].contains(quantity) => {

@@ -165,6 +165,17 @@ pub(super) fn mentions(text: &str, name: &str) -> bool {
     text.match_indices(name).any(is_whole)
 }
 
+impl Limit {
+    /// What is held against it of several trials. Most short ones lack a rare event, so their mean,
+    /// too, must keep a ceiling on a share.
+    fn middle(&self, values: &[f64]) -> Option<f64> {
+        let middle = self.figure.middle(values)?;
+        let is_ceiling = matches!(self.relation, Relation::Below | Relation::AtMost);
+        let needs_mean = self.figure.is_share() && is_ceiling && self.allows(middle);
+        Some(if needs_mean { values.iter().sum::<f64>() / values.len() as f64 } else { middle })
+    }
+}
+
 /// The limits that a choice does not keep at one load, with their places.
 pub(super) fn failures_at(
     table: &Table<'_>,
@@ -182,9 +193,11 @@ pub(super) fn failures_at(
         trials.retain(|trial| !trial.cut || limit.seen(trial).is_some());
         let missed = trials.iter().filter(|trial| !limit.holds(trial)).count();
         let values: Vec<f64> = trials.iter().filter_map(|trial| limit.seen(trial)).collect();
-        let fails = match limit.figure.middle(&values) {
+        let fails = match limit.middle(&values) {
+            _ if trials.iter().any(|it| limit.figure.left_out(it).is_some()) => true,
             Some(middle) if !limit.is_promise() => {
-                !limit.allows(middle) || !limit.figure.is_averaged() && 2 * missed > trials.len()
+                let is_mean = limit.figure.is_averaged() && values.len() == trials.len();
+                !limit.allows(middle) || !is_mean && 2 * missed > trials.len()
             }
             _ => missed > 0,
         };
@@ -205,7 +218,7 @@ pub(super) fn failures_at(
             trials: trials.len(),
             is_certain: limit.figure == Figure::Overlap && trials.iter().all(|it| !it.overlaps()),
             varies: !limit.is_promise() && missed < trials.len(),
-            distance: limit.figure.middle(&values).map_or(f64::MAX, |middle| {
+            distance: limit.middle(&values).map_or(f64::MAX, |middle| {
                 let unit = if limit.value > 0.0 { limit.value } else { 1.0 };
                 (middle - limit.value).abs() / unit + stale
             }),
@@ -270,7 +283,7 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
     }
     let seen = match limit.is_promise() {
         true => number::spread(&values).map(|(_, most)| most),
-        false => limit.figure.middle(&values),
+        false => limit.middle(&values),
     };
     // Then trials without the figure have decided.
     let seen = seen.filter(|it| values.len() == trials.len() || !limit.allows(*it));
@@ -284,7 +297,12 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
     });
     let seen = seen.unwrap_or_else(|| format!("{} without data", limit.figure.title()));
     let missed = values.iter().filter(|value| !limit.allows(**value)).count();
-    let which = if limit.is_promise() && missed > 1 { " in the worst trial" } else { "" };
+    let is_mean = limit.middle(&values) > limit.figure.middle(&values);
+    let which = match limit.is_promise() {
+        true if missed > 1 => " in the worst trial",
+        false if is_mean => " in the mean",
+        _ => "",
+    };
     let is_of_time = limit.figure == Figure::Measure(crate::measure::UNDETECTED_DEATHS);
     let when = if is_of_time { " (the node was back, or the trial over, too soon)" } else { "" };
     format!("{seen}{which}{when}, wanted {}", bound(limit))

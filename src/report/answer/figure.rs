@@ -296,10 +296,12 @@ impl Figure {
 
     /// If it is a mean of times that lacks the longest ones: the count of those.
     pub fn left_out(&self, trial: &Trial) -> Option<Figure> {
-        let (mean, count) = LEFT_OUT.iter().find(|(mean, _)| *self == Figure::Measure(*mean))?;
+        let own = LEFT_OUT.iter().filter(|(mean, _)| *self == Figure::Measure(*mean));
+        let (mean, _) = own.clone().next()?;
         // Who holds everybody for dead detects a death in no time.
         let is_zero = trial.measures.iter().any(|it| it.name == mean.name && it.value == 0.0);
-        let counts = [*count].into_iter().chain(is_zero.then_some(UNENDED_MISTAKES));
+        let counts =
+            own.map(|it| it.1).chain((is_zero && !self.is_rare()).then_some(UNENDED_MISTAKES));
         counts.map(Figure::Measure).find(|count| count.of(trial) > Some(0.0))
     }
 

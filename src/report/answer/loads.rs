@@ -28,8 +28,9 @@ pub(super) fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row])
     let loses = |row: &Row| row.judged.ratio.is_some_and(|it| it.is_real);
     let loses_too = |rival: &Row| loses(rival) || wins(first, rival, 1.0) > 0;
     rivals.iter().find(|it| wins(it, first, CLEARLY) > 0 && loses_too(it))?;
+    let middle = if found.goal.figure.is_averaged() { "mean" } else { "median" };
     let sentence =
-        format!("It depends on the load. The best median is that of {}.", leaders(found));
+        format!("It depends on the load. The best {middle} is that of {}.", leaders(found));
     Some((Outcome::Undecided, sentence, String::new(), Some(ONE_LOAD.to_string())))
 }
 

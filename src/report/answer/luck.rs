@@ -6,11 +6,12 @@
 
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
-use super::decide::{Findings, RATE_PRECISION, Row, is_of_rates};
+use super::decide::{Findings, Judged, RATE_PRECISION, Row, is_of_rates};
 use super::doubts::{Doubt, choice};
 use super::fairness::{Crowd, differs, is_fair};
 use super::figure::Figure;
 use super::implied::MOST_FAILED;
+use super::loads::differences;
 use super::rates::is_offered;
 use super::statistics::{ALPHA, compare, fisher};
 use super::wanted::{Goal, Limit, Order, Relation};
@@ -271,4 +272,17 @@ fn part(both: [&[&Trial]; 2], loads: usize, misses: impl Fn(&Trial) -> bool) -> 
     let [own, best] = both.map(|all| (all.iter().filter(|it| misses(it)).count(), all.len()));
     let chances = if own.0 == own.1 && best.0 == 0 { 1 } else { loads };
     fisher(own, best) * chances as f64 <= ALPHA * 1.001
+}
+
+/// What a run without a verdict has shown all the same. `tied` begins with the first choice.
+pub(super) fn behind(found: &Findings<'_>, tied: &[&str]) -> String {
+    let passing = found.rows[..found.passing].iter().map(|row| &row.judged);
+    let is_behind = |it: &&Judged| it.is_behind();
+    let all: Vec<_> =
+        passing.filter(is_behind).filter(|it| !tied.contains(&&it.name[..])).collect();
+    let each = differences(&found.rows[0].judged, &all);
+    let is_near = each.len() == all.len() * found.loads && each.iter().all(|it| it.abs() < 0.045);
+    let how = if is_near { "A little behind" } else { "Clearly behind" };
+    let names = list(&all.iter().map(|it| &it.name[..]).collect::<Vec<_>>());
+    if all.is_empty() { names } else { format!(" {how} {}: {names}.", tied[0]) }
 }

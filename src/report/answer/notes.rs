@@ -199,6 +199,8 @@ fn price(answer: &Answer, trials: &[Trial]) -> Option<String> {
         (vec![Figure::Measure(SPACE_AMPLIFICATION)], MUCH_LARGER, why)
     } else if detections.iter().any(|it| it.words() == answer.figure) {
         (vec![mistakes], MUCH_SLOWER, "who is quick to call a node dead is more often wrong")
+    } else if answer.figure == Figure::Measure(crate::measure::MISTAKE_DURATION_S).words() {
+        (vec![mistakes], MUCH_SLOWER, "many short mistakes lower the mean of a few long ones")
     } else if answer.figure == mistakes.words() {
         (detections.to_vec(), MUCH_SLOWER, "who waits longer is less often wrong")
     } else {

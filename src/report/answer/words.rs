@@ -5,6 +5,7 @@ use super::decide::{Answer, Findings, Judged, Outcome, Ratio, Row};
 use super::doubts::Doubt;
 use super::figure::Figure;
 use super::loads::{ONE_LOAD, at_each_load, by_load, depends_on_load, differences};
+use super::luck::behind;
 use super::statistics::ALPHA;
 use super::wanted::Order;
 use super::zero::{alone_at_zero, is_far_behind};
@@ -254,6 +255,7 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             let are_all = tied.iter().chain([&&first.judged]).all(|it| it.seldom.is_none());
             format!("Each of these had none in {} trials.", if are_all { "all" } else { "most" })
         }
+        None if lacks_events(found) => "Too few trials of some choice had any.".to_string(),
         None if has_too_few(found) => "This may vary too much for fewer than 3 trials.".to_string(),
         None if found.repeats > 1 => "Some values are 0 or missing: there is no ratio.".to_string(),
         None if found.disturbed > 0 => {
@@ -267,17 +269,10 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
     (Outcome::Undecided, sentence, sure + &behind(found, &names), Some(advice(found, tied)))
 }
 
-/// What a run without a verdict has shown all the same. `tied` begins with the first choice.
-fn behind(found: &Findings<'_>, tied: &[&str]) -> String {
-    let passing = found.rows[..found.passing].iter().map(|row| &row.judged);
-    let is_behind = |it: &&Judged| it.is_behind();
-    let all: Vec<_> =
-        passing.filter(is_behind).filter(|it| !tied.contains(&&it.name[..])).collect();
-    let each = differences(&found.rows[0].judged, &all);
-    let is_near = each.len() == all.len() * found.loads && each.iter().all(|it| it.abs() < 0.045);
-    let how = if is_near { "A little behind" } else { "Clearly behind" };
-    let names = list(&all.iter().map(|it| &it.name[..]).collect::<Vec<_>>());
-    if all.is_empty() { names } else { format!(" {how} {}: {names}.", tied[0]) }
+/// Of a mean of events, trials that had none do not count.
+fn lacks_events(found: &Findings<'_>) -> bool {
+    let lacks = |row: &Row| row.cells.concat().len() < row.judged.trials;
+    found.goal.figure.is_of_events() && found.rows[..found.passing].iter().any(lacks)
 }
 
 fn disturbed(found: &Findings<'_>) -> String {
@@ -326,6 +321,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
     };
     match most {
         None if is_too_busy(found) => CALMER.to_string(),
+        None if lacks_events(found) => "Longer trials would have more of them.".to_string(),
         None if found.repeats > 1 && !has_too_few(found) => {
             "Make it a condition in `where`, and compare by another figure.".to_string()
         }

@@ -112,6 +112,12 @@ fn mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
     values.sum::<f64>() / count
 }
 
+/// A mean of events is of the values that have some.
+fn mean_of(figure: &Figure, values: impl Iterator<Item = f64>) -> f64 {
+    let values: Vec<f64> = values.filter(|it| *it != 0.0 || !figure.is_of_events()).collect();
+    if values.is_empty() { 0.0 } else { mean(values.into_iter()) }
+}
+
 impl Sides {
     /// Its doubt. What holds for all figures does not name this one.
     pub fn note(&self) -> Option<String> {
@@ -124,7 +130,7 @@ impl Sides {
 
     pub fn cells(&self, figure: &Figure) -> Vec<Change> {
         let change = |((old, new), name): ((&Vec<f64>, &Vec<f64>), &String)| {
-            let means = [old, new].map(|cell| mean(cell.iter().copied()));
+            let means = [old, new].map(|cell| mean_of(figure, cell.iter().copied()));
             let [before, after] = means.map(|mean| figure.show(mean));
             let [from, to] = [old, new].map(|cell| number::spread(cell).unwrap_or_default());
             Change {
@@ -145,7 +151,10 @@ impl Sides {
         let is_plain = self.has_zeros() || figure.adds_up();
         let scaled = |value: &f64| if is_plain { *value } else { value.ln() };
         [&self.before, &self.after]
-            .map(|cells| mean(cells.iter().map(|cell| mean(cell.iter().map(scaled)))))
+            .map(|cells| {
+                let each = cells.iter().map(|cell| mean_of(figure, cell.iter().map(scaled)));
+                mean_of(figure, each)
+            })
             .map(|middle| if is_plain { middle } else { middle.exp() })
     }
 

@@ -9,7 +9,7 @@ use super::style;
 use super::sweep::{Sweep, line_names};
 use crate::files::file_name;
 use crate::group::{self, Group, Names, distinct};
-use crate::measure::{MISTAKES_PER_PEER_HOUR, Measure};
+use crate::measure::Measure;
 use crate::measured;
 use crate::number::significant;
 use crate::reader::Run;
@@ -72,7 +72,7 @@ fn bars(run: &Run, kind: &Measure, groups: &[&Group<'_>]) -> Figure {
     let panel = Panel { y, bars, ..Panel::new(String::new(), x, Vec::new()) };
     let name = format!("measure-{}", file_name(&kind.name));
     let figure = Figure::new(&run.info, name, &capital(&words(kind)), vec![panel]);
-    let is_mean = kind.name == MISTAKES_PER_PEER_HOUR.name;
+    let is_mean = kind.is_averaged();
     let middle = if is_mean { "mean of the trials" } else { "median trial" };
     let notes = vec![format!("The {middle}; in brackets the lowest and the highest.")];
     Figure { panel_height: figure.panels[0].y.height(), notes, ..figure }

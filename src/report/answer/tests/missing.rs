@@ -215,3 +215,19 @@ fn one_trial_with_old_stale_reads_counts_for_their_mean_age() {
     }
     assert_eq!(unmet("stale_read_age_ms < 5", &trials).len(), 1);
 }
+
+#[test]
+fn a_few_trials_can_miss_a_limit_on_a_share_or_on_a_time_that_never_ends() {
+    let mut trials = trials(5, [1.0; 3]);
+    trials.retain(|it| it.cell.r == 1);
+    for trial in &mut trials {
+        let some = f64::from(trial.cell.repeat == 1);
+        trial.measures = vec![
+            STALE_READS_SHARE.of(0.1 * some, 10_000),
+            MISTAKE_DURATION_S.of(1.0, 9),
+            UNENDED_MISTAKES.of(some, 9),
+        ];
+    }
+    let limits = ["stale_reads < 1%", "stale_reads < 3%", "mistake_duration_s < 5"];
+    assert_eq!(limits.map(|it| unmet(it, &trials).len()), [1, 0, 1]);
+}
