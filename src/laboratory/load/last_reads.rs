@@ -19,6 +19,17 @@ use std::time::Duration;
 /// How long the cluster is left alone before them: late writes arrive, and hints are handed over.
 pub const SETTLE: Duration = Duration::from_secs(1);
 
+/// With sloppy quorums, the only copies of a write may lie on stand-ins, which are not read. So the
+/// cluster is left alone up to so many more times, until no node is behind.
+pub const MOST_SETTLES: usize = 90;
+
+/// Asks a real node.
+pub fn has_handed_back(address: std::net::SocketAddr) -> bool {
+    let page = crate::cluster::http::get(address, "/v1/status", SETTLE).ok();
+    let status = page.and_then(|(_, page)| serde_json::from_str::<serde_json::Value>(&page).ok());
+    status.is_some_and(|it| it["behind"][0].is_null() && it["oldest_write_ms"] == 0)
+}
+
 /// One read for each copy of each key.
 pub struct LastReads {
     /// By the numbers of their records.

@@ -8,7 +8,7 @@ use crate::faults::schedule::fine_steps;
 use crate::faults::{InjectedFaults, Timeline, impact};
 use crate::load::batch::Batch;
 use crate::load::connection::Connection;
-use crate::load::last_reads::{LastReads, SETTLE};
+use crate::load::last_reads::{LastReads, MOST_SETTLES, SETTLE, has_handed_back};
 use crate::load::{Clock, LoadResult, OfferedLoad, Parameters, Running, Store, Tokens};
 use crate::matrix::Planned;
 use crate::prediction::Delays;
@@ -153,6 +153,13 @@ impl TrialRunner<'_> {
         }
         if !self.settle(SETTLE)? {
             return Ok(());
+        }
+        for _ in (0..MOST_SETTLES).filter(|_| planned.cluster.replication.sloppy) {
+            if self.cluster.observers().all(|(_, address)| has_handed_back(address)) {
+                break;
+            } else if !self.settle(SETTLE)? {
+                return Ok(());
+            }
         }
         let own = match Connection::to_owners(self.cluster, planned) {
             Ok(own) => own,

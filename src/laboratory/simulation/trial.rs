@@ -11,7 +11,7 @@ use crate::faults::ranges::KeyRanges;
 use crate::faults::target::cast;
 use crate::faults::{impact, schedule, typical};
 use crate::load::batch::{Batch, RETRY_POLLS, Requests};
-use crate::load::last_reads::{LastReads, SETTLE};
+use crate::load::last_reads::{LastReads, MOST_SETTLES, SETTLE};
 use crate::load::records::Records;
 use crate::load::{Clock, InFlight, LoadResult, Parameters, Tokens};
 use crate::matrix::Planned;
@@ -317,7 +317,8 @@ fn start(harness: &mut Harness, planned: &Planned) -> Result<(), TrialError> {
 fn wait_ready(harness: &mut Harness) -> Result<(), TrialError> {
     let begin_us = harness.world.now_us();
     let ready = |harness: &Harness| {
-        harness.world.ids().all(|id| harness.world.node(id).is_some_and(|node| node.is_ready()))
+        let mut members = harness.world.ids().filter(|id| !harness.world.has_removed(*id));
+        members.all(|id| harness.world.node(id).is_some_and(|node| node.is_ready()))
     };
     while !ready(harness) {
         if harness.world.now_us() > begin_us + START_LIMIT_US {
@@ -372,6 +373,14 @@ fn read_copies(
     }
     wait_ready(harness)?;
     harness.run_to(harness.world.now_us() + SETTLE.as_micros() as u64)?;
+    for _ in (0..MOST_SETTLES).filter(|_| planned.cluster.replication.sloppy) {
+        let world = &harness.world;
+        let members = world.ids().filter(|id| !world.has_removed(*id));
+        if members.filter_map(|id| world.node(id)).all(|node| node.has_handed_back()) {
+            break;
+        }
+        harness.run_to(harness.world.now_us() + SETTLE.as_micros() as u64)?;
+    }
     for reads in LastReads::batches(measured, planned, &clock) {
         let batch = Batch::begin(harness.client.store(), reads);
         // Copies that cannot be read leave their keys undecided.

@@ -117,6 +117,7 @@ pub fn status(status: &StatusReply) -> Response {
         "behind": status.behind,
         "comparing": status.comparing,
         "differing_keys": status.differing_keys,
+        "oldest_write_ms": status.oldest_write_ms,
         "hints_dropped": status.hints_dropped,
         "hints_paused": status.hints_paused,
         "problem": Some(&status.problem).filter(|problem| !problem.is_empty()),

@@ -26,7 +26,7 @@ pub(super) fn hidden(
     let restarts = || faults.iter().filter(|fault| fault.ends_a_node());
     let clocks =
         || faults.iter().filter(|it| planned.is_by_clocks() && it.what.starts_with("clock"));
-    let (cell, Copies { all_die, all_forget }) = (&planned.cell, copies(planned));
+    let (cell, Copies { all_die, all_forget, lying }) = (&planned.cell, copies(planned));
     let is_sloppy = planned.cluster.replication.sloppy;
     let must_see = cell.r + cell.w > cell.n && !is_sloppy;
     let may_be_lost = |read: &Stale| {
@@ -47,8 +47,9 @@ pub(super) fn hidden(
         };
         writes.clone().nth(1).is_some() && writes.any(may_cover)
     };
-    let trusts_clocks =
-        (2 * cell.w <= cell.n || is_sloppy) && !planned.is_by_paxos() && clocks().next().is_some();
+    let trusts_clocks = (2 * cell.w as usize <= cell.n as usize + lying || is_sloppy)
+        && !planned.is_by_paxos()
+        && clocks().next().is_some();
     let is_proven = missed > 0 && cell.r == cell.n;
     if trusts_clocks && !is_proven {
         return Some(Hidden::Clocks);
@@ -75,6 +76,8 @@ pub(super) fn hidden(
 struct Copies {
     all_die: bool,
     all_forget: bool,
+    /// Nodes that forget unawares. Two quorums may have only these in common.
+    lying: usize,
 }
 
 fn copies(planned: &Planned) -> Copies {
@@ -119,6 +122,7 @@ fn copies(planned: &Planned) -> Copies {
     let may_lose_the_only = w == 1 && !faults.is_empty() && replication.remove_failed;
     Copies {
         all_die: ended.len() >= w,
+        lying: lying.len(),
         all_forget: breaks_paxos || may_lose_the_only || (&lying | &emptied).len() >= w,
     }
 }
