@@ -15,7 +15,7 @@
 #
 # The last heartbeat left η/2 before the death, on average, and η·p/(1-p) earlier if some were lost.
 # The rings in the plots show this formula. It is a little too low for timeouts close to η with loss:
-# an observer that is already mistaken at the moment of death notices after 0 s, not earlier.
+# an observer that is already mistaken at the moment of death is left out.
 #
 # A timeout of S is wrong when about S/η heartbeats in a row are lost. At 5 % loss 3 s are too short, and
 # 3.5 s are wrong less than once an hour. On this regular network the fixed timeout makes the fewest mistakes at equal

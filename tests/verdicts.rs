@@ -199,7 +199,7 @@ fn a_last_death_counts_that_is_unnoticed_for_much_longer_than_the_others() {
         "  - link: {from: 2, loss: 0.9, at_s: 30}\n  - kill: {node: 2, at_s: 330}",
         "expect: undetected_deaths = 0",
     ];
-    ends(1, "undetected 4 deaths", &lines);
+    ends(1, "4 undetected deaths", &lines);
 }
 
 #[test]
@@ -1236,4 +1236,27 @@ fn a_paused_observer_must_detect_a_death_too() {
     let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 30}
 faults: [pause: {node: 2, first_at_s: 4.9, every_s: 99, for_s: 6}, kill: {node: 1, at_s: 5}]";
     ends(1, "wanted below 4 s", &[setup, "expect: [detected_by_all_s < 4]"]);
+}
+
+#[test]
+fn a_partition_makes_no_detector_quicker_and_crowns_no_slow_one() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 60}\nrepeats: 3";
+    let before = "faults: [partition: {shape: node, node: 1, at_s: 1}, kill: {node: 1, at_s: 9}]";
+    ends(1, "detection time without data", &[setup, before, "expect: [detection_time_s < 1]"]);
+    let after = "faults: [partition: {shape: node, node: 3, at_s: 35}, kill: {node: 1, at_s: 5}]
+matrix: {strategies.detection: [heartbeat, phi_accrual]}";
+    ends(0, "heartbeat has the lowest", &[setup, after, "answer: {lowest: detection_time_s}"]);
+    ends(3, "unknown for each", &[setup, after, "answer: {lowest: mistakes_per_peer_hour}"]);
+}
+
+#[test]
+fn the_last_reads_wait_for_stand_ins_but_not_for_removed_nodes() {
+    let setup = "load: {rate: 100, route: any}\nmeasure: [promises]\nexpect: durability
+phases: {measure_s: 10}\nmatrix: {workload.proportions: [{insert: 0.9, read: 0.1}]}\nrepeats: 3";
+    let sloppy = "cluster: {nodes: 6, replication: {sloppy: true}}
+faults: [partition: {shape: halves, at_s: 1}]";
+    let removed = "faults: [kill: {node: 4, at_s: 0.5}]
+cluster: {nodes: 4, replication: {remove_failed: true}, timing: {failed_after_ms: 1000}}";
+    ends(0, "Passed", &[setup, sloppy]);
+    ends(0, "Passed", &[setup, removed]);
 }

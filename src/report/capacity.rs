@@ -26,6 +26,7 @@ impl RunInfo {
     pub fn is_rate_kept(&self, trials: &[&Trial]) -> bool {
         let Ok(goal) = self.answer.clone().unwrap_or_default().goal() else { return false };
         is_kept(trials, |trial| self.is_met_by(trial))
+            && !goal.is_missed_in_the_mean(&deciding(trials), &self.targets)
             && !trials.iter().any(|trial| goal.is_broken_by(trial, &self.targets))
     }
 }

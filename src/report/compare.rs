@@ -365,6 +365,11 @@ fn notes(before: &Run, after: &Run) -> Vec<String> {
     let mut notes: Vec<String> =
         differ.map(|(name, old, new)| format!("{name}: {old} before, {new} after")).collect();
     let mut trials = before.trials.iter().chain(&after.trials);
+    for figure in crate::measure::LEFT_OUT.map(|it| Figure::Measure(it.0)) {
+        let count = trials.clone().find_map(|it| figure.left_out(it));
+        notes
+            .extend(count.map(|it| format!("{} lacks trials with {}", figure.title(), it.title())));
+    }
     if trials.any(|it| Figure::Outage.of(it) >= Some(MOST_OUTAGE)) {
         notes.push(STALLED.to_string());
     }

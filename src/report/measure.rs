@@ -131,7 +131,7 @@ quantities! {
         "records sent to owners that had an older one or none";
     DETECTION_TIME_S: "detection_time_s", "s",
         "from the death of a node until another one marks it as down; a sample is one \
-         observer";
+         observer that had not done so before";
     UNDETECTED_DEATHS: "undetected_deaths", "deaths",
         "deaths that were not noticed when the node was back, or the trial over; each counts \
          once for every observer (a last one that had no time to be noticed is left out); \
@@ -153,7 +153,7 @@ quantities! {
          lasted; the mistake duration leaves them out, so it is too low and decides nothing";
     LASTING_MISTAKES: "lasting_mistakes", "mistakes",
         "unended mistakes of more than ten heartbeats, and twice as long as any that ended; who \
-         stays wrong errs only once and detects in no time, so these figures decide nothing";
+         stays wrong errs only once, so the rate of mistakes decides nothing";
     ROUNDS_TO_INFORM_ALL: "rounds_to_inform_all", "rounds",
         "gossip rounds until every node knows what one of them has announced";
     UNHEARD_ANNOUNCEMENTS: "unheard_announcements", "announcements",
@@ -178,14 +178,12 @@ pub const PROMISES: &[(&str, Quantity)] = &[
 ];
 
 /// Figures, each with a count of what had not ended and so makes it too low.
-pub const LEFT_OUT: [(Quantity, Quantity); 8] = [
+pub const LEFT_OUT: [(Quantity, Quantity); 6] = [
     (MOVING_TIME_S, UNENDED_MOVES),
     (DETECTION_TIME_S, UNDETECTED_DEATHS),
     (DETECTED_BY_ALL_S, UNDETECTED_DEATHS),
     (MISTAKE_DURATION_S, UNENDED_MISTAKES),
     (MISTAKES_PER_PEER_HOUR, LASTING_MISTAKES),
-    (DETECTION_TIME_S, LASTING_MISTAKES),
-    (DETECTED_BY_ALL_S, LASTING_MISTAKES),
     (ROUNDS_TO_INFORM_ALL, UNHEARD_ANNOUNCEMENTS),
 ];
 

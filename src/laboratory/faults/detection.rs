@@ -68,7 +68,7 @@ impl Watch {
     }
 }
 
-/// None: the observer itself was dead or paused.
+/// None: the observer itself was dead, or it had held them for dead before.
 fn observe(
     address: SocketAddr,
     lost: &[NodeId],
@@ -76,11 +76,12 @@ fn observe(
     ended: &AtomicBool,
     poll: Duration,
 ) -> Option<Detection> {
-    let mut alive_at = lost_at;
+    let (mut alive_at, mut is_first, mut is_paused) = (lost_at, true, false);
     while !ended.load(Ordering::Relaxed) {
         let asked_at = Instant::now();
         let answer = http::get(address, "/v1/status", ANSWER_LIMIT);
         match answer.ok().and_then(|(_, page)| marks_as_down(&page, lost)) {
+            Some(true) if is_first => return None,
             Some(true) => {
                 let uncertainty = asked_at.elapsed() + (asked_at - alive_at);
                 let after = (alive_at - lost_at) + uncertainty / 2;
@@ -89,9 +90,10 @@ fn observe(
             Some(false) => alive_at = asked_at,
             None => {}
         }
+        (is_first, is_paused) = (false, asked_at.elapsed() >= ANSWER_LIMIT);
         std::thread::sleep(poll.saturating_sub(asked_at.elapsed()));
     }
-    (alive_at.elapsed() < ANSWER_LIMIT)
+    (is_paused || alive_at.elapsed() < ANSWER_LIMIT)
         .then_some(Detection { after: None, uncertainty: Duration::ZERO })
 }
 

@@ -35,7 +35,8 @@ pub struct DetectionMonitor {
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DetectionResults {
-    /// From a crash until one observer considered the node down for good. 0: it already did.
+    /// From a crash until one observer considered the node down for good. One that already did
+    /// has detected nothing.
     pub detections_s: Vec<f64>,
     /// Of each crash that all observers have detected, until the last one did.
     pub by_all_s: Vec<f64>,
@@ -48,6 +49,8 @@ pub struct DetectionResults {
     pub cut_off_s: Vec<f64>,
     /// For how long nodes had run again that an observer never took back.
     pub unheard_s: Vec<f64>,
+    /// The same of those that it took back.
+    pub heard_s: Vec<f64>,
     /// When an observer considered a peer down, since the count began.
     pub downs: Vec<(f64, NodeId, NodeId)>,
     /// How long one running node has observed another one, summed over all pairs.
@@ -131,7 +134,7 @@ impl DetectionMonitor {
     fn considered_up(&mut self, now_us: u64, pair: Pair) {
         let index = self.index_of(pair);
         self.down[index] = false;
-        self.unheard.remove(&pair);
+        self.results.heard_s.extend(self.unheard.remove(&pair).map(|us| seconds(now_us - us)));
         // A heartbeat arrived after the crash of its node.
         if let Some(detected) = self.crashes.get_mut(&pair) {
             *detected = None;
@@ -185,7 +188,7 @@ impl DetectionMonitor {
         let before = results.detections_s.len();
         self.crashes.retain(|(_, peer), detected| {
             if *peer == victim {
-                results.detections_s.extend(*detected);
+                results.detections_s.extend(detected.filter(|after_s| *after_s > 0.0));
                 undetected += u64::from(detected.is_none());
             }
             *peer != victim
@@ -274,7 +277,7 @@ mod tests {
         down(&mut monitor, 12, TWO, ONE);
         let results = monitor.end(20 * S);
         assert_eq!((results.mistakes, results.mistake_durations_s), (2, vec![2.0]));
-        assert_eq!((results.detections_s, results.undetected), (vec![3.0, 0.0], 0));
+        assert_eq!((results.detections_s, results.undetected), (vec![3.0], 0));
         assert_eq!(results.by_all_s, [3.0]);
     }
 
@@ -315,6 +318,7 @@ mod tests {
         down(&mut monitor, 3, THREE, ONE);
         monitor.started(4 * S, ONE);
         up(&mut monitor, 5, TWO, ONE);
-        assert_eq!(monitor.end(10 * S).unheard_s, [6.0]);
+        let results = monitor.end(10 * S);
+        assert_eq!((results.heard_s, results.unheard_s), (vec![1.0], vec![6.0]));
     }
 }

@@ -99,23 +99,26 @@ fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
         measures.push(UNDETECTED_DEATHS.of(results.undetected as f64, all));
     }
     measures.extend(DETECTED_BY_ALL_S.mean(&results.by_all_s));
+    let heartbeat_s = planned.cluster.timing.heartbeat_interval_ms as f64 / 1e3;
+    // To take a restarted node back so late is a mistake, too.
+    let [heard_s, unheard_s] = [&results.heard_s, &results.unheard_s]
+        .map(|all| Vec::from_iter(all.iter().copied().filter(|it| *it > 10.0 * heartbeat_s)));
+    let mistakes = results.mistakes + (heard_s.len() + unheard_s.len()) as u64;
     let watched_hours = results.watched_us as f64 / US_PER_HOUR;
     if watched_hours > 0.0 {
-        let rate = results.mistakes as f64 / watched_hours;
-        let measure = MISTAKES_PER_PEER_HOUR.of(rate, results.mistakes);
+        let rate = mistakes as f64 / watched_hours;
+        let measure = MISTAKES_PER_PEER_HOUR.of(rate, mistakes);
         measures.push(measure.noting("the samples are mistakes"));
     }
     // It takes a heartbeat to end a mistake, so one young one by chance is no sign that they last.
-    let heartbeat_s = planned.cluster.timing.heartbeat_interval_ms as f64 / 1e3;
-    let mut durations_s = results.mistake_durations_s.clone();
+    let mut durations_s = [&results.mistake_durations_s[..], &heard_s].concat();
     let longest_s = durations_s.iter().copied().fold(0.0, f64::max);
     let only_deaths = planned.faults.iter().all(|it| matches!(it, Fault::Kill(_) | Fault::Stop(_)));
     if let [one_s] = Vec::from_iter(results.cut_off_s.iter().filter(|it| **it > longest_s))[..] {
         durations_s.extend((only_deaths && *one_s < 3.0 * heartbeat_s).then_some(one_s));
     }
     measures.extend(MISTAKE_DURATION_S.mean(&durations_s));
-    let unheard_s = results.unheard_s.iter().filter(|it| **it > 10.0 * heartbeat_s);
-    let cut_off_s: Vec<f64> = results.cut_off_s.iter().chain(unheard_s).copied().collect();
+    let cut_off_s = [&results.cut_off_s[..], &unheard_s].concat();
     measures.push(UNENDED_MISTAKES.outlasting(&cut_off_s, &durations_s));
     let lasting = cut_off_s.iter().filter(|it| **it > (10.0 * heartbeat_s).max(2.0 * longest_s));
     measures.push(LASTING_MISTAKES.of(lasting.count() as f64, cut_off_s.len() as u64));

@@ -3,7 +3,7 @@
 use super::choices::{Choice, Table};
 use super::decide::{Answer, Failure, Findings, Judged, Outcome};
 use super::figure::{self, Figure};
-use super::statistics::{ALPHA, heads};
+use super::statistics::{ALPHA, compare, heads};
 use super::wanted::{Condition, Limit, Relation};
 use super::words::{list, percent};
 use crate::group::deciding;
@@ -15,7 +15,8 @@ use std::collections::BTreeMap;
 pub(super) const UNTESTED: &str = "not judged, or no operation put it to the test";
 const UNDECIDED: &str = "this load cannot show durability";
 const HIDDEN: &str = "this load cannot show durability: later writes may hide a loss";
-const ORDER: &str = "Write at a majority without `sloppy`, or choose `vector_clock`";
+const ORDER: &str =
+    "Write at a majority of honest disks without `sloppy`, or choose `vector_clock`";
 const INSERT: &str = "Choose a workload that only inserts, such as `d`";
 /// So many choices that are no answer are named.
 const OUT_SHOWN: usize = 3;
@@ -168,11 +169,20 @@ pub(super) fn mentions(text: &str, name: &str) -> bool {
 impl Limit {
     /// What is held against it of several trials. Most short ones lack a rare event, so their mean,
     /// too, must keep a ceiling on a share.
-    fn middle(&self, values: &[f64]) -> Option<f64> {
+    pub(super) fn middle(&self, values: &[f64]) -> Option<f64> {
         let middle = self.figure.middle(values)?;
         let is_ceiling = matches!(self.relation, Relation::Below | Relation::AtMost);
         let needs_mean = self.figure.is_share() && is_ceiling && self.allows(middle);
         Some(if needs_mean { values.iter().sum::<f64>() / values.len() as f64 } else { middle })
+    }
+
+    /// Whether chance may have put the mean of these on its side of the limit. None: unknown.
+    pub(super) fn is_within_chance(&self, seen: &[f64]) -> Option<bool> {
+        // A trial may have 0. So far from that, logarithms are as good as the values themselves.
+        let shifted = |value: &f64| value + 10.0 * self.value;
+        let at_limit = vec![shifted(&self.value); seen.len()];
+        // Only one side of the limit is in question.
+        Some(compare(&[seen.iter().map(shifted).collect()], &[at_limit])?.p() / 2.0 > ALPHA)
     }
 }
 
@@ -211,13 +221,16 @@ pub(super) fn failures_at(
         };
         let broken = trials.iter().filter(breaks).count();
         let missed = if limit.is_promise() && broken > 0 { broken.min(missed) } else { missed };
+        let is_mean_out = (limit.figure.is_share() || limit.figure.is_averaged())
+            && !limit.allows(values.iter().sum::<f64>() / values.len() as f64)
+            && limit.is_within_chance(&values) == Some(false);
         let failure = || Failure {
             what: self::failure(limit, &trials),
             load: table.load_name(&table.loads[load]),
             missed,
             trials: trials.len(),
             is_certain: limit.figure == Figure::Overlap && trials.iter().all(|it| !it.overlaps()),
-            varies: !limit.is_promise() && missed < trials.len(),
+            varies: !limit.is_promise() && missed < trials.len() && !is_mean_out,
             distance: limit.middle(&values).map_or(f64::MAX, |middle| {
                 let unit = if limit.value > 0.0 { limit.value } else { 1.0 };
                 (middle - limit.value).abs() / unit + stale

@@ -63,6 +63,7 @@ pub(super) fn unfair(
         return all_fail(asked, table, limits, trials).or_else(|| never_ended(asked, table));
     }
     stalls(asked, table, limits, passing, trials)
+        .or_else(|| never_ended(asked, table))
         .or_else(|| slowed_down(asked, table, limits, passing))
         .or_else(|| still_down(asked, table, passing))
         .or_else(|| offered_less(asked, table, rows))
@@ -466,11 +467,20 @@ fn mostly_fails(asked: &Goal, table: &Table<'_>, rows: &[Row], trials: &[Trial])
 
 /// The time that is compared is known of no choice.
 fn never_ended(asked: &Goal, table: &Table<'_>) -> Option<Doubt> {
-    let count = |it: &Choice<'_>| it.at.iter().flatten().find_map(|it| asked.figure.left_out(it));
-    let counts: Option<Vec<Figure>> = table.choices.iter().map(count).collect();
-    let (figure, count) = (asked.figure.title(), counts?.first()?.title());
+    let count =
+        |it: &Choice<'_>, of: &Figure| it.at.iter().flatten().find_map(|it| of.left_out(it));
+    let in_each = |of: &Figure| table.choices.iter().all(|it| count(it, of).is_some());
+    let is_open = |of: &&Figure| match of.is_rare() {
+        // A slower detector makes the same lasting mistake later, so it is younger at the end.
+        true => in_each(&Figure::Measure(crate::measure::MISTAKE_DURATION_S)),
+        false => **of == asked.figure && in_each(of),
+    };
+    let mut open = asked.figures().map(|it| it.1).filter(is_open);
+    let (figure, count) = open.find_map(|of| {
+        Some((of.title(), table.choices.iter().find_map(|it| count(it, of))?.title()))
+    })?;
     let sentence = format!("No verdict: {figure} is unknown for each choice because of {count}.");
-    Some((sentence, "Let each death last longer, and the trial go on for longer after its faults."))
+    Some((sentence, "Let deaths last longer, other faults end, and the trial go on after them."))
 }
 
 /// Some choice does what was asked, but limits that nobody has asked for put every one out.

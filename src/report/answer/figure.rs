@@ -4,7 +4,7 @@ use super::implied::MOST_FAILED;
 use super::statistics::{Comparison, additive, compare, compare_sums};
 use crate::measure::{
     BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, NOT_FOUND_SHARE,
-    OF_EVENTS, QUANTITIES, Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
+    OF_EVENTS, QUANTITIES, Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE,
 };
 use crate::trial::{Mode, OperationResult, Trial};
 use crate::{group, number, verdict};
@@ -296,13 +296,8 @@ impl Figure {
 
     /// If it is a mean of times that lacks the longest ones: the count of those.
     pub fn left_out(&self, trial: &Trial) -> Option<Figure> {
-        let own = LEFT_OUT.iter().filter(|(mean, _)| *self == Figure::Measure(*mean));
-        let (mean, _) = own.clone().next()?;
-        // Who holds everybody for dead detects a death in no time.
-        let is_zero = trial.measures.iter().any(|it| it.name == mean.name && it.value == 0.0);
-        let counts =
-            own.map(|it| it.1).chain((is_zero && !self.is_rare()).then_some(UNENDED_MISTAKES));
-        counts.map(Figure::Measure).find(|count| count.of(trial) > Some(0.0))
+        let (_, count) = LEFT_OUT.iter().find(|(mean, _)| *self == Figure::Measure(*mean))?;
+        Some(Figure::Measure(*count)).filter(|count| count.of(trial) > Some(0.0))
     }
 
     /// The name in words: `read p99`, `CPU per operation`.
@@ -356,6 +351,10 @@ impl Figure {
     pub fn with_value(&self, shown: &str) -> String {
         match self.title().strip_prefix("broken ") {
             Some(promise) => format!("{shown} broke {promise}"),
+            None if LEFT_OUT.iter().any(|it| *self == Figure::Measure(it.1)) => {
+                let (number, unit) = shown.rsplit_once(' ').unwrap_or((shown, ""));
+                format!("{number} {} {unit}", self.words())
+            }
             None => {
                 // `messages per operation 2.03`: the name has said the unit.
                 let (words, unit) = (self.words(), shown.rsplit_once(' '));

@@ -6,7 +6,7 @@ use super::decide::Row;
 use super::doubts::{Doubt, choice, leads};
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
-use crate::group::{deciding, distinct};
+use crate::group::deciding;
 use crate::measure::{BROKEN_LINEARIZABILITY, LOST_UPDATES, MeasureKind, NOT_FOUND_SHARE};
 use crate::trial::{Mode, OperationResult, RunInfo, Trial};
 use std::cmp::Reverse;
@@ -89,7 +89,7 @@ pub(super) fn complete(
 
 fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition> {
     let mut all = if rewards_failures(goal, trials) { serves(goal, table) } else { Vec::new() };
-    for figure in distinct(trials.iter().filter_map(|trial| goal.figure.left_out(trial))) {
+    if let Some(figure) = trials.iter().find_map(|trial| goal.figure.left_out(trial)) {
         all.push(Condition::Limit(Limit { figure, relation: Relation::Equal, value: 0.0 }));
     }
     if trials.iter().any(|trial| goal.is_refused(trial)) {

@@ -13,7 +13,7 @@ use super::figure::Figure;
 use super::implied::MOST_FAILED;
 use super::loads::differences;
 use super::rates::is_offered;
-use super::statistics::{ALPHA, compare, fisher};
+use super::statistics::{ALPHA, fisher};
 use super::wanted::{Goal, Limit, Order, Relation};
 use super::words::{LONGER, list};
 use crate::group::deciding;
@@ -76,14 +76,11 @@ pub(super) fn lucky(
             (limit.at(table, load), limit.figure.telling(deciding(&first.at[load])));
         let seen: Vec<f64> = trials.iter().filter_map(|it| limit.seen(it)).collect();
         let ratio = number::median(&seen)? / limit.value;
-        let is_near = ratio.max(1.0 / ratio) < NEAR || limit.figure.is_averaged();
+        let is_near = ratio.max(1.0 / ratio) < NEAR
+            || limit.figure.is_averaged()
+            || limit.figure.is_share() && !seen.iter().all(|it| limit.allows(*it));
         let (least, most) = number::spread(&seen).filter(|_| is_near)?;
-        // A trial may have 0. So far from that, logarithms are as good as the values themselves.
-        let shifted = |value: &f64| value + 10.0 * limit.value;
-        let at_limit = vec![shifted(&limit.value); seen.len()];
-        let seen = seen.iter().map(shifted).collect();
-        // Only one side of the limit is in question.
-        compare(&[seen], &[at_limit]).filter(|it| least < most && it.p() / 2.0 > ALPHA)?;
+        limit.is_within_chance(&seen).filter(|is_open| least < most && *is_open)?;
         let show = |value| limit.figure.show(value);
         let (name, figure) = (&first.name, limit.figure.words());
         let sentence = format!(

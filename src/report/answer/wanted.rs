@@ -199,6 +199,16 @@ impl Goal {
         judged.any(|limit| limit.is_promise() && !limit.holds(trial))
     }
 
+    /// Whether some trials together miss a limit that is one on their mean.
+    pub fn is_missed_in_the_mean(&self, trials: &[&Trial], targets: &[Target]) -> bool {
+        let limits = self.conditions.iter().flat_map(|condition| condition.limits(targets));
+        limits.filter(|it| it.figure.is_share() || it.figure.is_averaged()).any(|limit| {
+            let trials = limit.figure.telling(trials.to_vec());
+            let seen: Vec<f64> = trials.iter().filter_map(|it| limit.seen(it)).collect();
+            limit.middle(&seen).is_some_and(|it| !limit.allows(it))
+        })
+    }
+
     /// The ceilings for tails of latency, in milliseconds. And false if a latency is compared
     /// whose kind has none.
     pub fn tail_limits(&self, targets: &[Target]) -> (Vec<f64>, bool) {

@@ -150,9 +150,14 @@ impl Sides {
     pub fn middles(&self, figure: &Figure) -> [f64; 2] {
         let is_plain = self.has_zeros() || figure.adds_up();
         let scaled = |value: &f64| if is_plain { *value } else { value.ln() };
+        // Means of events are of the same cells, if some have them in both runs.
+        let has_some = |cell: &Vec<f64>| cell.iter().any(|it| *it > 0.0);
+        let in_both = self.before.iter().zip(&self.after).map(|(a, b)| has_some(a) && has_some(b));
+        let all_count = !figure.is_of_events() || !in_both.clone().any(|it| it);
         [&self.before, &self.after]
             .map(|cells| {
-                let each = cells.iter().map(|cell| mean_of(figure, cell.iter().map(scaled)));
+                let cells = cells.iter().zip(in_both.clone()).filter(|it| all_count || it.1);
+                let each = cells.map(|(cell, _)| mean_of(figure, cell.iter().map(scaled)));
                 mean_of(figure, each)
             })
             .map(|middle| if is_plain { middle } else { middle.exp() })

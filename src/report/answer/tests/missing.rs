@@ -3,9 +3,8 @@
 use super::*;
 use crate::compare::{Guard, difference};
 use crate::measure::{
-    BYTES_PER_NODE_S, DETECTION_TIME_S, MISTAKE_DURATION_S, MOVING_TIME_S, READ_P99_MS,
-    ROUNDS_TO_INFORM_ALL, STALE_READ_AGE_MS, UNENDED_MISTAKES, UNENDED_MOVES,
-    UNHEARD_ANNOUNCEMENTS,
+    BYTES_PER_NODE_S, MISTAKE_DURATION_S, MOVING_TIME_S, READ_P99_MS, ROUNDS_TO_INFORM_ALL,
+    STALE_READ_AGE_MS, UNENDED_MISTAKES, UNENDED_MOVES, UNHEARD_ANNOUNCEMENTS,
 };
 use crate::reader::Run;
 
@@ -129,15 +128,6 @@ fn no_measure_is_won_or_kept_by_failing() {
     }
     assert!(asked("{lowest: bytes_per_node_s, where: []}", &trials).sentence.starts_with("R=2"));
     assert_eq!(unmet("read_p99_ms < 10", &trials).len(), 1);
-}
-
-#[test]
-fn who_holds_all_for_dead_has_no_detection_time() {
-    let mut trials = trials(3, [1.0; 3]);
-    let measures = vec![DETECTION_TIME_S.of(0.0, 4), UNENDED_MISTAKES.of(20.0, 20)];
-    trials.iter_mut().for_each(|trial| trial.measures = measures.clone());
-    let found = asked("lowest: detection_time_s", &trials);
-    assert!(found.sentence.ends_with("each choice because of unended mistakes."), "{found:?}");
 }
 
 #[test]
