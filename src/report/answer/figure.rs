@@ -4,7 +4,7 @@ use super::implied::MOST_FAILED;
 use super::statistics::{Comparison, additive, compare, compare_sums};
 use crate::measure::{
     BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, NOT_FOUND_SHARE,
-    OF_EVENTS, QUANTITIES, Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE,
+    OF_EVENTS, QUANTITIES, Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
 };
 use crate::trial::{Mode, OperationResult, Trial};
 use crate::{group, number, verdict};
@@ -296,8 +296,12 @@ impl Figure {
 
     /// If it is a mean of times that lacks the longest ones: the count of those.
     pub fn left_out(&self, trial: &Trial) -> Option<Figure> {
-        let (_, count) = LEFT_OUT.iter().find(|(mean, _)| *self == Figure::Measure(*mean))?;
-        Some(Figure::Measure(*count)).filter(|count| count.of(trial) > Some(0.0))
+        let (mean, count) = LEFT_OUT.iter().find(|(mean, _)| *self == Figure::Measure(*mean))?;
+        // In older results, who holds everybody for dead detects a death in no time.
+        let is_zero = !self.is_rare()
+            && trial.measures.iter().any(|it| it.name == mean.name && it.value == 0.0);
+        let counts = [*count].into_iter().chain(is_zero.then_some(UNENDED_MISTAKES));
+        counts.map(Figure::Measure).find(|count| count.of(trial) > Some(0.0))
     }
 
     /// The name in words: `read p99`, `CPU per operation`.

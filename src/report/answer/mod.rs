@@ -18,7 +18,8 @@
 //! * The trial is the unit. Requests of one trial share its luck, so a million of them prove no
 //!   more than one trial does.
 //! * One trial is enough to miss a condition with `=`, or `fresh`. Any other condition is held
-//!   against the median of the trials at each load; for rare events, the mean.
+//!   against the median of the trials at each load; for rare events, the mean; for a ceiling on a
+//!   share, both.
 //! * A rate is kept by one rule, [`super::trial::RunInfo::is_rate_kept`], here and in the search.
 //! * A rate that late sends have limited is a lower bound: `late.rs`.
 //! * Only a broken promise rules a rival out by one trial. Any other miss must be more than chance.

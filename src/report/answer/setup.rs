@@ -64,7 +64,7 @@ pub(super) fn diluted_outage(answer: &Answer, trials: &[Trial]) -> Option<String
         let shares = impacts.flat_map(|it| it.failed_shares.into_iter().zip(["reads", "writes"]));
         shares.map(|(share, kind)| (share, kind, &choice.name))
     });
-    let (most, kind, name) = all.max_by(|a, b| a.0.total_cmp(&b.0)).filter(|it| it.0 > 0.2)?;
+    let (most, kind, name) = all.max_by(|a, b| a.0.total_cmp(&b.0)).filter(|it| it.0 > 0.1)?;
     let shown = Figure::Failed.show(most);
     Some(format!("Mind that during a fault up to {shown} of the {kind} failed with {name}."))
 }

@@ -3,8 +3,9 @@
 use super::*;
 use crate::compare::{Guard, difference};
 use crate::measure::{
-    BYTES_PER_NODE_S, MISTAKE_DURATION_S, MOVING_TIME_S, READ_P99_MS, ROUNDS_TO_INFORM_ALL,
-    STALE_READ_AGE_MS, UNENDED_MISTAKES, UNENDED_MOVES, UNHEARD_ANNOUNCEMENTS,
+    BYTES_PER_NODE_S, DETECTION_TIME_S, MISTAKE_DURATION_S, MOVING_TIME_S, READ_P99_MS,
+    ROUNDS_TO_INFORM_ALL, STALE_READ_AGE_MS, UNENDED_MISTAKES, UNENDED_MOVES,
+    UNHEARD_ANNOUNCEMENTS,
 };
 use crate::reader::Run;
 
@@ -220,4 +221,13 @@ fn a_few_trials_can_miss_a_limit_on_a_share_or_on_a_time_that_never_ends() {
     }
     let limits = ["stale_reads < 1%", "stale_reads < 3%", "mistake_duration_s < 5"];
     assert_eq!(limits.map(|it| unmet(it, &trials).len()), [1, 0, 1]);
+}
+
+#[test]
+fn who_holds_all_for_dead_has_no_detection_time() {
+    let mut trials = trials(3, [1.0; 3]);
+    let measures = vec![DETECTION_TIME_S.of(0.0, 4), UNENDED_MISTAKES.of(20.0, 20)];
+    trials.iter_mut().for_each(|trial| trial.measures = measures.clone());
+    let found = asked("lowest: detection_time_s", &trials);
+    assert!(found.sentence.ends_with("each choice because of unended mistakes."), "{found:?}");
 }
