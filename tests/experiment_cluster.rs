@@ -466,7 +466,8 @@ faults:
     let (detection_s, observers) = measure("detection_time_s");
     assert!(detection_s > 0.0 && (1..=4).contains(&observers), "{detection_s} {observers}");
     let text = fs::read_to_string(run.join("summary.txt")).unwrap();
-    assert!(text.contains("Measures") && text.contains("interval/2"), "{text}");
+    let text = Vec::from_iter(text.split_whitespace()).join(" ");
+    assert!(text.contains("Measures") && text.contains("timeout − interval/2"), "{text}");
 }
 
 #[test]

@@ -266,13 +266,13 @@ fn a_disk_that_ignores_its_syncs_loses_what_it_acknowledged() {
 
 /// Counts the acknowledged updates of which nothing is left, straight from the lines of a history:
 /// no client had read them before it wrote, and no copy has them at the end. And the counters that
-/// are not the sum of what was added.
-fn lost_updates(packed: &[u8]) -> u64 {
+/// are not the sum of what was added. `with_chains`: an update that is lost keeps nothing alive.
+fn lost_updates(packed: &[u8], with_chains: bool) -> u64 {
     let mut text = String::new();
     flate2::read::GzDecoder::new(packed).read_to_string(&mut text).unwrap();
     let mut rows: Vec<Vec<&str>> = text.lines().skip(1).map(|it| it.split(',').collect()).collect();
     rows.sort_by_key(|row| row[4].parse::<u64>().unwrap());
-    let (mut lives_on, mut written) = (BTreeSet::new(), Vec::new());
+    let (mut lives_on, mut written, mut parents) = (BTreeSet::new(), Vec::new(), Vec::new());
     let mut read: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
     let mut sums: BTreeMap<&str, u64> = BTreeMap::new();
     for row in &rows {
@@ -283,11 +283,16 @@ fn lost_updates(packed: &[u8]) -> u64 {
             "sibling" => read.get_mut(&(client, key)).unwrap().push(value),
             "update" => {
                 let seen = read[&(client, key)].iter().filter(|_| outcome != "not_done");
-                lives_on.extend(seen.map(|value| (key, *value)));
+                parents.extend(seen.map(|parent| (key, value, *parent)));
                 written.extend((outcome == "done").then_some((key, value)));
             }
             "increment" => *sums.entry(key).or_default() += value.parse::<u64>().unwrap(),
             _ => assert_eq!((client, operation, value), ("before", "write", "1")),
+        }
+    }
+    for (key, value, parent) in parents.into_iter().rev() {
+        if !with_chains || lives_on.contains(&(key, value)) {
+            lives_on.insert((key, parent));
         }
     }
     let wrong = sums.iter().filter(|(key, sum)| !lives_on.contains(&(**key, &*sum.to_string())));
@@ -315,9 +320,12 @@ matrix:
     let lost = |trial: &Trial| {
         let ledger = trial.judged.ledger.as_ref().unwrap();
         let lost = ledger.writes.get("overwritten").copied().unwrap_or_default();
-        assert_eq!(lost, lost_updates(&trial.judged.history), "{:?}", trial.cell);
+        assert_eq!(lost, lost_updates(&trial.judged.history, false), "{:?}", trial.cell);
         // Of a lost chain of updates, only the last one was overwritten.
-        assert!((lost..=2 * lost).contains(&(measure(trial, "lost_updates") as u64)));
+        assert_eq!(
+            lost_updates(&trial.judged.history, true) as f64,
+            measure(trial, "lost_updates")
+        );
         assert_eq!(
             ledger.examples.iter().filter(|it| it.fate == "overwritten").count() as u64,
             lost.min(3)

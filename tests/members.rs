@@ -151,7 +151,8 @@ fn hints_are_shown_paused_and_resumed() {
     let waited = quorate(&["hints", "wait", "--cluster", &cluster.grpc(1).to_string()]);
     assert_eq!(waited.status.code(), Some(1));
     said("resume");
-    assert!(said("wait").starts_with("no hints are left"));
+    let none = "no hints are left; `quorate cluster repair` finds writes that left none\n";
+    assert_eq!(said("wait"), none);
 }
 
 #[test]

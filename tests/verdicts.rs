@@ -1236,6 +1236,8 @@ fn a_paused_observer_must_detect_a_death_too() {
     let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 30}
 faults: [pause: {node: 2, first_at_s: 4.9, every_s: 99, for_s: 6}, kill: {node: 1, at_s: 5}]";
     ends(1, "wanted below 4 s", &[setup, "expect: [detected_by_all_s < 4]"]);
+    // Its own pause was taken for a death.
+    ends(1, "wanted below 1 s", &[setup, "expect: [mistake_duration_s < 1]"]);
 }
 
 #[test]
