@@ -22,7 +22,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll, Waker, ready};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::{Notify, oneshot};
@@ -304,7 +304,7 @@ struct Exchange<'a> {
     connection: &'a Connection,
     stream: TcpStream,
     /// The clock of `sent_us`.
-    begun: Instant,
+    begun: Duration,
     /// The frame that is being sent, and how much of it the socket has taken.
     batch: Batch,
     sent: usize,
@@ -314,10 +314,19 @@ struct Exchange<'a> {
     taken: Vec<(Entry, Reply)>,
 }
 
+/// A clock that NTP does not slow down. Otherwise requests would seem older and older to the node.
+fn unslewed() -> Duration {
+    #[cfg(target_os = "linux")]
+    let clock = rustix::time::ClockId::MonotonicRaw;
+    #[cfg(not(target_os = "linux"))]
+    let clock = rustix::time::ClockId::Monotonic;
+    rustix::time::clock_gettime(clock).try_into().unwrap_or_default()
+}
+
 impl<'a> Exchange<'a> {
     fn new(connection: &'a Connection, stream: TcpStream, frames: Frames) -> Self {
         let (batch, sent, is_full, taken) = (Batch::default(), 0, false, Vec::new());
-        let begun = Instant::now();
+        let begun = unslewed();
         Exchange { connection, stream, begun, batch, sent, is_full, frames, taken }
     }
 
@@ -387,7 +396,7 @@ impl<'a> Exchange<'a> {
         let count = state.fill(&mut self.batch);
         drop(state);
         if count > 0 {
-            self.batch.seal(&(self.begun.elapsed().as_micros() as u64 + 1));
+            self.batch.seal(&((unslewed() - self.begun).as_micros() as u64 + 1));
         }
         count > 0
     }

@@ -4,7 +4,7 @@ use parking_lot::Mutex;
 use quorate_faults::{Clock, ClockFault};
 use quorate_protocol::Now;
 use rustix::time::{ClockId, clock_gettime};
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicI64, Ordering::Relaxed};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 /// Reads both clocks. Monotonic time counts from the start of the process.
@@ -66,7 +66,7 @@ impl Clocks {
 
     /// Microseconds since the start that no fault changes.
     pub fn true_us(&self) -> u64 {
-        since_boot_us() - self.start_us
+        since_boot_us().wrapping_sub(self.start_us)
     }
 
     /// How long it is until a true time.
@@ -77,15 +77,51 @@ impl Clocks {
 
 /// Unlike `Instant`, it goes on while the machine sleeps. Otherwise a write could wake up long
 /// after its client has given up, and still be within its deadline.
+///
+/// Nor does it follow NTP, which may slew the other clocks by a twelfth. Replicas tell earlier
+/// writes from concurrent ones by clocks that run equally fast.
+#[cfg(target_os = "linux")]
 fn since_boot_us() -> u64 {
-    #[cfg(target_os = "linux")]
-    let now = clock_gettime(ClockId::Boottime);
-    #[cfg(not(target_os = "linux"))]
-    let now = clock_gettime(ClockId::Monotonic);
-    now.tv_sec as u64 * 1_000_000 + now.tv_nsec as u64 / 1_000
+    static SLEPT_US: AtomicI64 = AtomicI64::new(i64::MIN);
+    let clocks = [ClockId::Boottime, ClockId::Monotonic, ClockId::MonotonicRaw];
+    unslewed_us(clocks.map(read_us), &SLEPT_US) as u64
+}
+
+#[cfg(not(target_os = "linux"))]
+fn since_boot_us() -> u64 {
+    read_us(ClockId::Monotonic) as u64
+}
+
+/// The first two clocks differ by the time of sleep, less that between their readings. So the most
+/// that was ever seen is nearest to it.
+#[cfg_attr(not(target_os = "linux"), allow(dead_code))]
+fn unslewed_us([boot_us, awake_us, raw_us]: [i64; 3], slept_us: &AtomicI64) -> i64 {
+    if boot_us - awake_us > slept_us.load(Relaxed) {
+        slept_us.fetch_max(boot_us - awake_us, Relaxed);
+    }
+    raw_us + slept_us.load(Relaxed)
+}
+
+fn read_us(clock: ClockId) -> i64 {
+    let now = clock_gettime(clock);
+    now.tv_sec * 1_000_000 + now.tv_nsec / 1_000
 }
 
 /// Microseconds since 1970; 0 if the machine's clock stands before that.
 pub fn wall_us() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_micros() as u64)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn monotonic_time_counts_sleep_but_not_slew() {
+        let slept_us = AtomicI64::new(i64::MIN);
+        let (slewed, preempted, woken) =
+            ([920, 920, 1_000], [921, 971, 1_051], [6_000, 1_000, 1_080]);
+        let shown = [[0; 3], slewed, preempted, woken].map(|it| unslewed_us(it, &slept_us));
+        assert_eq!(shown, [0, 1_000, 1_051, 6_080]);
+    }
 }

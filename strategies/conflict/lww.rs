@@ -16,8 +16,8 @@
 //! * Of two concurrent writes one is lost, and no client is told. Use `vector_clock` to keep both.
 //! * A write that is not acknowledged yet is concurrent with one that has read it. If it is
 //!   repeated with a higher timestamp, it wins.
-//! * Clocks may show any time, but they must run equally fast, to one part in a thousand. Real ones
-//!   do. If one does not, a write through its node may lose to one that ended just before.
+//! * Clocks may show any time, but they must run equally fast, to one part in a thousand. Quartz
+//!   does. If one does not, a write through its node may lose to one that ended just before.
 
 use super::{Answer, Change, Issued, Payload, Record, Refusal, Resolver, Sibling, Stamp};
 use crate::Entry;

@@ -15,8 +15,8 @@ use std::collections::BTreeMap;
 pub(super) const UNTESTED: &str = "not judged, or no operation put it to the test";
 const UNDECIDED: &str = "this load cannot show durability";
 const HIDDEN: &str = "this load cannot show durability: later writes may hide a loss";
-const ORDER: &str =
-    "Write at a majority of honest disks without `sloppy`, or choose `vector_clock`";
+const ORDER: &str = "Write at a majority of honest disks without `sloppy`, with clocks within \
+                     1,000 ppm of each other; or choose `vector_clock`";
 const INSERT: &str = "Choose a workload that only inserts, such as `d`";
 /// So many choices that are no answer are named.
 const OUT_SHOWN: usize = 3;

@@ -47,7 +47,8 @@ pub(super) fn hidden(
         };
         writes.clone().nth(1).is_some() && writes.any(may_cover)
     };
-    let trusts_clocks = (2 * cell.w as usize <= cell.n as usize + lying || is_sloppy)
+    let may_not_meet = 2 * cell.w as usize <= cell.n as usize + lying || is_sloppy;
+    let trusts_clocks = (may_not_meet || drift_apart(&planned.faults))
         && !planned.is_by_paxos()
         && clocks().next().is_some();
     let is_proven = missed > 0 && cell.r == cell.n;
@@ -70,6 +71,15 @@ pub(super) fn hidden(
     };
     let is_read = |restart| history.keys().any(|of_key| is_read_first(of_key, restart));
     (!restarts().all(is_read)).then_some(Hidden::Unread)
+}
+
+/// Whether two clocks may differ in speed by more than replicas allow for.
+fn drift_apart(faults: &[Fault]) -> bool {
+    let (slowest, fastest) = faults.iter().fold((0, 0), |(slowest, fastest), fault| match fault {
+        Fault::Clock(it) => (it.drift_ppm.min(slowest), it.drift_ppm.max(fastest)),
+        _ => (slowest, fastest),
+    });
+    fastest - slowest > 1_000
 }
 
 /// What the faults may do to the nodes that have acknowledged a write.
