@@ -15,13 +15,16 @@ pub enum Level {
     All,
     /// An explicit R or W.
     Exactly(u8),
+    /// As `One`, but a read waits for the copy of the node that is asked, unless that has none or
+    /// refuses. It is for looking at copies, and no setting.
+    Own,
 }
 
 impl Level {
     /// How many of `n` replicas are needed. May exceed `n`, which the caller must refuse.
     pub fn needed(self, n: usize) -> usize {
         match self {
-            Level::One => 1,
+            Level::One | Level::Own => 1,
             Level::Two => 2,
             Level::Quorum => n / 2 + 1,
             Level::All => n,
@@ -44,6 +47,7 @@ impl FromStr for Level {
     fn from_str(text: &str) -> Result<Self, UnknownLevel> {
         match text.to_ascii_lowercase().as_str() {
             "one" | "eventual" => Ok(Level::One),
+            "own" => Ok(Level::Own),
             "two" => Ok(Level::Two),
             "quorum" | "strong" => Ok(Level::Quorum),
             "all" => Ok(Level::All),
@@ -59,6 +63,7 @@ impl fmt::Display for Level {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Level::One => f.write_str("one"),
+            Level::Own => f.write_str("own"),
             Level::Two => f.write_str("two"),
             Level::Quorum => f.write_str("quorum"),
             Level::All => f.write_str("all"),
@@ -85,7 +90,8 @@ impl<'de> Deserialize<'de> for Level {
                 f.write_str("one, two, quorum, all, or a number of replicas from 1 to 255")
             }
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Level, E> {
-                text.parse().map_err(E::custom)
+                let level = text.parse().ok().filter(|it| *it != Level::Own);
+                level.ok_or_else(|| E::custom(UnknownLevel(text.to_string())))
             }
             fn visit_u64<E: de::Error>(self, count: u64) -> Result<Level, E> {
                 self.visit_str(&count.to_string())

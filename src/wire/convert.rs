@@ -27,10 +27,12 @@ const LEVEL_ONE: u32 = 1001;
 const LEVEL_TWO: u32 = 1002;
 const LEVEL_QUORUM: u32 = 1003;
 const LEVEL_ALL: u32 = 1004;
+const LEVEL_OWN: u32 = 1005;
 
 fn encode_level(level: Option<Level>) -> u32 {
     match level {
         None => 0,
+        Some(Level::Own) => LEVEL_OWN,
         Some(Level::One) => LEVEL_ONE,
         Some(Level::Two) => LEVEL_TWO,
         Some(Level::Quorum) => LEVEL_QUORUM,
@@ -46,10 +48,11 @@ fn decode_level(number: u32) -> Result<Option<Level>, Malformed> {
         LEVEL_ONE => Ok(Some(Level::One)),
         LEVEL_TWO => Ok(Some(Level::Two)),
         LEVEL_QUORUM => Ok(Some(Level::Quorum)),
+        LEVEL_OWN => Ok(Some(Level::Own)),
         LEVEL_ALL => Ok(Some(Level::All)),
         unknown => Err(Malformed::new(
             "Request",
-            format!("level {unknown}; allowed: 0 to 255 and {LEVEL_ONE} to {LEVEL_ALL}"),
+            format!("level {unknown}; allowed: 0 to 255 and {LEVEL_ONE} to {LEVEL_OWN}"),
         )),
     }
 }

@@ -15,6 +15,7 @@ pub struct Request {
     #[prost(bytes = "bytes", tag = "2")]
     pub key: ::prost::bytes::Bytes,
     /// 0: the node's default. 1 to 255: an explicit R or W. 1001 one, 1002 two, 1003 quorum, 1004 all.
+    /// 1005: as one, but a read waits for the copy of the node that is asked.
     #[prost(uint32, tag = "7")]
     pub level: u32,
     #[prost(bytes = "bytes", optional, tag = "8")]

@@ -164,6 +164,7 @@ enums! {
         3 Quorum,
         4 All,
         5 Exactly(count),
+        6 Own,
     }
     Reply {
         1 Read(answer),

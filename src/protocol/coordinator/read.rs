@@ -33,7 +33,7 @@ use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
 use crate::wheel::TICK_US;
 use bytes::Bytes;
-use quorate_api::{Failure, KeyRequest, Message, Refused, Reply, RequestId};
+use quorate_api::{Failure, KeyRequest, Level, Message, Refused, Reply, RequestId};
 use quorate_config::ReadFanout;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Answer, Record};
@@ -171,7 +171,14 @@ impl Read {
             // All are asked at once, and distant ones are worth waiting for.
             self.hedge_at_us = ctx.now.mono_us.midpoint(self.deadline_us);
         }
-        let asks_all = ctx.settings.replication.read_fanout == ReadFanout::All
+        let own = self.owners.position(ctx.settings.id);
+        let own =
+            own.filter(|_| self.purpose == Purpose::Reply && self.client.level == Some(Level::Own));
+        if let Some(position) = own {
+            self.hedge_at_us = u64::MAX;
+            self.ask(ctx, id, position);
+        }
+        let asks_all = ctx.settings.replication.read_fanout == ReadFanout::All && own.is_none()
             || self.purpose == Purpose::HandBack;
         while (asks_all || !self.quorum.is_met(self.asked)) && self.ask_another(ctx, id) {}
         self.hedge_at_us.min(self.deadline_us)
@@ -181,7 +188,10 @@ impl Read {
     fn ask_another(&mut self, ctx: &mut StepContext, id: RequestId) -> bool {
         let unasked = ctx.membership.alive(&self.owners).minus(self.asked);
         let first = ctx.membership.first_choice(&self.owners, unasked, ctx.now.mono_us);
-        let Some(position) = first else { return false };
+        first.map(|position| self.ask(ctx, id, position)).is_some()
+    }
+
+    fn ask(&mut self, ctx: &mut StepContext, id: RequestId, position: usize) {
         self.asked.insert(position);
         let request = self.request(id, position);
         let message = match self.purpose {
@@ -189,7 +199,6 @@ impl Read {
             _ => Message::Read { request },
         };
         ctx.send(self.owners.at(position), message);
-        true
     }
 
     fn request(&self, id: RequestId, position: usize) -> KeyRequest {
