@@ -1248,7 +1248,7 @@ fn a_partition_makes_no_detector_quicker_and_crowns_no_slow_one() {
     let after = "faults: [partition: {shape: node, node: 3, at_s: 35}, kill: {node: 1, at_s: 5}]
 matrix: {strategies.detection: [heartbeat, phi_accrual]}";
     ends(0, "heartbeat has the lowest", &[setup, after, "answer: {lowest: detection_time_s}"]);
-    ends(3, "unknown for each", &[setup, after, "answer: {lowest: mistakes_per_peer_hour}"]);
+    ends(3, "had not ended either", &[setup, after, "answer: {lowest: mistakes_per_peer_hour}"]);
 }
 
 #[test]
@@ -1261,4 +1261,57 @@ faults: [partition: {shape: halves, at_s: 1}]";
 cluster: {nodes: 4, replication: {remove_failed: true}, timing: {failed_after_ms: 1000}}";
     ends(0, "Passed", &[setup, sloppy]);
     ends(0, "Passed", &[setup, removed]);
+}
+
+#[test]
+fn the_faults_and_not_the_detector_decide_which_deaths_are_timed() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 60}\nrepeats: 3
+matrix:
+  strategies.detection: [heartbeat: {down_after_ms: 8000}, heartbeat: {down_after_ms: 11000}]
+answer: {lowest: detection_time_s}\nfaults:\n- kill: {node: 2, at_s: 1, restart_after_s: 15}
+- kill: {node: 1, at_s: 39}";
+    for cut in [
+        "- partition: {shape: node, node: 1, at_s: 30}",
+        "- link: {node: 1, loss: 0.999, at_s: 30}",
+    ] {
+        ends(0, "8000 has the lowest", &[setup, cut]);
+    }
+}
+
+#[test]
+fn a_third_detector_does_not_crown_one_that_stays_wrong_and_a_blind_one_is_named() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 100}\nrepeats: 3
+matrix:\n  strategies.detection:\n  - heartbeat: {down_after_ms: 3000}
+  - heartbeat: {down_after_ms: 15000}";
+    let late = "  - heartbeat: {down_after_ms: 25000}
+answer: {lowest: detection_time_s, where: mistakes_per_peer_hour < 500}
+faults: [kill: {node: 3, at_s: 1, restart_after_s: 30},
+  partition: {shape: node, node: 1, at_s: 80}]";
+    ends(3, "15000 had not ended either", &[setup, late]);
+    let short = "answer: {lowest: mistakes_per_peer_hour}\nnetwork: {loss: 0.3}
+faults: [kill: {node: 3, at_s: 1, restart_after_s: 8}]";
+    ends(0, "left deaths undetected", &[setup, short]);
+}
+
+#[test]
+fn the_last_reads_see_each_copy_whichever_replica_is_quicker() {
+    let setup = "measure: [promises]\nexpect: durability\ndisk: {read: exponential(1ms)}
+cluster: {replication: {r: 1, w: 1, read_fanout: all}, strategies: {handoff: none}}\nrepeats: 5
+faults: [partition: {shape: node, node: 1, at_s: 1}]";
+    ends(0, "Passed", &[OPEN, setup]);
+}
+
+#[test]
+fn lww_is_not_called_durable_beside_a_broken_oscillator() {
+    let setup = "measure: [promises]\nexpect: durability
+faults: [clock: {node: 1, drift_ppm: -2000, at_s: 1}]";
+    ends(1, "a wrong clock can lose writes", &[OPEN, setup]);
+}
+
+#[test]
+fn stand_ins_get_no_more_time_to_converge() {
+    let setup = "load: {rate: 100, route: any}\nmeasure: [promises]\nexpect: convergence
+phases: {measure_s: 10}\nmatrix: {workload.proportions: [{insert: 0.9, read: 0.1}]}\nrepeats: 3
+cluster: {nodes: 6, replication: {sloppy: true}}\nfaults: [partition: {shape: halves, at_s: 1}]";
+    ends(1, "diverged", &[setup]);
 }

@@ -131,7 +131,7 @@ quantities! {
         "records sent to owners that had an older one or none";
     DETECTION_TIME_S: "detection_time_s", "s",
         "from the death of a node until another one marks it as down; a sample is one \
-         observer that had not done so before";
+         observer that no fault had cut off; 0 if it had done so before";
     UNDETECTED_DEATHS: "undetected_deaths", "deaths",
         "deaths that were not noticed when the node was back, or the trial over; each counts \
          once for every observer (a last one that had no time to be noticed is left out); \
@@ -145,7 +145,8 @@ quantities! {
         "changes of the members, or lost disks, for which data still moved when the trial ended; \
          the moving time leaves them out, so it decides nothing";
     MISTAKES_PER_PEER_HOUR: "mistakes_per_peer_hour", "1/h",
-        "how often a node marked a live peer as down, per hour and observed peer";
+        "how often a node marked a live peer as down, per hour and pair of running nodes; with \
+         fewer `heartbeat_peers` than nodes, most pairs err only by gossip, so the rate falls";
     MISTAKE_DURATION_S: "mistake_duration_s", "s",
         "from the moment when a node marks a live peer as down until it hears from it again";
     UNENDED_MISTAKES: "unended_mistakes", "mistakes",

@@ -27,9 +27,17 @@ pub(super) const ENTRY: Entry<dyn Detector> = Entry {
 
 fn build(settings: &Settings) -> Result<Box<dyn Detector>, Invalid> {
     let timeouts = read::<Timeouts>(settings)?;
-    within("down_after_ms", timeouts.down_after_ms, timeouts.interval_ms, 86_400_000)?;
-    let (lowest, highest) = (timeouts.interval_ms, timeouts.down_after_ms);
-    within("suspect_after_ms", timeouts.suspect_after_ms, lowest, highest)?;
+    let Timeouts { interval_ms, suspect_after_ms, down_after_ms } = timeouts;
+    for (setting, found, highest) in [
+        ("down_after_ms", down_after_ms, 86_400_000),
+        ("suspect_after_ms", suspect_after_ms, down_after_ms),
+    ] {
+        if found < interval_ms {
+            let allowed = format!("{interval_ms} to {highest}, or less with a lower `interval_ms`");
+            return Err(Invalid::setting(setting, found, allowed));
+        }
+        within(setting, found, interval_ms, highest)?;
+    }
     Ok(Box::new(Heartbeat { timeouts, last_us: None }))
 }
 

@@ -57,6 +57,21 @@ pub fn unheard(fault: &Fault, nodes: u16) -> Vec<(NodeId, Vec<NodeId>)> {
     (1..=nodes).map(of).filter(|(_, lost)| !lost.is_empty()).collect()
 }
 
+/// Whether these faults let one node hear nothing of another. It cannot time that node's death.
+pub fn is_silenced<'a>(
+    mut active: impl Iterator<Item = &'a Fault>,
+    nodes: u16,
+    from: u16,
+    to: u16,
+) -> bool {
+    active.any(|fault| match fault {
+        Fault::Partition(partition) => is_cut(partition, nodes, from, to),
+        Fault::Link(it) => it.messages.is_none() && it.loss >= 1.0 && is_hit(it, from, to),
+        Fault::Pause(pause) => pause.node.contains(from),
+        _ => false,
+    })
+}
+
 fn at(all: &mut [Conditions], node: Node, change: impl Fn(&mut Conditions)) {
     (1..).zip(all).filter(|(number, _)| node.contains(*number)).for_each(|(_, it)| change(it));
 }

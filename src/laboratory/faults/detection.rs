@@ -68,7 +68,7 @@ impl Watch {
     }
 }
 
-/// None: the observer itself was dead, or it had held them for dead before.
+/// None: the observer itself was dead.
 fn observe(
     address: SocketAddr,
     lost: &[NodeId],
@@ -81,7 +81,12 @@ fn observe(
         let asked_at = Instant::now();
         let answer = http::get(address, "/v1/status", ANSWER_LIMIT);
         match answer.ok().and_then(|(_, page)| marks_as_down(&page, lost)) {
-            Some(true) if is_first => return None,
+            Some(true) if is_first => {
+                return Some(Detection {
+                    after: Some(Duration::ZERO),
+                    uncertainty: Duration::ZERO,
+                });
+            }
             Some(true) => {
                 let uncertainty = asked_at.elapsed() + (asked_at - alive_at);
                 let after = (alive_at - lost_at) + uncertainty / 2;

@@ -272,7 +272,8 @@ pub struct ClockTrouble {
     #[serde(default)]
     #[schemars(range(min = -86_400_000, max = 86_400_000))]
     pub ahead_ms: i64,
-    /// Wall clock and timers gain so many parts per million; negative: they lose them.
+    /// Wall clock and timers gain so many parts per million; negative: they lose them. That is a
+    /// bad oscillator: NTP slews no timers of a node.
     #[serde(default)]
     #[schemars(range(min = -500_000, max = 500_000))]
     pub drift_ppm: i32,

@@ -23,7 +23,7 @@ pub mod schedule;
 pub mod target;
 mod throttle;
 
-use self::conditions::{unheard, with_joined};
+use self::conditions::{is_silenced, unheard, with_joined};
 use self::detection::{Detection, POLL, SLOW_POLL, Watch};
 use self::kinds::Fault;
 use self::orders::Orders;
@@ -33,6 +33,7 @@ use crate::cluster::Cluster;
 use crate::cluster::changes::Moving;
 use crate::error::Error;
 use quorate_report::trial::{FaultWindow, Impact};
+use quorate_strategies::NodeId;
 use rustix::process::Signal;
 use std::time::{Duration, Instant};
 
@@ -211,10 +212,15 @@ impl<'a> Timeline<'a> {
     }
 
     fn watch(&mut self, fault: usize, from_s: f64, lost_at: Instant, cluster: &Cluster) {
-        let lost = unheard(&self.faults[fault], cluster.members().count() as u16);
+        let nodes = cluster.members().count() as u16;
+        let lost = unheard(&self.faults[fault], nodes);
+        let others = self.active.iter().filter(|it| it.0 != fault).map(|it| &self.faults[it.0]);
         let observers = cluster.observers().filter_map(|(id, address)| {
             let (_, lost) = lost.iter().find(|(observer, _)| *observer == id)?;
-            Some((address, lost.clone()))
+            let was_heard =
+                |peer: &NodeId| !is_silenced(others.clone(), nodes, peer.0 as u16, id.0 as u16);
+            let lost: Vec<NodeId> = lost.iter().copied().filter(was_heard).collect();
+            (!lost.is_empty()).then_some((address, lost))
         });
         let watch = Watch::start(lost_at, observers, self.poll);
         self.watches.push(Watched { fault, from_s, watch, is_over: false });
@@ -283,13 +289,14 @@ impl<'a> Timeline<'a> {
             let fault = &self.faults[fault];
             let noticed = watch.finish();
             let is_its = |it: &&mut FaultWindow| it.from_s == from_s && fault.has(it);
-            let mut counts = is_over || noticed.iter().any(|it| it.after.is_some());
+            let mut counts = is_over || noticed.iter().any(|it| it.after > Some(Duration::ZERO));
             if let Some(window) = faults.windows.iter_mut().find(is_its) {
                 let dead_s = window.to_s - from_s;
                 let longest = faults.noticed.iter().filter_map(|it| it.after).max();
                 counts |= !came_back && detection::had_time(dead_s, window.to_s)
                     || longest.is_some_and(|it| dead_s > 2.0 * it.as_secs_f64());
-                let after_s = noticed.iter().map(|one| Some(one.after?.as_secs_f64()));
+                let anew = noticed.iter().filter(|it| it.after != Some(Duration::ZERO));
+                let after_s = anew.map(|one| Some(one.after?.as_secs_f64()));
                 let noticed_s = typical(after_s.collect());
                 window.impact = Some(Impact { noticed_s, ..Impact::default() });
             }

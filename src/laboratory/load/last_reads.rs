@@ -20,7 +20,8 @@ use std::time::Duration;
 pub const SETTLE: Duration = Duration::from_secs(1);
 
 /// With sloppy quorums, the only copies of a write may lie on stand-ins, which are not read. So the
-/// cluster is left alone up to so many more times, until no node is behind.
+/// cluster is left alone up to so many more times, until no node is behind, and all is read again.
+/// Convergence is judged by the first reads, since other choices get no more time.
 pub const MOST_SETTLES: usize = 90;
 
 /// Asks a real node.
@@ -67,7 +68,7 @@ impl LastReads {
             keys: keys.collect(),
             cold,
             copies: planned.cell.n as u8,
-            level: Level::One,
+            level: Level::Own,
             replication: planned.cluster.replication.clone(),
             clock,
             began_ns,
@@ -115,7 +116,7 @@ impl Requests for LastReads {
             level: level_for(key, &self.replication, self.level),
             context: None,
             timeout_ms: None,
-            sloppy: None,
+            sloppy: Some(false),
         };
         (request, Route::Owner(owner))
     }

@@ -66,6 +66,8 @@ pub struct LoadResult {
     pub history: Kept,
     /// The reads of every copy after the load had ended, if they are judged.
     pub last_reads: Vec<Operation>,
+    /// The same at the usual time, if the last ones had to wait for stand-ins.
+    pub timely_reads: Vec<Operation>,
     /// The measured phase, in microseconds since the warm-up began.
     pub phase_us: Range<u64>,
     /// Every operation that was answered, if they were kept.
@@ -277,6 +279,7 @@ impl Recorder {
             saturated: open && (late || behind || paced.unsent > 0),
             history: Kept::default(),
             last_reads: Vec::new(),
+            timely_reads: Vec::new(),
             phase_us: self.warm_up_ns / 1_000..end_ns / 1_000,
             ended: self.ended.unwrap_or_default(),
             schedule: ScheduleLag { lag: paced.lag, unsent: paced.unsent },

@@ -17,7 +17,8 @@ use quorate_checks::{
 };
 use quorate_report::history::pack;
 use quorate_report::measure::{
-    LOST_WRITES, Measure, PROMISES, STALE_READ_AGE_MS, STALE_READ_VERSIONS, STALE_READS_SHARE,
+    DIVERGED_KEYS, LOST_WRITES, Measure, PROMISES, STALE_READ_AGE_MS, STALE_READ_VERSIONS,
+    STALE_READS_SHARE,
 };
 use quorate_report::trial::{Example, FaultWindow, Judged, Ledger, Violation, Visibility};
 use quorate_workloads::Kind;
@@ -56,16 +57,14 @@ pub fn judge(
     let last_reads = std::mem::take(&mut measured.last_reads);
     // Without them the end state is not known.
     let has_end = !last_reads.is_empty();
-    let mut operations = kept.operations;
+    let operations = kept.operations;
     // Loading, the warm-up and the last reads alone keep every promise.
     let mut of_phase = operations.iter().filter(|it| it.invoked_us >= measured.phase_us.start);
     let has_served = of_phase.any(|it| it.outcome == Outcome::Done);
     let work = work(&operations, planned.cell.mode.is_closed());
-    operations.extend(last_reads);
-    operations.extend(loaded(&operations, planned.records, planned.counts()));
-    // Fails only if an operation ends before it begins, which the load's own clock rules out.
-    let Ok(mut history) = History::new(operations) else { return Judgement::default() };
-    history.keeps_siblings |= planned.keeps_siblings();
+    let timely = Some(std::mem::take(&mut measured.timely_reads)).filter(|it| !it.is_empty());
+    let timely = timely.and_then(|reads| whole(planned, operations.clone(), reads));
+    let Some(history) = whole(planned, operations, last_reads) else { return Judgement::default() };
     let mut judgement = Judgement::default();
     let is_absent = |kind: &&str| {
         has_kind(&planned.workload, &planned.load, kind)
@@ -95,7 +94,7 @@ pub fn judge(
         judgement.visibility = compared.curve;
     }
     if planned.measure.contains(&MeasureKind::Promises) {
-        judgement.add_promises(&history, has_end, measured.phase_us.start);
+        judgement.add_promises(&history, timely.as_ref(), has_end, measured.phase_us.start);
         let chances =
             history.keys().map(|it| concurrent_updates(it, &measured.phase_us, &stale_us));
         judgement.judged.concurrent_updates = Some(chances.sum());
@@ -107,6 +106,19 @@ pub fn judge(
     judgement
 }
 
+/// None only if an operation ends before it begins, which the load's own clock rules out.
+fn whole(
+    planned: &Planned,
+    mut operations: Vec<Operation>,
+    end: Vec<Operation>,
+) -> Option<History> {
+    operations.extend(end);
+    operations.extend(loaded(&operations, planned.records, planned.counts()));
+    let mut history = History::new(operations).ok()?;
+    history.keeps_siblings |= planned.keeps_siblings();
+    Some(history)
+}
+
 /// How many operations could break a promise. A read-modify-write is one.
 fn work(operations: &[Operation], is_closed: bool) -> u64 {
     let whole =
@@ -115,15 +127,22 @@ fn work(operations: &[Operation], is_closed: bool) -> u64 {
 }
 
 impl Judgement {
-    fn add_promises(&mut self, history: &History, has_end: bool, began_us: u64) {
+    fn add_promises(
+        &mut self,
+        history: &History,
+        timely: Option<&History>,
+        has_end: bool,
+        began_us: u64,
+    ) {
         let since_began = |at_us: u64| format!("{:.3} ms", seconds(at_us, began_us) * 1e3);
         let names = Names { value: &|value| value.to_string(), time: &since_began };
         for (promise, quantity) in PROMISES {
             let Some(check) = CHECKS.iter().find(|check| check.name == *promise) else { continue };
-            if check.is_of_end && !has_end {
+            let timely = timely.filter(|_| *quantity == DIVERGED_KEYS);
+            if check.is_of_end && !has_end && timely.is_none() {
                 continue;
             }
-            let found = check.judge(history, &Settings::default());
+            let found = check.judge(timely.unwrap_or(history), &Settings::default());
             // A promise is kept only if it was put to the test, and all cases were decided.
             let may_hide = *quantity == LOST_WRITES && self.judged.hidden.is_some();
             if found.broken > 0 || (found.kept > 0 && found.undecided == 0 && !may_hide) {

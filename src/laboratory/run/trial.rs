@@ -19,6 +19,7 @@ use crate::run::measures::{GaugeSamples, Observed, measures};
 use crate::run::progress::Progress;
 use crate::run::reference::Reference;
 use crate::spec::{Arrivals, Fault, MeasureKind, Phases};
+use quorate_checks::Operation;
 use quorate_report::measure::{MOVING_TIME_S, Measure, UNENDED_MOVES};
 use quorate_report::trial::{Interval, MachineUse, Mode, ProcessUse, Trial};
 use quorate_strategies::NodeId;
@@ -97,6 +98,7 @@ impl TrialRunner<'_> {
             if self.interrupt.is_set() {
                 // A part of the copies tells nothing. A resumed run measures the trial again.
                 (seen.cut, measured.last_reads) = (true, Vec::new());
+                measured.timely_reads.clear();
             }
         }
         seen.delays.client_us = client_us(&measured, &seen.counters);
@@ -154,29 +156,47 @@ impl TrialRunner<'_> {
         if !self.settle(SETTLE)? {
             return Ok(());
         }
-        for _ in (0..MOST_SETTLES).filter(|_| planned.cluster.replication.sloppy) {
-            if self.cluster.observers().all(|(_, address)| has_handed_back(address)) {
-                break;
+        let is_settled = |it: &Self| it.cluster.observers().all(|(_, at)| has_handed_back(at));
+        if !planned.cluster.replication.sloppy || is_settled(self) {
+            measured.last_reads = self.last_reads(planned, measured, &clock);
+            return Ok(());
+        }
+        measured.timely_reads = self.last_reads(planned, measured, &clock);
+        for _ in 0..MOST_SETTLES {
+            if is_settled(self) {
+                measured.last_reads = self.last_reads(planned, measured, &clock);
+                return Ok(());
             } else if !self.settle(SETTLE)? {
                 return Ok(());
             }
         }
+        self.progress.say("stand-ins may still hold writes, so durability is not judged");
+        Ok(())
+    }
+
+    fn last_reads(
+        &self,
+        planned: &Planned,
+        measured: &LoadResult,
+        clock: &Clock,
+    ) -> Vec<Operation> {
+        let mut all = Vec::new();
         let own = match Connection::to_owners(self.cluster, planned) {
             Ok(own) => own,
             Err(error) => {
                 self.progress.say(&format!("no copy can be read: {error}"));
-                return Ok(());
+                return all;
             }
         };
         let store = own.as_ref().map_or(self.store, Connection::store);
-        for reads in LastReads::batches(measured, planned, &clock) {
+        for reads in LastReads::batches(measured, planned, clock) {
             let batch = Batch::begin(Arc::clone(store), reads);
-            if let Err(message) = batch.wait(&mut |_| !stop()) {
+            if let Err(message) = batch.wait(&mut |_| !self.interrupt.is_set()) {
                 self.progress.say(&format!("some copies cannot be read: {message}"));
             }
-            measured.last_reads.extend(batch.requests.take());
+            all.extend(batch.requests.take());
         }
-        Ok(())
+        all
     }
 
     fn measures(

@@ -35,8 +35,8 @@ pub struct DetectionMonitor {
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DetectionResults {
-    /// From a crash until one observer considered the node down for good. One that already did
-    /// has detected nothing.
+    /// From a crash until one observer considered the node down for good. For one that already
+    /// did it is 0: to leave those out would take the best samples from the quickest detector.
     pub detections_s: Vec<f64>,
     /// Of each crash that all observers have detected, until the last one did.
     pub by_all_s: Vec<f64>,
@@ -95,8 +95,8 @@ impl DetectionMonitor {
             let [dead_s, all_s] =
                 [self.crashed_us[victim], self.began_us].map(|us| seconds(now_us - us));
             let longest_s = self.results.detections_s.iter().copied().reduce(f64::max);
-            if self.results.detections_s.len() > before
-                || longest_s.is_some_and(|it| dead_s > 2.0 * it)
+            if self.results.detections_s[before..].iter().any(|it| *it > 0.0)
+                || longest_s.is_some_and(|it| it > 0.0 && dead_s > 2.0 * it)
                 || !self.came_back && crate::faults::detection::had_time(dead_s, all_s)
             {
                 self.results.undetected += undetected;
@@ -133,10 +133,10 @@ impl DetectionMonitor {
 
     fn considered_up(&mut self, now_us: u64, pair: Pair) {
         let index = self.index_of(pair);
-        self.down[index] = false;
+        let was_down = std::mem::take(&mut self.down[index]);
         self.results.heard_s.extend(self.unheard.remove(&pair).map(|us| seconds(now_us - us)));
         // A heartbeat arrived after the crash of its node.
-        if let Some(detected) = self.crashes.get_mut(&pair) {
+        if let Some(detected) = self.crashes.get_mut(&pair).filter(|_| was_down) {
             *detected = None;
         }
         if let Some(since_us) = self.mistaken.remove(&pair)
@@ -168,6 +168,11 @@ impl DetectionMonitor {
         self.crashed_us[victim] = now_us;
     }
 
+    /// These observers of these crashed peers give no sample.
+    pub fn leave_out(&mut self, is_out: impl Fn(u16, u16) -> bool) {
+        self.crashes.retain(|(observer, peer), _| !is_out(*observer as u16 + 1, *peer as u16 + 1));
+    }
+
     pub fn started(&mut self, now_us: u64, node: NodeId) {
         self.advance(now_us);
         let started = index(node);
@@ -188,7 +193,7 @@ impl DetectionMonitor {
         let before = results.detections_s.len();
         self.crashes.retain(|(_, peer), detected| {
             if *peer == victim {
-                results.detections_s.extend(detected.filter(|after_s| *after_s > 0.0));
+                results.detections_s.extend(*detected);
                 undetected += u64::from(detected.is_none());
             }
             *peer != victim
@@ -206,7 +211,7 @@ impl DetectionMonitor {
         let length_s = |(_, since_us): (Pair, u64)| seconds(self.now_us - since_us);
         self.results.cut_off_s.extend(self.mistaken.extract_if(.., ends).map(length_s));
         self.results.unheard_s.extend(self.unheard.extract_if(.., ends).map(length_s));
-        self.crashes.retain(|(observer, _), _| *observer != node);
+        self.crashes.retain(|(observer, _), detected| *observer != node || detected.is_some());
     }
 
     fn advance(&mut self, now_us: u64) {
@@ -277,7 +282,7 @@ mod tests {
         down(&mut monitor, 12, TWO, ONE);
         let results = monitor.end(20 * S);
         assert_eq!((results.mistakes, results.mistake_durations_s), (2, vec![2.0]));
-        assert_eq!((results.detections_s, results.undetected), (vec![3.0], 0));
+        assert_eq!((results.detections_s, results.undetected), (vec![3.0, 0.0], 0));
         assert_eq!(results.by_all_s, [3.0]);
     }
 
@@ -320,5 +325,15 @@ mod tests {
         up(&mut monitor, 5, TWO, ONE);
         let results = monitor.end(10 * S);
         assert_eq!((results.heard_s, results.unheard_s), (vec![1.0], vec![6.0]));
+    }
+
+    #[test]
+    fn a_detection_outlives_its_observer() {
+        let mut monitor = monitor();
+        monitor.crashed(2 * S, ONE);
+        down(&mut monitor, 3, THREE, ONE);
+        down(&mut monitor, 9, TWO, ONE);
+        monitor.crashed(10 * S, TWO);
+        assert_eq!(monitor.end(10 * S).by_all_s, [7.0]);
     }
 }

@@ -6,7 +6,7 @@ use super::harness::{Harness, Interrupted};
 use super::measures::{self, Observed};
 use super::pacer::Pacer;
 use crate::error::Error;
-use crate::faults::conditions::{conditions, unheard};
+use crate::faults::conditions::{conditions, is_silenced, unheard};
 use crate::faults::ranges::KeyRanges;
 use crate::faults::target::cast;
 use crate::faults::{impact, schedule, typical};
@@ -193,6 +193,14 @@ impl<'a> Bench<'a> {
                 Some(node) => {
                     let mut of = |id| perform(harness, &mut spread, fault, id, step.begins);
                     node.ids().for_each(&mut of);
+                    if step.begins && matches!(fault, Fault::Kill(_) | Fault::Stop(_)) {
+                        let active = active.iter().map(|place| &faults[*place]);
+                        let nodes = harness.world.ids().count() as u16;
+                        harness.detection.leave_out(|observer, peer| {
+                            node.contains(peer)
+                                && is_silenced(active.clone(), nodes, peer, observer)
+                        });
+                    }
                 }
                 None => spoil(harness, active.iter().map(|place| &faults[*place])),
             }
@@ -373,21 +381,35 @@ fn read_copies(
     }
     wait_ready(harness)?;
     harness.run_to(harness.world.now_us() + SETTLE.as_micros() as u64)?;
-    for _ in (0..MOST_SETTLES).filter(|_| planned.cluster.replication.sloppy) {
+    for round in 0..=MOST_SETTLES {
         let world = &harness.world;
         let members = world.ids().filter(|id| !world.has_removed(*id));
-        if members.filter_map(|id| world.node(id)).all(|node| node.has_handed_back()) {
+        let mut nodes = members.filter_map(|id| world.node(id));
+        if !planned.cluster.replication.sloppy || nodes.all(|node| node.has_handed_back()) {
+            measured.last_reads = last_reads(harness, planned, measured, &clock)?;
             break;
+        } else if round == 0 {
+            measured.timely_reads = last_reads(harness, planned, measured, &clock)?;
         }
         harness.run_to(harness.world.now_us() + SETTLE.as_micros() as u64)?;
     }
-    for reads in LastReads::batches(measured, planned, &clock) {
+    Ok(())
+}
+
+fn last_reads(
+    harness: &mut Harness,
+    planned: &Planned,
+    measured: &LoadResult,
+    clock: &Clock,
+) -> Result<Vec<quorate_checks::Operation>, Interrupted> {
+    let mut all = Vec::new();
+    for reads in LastReads::batches(measured, planned, clock) {
         let batch = Batch::begin(harness.client.store(), reads);
         // Copies that cannot be read leave their keys undecided.
         let _ = answer_all(harness, &batch)?;
-        measured.last_reads.extend(batch.requests.take());
+        all.extend(batch.requests.take());
     }
-    Ok(())
+    Ok(all)
 }
 
 /// Advances until all requests are answered, or one of them fails again and again.

@@ -5,6 +5,7 @@ use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
 use super::figure::{Figure, STALL_US};
 use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
+use super::unended::never_ended;
 use super::wanted::{Condition, Goal, Limit, Order, Relation, figures};
 use crate::group::distinct;
 use crate::measure::STALE_READS_SHARE;
@@ -60,10 +61,10 @@ pub(super) fn unfair(
 ) -> Option<Doubt> {
     let passing = &rows[..passing];
     if passing.is_empty() {
-        return all_fail(asked, table, limits, trials).or_else(|| never_ended(asked, table));
+        return all_fail(asked, table, limits, trials).or_else(|| never_ended(asked, table, None));
     }
     stalls(asked, table, limits, passing, trials)
-        .or_else(|| never_ended(asked, table))
+        .or_else(|| never_ended(asked, table, choice(table, &passing[0])))
         .or_else(|| slowed_down(asked, table, limits, passing))
         .or_else(|| still_down(asked, table, passing))
         .or_else(|| offered_less(asked, table, rows))
@@ -463,24 +464,6 @@ fn mostly_fails(asked: &Goal, table: &Table<'_>, rows: &[Row], trials: &[Trial])
         format!("No verdict: {even}{} failed {share} of its operations{with}.", first.judged.name);
     let is_open = asked.allowed_failures().is_none() && rewards_failures(asked, trials);
     is_open.then_some((sentence, SAY_HOW_MUCH))
-}
-
-/// The time that is compared is known of no choice.
-fn never_ended(asked: &Goal, table: &Table<'_>) -> Option<Doubt> {
-    let count =
-        |it: &Choice<'_>, of: &Figure| it.at.iter().flatten().find_map(|it| of.left_out(it));
-    let in_each = |of: &Figure| table.choices.iter().all(|it| count(it, of).is_some());
-    let is_open = |of: &&Figure| match of.is_rare() {
-        // A slower detector makes the same lasting mistake later, so it is younger at the end.
-        true => in_each(&Figure::Measure(crate::measure::MISTAKE_DURATION_S)),
-        false => **of == asked.figure && in_each(of),
-    };
-    let mut open = asked.figures().map(|it| it.1).filter(is_open);
-    let (figure, count) = open.find_map(|of| {
-        Some((of.title(), table.choices.iter().find_map(|it| count(it, of))?.title()))
-    })?;
-    let sentence = format!("No verdict: {figure} is unknown for each choice because of {count}.");
-    Some((sentence, "Let deaths last longer, other faults end, and the trial go on after them."))
 }
 
 /// Some choice does what was asked, but limits that nobody has asked for put every one out.

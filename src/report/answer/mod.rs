@@ -57,6 +57,7 @@ mod setup;
 mod simulated;
 #[cfg(test)]
 mod tests;
+mod unended;
 mod wanted;
 mod words;
 mod zero;

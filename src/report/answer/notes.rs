@@ -208,8 +208,17 @@ fn price(answer: &Answer, trials: &[Trial]) -> Option<String> {
     };
     let [best, next, ..] = &answer.choices[..] else { return None };
     let table = Table::of(trials, false);
-    let [best, next] = [best, Some(next).filter(|it| it.failures.is_empty())?]
-        .map(|judged| table.choices.iter().find(|it| it.name == judged.name));
+    let [best, next] = [best, next].map(|judged| {
+        table.choices.iter().find(|it| it.name == judged.name && judged.failures.is_empty())
+    });
+    let is_blind = best?
+        .at
+        .iter()
+        .flatten()
+        .any(|it| Figure::Measure(crate::measure::UNDETECTED_DEATHS).of(it) > Some(0.0));
+    if is_blind && !detections.iter().any(|it| it.words() == answer.figure) {
+        return Some("It left deaths undetected, though.".to_string());
+    }
     let (best, next) = best.zip(next)?;
     let times = |figure: Figure| {
         let median = |trials: &Vec<&Trial>| figure.middle(&table.values(&figure, trials));
@@ -217,13 +226,14 @@ fn price(answer: &Answer, trials: &[Trial]) -> Option<String> {
         let ratios = loads.filter_map(|(a, b)| Some(median(a)? / median(b)?));
         // Some against none is far more.
         let ratios: Vec<f64> = ratios.filter(|it| !it.is_nan()).map(|it| it.min(FAR)).collect();
-        Some((number::median(&ratios)?, figure.words()))
+        Some((ratios.into_iter().reduce(f64::max)?, figure.words()))
     };
     let (times, figure) =
         prices.into_iter().filter_map(times).max_by(|a, b| a.0.total_cmp(&b.0))?;
     let next = &next.name;
     let much = if times < FAR { format!("{times:.1} times") } else { "far above".to_string() };
-    (times >= least).then(|| format!("Its {figure} is {much} that of {next}, though; {why}."))
+    let at = if table.loads.len() > 1 { " at some load" } else { "" };
+    (times >= least).then(|| format!("Its {figure} is {much} that of {next}{at}, though; {why}."))
 }
 
 /// In a closed loop, a slow choice has less to do.

@@ -61,7 +61,14 @@ pub(super) fn diluted_outage(answer: &Answer, trials: &[Trial]) -> Option<String
     let all = choices.iter().flat_map(|choice| {
         let own = choice.at.iter().flatten();
         let impacts = own.flat_map(|it| &it.faults).filter_map(|it| it.impact.as_ref());
-        let shares = impacts.flat_map(|it| it.failed_shares.into_iter().zip(["reads", "writes"]));
+        let shares = impacts.flat_map(|it| match it.failed_shares {
+            // Older results do not tell the kinds apart.
+            [0.0, 0.0] => {
+                let all = it.during.lost + it.during.acknowledged;
+                vec![(it.during.lost as f64 / all.max(1) as f64, "operations")]
+            }
+            [reads, writes] => vec![(reads, "reads"), (writes, "writes")],
+        });
         shares.map(|(share, kind)| (share, kind, &choice.name))
     });
     let (most, kind, name) = all.max_by(|a, b| a.0.total_cmp(&b.0)).filter(|it| it.0 > 0.1)?;
