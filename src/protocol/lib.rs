@@ -153,8 +153,8 @@ pub struct Node {
     starts_on_disk: Option<Vec<u64>>,
     /// The time of the latest step.
     stepped_us: u64,
-    /// The wall clock minus the monotonic one, in that step.
-    wall_offset_us: i64,
+    /// What both clocks showed when they were last compared.
+    compared: Now,
     /// When the `Sweep` timer fires, if it is set.
     sweep_at_us: Option<u64>,
     /// Set after the process was suspended. The first number is the time until which old requests
@@ -219,7 +219,7 @@ impl Node {
             heard_incarnation: 0,
             starts_on_disk: Some(Vec::new()),
             stepped_us: now.mono_us,
-            wall_offset_us: now.wall_us.wrapping_sub(now.mono_us) as i64,
+            compared: now,
             sweep_at_us: None,
             suspended: None,
             may_be_old_us: 0,

@@ -29,7 +29,8 @@
 //!
 //! Clocks drift apart. So both bounds are relaxed by a millisecond each second, which is ten times
 //! what the quartz of a bad machine does. Under `lww`, the order of two writes through
-//! different nodes can be wrong if their clocks drift apart faster than that.
+//! different nodes can be wrong if their clocks drift apart faster than that, and for three
+//! seconds after a freeze.
 
 use quorate_api::{Header, LastHeard};
 use quorate_strategies::NodeId;
@@ -53,6 +54,10 @@ const PROMPT_US: u64 = 1_200_000;
 /// Batches that have waited somewhere come in a shorter time.
 const STEADY_US: u64 = 900_000;
 
+/// A short freeze of a peer looks like a slower link, and leaves the upper bound too low. So writes
+/// are ordered by the batches of the last two windows of this length.
+const WINDOW_US: u64 = 1_500_000;
+
 /// How many batch numbers are remembered.
 const OVERTAKEN: usize = 1024;
 
@@ -72,6 +77,8 @@ struct PeerClock {
     incarnation: u64,
     /// The upper bound of the offset: that of the fastest batch.
     most: Bound,
+    /// The same of the two latest windows alone.
+    recent: [Bound; 2],
     /// The lower bound of the offset.
     least: Option<Bound>,
     /// The same, but short freezes add up until they are noticed.
@@ -103,6 +110,10 @@ impl Bound {
     /// How far the clocks may have drifted apart since the bound was found.
     fn drift_us(self, now_us: u64) -> i64 {
         (now_us.saturating_sub(self.found_us) / DRIFT_ONE_IN) as i64
+    }
+
+    fn upper_us(self, now_us: u64) -> i64 {
+        self.offset_us + self.drift_us(now_us)
     }
 
     /// What is left of a lower bound by now.
@@ -157,6 +168,8 @@ pub(super) struct Sender {
     /// When the batch was sent, on this node's clock: at most by the time of the fastest batch too
     /// late.
     pub sent_us: u64,
+    /// It was not sent after this, even if the sender's clock stood still some seconds ago.
+    pub latest_us: u64,
     /// It was not sent before this.
     pub earliest_us: u64,
     /// This node's monotonic clock minus the sender's. None: the batch is from an earlier
@@ -168,7 +181,14 @@ impl Sender {
     /// This node itself. What it sends arrives at once.
     pub fn own() -> Self {
         let (sent_us, earliest_us) = (u64::MAX, u64::MAX);
-        Sender { newest: true, knows_us: true, sent_us, earliest_us, offset_us: Some(0) }
+        Sender {
+            newest: true,
+            knows_us: true,
+            sent_us,
+            latest_us: sent_us,
+            earliest_us,
+            offset_us: Some(0),
+        }
     }
 
     /// Converts a deadline of the sender to this node's clock. Returns 0 if nobody waits any more.
@@ -188,7 +208,14 @@ impl PeerClocks {
         let peer_clock = self.clocks.entry(header.from).or_insert_with(|| PeerClock::new(0, fresh));
         if header.incarnation < peer_clock.incarnation {
             let (sent_us, earliest_us) = (0, 0);
-            return Some(Sender { newest: false, knows_us, sent_us, earliest_us, offset_us: None });
+            return Some(Sender {
+                newest: false,
+                knows_us,
+                sent_us,
+                latest_us: 0,
+                earliest_us,
+                offset_us: None,
+            });
         }
         if header.incarnation > peer_clock.incarnation {
             *peer_clock = PeerClock::new(header.incarnation, fresh);
@@ -220,7 +247,9 @@ impl PeerClocks {
         let offset_us = (header.sequence >= peer_clock.woken_at).then_some(offset_us);
         let least_us = peer_clock.least_us(mono_us);
         let earliest_us = least_us.map_or(0, |us| header.sent_us.saturating_add_signed(us));
-        Some(Sender { newest, knows_us, sent_us, earliest_us, offset_us })
+        let latest_us =
+            sent_us.max(header.sent_us.saturating_add_signed(peer_clock.recent_us(fresh)));
+        Some(Sender { newest, knows_us, sent_us, latest_us, earliest_us, offset_us })
     }
 
     /// A batch that seems to have arrived before it was sent proves that this node's clock has
@@ -329,6 +358,7 @@ impl PeerClock {
         PeerClock {
             incarnation,
             most,
+            recent: [most; 2],
             least,
             floor: None,
             sent_us,
@@ -367,7 +397,18 @@ impl PeerClock {
 
     /// The upper bound of the offset.
     fn most_us(&self, mono_us: u64) -> i64 {
-        self.most.offset_us + self.most.drift_us(mono_us)
+        self.most.upper_us(mono_us)
+    }
+
+    /// Notes the upper bound that a batch gives, and returns the best recent one.
+    fn recent_us(&mut self, fresh: Bound) -> i64 {
+        let (now_us, window) = (fresh.found_us, |it: &Bound| it.found_us / WINDOW_US);
+        let best = &mut self.recent[window(&fresh) as usize % 2];
+        if window(best) != window(&fresh) || fresh.offset_us < best.upper_us(now_us) {
+            *best = fresh;
+        }
+        let recent = self.recent.iter().filter(|it| window(it) + 1 >= window(&fresh));
+        recent.fold(fresh.offset_us, |us, it| us.min(it.upper_us(now_us)))
     }
 
     /// Whether the peer's clock has stood still, because its machine was suspended. Then the lower

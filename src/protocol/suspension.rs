@@ -51,10 +51,11 @@ impl Node {
     /// A hypervisor can freeze a machine together with its monotonic clock. Then only other
     /// clocks show how old the open requests are, and whether their answers still count.
     pub(super) fn notice_freeze(&mut self, now: Now, out: &mut Vec<Effect>) {
-        let offset_us = now.wall_us.wrapping_sub(now.mono_us) as i64;
-        let jump_us =
-            offset_us.wrapping_sub(std::mem::replace(&mut self.wall_offset_us, offset_us));
-        if jump_us > FROZEN_US {
+        let before = std::mem::replace(&mut self.compared, now);
+        let passed_us = now.mono_us.wrapping_sub(before.mono_us) as i64;
+        let jump_us = (now.wall_us.wrapping_sub(before.wall_us) as i64).wrapping_sub(passed_us);
+        // NTP may slew the wall clock by a tenth.
+        if jump_us > FROZEN_US + passed_us / 10 {
             self.age(now, jump_us, out);
         }
         // Silence does not put a clock right.

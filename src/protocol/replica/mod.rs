@@ -248,7 +248,7 @@ impl Replica {
             ctx.counters.hints_dropped += 1;
             return refuse(ctx, from, id, Refused::Overloaded);
         }
-        let (sent_us, expires_us) = (sender.sent_us, sender.own_us(deadline_us));
+        let (sent_us, expires_us) = (sender.latest_us, sender.own_us(deadline_us));
         match job {
             Some(job) => self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, job }),
             None if syncs && !stand_in && ctx.keeps_copies => {
