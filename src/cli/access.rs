@@ -39,13 +39,14 @@ pub(super) struct KeyArgs {
     #[arg(value_parser = nonempty)]
     pub key: String,
     /// Replicas that must take part: one, two, quorum, all, or a number
+    /// (`own` reads the copy of `--node`)
     #[arg(long)]
     pub level: Option<Level>,
     /// Whether other nodes may count for owners that are down; if not given, as the cluster says
     #[arg(long, value_name = "BOOL")]
     pub sloppy: Option<bool>,
     /// Let this node coordinate instead of a replica of the key
-    #[arg(long, value_name = "ID", value_parser = node_id)]
+    #[arg(long, value_name = "ID", value_parser = node_id, required_if_eq("level", "own"))]
     pub node: Option<NodeId>,
     #[command(flatten)]
     pub access: ClusterArgs,
