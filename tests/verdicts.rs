@@ -1264,18 +1264,14 @@ cluster: {nodes: 4, replication: {remove_failed: true}, timing: {failed_after_ms
 }
 
 #[test]
-fn the_faults_and_not_the_detector_decide_which_deaths_are_timed() {
+fn silence_before_a_death_crowns_no_slow_detector() {
     let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 60}\nrepeats: 3
 matrix:
   strategies.detection: [heartbeat: {down_after_ms: 8000}, heartbeat: {down_after_ms: 11000}]
 answer: {lowest: detection_time_s}\nfaults:\n- kill: {node: 2, at_s: 1, restart_after_s: 15}
 - kill: {node: 1, at_s: 39}";
-    for cut in [
-        "- partition: {shape: node, node: 1, at_s: 30}",
-        "- link: {node: 1, loss: 0.999, at_s: 30}",
-    ] {
-        ends(0, "8000 has the lowest", &[setup, cut]);
-    }
+    ends(0, "8000 has the lowest", &[setup, "- partition: {shape: node, node: 1, at_s: 30}"]);
+    ends(3, "8000 held nodes for dead", &[setup, "- link: {node: 1, loss: 0.999, at_s: 30}"]);
 }
 
 #[test]
@@ -1314,4 +1310,17 @@ fn stand_ins_get_no_more_time_to_converge() {
 phases: {measure_s: 10}\nmatrix: {workload.proportions: [{insert: 0.9, read: 0.1}]}\nrepeats: 3
 cluster: {nodes: 6, replication: {sloppy: true}}\nfaults: [partition: {shape: halves, at_s: 1}]";
     ends(1, "diverged", &[setup]);
+}
+
+#[test]
+fn copies_of_linearizable_keys_are_not_said_to_converge() {
+    let setup = "measure: [promises]\nexpect: convergence
+matrix: {replication.linearizable: [[], [user]]}";
+    ends(2, "cannot be read one by one", &[OPEN, setup]);
+}
+
+#[test]
+fn of_loads_that_always_miss_the_worst_is_named() {
+    let setup = "expect: read.p50 < 1ms\nmatrix: {network.delay: [constant(40ms), constant(2ms)]}";
+    ends(1, "read p50 80", &[OPEN, setup]);
 }

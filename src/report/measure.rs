@@ -131,7 +131,9 @@ quantities! {
         "records sent to owners that had an older one or none";
     DETECTION_TIME_S: "detection_time_s", "s",
         "from the death of a node until another one marks it as down; a sample is one \
-         observer that no fault had cut off; 0 if it had done so before";
+         observer that had not done so before";
+    MISTAKEN_OBSERVERS: "mistaken_observers", "observers",
+        "observers that held a node for dead before it died, and so give no detection time";
     UNDETECTED_DEATHS: "undetected_deaths", "deaths",
         "deaths that were not noticed when the node was back, or the trial over; each counts \
          once for every observer (a last one that had no time to be noticed is left out); \
@@ -354,6 +356,7 @@ impl MeasureKind {
             DETECTION_TIME_S
             | DETECTED_BY_ALL_S
             | UNDETECTED_DEATHS
+            | MISTAKEN_OBSERVERS
             | MISTAKES_PER_PEER_HOUR
             | UNENDED_MISTAKES
             | LASTING_MISTAKES

@@ -2,7 +2,7 @@
 
 use super::kinds::{Fault, LinkTrouble, Partition, Shape};
 use super::target::Node;
-use quorate_faults::{Conditions, Link, LinkFault};
+use quorate_faults::{Conditions, Link, LinkFault, MessageKind};
 use quorate_strategies::NodeId;
 
 /// What is wrong around each node of a cluster while these faults are there. Node 1 comes first.
@@ -66,8 +66,11 @@ pub fn is_silenced<'a>(
 ) -> bool {
     active.any(|fault| match fault {
         Fault::Partition(partition) => is_cut(partition, nodes, from, to),
-        Fault::Link(it) => it.messages.is_none() && it.loss >= 1.0 && is_hit(it, from, to),
-        Fault::Pause(pause) => pause.node.contains(from),
+        Fault::Link(it) => {
+            matches!(it.messages, None | Some(MessageKind::Other))
+                && it.loss >= 1.0
+                && is_hit(it, from, to)
+        }
         _ => false,
     })
 }

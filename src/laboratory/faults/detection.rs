@@ -32,12 +32,19 @@ pub struct Detection {
     pub uncertainty: Duration,
 }
 
+impl Detection {
+    /// Whether the observer had held the node for dead before.
+    pub fn was_mistaken(&self) -> bool {
+        self.after == Some(Duration::ZERO)
+    }
+}
+
 /// Polls nodes that no longer hear some others, on a thread each, until all have marked one of
 /// those as down or the watch ends.
 #[derive(Debug)]
 pub struct Watch {
     ended: Arc<AtomicBool>,
-    observers: Vec<JoinHandle<Option<Detection>>>,
+    observers: Vec<JoinHandle<Result<Detection, Duration>>>,
 }
 
 impl Watch {
@@ -63,34 +70,37 @@ impl Watch {
 
     /// Waits for the threads. After [`Watch::end`] that takes one answer at most.
     pub fn finish(self) -> Vec<Detection> {
-        let join = |observer: JoinHandle<Option<Detection>>| observer.join().ok()?;
-        self.observers.into_iter().filter_map(join).collect()
+        let all: Vec<_> = self.observers.into_iter().filter_map(|it| it.join().ok()).collect();
+        let first = all.iter().flatten().filter_map(|it| it.after).filter(|it| !it.is_zero()).min();
+        // If another one was quicker, to leave one out that has died would flatter the detector.
+        let so_far = |after| {
+            (after > first?)
+                .then_some(Detection { after: Some(after), uncertainty: Duration::ZERO })
+        };
+        all.into_iter().filter_map(|it| it.map_or_else(so_far, Some)).collect()
     }
 }
 
-/// None: the observer itself was dead.
+/// Fails with the time after which the observer itself died.
 fn observe(
     address: SocketAddr,
     lost: &[NodeId],
     lost_at: Instant,
     ended: &AtomicBool,
     poll: Duration,
-) -> Option<Detection> {
+) -> Result<Detection, Duration> {
     let (mut alive_at, mut is_first, mut is_paused) = (lost_at, true, false);
     while !ended.load(Ordering::Relaxed) {
         let asked_at = Instant::now();
         let answer = http::get(address, "/v1/status", ANSWER_LIMIT);
         match answer.ok().and_then(|(_, page)| marks_as_down(&page, lost)) {
             Some(true) if is_first => {
-                return Some(Detection {
-                    after: Some(Duration::ZERO),
-                    uncertainty: Duration::ZERO,
-                });
+                return Ok(Detection { after: Some(Duration::ZERO), uncertainty: Duration::ZERO });
             }
             Some(true) => {
                 let uncertainty = asked_at.elapsed() + (asked_at - alive_at);
                 let after = (alive_at - lost_at) + uncertainty / 2;
-                return Some(Detection { after: Some(after), uncertainty });
+                return Ok(Detection { after: Some(after), uncertainty });
             }
             Some(false) => alive_at = asked_at,
             None => {}
@@ -100,6 +110,7 @@ fn observe(
     }
     (is_paused || alive_at.elapsed() < ANSWER_LIMIT)
         .then_some(Detection { after: None, uncertainty: Duration::ZERO })
+        .ok_or(alive_at - lost_at)
 }
 
 /// Whether a status page says that one of these members is down. None if it lists no members.

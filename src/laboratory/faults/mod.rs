@@ -294,8 +294,8 @@ impl<'a> Timeline<'a> {
                 let dead_s = window.to_s - from_s;
                 let longest = faults.noticed.iter().filter_map(|it| it.after).max();
                 counts |= !came_back && detection::had_time(dead_s, window.to_s)
-                    || longest.is_some_and(|it| dead_s > 2.0 * it.as_secs_f64());
-                let anew = noticed.iter().filter(|it| it.after != Some(Duration::ZERO));
+                    || longest.is_some_and(|it| !it.is_zero() && dead_s > 2.0 * it.as_secs_f64());
+                let anew = noticed.iter().filter(|it| !it.was_mistaken());
                 let after_s = anew.map(|one| Some(one.after?.as_secs_f64()));
                 let noticed_s = typical(after_s.collect());
                 window.impact = Some(Impact { noticed_s, ..Impact::default() });

@@ -55,16 +55,19 @@ pub fn judge(
 ) -> Judgement {
     let kept = std::mem::take(&mut measured.history);
     let last_reads = std::mem::take(&mut measured.last_reads);
-    // Without them the end state is not known.
-    let has_end = !last_reads.is_empty();
     let operations = kept.operations;
     // Loading, the warm-up and the last reads alone keep every promise.
     let mut of_phase = operations.iter().filter(|it| it.invoked_us >= measured.phase_us.start);
     let has_served = of_phase.any(|it| it.outcome == Outcome::Done);
     let work = work(&operations, planned.cell.mode.is_closed());
     let timely = Some(std::mem::take(&mut measured.timely_reads)).filter(|it| !it.is_empty());
-    let timely = timely.and_then(|reads| whole(planned, operations.clone(), reads));
-    let Some(history) = whole(planned, operations, last_reads) else { return Judgement::default() };
+    let mut timely = timely.and_then(|reads| whole(planned, operations.clone(), reads));
+    // The later reads are only for writes that seemed lost.
+    let complete = timely.take_if(|it| !may_have_lost(it));
+    let has_end = complete.is_some() || !last_reads.is_empty();
+    let Some(history) = complete.or_else(|| whole(planned, operations, last_reads)) else {
+        return Judgement::default();
+    };
     let mut judgement = Judgement::default();
     let is_absent = |kind: &&str| {
         has_kind(&planned.workload, &planned.load, kind)
@@ -95,6 +98,11 @@ pub fn judge(
     }
     if planned.measure.contains(&MeasureKind::Promises) {
         judgement.add_promises(&history, timely.as_ref(), has_end, measured.phase_us.start);
+        // Reads by Paxos agree, whatever each copy holds.
+        let sees_copies = planned.cluster.replication.linearizable.is_empty();
+        judgement
+            .measures
+            .retain(|it| sees_copies || it.name != DIVERGED_KEYS.name || it.value > 0.0);
         let chances =
             history.keys().map(|it| concurrent_updates(it, &measured.phase_us, &stale_us));
         judgement.judged.concurrent_updates = Some(chances.sum());
@@ -104,6 +112,11 @@ pub fn judge(
         judgement.judged.history = pack(history.operations()).unwrap_or_default();
     }
     judgement
+}
+
+fn may_have_lost(history: &History) -> bool {
+    let writes = ledger(history).writes;
+    [Fate::Lost, Fate::Undecided].iter().any(|fate| writes.get(fate) > Some(&0))
 }
 
 /// None only if an operation ends before it begins, which the load's own clock rules out.

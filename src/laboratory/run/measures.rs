@@ -5,9 +5,9 @@ use crate::matrix::Planned;
 use crate::run::closed_form;
 use crate::spec::MeasureKind;
 use quorate_report::measure::{
-    BYTES_PER_OPERATION, DETECTION_TIME_S, FALSE_POSITIVE_SHARE, MESSAGES_PER_OPERATION, Measure,
-    REQUEST_MESSAGES_PER_OPERATION, SPACE_AMPLIFICATION, UNDETECTED_DEATHS, WRITE_AMPLIFICATION,
-    WRITE_STALLS_MS,
+    BYTES_PER_OPERATION, DETECTION_TIME_S, FALSE_POSITIVE_SHARE, MESSAGES_PER_OPERATION,
+    MISTAKEN_OBSERVERS, Measure, REQUEST_MESSAGES_PER_OPERATION, SPACE_AMPLIFICATION,
+    UNDETECTED_DEATHS, WRITE_AMPLIFICATION, WRITE_STALLS_MS,
 };
 use quorate_report::measure::{COMPARISON_BYTES, DIFFERING_KEYS, REPAIRED_RECORDS};
 use std::collections::BTreeMap;
@@ -74,10 +74,14 @@ pub fn measures(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
         match one {
             MeasureKind::Messages => all.extend(messages(seen)),
             MeasureKind::Detection => {
-                all.extend(detection(planned, seen.noticed));
+                let (mistaken, noticed): (Vec<_>, Vec<_>) =
+                    seen.noticed.iter().partition(|it| it.was_mistaken());
+                all.extend(detection(planned, &noticed));
                 let missed = seen.noticed.iter().filter(|it| it.after.is_none()).count();
-                let missed = UNDETECTED_DEATHS.of(missed as f64, seen.noticed.len() as u64);
-                all.extend(Some(missed).filter(|it| it.samples > 0));
+                let missed = UNDETECTED_DEATHS.of(missed as f64, noticed.len() as u64);
+                let mistaken =
+                    MISTAKEN_OBSERVERS.of(mistaken.len() as f64, seen.noticed.len() as u64);
+                all.extend([missed, mistaken].into_iter().filter(|it| it.samples > 0));
             }
             MeasureKind::Storage => all.extend(storage(planned, seen)),
             MeasureKind::Repair => all.extend(repair(seen)),
@@ -277,6 +281,9 @@ mod tests {
         assert_eq!(found[0].expected.as_ref().unwrap().value, 2.5);
         assert!(found[0].about.contains("6 ms") && found[1].value == 1.0);
         let none = Observed { noticed: &all[1..2], ..observed(&counters) };
-        assert_eq!(measures(&spec, &none), [UNDETECTED_DEATHS.of(1.0, 1)]);
+        assert_eq!(
+            measures(&spec, &none),
+            [UNDETECTED_DEATHS.of(1.0, 1), MISTAKEN_OBSERVERS.of(0.0, 1)]
+        );
     }
 }

@@ -170,7 +170,7 @@ impl TrialRunner<'_> {
                 return Ok(());
             }
         }
-        self.progress.say("stand-ins may still hold writes, so durability is not judged");
+        self.progress.say("stand-ins may still hold writes, so none is called lost");
         Ok(())
     }
 

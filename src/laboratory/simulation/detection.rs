@@ -35,9 +35,11 @@ pub struct DetectionMonitor {
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DetectionResults {
-    /// From a crash until one observer considered the node down for good. For one that already
-    /// did it is 0: to leave those out would take the best samples from the quickest detector.
+    /// From a crash until one observer considered the node down for good. One that already did
+    /// has detected nothing.
     pub detections_s: Vec<f64>,
+    /// How many already did.
+    pub mistaken_observers: u64,
     /// Of each crash that all observers have detected, until the last one did.
     pub by_all_s: Vec<f64>,
     /// Observers that did not detect a crash before the node was back.
@@ -95,8 +97,8 @@ impl DetectionMonitor {
             let [dead_s, all_s] =
                 [self.crashed_us[victim], self.began_us].map(|us| seconds(now_us - us));
             let longest_s = self.results.detections_s.iter().copied().reduce(f64::max);
-            if self.results.detections_s[before..].iter().any(|it| *it > 0.0)
-                || longest_s.is_some_and(|it| it > 0.0 && dead_s > 2.0 * it)
+            if self.results.detections_s.len() > before
+                || longest_s.is_some_and(|it| dead_s > 2.0 * it)
                 || !self.came_back && crate::faults::detection::had_time(dead_s, all_s)
             {
                 self.results.undetected += undetected;
@@ -193,7 +195,8 @@ impl DetectionMonitor {
         let before = results.detections_s.len();
         self.crashes.retain(|(_, peer), detected| {
             if *peer == victim {
-                results.detections_s.extend(*detected);
+                results.detections_s.extend(detected.filter(|after_s| *after_s > 0.0));
+                results.mistaken_observers += u64::from(*detected == Some(0.0));
                 undetected += u64::from(detected.is_none());
             }
             *peer != victim
@@ -211,7 +214,13 @@ impl DetectionMonitor {
         let length_s = |(_, since_us): (Pair, u64)| seconds(self.now_us - since_us);
         self.results.cut_off_s.extend(self.mistaken.extract_if(.., ends).map(length_s));
         self.results.unheard_s.extend(self.unheard.extract_if(.., ends).map(length_s));
-        self.crashes.retain(|(observer, _), detected| *observer != node || detected.is_some());
+        let is_open = |pair: &Pair, it: &mut Option<f64>| pair.0 == node && it.is_none();
+        for (pair, _) in Vec::from_iter(self.crashes.extract_if(.., is_open)) {
+            // If another one was quicker, to leave this one out would flatter the detector.
+            if self.crashes.iter().any(|(other, it)| other.1 == pair.1 && *it > Some(0.0)) {
+                self.crashes.insert(pair, Some(seconds(self.now_us - self.crashed_us[pair.1])));
+            }
+        }
     }
 
     fn advance(&mut self, now_us: u64) {
@@ -282,7 +291,8 @@ mod tests {
         down(&mut monitor, 12, TWO, ONE);
         let results = monitor.end(20 * S);
         assert_eq!((results.mistakes, results.mistake_durations_s), (2, vec![2.0]));
-        assert_eq!((results.detections_s, results.undetected), (vec![3.0, 0.0], 0));
+        assert_eq!((results.detections_s, results.undetected), (vec![3.0], 0));
+        assert_eq!(results.mistaken_observers, 1);
         assert_eq!(results.by_all_s, [3.0]);
     }
 
@@ -335,5 +345,14 @@ mod tests {
         down(&mut monitor, 9, TWO, ONE);
         monitor.crashed(10 * S, TWO);
         assert_eq!(monitor.end(10 * S).by_all_s, [7.0]);
+    }
+
+    #[test]
+    fn a_late_observer_that_dies_counts_with_its_time_so_far() {
+        let mut monitor = monitor();
+        monitor.crashed(2 * S, ONE);
+        down(&mut monitor, 3, THREE, ONE);
+        monitor.crashed(10 * S, TWO);
+        assert_eq!(monitor.end(10 * S).detections_s, [8.0, 1.0]);
     }
 }

@@ -10,7 +10,7 @@ use crate::run::closed_form;
 use crate::spec::MeasureKind;
 use quorate_report::measure::{
     BYTES_PER_NODE_S, BYTES_PER_OPERATION, DETECTED_BY_ALL_S, DETECTION_TIME_S, LASTING_MISTAKES,
-    MEMBERSHIP_MESSAGES_PER_NODE_S, MESSAGES_PER_OPERATION, MISTAKE_DURATION_S,
+    MEMBERSHIP_MESSAGES_PER_NODE_S, MESSAGES_PER_OPERATION, MISTAKE_DURATION_S, MISTAKEN_OBSERVERS,
     MISTAKES_PER_PEER_HOUR, Measure, REQUEST_MESSAGES_PER_OPERATION, ROUNDS_TO_INFORM_ALL,
     UNDETECTED_DEATHS, UNENDED_MISTAKES, UNHEARD_ANNOUNCEMENTS,
 };
@@ -98,6 +98,10 @@ fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
     if all > 0 {
         measures.push(UNDETECTED_DEATHS.of(results.undetected as f64, all));
     }
+    let mistaken = results.mistaken_observers;
+    measures.extend(
+        (all + mistaken > 0).then(|| MISTAKEN_OBSERVERS.of(mistaken as f64, all + mistaken)),
+    );
     measures.extend(DETECTED_BY_ALL_S.mean(&results.by_all_s));
     let heartbeat_s = planned.cluster.timing.heartbeat_interval_ms as f64 / 1e3;
     // To take a restarted node back so late is a mistake, too.

@@ -7,8 +7,8 @@ use crate::parse::Source;
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, RouteSpec, Spec};
 use quorate_report::answer::{Condition, Figure, figures, same_choice, share_a_load};
 use quorate_report::measure::{
-    DETECTED_BY_ALL_S, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR, MOVING_TIME_S,
-    NOT_FOUND_SHARE, SESSIONS, STALE_READS_SHARE, UNENDED_MOVES,
+    DETECTED_BY_ALL_S, DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
+    MOVING_TIME_S, NOT_FOUND_SHARE, Quantity, SESSIONS, STALE_READS_SHARE, UNENDED_MOVES,
 };
 use quorate_report::trial::{Mode, Target};
 use quorate_workloads::shape::Part;
@@ -289,6 +289,11 @@ fn is_measured(
             "a single client loses no update to another one; allowed: `outstanding` of 2 or more"
                 .into()
         }
+        Figure::Measure(DIVERGED_KEYS) if !spec.cluster.replication.linearizable.is_empty() => {
+            "the copies of a linearizable key cannot be read one by one; allowed: without \
+             `replication.linearizable`"
+                .into()
+        }
         Figure::Rate | Figure::Failed if spec.load.mode == LoadMode::Idle => {
             "there is no load; allowed: figures of what is measured besides".to_string()
         }
@@ -296,7 +301,8 @@ fn is_measured(
             "simulated nodes cost no processor time and no memory; allowed: other figures".into()
         }
         Figure::Measure(it)
-            if (it.name.contains("mistake") || *it == DETECTED_BY_ALL_S)
+            if (it.name.contains("mistake") && it.unit != "observers"
+                || *it == DETECTED_BY_ALL_S)
                 && spec.backend != Backend::Simulation =>
         {
             format!("processes do not measure `{}`; allowed: `backend: simulation`", it.name)
@@ -310,21 +316,27 @@ fn is_measured(
              `faults`"
                 .to_string()
         }
-        Figure::Measure(quantity) => {
-            let kind = MeasureKind::of(quantity);
-            let tells = |it: &MeasureKind| {
-                *it == kind || (kind == MeasureKind::Staleness && it.judges_reads())
-            };
-            if spec.measure.iter().any(tells) {
-                return Ok(());
-            }
-            let kind = serde_json::to_value(kind).unwrap_or_default();
-            let kind = kind.as_str().unwrap_or_default();
-            format!("`{}` is not measured; allowed: with `measure: [{kind}]`", quantity.name)
-        }
+        Figure::Measure(quantity) => return is_asked_for(source, spec, field, quantity),
         _ => return Ok(()),
     };
     Err(source.error(field, missing))
+}
+
+fn is_asked_for(
+    source: &Source,
+    spec: &Spec,
+    field: &str,
+    quantity: &Quantity,
+) -> Result<(), SpecError> {
+    let kind = MeasureKind::of(quantity);
+    let tells =
+        |it: &MeasureKind| *it == kind || (kind == MeasureKind::Staleness && it.judges_reads());
+    if spec.measure.iter().any(tells) {
+        return Ok(());
+    }
+    let kind = serde_json::to_value(kind).unwrap_or_default();
+    let (name, kind) = (quantity.name, kind.as_str().unwrap_or_default());
+    Err(source.error(field, format!("`{name}` is not measured; allowed: with `measure: [{kind}]`")))
 }
 
 pub fn has_kind(workload: &Workload, load: &Load, kind: &str) -> bool {

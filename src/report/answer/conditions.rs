@@ -242,11 +242,14 @@ pub(super) fn failures_at(
 }
 
 /// A condition is said once: at the load where the largest share of the trials missed it, of equals
-/// at the last.
+/// where it was missed by most.
 pub(super) fn worst_of_each(failures: Vec<(usize, Failure)>) -> Vec<Failure> {
     let mut worst: BTreeMap<usize, Failure> = BTreeMap::new();
     for (place, failure) in failures {
-        let is_milder = |it: &Failure| it.missed * failure.trials <= failure.missed * it.trials;
+        let is_milder = |it: &Failure| {
+            (it.missed * failure.trials, it.distance)
+                <= (failure.missed * it.trials, failure.distance)
+        };
         if worst.get(&place).is_none_or(is_milder) {
             worst.insert(place, failure);
         }

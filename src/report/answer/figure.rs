@@ -297,7 +297,7 @@ impl Figure {
     /// If it is a mean of times that lacks the longest ones: the count of those.
     pub fn left_out(&self, trial: &Trial) -> Option<Figure> {
         let (mean, count) = LEFT_OUT.iter().find(|(mean, _)| *self == Figure::Measure(*mean))?;
-        // Who holds everybody for dead detects a death in no time.
+        // In older results, who holds everybody for dead detects a death in no time.
         let is_zero = !self.is_rare()
             && trial.measures.iter().any(|it| it.name == mean.name && it.value == 0.0);
         let counts = [*count].into_iter().chain(is_zero.then_some(UNENDED_MISTAKES));

@@ -223,16 +223,16 @@ fn price(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let times = |figure: Figure| {
         let median = |trials: &Vec<&Trial>| figure.middle(&table.values(&figure, trials));
         let loads = best.at.iter().zip(&next.at);
-        let ratios = loads.filter_map(|(a, b)| Some(median(a)? / median(b)?));
+        let both = loads.filter_map(|(a, b)| median(a).zip(median(b)));
+        let (own, other) = both.fold((0.0, 0.0), |sum, it| (sum.0 + it.0, sum.1 + it.1));
         // Some against none is far more.
-        let ratios: Vec<f64> = ratios.filter(|it| !it.is_nan()).map(|it| it.min(FAR)).collect();
-        Some((ratios.into_iter().reduce(f64::max)?, figure.words()))
+        (own > 0.0).then(|| (f64::min(own / other, FAR), figure.words()))
     };
     let (times, figure) =
         prices.into_iter().filter_map(times).max_by(|a, b| a.0.total_cmp(&b.0))?;
     let next = &next.name;
     let much = if times < FAR { format!("{times:.1} times") } else { "far above".to_string() };
-    let at = if table.loads.len() > 1 { " at some load" } else { "" };
+    let at = if table.loads.len() > 1 { " in the mean of all loads" } else { "" };
     (times >= least).then(|| format!("Its {figure} is {much} that of {next}{at}, though; {why}."))
 }
 
