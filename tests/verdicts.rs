@@ -1272,6 +1272,9 @@ answer: {lowest: detection_time_s}\nfaults:\n- kill: {node: 2, at_s: 1, restart_
 - kill: {node: 1, at_s: 39}";
     ends(0, "8000 has the lowest", &[setup, "- partition: {shape: node, node: 1, at_s: 30}"]);
     ends(3, "8000 held nodes for dead", &[setup, "- link: {node: 1, loss: 0.999, at_s: 30}"]);
+    let limited =
+        setup.replace("detection_time_s}", "detection_time_s, where: detection_time_s < 7}");
+    ends(3, "8000 held nodes for dead", &[&limited, "- link: {node: 1, loss: 0.999, at_s: 30}"]);
 }
 
 #[test]
@@ -1323,4 +1326,12 @@ matrix: {replication.linearizable: [[], [user]]}";
 fn of_loads_that_always_miss_the_worst_is_named() {
     let setup = "expect: read.p50 < 1ms\nmatrix: {network.delay: [constant(40ms), constant(2ms)]}";
     ends(1, "read p50 80", &[OPEN, setup]);
+}
+
+#[test]
+fn a_short_death_refutes_no_long_limit_on_its_detection() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 60}\nrepeats: 3
+matrix: {strategies.detection: [heartbeat, phi_accrual]}\nfaults: [kill: {node: 1, at_s: 50}]
+network: {loss: 0.1}\nanswer: {lowest: mistakes_per_peer_hour, where: detection_time_s < 30}";
+    ends(3, "no death lasted as long as phi_accrual", &[setup]);
 }

@@ -40,7 +40,7 @@ pub(super) struct KeyArgs {
     pub key: String,
     /// Replicas that must take part: one, two, quorum, all, or a number
     /// (`own` reads the copy of `--node`)
-    #[arg(long)]
+    #[arg(long, ignore_case = true)]
     pub level: Option<Level>,
     /// Whether other nodes may count for owners that are down; if not given, as the cluster says
     #[arg(long, value_name = "BOOL")]

@@ -173,3 +173,8 @@ pub enum ContextUse {
     /// keys. Deletes take none, and remove what their coordinator reads.
     LastSeen,
 }
+
+/// Whether some keys that begin so may be linearizable.
+pub fn has_linearizable(replication: &quorate_config::Replication, keys: &str) -> bool {
+    replication.linearizable.iter().any(|it| keys.starts_with(it) || it.starts_with(keys))
+}

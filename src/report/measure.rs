@@ -135,8 +135,9 @@ quantities! {
     MISTAKEN_OBSERVERS: "mistaken_observers", "observers",
         "observers that held a node for dead before it died, and so give no detection time";
     UNDETECTED_DEATHS: "undetected_deaths", "deaths",
-        "deaths that were not noticed when the node was back, or the trial over; each counts \
-         once for every observer (a last one that had no time to be noticed is left out); \
+        "deaths that were not noticed when the node was back, the observer dead, or the trial \
+         over; each counts once \
+         for every observer (a last one that had no time to be noticed is left out); \
          the detection time lacks them, so it is too low and decides nothing";
     DETECTED_BY_ALL_S: "detected_by_all_s", "s",
         "from the death of a node until every other one has marked it as down";

@@ -4,6 +4,7 @@
 use crate::cluster::http;
 use quorate_strategies::NodeId;
 use serde_json::Value;
+use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -14,6 +15,8 @@ use std::time::{Duration, Instant};
 pub const POLL: Duration = Duration::from_millis(5);
 /// The same where it is only told beside what clients saw, and must cost next to nothing.
 pub const SLOW_POLL: Duration = Duration::from_millis(50);
+/// Nodes that die within this time do not observe each other's deaths.
+pub const TOGETHER: Duration = Duration::from_millis(50);
 /// A node that does not answer for so long is asked again.
 const ANSWER_LIMIT: Duration = Duration::from_millis(500);
 
@@ -44,7 +47,7 @@ impl Detection {
 #[derive(Debug)]
 pub struct Watch {
     ended: Arc<AtomicBool>,
-    observers: Vec<JoinHandle<Result<Detection, Duration>>>,
+    observers: Vec<JoinHandle<Option<Detection>>>,
 }
 
 impl Watch {
@@ -70,47 +73,46 @@ impl Watch {
 
     /// Waits for the threads. After [`Watch::end`] that takes one answer at most.
     pub fn finish(self) -> Vec<Detection> {
-        let all: Vec<_> = self.observers.into_iter().filter_map(|it| it.join().ok()).collect();
-        let first = all.iter().flatten().filter_map(|it| it.after).filter(|it| !it.is_zero()).min();
-        // If another one was quicker, to leave one out that has died would flatter the detector.
-        let so_far = |after| {
-            (after > first?)
-                .then_some(Detection { after: Some(after), uncertainty: Duration::ZERO })
-        };
-        all.into_iter().filter_map(|it| it.map_or_else(so_far, Some)).collect()
+        let join = |observer: JoinHandle<Option<Detection>>| observer.join().ok()?;
+        self.observers.into_iter().filter_map(join).collect()
     }
 }
 
-/// Fails with the time after which the observer itself died.
+/// None: the observer died together with them.
 fn observe(
     address: SocketAddr,
     lost: &[NodeId],
     lost_at: Instant,
     ended: &AtomicBool,
     poll: Duration,
-) -> Result<Detection, Duration> {
-    let (mut alive_at, mut is_first, mut is_paused) = (lost_at, true, false);
+) -> Option<Detection> {
+    let (mut alive_at, mut is_first) = (lost_at, true);
+    let missed = Detection { after: None, uncertainty: Duration::ZERO };
     while !ended.load(Ordering::Relaxed) {
         let asked_at = Instant::now();
         let answer = http::get(address, "/v1/status", ANSWER_LIMIT);
+        if answer.as_ref().is_err_and(|it| it.kind() == ErrorKind::ConnectionRefused) {
+            return (!is_first && asked_at - lost_at >= TOGETHER + poll).then_some(missed);
+        }
         match answer.ok().and_then(|(_, page)| marks_as_down(&page, lost)) {
             Some(true) if is_first => {
-                return Ok(Detection { after: Some(Duration::ZERO), uncertainty: Duration::ZERO });
+                return Some(Detection {
+                    after: Some(Duration::ZERO),
+                    uncertainty: Duration::ZERO,
+                });
             }
             Some(true) => {
                 let uncertainty = asked_at.elapsed() + (asked_at - alive_at);
                 let after = (alive_at - lost_at) + uncertainty / 2;
-                return Ok(Detection { after: Some(after), uncertainty });
+                return Some(Detection { after: Some(after), uncertainty });
             }
             Some(false) => alive_at = asked_at,
             None => {}
         }
-        (is_first, is_paused) = (false, asked_at.elapsed() >= ANSWER_LIMIT);
+        is_first = false;
         std::thread::sleep(poll.saturating_sub(asked_at.elapsed()));
     }
-    (is_paused || alive_at.elapsed() < ANSWER_LIMIT)
-        .then_some(Detection { after: None, uncertainty: Duration::ZERO })
-        .ok_or(alive_at - lost_at)
+    Some(missed)
 }
 
 /// Whether a status page says that one of these members is down. None if it lists no members.

@@ -289,10 +289,10 @@ impl<'a> Timeline<'a> {
             let fault = &self.faults[fault];
             let noticed = watch.finish();
             let is_its = |it: &&mut FaultWindow| it.from_s == from_s && fault.has(it);
-            let mut counts = is_over || noticed.iter().any(|it| it.after > Some(Duration::ZERO));
+            let mut counts = is_over || noticed.iter().all(|it| it.after.is_some());
             if let Some(window) = faults.windows.iter_mut().find(is_its) {
                 let dead_s = window.to_s - from_s;
-                let longest = faults.noticed.iter().filter_map(|it| it.after).max();
+                let longest = faults.noticed.iter().chain(&noticed).filter_map(|it| it.after).max();
                 counts |= !came_back && detection::had_time(dead_s, window.to_s)
                     || longest.is_some_and(|it| !it.is_zero() && dead_s > 2.0 * it.as_secs_f64());
                 let anew = noticed.iter().filter(|it| !it.was_mistaken());

@@ -6,6 +6,7 @@ mod hidden;
 use crate::load::LoadResult;
 use crate::load::history::loaded;
 use crate::matrix::Planned;
+use crate::offer::has_linearizable;
 use crate::prediction::{self, Delays};
 use crate::spec::MeasureKind;
 use crate::validate::has_kind;
@@ -62,12 +63,11 @@ pub fn judge(
     let work = work(&operations, planned.cell.mode.is_closed());
     let timely = Some(std::mem::take(&mut measured.timely_reads)).filter(|it| !it.is_empty());
     let mut timely = timely.and_then(|reads| whole(planned, operations.clone(), reads));
-    // The later reads are only for writes that seemed lost.
-    let complete = timely.take_if(|it| !may_have_lost(it));
-    let has_end = complete.is_some() || !last_reads.is_empty();
-    let Some(history) = complete.or_else(|| whole(planned, operations, last_reads)) else {
-        return Judgement::default();
-    };
+    let has_last = !last_reads.is_empty();
+    let Some(last) = whole(planned, operations, last_reads) else { return Judgement::default() };
+    // Where no write seems lost, one history shows all.
+    let complete = timely.take_if(|it| !(may_have_lost(it) || has_last && may_have_lost(&last)));
+    let (has_end, history) = (has_last || complete.is_some(), complete.unwrap_or(last));
     let mut judgement = Judgement::default();
     let is_absent = |kind: &&str| {
         has_kind(&planned.workload, &planned.load, kind)
@@ -99,10 +99,9 @@ pub fn judge(
     if planned.measure.contains(&MeasureKind::Promises) {
         judgement.add_promises(&history, timely.as_ref(), has_end, measured.phase_us.start);
         // Reads by Paxos agree, whatever each copy holds.
-        let sees_copies = planned.cluster.replication.linearizable.is_empty();
-        judgement
-            .measures
-            .retain(|it| sees_copies || it.name != DIVERGED_KEYS.name || it.value > 0.0);
+        if has_linearizable(&planned.cluster.replication, &planned.workload.key_prefix) {
+            judgement.measures.retain(|it| it.name != DIVERGED_KEYS.name || it.value > 0.0);
+        }
         let chances =
             history.keys().map(|it| concurrent_updates(it, &measured.phase_us, &stale_us));
         judgement.judged.concurrent_updates = Some(chances.sum());

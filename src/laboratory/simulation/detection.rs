@@ -4,6 +4,7 @@
 //! Detectors", IEEE Transactions on Computers 51(5), 2002, section 2.2: detection time (T_D),
 //! mistake rate (the inverse of T_MR) and mistake duration (T_M).
 
+use crate::faults::detection::TOGETHER;
 use quorate_simulator::Event;
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
@@ -85,7 +86,7 @@ impl DetectionMonitor {
         self.results = DetectionResults::default();
     }
 
-    /// Ends the count. Crashes that have just happened, and that nobody has detected, are left out.
+    /// Ends the count. A crash that has just happened is left out, unless all have detected it.
     pub fn end(&mut self, now_us: u64) -> DetectionResults {
         self.advance(now_us);
         self.counting = false;
@@ -97,11 +98,13 @@ impl DetectionMonitor {
             let [dead_s, all_s] =
                 [self.crashed_us[victim], self.began_us].map(|us| seconds(now_us - us));
             let longest_s = self.results.detections_s.iter().copied().reduce(f64::max);
-            if self.results.detections_s.len() > before
+            if undetected == 0
                 || longest_s.is_some_and(|it| dead_s > 2.0 * it)
                 || !self.came_back && crate::faults::detection::had_time(dead_s, all_s)
             {
                 self.results.undetected += undetected;
+            } else {
+                self.results.detections_s.truncate(before);
             }
         }
         std::mem::take(&mut self.results)
@@ -125,7 +128,8 @@ impl DetectionMonitor {
     fn considered_down(&mut self, now_us: u64, pair: Pair) {
         let index = self.index_of(pair);
         self.down[index] = true;
-        if let Some(detected @ None) = self.crashes.get_mut(&pair) {
+        let saw_it = self.has_run_since_crash(pair);
+        if let Some(detected @ None) = self.crashes.get_mut(&pair).filter(|_| saw_it) {
             *detected = Some(seconds(now_us - self.crashed_us[pair.1]));
         } else if self.runs[pair.1] {
             self.results.mistakes += u64::from(self.counting);
@@ -135,10 +139,11 @@ impl DetectionMonitor {
 
     fn considered_up(&mut self, now_us: u64, pair: Pair) {
         let index = self.index_of(pair);
-        let was_down = std::mem::take(&mut self.down[index]);
+        self.down[index] = false;
+        let saw_it = self.has_run_since_crash(pair);
         self.results.heard_s.extend(self.unheard.remove(&pair).map(|us| seconds(now_us - us)));
         // A heartbeat arrived after the crash of its node.
-        if let Some(detected) = self.crashes.get_mut(&pair).filter(|_| was_down) {
+        if let Some(detected) = self.crashes.get_mut(&pair).filter(|_| saw_it) {
             *detected = None;
         }
         if let Some(since_us) = self.mistaken.remove(&pair)
@@ -146,6 +151,10 @@ impl DetectionMonitor {
         {
             self.results.mistake_durations_s.push(seconds(now_us - since_us));
         }
+    }
+
+    fn has_run_since_crash(&self, (observer, peer): Pair) -> bool {
+        self.crashed_us[observer] <= self.crashed_us[peer]
     }
 
     fn index_of(&self, (observer, peer): Pair) -> usize {
@@ -214,13 +223,10 @@ impl DetectionMonitor {
         let length_s = |(_, since_us): (Pair, u64)| seconds(self.now_us - since_us);
         self.results.cut_off_s.extend(self.mistaken.extract_if(.., ends).map(length_s));
         self.results.unheard_s.extend(self.unheard.extract_if(.., ends).map(length_s));
-        let is_open = |pair: &Pair, it: &mut Option<f64>| pair.0 == node && it.is_none();
-        for (pair, _) in Vec::from_iter(self.crashes.extract_if(.., is_open)) {
-            // If another one was quicker, to leave this one out would flatter the detector.
-            if self.crashes.iter().any(|(other, it)| other.1 == pair.1 && *it > Some(0.0)) {
-                self.crashes.insert(pair, Some(seconds(self.now_us - self.crashed_us[pair.1])));
-            }
-        }
+        // Any other that has not detected a death by now never will.
+        let dies_along =
+            |peer: usize| seconds(self.now_us - self.crashed_us[peer]) < TOGETHER.as_secs_f64();
+        self.crashes.retain(|(observer, peer), _| *observer != node || !dies_along(*peer));
     }
 
     fn advance(&mut self, now_us: u64) {
@@ -348,11 +354,24 @@ mod tests {
     }
 
     #[test]
-    fn a_late_observer_that_dies_counts_with_its_time_so_far() {
+    fn an_observer_that_dies_too_soon_has_missed_the_death() {
         let mut monitor = monitor();
         monitor.crashed(2 * S, ONE);
         down(&mut monitor, 3, THREE, ONE);
         monitor.crashed(10 * S, TWO);
-        assert_eq!(monitor.end(10 * S).detections_s, [8.0, 1.0]);
+        down(&mut monitor, 11, THREE, TWO);
+        monitor.started(12 * S, TWO);
+        down(&mut monitor, 13, TWO, ONE);
+        let results = monitor.end(14 * S);
+        assert_eq!((results.detections_s, results.undetected), (vec![1.0, 1.0], 1));
+    }
+
+    #[test]
+    fn a_last_death_does_not_count_against_who_begins_to_detect_it() {
+        let mut monitor = monitor();
+        monitor.crashed(58 * S, ONE);
+        down(&mut monitor, 60, TWO, ONE);
+        let results = monitor.end(61 * S);
+        assert_eq!((results.detections_s, results.undetected), (vec![], 0));
     }
 }

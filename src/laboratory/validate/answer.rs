@@ -3,6 +3,7 @@
 use super::require;
 use crate::error::SpecError;
 use crate::matrix::{Plan, Planned, counts};
+use crate::offer::has_linearizable;
 use crate::parse::Source;
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, RouteSpec, Spec};
 use quorate_report::answer::{Condition, Figure, figures, same_choice, share_a_load};
@@ -289,7 +290,9 @@ fn is_measured(
             "a single client loses no update to another one; allowed: `outstanding` of 2 or more"
                 .into()
         }
-        Figure::Measure(DIVERGED_KEYS) if !spec.cluster.replication.linearizable.is_empty() => {
+        Figure::Measure(DIVERGED_KEYS)
+            if has_linearizable(&spec.cluster.replication, &workload.key_prefix) =>
+        {
             "the copies of a linearizable key cannot be read one by one; allowed: without \
              `replication.linearizable`"
                 .into()

@@ -320,7 +320,11 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         _ => "",
     };
     let is_of_time = limit.figure == Figure::Measure(crate::measure::UNDETECTED_DEATHS);
-    let when = if is_of_time { " (the node was back, or the trial over, too soon)" } else { "" };
+    let when = if is_of_time {
+        " (the node was back, an observer dead, or the trial over, too soon)"
+    } else {
+        ""
+    };
     format!("{seen}{which}{when}, wanted {}", bound(limit))
 }
 

@@ -5,7 +5,7 @@ use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
 use super::figure::{Figure, STALL_US};
 use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
-use super::unended::{never_ended, was_too_quick};
+use super::unended::{ended_too_soon, never_ended, was_too_quick};
 use super::wanted::{Condition, Goal, Limit, Order, Relation, figures};
 use crate::group::distinct;
 use crate::measure::STALE_READS_SHARE;
@@ -61,11 +61,14 @@ pub(super) fn unfair(
 ) -> Option<Doubt> {
     let passing = &rows[..passing];
     if passing.is_empty() {
-        return all_fail(asked, table, limits, trials).or_else(|| never_ended(asked, table, None));
+        return all_fail(asked, table, limits, trials)
+            .or_else(|| never_ended(asked, table, None))
+            .or_else(|| ended_too_soon(asked, table, limits, rows));
     }
     stalls(asked, table, limits, passing, trials)
         .or_else(|| never_ended(asked, table, choice(table, &passing[0])))
-        .or_else(|| was_too_quick(asked, table, passing))
+        .or_else(|| was_too_quick(asked, table, limits, rows))
+        .or_else(|| ended_too_soon(asked, table, limits, rows))
         .or_else(|| slowed_down(asked, table, limits, passing))
         .or_else(|| still_down(asked, table, passing))
         .or_else(|| offered_less(asked, table, rows))

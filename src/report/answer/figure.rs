@@ -334,7 +334,7 @@ impl Figure {
             Figure::Measure(it)
                 if self.counts_violations()
                     || is_left_out(it)
-                    || ["keys", "records"].contains(&it.unit) =>
+                    || ["keys", "records", "observers"].contains(&it.unit) =>
             {
                 it.name.replace('_', " ")
             }

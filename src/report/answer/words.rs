@@ -108,10 +108,9 @@ pub(super) fn nothing(info: &RunInfo, trials: &[Trial], has_goal: bool) -> Answe
             "the run compares simulated and measured figures, not choices",
             "See the gaps between the backends in summary.txt.",
         ),
-        false if info.answer.is_some() => (
-            "no trial has the figure that `answer` names",
-            "See measures.csv for what was measured.",
-        ),
+        false if info.answer.is_some() => {
+            ("no trial has the figure that `answer` names", super::unended::how_to_measure(info))
+        }
         false => (
             NO_QUESTION,
             "Name a figure of measures.csv, such as `answer: {lowest: detection_time_s}`.",

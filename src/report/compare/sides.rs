@@ -10,7 +10,7 @@ use crate::number;
 use crate::trial::{Cell, Trial};
 
 const HIDDEN: &str = "a closed loop hides what faults do to it; offer a `rate`";
-const UNTIMED: &str = "the earlier run left more mistaken observers out";
+const UNTIMED: &str = "one run left more mistaken observers out";
 const COVERED: &str = "later writes may hide losses; choose a workload that only inserts";
 const OTHER_WORK: &str = "less goes wrong in a run that does less; give both the same `rate`, \
     `phases` and `repeats`";
@@ -224,7 +224,7 @@ pub(super) fn sides(
         if let Some(few) = few.or_else(|| figure.waited(&new.all)) {
             sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
         }
-        if figure.untimed(&old.trials) > figure.untimed(&new.trials) + 0.05 {
+        if (figure.untimed(&old.trials) - figure.untimed(&new.trials)).abs() > 0.05 {
             sides.too_few = Some(format!("{} is unsure: {UNTIMED}", figure.title()));
         }
         if is_hidden(figure, new) {
