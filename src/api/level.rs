@@ -15,8 +15,8 @@ pub enum Level {
     All,
     /// An explicit R or W.
     Exactly(u8),
-    /// As `One`, but a read waits for the copy of the node that is asked, unless that has none or
-    /// refuses. It is for looking at copies, and no setting.
+    /// As `One`, but a read waits for the copy of the node that is asked, which must own the key.
+    /// Others answer only if it refuses. It is for looking at copies, and no setting.
     Own,
 }
 

@@ -4,7 +4,7 @@ use super::ClientRequest;
 use crate::quorum::Quorum;
 use crate::routing::{OWNERS_MAX, Owners, Set};
 use crate::step_context::StepContext;
-use quorate_api::Failure;
+use quorate_api::{Failure, Level};
 use quorate_config::REPLICAS_MAX;
 use quorate_strategies::NodeId;
 
@@ -62,6 +62,16 @@ impl Purpose {
         let replication = &ctx.settings.replication;
         let at = |default| Quorum::new(client.level.unwrap_or(default), owners);
         Ok(match self {
+            Purpose::Reply
+                if client.level == Some(Level::Own)
+                    && owners.position(ctx.settings.id).is_none() =>
+            {
+                let owners =
+                    Vec::from_iter(owners.as_slice().iter().map(NodeId::to_string)).join(", ");
+                return Err(Failure::Invalid(format!(
+                    "this node does not own the key; allowed at level own: {owners}"
+                )));
+            }
             Purpose::Reply => at(replication.r)?,
             // Owners that a later read asks must also take part. Otherwise it could find a version
             // that the delete has missed.
