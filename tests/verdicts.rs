@@ -1333,5 +1333,17 @@ fn a_short_death_refutes_no_long_limit_on_its_detection() {
     let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 60}\nrepeats: 3
 matrix: {strategies.detection: [heartbeat, phi_accrual]}\nfaults: [kill: {node: 1, at_s: 50}]
 network: {loss: 0.1}\nanswer: {lowest: mistakes_per_peer_hour, where: detection_time_s < 30}";
-    ends(3, "no death lasted as long as phi_accrual", &[setup]);
+    ends(3, "not watched as long as phi_accrual", &[setup]);
+    let two = setup.replace("at_s: 50}", "at_s: 10}, kill: {node: 2, at_s: 20}");
+    ends(3, "not watched as long as phi_accrual", &[&two]);
+}
+
+#[test]
+fn all_detectors_are_judged_on_the_same_deaths() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 60}
+expect: undetected_deaths = 0";
+    let late = "faults: [kill: {node: 1, at_s: 9, restart_after_s: 9}, kill: {node: 2, at_s: 59}]";
+    ends(1, "2 undetected deaths", &[setup, late]);
+    let repeated = "faults: [kill: {node: 1, at_s: 9, restart_after_s: 9, every_s: 50}]";
+    ends(0, "Passed", &[setup, repeated]);
 }

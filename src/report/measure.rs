@@ -137,10 +137,10 @@ quantities! {
     UNDETECTED_DEATHS: "undetected_deaths", "deaths",
         "deaths that were not noticed when the node was back, the observer dead, or the trial \
          over; each counts once \
-         for every observer (a last one that had no time to be noticed is left out); \
+         for every observer (of a repeated kill, one that the end cuts short is left out); \
          the detection time lacks them, so it is too low and decides nothing";
     DETECTED_BY_ALL_S: "detected_by_all_s", "s",
-        "from the death of a node until every other one has marked it as down";
+        "from the death of a node until every other one has marked it as down, if all did";
     MOVING_TIME_S: "moving_time_s", "s",
         "from a change of the members, or the loss of a disk, until all data is where it belongs; \
          it begins with a wait of `write_timeout_ms`, for writes that are on their way";

@@ -20,12 +20,6 @@ pub const TOGETHER: Duration = Duration::from_millis(50);
 /// A node that does not answer for so long is asked again.
 const ANSWER_LIMIT: Duration = Duration::from_millis(500);
 
-/// Whether a death that nobody had noticed at the end of a trial counts as missed. One that has
-/// just happened does not.
-pub fn had_time(dead_s: f64, measured_s: f64) -> bool {
-    dead_s >= (measured_s / 10.0).min(5.0)
-}
-
 /// When one observer noticed one death, or the first of those that it lost by a cut.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Detection {
@@ -51,16 +45,20 @@ pub struct Watch {
 }
 
 impl Watch {
-    /// `observers`: where each is asked, and whom it no longer hears.
+    /// `observers`: where each is asked, whom it no longer hears, and whether it is timed. If not,
+    /// it counts only if it notices nothing.
     pub fn start(
         lost_at: Instant,
-        observers: impl Iterator<Item = (SocketAddr, Vec<NodeId>)>,
+        observers: impl Iterator<Item = (SocketAddr, Vec<NodeId>, bool)>,
         poll: Duration,
     ) -> Watch {
         let ended = Arc::new(AtomicBool::new(false));
-        let observe = |(address, lost): (SocketAddr, Vec<NodeId>)| {
+        let observe = |(address, lost, is_timed): (SocketAddr, Vec<NodeId>, bool)| {
             let ended = Arc::clone(&ended);
-            std::thread::spawn(move || observe(address, &lost, lost_at, &ended, poll))
+            std::thread::spawn(move || {
+                observe(address, &lost, lost_at, &ended, poll)
+                    .filter(|it| is_timed || it.after.is_none())
+            })
         };
         let observers = observers.map(observe).collect();
         Watch { ended, observers }

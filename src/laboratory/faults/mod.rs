@@ -219,8 +219,9 @@ impl<'a> Timeline<'a> {
             let (_, lost) = lost.iter().find(|(observer, _)| *observer == id)?;
             let was_heard =
                 |peer: &NodeId| !is_silenced(others.clone(), nodes, peer.0 as u16, id.0 as u16);
-            let lost: Vec<NodeId> = lost.iter().copied().filter(was_heard).collect();
-            (!lost.is_empty()).then_some((address, lost))
+            let heard: Vec<NodeId> = lost.iter().copied().filter(was_heard).collect();
+            let is_timed = !heard.is_empty();
+            Some((address, if is_timed { heard } else { lost.clone() }, is_timed))
         });
         let watch = Watch::start(lost_at, observers, self.poll);
         self.watches.push(Watched { fault, from_s, watch, is_over: false });
@@ -283,18 +284,14 @@ impl<'a> Timeline<'a> {
         let (windows, noticed, moved_s) = (self.ended, Vec::new(), self.moved_s);
         let mut faults =
             InjectedFaults { windows, noticed, moved_s, unended_moves: self.unended_moves };
-        let is_death = |it: &&Watched| !matches!(self.faults[it.fault], Fault::Partition(_));
-        let came_back = self.watches.iter().filter(is_death).any(|it| it.is_over);
+        let over = Vec::from_iter(self.watches.iter().filter(|it| it.is_over).map(|it| it.fault));
         for Watched { fault, from_s, watch, is_over } in self.watches {
+            // The end has cut the last one of repeated deaths short.
+            let counts = is_over || !over.contains(&fault);
             let fault = &self.faults[fault];
             let noticed = watch.finish();
             let is_its = |it: &&mut FaultWindow| it.from_s == from_s && fault.has(it);
-            let mut counts = is_over || noticed.iter().all(|it| it.after.is_some());
             if let Some(window) = faults.windows.iter_mut().find(is_its) {
-                let dead_s = window.to_s - from_s;
-                let longest = faults.noticed.iter().chain(&noticed).filter_map(|it| it.after).max();
-                counts |= !came_back && detection::had_time(dead_s, window.to_s)
-                    || longest.is_some_and(|it| !it.is_zero() && dead_s > 2.0 * it.as_secs_f64());
                 let anew = noticed.iter().filter(|it| !it.was_mistaken());
                 let after_s = anew.map(|one| Some(one.after?.as_secs_f64()));
                 let noticed_s = typical(after_s.collect());

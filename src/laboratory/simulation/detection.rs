@@ -7,7 +7,7 @@
 use crate::faults::detection::TOGETHER;
 use quorate_simulator::Event;
 use quorate_strategies::NodeId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// (observer, observed peer)
 type Pair = (usize, usize);
@@ -26,9 +26,9 @@ pub struct DetectionMonitor {
     began_us: u64,
     /// The detection time of each observer of a crash, in seconds. None: not detected yet.
     crashes: BTreeMap<Pair, Option<f64>>,
+    /// Those among them that a fault had cut off.
+    untimed: BTreeSet<Pair>,
     counting: bool,
-    /// Nodes die and come back, so the end of the count may cut a crash short.
-    came_back: bool,
     /// Until when `watched_us` is counted.
     now_us: u64,
     results: DetectionResults,
@@ -71,8 +71,8 @@ impl DetectionMonitor {
             crashed_us: vec![0; nodes],
             began_us: 0,
             crashes: BTreeMap::new(),
+            untimed: BTreeSet::new(),
             counting: false,
-            came_back: false,
             now_us: 0,
             results: DetectionResults::default(),
         }
@@ -86,26 +86,14 @@ impl DetectionMonitor {
         self.results = DetectionResults::default();
     }
 
-    /// Ends the count. A crash that has just happened is left out, unless all have detected it.
+    /// Ends the count.
     pub fn end(&mut self, now_us: u64) -> DetectionResults {
         self.advance(now_us);
         self.counting = false;
         self.results.cut_off_s.extend(self.mistaken.values().map(|us| seconds(now_us - us)));
         self.results.unheard_s.extend(self.unheard.values().map(|us| seconds(now_us - us)));
         for victim in 0..self.runs.len() {
-            let before = self.results.detections_s.len();
-            let undetected = self.conclude(victim);
-            let [dead_s, all_s] =
-                [self.crashed_us[victim], self.began_us].map(|us| seconds(now_us - us));
-            let longest_s = self.results.detections_s.iter().copied().reduce(f64::max);
-            if undetected == 0
-                || longest_s.is_some_and(|it| dead_s > 2.0 * it)
-                || !self.came_back && crate::faults::detection::had_time(dead_s, all_s)
-            {
-                self.results.undetected += undetected;
-            } else {
-                self.results.detections_s.truncate(before);
-            }
+            self.results.undetected += self.conclude(victim);
         }
         std::mem::take(&mut self.results)
     }
@@ -174,14 +162,21 @@ impl DetectionMonitor {
                 let pair = (observer, victim);
                 let already = self.down[self.index_of(pair)].then_some(0.0);
                 self.crashes.insert(pair, already);
+                self.untimed.remove(&pair);
             }
         }
         self.crashed_us[victim] = now_us;
     }
 
-    /// These observers of these crashed peers give no sample.
+    /// These observers of these crashed peers give no detection time. They must still detect.
     pub fn leave_out(&mut self, is_out: impl Fn(u16, u16) -> bool) {
-        self.crashes.retain(|(observer, peer), _| !is_out(*observer as u16 + 1, *peer as u16 + 1));
+        self.untimed
+            .extend(self.crashes.keys().filter(|it| is_out(it.0 as u16 + 1, it.1 as u16 + 1)));
+    }
+
+    /// The latest crash of this node does not count.
+    pub fn forget(&mut self, node: NodeId) {
+        self.crashes.retain(|(_, peer), _| *peer != index(node));
     }
 
     pub fn started(&mut self, now_us: u64, node: NodeId) {
@@ -194,7 +189,6 @@ impl DetectionMonitor {
         for pair in (0..self.runs.len()).map(|observer| (observer, started)) {
             self.unheard.extend(self.down[self.index_of(pair)].then_some((pair, now_us)));
         }
-        self.came_back |= self.crashes.keys().any(|(_, peer)| *peer == started);
         self.results.undetected += self.conclude(started);
     }
 
@@ -202,16 +196,18 @@ impl DetectionMonitor {
     fn conclude(&mut self, victim: usize) -> u64 {
         let (results, mut undetected) = (&mut self.results, 0);
         let before = results.detections_s.len();
-        self.crashes.retain(|(_, peer), detected| {
-            if *peer == victim {
-                results.detections_s.extend(detected.filter(|after_s| *after_s > 0.0));
-                results.mistaken_observers += u64::from(*detected == Some(0.0));
-                undetected += u64::from(detected.is_none());
+        let mut latest_s = 0.0;
+        for (pair, detected) in self.crashes.extract_if(.., |pair, _| pair.1 == victim) {
+            latest_s = detected.unwrap_or_default().max(latest_s);
+            match detected {
+                None => undetected += 1,
+                Some(_) if self.untimed.contains(&pair) => {}
+                Some(0.0) => results.mistaken_observers += 1,
+                Some(after_s) => results.detections_s.push(after_s),
             }
-            *peer != victim
-        });
-        let latest_s = results.detections_s[before..].iter().copied().reduce(f64::max);
-        results.by_all_s.extend(latest_s.filter(|_| undetected == 0));
+        }
+        let is_timed = undetected == 0 && results.detections_s.len() > before;
+        results.by_all_s.extend(is_timed.then_some(latest_s));
         undetected
     }
 
@@ -315,19 +311,20 @@ mod tests {
     }
 
     #[test]
-    fn a_death_that_nobody_notices_is_missed_unless_it_has_just_happened() {
+    fn a_death_that_nobody_notices_is_missed_unless_it_is_forgotten() {
         let missed = |at_s| {
             let mut monitor = monitor();
             monitor.crashed(at_s * S, ONE);
             monitor.end(61 * S).undetected
         };
-        assert_eq!([45, 60].map(missed), [2, 0]);
+        assert_eq!([45, 60].map(missed), [2, 2]);
         let mut monitor = monitor();
         monitor.crashed(2 * S, ONE);
         [TWO, THREE].into_iter().for_each(|node| down(&mut monitor, 22, node, ONE));
         monitor.started(30 * S, ONE);
         [TWO, THREE].into_iter().for_each(|node| up(&mut monitor, 31, node, ONE));
         monitor.crashed(45 * S, ONE);
+        monitor.forget(ONE);
         assert_eq!(monitor.end(61 * S).undetected, 0, "the end has cut the last one short");
     }
 
@@ -371,7 +368,19 @@ mod tests {
         let mut monitor = monitor();
         monitor.crashed(58 * S, ONE);
         down(&mut monitor, 60, TWO, ONE);
+        monitor.forget(ONE);
         let results = monitor.end(61 * S);
         assert_eq!((results.detections_s, results.undetected), (vec![], 0));
+    }
+
+    #[test]
+    fn an_observer_that_was_cut_off_is_still_one_of_all() {
+        let mut monitor = monitor();
+        monitor.crashed(2 * S, ONE);
+        monitor.leave_out(|observer, _| observer == 2);
+        down(&mut monitor, 3, THREE, ONE);
+        down(&mut monitor, 9, TWO, ONE);
+        let results = monitor.end(10 * S);
+        assert_eq!((results.detections_s, results.by_all_s), (vec![1.0], vec![7.0]));
     }
 }

@@ -6,7 +6,7 @@ use super::doubts::{Doubt, choice, leads};
 use super::figure::Figure;
 use super::wanted::{Goal, Limit};
 use crate::measure::{DETECTED_BY_ALL_S, DETECTION_TIME_S, MISTAKEN_OBSERVERS};
-use crate::trial::{RunInfo, Trial};
+use crate::trial::{FaultWindow, RunInfo, Trial};
 
 /// The time that is compared is known of no choice. Or some are out for lasting mistakes, and the
 /// `first` may only have made them later, so that they were younger at the end.
@@ -88,11 +88,9 @@ pub(super) fn ended_too_soon(
 ) -> Option<Doubt> {
     let first = rows.first().filter(|it| it.judged.failures.is_empty());
     let is_cut_short = |limit: &Limit, trial: &Trial| {
-        let deaths = trial.faults.iter().filter(|it| it.ends_a_node());
-        let longest_s = deaths.map(|it| it.to_s - it.from_s).reduce(f64::max);
         limit.figure.is_of_detection()
             && limit.figure.of(trial).is_none()
-            && longest_s.is_some_and(|it| it < limit.value)
+            && least_watched_s(trial).is_some_and(|it| it < limit.value)
     };
     let is_open = |it: &&Choice<'_>| {
         let (open, others): (Vec<_>, Vec<_>) = limits
@@ -103,8 +101,23 @@ pub(super) fn ended_too_soon(
     };
     let may_win = rows.iter().filter(|row| first.is_none_or(|it| !leads(asked, it, row)));
     let name = &may_win.filter_map(|row| choice(table, row)).find(is_open)?.name;
-    let sentence = format!("No verdict: no death lasted as long as {name} may take to detect it.");
-    Some((sentence, "Raise `restart_after_s` or `measure_s`."))
+    let sentence =
+        format!("No verdict: a death was not watched as long as {name} may take to detect it.");
+    Some((sentence, "Raise `restart_after_s` or `measure_s`, and let deaths lie further apart."))
+}
+
+/// The shortest time from a death until the node was back, an observer dead, or the trial over.
+/// Of repeated deaths, one that the end cuts short does not count.
+fn least_watched_s(trial: &Trial) -> Option<f64> {
+    let deaths = || trial.faults.iter().filter(|it| it.ends_a_node());
+    let is_repeated =
+        |one: &FaultWindow| deaths().any(|it| it.node == one.node && it.to_s < one.to_s);
+    let watched = deaths().filter(|it| it.to_s < trial.measured_s || !is_repeated(it));
+    let overlaps = deaths().flat_map(|one| {
+        let meanwhile = deaths().filter(|it| (one.from_s + 0.05..one.to_s).contains(&it.from_s));
+        meanwhile.map(|it| it.from_s - one.from_s)
+    });
+    watched.map(|it| it.to_s - it.from_s).chain(overlaps).reduce(f64::min)
 }
 
 /// What to do if no trial has the figure that was asked for.
