@@ -99,7 +99,9 @@ pub(super) fn ended_too_soon(
             .partition(|limit| it.at.iter().flatten().any(|it| is_cut_short(limit, it)));
         !open.is_empty() && !table.meets(it, limits) && table.meets(it, &others)
     };
-    let may_win = rows.iter().filter(|row| first.is_none_or(|it| !leads(asked, it, row)));
+    let may_win = rows
+        .iter()
+        .filter(|row| first.is_none_or(|it| !leads(asked, it, row) || leads(asked, row, it)));
     let name = &may_win.filter_map(|row| choice(table, row)).find(is_open)?.name;
     let sentence =
         format!("No verdict: a death was not watched as long as {name} may take to detect it.");
