@@ -216,3 +216,15 @@ fn a_client_is_told_that_a_body_which_nobody_reads_ends_its_connection() {
     let head: Vec<String> = lines.take_while(|it| !it.is_empty()).collect();
     assert!(head[0].contains("200") && head.contains(&"connection: close".into()), "{head:?}");
 }
+
+#[test]
+fn an_error_quotes_only_the_ends_of_what_was_sent() {
+    let cluster = start(1, "");
+    let long = "\u{7f}ü".repeat(500_000);
+    for (body, said) in [(json!({"value": "", "ttl": long}), "above 0"), (json!({&long: 1}), "ttl")]
+    {
+        let refused = put_json(&cluster, 1, "/v1/kv/k", body);
+        assert_eq!(refused.status, 400);
+        assert!(refused.body.len() < 2048 && refused.text().contains(said));
+    }
+}

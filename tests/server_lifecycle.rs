@@ -497,3 +497,21 @@ fn a_delete_with_an_empty_token_is_refused() {
     let output = delete.args(["delete", "k", "--context="]).output().unwrap();
     assert!(String::from_utf8_lossy(&output.stderr).contains("`--context` is empty"), "{output:?}");
 }
+
+#[test]
+fn forbidden_orders_are_not_read_and_long_questions_are_refused() {
+    use quorate_wire::frame::{Kind, single};
+    use std::io::{Read, Write};
+    let cluster = Cluster::start(1, "{replication: {n: 1}}");
+    let answer = |address, sent: &[u8]| {
+        let (mut stream, mut all) = (std::net::TcpStream::connect(address).unwrap(), Vec::new());
+        stream.set_read_timeout(Some(std::time::Duration::from_secs(30))).unwrap();
+        stream.write_all(sent).unwrap();
+        stream.read_to_end(&mut all).unwrap();
+        String::from_utf8_lossy(&all).into_owned()
+    };
+    let order = b"PUT /v1/faults HTTP/1.1\r\nHost: x\r\nContent-Length: 99\r\n\r\n";
+    assert!(answer(cluster.http(1), order).contains("403"));
+    let ask = single(Kind::Ask, &"x".repeat(70_000));
+    assert!(answer(cluster.grpc(1), &ask).contains("allowed: 65536"));
+}

@@ -16,10 +16,10 @@ pub use link::FaultyLink;
 
 use super::clocks::Clocks;
 use super::handle::NodeHandle;
-use super::http::Problem;
+use super::http::{Problem, read};
+use axum::body::Body;
 use axum::extract::State;
 use axum::http::StatusCode;
-use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_engine::disk::{Disk, Faulty, Real};
 use quorate_faults::{Conditions, Order};
@@ -114,13 +114,16 @@ impl Faults {
     }
 }
 
+/// Room for a rule about each of a thousand peers.
+const ORDER_BYTES: usize = 256 << 10;
+
 /// `PUT /v1/faults`.
-pub async fn put(State(node): State<Arc<NodeHandle>>, body: Bytes) -> Result<StatusCode, Problem> {
+pub async fn put(State(node): State<Arc<NodeHandle>>, body: Body) -> Result<StatusCode, Problem> {
     let Some(faults) = node.shared.faults() else {
         let message = "this node takes no faults; allowed: on one started with `--allow-faults`";
         return Err(Problem::forbidden(message));
     };
-    let order = serde_json::from_slice(&body)
+    let order = serde_json::from_slice(&read(&node, body, ORDER_BYTES, ORDER_BYTES).await?)
         .map_err(|error| Problem::bad_request(format!("not an order of faults: {error}")))?;
     faults.follow(order).await.map_err(Problem::internal)?;
     Ok(StatusCode::NO_CONTENT)

@@ -10,7 +10,7 @@
 //!
 //! TLS will have its place before the first byte of either.
 
-use super::budget::Budget;
+use super::budget::{Budget, SMALL_BYTES};
 use super::connection::Connection;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
@@ -145,6 +145,12 @@ impl GrpcPort {
             Kind::Messages => {
                 let stream = loop_stream(stream)?;
                 self.tell(Inbound::Peer { stream, frames, first }).await?;
+            }
+            Kind::Ask | Kind::Ping if first.body.len() > SMALL_BYTES => {
+                let error =
+                    format!("a frame of {} bytes; allowed: {SMALL_BYTES}", first.body.len());
+                drop((first, frames));
+                return refuse(&mut stream, io::Error::other(error)).await;
             }
             Kind::Ask => {
                 let told = self.answer(first).await?;

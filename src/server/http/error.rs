@@ -33,11 +33,21 @@ pub struct Problem {
     version: Option<String>,
 }
 
+/// A message may quote what a client has sent. Its ends say what is wrong and what is allowed.
+fn shortened(message: String) -> String {
+    const END_BYTES: usize = 512;
+    if message.len() <= 2 * END_BYTES {
+        return message;
+    }
+    let cuts = [END_BYTES, message.len() - END_BYTES].map(|at| message.floor_char_boundary(at));
+    format!("{}…{}", &message[..cuts[0]], &message[cuts[1]..])
+}
+
 impl Problem {
     fn new(status: StatusCode, error: impl Into<String>) -> Self {
         Problem {
             status,
-            error: error.into(),
+            error: shortened(error.into()),
             outcome: "not_done",
             retry: false,
             acks: None,

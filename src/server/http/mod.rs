@@ -62,6 +62,7 @@ use axum::routing::{get, post, put};
 pub use connections::{Connections, Origin};
 pub use error::Problem;
 use http_body_util::StreamBody;
+pub use request::read;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Poll, ready};
@@ -111,7 +112,7 @@ async fn count(State(node): State<Arc<NodeHandle>>, mut request: Request, next: 
     }
     let is_read = [Method::PUT, Method::POST].contains(request.method());
     let (mut head, body) = next.run(request).await.into_parts();
-    if sent > 0 && (!is_read || matches!(head.status.as_u16(), 400 | 404 | 405 | 413)) {
+    if sent > 0 && (!is_read || matches!(head.status.as_u16(), 400 | 403 | 404 | 405 | 413)) {
         head.headers.extend(CLOSE);
     }
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();

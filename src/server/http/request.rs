@@ -12,6 +12,7 @@ use bytes::Bytes;
 use quorate_api::{Level, Operation, Reply, Request};
 use quorate_api::{token, ttl};
 use serde::Deserialize;
+use serde_json::value::RawValue;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_stream::StreamExt;
@@ -141,10 +142,11 @@ fn unexpected(reply: Reply) -> Problem {
 /// The JSON body of a PUT.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct PutBody {
+struct PutBody<'a> {
     value: String,
-    #[serde(default)]
-    ttl: Option<f64>,
+    /// Not `f64`: to refuse a long string, serde would first escape all of it.
+    #[serde(default, borrow)]
+    ttl: Option<&'a RawValue>,
 }
 
 #[derive(Deserialize)]
@@ -182,8 +184,12 @@ async fn put_request(
     let most = if is_json { limit * JSON_OVERHEAD + 1024 } else { limit };
     let body = read(node, body, most, limit).await?;
     let (value, ttl_ms, content_type) = if is_json {
+        if let Some(_share) = node.bodies.take(body.len())? {
+            let _turn = node.large_messages.lock().await;
+            tokio::task::yield_now().await;
+        }
         let PutBody { value, ttl } = parse(&body, PUT_BODY)?;
-        let in_body = ttl.map(ttl::milliseconds).transpose()?;
+        let in_body = ttl.map(|it| ttl::parse(it.get())).transpose()?;
         (Bytes::from(value), in_body.or(query.ttl_ms), Bytes::new())
     } else {
         let raw = content_type.map_or(&b"application/octet-stream"[..], |it| it.as_bytes());
@@ -250,8 +256,13 @@ fn parse<'a, T: Deserialize<'a>>(body: &'a [u8], expected: &str) -> Result<T, Pr
     }
 }
 
-/// The whole body, at most `body_limit` bytes. The error message names `limit`.
-async fn read(node: &NodeHandle, body: Body, most: usize, limit: usize) -> Result<Bytes, Problem> {
+/// The whole body, at most `most` bytes. The error message names `limit`.
+pub async fn read(
+    node: &NodeHandle,
+    body: Body,
+    most: usize,
+    limit: usize,
+) -> Result<Bytes, Problem> {
     let unreadable =
         |why: String| Problem::bad_request(format!("the body could not be read: {why}"));
     let reading = async {
