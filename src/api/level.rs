@@ -33,7 +33,8 @@ impl Level {
     }
 }
 
-const ALLOWED: &str = "strong, eventual, one, two, quorum, all, or a number from 1 to 255";
+const ALLOWED: &str = "strong, eventual, one, two, quorum, all, or a number from 1 to 255; \
+    for a single read also own";
 
 /// Text that is not a consistency level.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

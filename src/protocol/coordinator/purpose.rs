@@ -35,6 +35,7 @@ impl Purpose {
     pub fn participants(self, ctx: &StepContext, client: &ClientRequest) -> Owners {
         let key = &client.key;
         match self {
+            Purpose::Reply if client.level == Some(Level::Own) => ctx.owners(key),
             Purpose::Reply | Purpose::Delete if client.sloppy => ctx.participants(key),
             Purpose::Collect { asked, .. } if ctx.keeps_copies => {
                 let members = ctx.settings.topology.members.iter().skip(asked).take(AT_ONCE);
