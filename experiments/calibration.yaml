@@ -27,7 +27,7 @@ network: {delay: exponential(0.1ms)}
 workload: {base: a, field_count: 1, field_length: 100}
 records: 100
 load: {mode: open, rate: 1000, arrival: poisson}
-phases: {settle_s: 1, warm_up_s: 8, measure_s: 58}
+phases: {settle_s: 1, warm_up_s: 8, measure_s: 57}
 matrix:
   backend: [processes, simulation]
   quorum: [[1, 1], [1, 2], [2, 2]]

@@ -1336,6 +1336,8 @@ network: {loss: 0.1}\nanswer: {lowest: mistakes_per_peer_hour, where: detection_
     ends(3, "not watched as long as phi_accrual", &[setup]);
     let two = setup.replace("at_s: 50}", "at_s: 10}, kill: {node: 2, at_s: 20}");
     ends(3, "not watched as long as phi_accrual", &[&two]);
+    let again = setup.replace("[kill", "[stop: {node: 1, at_s: 1, restart_after_s: 40}, kill");
+    ends(3, "not watched as long as phi_accrual", &[&again]);
 }
 
 #[test]
@@ -1345,5 +1347,21 @@ expect: undetected_deaths = 0";
     let late = "faults: [kill: {node: 1, at_s: 9, restart_after_s: 9}, kill: {node: 2, at_s: 59}]";
     ends(1, "2 undetected deaths", &[setup, late]);
     let repeated = "faults: [kill: {node: 1, at_s: 9, restart_after_s: 9, every_s: 50}]";
-    ends(0, "Passed", &[setup, repeated]);
+    ends(1, "n1 at 59.0 s, for 1.0 s", &[setup, repeated]);
+}
+
+#[test]
+fn undetected_deaths_rule_a_detector_out_only_by_the_lower_bound_of_its_mean() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 300}\nrepeats: 3
+faults: [kill: {node: 1, at_s: 2, restart_after_s: 4.8, every_s: 10, jitter_s: 1}]
+matrix:\n  strategies.detection:\n  - heartbeat: {down_after_ms: 5000}";
+    let rival = "  - heartbeat: {down_after_ms: 3000}";
+    let limit = "answer: {lowest: mistakes_per_peer_hour, where: detection_time_s < 4.75}";
+    ends(3, "not watched as long as", &[setup, rival, limit]);
+    ends(0, "is the only one", &[setup, rival, "answer: {lowest: detection_time_s}"]);
+    let misled = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 750}\nrepeats: 5
+matrix: {strategies.detection: [phi_accrual, heartbeat: {down_after_ms: 22000}]}
+faults: [kill: {node: 1, at_s: 100, restart_after_s: 40, every_s: 400},
+  kill: {node: 1, at_s: 700, restart_after_s: 24}, link: {loss: 0.5, at_s: 541, for_s: 158}]";
+    ends(3, "not watched as long as phi_accrual", &[misled, "answer: {lowest: detection_time_s}"]);
 }

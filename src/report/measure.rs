@@ -136,9 +136,8 @@ quantities! {
         "observers that held a node for dead before it died, and so give no detection time";
     UNDETECTED_DEATHS: "undetected_deaths", "deaths",
         "deaths that were not noticed when the node was back, the observer dead, or the trial \
-         over; each counts once \
-         for every observer (of a repeated kill, one that the end cuts short is left out); \
-         the detection time lacks them, so it is too low and decides nothing";
+         over; each counts once for every observer; the detection time lacks them, so it is too \
+         low and wins nothing";
     DETECTED_BY_ALL_S: "detected_by_all_s", "s",
         "from the death of a node until every other one has marked it as down, if all did";
     MOVING_TIME_S: "moving_time_s", "s",

@@ -184,7 +184,7 @@ pub struct Impact {
     /// this trial.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovered_s: Option<f64>,
-    /// Until half of the nodes that lost somebody by a death or a partition had marked one as down.
+    /// Until half of the observers had marked a dead node as down, or one behind a partition.
     /// None: nobody was lost, or it was not noticed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub noticed_s: Option<f64>,

@@ -41,7 +41,8 @@ pub fn with_joined<'a>(
     all
 }
 
-/// Whom each node no longer hears because of a death or a partition.
+/// Whom each node no longer hears because of a death or a partition. Each death has an entry of
+/// its own, as each must be detected.
 pub fn unheard(fault: &Fault, nodes: u16) -> Vec<(NodeId, Vec<NodeId>)> {
     let is_lost = |from: u16, to: u16| match fault {
         Fault::Kill(kill) | Fault::Stop(kill) => {
@@ -52,9 +53,11 @@ pub fn unheard(fault: &Fault, nodes: u16) -> Vec<(NodeId, Vec<NodeId>)> {
     };
     let of = |to: u16| {
         let lost = (1..=nodes).filter(|from| *from != to && is_lost(*from, to));
-        (NodeId(to.into()), lost.map(|from| NodeId(from.into())).collect::<Vec<_>>())
+        let lost = Vec::from_iter(lost.map(|from| NodeId(from.into())));
+        let together = if matches!(fault, Fault::Partition(_)) { usize::MAX } else { 1 };
+        Vec::from_iter(lost.chunks(together).map(|it| (NodeId(to.into()), it.to_vec())))
     };
-    (1..=nodes).map(of).filter(|(_, lost)| !lost.is_empty()).collect()
+    (1..=nodes).flat_map(of).collect()
 }
 
 /// Whether these faults let one node hear nothing of another. It cannot time that node's death.
@@ -181,6 +184,15 @@ mod tests {
         let one_way = [(1, vec![3]), (2, vec![3])];
         assert_eq!(lost("partition: {shape: one_way, node: 3, at_s: 0}"), one_way);
         assert_eq!(lost("link: {node: 1, loss: 1, at_s: 0}"), []);
+    }
+
+    #[test]
+    fn each_death_in_a_data_centre_must_be_noticed() {
+        use crate::faults::target::{DataCenter, Node};
+        let kill = serde_yaml::from_str("{node: 1, at_s: 0}").expect("a kill");
+        let node = Node::Nodes { data_center: DataCenter(1), first: 1, last: 2 };
+        let fault = Fault::Kill(crate::faults::kinds::Kill { node, ..kill });
+        assert_eq!(unheard(&fault, 3), [1, 2].map(|id| (NodeId(3), vec![NodeId(id)])));
     }
 
     #[test]

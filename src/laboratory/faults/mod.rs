@@ -67,8 +67,6 @@ struct Watched {
     fault: usize,
     from_s: f64,
     watch: Watch,
-    /// The fault ended before the trial did.
-    is_over: bool,
 }
 
 /// The faults that were injected, and how soon they were noticed.
@@ -173,9 +171,10 @@ impl<'a> Timeline<'a> {
             (Fault::Kill(kill) | Fault::Stop(kill), true) => {
                 let is_kill = matches!(fault, Fault::Kill(_));
                 let signal = if is_kill { Signal::KILL } else { Signal::TERM };
-                let ended = kill.node.numbers().filter_map(|node| cluster.end(node, signal));
-                let Some(ended_at) = ended.last() else { return Ok(false) };
-                self.watch(step.fault, now_s, ended_at, cluster);
+                let end = |node| Some((NodeId(u64::from(node)), cluster.end(node, signal)?));
+                let (dead, at): (Vec<_>, Vec<_>) = kill.node.numbers().filter_map(end).unzip();
+                let Some(ended_at) = at.last() else { return Ok(false) };
+                self.watch(step.fault, now_s, *ended_at, cluster, |id| dead.contains(id));
             }
             (Fault::Kill(kill) | Fault::Stop(kill), false) => {
                 self.end_watch(step.fault);
@@ -201,7 +200,7 @@ impl<'a> Timeline<'a> {
             (Fault::Partition(_), true) => {
                 self.joined = 0;
                 self.order(cluster)?;
-                self.watch(step.fault, now_s, Instant::now(), cluster);
+                self.watch(step.fault, now_s, Instant::now(), cluster, |_| true);
             }
             _ => {
                 self.end_watch(step.fault);
@@ -211,12 +210,20 @@ impl<'a> Timeline<'a> {
         Ok(true)
     }
 
-    fn watch(&mut self, fault: usize, from_s: f64, lost_at: Instant, cluster: &Cluster) {
+    fn watch(
+        &mut self,
+        fault: usize,
+        from_s: f64,
+        lost_at: Instant,
+        cluster: &Cluster,
+        was_hit: impl Fn(&NodeId) -> bool,
+    ) {
         let nodes = cluster.members().count() as u16;
-        let lost = unheard(&self.faults[fault], nodes);
+        let mut lost = unheard(&self.faults[fault], nodes);
+        lost.retain(|(_, peers)| peers.iter().any(&was_hit));
         let others = self.active.iter().filter(|it| it.0 != fault).map(|it| &self.faults[it.0]);
-        let observers = cluster.observers().filter_map(|(id, address)| {
-            let (_, lost) = lost.iter().find(|(observer, _)| *observer == id)?;
+        let observers = lost.iter().filter_map(|(observer, lost)| {
+            let (id, address) = cluster.observers().find(|(id, _)| id == observer)?;
             let was_heard =
                 |peer: &NodeId| !is_silenced(others.clone(), nodes, peer.0 as u16, id.0 as u16);
             let heard: Vec<NodeId> = lost.iter().copied().filter(was_heard).collect();
@@ -224,12 +231,11 @@ impl<'a> Timeline<'a> {
             Some((address, if is_timed { heard } else { lost.clone() }, is_timed))
         });
         let watch = Watch::start(lost_at, observers, self.poll);
-        self.watches.push(Watched { fault, from_s, watch, is_over: false });
+        self.watches.push(Watched { fault, from_s, watch });
     }
 
-    fn end_watch(&mut self, fault: usize) {
-        for watched in self.watches.iter_mut().filter(|watched| watched.fault == fault) {
-            watched.is_over = true;
+    fn end_watch(&self, fault: usize) {
+        for watched in self.watches.iter().filter(|watched| watched.fault == fault) {
             watched.watch.end();
         }
     }
@@ -284,10 +290,7 @@ impl<'a> Timeline<'a> {
         let (windows, noticed, moved_s) = (self.ended, Vec::new(), self.moved_s);
         let mut faults =
             InjectedFaults { windows, noticed, moved_s, unended_moves: self.unended_moves };
-        let over = Vec::from_iter(self.watches.iter().filter(|it| it.is_over).map(|it| it.fault));
-        for Watched { fault, from_s, watch, is_over } in self.watches {
-            // The end has cut the last one of repeated deaths short.
-            let counts = is_over || !over.contains(&fault);
+        for Watched { fault, from_s, watch } in self.watches {
             let fault = &self.faults[fault];
             let noticed = watch.finish();
             let is_its = |it: &&mut FaultWindow| it.from_s == from_s && fault.has(it);
@@ -298,7 +301,7 @@ impl<'a> Timeline<'a> {
                 window.impact = Some(Impact { noticed_s, ..Impact::default() });
             }
             // Nobody died of a partition.
-            if counts && !matches!(fault, Fault::Partition(_)) {
+            if !matches!(fault, Fault::Partition(_)) {
                 faults.noticed.extend(noticed);
             }
         }

@@ -174,11 +174,6 @@ impl DetectionMonitor {
             .extend(self.crashes.keys().filter(|it| is_out(it.0 as u16 + 1, it.1 as u16 + 1)));
     }
 
-    /// The latest crash of this node does not count.
-    pub fn forget(&mut self, node: NodeId) {
-        self.crashes.retain(|(_, peer), _| *peer != index(node));
-    }
-
     pub fn started(&mut self, now_us: u64, node: NodeId) {
         self.advance(now_us);
         let started = index(node);
@@ -311,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn a_death_that_nobody_notices_is_missed_unless_it_is_forgotten() {
+    fn a_death_that_nobody_notices_is_missed() {
         let missed = |at_s| {
             let mut monitor = monitor();
             monitor.crashed(at_s * S, ONE);
@@ -324,8 +319,7 @@ mod tests {
         monitor.started(30 * S, ONE);
         [TWO, THREE].into_iter().for_each(|node| up(&mut monitor, 31, node, ONE));
         monitor.crashed(45 * S, ONE);
-        monitor.forget(ONE);
-        assert_eq!(monitor.end(61 * S).undetected, 0, "the end has cut the last one short");
+        assert_eq!(monitor.end(61 * S).undetected, 2, "also if it is not the first");
     }
 
     #[test]
@@ -361,16 +355,6 @@ mod tests {
         down(&mut monitor, 13, TWO, ONE);
         let results = monitor.end(14 * S);
         assert_eq!((results.detections_s, results.undetected), (vec![1.0, 1.0], 1));
-    }
-
-    #[test]
-    fn a_last_death_does_not_count_against_who_begins_to_detect_it() {
-        let mut monitor = monitor();
-        monitor.crashed(58 * S, ONE);
-        down(&mut monitor, 60, TWO, ONE);
-        monitor.forget(ONE);
-        let results = monitor.end(61 * S);
-        assert_eq!((results.detections_s, results.undetected), (vec![], 0));
     }
 
     #[test]

@@ -180,7 +180,7 @@ impl<'a> Bench<'a> {
         harness.detection.begin(begin_us);
         let (began, delays) = (harness.world.stats().clone(), delays(&harness.world));
         let mut spread = GossipSpread::new(planned.cluster.timing.gossip_interval_ms);
-        let (mut active, mut over) = (BTreeSet::new(), BTreeSet::new());
+        let mut active = BTreeSet::new();
         for step in steps {
             run_to(harness, &mut pacer, &mut spread, begin_us + us(step.at_s))?;
             let fault = &faults[step.fault];
@@ -188,7 +188,6 @@ impl<'a> Bench<'a> {
                 active.insert(step.fault);
             } else {
                 active.remove(&step.fault);
-                over.insert(step.fault);
             }
             match fault.process() {
                 Some(node) => {
@@ -208,11 +207,6 @@ impl<'a> Bench<'a> {
         }
         run_to(harness, &mut pacer, &mut spread, end_us)?;
         in_flight.end_now();
-        // The end has cut the last one of repeated deaths short.
-        for place in active.intersection(&over) {
-            let (Fault::Kill(kill) | Fault::Stop(kill)) = &faults[*place] else { continue };
-            kill.node.ids().for_each(|id| harness.detection.forget(id));
-        }
         let ended = harness.world.stats().clone();
         let mut delays = self::delays(&harness.world).since(&delays);
         delays.client_us = 2.0 * ONE_WAY_US as f64;

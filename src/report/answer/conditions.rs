@@ -4,6 +4,7 @@ use super::choices::{Choice, Table};
 use super::decide::{Answer, Failure, Findings, Judged, Outcome};
 use super::figure::{self, Figure};
 use super::statistics::{ALPHA, compare, heads};
+use super::unended::{UNDETECTED, shortest_watch};
 use super::wanted::{Condition, Limit, Relation};
 use super::words::{list, percent};
 use crate::group::deciding;
@@ -269,8 +270,11 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         let why = if sums { ", since R + W is not above N" } else { "" };
         return format!("reads can be stale{why}{seen}");
     }
+    let watch =
+        |of: &Figure| shortest_watch(trials).filter(|_| *of == UNDETECTED).unwrap_or_default();
     if let Some(count) = trials.iter().find_map(|trial| limit.figure.left_out(trial)) {
-        return format!("{} is unknown because of {}", limit.figure.title(), count.title());
+        let (title, cause) = (limit.figure.title(), count.title());
+        return format!("{title} is unknown because of {cause}{}", watch(&count));
     }
     let values: Vec<f64> = trials.iter().filter_map(|trial| limit.of_acknowledged(trial)).collect();
     if let Some(hidden) = hidden_losses(&limit.figure, trials)
@@ -319,12 +323,7 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         false if is_mean => " in the mean",
         _ => "",
     };
-    let is_of_time = limit.figure == Figure::Measure(crate::measure::UNDETECTED_DEATHS);
-    let when = if is_of_time {
-        " (the node was back, an observer dead, or the trial over, too soon)"
-    } else {
-        ""
-    };
+    let when = watch(&limit.figure);
     format!("{seen}{which}{when}, wanted {}", bound(limit))
 }
 

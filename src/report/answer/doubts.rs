@@ -63,12 +63,12 @@ pub(super) fn unfair(
     if passing.is_empty() {
         return all_fail(asked, table, limits, trials)
             .or_else(|| never_ended(asked, table, None))
-            .or_else(|| ended_too_soon(asked, table, limits, rows));
+            .or_else(|| ended_too_soon(asked, table, limits, (rows, info)));
     }
     stalls(asked, table, limits, passing, trials)
         .or_else(|| never_ended(asked, table, choice(table, &passing[0])))
         .or_else(|| was_too_quick(asked, table, limits, rows))
-        .or_else(|| ended_too_soon(asked, table, limits, rows))
+        .or_else(|| ended_too_soon(asked, table, limits, (rows, info)))
         .or_else(|| slowed_down(asked, table, limits, passing))
         .or_else(|| still_down(asked, table, passing))
         .or_else(|| offered_less(asked, table, rows))

@@ -322,7 +322,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
         None if is_too_busy(found) => CALMER.to_string(),
         None if lacks_events(found) => "Longer trials would have more of them.".to_string(),
         None if found.repeats > 1 && !has_too_few(found) => {
-            "Make it a condition in `where`, and compare by another figure.".to_string()
+            "Try longer trials, or limit it in `where` and compare by another figure.".to_string()
         }
         None if tied.iter().any(|judged| judged.values.iter().all(|value| value.is_nan())) => {
             "Longer trials may show it: see what `measures.csv` has.".to_string()
