@@ -1,122 +1,370 @@
-//! Measures how long nodes take to notice that another one was killed, or is cut off, by polling
-//! each of them.
+//! Compares what failure detectors report with the real state of the nodes.
+//!
+//! The measures are those of Chen, Toueg and Aguilera, "On the Quality of Service of Failure
+//! Detectors", IEEE Transactions on Computers 51(5), 2002, section 2.2: detection time (T_D),
+//! mistake rate (the inverse of T_MR) and mistake duration (T_M).
 
-use crate::cluster::http;
+use crate::faults::detection::TOGETHER;
+use quorate_simulator::Event;
 use quorate_strategies::NodeId;
-use serde_json::Value;
-use std::io::ErrorKind;
-use std::net::SocketAddr;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::thread::JoinHandle;
-use std::time::{Duration, Instant};
+use std::collections::{BTreeMap, BTreeSet};
 
-/// From one request to the next, unless the answer takes longer. Where detection is measured.
-pub const POLL: Duration = Duration::from_millis(5);
-/// The same where it is only told beside what clients saw, and must cost next to nothing.
-pub const SLOW_POLL: Duration = Duration::from_millis(50);
-/// Nodes that die within this time do not observe each other's deaths.
-pub const TOGETHER: Duration = Duration::from_millis(50);
-/// A node that does not answer for so long is asked again.
-const ANSWER_LIMIT: Duration = Duration::from_millis(500);
+/// (observer, observed peer)
+type Pair = (usize, usize);
 
-/// When one observer noticed one death, or the first of those that it lost by a cut.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Detection {
-    /// None if it had not noticed when the watch ended.
-    pub after: Option<Duration>,
-    /// The time between the last answer "up" and the first answer "down". `after` is its middle.
-    pub uncertainty: Duration,
+pub struct DetectionMonitor {
+    /// A paused node runs, too.
+    runs: Vec<bool>,
+    /// Whether an observer considers a peer down: one row for each observer.
+    down: Vec<bool>,
+    /// Since when a running peer is considered down.
+    mistaken: BTreeMap<Pair, u64>,
+    /// Since when a peer runs again that has been considered down since its crash.
+    unheard: BTreeMap<Pair, u64>,
+    /// When each node crashed.
+    crashed_us: Vec<u64>,
+    began_us: u64,
+    /// The detection time of each observer of a crash, in seconds. None: not detected yet.
+    crashes: BTreeMap<Pair, Option<f64>>,
+    /// Those among them that a fault had cut off.
+    untimed: BTreeSet<Pair>,
+    counting: bool,
+    /// Until when `watched_us` is counted.
+    now_us: u64,
+    results: DetectionResults,
 }
 
-impl Detection {
-    /// Whether the observer had held the node for dead before.
-    pub fn was_mistaken(&self) -> bool {
-        self.after == Some(Duration::ZERO)
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct DetectionResults {
+    /// From a crash until one observer considered the node down for good. One that already did
+    /// has detected nothing.
+    pub detections_s: Vec<f64>,
+    /// How many already did.
+    pub mistaken_observers: u64,
+    /// Of each crash that all observers have detected, until the last one did.
+    pub by_all_s: Vec<f64>,
+    /// Observers that did not detect a crash before the node was back.
+    pub undetected: u64,
+    pub mistakes: u64,
+    /// Of the mistakes that ended.
+    pub mistake_durations_s: Vec<f64>,
+    /// Of the others, until a crash or the end of the count.
+    pub cut_off_s: Vec<f64>,
+    /// For how long nodes had run again that an observer never took back.
+    pub unheard_s: Vec<f64>,
+    /// The same of those that it took back.
+    pub heard_s: Vec<f64>,
+    /// When an observer considered a peer down, since the count began.
+    pub downs: Vec<(f64, NodeId, NodeId)>,
+    /// How long one running node has observed another one, summed over all pairs.
+    pub watched_us: u128,
+}
+
+impl DetectionMonitor {
+    /// For a cluster in which no node has started.
+    pub fn new(nodes: usize) -> DetectionMonitor {
+        DetectionMonitor {
+            runs: vec![false; nodes],
+            down: vec![false; nodes * nodes],
+            mistaken: BTreeMap::new(),
+            unheard: BTreeMap::new(),
+            crashed_us: vec![0; nodes],
+            began_us: 0,
+            crashes: BTreeMap::new(),
+            untimed: BTreeSet::new(),
+            counting: false,
+            now_us: 0,
+            results: DetectionResults::default(),
+        }
+    }
+
+    /// Starts to count mistakes and crashes.
+    pub fn begin(&mut self, now_us: u64) {
+        self.advance(now_us);
+        (self.counting, self.began_us) = (true, now_us);
+        self.crashes.clear();
+        self.results = DetectionResults::default();
+    }
+
+    /// Ends the count.
+    pub fn end(&mut self, now_us: u64) -> DetectionResults {
+        self.advance(now_us);
+        self.counting = false;
+        self.results.cut_off_s.extend(self.mistaken.values().map(|us| seconds(now_us - us)));
+        self.results.unheard_s.extend(self.unheard.values().map(|us| seconds(now_us - us)));
+        for victim in 0..self.runs.len() {
+            self.results.undetected += self.conclude(victim);
+        }
+        std::mem::take(&mut self.results)
+    }
+
+    /// A failure detector has changed its mind.
+    pub fn event(&mut self, now_us: u64, node: NodeId, event: &Event) {
+        match event {
+            Event::PeerDown { peer } => {
+                if self.counting {
+                    let at_s = seconds(now_us - self.began_us);
+                    self.results.downs.push((at_s, node, *peer));
+                }
+                self.considered_down(now_us, (index(node), index(*peer)));
+            }
+            Event::PeerUp { peer } => self.considered_up(now_us, (index(node), index(*peer))),
+            _ => {}
+        }
+    }
+
+    fn considered_down(&mut self, now_us: u64, pair: Pair) {
+        let index = self.index_of(pair);
+        self.down[index] = true;
+        let saw_it = self.has_run_since_crash(pair);
+        if let Some(detected @ None) = self.crashes.get_mut(&pair).filter(|_| saw_it) {
+            *detected = Some(seconds(now_us - self.crashed_us[pair.1]));
+        } else if self.runs[pair.1] {
+            self.results.mistakes += u64::from(self.counting);
+            self.mistaken.insert(pair, now_us);
+        }
+    }
+
+    fn considered_up(&mut self, now_us: u64, pair: Pair) {
+        let index = self.index_of(pair);
+        self.down[index] = false;
+        let saw_it = self.has_run_since_crash(pair);
+        self.results.heard_s.extend(self.unheard.remove(&pair).map(|us| seconds(now_us - us)));
+        // A heartbeat arrived after the crash of its node.
+        if let Some(detected) = self.crashes.get_mut(&pair).filter(|_| saw_it) {
+            *detected = None;
+        }
+        if let Some(since_us) = self.mistaken.remove(&pair)
+            && self.counting
+        {
+            self.results.mistake_durations_s.push(seconds(now_us - since_us));
+        }
+    }
+
+    fn has_run_since_crash(&self, (observer, peer): Pair) -> bool {
+        self.crashed_us[observer] <= self.crashed_us[peer]
+    }
+
+    fn index_of(&self, (observer, peer): Pair) -> usize {
+        observer * self.runs.len() + peer
+    }
+
+    pub fn crashed(&mut self, now_us: u64, node: NodeId) {
+        self.advance(now_us);
+        let victim = index(node);
+        if !self.runs[victim] {
+            return;
+        }
+        self.runs[victim] = false;
+        self.remove_observer(victim);
+        for observer in 0..self.runs.len() {
+            if self.counting && self.runs[observer] {
+                let pair = (observer, victim);
+                let already = self.down[self.index_of(pair)].then_some(0.0);
+                self.crashes.insert(pair, already);
+                self.untimed.remove(&pair);
+            }
+        }
+        self.crashed_us[victim] = now_us;
+    }
+
+    /// These observers of these crashed peers give no detection time. They must still detect.
+    pub fn leave_out(&mut self, is_out: impl Fn(u16, u16) -> bool) {
+        self.untimed
+            .extend(self.crashes.keys().filter(|it| is_out(it.0 as u16 + 1, it.1 as u16 + 1)));
+    }
+
+    pub fn started(&mut self, now_us: u64, node: NodeId) {
+        self.advance(now_us);
+        let started = index(node);
+        if self.runs[started] {
+            return;
+        }
+        self.runs[started] = true;
+        for pair in (0..self.runs.len()).map(|observer| (observer, started)) {
+            self.unheard.extend(self.down[self.index_of(pair)].then_some((pair, now_us)));
+        }
+        self.results.undetected += self.conclude(started);
+    }
+
+    /// Notes the detection times of a crash. Returns how many observers have not detected it.
+    fn conclude(&mut self, victim: usize) -> u64 {
+        let (results, mut undetected) = (&mut self.results, 0);
+        let before = results.detections_s.len();
+        let mut latest_s = 0.0;
+        for (pair, detected) in self.crashes.extract_if(.., |pair, _| pair.1 == victim) {
+            latest_s = detected.unwrap_or_default().max(latest_s);
+            match detected {
+                None => undetected += 1,
+                Some(_) if self.untimed.contains(&pair) => {}
+                Some(0.0) => results.mistaken_observers += 1,
+                Some(after_s) => results.detections_s.push(after_s),
+            }
+        }
+        let is_timed = undetected == 0 && results.detections_s.len() > before;
+        results.by_all_s.extend(is_timed.then_some(latest_s));
+        undetected
+    }
+
+    /// A node that is down observes nobody, and nobody is mistaken about it.
+    fn remove_observer(&mut self, node: usize) {
+        let nodes = self.runs.len();
+        self.down[node * nodes..(node + 1) * nodes].fill(false);
+        let ends = |pair: &Pair, _: &mut u64| pair.0 == node || pair.1 == node;
+        let length_s = |(_, since_us): (Pair, u64)| seconds(self.now_us - since_us);
+        self.results.cut_off_s.extend(self.mistaken.extract_if(.., ends).map(length_s));
+        self.results.unheard_s.extend(self.unheard.extract_if(.., ends).map(length_s));
+        // Any other that has not detected a death by now never will.
+        let dies_along =
+            |peer: usize| seconds(self.now_us - self.crashed_us[peer]) < TOGETHER.as_secs_f64();
+        self.crashes.retain(|(observer, peer), _| *observer != node || !dies_along(*peer));
+    }
+
+    fn advance(&mut self, now_us: u64) {
+        let alive = self.runs.iter().filter(|runs| **runs).count() as u128;
+        let passed = u128::from(now_us - self.now_us);
+        self.now_us = now_us;
+        if self.counting {
+            self.results.watched_us += passed * alive * alive.saturating_sub(1);
+        }
     }
 }
 
-/// Polls nodes that no longer hear some others, on a thread each, until all have marked one of
-/// those as down or the watch ends.
-#[derive(Debug)]
-pub struct Watch {
-    ended: Arc<AtomicBool>,
-    observers: Vec<JoinHandle<Option<Detection>>>,
+fn index(node: NodeId) -> usize {
+    node.0 as usize - 1
 }
 
-impl Watch {
-    /// `observers`: where each is asked, whom it no longer hears, and whether it is timed. If not,
-    /// it counts only if it notices nothing.
-    pub fn start(
-        lost_at: Instant,
-        observers: impl Iterator<Item = (SocketAddr, Vec<NodeId>, bool)>,
-        poll: Duration,
-    ) -> Watch {
-        let ended = Arc::new(AtomicBool::new(false));
-        let observe = |(address, lost, is_timed): (SocketAddr, Vec<NodeId>, bool)| {
-            let ended = Arc::clone(&ended);
-            std::thread::spawn(move || {
-                observe(address, &lost, lost_at, &ended, poll)
-                    .filter(|it| is_timed || it.after.is_none())
-            })
+fn seconds(us: u64) -> f64 {
+    us as f64 / 1e6
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ONE: NodeId = NodeId(1);
+    const TWO: NodeId = NodeId(2);
+    const THREE: NodeId = NodeId(3);
+    const S: u64 = 1_000_000;
+
+    /// Three nodes that have run for a second, and count.
+    fn monitor() -> DetectionMonitor {
+        let mut monitor = DetectionMonitor::new(3);
+        [ONE, TWO, THREE].into_iter().for_each(|node| monitor.started(0, node));
+        monitor.begin(S);
+        monitor
+    }
+
+    fn down(monitor: &mut DetectionMonitor, at_s: u64, node: NodeId, peer: NodeId) {
+        monitor.event(at_s * S, node, &Event::PeerDown { peer });
+    }
+
+    fn up(monitor: &mut DetectionMonitor, at_s: u64, node: NodeId, peer: NodeId) {
+        monitor.event(at_s * S, node, &Event::PeerUp { peer });
+    }
+
+    #[test]
+    fn each_observer_has_a_detection_time_of_its_own() {
+        let mut monitor = monitor();
+        monitor.crashed(10 * S, ONE);
+        down(&mut monitor, 13, TWO, ONE);
+        monitor.started(15 * S, ONE);
+        up(&mut monitor, 16, TWO, ONE);
+        let results = monitor.end(21 * S);
+        assert_eq!((results.detections_s, results.undetected), (vec![3.0], 1));
+        assert_eq!(results.mistakes, 0);
+        // Six pairs for 15 s, two while one was down.
+        assert_eq!(results.watched_us, u128::from((6 * 15 + 2 * 5) * S));
+    }
+
+    #[test]
+    fn a_running_peer_considered_down_is_a_mistake_until_it_is_heard() {
+        let mut monitor = monitor();
+        down(&mut monitor, 5, TWO, ONE);
+        up(&mut monitor, 7, TWO, ONE);
+        down(&mut monitor, 8, THREE, ONE);
+        // Node three was wrong, and is right from now on.
+        monitor.crashed(9 * S, ONE);
+        down(&mut monitor, 12, TWO, ONE);
+        let results = monitor.end(20 * S);
+        assert_eq!((results.mistakes, results.mistake_durations_s), (2, vec![2.0]));
+        assert_eq!((results.detections_s, results.undetected), (vec![3.0], 0));
+        assert_eq!(results.mistaken_observers, 1);
+        assert_eq!(results.by_all_s, [3.0]);
+    }
+
+    #[test]
+    fn a_heartbeat_after_the_crash_of_its_node_ends_the_detection() {
+        let mut monitor = monitor();
+        monitor.crashed(10 * S, ONE);
+        down(&mut monitor, 12, TWO, ONE);
+        up(&mut monitor, 13, TWO, ONE);
+        down(&mut monitor, 16, TWO, ONE);
+        monitor.started(20 * S, ONE);
+        let results = monitor.end(21 * S);
+        assert_eq!((results.detections_s, results.undetected, results.mistakes), (vec![6.0], 1, 0));
+    }
+
+    #[test]
+    fn a_death_that_nobody_notices_is_missed() {
+        let missed = |at_s| {
+            let mut monitor = monitor();
+            monitor.crashed(at_s * S, ONE);
+            monitor.end(61 * S).undetected
         };
-        let observers = observers.map(observe).collect();
-        Watch { ended, observers }
+        assert_eq!([45, 60].map(missed), [2, 2]);
+        let mut monitor = monitor();
+        monitor.crashed(2 * S, ONE);
+        [TWO, THREE].into_iter().for_each(|node| down(&mut monitor, 22, node, ONE));
+        monitor.started(30 * S, ONE);
+        [TWO, THREE].into_iter().for_each(|node| up(&mut monitor, 31, node, ONE));
+        monitor.crashed(45 * S, ONE);
+        assert_eq!(monitor.end(61 * S).undetected, 2, "also if it is not the first");
     }
 
-    /// Stops polling. Observers that have not noticed yet count as such.
-    pub fn end(&self) {
-        self.ended.store(true, Ordering::Relaxed);
+    #[test]
+    fn a_node_that_is_not_taken_back_after_its_restart_is_noted() {
+        let mut monitor = monitor();
+        monitor.crashed(2 * S, ONE);
+        down(&mut monitor, 3, TWO, ONE);
+        down(&mut monitor, 3, THREE, ONE);
+        monitor.started(4 * S, ONE);
+        up(&mut monitor, 5, TWO, ONE);
+        let results = monitor.end(10 * S);
+        assert_eq!((results.heard_s, results.unheard_s), (vec![1.0], vec![6.0]));
     }
 
-    /// Waits for the threads. After [`Watch::end`] that takes one answer at most.
-    pub fn finish(self) -> Vec<Detection> {
-        let join = |observer: JoinHandle<Option<Detection>>| observer.join().ok()?;
-        self.observers.into_iter().filter_map(join).collect()
+    #[test]
+    fn a_detection_outlives_its_observer() {
+        let mut monitor = monitor();
+        monitor.crashed(2 * S, ONE);
+        down(&mut monitor, 3, THREE, ONE);
+        down(&mut monitor, 9, TWO, ONE);
+        monitor.crashed(10 * S, TWO);
+        assert_eq!(monitor.end(10 * S).by_all_s, [7.0]);
     }
-}
 
-/// None: the observer died together with them.
-fn observe(
-    address: SocketAddr,
-    lost: &[NodeId],
-    lost_at: Instant,
-    ended: &AtomicBool,
-    poll: Duration,
-) -> Option<Detection> {
-    let (mut alive_at, mut is_first) = (lost_at, true);
-    let missed = Detection { after: None, uncertainty: Duration::ZERO };
-    while !ended.load(Ordering::Relaxed) {
-        let asked_at = Instant::now();
-        let answer = http::get(address, "/v1/status", ANSWER_LIMIT);
-        if answer.as_ref().is_err_and(|it| it.kind() == ErrorKind::ConnectionRefused) {
-            return (!is_first && asked_at - lost_at >= TOGETHER + poll).then_some(missed);
-        }
-        match answer.ok().and_then(|(_, page)| marks_as_down(&page, lost)) {
-            Some(true) if is_first => {
-                return Some(Detection {
-                    after: Some(Duration::ZERO),
-                    uncertainty: Duration::ZERO,
-                });
-            }
-            Some(true) => {
-                let uncertainty = asked_at.elapsed() + (asked_at - alive_at);
-                let after = (alive_at - lost_at) + uncertainty / 2;
-                return Some(Detection { after: Some(after), uncertainty });
-            }
-            Some(false) => alive_at = asked_at,
-            None => {}
-        }
-        is_first = false;
-        std::thread::sleep(poll.saturating_sub(asked_at.elapsed()));
+    #[test]
+    fn an_observer_that_dies_too_soon_has_missed_the_death() {
+        let mut monitor = monitor();
+        monitor.crashed(2 * S, ONE);
+        down(&mut monitor, 3, THREE, ONE);
+        monitor.crashed(10 * S, TWO);
+        down(&mut monitor, 11, THREE, TWO);
+        monitor.started(12 * S, TWO);
+        down(&mut monitor, 13, TWO, ONE);
+        let results = monitor.end(14 * S);
+        assert_eq!((results.detections_s, results.undetected), (vec![1.0, 1.0], 1));
     }
-    Some(missed)
-}
 
-/// Whether a status page says that one of these members is down. None if it lists no members.
-fn marks_as_down(page: &str, lost: &[NodeId]) -> Option<bool> {
-    let status: Value = serde_json::from_str(page).ok()?;
-    let members = status.get("members")?.as_array()?;
-    let is_lost = |it: &&Value| it["id"].as_u64().is_some_and(|id| lost.contains(&NodeId(id)));
-    Some(members.iter().filter(is_lost).any(|it| it["verdict"] == "down"))
+    #[test]
+    fn an_observer_that_was_cut_off_is_still_one_of_all() {
+        let mut monitor = monitor();
+        monitor.crashed(2 * S, ONE);
+        monitor.leave_out(|observer, _| observer == 2);
+        down(&mut monitor, 3, THREE, ONE);
+        down(&mut monitor, 9, TWO, ONE);
+        let results = monitor.end(10 * S);
+        assert_eq!((results.detections_s, results.by_all_s), (vec![1.0], vec![7.0]));
+    }
 }

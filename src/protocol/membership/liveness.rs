@@ -9,6 +9,10 @@ use quorate_strategies::{Choice, Detection, NodeId};
 /// heartbeat. Then it counts as down.
 const GRACE_INTERVALS: u64 = 10;
 
+/// The first heartbeat is answered at once, so the intervals before and after that answer are
+/// short. A detector must not learn them.
+const IRREGULAR_INTERVALS: u8 = 2;
+
 pub(super) struct Liveness {
     /// The result: `verdict` and `hears_us` together.
     health: Health,
@@ -20,6 +24,8 @@ pub(super) struct Liveness {
     incarnation: u64,
     /// The failure detector. Each incarnation of the peer gets a new one.
     detector: Option<Box<dyn Detector>>,
+    /// So many more heartbeats each begin a new detector.
+    irregular: u8,
     /// Until this time a peer without a heartbeat is `Unheard`, and then `Down`.
     grace_until_us: u64,
 }
@@ -78,6 +84,7 @@ impl Liveness {
             hears_us: HearsUs::Unknown,
             incarnation: 0,
             detector: None,
+            irregular: 0,
             grace_until_us: now_us + GRACE_INTERVALS * heartbeat_interval_us,
         }
     }
@@ -103,6 +110,7 @@ impl Liveness {
     /// This node begins to watch a peer that is up. Its first heartbeat may take an interval.
     pub fn begin_to_watch(&mut self, now_us: u64, detection: &Choice<Detection>) {
         self.detector.insert(detection.build()).heard(now_us);
+        self.irregular = IRREGULAR_INTERVALS;
         (self.verdict, self.hears_us) = (Health::Up, HearsUs::Yes);
     }
 
@@ -161,7 +169,8 @@ impl Liveness {
             };
         }
         let first = beat.incarnation > self.incarnation || self.detector.is_none();
-        if first {
+        if first || self.irregular > 0 {
+            self.irregular = if first { IRREGULAR_INTERVALS } else { self.irregular - 1 };
             self.detector = None;
         }
         self.incarnation = beat.incarnation;

@@ -13,8 +13,8 @@ crash n2
 tick 2s
 expect n1 sees n2 down
 ---
- 10685.000 ms  n1 suspects n2, score 3.00
- 11825.000 ms  n1 marks n2 down
+ 10691.000 ms  n1 suspects n2, score 3.00
+ 11843.000 ms  n1 marks n2 down
 
 restart n2
 tick 100ms

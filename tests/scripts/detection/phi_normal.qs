@@ -12,8 +12,8 @@ crash n2
 tick 300ms
 expect n1 sees n2 down
 ---
- 10192.000 ms  n1 suspects n2, score 3.00
- 10268.000 ms  n1 marks n2 down
+ 10193.000 ms  n1 suspects n2, score 3.00
+ 10269.000 ms  n1 marks n2 down
 
 restart n2
 tick 100ms
