@@ -514,4 +514,9 @@ fn forbidden_orders_are_not_read_and_long_questions_are_refused() {
     assert!(answer(cluster.http(1), order).contains("403"));
     let ask = single(Kind::Ask, &"x".repeat(70_000));
     assert!(answer(cluster.grpc(1), &ask).contains("allowed: 65536"));
+    let settings = format!("{{\"replicas\": \"{}\"}}", "\u{7f}".repeat(60_000));
+    let join = Some(Default::default());
+    let change = quorate_wire::MembersChange { join, settings, ..Default::default() };
+    let told = answer(cluster.grpc(1), &single(Kind::Ask, &quorate_wire::Ask::Members(change)));
+    assert!(told.contains("the settings of the new node") && told.len() < 2048);
 }

@@ -2,6 +2,7 @@
 //! slowly clients send or read them.
 
 use crate::calls::{Calls, Room};
+use axum::http::HeaderValue;
 use bytes::Bytes;
 use quorate_api::Failure;
 use std::sync::Arc;
@@ -62,6 +63,27 @@ pub fn tie(share: Option<impl Send + 'static>, body: Bytes) -> Bytes {
         Some(_share) => Bytes::from_owner(Counted { body, _share }),
         None => body,
     }
+}
+
+/// Keeps a share until a header is encoded: a response without a body waits for its client, too.
+pub fn tie_header(share: impl Send + 'static, header: Option<&mut HeaderValue>) {
+    let Some(header) = header else { return };
+    let bytes = tie(Some(share), Bytes::copy_from_slice(header.as_bytes()));
+    if let Ok(tied) = HeaderValue::from_maybe_shared(bytes) {
+        *header = tied;
+        // Otherwise the table of HPACK would keep it.
+        header.set_sensitive(true);
+    }
+}
+
+/// A message may quote what a client has sent. Its ends say what is wrong and what is allowed.
+pub fn shortened(message: String) -> String {
+    const END_BYTES: usize = 512;
+    if message.len() <= 2 * END_BYTES {
+        return message;
+    }
+    let cuts = [END_BYTES, message.len() - END_BYTES].map(|at| message.floor_char_boundary(at));
+    format!("{}…{}", &message[..cuts[0]], &message[cuts[1]..])
 }
 
 impl Drop for Share {

@@ -112,6 +112,11 @@ pub fn wall_us() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_micros() as u64)
 }
 
+/// The same in all processes of a machine, whatever faults they were ordered.
+pub fn machine_us() -> i64 {
+    read_us(ClockId::Monotonic)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

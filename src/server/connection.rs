@@ -9,7 +9,7 @@ use std::io::{self, IoSlice};
 use std::pin::Pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 
@@ -20,6 +20,40 @@ pub struct Connection {
     backlog: Option<Share>,
     /// What it had received when its backlog was counted.
     counted: u64,
+    write_buffer: WriteBuffer,
+}
+
+/// Counts the buffer in which `h2` encodes frames. Long headers let it grow without a limit while
+/// the client reads slowly, and it never shrinks. It is emptied before each flush.
+struct WriteBuffer {
+    budget: Budget,
+    share: Option<Share>,
+    largest: usize,
+    /// Since the last flush. None: a body has been put behind it, and it takes no more.
+    written: Option<usize>,
+    /// Known by the first byte, which is a letter in HTTP/1.
+    is_http2: Option<bool>,
+}
+
+impl WriteBuffer {
+    fn new(budget: Budget) -> WriteBuffer {
+        WriteBuffer { budget, share: None, largest: 0, written: Some(0), is_http2: None }
+    }
+
+    /// These parts are to be written. The first is the rest of the buffer.
+    fn count(&mut self, parts: &[IoSlice<'_>]) -> io::Result<()> {
+        let (Some(written), Some(rest)) = (self.written, parts.first()) else { return Ok(()) };
+        self.written.take_if(|_| parts.len() > 1);
+        let is_http2 = *self.is_http2.get_or_insert(rest.starts_with(&[0]));
+        if is_http2 && written + rest.len() > self.largest {
+            (self.largest, self.share) = ((written + rest.len()).next_power_of_two(), None);
+            self.share = self.budget.take(self.largest).map_err(|_| {
+                tracing::warn!("closed a connection: it asks for more headers than it reads");
+                io::ErrorKind::ConnectionAborted
+            })?;
+        }
+        Ok(())
+    }
 }
 
 pub struct Activity {
@@ -62,7 +96,9 @@ impl Connection {
         let (clocks, (received, is_evicted, task)) = (node.clocks, Default::default());
         let latest_us = clocks.true_us().into();
         let activity = Arc::new(Activity { clocks, latest_us, received, is_evicted, task });
-        Connection { stream, activity, backlogs: node.backlogs.clone(), backlog: None, counted: 0 }
+        let (backlogs, write_buffer) =
+            (node.backlogs.clone(), WriteBuffer::new(node.write_buffers.clone()));
+        Connection { stream, activity, backlogs, backlog: None, counted: 0, write_buffer }
     }
 
     fn count_backlog(&mut self) -> io::Result<()> {
@@ -125,18 +161,48 @@ impl AsyncWrite for Connection {
         context: &mut Context<'_>,
         parts: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        self.get_mut().poll(context, |stream, context| stream.poll_write_vectored(context, parts))
+        let this = self.get_mut();
+        this.write_buffer.count(parts)?;
+        let bytes =
+            ready!(this.poll(context, |it, context| it.poll_write_vectored(context, parts)))?;
+        this.write_buffer.written = this.write_buffer.written.map(|it| it + bytes);
+        Poll::Ready(Ok(bytes))
     }
 
     fn is_write_vectored(&self) -> bool {
         true
     }
 
-    fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+    fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.write_buffer.written = Some(0);
         Pin::new(&mut self.get_mut().stream).poll_flush(context)
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         Pin::new(&mut self.get_mut().stream).poll_shutdown(context)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::budget::tie_header;
+    use crate::calls::{Calls, Room};
+
+    #[test]
+    fn unread_headers_are_counted_and_bodies_are_not_counted_twice() {
+        let calls = Arc::new(Calls::new(Clocks::start(), &Default::default()));
+        let budget = Budget::new(&calls, Room::Backlogs);
+        let mut header = axum::http::HeaderValue::from_static("unread");
+        tie_header(budget.take(512 << 20), Some(&mut header));
+        let bytes = vec![0; 1 << 20];
+        let (short, long) = (IoSlice::new(&bytes[..9]), IoSlice::new(&bytes));
+        let new = || WriteBuffer::new(budget.clone());
+        let mut of_a_body = new();
+        assert!(of_a_body.count(&[short, long]).is_ok() && of_a_body.count(&[long]).is_ok());
+        assert!(new().count(&[long]).is_err());
+        assert!(WriteBuffer { written: Some(1 << 20), ..new() }.count(&[short]).is_err());
+        drop(header);
+        assert!(new().count(&[long]).is_ok());
     }
 }

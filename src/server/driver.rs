@@ -386,12 +386,14 @@ impl Driver {
     }
 
     fn log_event(&mut self, event: Event) {
+        // The laboratory takes detection times from the lines that have it.
+        let monotonic_us = crate::clocks::machine_us();
         match &event {
-            Event::PeerUp { peer } => tracing::info!(%peer, "peer is up"),
+            Event::PeerUp { peer } => tracing::info!(%peer, monotonic_us, "peer is up"),
             Event::PeerSuspect { peer, score } => {
                 tracing::info!(%peer, score, "peer is suspect");
             }
-            Event::PeerDown { peer } => tracing::warn!(%peer, "peer is down"),
+            Event::PeerDown { peer } => tracing::warn!(%peer, monotonic_us, "peer is down"),
             Event::PeerFailed { peer } => {
                 tracing::error!(%peer, "peer has failed: remove it or put a new node in its place");
             }

@@ -153,8 +153,9 @@ impl GrpcPort {
                 return refuse(&mut stream, io::Error::other(error)).await;
             }
             Kind::Ask => {
-                let told = self.answer(first).await?;
-                stream.write_all(&single(Kind::Told, &told)).await?;
+                drop(frames);
+                let told = single(Kind::Told, &self.answer(first).await?);
+                tokio::time::timeout(FIRST_FRAME, stream.write_all(&told)).await??;
             }
             Kind::Ping => {
                 check_room(&stream, FOR_CLIENTS).inspect_err(note_refusal)?;

@@ -9,6 +9,7 @@
 //! A node that is a member already gets the same answer. So a node may be killed at any moment
 //! while it joins, and a member that has lost its disk comes back in the same way.
 
+use super::budget::shortened;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::layout::Layout;
@@ -130,6 +131,11 @@ fn are_members(members: &ClusterState, own: NodeId, leaving: &[NodeId]) -> Resul
 
 /// Carries out a change, and answers with the members after it.
 pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersReply, Status> {
+    let short = |it: Status| Status::new(it.code(), shortened(it.message().to_string()));
+    try_change(node, asked).await.map_err(short)
+}
+
+async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersReply, Status> {
     let stopping = || Status::unavailable(STOPPING);
     let report = node.report().await.ok_or_else(stopping)?;
     let members = report.members;

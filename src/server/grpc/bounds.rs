@@ -1,7 +1,7 @@
 //! Bounds the memory of all gRPC calls together. HTTP/2 bounds only that of each connection.
 
 use crate::HTTP2_STREAM_BYTES;
-use crate::budget::{SMALL_BYTES, tie};
+use crate::budget::{SMALL_BYTES, tie, tie_header};
 use crate::calls::Call;
 use crate::connection::Activity;
 use crate::handle::NodeHandle;
@@ -89,9 +89,10 @@ pub async fn count(
     };
     let turns = if is_session { &node.large_batches } else { &node.large_messages };
     let request = request.map(|body| in_turns(each_part(body, received), turns.clone()));
-    let response = next.run(request).await;
+    let mut response = next.run(request).await;
     // A part outlives its stream while the client does not read it.
     let room = Arc::new(room);
+    tie_header(Arc::clone(&room), response.headers_mut().get_mut(Status::GRPC_MESSAGE));
     let sent = move |part| Ok(tie(Some(Arc::clone(&room)), node.bodies.keep(part)?));
     // An error has its status in the headers, which must end the stream.
     match response.headers().contains_key(Status::GRPC_STATUS) {

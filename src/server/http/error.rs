@@ -8,6 +8,7 @@
 //! `outcome` is `not_done` or `unknown`. `retry` is true if sending the same request again may
 //! succeed and cannot apply it twice.
 
+use crate::budget::shortened;
 use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -31,16 +32,6 @@ pub struct Problem {
     /// The present version of the key.
     #[serde(skip_serializing_if = "Option::is_none")]
     version: Option<String>,
-}
-
-/// A message may quote what a client has sent. Its ends say what is wrong and what is allowed.
-fn shortened(message: String) -> String {
-    const END_BYTES: usize = 512;
-    if message.len() <= 2 * END_BYTES {
-        return message;
-    }
-    let cuts = [END_BYTES, message.len() - END_BYTES].map(|at| message.floor_char_boundary(at));
-    format!("{}…{}", &message[..cuts[0]], &message[cuts[1]..])
 }
 
 impl Problem {

@@ -47,7 +47,7 @@ mod error;
 mod request;
 mod response;
 
-use super::budget::{SMALL_BYTES, tie};
+use super::budget::{SMALL_BYTES, tie, tie_header};
 use super::faults;
 use super::handle::NodeHandle;
 use super::metrics::Snapshot;
@@ -117,6 +117,8 @@ async fn count(State(node): State<Arc<NodeHandle>>, mut request: Request, next: 
     }
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
     call.has_body(body.len());
+    let room = Arc::new(room);
+    tie_header(Arc::clone(&room), head.headers.get_mut(header::ETAG));
     Response::from_parts(head, tie(Some(room), body).into())
 }
 
