@@ -8,8 +8,7 @@
 #   Heartbeats, gossip, hedged reads and repairs vary.
 # * No read is stale where R + W > N. At R = W = 1 the share of stale reads depends on the network
 #   delay: set `network.delay` to that of this machine's loopback.
-# * Detection time follows φ·2.3026·η − η/2, here 1.74 s. Both backends are a few percent below it,
-#   because a node that has just restarted has sent few heartbeats, and the first ones come sooner.
+# * Detection time follows φ·2.3026·η − η/2, here 1.74 s.
 #
 # The node is killed and restarted eight times in a trial. A trial on real processes takes a minute,
 # all simulated ones together a few seconds: four minutes in all.

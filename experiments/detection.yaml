@@ -23,7 +23,7 @@
 # takes regular heartbeats for a random process.
 #
 # The settings of phi_accrual keep other effects out. `window: 50` is shorter than the time between two
-# deaths, so the irregular first intervals after a restart are forgotten. `max_interval_ms` caps no
+# deaths, so only measured intervals count, not `first_interval_ms`. `max_interval_ms` caps no
 # interval, and `min_interval_ms` is below η. The normal distribution keeps its minimum deviation of
 # 100 ms. The detector runs every 10 ms, which adds 5 ms.
 name: detection

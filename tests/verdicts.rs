@@ -1347,7 +1347,9 @@ expect: undetected_deaths = 0";
     let late = "faults: [kill: {node: 1, at_s: 9, restart_after_s: 9}, kill: {node: 2, at_s: 59}]";
     ends(1, "2 undetected deaths", &[setup, late]);
     let repeated = "faults: [kill: {node: 1, at_s: 9, restart_after_s: 9, every_s: 50}]";
-    ends(1, "n1 at 59.0 s, for 1.0 s", &[setup, repeated]);
+    ends(2, "`phases.measure_s`, such as 68", &[setup, repeated]);
+    let short = "faults: [kill: {node: 1, at_s: 9, restart_after_s: 3.5, every_s: 49}]";
+    ends(1, "n1 at 58.0 s, for 2.0 s", &[setup, short]);
 }
 
 #[test]
@@ -1359,9 +1361,29 @@ matrix:\n  strategies.detection:\n  - heartbeat: {down_after_ms: 5000}";
     let limit = "answer: {lowest: mistakes_per_peer_hour, where: detection_time_s < 4.75}";
     ends(3, "not watched as long as", &[setup, rival, limit]);
     ends(0, "is the only one", &[setup, rival, "answer: {lowest: detection_time_s}"]);
+    ends(3, "not watched as long as", &[setup, rival, "answer: {highest: detection_time_s}"]);
+    ends(3, "not watched as long as", &[setup, rival, &limit.replace("< 4.75", "> 6")]);
     let misled = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 750}\nrepeats: 5
 matrix: {strategies.detection: [phi_accrual, heartbeat: {down_after_ms: 22000}]}
 faults: [kill: {node: 1, at_s: 100, restart_after_s: 40, every_s: 400},
   kill: {node: 1, at_s: 700, restart_after_s: 24}, link: {loss: 0.5, at_s: 541, for_s: 158}]";
     ends(3, "not watched as long as phi_accrual", &[misled, "answer: {lowest: detection_time_s}"]);
+}
+
+#[test]
+fn a_young_mistake_refutes_no_long_limit_on_its_duration() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 105}\nrepeats: 5
+faults: [kill: {node: 1, at_s: 5, restart_after_s: 30},
+  pause: {node: 3, first_at_s: 100, every_s: 1000, for_s: 6}]
+matrix: {strategies.detection.heartbeat.down_after_ms: [3000, 9000]}
+answer: {lowest: detection_time_s, where: mistake_duration_s < 20}";
+    ends(3, "duration was not watched as long as", &[setup]);
+}
+
+#[test]
+fn the_greetings_after_a_restart_teach_a_detector_nothing() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 100}
+faults: [kill: {node: 1, at_s: 10, restart_after_s: 9, every_s: 20}]
+matrix: {strategies.detection.phi_accrual.distribution: [normal]}\nexpect: detection_time_s < 1.7";
+    ends(0, "Mind that without `jitter_s`", &[setup]);
 }

@@ -120,6 +120,18 @@ pub fn known_axis(source: &Source, axis: &str) -> Result<(), SpecError> {
     Err(source.error(&format!("matrix.{axis}"), message))
 }
 
+/// An axis with a setting of a strategy chooses that one, unless the experiment has chosen another.
+pub fn drop_default_strategy(spec: &mut Value, steps: &[&str]) {
+    let ["cluster", "strategies", family, name, ..] = *steps else { return };
+    let defaults = serde_json::json!(quorate_config::Strategies::default());
+    let is_chosen = spec["cluster"]["strategies"][family] != defaults[family];
+    if let Some(named) =
+        spec["cluster"]["strategies"].get_mut(family).and_then(Value::as_object_mut)
+    {
+        named.retain(|it, _| is_chosen || it == name);
+    }
+}
+
 /// Sets the faults of a cell.
 pub fn set_faults(source: &Source, spec: &mut Value, named: &Value) -> Result<(), SpecError> {
     let list = named.as_object().filter(|it| it.len() == 1).and_then(|it| it.values().next());

@@ -2,6 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// One scalar of one trial. Every number is finite: a file could not carry another.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -21,6 +22,12 @@ pub struct Measure {
     /// What a published formula predicts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expected: Option<Expected>,
+    /// Of a count of times that were cut off: each mean that lacks them, had they ended just then.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub lower_bounds: BTreeMap<String, f64>,
+    /// One of the cases that it counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub example: Option<String>,
 }
 
 /// Quartiles of samples.
@@ -145,7 +152,7 @@ quantities! {
          it begins with a wait of `write_timeout_ms`, for writes that are on their way";
     UNENDED_MOVES: "unended_moves", "moves",
         "changes of the members, or lost disks, for which data still moved when the trial ended; \
-         the moving time leaves them out, so it decides nothing";
+         the moving time leaves them out, so it wins nothing";
     MISTAKES_PER_PEER_HOUR: "mistakes_per_peer_hour", "1/h",
         "how often a node marked a live peer as down, per hour and pair of running nodes; with \
          fewer `heartbeat_peers` than nodes, most pairs err only by gossip, so the rate falls";
@@ -153,15 +160,15 @@ quantities! {
         "from the moment when a node marks a live peer as down until it hears from it again";
     UNENDED_MISTAKES: "unended_mistakes", "mistakes",
         "mistakes that a death or the end of the trial cut off, after longer than any other had \
-         lasted; the mistake duration leaves them out, so it is too low and decides nothing";
+         lasted; the mistake duration leaves them out, so it is too low and wins nothing";
     LASTING_MISTAKES: "lasting_mistakes", "mistakes",
         "unended mistakes of more than ten heartbeats, and twice as long as any that ended; who \
-         stays wrong errs only once, so the rate of mistakes decides nothing";
+         stays wrong errs only once, so the rate of mistakes wins nothing";
     ROUNDS_TO_INFORM_ALL: "rounds_to_inform_all", "rounds",
         "gossip rounds until every node knows what one of them has announced";
     UNHEARD_ANNOUNCEMENTS: "unheard_announcements", "announcements",
         "announcements that some node had not heard when their node died or the trial ended, after \
-         longer than any other had taken; the rounds leave them out, so they decide nothing";
+         longer than any other had taken; the rounds leave them out, so they win nothing";
     BYTES_PER_NODE_S: "bytes_per_node_s", "B/s",
         "bytes of all messages that a node sends to others in a second, as they are encoded";
     MEMBERSHIP_MESSAGES_PER_NODE_S: "membership_messages_per_node_s", "1/s",
@@ -216,6 +223,8 @@ impl Quantity {
             spread: None,
             about: self.about.to_string(),
             expected: None,
+            lower_bounds: BTreeMap::new(),
+            example: None,
         }
     }
 
@@ -225,10 +234,10 @@ impl Quantity {
     }
 
     /// How many times were cut off after longer than any of those that ended.
-    pub fn outlasting(&self, cut_off: &[f64], ended: &[f64]) -> Measure {
+    pub fn outlasting(&self, mean: Quantity, cut_off: &[f64], ended: &[f64]) -> Measure {
         let longest = ended.iter().copied().fold(0.0, f64::max);
         let count = cut_off.iter().filter(|it| **it > longest).count();
-        self.of(count as f64, (count + ended.len()) as u64)
+        self.of(count as f64, (count + ended.len()) as u64).bounding(mean, ended, cut_off)
     }
 
     /// The mean of samples with their quartiles. None of nothing.
@@ -249,6 +258,17 @@ fn quantile(sorted: &[f64], share: f64) -> Option<f64> {
 }
 
 impl Measure {
+    pub const NO_JITTER: &str = "without `jitter_s`, deaths may all come at one moment between two \
+        heartbeats, which shifts the detection time by up to half their interval";
+
+    /// With the lower bound of a mean, if this counts times that it lacks.
+    #[must_use]
+    pub fn bounding(mut self, mean: Quantity, ended: &[f64], cut_off: &[f64]) -> Measure {
+        let bound = mean.mean(&[ended, cut_off].concat()).filter(|_| self.value > 0.0);
+        self.lower_bounds.extend(bound.map(|it| (it.name, it.value)));
+        self
+    }
+
     /// Whether the mean of the trials stands for them, and not their median.
     pub(crate) fn is_averaged(&self) -> bool {
         crate::answer::Figure::parse(&self.name).is_ok_and(|it| it.is_averaged())

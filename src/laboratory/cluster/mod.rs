@@ -43,6 +43,8 @@ const POLL: Duration = Duration::from_millis(20);
 const ATTEMPTS: u32 = 3;
 /// As many lines of a dead node's log go into the error message.
 const LOG_LINES: usize = 12;
+/// Detection times are read from the logs, whatever else the user leaves out.
+const DETECTIONS: &str = ",quorate_server::driver=info";
 
 /// Running node processes.
 #[derive(Debug, Default)]
@@ -469,6 +471,7 @@ fn spawn(arguments: &[OsString], log: &Path, out: File) -> Result<Child, Error> 
         .args(arguments)
         // `cargo run` hands on what is meant for the compiler, and Redis would heed it.
         .env_remove("MALLOC_CONF")
+        .envs(std::env::var("QUORATE_LOG").map(|it| ("QUORATE_LOG", it + DETECTIONS)))
         .stdin(Stdio::null())
         .stdout(out)
         .stderr(both)

@@ -5,7 +5,7 @@ use super::schedule::overlap;
 use super::target::{DataCenter, Node, Role};
 use crate::error::SpecError;
 use crate::parse::Source;
-use crate::spec::{Backend, RouteSpec, Spec};
+use crate::spec::{Backend, MeasureKind, RouteSpec, Spec};
 use quorate_config::EngineConfig;
 use quorate_faults::{ClockFault, DiskFault, Link};
 
@@ -55,6 +55,7 @@ pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
         }
         nodes(&place, fault, spec)?;
         times(&place, fault, spec.phases.measure_s)?;
+        last_death(&place, fault, spec)?;
         effect(&place, fault, spec)?;
         for (earlier, other) in spec.faults[..index].iter().enumerate() {
             contradiction(&place, fault, earlier, other, spec.phases.measure_s)?;
@@ -189,6 +190,21 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
         }
         _ => Ok(()),
     }
+}
+
+/// Every death counts, so one just before the end would void the detection time of all.
+fn last_death(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+    let (Fault::Kill(kill) | Fault::Stop(kill)) = fault else { return Ok(()) };
+    let measure_s = spec.phases.measure_s;
+    let last_s = Kill { jitter_s: 0.0, ..*kill }.times_s(measure_s, 0).skip(1).last();
+    let Some((last_s, dead_s)) = last_s.zip(kill.restart_after_s) else { return Ok(()) };
+    let is_watched = measure_s - last_s >= (dead_s + kill.jitter_s) / 2.0;
+    let (last_s, end_s) = (last_s as f32, (last_s + dead_s + kill.jitter_s) as f32);
+    let found =
+        format!("a last death at {last_s} s, too near the end to be watched like the others");
+    let allowed = format!("with another `phases.measure_s`, such as {end_s}");
+    let is_timed = spec.measure.contains(&MeasureKind::Detection);
+    place.require("every_s", found, is_watched || !is_timed, &allowed)
 }
 
 fn restart(place: &Place<'_>, kill: &Kill) -> Result<(), SpecError> {

@@ -4,10 +4,20 @@
 //! Detectors", IEEE Transactions on Computers 51(5), 2002, section 2.2: detection time (T_D),
 //! mistake rate (the inverse of T_MR) and mistake duration (T_M).
 
-use crate::faults::detection::TOGETHER;
+use super::conditions::unheard;
+use super::kinds::Fault;
+use crate::matrix::Planned;
+use crate::run::closed_form;
+use quorate_report::measure::{
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, MISTAKEN_OBSERVERS, Measure, UNDETECTED_DEATHS,
+};
+use quorate_report::trial::{FaultWindow, Impact};
 use quorate_simulator::Event;
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// Nodes that die within this time do not observe each other's deaths.
+const TOGETHER_S: f64 = 0.05;
 
 /// (observer, observed peer)
 type Pair = (usize, usize);
@@ -28,6 +38,8 @@ pub struct DetectionMonitor {
     crashes: BTreeMap<Pair, Option<f64>>,
     /// Those among them that a fault had cut off.
     untimed: BTreeSet<Pair>,
+    /// When those among them have gone that did so before the peer was back.
+    gone_us: BTreeMap<Pair, u64>,
     counting: bool,
     /// Until when `watched_us` is counted.
     now_us: u64,
@@ -45,6 +57,12 @@ pub struct DetectionResults {
     pub by_all_s: Vec<f64>,
     /// Observers that did not detect a crash before the node was back.
     pub undetected: u64,
+    /// How long those of them had watched that would have given a time.
+    missed_s: Vec<f64>,
+    /// The same for `by_all_s`.
+    missed_by_some_s: Vec<f64>,
+    /// The shortest watch in vain, and whose it was.
+    shortest_miss: Option<(f64, String)>,
     pub mistakes: u64,
     /// Of the mistakes that ended.
     pub mistake_durations_s: Vec<f64>,
@@ -60,6 +78,63 @@ pub struct DetectionResults {
     pub watched_us: u128,
 }
 
+impl DetectionResults {
+    /// Detection time with its closed form, and the observers that gave none.
+    pub fn of_deaths(&self, planned: &Planned) -> Vec<Measure> {
+        let is_fixed =
+            |it: &Fault| matches!(it, Fault::Kill(it) | Fault::Stop(it) if it.jitter_s == 0.0);
+        let time = DETECTION_TIME_S.mean(&self.detections_s).map(|mut measure| {
+            if let Some((expected_s, source)) = closed_form::detection_s(planned) {
+                measure = measure.expecting(expected_s, source);
+            }
+            if planned.faults.iter().any(is_fixed) {
+                measure = measure.noting(Measure::NO_JITTER);
+            }
+            let judged_ms = planned.cluster.timing.judged_every_ms();
+            measure.noting(&format!("peers are judged every {judged_ms} ms"))
+        });
+        let (all, mistaken) =
+            (self.undetected + self.detections_s.len() as u64, self.mistaken_observers);
+        let mut undetected = UNDETECTED_DEATHS
+            .of(self.undetected as f64, all)
+            .bounding(DETECTION_TIME_S, &self.detections_s, &self.missed_s)
+            .bounding(DETECTED_BY_ALL_S, &self.by_all_s, &self.missed_by_some_s);
+        undetected.example = self.shortest_miss.clone().map(|it| it.1);
+        let counts = [undetected, MISTAKEN_OBSERVERS.of(mistaken as f64, all + mistaken)];
+        time.into_iter().chain(counts).filter(|it| it.samples > 0).collect()
+    }
+
+    /// Notes how soon half of the observers had noticed each fault. `nodes`: before any has joined.
+    pub fn note(&self, windows: &mut [FaultWindow], faults: &[Fault], nodes: u16) {
+        let with_fault =
+            |it: &FaultWindow| Some((it.clone(), faults.iter().find(|of| of.has(it))?));
+        let all = Vec::from_iter(windows.iter().filter_map(with_fault));
+        for window in windows {
+            let Some((FaultWindow { from_s, to_s, .. }, fault)) = with_fault(window) else {
+                continue;
+            };
+            let earlier = || all.iter().filter(|it| it.0.from_s <= from_s);
+            let joined = earlier().filter(|it| matches!(it.1, Fault::Join(_))).count() as u16;
+            let deaths = earlier().filter(|it| it.0.ends_a_node() && it.0.to_s > from_s);
+            let dead =
+                Vec::from_iter(deaths.filter_map(|it| it.1.process()).flat_map(|it| it.ids()));
+            let mut pairs = unheard(fault, nodes + joined);
+            pairs.retain(|it| {
+                !dead.contains(&it.0)
+                    && it.1.iter().any(|id| window.ends_a_node() || !dead.contains(id))
+            });
+            let downs =
+                Vec::from_iter(self.downs.iter().filter(|it| (from_s..to_s).contains(&it.0)));
+            let mut times_s = Vec::from_iter(pairs.iter().filter_map(|(observer, lost)| {
+                Some(downs.iter().find(|it| it.1 == *observer && lost.contains(&it.2))?.0 - from_s)
+            }));
+            times_s.sort_by(f64::total_cmp);
+            let noticed_s = times_s.get(pairs.len().saturating_sub(1) / 2).copied();
+            window.impact = Some(Impact { noticed_s, ..Impact::default() });
+        }
+    }
+}
+
 impl DetectionMonitor {
     /// For a cluster in which no node has started.
     pub fn new(nodes: usize) -> DetectionMonitor {
@@ -72,6 +147,7 @@ impl DetectionMonitor {
             began_us: 0,
             crashes: BTreeMap::new(),
             untimed: BTreeSet::new(),
+            gone_us: BTreeMap::new(),
             counting: false,
             now_us: 0,
             results: DetectionResults::default(),
@@ -93,7 +169,7 @@ impl DetectionMonitor {
         self.results.cut_off_s.extend(self.mistaken.values().map(|us| seconds(now_us - us)));
         self.results.unheard_s.extend(self.unheard.values().map(|us| seconds(now_us - us)));
         for victim in 0..self.runs.len() {
-            self.results.undetected += self.conclude(victim);
+            self.conclude(victim);
         }
         std::mem::take(&mut self.results)
     }
@@ -174,6 +250,13 @@ impl DetectionMonitor {
             .extend(self.crashes.keys().filter(|it| is_out(it.0 as u16 + 1, it.1 as u16 + 1)));
     }
 
+    /// It has ended, and nobody has to detect that.
+    pub fn left(&mut self, now_us: u64, node: NodeId) {
+        self.advance(now_us);
+        self.runs[index(node)] = false;
+        self.remove_observer(index(node));
+    }
+
     pub fn started(&mut self, now_us: u64, node: NodeId) {
         self.advance(now_us);
         let started = index(node);
@@ -184,26 +267,39 @@ impl DetectionMonitor {
         for pair in (0..self.runs.len()).map(|observer| (observer, started)) {
             self.unheard.extend(self.down[self.index_of(pair)].then_some((pair, now_us)));
         }
-        self.results.undetected += self.conclude(started);
+        self.conclude(started);
     }
 
-    /// Notes the detection times of a crash. Returns how many observers have not detected it.
-    fn conclude(&mut self, victim: usize) -> u64 {
-        let (results, mut undetected) = (&mut self.results, 0);
-        let before = results.detections_s.len();
-        let mut latest_s = 0.0;
+    /// Notes the detection times of a crash, and who has not detected it.
+    fn conclude(&mut self, victim: usize) {
+        let (results, crashed_us) = (&mut self.results, self.crashed_us[victim]);
+        let (mut latest_s, mut has_time, mut by_all) = (0.0, false, true);
         for (pair, detected) in self.crashes.extract_if(.., |pair, _| pair.1 == victim) {
-            latest_s = detected.unwrap_or_default().max(latest_s);
+            let watched_s = seconds(self.gone_us.remove(&pair).unwrap_or(self.now_us) - crashed_us);
+            latest_s = detected.unwrap_or(watched_s).max(latest_s);
+            let is_timed = !self.untimed.contains(&pair);
+            has_time |= is_timed && detected != Some(0.0);
             match detected {
-                None => undetected += 1,
-                Some(_) if self.untimed.contains(&pair) => {}
+                _ if !is_timed => {}
+                None => results.missed_s.push(watched_s),
                 Some(0.0) => results.mistaken_observers += 1,
                 Some(after_s) => results.detections_s.push(after_s),
             }
+            by_all &= detected.is_some();
+            results.undetected += u64::from(detected.is_none());
+            if detected.is_none()
+                && results.shortest_miss.as_ref().is_none_or(|it| watched_s < it.0)
+            {
+                let (by, dead, at_s) =
+                    (pair.0 + 1, victim + 1, seconds(crashed_us - self.began_us));
+                let words = format!(
+                    "n{by} watched the death of n{dead} at {at_s:.1} s, for {watched_s:.1} s"
+                );
+                results.shortest_miss = Some((watched_s, words));
+            }
         }
-        let is_timed = undetected == 0 && results.detections_s.len() > before;
-        results.by_all_s.extend(is_timed.then_some(latest_s));
-        undetected
+        let times_s = if by_all { &mut results.by_all_s } else { &mut results.missed_by_some_s };
+        times_s.extend(has_time.then_some(latest_s));
     }
 
     /// A node that is down observes nobody, and nobody is mistaken about it.
@@ -215,9 +311,11 @@ impl DetectionMonitor {
         self.results.cut_off_s.extend(self.mistaken.extract_if(.., ends).map(length_s));
         self.results.unheard_s.extend(self.unheard.extract_if(.., ends).map(length_s));
         // Any other that has not detected a death by now never will.
-        let dies_along =
-            |peer: usize| seconds(self.now_us - self.crashed_us[peer]) < TOGETHER.as_secs_f64();
+        let dies_along = |peer: usize| seconds(self.now_us - self.crashed_us[peer]) < TOGETHER_S;
         self.crashes.retain(|(observer, peer), _| *observer != node || !dies_along(*peer));
+        for pair in self.crashes.keys().filter(|pair| pair.0 == node) {
+            self.gone_us.entry(*pair).or_insert(self.now_us);
+        }
     }
 
     fn advance(&mut self, now_us: u64) {
@@ -366,5 +464,16 @@ mod tests {
         down(&mut monitor, 9, TWO, ONE);
         let results = monitor.end(10 * S);
         assert_eq!((results.detections_s, results.by_all_s), (vec![1.0], vec![7.0]));
+    }
+
+    #[test]
+    fn a_miss_counts_with_its_own_watch_if_it_would_have_given_a_time() {
+        let mut monitor = monitor();
+        monitor.crashed(2 * S, ONE);
+        monitor.leave_out(|observer, _| observer == 2);
+        monitor.left(5 * S, THREE);
+        monitor.started(9 * S, ONE);
+        let results = monitor.end(20 * S);
+        assert_eq!((results.missed_s, results.missed_by_some_s), (vec![3.0], vec![7.0]));
     }
 }

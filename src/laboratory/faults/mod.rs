@@ -15,6 +15,7 @@ pub mod check;
 pub mod conditions;
 pub mod detection;
 pub mod impact;
+mod journal;
 pub mod kinds;
 mod orders;
 pub mod random;
@@ -23,19 +24,19 @@ pub mod schedule;
 pub mod target;
 mod throttle;
 
-use self::conditions::{is_silenced, unheard, with_joined};
-use self::detection::{Detection, POLL, SLOW_POLL, Watch};
+use self::conditions::{is_silenced, with_joined};
+use self::detection::DetectionResults;
+use self::journal::{Entry, Journal};
 use self::kinds::Fault;
 use self::orders::Orders;
 use self::schedule::Step;
+use self::target::Node;
 use self::throttle::Throttle;
 use crate::cluster::Cluster;
 use crate::cluster::changes::Moving;
 use crate::error::Error;
-use quorate_report::trial::{FaultWindow, Impact};
-use quorate_strategies::NodeId;
+use quorate_report::trial::FaultWindow;
 use rustix::process::Signal;
-use std::time::{Duration, Instant};
 
 /// The fault schedule of one trial, and how far it has been carried out.
 #[derive(Debug)]
@@ -55,18 +56,8 @@ pub struct Timeline<'a> {
     /// Data that moves, by the place of its fault, and how long it took where that has ended.
     moving: Vec<(usize, Moving)>,
     moved_s: Vec<f64>,
-    unended_moves: usize,
-    /// How often nodes are asked whether they have noticed a death or a cut.
-    poll: Duration,
-    watches: Vec<Watched>,
-}
-
-/// Who notices a death or a partition, and when.
-#[derive(Debug)]
-struct Watched {
-    fault: usize,
-    from_s: f64,
-    watch: Watch,
+    moving_s: Vec<f64>,
+    journal: Journal,
 }
 
 /// The faults that were injected, and how soon they were noticed.
@@ -74,15 +65,16 @@ struct Watched {
 pub struct InjectedFaults {
     pub windows: Vec<FaultWindow>,
     /// When each death was noticed.
-    pub noticed: Vec<Detection>,
+    pub noticed: DetectionResults,
     /// How long it took until data had moved.
     pub moved_s: Vec<f64>,
-    pub unended_moves: usize,
+    /// How long the rest had moved when the trial ended.
+    pub moving_s: Vec<f64>,
 }
 
 impl<'a> Timeline<'a> {
-    /// For a measured phase of `measure_s`. `watches`: whether detection times are measured.
-    pub fn new(faults: &'a [Fault], measure_s: f64, seed: u64, watches: bool) -> Timeline<'a> {
+    /// For a measured phase of `measure_s`.
+    pub fn new(faults: &'a [Fault], measure_s: f64, seed: u64) -> Timeline<'a> {
         Timeline {
             faults,
             steps: schedule::steps(faults, measure_s, seed),
@@ -94,9 +86,8 @@ impl<'a> Timeline<'a> {
             throttles: Vec::new(),
             moving: Vec::new(),
             moved_s: Vec::new(),
-            unended_moves: 0,
-            poll: if watches { POLL } else { SLOW_POLL },
-            watches: Vec::new(),
+            moving_s: Vec::new(),
+            journal: Journal::default(),
         }
     }
 
@@ -133,6 +124,7 @@ impl<'a> Timeline<'a> {
     pub fn advance(&mut self, now_s: f64, cluster: &mut Cluster) -> Result<(), Error> {
         for (fault, mut moving) in std::mem::take(&mut self.moving) {
             if cluster.has_moved(&mut moving)? {
+                self.note_running(cluster);
                 self.record(Step { at_s: now_s, fault, begins: false }, now_s);
                 self.moved_s.extend(self.ended.last().map(|window| now_s - window.from_s));
             } else {
@@ -145,7 +137,7 @@ impl<'a> Timeline<'a> {
             if step.begins || !self.faults[step.fault].moves_data() {
                 self.record(step, now_s);
             }
-            if !self.inject(step, now_s, cluster)? && step.begins {
+            if !self.inject(step, cluster)? && step.begins {
                 self.active.pop();
             }
         }
@@ -153,7 +145,7 @@ impl<'a> Timeline<'a> {
     }
 
     /// Carries out a step. False if there was no process to do it to, as of a node that has left.
-    fn inject(&mut self, step: Step, now_s: f64, cluster: &mut Cluster) -> Result<bool, Error> {
+    fn inject(&mut self, step: Step, cluster: &mut Cluster) -> Result<bool, Error> {
         let fault = &self.faults[step.fault];
         match (fault, step.begins) {
             (Fault::Pause(pause), begins) => {
@@ -171,13 +163,12 @@ impl<'a> Timeline<'a> {
             (Fault::Kill(kill) | Fault::Stop(kill), true) => {
                 let is_kill = matches!(fault, Fault::Kill(_));
                 let signal = if is_kill { Signal::KILL } else { Signal::TERM };
-                let end = |node| Some((NodeId(u64::from(node)), cluster.end(node, signal)?));
-                let (dead, at): (Vec<_>, Vec<_>) = kill.node.numbers().filter_map(end).unzip();
-                let Some(ended_at) = at.last() else { return Ok(false) };
-                self.watch(step.fault, now_s, *ended_at, cluster, |id| dead.contains(id));
+                return Ok(self.kill(kill.node, signal, cluster));
             }
             (Fault::Kill(kill) | Fault::Stop(kill), false) => {
-                self.end_watch(step.fault);
+                self.journal.note(Entry::Running(
+                    cluster.observers().map(|it| it.0).chain(kill.node.ids()).collect(),
+                ));
                 for node in kill.node.numbers() {
                     match kill.loses_disk {
                         true => self.moving.push((step.fault, cluster.replace_disk(node)?)),
@@ -200,44 +191,27 @@ impl<'a> Timeline<'a> {
             (Fault::Partition(_), true) => {
                 self.joined = 0;
                 self.order(cluster)?;
-                self.watch(step.fault, now_s, Instant::now(), cluster, |_| true);
             }
-            _ => {
-                self.end_watch(step.fault);
-                self.order(cluster)?;
-            }
+            _ => self.order(cluster)?,
         }
         Ok(true)
     }
 
-    fn watch(
-        &mut self,
-        fault: usize,
-        from_s: f64,
-        lost_at: Instant,
-        cluster: &Cluster,
-        was_hit: impl Fn(&NodeId) -> bool,
-    ) {
-        let nodes = cluster.members().count() as u16;
-        let mut lost = unheard(&self.faults[fault], nodes);
-        lost.retain(|(_, peers)| peers.iter().any(&was_hit));
-        let others = self.active.iter().filter(|it| it.0 != fault).map(|it| &self.faults[it.0]);
-        let observers = lost.iter().filter_map(|(observer, lost)| {
-            let (id, address) = cluster.observers().find(|(id, _)| id == observer)?;
-            let was_heard =
-                |peer: &NodeId| !is_silenced(others.clone(), nodes, peer.0 as u16, id.0 as u16);
-            let heard: Vec<NodeId> = lost.iter().copied().filter(was_heard).collect();
-            let is_timed = !heard.is_empty();
-            Some((address, if is_timed { heard } else { lost.clone() }, is_timed))
-        });
-        let watch = Watch::start(lost_at, observers, self.poll);
-        self.watches.push(Watched { fault, from_s, watch });
+    /// Ends the processes of a fault. False if none ran.
+    fn kill(&mut self, node: Node, signal: Signal, cluster: &mut Cluster) -> bool {
+        self.note_running(cluster);
+        let dead =
+            Vec::from_iter(node.ids().filter(|id| cluster.end(id.0 as u16, signal).is_some()));
+        let (nodes, has_hit) = (cluster.members().count() as u16, !dead.is_empty());
+        let active = self.active.iter().map(|it| &self.faults[it.0]);
+        let pairs = (1..=nodes).flat_map(|by| dead.iter().map(move |peer| (by, peer.0 as u16)));
+        let untimed = pairs.filter(|it| is_silenced(active.clone(), nodes, it.1, it.0)).collect();
+        self.journal.note(Entry::Died { dead, untimed });
+        has_hit
     }
 
-    fn end_watch(&self, fault: usize) {
-        for watched in self.watches.iter().filter(|watched| watched.fault == fault) {
-            watched.watch.end();
-        }
+    fn note_running(&mut self, cluster: &Cluster) {
+        self.journal.note(Entry::Running(cluster.observers().map(|it| it.0).collect()));
     }
 
     /// Tells all nodes what is wrong around them now.
@@ -259,8 +233,13 @@ impl<'a> Timeline<'a> {
         }
     }
 
-    /// Resumes every paused node, heals all others, and ends all watches.
+    /// Resumes every paused node, heals all others, and ends the count.
     pub fn resume_all(&mut self, now_s: f64, cluster: &mut Cluster) {
+        self.journal.end(now_s);
+        for (fault, _) in self.moving.drain(..) {
+            let window = self.active.iter().find(|it| it.0 == fault);
+            self.moving_s.push(window.map_or(0.0, |it| now_s - it.1.from_s));
+        }
         for (fault, mut window) in self.active.drain(..) {
             if matches!(self.faults[fault], Fault::Join(_) | Fault::Leave(_)) {
                 window.node.push_str(FaultWindow::NOT_ENDED);
@@ -277,35 +256,21 @@ impl<'a> Timeline<'a> {
         }
         self.orders = None;
         self.throttles.clear();
-        self.unended_moves += self.moving.drain(..).count();
-        if self.unended_moves > 0 {
-            // A mean of those that have ended would reward what is too slow to end.
-            self.moved_s.clear();
-        }
-        self.watches.iter().for_each(|watched| watched.watch.end());
     }
 
-    /// Waits for the watches.
-    pub fn finish(self) -> InjectedFaults {
-        let (windows, noticed, moved_s) = (self.ended, Vec::new(), self.moved_s);
-        let mut faults =
-            InjectedFaults { windows, noticed, moved_s, unended_moves: self.unended_moves };
-        for Watched { fault, from_s, watch } in self.watches {
-            let fault = &self.faults[fault];
-            let noticed = watch.finish();
-            let is_its = |it: &&mut FaultWindow| it.from_s == from_s && fault.has(it);
-            if let Some(window) = faults.windows.iter_mut().find(is_its) {
-                let anew = noticed.iter().filter(|it| !it.was_mistaken());
-                let after_s = anew.map(|one| Some(one.after?.as_secs_f64()));
-                let noticed_s = typical(after_s.collect());
-                window.impact = Some(Impact { noticed_s, ..Impact::default() });
-            }
-            // Nobody died of a partition.
-            if !matches!(fault, Fault::Partition(_)) {
-                faults.noticed.extend(noticed);
-            }
-        }
-        faults
+    /// Reads in the logs of the nodes what they have noticed.
+    ///
+    /// # Errors
+    /// If a log cannot be read.
+    pub fn finish(self, cluster: &Cluster) -> Result<InjectedFaults, Error> {
+        let read = |(_, log)| {
+            Ok(String::from_utf8_lossy(&std::fs::read(log).map_err(Error::io("read", log))?).into())
+        };
+        let logs: Vec<String> = cluster.logs().map(read).collect::<Result<_, Error>>()?;
+        let (mut windows, noticed) = (self.ended, self.journal.judge(&logs));
+        let joins = self.faults.iter().filter(|it| matches!(it, Fault::Join(_))).count();
+        noticed.note(&mut windows, self.faults, logs.len().saturating_sub(joins) as u16);
+        Ok(InjectedFaults { windows, noticed, moved_s: self.moved_s, moving_s: self.moving_s })
     }
 }
 
@@ -313,14 +278,6 @@ impl<'a> Timeline<'a> {
 /// writes, has lost some, or believes that it is tomorrow.
 pub fn leave_damage(faults: &[Fault]) -> bool {
     faults.iter().any(|fault| !matches!(fault, Fault::Pause(_) | Fault::Cpu(_)))
-}
-
-/// When half of the observers had noticed. None: fewer have.
-pub fn typical(noticed_s: Vec<Option<f64>>) -> Option<f64> {
-    let half = noticed_s.len().div_ceil(2);
-    let mut all: Vec<f64> = noticed_s.into_iter().flatten().collect();
-    all.sort_by(f64::total_cmp);
-    all.get(half.checked_sub(1)?).copied()
 }
 
 #[cfg(test)]
@@ -336,10 +293,9 @@ mod tests {
             {"cpu": {"node": 3, "at_s": 1, "share": 0.5}},
         ]))
         .unwrap();
-        let (mut timeline, mut cluster) =
-            (Timeline::new(&faults, 5.0, 1, false), Cluster::default());
+        let (mut timeline, mut cluster) = (Timeline::new(&faults, 5.0, 1), Cluster::default());
         timeline.advance(3.0, &mut cluster).unwrap();
         timeline.resume_all(5.0, &mut cluster);
-        assert_eq!(timeline.finish().windows, []);
+        assert_eq!(timeline.finish(&cluster).unwrap().windows, []);
     }
 }

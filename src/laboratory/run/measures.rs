@@ -1,13 +1,11 @@
 //! The measures of a trial on real processes: messages, detection time, storage.
 
-use crate::faults::detection::Detection;
+use crate::faults::detection::DetectionResults;
 use crate::matrix::Planned;
-use crate::run::closed_form;
 use crate::spec::MeasureKind;
 use quorate_report::measure::{
-    BYTES_PER_OPERATION, DETECTION_TIME_S, FALSE_POSITIVE_SHARE, MESSAGES_PER_OPERATION,
-    MISTAKEN_OBSERVERS, Measure, REQUEST_MESSAGES_PER_OPERATION, SPACE_AMPLIFICATION,
-    UNDETECTED_DEATHS, WRITE_AMPLIFICATION, WRITE_STALLS_MS,
+    BYTES_PER_OPERATION, FALSE_POSITIVE_SHARE, MESSAGES_PER_OPERATION, Measure,
+    REQUEST_MESSAGES_PER_OPERATION, SPACE_AMPLIFICATION, WRITE_AMPLIFICATION, WRITE_STALLS_MS,
 };
 use quorate_report::measure::{COMPARISON_BYTES, DIFFERING_KEYS, REPAIRED_RECORDS};
 use std::collections::BTreeMap;
@@ -22,7 +20,7 @@ pub struct Observed<'a> {
     /// Entries in the SSTables of all nodes together, one sample each second. Dead large values
     /// count as the entries that would take the same space.
     pub table_entries: &'a [f64],
-    pub noticed: &'a [Detection],
+    pub noticed: &'a DetectionResults,
 }
 
 /// Samples the size of the tables once a second, because it changes with every compaction. All
@@ -73,16 +71,7 @@ pub fn measures(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     for one in &planned.measure {
         match one {
             MeasureKind::Messages => all.extend(messages(seen)),
-            MeasureKind::Detection => {
-                let (mistaken, noticed): (Vec<_>, Vec<_>) =
-                    seen.noticed.iter().partition(|it| it.was_mistaken());
-                all.extend(detection(planned, &noticed));
-                let missed = seen.noticed.iter().filter(|it| it.after.is_none()).count();
-                let missed = UNDETECTED_DEATHS.of(missed as f64, noticed.len() as u64);
-                let mistaken =
-                    MISTAKEN_OBSERVERS.of(mistaken.len() as f64, seen.noticed.len() as u64);
-                all.extend([missed, mistaken].into_iter().filter(|it| it.samples > 0));
-            }
+            MeasureKind::Detection => all.extend(seen.noticed.of_deaths(planned)),
             MeasureKind::Storage => all.extend(storage(planned, seen)),
             MeasureKind::Repair => all.extend(repair(seen)),
             // The judges do.
@@ -151,28 +140,13 @@ fn storage(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     .collect()
 }
 
-fn detection(planned: &Planned, noticed: &[Detection]) -> Option<Measure> {
-    let samples: Vec<f64> =
-        noticed.iter().filter_map(|one| one.after).map(|after| after.as_secs_f64()).collect();
-    let measure = DETECTION_TIME_S.mean(&samples)?;
-    let widest = noticed.iter().map(|one| one.uncertainty).max().unwrap_or_default();
-    let measure = measure.noting(&format!(
-        "measured by polling every surviving node, to within {:.0} ms",
-        widest.as_secs_f64() * 1e3
-    ));
-    Some(match closed_form::detection_s(planned) {
-        Some((expected_s, source)) => measure.expecting(expected_s, source),
-        None => measure,
-    })
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use crate::matrix::plan;
     use crate::parse::Source;
-    use std::time::Duration;
+    use quorate_report::measure::{MISTAKEN_OBSERVERS, UNDETECTED_DEATHS};
 
     fn planned(measure: &str) -> Planned {
         let text = format!(
@@ -186,7 +160,12 @@ mod tests {
     }
 
     fn observed(counters: &BTreeMap<String, f64>) -> Observed<'_> {
-        Observed { acknowledged: 100, counters, table_entries: &[], noticed: &[] }
+        Observed {
+            acknowledged: 100,
+            counters,
+            table_entries: &[],
+            noticed: Box::leak(Box::default()),
+        }
     }
 
     #[test]
@@ -268,19 +247,18 @@ mod tests {
 
     #[test]
     fn detection_times_are_averaged_and_missed_deaths_are_reported() {
-        let noticed = |after: Option<u64>| Detection {
-            after: after.map(Duration::from_millis),
-            uncertainty: Duration::from_millis(6),
-        };
-        let all = [noticed(Some(2_000)), noticed(None), noticed(Some(3_000))];
+        let mut missed = DetectionResults::default();
+        missed.undetected = 1;
+        let mut all = missed.clone();
+        all.detections_s = vec![2.0, 3.0];
         let counters = BTreeMap::new();
         let seen = Observed { noticed: &all, ..observed(&counters) };
         let spec = planned("detection");
         let found = measures(&spec, &seen);
         assert_eq!((found[0].value, found[0].samples), (2.5, 2));
         assert_eq!(found[0].expected.as_ref().unwrap().value, 2.5);
-        assert!(found[0].about.contains("6 ms") && found[1].value == 1.0);
-        let none = Observed { noticed: &all[1..2], ..observed(&counters) };
+        assert!(found[0].about.contains("judged every") && found[1].value == 1.0);
+        let none = Observed { noticed: &missed, ..observed(&counters) };
         assert_eq!(
             measures(&spec, &none),
             [UNDETECTED_DEATHS.of(1.0, 1), MISTAKEN_OBSERVERS.of(0.0, 1)]

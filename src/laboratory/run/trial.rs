@@ -77,8 +77,7 @@ impl TrialRunner<'_> {
         let edges_s = steps.iter().map(|step| step.at_s).collect();
         let parameters = parameters(planned, self.phases, self.cluster.ids());
         let parameters = Parameters { edges_s, tokens: self.tokens.clone(), ..parameters };
-        let deaths = planned.measure.contains(&MeasureKind::Detection);
-        let mut timeline = Timeline::new(self.faults, self.phases.measure_s, planned.seed, deaths);
+        let mut timeline = Timeline::new(self.faults, self.phases.measure_s, planned.seed);
         let is_closed = planned.cell.mode.is_closed();
         if is_closed && self.phases.warm_up_s < LEAD_S && timeline.begin_early(self.cluster)? {
             std::thread::sleep(Duration::from_secs_f64(LEAD_S));
@@ -213,10 +212,12 @@ impl TrialRunner<'_> {
             noticed: &seen.faults.noticed,
         };
         let mut measures = measures(planned, &observed);
-        measures.extend(MOVING_TIME_S.mean(&seen.faults.moved_s));
-        let unended = seen.faults.unended_moves;
-        let moves = (unended + seen.faults.moved_s.len()) as u64;
-        measures.extend((moves > 0).then(|| UNENDED_MOVES.of(unended as f64, moves)));
+        let InjectedFaults { moved_s, moving_s, .. } = &seen.faults;
+        // A mean of those that have ended would reward what is too slow to end.
+        measures.extend(MOVING_TIME_S.mean(moved_s).filter(|_| moving_s.is_empty()));
+        let moves = (moving_s.len() + moved_s.len()) as u64;
+        let unended = UNENDED_MOVES.of(moving_s.len() as f64, moves);
+        measures.extend((moves > 0).then(|| unended.bounding(MOVING_TIME_S, moved_s, moving_s)));
         measures
     }
 
@@ -242,7 +243,7 @@ impl TrialRunner<'_> {
         mut timeline: Timeline<'_>,
     ) -> Result<Option<Observations>, Error> {
         let warm_up_s = self.phases.warm_up_s;
-        let mut none = Timeline::new(&[], 0.0, 0, false);
+        let mut none = Timeline::new(&[], 0.0, 0);
         let is_closed = planned.cell.mode.is_closed();
         if is_closed && self.run_until(load, warm_up_s - LEAD_S, &mut none, None)? {
             timeline.begin_early(self.cluster)?;
@@ -286,7 +287,7 @@ impl TrialRunner<'_> {
             counters,
             table_entries: samples.table_entries(),
             delays: delays(self.cluster).since(&earlier),
-            faults: timeline.finish(),
+            faults: timeline.finish(self.cluster)?,
         }))
     }
 

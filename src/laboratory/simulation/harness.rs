@@ -1,7 +1,7 @@
 //! Advances a simulated cluster together with the client of its load.
 
 use super::client::Client;
-use super::detection::DetectionMonitor;
+use crate::faults::detection::DetectionMonitor;
 use crate::run::interrupt::Interrupt;
 use quorate_simulator::{Crash, SimOutput, StartOptions, World};
 use quorate_strategies::NodeId;

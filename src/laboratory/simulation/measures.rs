@@ -1,18 +1,17 @@
 //! The measures of a simulated trial, named as on every backend.
 
-use super::detection::DetectionResults;
 use super::gossip_spread::SpreadResults;
+use crate::faults::detection::DetectionResults;
 use crate::faults::kinds::Fault;
 use crate::load::LoadResult;
 use crate::matrix::Planned;
 use crate::prediction::Delays;
-use crate::run::closed_form;
 use crate::spec::MeasureKind;
 use quorate_report::measure::{
-    BYTES_PER_NODE_S, BYTES_PER_OPERATION, DETECTED_BY_ALL_S, DETECTION_TIME_S, LASTING_MISTAKES,
-    MEMBERSHIP_MESSAGES_PER_NODE_S, MESSAGES_PER_OPERATION, MISTAKE_DURATION_S, MISTAKEN_OBSERVERS,
+    BYTES_PER_NODE_S, BYTES_PER_OPERATION, DETECTED_BY_ALL_S, LASTING_MISTAKES,
+    MEMBERSHIP_MESSAGES_PER_NODE_S, MESSAGES_PER_OPERATION, MISTAKE_DURATION_S,
     MISTAKES_PER_PEER_HOUR, Measure, REQUEST_MESSAGES_PER_OPERATION, ROUNDS_TO_INFORM_ALL,
-    UNDETECTED_DEATHS, UNENDED_MISTAKES, UNHEARD_ANNOUNCEMENTS,
+    UNENDED_MISTAKES, UNHEARD_ANNOUNCEMENTS,
 };
 use quorate_simulator::SimStats;
 
@@ -73,7 +72,7 @@ fn gossip(planned: &Planned, measured_s: f64, observed: &Observed) -> Vec<Measur
         let note = format!("a round lasts {interval_ms} ms; the news is that a node has started");
         measures.push(measure.noting(&note));
     }
-    let unheard = UNHEARD_ANNOUNCEMENTS.outlasting(cut_off, rounds);
+    let unheard = UNHEARD_ANNOUNCEMENTS.outlasting(ROUNDS_TO_INFORM_ALL, cut_off, rounds);
     measures.extend((unheard.samples > 0).then_some(unheard));
     let nodes = u64::from(planned.cluster.nodes);
     let messages = observed.counted(|stats| stats.heartbeats + stats.gossip_messages);
@@ -85,23 +84,7 @@ fn gossip(planned: &Planned, measured_s: f64, observed: &Observed) -> Vec<Measur
 
 /// Detection time with its closed form, mistakes and their duration.
 fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
-    let mut measures = Vec::new();
-    if let Some(mut measure) = DETECTION_TIME_S.mean(&results.detections_s) {
-        if let Some((expected_s, source)) = closed_form::detection_s(planned) {
-            measure = measure.expecting(expected_s, source);
-        }
-        let judged_ms = planned.cluster.timing.judged_every_ms();
-        measure = measure.noting(&format!("peers are judged every {judged_ms} ms"));
-        measures.push(measure);
-    }
-    let all = results.undetected + results.detections_s.len() as u64;
-    if all > 0 {
-        measures.push(UNDETECTED_DEATHS.of(results.undetected as f64, all));
-    }
-    let mistaken = results.mistaken_observers;
-    measures.extend(
-        (all + mistaken > 0).then(|| MISTAKEN_OBSERVERS.of(mistaken as f64, all + mistaken)),
-    );
+    let mut measures = results.of_deaths(planned);
     measures.extend(DETECTED_BY_ALL_S.mean(&results.by_all_s));
     let heartbeat_s = planned.cluster.timing.heartbeat_interval_ms as f64 / 1e3;
     // To take a restarted node back so late is a mistake, too.
@@ -123,7 +106,7 @@ fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
     }
     measures.extend(MISTAKE_DURATION_S.mean(&durations_s));
     let cut_off_s = [&results.cut_off_s[..], &unheard_s].concat();
-    measures.push(UNENDED_MISTAKES.outlasting(&cut_off_s, &durations_s));
+    measures.push(UNENDED_MISTAKES.outlasting(MISTAKE_DURATION_S, &cut_off_s, &durations_s));
     let lasting = cut_off_s.iter().filter(|it| **it > (10.0 * heartbeat_s).max(2.0 * longest_s));
     measures.push(LASTING_MISTAKES.of(lasting.count() as f64, cut_off_s.len() as u64));
     measures

@@ -3,7 +3,7 @@
 //! ```text
 //!   Planned ─► trial ─┬─► harness: World ◄─► client ◄─► load::InFlight ─► load::Recorder ─► Trial
 //!                     │            │ events
-//!                     ├─► pacer    └─► detection: detection times, mistakes
+//!                     ├─► pacer    └─► faults::detection: detection times, mistakes
 //!                     ├─► faults: pauses, kills, starts, conditions
 //!                     └─► gossip_spread: rounds until every node knows an update
 //! ```
@@ -32,7 +32,6 @@
 //! * There are no processes, so there is no CPU time and no memory to report.
 
 mod client;
-mod detection;
 mod gossip_spread;
 mod harness;
 mod measures;

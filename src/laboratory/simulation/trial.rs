@@ -6,10 +6,10 @@ use super::harness::{Harness, Interrupted};
 use super::measures::{self, Observed};
 use super::pacer::Pacer;
 use crate::error::Error;
-use crate::faults::conditions::{conditions, is_silenced, unheard};
+use crate::faults::conditions::{conditions, is_silenced};
 use crate::faults::ranges::KeyRanges;
 use crate::faults::target::cast;
-use crate::faults::{impact, schedule, typical};
+use crate::faults::{impact, schedule};
 use crate::load::batch::{Batch, RETRY_POLLS, Requests};
 use crate::load::last_reads::{LastReads, MOST_SETTLES, SETTLE};
 use crate::load::records::Records;
@@ -22,7 +22,7 @@ use crate::run::trial::{parameters, realised_skew};
 use crate::spec::{Fault, MeasureKind, Phases, Spec};
 use quorate_api::READ_ONLY;
 use quorate_faults::Delay;
-use quorate_report::trial::{FaultWindow, Impact, Mode, Trial};
+use quorate_report::trial::{Mode, Trial};
 use quorate_simulator::{Config, Log, Purpose, SimStats, World, stream};
 use quorate_strategies::NodeId;
 use rand::{RngExt, SeedableRng};
@@ -86,10 +86,7 @@ impl<'a> Bench<'a> {
         let faults = cast(&planned.faults, planned);
         let (mut measured, observed) = self.measure(&mut harness, planned, &faults, tokens)?;
         let mut windows = schedule::windows(&faults, measured.measured_s, planned.seed);
-        for window in &mut windows {
-            let noticed_s = noticed_s(window, &faults, planned.cluster.nodes, &observed);
-            window.impact = Some(Impact { noticed_s, ..Impact::default() });
-        }
+        observed.detection.note(&mut windows, &faults, planned.cluster.nodes);
         let judgement = judge(planned, &mut measured, &observed.delays, &windows);
         let (mut ranges, ended) = (KeyRanges::of(planned), std::mem::take(&mut measured.ended));
         let range_of = |record| ranges.number(record);
@@ -222,23 +219,6 @@ impl<'a> Bench<'a> {
         }
         Ok((measured, Observed { began, ended, detection, spread, delays }))
     }
-}
-
-/// How soon half of the nodes that lost somebody by a fault had marked one as down.
-fn noticed_s(
-    window: &FaultWindow,
-    faults: &[Fault],
-    nodes: u16,
-    observed: &Observed,
-) -> Option<f64> {
-    let fault = faults.iter().find(|fault| fault.has(window))?;
-    let downs = observed.detection.downs.iter();
-    let downs = downs.filter(|(at_s, ..)| (window.from_s..window.to_s).contains(at_s));
-    let first_s = |(observer, lost): (NodeId, Vec<NodeId>)| {
-        let mut its = downs.clone().filter(|(_, by, peer)| *by == observer && lost.contains(peer));
-        its.next().map(|(at_s, ..)| at_s - window.from_s)
-    };
-    typical(unheard(fault, nodes).into_iter().map(first_s).collect())
 }
 
 /// How long messages took so far, of all nodes that run.

@@ -4,7 +4,7 @@ use super::choices::{Choice, Table};
 use super::decide::{Answer, Failure, Findings, Judged, Outcome};
 use super::figure::{self, Figure};
 use super::statistics::{ALPHA, compare, heads};
-use super::unended::{UNDETECTED, shortest_watch};
+use super::unended::TOO_SOON;
 use super::wanted::{Condition, Limit, Relation};
 use super::words::{list, percent};
 use crate::group::deciding;
@@ -114,6 +114,7 @@ impl Answer {
         let is_open = match self.outcome {
             Outcome::NoData => judged.is_untested(),
             Outcome::Passed => true,
+            _ if self.sentence.contains(TOO_SOON) => true,
             outcome => outcome == Outcome::Undecided && judged.is_by_chance(),
         };
         !judged.failures.is_empty() && !is_open
@@ -143,8 +144,10 @@ impl Answer {
         let is_unsaid = |it: &&Judged| !mentions(&self.sentence, &it.name);
         let open = self.choices.iter().filter(is_open).filter(is_unsaid);
         let names = list(&open.map(|it| it.name.as_str()).collect::<Vec<_>>());
-        (self.outcome == Outcome::Undecided && !names.is_empty())
-            .then(|| format!("{names} missed a limit, perhaps by chance."))
+        (self.outcome == Outcome::Undecided
+            && !names.is_empty()
+            && !self.sentence.contains(TOO_SOON))
+        .then(|| format!("{names} missed a limit, perhaps by chance."))
     }
 
     /// `Of the differences in CPU per operation, engine explains 62 % and conflict explains 11 %.`
@@ -270,11 +273,12 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         let why = if sums { ", since R + W is not above N" } else { "" };
         return format!("reads can be stale{why}{seen}");
     }
-    let watch =
-        |of: &Figure| shortest_watch(trials).filter(|_| *of == UNDETECTED).unwrap_or_default();
     if let Some(count) = trials.iter().find_map(|trial| limit.figure.left_out(trial)) {
         let (title, cause) = (limit.figure.title(), count.title());
-        return format!("{title} is unknown because of {cause}{}", watch(&count));
+        let bounds = trials.iter().filter_map(|it| limit.figure.lower_bound(it));
+        let least = bounds.reduce(f64::min).filter(|it| *it > 0.0).map(|it| limit.figure.show(it));
+        let least = least.map(|it| format!(", but at least {it}")).unwrap_or_default();
+        return format!("{title} is unknown because of {cause}{}{least}", count.example(trials));
     }
     let values: Vec<f64> = trials.iter().filter_map(|trial| limit.of_acknowledged(trial)).collect();
     if let Some(hidden) = hidden_losses(&limit.figure, trials)
@@ -323,7 +327,7 @@ fn failure(limit: &Limit, trials: &[&Trial]) -> String {
         false if is_mean => " in the mean",
         _ => "",
     };
-    let when = watch(&limit.figure);
+    let when = limit.figure.example(trials);
     format!("{seen}{which}{when}, wanted {}", bound(limit))
 }
 

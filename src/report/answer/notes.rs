@@ -83,7 +83,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         left_out_loads(answer, trials),
         idle(trials),
         setup::no_time_to_converge(answer, trials),
-        setup::heartbeats(answer, trials),
+        setup::heartbeats(answer, trials).or_else(|| setup::no_jitter(answer, trials)),
         setup::faults_without_load(trials),
         setup::closed_loop(answer, info, trials),
         of_a_forwarder(answer, trials),
@@ -98,7 +98,9 @@ pub(super) fn next(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Option<
     let next = answer.next.as_deref().filter(|_| !is_idle)?;
     let repeats = "Many more repeats would help, since each draws one ring.";
     let needs_rings = info.draws_rings == Some(true) && next.starts_with("Longer trials would");
-    Some(if needs_rings { repeats } else { next }.to_string())
+    let has_no_load = trials.iter().all(|it| it.operations.is_empty());
+    let next = if needs_rings { repeats } else { next };
+    Some(next.replacen(" offer a lower rate,", "", usize::from(has_no_load)))
 }
 
 /// So many trials and operations with invalid data are named; the rest are counted.

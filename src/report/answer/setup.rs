@@ -115,6 +115,14 @@ pub(super) fn heartbeats(answer: &Answer, trials: &[Trial]) -> Option<String> {
     is_compared.then(|| note.to_string())
 }
 
+pub(super) fn no_jitter(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let note = crate::measure::Measure::NO_JITTER;
+    let is_fixed = trials.iter().flat_map(|it| &it.measures).any(|it| it.about.contains(note));
+    let decides =
+        ["detection time", "detected by all"].iter().any(|it| answer.sentence.contains(it));
+    (is_fixed && decides).then(|| format!("Mind that {note}."))
+}
+
 pub(super) fn faults_without_load(trials: &[Trial]) -> Option<String> {
     let loaded = trials.iter().filter(|trial| !trial.operations.is_empty());
     let impacts = loaded.flat_map(|trial| &trial.faults).filter_map(|it| it.impact.as_ref());

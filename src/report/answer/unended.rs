@@ -5,11 +5,15 @@ use super::conditions::failures_at;
 use super::decide::Row;
 use super::doubts::{Doubt, choice, leads};
 use super::figure::Figure;
-use super::wanted::{Condition, Goal, Limit};
-use crate::measure::{DETECTED_BY_ALL_S, DETECTION_TIME_S, MISTAKEN_OBSERVERS, UNDETECTED_DEATHS};
-use crate::trial::{FaultWindow, RunInfo, Trial};
+use super::wanted::{Condition, Goal, Limit, Order};
+use crate::measure::{
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, MISTAKEN_OBSERVERS, MISTAKES_PER_PEER_HOUR,
+    UNDETECTED_DEATHS,
+};
+use crate::trial::{RunInfo, Trial};
 
-pub(super) const UNDETECTED: Figure = Figure::Measure(UNDETECTED_DEATHS);
+pub(super) const TOO_SOON: &str = "was not watched as long as";
+const UNDETECTED: Figure = Figure::Measure(UNDETECTED_DEATHS);
 
 /// The time that is compared is known of no choice. Or some are out for lasting mistakes, and the
 /// `first` may only have made them later, so that they were younger at the end.
@@ -23,11 +27,11 @@ pub(super) fn never_ended(
     let in_each = |of: &Figure| table.choices.iter().all(|it| count(it, of).is_some());
     let length = Figure::Measure(crate::measure::MISTAKE_DURATION_S);
     let why = asked.figures().find_map(|(_, of)| {
-        let cause = table.choices.iter().find_map(|it| count(it, of))?.title();
-        let title = of.title();
+        let lacking = table.choices.iter().find_map(|it| count(it, of))?;
+        let (title, cause) = (of.title(), lacking.title());
         if in_each(of) && (of.is_rare() || *of == asked.figure) {
             let all = table.choices.iter().flat_map(|it| it.at.iter().flatten());
-            let watch = shortest_watch(all).filter(|_| of.is_of_detection()).unwrap_or_default();
+            let watch = lacking.example(all);
             return Some(format!("{title} is unknown for each choice because of {cause}{watch}"));
         }
         let is_open = first.map_or(in_each(&length), |it| count(it, &length).is_some());
@@ -45,17 +49,23 @@ impl Figure {
         matches!(self, Figure::Measure(DETECTION_TIME_S | DETECTED_BY_ALL_S))
     }
 
-    /// Of a detection time: its mean, had each undetected death been detected when its watch ended.
+    /// Of a mean of times, some of which the trial has cut off. Older results tell none: 0.
+    pub(super) fn lower_bound(&self, trial: &Trial) -> Option<f64> {
+        let Figure::Measure(quantity) = self else { return None };
+        self.left_out(trial).filter(|_| *quantity != MISTAKES_PER_PEER_HOUR)?;
+        let bound = trial.measures.iter().find_map(|it| it.lower_bounds.get(quantity.name));
+        Some(bound.copied().unwrap_or_default())
+    }
+
     fn at_least(&self, trial: &Trial) -> f64 {
-        let Figure::Measure(quantity) = self else { return 0.0 };
-        let timed = trial.measures.iter().find(|it| it.name == quantity.name);
-        let (mean_s, count) = timed.map_or((0.0, 0.0), |it| (it.value, it.samples as f64));
-        let watched_s = least_watched(trial).map_or(0.0, |it| it.1);
-        let with = |more: f64| (mean_s * count + watched_s * more) / (count + more).max(1.0);
-        let missed = UNDETECTED.of(trial).unwrap_or_default();
-        // All these observers may have missed the same death.
-        let fewest = if *quantity == DETECTED_BY_ALL_S { missed.min(1.0) } else { missed };
-        with(missed).min(with(fewest))
+        self.lower_bound(trial).or_else(|| self.of(trial)).unwrap_or_default()
+    }
+
+    /// Of a count: one of its cases in brackets, or nothing.
+    pub(super) fn example<'a>(&self, trials: impl IntoIterator<Item = &'a &'a Trial>) -> String {
+        let all = trials.into_iter().flat_map(|it| &it.measures);
+        let mut own = all.filter(|it| matches!(self, Figure::Measure(of) if of.name == it.name));
+        own.find_map(|it| it.example.as_ref()).map(|it| format!(" ({it})")).unwrap_or_default()
     }
 
     /// Of a detection time: the share of the observers that gave none, since they were mistaken.
@@ -97,7 +107,7 @@ pub(super) fn was_too_quick(
     Some((sentence, "Kill nodes while their links and clocks are sound."))
 }
 
-/// With undetected deaths, only a lower bound of a detection time is known. A choice is out only if
+/// Of a mean of times that were cut off, only a lower bound is known. A choice is out only if
 /// even that misses a limit, or is behind the winner.
 pub(super) fn ended_too_soon(
     asked: &Goal,
@@ -110,57 +120,46 @@ pub(super) fn ended_too_soon(
     let stated = |limit: &Limit| {
         stated.iter().any(|it| it.conditions.contains(&Condition::Limit(limit.clone())))
     };
-    let may_keep = |it: &Choice<'_>, limit: &Limit, load: usize| match &it.at[load] {
-        _ if limit.figure == UNDETECTED && asked.figure.is_of_detection() && !stated(limit) => true,
-        trials if limit.figure.is_of_detection() && trials.iter().any(|it| has_missed(it)) => {
-            trials.iter().any(|it| limit.allows(limit.figure.at_least(it)))
-        }
-        _ => failures_at(table, it, std::slice::from_ref(limit), load).is_empty(),
+    let is_cut = |of: &Figure, all: &[&Trial]| all.iter().any(|it| of.lower_bound(it).is_some());
+    let may_keep = |it: &Choice<'_>, limit: &Limit, load: usize| {
+        let (trials, of) = (&it.at[load], &limit.figure);
+        let is_implied = !stated(limit)
+            && is_cut(&asked.figure, trials)
+            && trials.iter().any(|it| asked.figure.left_out(it).as_ref() == Some(of));
+        let has_room = |least: f64| least < limit.value || limit.allows(least);
+        is_implied
+            || is_cut(of, trials) && trials.iter().any(|it| has_room(of.at_least(it)))
+            || failures_at(table, it, std::slice::from_ref(limit), load).is_empty()
     };
-    let may_be_quicker = |(own, best): (&Vec<&Trial>, &Vec<&Trial>)| {
+    let may_be_better = |(own, best): (&Vec<&Trial>, &Vec<&Trial>)| {
         let time = |it| asked.figure.at_least(it);
-        own.iter().any(|own| best.iter().any(|best| time(own) < time(best)))
+        asked.order == Order::Highest
+            || own.iter().any(|own| best.iter().any(|best| time(own) < time(best)))
     };
     let may_win = |row: &Row, it: &Choice<'_>| match first {
         None => true,
-        Some(first) if asked.figure.is_of_detection() => {
-            choice(table, first).is_some_and(|best| it.at.iter().zip(&best.at).any(may_be_quicker))
+        Some(first) if it.at.iter().any(|it| is_cut(&asked.figure, it)) => {
+            choice(table, first).is_some_and(|best| it.at.iter().zip(&best.at).any(may_be_better))
         }
         Some(first) => !leads(asked, first, row) || leads(asked, row, first),
     };
-    let sentence = rows.iter().find_map(|row| {
+    rows.iter().find_map(|row| {
         let it = choice(table, row).filter(|it| !table.meets(it, limits) && may_win(row, it))?;
-        let watch = shortest_watch(it.at.iter().flatten())?;
+        let (_, of) = asked.figures().find(|(_, of)| it.at.iter().any(|it| is_cut(of, it)))?;
         let mut loads = (0..it.at.len()).filter(|load| !it.at[*load].is_empty());
-        loads.all(|load| limits.iter().all(|limit| may_keep(it, limit, load))).then(|| {
-            format!("a death was not watched as long as {} may take to detect it{watch}", it.name)
+        let is_open = loads.all(|load| limits.iter().all(|limit| may_keep(it, limit, load)));
+        let (name, example) = (&it.name, UNDETECTED.example(it.at.iter().flatten()));
+        is_open.then(|| match of.is_of_detection() {
+            true => (
+                format!("No verdict: a death {TOO_SOON} {name} may take to detect it{example}."),
+                "Raise `restart_after_s` or `measure_s`, and let deaths lie further apart.",
+            ),
+            false => (
+                format!("No verdict: {} {TOO_SOON} {name} may take.", of.title()),
+                "Let the trial go on longer after its faults have ended.",
+            ),
         })
-    })?;
-    let next = "Raise `restart_after_s` or `measure_s`, and let deaths lie further apart.";
-    Some((format!("No verdict: {sentence}."), next))
-}
-
-fn has_missed(trial: &Trial) -> bool {
-    UNDETECTED.of(trial) > Some(0.0)
-}
-
-/// The death with the shortest time until the node was back, an observer dead, or the trial over.
-fn least_watched(trial: &Trial) -> Option<(&FaultWindow, f64)> {
-    let deaths = || trial.faults.iter().filter(|it| it.ends_a_node());
-    let watched = deaths().map(|one| {
-        let later = deaths().map(|it| it.from_s).filter(|it| *it >= one.from_s + 0.05);
-        (one, later.fold(one.to_s, f64::min) - one.from_s)
-    });
-    watched.min_by(|a, b| a.1.total_cmp(&b.1))
-}
-
-/// Names that death in brackets. None: no trial has missed one.
-pub(super) fn shortest_watch<'a>(
-    trials: impl IntoIterator<Item = &'a &'a Trial>,
-) -> Option<String> {
-    let all = trials.into_iter().filter(|it| has_missed(it)).filter_map(|it| least_watched(it));
-    let (FaultWindow { what, node, from_s, .. }, for_s) = all.min_by(|a, b| a.1.total_cmp(&b.1))?;
-    Some(format!(" (shortest watch: {what} {node} at {from_s:.1} s, for {for_s:.1} s)"))
+    })
 }
 
 /// What to do if no trial has the figure that was asked for.

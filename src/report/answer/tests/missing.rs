@@ -61,7 +61,8 @@ fn a_time_that_never_ends_keeps_no_limit_and_wins_nothing() {
             for trial in &mut trials {
                 let ended = [f64::from(trial.cell.r * 100 + trial.cell.repeat)];
                 let cut_off = [if trial.cell.r == 1 { time } else { 0.0 }];
-                trial.measures = vec![mean.of(ended[0], 1), count.outlasting(&cut_off, &ended)];
+                trial.measures =
+                    vec![mean.of(ended[0], 1), count.outlasting(mean, &cut_off, &ended)];
             }
             trials
         };
