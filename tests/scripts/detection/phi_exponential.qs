@@ -1,6 +1,5 @@
-# The φ detector with exponential intervals. It has learnt a mean of 99 ms: heartbeats come
-# every 100 ms, and one more answered the first. So φ is the silence in units of 228 ms: it passes 3
-# after 0.684 s and 8 after 1.825 s.
+# The φ detector with exponential intervals. It has learnt a mean of 100 ms.
+# So φ is the silence in units of 230 ms: it passes 3 after 0.691 s and 8 after 1.842 s.
 cluster nodes=2 n=2 seed=1 judge=1ms \
   detection=phi_accrual detection.distribution=exponential \
   detection.suspect_threshold=3 detection.threshold=8 \

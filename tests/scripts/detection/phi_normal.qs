@@ -1,5 +1,5 @@
 # The φ detector with normal intervals. The network is steady, so the deviation is at its floor of
-# 30 ms. At a mean of 99 ms φ passes 3 after 3.1 deviations, 192 ms of silence, and 8 after 267 ms.
+# 30 ms. At a mean of 100 ms φ passes 3 after 3.1 deviations, 193 ms of silence, and 8 after 268 ms.
 cluster nodes=2 n=2 seed=1 judge=1ms \
   detection=phi_accrual detection.distribution=normal \
   detection.suspect_threshold=3 detection.threshold=8 \
