@@ -21,6 +21,53 @@ pub struct Connection {
     /// What it had received when its backlog was counted.
     counted: u64,
     write_buffer: WriteBuffer,
+    resets: Resets,
+}
+
+/// Counts the streams that a client of HTTP/2 has cancelled. `h2` keeps each for as long as the
+/// connection cannot send, and does not tell when it lets go.
+#[derive(Default)]
+struct Resets {
+    /// How much of the preface has come. `usize::MAX`: something else has.
+    preface: usize,
+    /// Of the present frame: its length and its type, as far as they have come.
+    head: Vec<u8>,
+    /// What is left of it behind those.
+    rest: usize,
+    count: usize,
+    share: Option<Share>,
+}
+
+impl Resets {
+    const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+    const RST_STREAM: u8 = 3;
+    /// Of a stream, and of the room for another one in a table that doubles.
+    const BYTES: usize = 700;
+
+    fn follow(&mut self, mut part: &[u8], budget: &Budget) -> io::Result<()> {
+        while let Some(&byte) = part.first().filter(|_| self.preface < usize::MAX) {
+            let taken = self.rest.clamp(1, part.len());
+            part = &part[taken..];
+            match Self::PREFACE.get(self.preface) {
+                Some(it) => self.preface = if *it == byte { self.preface + 1 } else { usize::MAX },
+                None if self.rest > 0 => self.rest -= taken,
+                None => self.head.push(byte),
+            }
+            let [high, middle, low, kind] = self.head[..] else { continue };
+            self.head.clear();
+            // The flags and the stream come before the payload.
+            self.rest = 5 + u32::from_be_bytes([0, high, middle, low]) as usize;
+            self.count += usize::from(kind == Self::RST_STREAM);
+            if kind == Self::RST_STREAM && self.count.is_power_of_two() {
+                self.share = None;
+                self.share = budget.take(self.count * Self::BYTES).map_err(|_| {
+                    tracing::warn!(self.count, "closed a connection: it cancels too many requests");
+                    io::ErrorKind::ConnectionAborted
+                })?;
+            }
+        }
+        Ok(())
+    }
 }
 
 /// Counts the buffer in which `h2` encodes frames. Long headers let it grow without a limit while
@@ -97,8 +144,16 @@ impl Connection {
         let latest_us = clocks.true_us().into();
         let activity = Arc::new(Activity { clocks, latest_us, received, is_evicted, task });
         let (backlogs, write_buffer) =
-            (node.backlogs.clone(), WriteBuffer::new(node.write_buffers.clone()));
-        Connection { stream, activity, backlogs, backlog: None, counted: 0, write_buffer }
+            (node.backlogs.clone(), WriteBuffer::new(node.http2_buffers.clone()));
+        Connection {
+            stream,
+            activity,
+            backlogs,
+            backlog: None,
+            counted: 0,
+            write_buffer,
+            resets: Resets::default(),
+        }
     }
 
     fn count_backlog(&mut self) -> io::Result<()> {
@@ -143,6 +198,7 @@ impl AsyncRead for Connection {
         }
         let result = this.poll(context, |stream, context| stream.poll_read(context, to));
         this.activity.received.fetch_add((to.filled().len() - before) as u64, SeqCst);
+        this.resets.follow(&to.filled()[before..], &this.write_buffer.budget)?;
         result
     }
 }
@@ -204,5 +260,21 @@ mod tests {
         assert!(WriteBuffer { written: Some(1 << 20), ..new() }.count(&[short]).is_err());
         drop(header);
         assert!(new().count(&[long]).is_ok());
+    }
+
+    #[test]
+    fn cancelled_streams_are_counted_however_their_frames_are_cut() {
+        let calls = Arc::new(Calls::new(Clocks::start(), &Default::default()));
+        let budget = Budget::new(&calls, Room::Backlogs);
+        let _all = budget.take(512 << 20);
+        let is_closed = |first: &[u8], kind: u8, cut: usize| {
+            let frames = [0, 0, 4, kind, 0, 0, 0, 0, 3, 0, 0, 0, 3].repeat(128);
+            let mut resets = Resets::default();
+            [first, &frames].concat().chunks(cut).any(|it| resets.follow(it, &budget).is_err())
+        };
+        for cut in [1, 7, 9999] {
+            assert!(is_closed(Resets::PREFACE, 3, cut) && !is_closed(Resets::PREFACE, 0, cut));
+            assert!(!is_closed(b"PUT /v1/kv/kk HTTP/1.1\r\n", 3, cut));
+        }
     }
 }

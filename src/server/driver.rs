@@ -400,6 +400,7 @@ impl Driver {
             Event::PeerDeaf { peer } => {
                 tracing::warn!(
                     %peer,
+                    monotonic_us,
                     "peer does not receive this node's heartbeats; it gets no requests meanwhile"
                 );
             }

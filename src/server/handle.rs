@@ -39,7 +39,7 @@ pub struct NodeHandle {
     /// Open calls of gRPC and HTTP. Large bodies leave room for them.
     pub calls: Budget,
     pub backlogs: Budget,
-    pub write_buffers: Budget,
+    pub http2_buffers: Budget,
     pub open: Arc<Calls>,
     /// One thread at most waits for the figures of the engine.
     asks_engine: Arc<tokio::sync::Mutex<()>>,
@@ -67,7 +67,7 @@ impl NodeHandle {
             asks_engine: Arc::default(),
             last_stats: Default::default(),
             calls: Budget::new(&open, Room::Calls),
-            write_buffers: Budget::new(&open, Room::Backlogs),
+            http2_buffers: Budget::new(&open, Room::Backlogs),
             backlogs: Budget::new(&open, Room::Backlogs),
             open,
         }

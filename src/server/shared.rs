@@ -62,7 +62,7 @@ impl Shared {
         self.open.wait().await;
     }
 
-    /// Logs a change.
+    /// Logs a change. For the laboratory, `ready` ends a move of data.
     pub fn set_ready(&self, why_not: Option<&'static str>) {
         let before = std::mem::replace(&mut *self.why_not_ready.lock(), why_not);
         match why_not {
