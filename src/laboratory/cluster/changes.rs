@@ -7,14 +7,16 @@ use quorate_strategies::NodeId;
 use rustix::process::Signal;
 use std::ffi::OsString;
 use std::fs::{self, File};
+use std::io::{self, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 use std::process::Child;
 
 /// Data that is moving. Dropping it ends the command that waits for it.
 #[derive(Debug)]
 pub enum Moving {
-    /// To this node, counted from 1.
-    To(u16),
+    /// To a node, until its log says behind this offset that it is ready. To ask it would cost it
+    /// time, and hold up all faults while it is paused.
+    To { log: PathBuf, offset: u64 },
     /// Away from a node: the command by which a person would take it out.
     Away { node: u16, arguments: Vec<OsString>, log: PathBuf, command: Child },
 }
@@ -55,7 +57,7 @@ impl Cluster {
         let allow_faults = first.arguments.iter().any(|it| it == "--allow-faults");
         drop((held_grpc, held_http));
         self.nodes.push(Node::spawn(member, config, allow_faults, &dir)?);
-        Ok(Moving::To(id.0 as u16))
+        Ok(Moving::To { log: self.nodes[self.nodes.len() - 1].log.clone(), offset: 0 })
     }
 
     /// Takes a node, counted from 1, out of the cluster.
@@ -85,17 +87,19 @@ impl Cluster {
         lost.ended = lost.ended.or(lost.child.wait().ok());
         let data = lost.folder().join(lost.member.id.to_string());
         fs::remove_dir_all(&data).map_err(Error::io("remove", &data))?;
+        let offset = fs::metadata(&lost.log).map_err(Error::io("read", &lost.log))?.len();
         lost.restart()?;
-        Ok(Moving::To(node))
+        Ok(Moving::To { log: lost.log.clone(), offset })
     }
 
     /// Whether all data is where it belongs. A node that has left is stopped.
     ///
     /// # Errors
-    /// If the command cannot be started again. It must be, while another change is going on.
+    /// If a log cannot be read, or the command cannot be started again. It must be, while another
+    /// change is going on.
     pub fn has_moved(&mut self, moving: &mut Moving) -> Result<bool, Error> {
         match moving {
-            Moving::To(node) => Ok(self.nodes[usize::from(*node) - 1].is_ready()),
+            Moving::To { log, offset } => says_ready(log, offset).map_err(Error::io("read", log)),
             Moving::Away { node, arguments, log, command } => match command.try_wait() {
                 Ok(Some(status)) if status.success() => {
                     self.end(*node, Signal::TERM);
@@ -117,6 +121,15 @@ impl Node {
     fn folder(&self) -> &Path {
         self.log.parent().unwrap_or(Path::new("."))
     }
+}
+
+/// Reads the whole lines behind `offset`, and moves it behind them.
+fn says_ready(log: &Path, offset: &mut u64) -> io::Result<bool> {
+    let (mut file, mut new) = (File::open(log)?, Vec::new());
+    file.seek(SeekFrom::Start(*offset))?;
+    file.read_to_end(&mut new)?;
+    *offset += new.iter().rposition(|it| *it == b'\n').map_or(0, |at| at as u64 + 1);
+    Ok(String::from_utf8_lossy(&new).contains(" INFO ready\n"))
 }
 
 fn start(arguments: &[OsString], log: &Path) -> Result<Child, Error> {

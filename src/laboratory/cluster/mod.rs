@@ -43,8 +43,8 @@ const POLL: Duration = Duration::from_millis(20);
 const ATTEMPTS: u32 = 3;
 /// As many lines of a dead node's log go into the error message.
 const LOG_LINES: usize = 12;
-/// Detection times are read from the logs, whatever else the user leaves out.
-const DETECTIONS: &str = ",quorate_server::driver=info";
+/// Detection and moving times are read from the logs, whatever else the user leaves out.
+const DETECTIONS: &str = ",quorate_server::driver=info,quorate_server::shared=info";
 
 /// Running node processes.
 #[derive(Debug, Default)]
