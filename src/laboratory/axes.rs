@@ -2,7 +2,9 @@
 
 use super::error::SpecError;
 use super::parse::{Source, path_of, unknown};
+use super::spec::Spec;
 use quorate_report::trial::{BACKEND_LABEL, TARGET_LABEL};
+use quorate_schema::yaml;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{MapAccess, Visitor};
 use serde::ser::SerializeMap;
@@ -120,16 +122,41 @@ pub fn known_axis(source: &Source, axis: &str) -> Result<(), SpecError> {
     Err(source.error(&format!("matrix.{axis}"), message))
 }
 
-/// An axis with a setting of a strategy chooses that one, unless the experiment has chosen another.
-pub fn drop_default_strategy(spec: &mut Value, steps: &[&str]) {
-    let ["cluster", "strategies", family, name, ..] = *steps else { return };
-    let defaults = serde_json::json!(quorate_config::Strategies::default());
-    let is_chosen = spec["cluster"]["strategies"][family] != defaults[family];
-    if let Some(named) =
-        spec["cluster"]["strategies"].get_mut(family).and_then(Value::as_object_mut)
-    {
-        named.retain(|it, _| is_chosen || it == name);
+/// An axis with a setting of a strategy or an engine chooses that one. It is refused if the file,
+/// one of the `settings` or an earlier axis has named another.
+pub fn choose_strategies(
+    source: &Source,
+    mut spec: Spec,
+    settings: &[String],
+) -> Result<Spec, SpecError> {
+    let file: Value = yaml::read(&source.text).unwrap_or_default();
+    let axes = Vec::from_iter(spec.matrix.0.iter().map(|it| (it.0.clone(), path(&it.0))));
+    for (place, (axis, field)) in axes.iter().enumerate() {
+        let steps = Vec::from_iter(field.split('.'));
+        let (steps, name) = match steps[..] {
+            ["cluster", "strategies", _, name, ..] => (&steps[..3], name),
+            ["cluster", "engine", name, ..] => (&steps[..2], name),
+            _ => continue,
+        };
+        let (field, pointer) = (steps.join("."), format!("/{}", steps.join("/")));
+        let mut value = serde_json::json!(spec);
+        let Some(chosen) = value.pointer_mut(&pointer) else { continue };
+        let before = std::mem::replace(chosen, name.into());
+        let other = before.as_str().or_else(|| Some(before.as_object()?.keys().next()?));
+        let is_varied = axes.iter().any(|it| field.starts_with(&it.1));
+        let Some(other) = other.filter(|it| *it != name && !is_varied) else { continue };
+        // An unknown name is refused when the axis is applied.
+        let Ok(with_it) = source.complete(value, "") else { continue };
+        let mut named = settings.iter().chain(axes[..place].iter().map(|it| &it.1));
+        let names_it = |it: &String| it.starts_with("cluster") && it.contains(other);
+        if file.pointer(&pointer).is_some() || named.any(names_it) {
+            let message =
+                format!("belongs to `{name}`, but `{field}` is `{other}`; allowed: one of the two");
+            return Err(source.error(&format!("matrix.{axis}"), message));
+        }
+        spec = with_it;
     }
+    Ok(spec)
 }
 
 /// Sets the faults of a cell.

@@ -322,7 +322,6 @@ fn apply(source: &Source, spec: &mut Value, axis: &str, new: &Value) -> Result<(
             let steps: Vec<&str> = path.split('.').collect();
             let refused = |message| source.error(&format!("matrix.{axis}"), message);
             source.spell_out_workload(spec, &steps).map_err(refused)?;
-            super::axes::drop_default_strategy(spec, &steps);
             set(spec, &steps, new);
         }
     }

@@ -56,7 +56,7 @@ impl Source {
             return Err(self.error("load.rate", message));
         }
         if settings.is_empty() {
-            return Ok(spec);
+            return super::axes::choose_strategies(self, spec, settings);
         }
         let mut value = serde_json::to_value(&spec).expect("a specification has only string keys");
         for setting in settings {
@@ -64,7 +64,7 @@ impl Source {
         }
         let spec = self.complete(value, "--set")?;
         settings.iter().try_for_each(|setting| overruled(&spec, setting))?;
-        Ok(spec)
+        super::axes::choose_strategies(self, spec, settings)
     }
 
     fn apply_setting(&self, spec: &mut Value, setting: &str) -> Result<(), SpecError> {
