@@ -1387,3 +1387,20 @@ faults: [kill: {node: 1, at_s: 10, restart_after_s: 9, every_s: 20}]
 matrix: {strategies.detection.phi_accrual.distribution: [normal]}\nexpect: detection_time_s < 1.7";
     ends(0, "Mind that without `jitter_s`", &[setup]);
 }
+
+#[test]
+fn one_long_mistake_hides_no_others_that_were_cut_off() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 98}
+faults: [link: {from: 1, to: 2, loss: 1, at_s: 5, for_s: 26}, link: {loss: 1, at_s: 40, for_s: 4},
+  link: {loss: 1, at_s: 80}]\nexpect: mistake_duration_s < 8";
+    ends(1, "because of unended mistakes, but at least", &[setup]);
+}
+
+#[test]
+fn an_axis_replaces_no_strategy_that_was_named() {
+    let axis = "matrix:\n  strategies.conflict.vector_clock.max_siblings: [50]";
+    ends(2, "is `lww`", &[OPEN, "cluster: {strategies: {conflict: lww}}", axis]);
+    let two = "  strategies.detection.heartbeat.down_after_ms: [3000]
+  strategies.detection.phi_accrual.threshold: [8]";
+    ends(2, "is `heartbeat`", &[OPEN, axis, two]);
+}

@@ -160,7 +160,8 @@ quantities! {
         "from the moment when a node marks a live peer as down until it hears from it again";
     UNENDED_MISTAKES: "unended_mistakes", "mistakes",
         "mistakes that a death or the end of the trial cut off, after longer than any other had \
-         lasted; the mistake duration leaves them out, so it is too low and wins nothing";
+         lasted, or long enough to raise the mean by 5 %; \
+         the mistake duration leaves them out, so it is too low and wins nothing";
     LASTING_MISTAKES: "lasting_mistakes", "mistakes",
         "unended mistakes of more than ten heartbeats, and twice as long as any that ended; who \
          stays wrong errs only once, so the rate of mistakes wins nothing";
@@ -168,7 +169,8 @@ quantities! {
         "gossip rounds until every node knows what one of them has announced";
     UNHEARD_ANNOUNCEMENTS: "unheard_announcements", "announcements",
         "announcements that some node had not heard when their node died or the trial ended, after \
-         longer than any other had taken; the rounds leave them out, so they win nothing";
+         longer than any other had taken, or long enough to raise the mean by 5 %; \
+         the rounds leave them out, so they win nothing";
     BYTES_PER_NODE_S: "bytes_per_node_s", "B/s",
         "bytes of all messages that a node sends to others in a second, as they are encoded";
     MEMBERSHIP_MESSAGES_PER_NODE_S: "membership_messages_per_node_s", "1/s",
@@ -233,10 +235,15 @@ impl Quantity {
         (whole > 0).then(|| self.of(part / whole as f64, whole))
     }
 
-    /// How many times were cut off after longer than any of those that ended.
+    /// How many times were cut off after longer than any of those that ended; or than their mean,
+    /// if these would raise it by a twentieth.
     pub fn outlasting(&self, mean: Quantity, cut_off: &[f64], ended: &[f64]) -> Measure {
         let longest = ended.iter().copied().fold(0.0, f64::max);
-        let count = cut_off.iter().filter(|it| **it > longest).count();
+        let usual = mean.mean(ended).map_or(0.0, |it| it.value);
+        let above = |time: f64| cut_off.iter().filter(move |it| **it > time);
+        let raised = mean.mean(&Vec::from_iter(above(usual).chain(ended).copied()));
+        let matters = raised.is_some_and(|it| it.value > 1.05 * usual);
+        let count = above(if matters { usual } else { longest }).count();
         self.of(count as f64, (count + ended.len()) as u64).bounding(mean, ended, cut_off)
     }
 

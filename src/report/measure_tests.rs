@@ -109,6 +109,16 @@ fn a_measure_is_drawn_against_what_varies_with_the_closed_form_beside_it() {
 }
 
 #[test]
+fn a_mean_that_lacks_times_is_not_drawn() {
+    let (folder, mut trials) = (tempfile::tempdir().unwrap(), detectors());
+    trials[3].measures.push(crate::measure::UNDETECTED_DEATHS.of(9.0, 12));
+    write(folder.path(), "simulation", trials);
+    for plot in ["measure-detection_time_s", "detection-time-by-mistakes"] {
+        assert!(svg(folder.path(), plot).contains("undetected deaths: 1 of 8 cells"), "{plot}");
+    }
+}
+
+#[test]
 fn a_choice_without_settings_is_drawn_beside_those_whose_settings_vary() {
     let (folder, mut trials) = (tempfile::tempdir().unwrap(), detectors());
     trials[0].cell.labels.insert("strategies.detection".into(), "heartbeat".into());

@@ -247,6 +247,8 @@ impl Summary {
                 ""
             };
             notes.push(("spread".into(), format!("{spread}{mean}")));
+        } else if self.run.trials.iter().flat_map(|it| &it.measures).any(|it| it.spread.is_some()) {
+            notes.push(("spread".into(), "beneath a mean, the quartiles of its samples".into()));
         }
         notes
     }

@@ -31,6 +31,10 @@ pub struct DetectionMonitor {
     mistaken: BTreeMap<Pair, u64>,
     /// Since when a peer runs again that has been considered down since its crash.
     unheard: BTreeMap<Pair, u64>,
+    /// The same of one that was not yet considered down, and has not been heard since.
+    unnoticed: BTreeMap<Pair, u64>,
+    /// To consider that one down so soon after its restart is late, but no mistake.
+    pub grace_us: u64,
     /// When each node crashed.
     crashed_us: Vec<u64>,
     began_us: u64,
@@ -143,6 +147,8 @@ impl DetectionMonitor {
             down: vec![false; nodes * nodes],
             mistaken: BTreeMap::new(),
             unheard: BTreeMap::new(),
+            unnoticed: BTreeMap::new(),
+            grace_us: 0,
             crashed_us: vec![0; nodes],
             began_us: 0,
             crashes: BTreeMap::new(),
@@ -184,7 +190,9 @@ impl DetectionMonitor {
                 }
                 self.considered_down(now_us, (index(node), index(*peer)));
             }
-            Event::PeerUp { peer } => self.considered_up(now_us, (index(node), index(*peer))),
+            Event::PeerUp { peer } | Event::PeerDeaf { peer } => {
+                self.considered_up(now_us, (index(node), index(*peer)))
+            }
             _ => {}
         }
     }
@@ -195,6 +203,10 @@ impl DetectionMonitor {
         let saw_it = self.has_run_since_crash(pair);
         if let Some(detected @ None) = self.crashes.get_mut(&pair).filter(|_| saw_it) {
             *detected = Some(seconds(now_us - self.crashed_us[pair.1]));
+        } else if let Some(since_us) = self.unnoticed.remove(&pair)
+            && now_us - since_us <= self.grace_us
+        {
+            self.unheard.insert(pair, since_us);
         } else if self.runs[pair.1] {
             self.results.mistakes += u64::from(self.counting);
             self.mistaken.insert(pair, now_us);
@@ -204,6 +216,7 @@ impl DetectionMonitor {
     fn considered_up(&mut self, now_us: u64, pair: Pair) {
         let index = self.index_of(pair);
         self.down[index] = false;
+        self.unnoticed.remove(&pair);
         let saw_it = self.has_run_since_crash(pair);
         self.results.heard_s.extend(self.unheard.remove(&pair).map(|us| seconds(now_us - us)));
         // A heartbeat arrived after the crash of its node.
@@ -266,6 +279,8 @@ impl DetectionMonitor {
         self.runs[started] = true;
         for pair in (0..self.runs.len()).map(|observer| (observer, started)) {
             self.unheard.extend(self.down[self.index_of(pair)].then_some((pair, now_us)));
+            self.unnoticed
+                .extend((self.crashes.get(&pair) == Some(&None)).then_some((pair, now_us)));
         }
         self.conclude(started);
     }
@@ -307,6 +322,7 @@ impl DetectionMonitor {
         let nodes = self.runs.len();
         self.down[node * nodes..(node + 1) * nodes].fill(false);
         let ends = |pair: &Pair, _: &mut u64| pair.0 == node || pair.1 == node;
+        self.unnoticed.retain(|pair, since_us| !ends(pair, since_us));
         let length_s = |(_, since_us): (Pair, u64)| seconds(self.now_us - since_us);
         self.results.cut_off_s.extend(self.mistaken.extract_if(.., ends).map(length_s));
         self.results.unheard_s.extend(self.unheard.extract_if(.., ends).map(length_s));
@@ -475,5 +491,18 @@ mod tests {
         monitor.started(9 * S, ONE);
         let results = monitor.end(20 * S);
         assert_eq!((results.missed_s, results.missed_by_some_s), (vec![3.0], vec![7.0]));
+    }
+
+    #[test]
+    fn a_late_detection_is_no_mistake_and_a_deaf_peer_is_heard() {
+        let mut monitor = DetectionMonitor { grace_us: 10 * S, ..monitor() };
+        monitor.crashed(2 * S, ONE);
+        monitor.started(9 * S, ONE);
+        down(&mut monitor, 10, TWO, ONE);
+        up(&mut monitor, 11, TWO, ONE);
+        down(&mut monitor, 12, TWO, ONE);
+        monitor.event(15 * S, TWO, &Event::PeerDeaf { peer: ONE });
+        let results = monitor.end(20 * S);
+        assert_eq!((results.mistakes, results.mistake_durations_s), (1, vec![3.0]));
     }
 }

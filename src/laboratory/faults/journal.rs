@@ -76,10 +76,11 @@ impl Journal {
 
 /// Reads `… peer is down peer=n3 monotonic_us=17`.
 fn event(line: &str, nodes: u64) -> Option<(u64, Event)> {
-    let (verdict, rest) = line.split_once(" peer is ")?.1.split_once(" peer=n")?;
+    let (verdict, rest) = line.split_once(" peer=n")?;
     let (peer, at_us) = rest.split_once(" monotonic_us=")?;
     let peer = NodeId(peer.parse().ok().filter(|it| (1..=nodes).contains(it))?);
-    let event = if verdict == "down" { Event::PeerDown { peer } } else { Event::PeerUp { peer } };
+    let event =
+        if verdict.ends_with("down") { Event::PeerDown { peer } } else { Event::PeerUp { peer } };
     Some((at_us.parse().ok()?, event))
 }
 

@@ -174,6 +174,8 @@ impl<'a> Bench<'a> {
         let begin_us = origin_us + us(self.phases.warm_up_s);
         let end_us = begin_us + us(self.phases.measure_s);
         pacer.run_to(harness, begin_us)?;
+        harness.detection.grace_us =
+            10 * 1_000 * u64::from(planned.cluster.timing.heartbeat_interval_ms);
         harness.detection.begin(begin_us);
         let (began, delays) = (harness.world.stats().clone(), delays(&harness.world));
         let mut spread = GossipSpread::new(planned.cluster.timing.gossip_interval_ms);

@@ -134,10 +134,15 @@ impl<'a> Table<'a> {
     }
 
     /// Whether some fault lasts only for a part of its trial.
-    pub fn has_faults(&self) -> bool {
+    pub fn has_single_faults(&self) -> bool {
         let mut trials = self.choices.iter().flat_map(|choice| choice.at.iter().flatten());
-        trials
-            .any(|trial| trial.faults.iter().any(|it| it.to_s - it.from_s < 0.9 * trial.measured_s))
+        trials.any(|trial| {
+            trial.faults.iter().any(|one| {
+                let alike =
+                    trial.faults.iter().filter(|it| it.what == one.what && it.node == one.node);
+                one.to_s - one.from_s < 0.9 * trial.measured_s && alike.count() == 1
+            })
+        })
     }
 
     /// The twin, and the choice that it is the same as.

@@ -340,7 +340,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
                 percent(ratio - 1.0)
             )
         }
-        Some(_) if found.table.has_faults() => {
+        Some(_) if found.table.has_single_faults() => {
             format!("Many more repeats would help, since each has its faults only once{calmer}.")
         }
         Some(_) => format!("Longer trials would help more than repeats{calmer}."),

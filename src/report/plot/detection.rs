@@ -18,9 +18,15 @@ use crate::reader::Run;
 /// The figure, where some cells have both measures.
 pub(super) fn figures(run: &Run) -> Vec<Figure> {
     let mut groups = group::groups(&run.trials);
+    let both = [DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR];
+    let notes = both.iter().filter_map(|it| measured::drop_cut_off(&mut groups, it.name)).collect();
     groups.retain(|group| measures(group).is_some());
     let sweeps = Sweep::all(groups.iter());
-    if sweeps.is_empty() { Vec::new() } else { vec![figure(run, &groups, &sweeps)] }
+    if sweeps.is_empty() {
+        Vec::new()
+    } else {
+        vec![Figure { notes, ..figure(run, &groups, &sweeps) }]
+    }
 }
 
 /// Detection time and mistake rate of a cell.

@@ -16,9 +16,10 @@ use crate::reader::Run;
 
 /// One figure per measure: a panel for each sweep, a line for each combination of what else varies.
 pub(super) fn figures(run: &Run) -> Vec<Figure> {
-    let groups = group::groups(&run.trials);
     let mut figures = Vec::new();
     for kind in measured::kinds(&run.trials) {
+        let (mut groups, drawn) = (group::groups(&run.trials), figures.len());
+        let note = measured::drop_cut_off(&mut groups, &kind.name);
         let with = groups.iter().filter(|group| measured::of(group, &kind.name).is_some());
         let sweeps = Sweep::all(with.clone());
         let is_apart = |group| !sweeps.is_empty() && !sweeps.iter().any(|it| it.has(group));
@@ -28,6 +29,9 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
             figures.push(bars(run, kind, &with.collect::<Vec<_>>()));
         } else if !sweeps.is_empty() {
             figures.push(figure(run, kind, &sweeps));
+        }
+        if let Some(figure) = figures.get_mut(drawn) {
+            figure.notes.extend(note);
         }
     }
     figures
