@@ -520,3 +520,19 @@ fn forbidden_orders_are_not_read_and_long_questions_are_refused() {
     let told = answer(cluster.grpc(1), &single(Kind::Ask, &quorate_wire::Ask::Members(change)));
     assert!(told.contains("the settings of the new node") && told.len() < 2048);
 }
+
+#[test]
+fn a_connection_whose_streams_must_be_reset_again_and_again_is_closed() {
+    use std::io::Read;
+    let cluster = Cluster::start(1, "{replication: {n: 1}}");
+    let mut stream = std::net::TcpStream::connect(cluster.grpc(1)).unwrap();
+    let mut said = [&b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"[..], &frame(4, 0, 0, &[])].concat();
+    // Each stream is to depend on itself.
+    for id in (1..=2049u32).step_by(2) {
+        said.extend(frame(2, 0, id, &[&id.to_be_bytes()[..], &[0]].concat()));
+    }
+    stream.write_all(&said).unwrap();
+    let mut all = Vec::new();
+    stream.read_to_end(&mut all).unwrap();
+    assert!(String::from_utf8_lossy(&all).contains("too_many_internal_resets"));
+}

@@ -330,6 +330,8 @@ fn serve_grpc(
         .initial_stream_window_size(HTTP2_STREAM_BYTES)
         .initial_connection_window_size(HTTP2_WINDOW_BYTES)
         .max_concurrent_streams(HTTP2_STREAMS)
+        // `h2` may keep each stream that it resets for an error of the client.
+        .http2_max_local_error_reset_streams(Some(1024))
         .http2_keepalive_interval(Some(Duration::from_secs(10)))
         .http2_keepalive_timeout(Some(Duration::from_secs(20)))
         .add_routes(routes.into());
