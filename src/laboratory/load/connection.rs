@@ -25,7 +25,9 @@ impl Connection {
 
     /// One that can ask each owner of a key. None: the usual one can.
     pub fn to_owners(cluster: &Cluster, planned: &Planned) -> Result<Option<Connection>, Error> {
-        let is_needed = !planned.target.build().reaches_owners();
+        // The usual one may not know the new owners yet.
+        let has_moved = planned.faults.iter().any(|it| it.moves_data());
+        let is_needed = has_moved || !planned.target.build().reaches_owners();
         is_needed.then(|| Connection::connect(cluster, planned, true)).transpose()
     }
 
