@@ -145,8 +145,6 @@ pub fn choose_strategies(
         let other = before.as_str().or_else(|| Some(before.as_object()?.keys().next()?));
         let is_varied = axes.iter().any(|it| field.starts_with(&it.1));
         let Some(other) = other.filter(|it| *it != name && !is_varied) else { continue };
-        // An unknown name is refused when the axis is applied.
-        let Ok(with_it) = source.complete(value, "") else { continue };
         let mut named = settings.iter().chain(axes[..place].iter().map(|it| &it.1));
         let names_it = |it: &String| it.starts_with("cluster") && it.contains(other);
         if file.pointer(&pointer).is_some() || named.any(names_it) {
@@ -154,7 +152,9 @@ pub fn choose_strategies(
                 format!("belongs to `{name}`, but `{field}` is `{other}`; allowed: one of the two");
             return Err(source.error(&format!("matrix.{axis}"), message));
         }
-        spec = with_it;
+        spec = source
+            .complete(value, "")
+            .map_err(|it| source.error(&format!("matrix.{axis}"), it.message))?;
     }
     Ok(spec)
 }
@@ -201,11 +201,11 @@ pub fn check_nothing_is_lost(
             if other_place < place {
                 return refuse(axis, format!("replaces what `{other}` sets; allowed: before it"));
             }
-            let name = inner.split('.').next().unwrap_or_default();
-            let mut names = values.iter().filter_map(Value::as_str).filter(|_| axis != "workload");
-            if let Some(found) = names.find(|found| *found != name) {
+            if let Some(clash) = values.iter().find_map(|it| clash(it, &inner))
+                && axis != "workload"
+            {
                 let allowed = format!("the settings among the values of `{axis}`");
-                return refuse(other, format!("is no setting of `{found}`; allowed: {allowed}"));
+                return refuse(other, format!("{clash}; allowed: {allowed}"));
             }
         }
         let pointer = format!("/{}", field.replace('.', "/"));
@@ -226,6 +226,17 @@ pub fn check_nothing_is_lost(
         }
     }
     Ok(())
+}
+
+/// How to set this path within a value would undo what that says.
+fn clash(mut value: &Value, path: &str) -> Option<String> {
+    for step in path.split('.') {
+        if let Some(found) = value.as_str().filter(|it| *it != step) {
+            return Some(format!("is no setting of `{found}`"));
+        }
+        value = value.get(step)?;
+    }
+    Some(format!("would replace {value}"))
 }
 
 /// JSON pointers to all that is within a map, the innermost first.
