@@ -1403,4 +1403,15 @@ fn an_axis_replaces_no_strategy_that_was_named() {
     let two = "  strategies.detection.heartbeat.down_after_ms: [3000]
   strategies.detection.phi_accrual.threshold: [8]";
     ends(2, "is `heartbeat`", &[OPEN, axis, two]);
+    let whole = axis.replace("matrix:", "matrix:\n  strategies: [{conflict: lww}]");
+    ends(2, "is no setting of `lww`", &[OPEN, &whole]);
+}
+
+#[test]
+fn a_mistake_that_a_single_heartbeat_ends_has_its_duration() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 130}
+faults: [link: {from: 1, to: 2, loss: 1, at_s: 5, for_s: 100},
+  link: {from: 1, to: 2, loss: 1, at_s: 106, for_s: 5},
+  link: {from: 2, to: 1, loss: 1, at_s: 100, for_s: 11}]\nexpect: mistake_duration_s < 10";
+    ends(1, "mean mistake duration 3", &[setup]);
 }

@@ -174,6 +174,10 @@ pub enum Event {
     PeerUp {
         peer: NodeId,
     },
+    /// A peer that was down is heard again, but has not said yet whether it hears this node.
+    PeerHeard {
+        peer: NodeId,
+    },
     PeerSuspect {
         peer: NodeId,
         score: f64,

@@ -390,6 +390,7 @@ impl Driver {
         let monotonic_us = crate::clocks::machine_us();
         match &event {
             Event::PeerUp { peer } => tracing::info!(%peer, monotonic_us, "peer is up"),
+            Event::PeerHeard { peer } => tracing::info!(%peer, monotonic_us, "peer is heard again"),
             Event::PeerSuspect { peer, score } => {
                 tracing::info!(%peer, score, "peer is suspect");
             }

@@ -41,20 +41,20 @@ pub fn with_joined<'a>(
     all
 }
 
-/// Whom each node no longer hears because of a death or a partition. Each death has an entry of
-/// its own, as each must be detected.
+/// Whom each node no longer hears because of a death, a pause or a cut. Each death has an entry
+/// of its own, as each must be detected.
 pub fn unheard(fault: &Fault, nodes: u16) -> Vec<(NodeId, Vec<NodeId>)> {
     let is_lost = |from: u16, to: u16| match fault {
         Fault::Kill(kill) | Fault::Stop(kill) => {
             kill.node.contains(from) && !kill.node.contains(to)
         }
-        Fault::Partition(partition) => is_cut(partition, nodes, from, to),
-        _ => false,
+        Fault::Pause(pause) => pause.node.contains(from) && !pause.node.contains(to),
+        _ => is_silenced([fault].into_iter(), nodes, from, to),
     };
     let of = |to: u16| {
         let lost = (1..=nodes).filter(|from| *from != to && is_lost(*from, to));
         let lost = Vec::from_iter(lost.map(|from| NodeId(from.into())));
-        let together = if matches!(fault, Fault::Partition(_)) { usize::MAX } else { 1 };
+        let together = if fault.process().is_none() { usize::MAX } else { 1 };
         Vec::from_iter(lost.chunks(together).map(|it| (NodeId(to.into()), it.to_vec())))
     };
     (1..=nodes).flat_map(of).collect()
@@ -183,7 +183,10 @@ mod tests {
         assert_eq!(lost("partition: {shape: halves, at_s: 0}"), halves);
         let one_way = [(1, vec![3]), (2, vec![3])];
         assert_eq!(lost("partition: {shape: one_way, node: 3, at_s: 0}"), one_way);
-        assert_eq!(lost("link: {node: 1, loss: 1, at_s: 0}"), []);
+        assert_eq!(lost("link: {node: 1, loss: 1, at_s: 0}"), halves);
+        assert_eq!(lost("link: {node: 1, loss: 0.5, at_s: 0}"), []);
+        let paused = lost("pause: {node: 3, first_at_s: 0, every_s: 9, for_s: 5}");
+        assert_eq!(paused, one_way);
     }
 
     #[test]

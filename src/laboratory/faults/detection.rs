@@ -190,7 +190,7 @@ impl DetectionMonitor {
                 }
                 self.considered_down(now_us, (index(node), index(*peer)));
             }
-            Event::PeerUp { peer } | Event::PeerDeaf { peer } => {
+            Event::PeerUp { peer } | Event::PeerDeaf { peer } | Event::PeerHeard { peer } => {
                 self.considered_up(now_us, (index(node), index(*peer)))
             }
             _ => {}

@@ -230,7 +230,9 @@ impl Liveness {
             return None;
         }
         match health {
-            Health::Unheard => None,
+            Health::Unheard => {
+                matches!(before, Health::Down | Health::Failed).then_some(Event::PeerHeard { peer })
+            }
             Health::Up => Some(Event::PeerUp { peer }),
             Health::Suspect(score) => Some(Event::PeerSuspect { peer, score }),
             Health::Deaf => Some(Event::PeerDeaf { peer }),
@@ -324,7 +326,8 @@ mod tests {
         assert_eq!(liveness.judge(PEER, 900 * SECOND), Some(Event::PeerDown { peer: PEER }));
         assert_eq!(liveness.hears(), 0);
         let first = hear(&mut liveness, 901 * SECOND, beat(6, 0));
-        assert_eq!(first, Heard::Current { changed: None, contact: Contact::Resumed });
+        let changed = Some(Event::PeerHeard { peer: PEER });
+        assert_eq!(first, Heard::Current { changed, contact: Contact::Resumed });
         let changed = Some(Event::PeerUp { peer: PEER });
         let second = hear(&mut liveness, 901 * SECOND + 1, beat(6, OWN_INCARNATION));
         assert_eq!(second, Heard::Current { changed, contact: Contact::Continued });

@@ -85,8 +85,9 @@ fn silence_makes_a_peer_suspect_then_down_and_hearing_makes_it_up() {
     let told = cluster.events.iter().filter(|(at, _)| *at == NodeId(1)).collect::<Vec<_>>();
     assert!(matches!(told[0].1, Event::PeerSuspect { peer: NodeId(3), .. }), "{told:?}");
     assert_eq!(told[1].1, Event::PeerDown { peer });
-    assert_eq!(told[2].1, Event::PeerUp { peer });
-    assert_eq!(told.len(), 3, "{told:?}");
+    assert_eq!(told[2].1, Event::PeerHeard { peer });
+    assert_eq!(told[3].1, Event::PeerUp { peer });
+    assert_eq!(told.len(), 4, "{told:?}");
 }
 
 #[test]

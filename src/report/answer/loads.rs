@@ -92,6 +92,6 @@ pub(super) fn by_load(first: &Judged, others: &[&Judged]) -> String {
     spread.map_or(String::new(), |(least, most)| {
         let (least, most) = (number::difference(least), number::difference(most));
         let range = if least == most { most } else { format!("{least} to {most}") };
-        format!(" That is the average; by load, the medians differ by {range}.")
+        format!(" That is the average; by load, they differ by {range}.")
     })
 }

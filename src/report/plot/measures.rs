@@ -23,7 +23,9 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
         let with = groups.iter().filter(|group| measured::of(group, &kind.name).is_some());
         let sweeps = Sweep::all(with.clone());
         let is_apart = |group| !sweeps.is_empty() && !sweeps.iter().any(|it| it.has(group));
-        if with.clone().any(is_apart)
+        let is_the_rest = note.is_some() && sweeps.is_empty() && with.clone().count() > 0;
+        if is_the_rest
+            || with.clone().any(is_apart)
             || sweeps.iter().any(|sweep| ["R", "W"].contains(&sweep.x.as_str()))
         {
             figures.push(bars(run, kind, &with.collect::<Vec<_>>()));

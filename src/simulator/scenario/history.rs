@@ -102,7 +102,7 @@ fn peers_up_text(world: &World, up: &[(NodeId, NodeId)]) -> String {
 
 fn event_text(node: NodeId, event: &Event) -> String {
     match event {
-        Event::PeerUp { peer } => format!("{node} hears {peer}"),
+        Event::PeerUp { peer } | Event::PeerHeard { peer } => format!("{node} hears {peer}"),
         Event::PeerSuspect { peer, score } => format!("{node} suspects {peer}, score {score:.2}"),
         Event::PeerDown { peer } => format!("{node} marks {peer} down"),
         Event::PeerFailed { peer } => format!("{node} counts {peer} as failed"),

@@ -210,7 +210,10 @@ impl<O: Observer> Player<O> {
                     retry.map_or(Ok(()), |retry| self.send(&retry))?;
                 }
                 (SimOutput::Reply { .. }, None) => {}
-                (SimOutput::Event { event: Event::Reached(_), .. }, _) => {}
+                (
+                    SimOutput::Event { event: Event::Reached(_) | Event::PeerHeard { .. }, .. },
+                    _,
+                ) => {}
                 (SimOutput::Event { node, event }, _) => {
                     self.history.push(HistoryEntry::Event { at_us, node, event });
                 }
