@@ -112,7 +112,8 @@ impl DetectionResults {
     pub fn note(&self, windows: &mut [FaultWindow], faults: &[Fault], nodes: u16) {
         let with_fault =
             |it: &FaultWindow| Some((it.clone(), faults.iter().find(|of| of.has(it))?));
-        let all = Vec::from_iter(windows.iter().filter_map(with_fault));
+        let mut all = Vec::from_iter(windows.iter().filter_map(with_fault));
+        all.retain(|it| it.0.ends_a_node() || it.1.moves_data());
         for window in windows {
             let Some((FaultWindow { from_s, to_s, .. }, fault)) = with_fault(window) else {
                 continue;

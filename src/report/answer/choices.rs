@@ -133,7 +133,7 @@ impl<'a> Table<'a> {
         trials.iter().chain(twins).copied().collect()
     }
 
-    /// Whether some fault lasts only for a part of its trial.
+    /// Whether some fault comes once, and lasts only for a part of its trial.
     pub fn has_single_faults(&self) -> bool {
         let mut trials = self.choices.iter().flat_map(|choice| choice.at.iter().flatten());
         trials.any(|trial| {
