@@ -4,14 +4,16 @@ seed: 1
 backend: processes
 cluster:
   nodes: 3
+  data_centers: 1
   threads: 1
-  fresh: when_needed
+  fresh: per_trial
   replication:
     "n": 3
     r: quorum
     w: quorum
     read_fanout: needed
-    hinted_handoff: true
+    sloppy: false
+    remove_failed: false
     linearizable: []
   strategies:
     partitioning:
@@ -39,29 +41,40 @@ cluster:
         min_interval_ms: 100
         max_interval_ms: 2000
         min_deviation_ms: 100
+    handoff:
+      coordinator:
+        window_ms: 10800000
+    repair:
+      merkle:
+        depth: 16
+        interval_ms: 60000
   engine: memory
   timing:
     read_timeout_ms: 5000
     write_timeout_ms: 2000
     hedge_ms: 50
     heartbeat_interval_ms: 200
+    heartbeat_peers: 32
+    failed_after_ms: 600000
     judge_interval_ms: 5
     pause_guard_intervals: 1
     gossip_interval_ms: 500
     max_clock_drift_ms: 10000
+    tombstone_grace_ms: 3600000
   limits:
     key_bytes: 256
     value_bytes: 1048576
     in_flight: 65536
+    key_requests_per_s: 0
+    disk_reserve_mib: 256
+    hints_mib: 1024
+    stream_kib_per_s: 51200
 network:
   delay: exponential(100us)
   loss: 0.0
   duplicate: 0.0
   ordered: true
   reorder: 0.0
-disk:
-  commit: constant(5us)
-  read: constant(0ms)
 workload:
   base: a
   field_count: 1
@@ -77,7 +90,7 @@ load:
 phases:
   settle_s: 1.0
   warm_up_s: 8.0
-  measure_s: 58.0
+  measure_s: 57.0
 matrix:
   backend:
   - processes

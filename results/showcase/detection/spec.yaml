@@ -214,3 +214,21 @@ faults:
     jitter_s: 1.0
 measure:
 - detection
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":8.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":12.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":1050}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":16.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":2500}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":16.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":3000}}
+# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":3500}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":2.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":1500}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":1.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":4.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":1.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":2.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":12.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":8.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":4.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
+# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":1200}}
