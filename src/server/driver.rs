@@ -386,22 +386,24 @@ impl Driver {
     }
 
     fn log_event(&mut self, event: Event) {
-        // The laboratory takes detection times from the lines that have it.
-        let monotonic_us = crate::clocks::machine_us();
+        // The laboratory takes detection times from the lines with `monotonic_us`.
+        let now = crate::clocks::machine_us;
         match &event {
-            Event::PeerUp { peer } => tracing::info!(%peer, monotonic_us, "peer is up"),
-            Event::PeerHeard { peer } => tracing::info!(%peer, monotonic_us, "peer is heard again"),
+            Event::PeerUp { peer } => tracing::info!(%peer, monotonic_us = now(), "peer is up"),
+            Event::PeerHeard { peer } => {
+                tracing::info!(%peer, monotonic_us = now(), "peer is heard again")
+            }
             Event::PeerSuspect { peer, score } => {
                 tracing::info!(%peer, score, "peer is suspect");
             }
-            Event::PeerDown { peer } => tracing::warn!(%peer, monotonic_us, "peer is down"),
+            Event::PeerDown { peer } => tracing::warn!(%peer, monotonic_us = now(), "peer is down"),
             Event::PeerFailed { peer } => {
                 tracing::error!(%peer, "peer has failed: remove it or put a new node in its place");
             }
             Event::PeerDeaf { peer } => {
                 tracing::warn!(
                     %peer,
-                    monotonic_us,
+                    monotonic_us = now(),
                     "peer does not receive this node's heartbeats; it gets no requests meanwhile"
                 );
             }
