@@ -35,6 +35,7 @@ mod end_state;
 mod finding;
 mod history;
 pub mod import;
+pub mod latencies;
 pub mod ledger;
 pub mod linearizable;
 mod register;

@@ -1,6 +1,7 @@
 //! Made-up runs for the tests of this folder: plausible in shape, the same every time.
 
 use super::trial::*;
+use quorate_checks::latencies::add;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use std::collections::BTreeMap;
@@ -183,8 +184,8 @@ fn measure(
     }
     result.outcomes.acknowledged += count;
     result.outcomes.unknown += unknown;
-    result.response.add(&of_second).expect("equal bounds");
-    result.service.add(&service_of_second).expect("equal bounds");
+    add(&mut result.response, &of_second).expect("equal bounds");
+    add(&mut result.service, &service_of_second).expect("equal bounds");
     Interval {
         second: f64::from(second),
         length_s: 1.0,

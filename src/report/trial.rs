@@ -7,19 +7,11 @@ use super::answer::{Conditions, Wanted};
 pub use super::judged::{Example, Hidden, Judged, Ledger};
 pub use super::machine::MachineUse;
 pub use super::measure::Measure;
-use hdrhistogram::Histogram;
+pub use quorate_checks::latencies::{Latencies, latencies};
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, de};
 use std::collections::BTreeMap;
 use std::fmt;
-
-/// Latencies in microseconds, three significant digits, up to an hour.
-pub type Latencies = Histogram<u64>;
-
-/// An empty histogram of the kind that every file of a run holds.
-pub fn latencies() -> Latencies {
-    Histogram::new_with_bounds(1, 3_600_000_000, 3).expect("constant bounds are valid")
-}
 
 // Histograms are skipped by serde: they live in the interval logs beside `trial.json`.
 

@@ -2,6 +2,7 @@
 
 use super::number;
 use super::trial::{Latencies, OperationResult, Target, Trial};
+use quorate_checks::latencies::{add, quantile};
 use rayon::prelude::*;
 use std::borrow::Cow;
 
@@ -72,7 +73,7 @@ pub(super) fn of_all(operation: &OperationResult, percentile: f64) -> f64 {
 pub(super) fn of_kinds(trial: &Trial, wanted: &str, percentile: f64) -> Option<f64> {
     let mut kinds = trial.operations.iter().filter(|all| is_kind(&all.kind, wanted));
     let mut all = Cow::Borrowed(&kinds.next()?.response);
-    kinds.try_for_each(|kind| all.to_mut().add(&kind.response)).ok()?;
+    kinds.try_for_each(|kind| add(all.to_mut(), &kind.response)).ok()?;
     (!all.is_empty()).then(|| at(&all, percentile))
 }
 
@@ -81,7 +82,7 @@ pub(super) fn at(latencies: &Latencies, percentile: f64) -> f64 {
     if latencies.is_empty() {
         return f64::NAN;
     }
-    latencies.value_at_quantile(percentile / 100.0) as f64
+    quantile(latencies, percentile / 100.0) as f64
 }
 
 /// How many rows of the summary missed a target or had no data for one.

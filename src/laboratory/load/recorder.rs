@@ -7,6 +7,7 @@ use super::pacer::PacerStats;
 use crate::faults::impact::{Completed, Ended};
 use quorate_api::Failure;
 use quorate_checks::Operation;
+use quorate_checks::latencies::{add, drain};
 use quorate_report::answer::STALL_US;
 use quorate_report::trial::{
     Interval, Latencies, OTHER_MESSAGES, OperationResult, Outcomes, ScheduleLag, latencies,
@@ -420,11 +421,13 @@ impl IntervalRecord {
         self.failed += other.failed;
         self.unknown += other.unknown;
         // All have the same bounds, so this cannot fail.
-        let _ = (self.response.add(&other.response), self.service.add(&other.service));
+        let _ = (add(&mut self.response, &other.response), add(&mut self.service, &other.service));
     }
 
     /// The row of the interval that ends; clears itself for the next one.
     fn close(&mut self, tenth: u64, tenths: u64, kind: String) -> Interval {
+        let [response_p50_us, response_p99_us, response_max_us] = drain(&mut self.response);
+        let [_, service_p99_us, _] = drain(&mut self.service);
         let row = Interval {
             second: tenth as f64 / 10.0,
             length_s: tenths as f64 / 10.0,
@@ -432,13 +435,11 @@ impl IntervalRecord {
             acknowledged: self.acknowledged,
             failed: self.failed,
             unknown: self.unknown,
-            response_p50_us: self.response.value_at_quantile(0.5),
-            response_p99_us: self.response.value_at_quantile(0.99),
-            response_max_us: self.response.max(),
-            service_p99_us: self.service.value_at_quantile(0.99),
+            response_p50_us,
+            response_p99_us,
+            response_max_us,
+            service_p99_us,
         };
-        self.response.reset();
-        self.service.reset();
         (self.acknowledged, self.failed, self.unknown) = (0, 0, 0);
         row
     }

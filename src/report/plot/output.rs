@@ -97,6 +97,9 @@ pub(super) fn png(drawing: &Drawing, path: &Path) -> Result<(), ReportError> {
     let mut file = Vec::new();
     let mut encoder = ::png::Encoder::new(&mut file, size.0, size.1);
     encoder.set_color(::png::ColorType::Rgb);
+    if cfg!(debug_assertions) {
+        encoder.set_compression(::png::Compression::Fast);
+    }
     // Most rows are like the one above.
     encoder.set_filter(::png::Filter::Up);
     let mut writer = encoder.write_header().map_err(draw_error(path))?;
