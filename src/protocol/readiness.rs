@@ -12,7 +12,8 @@ pub const CLOCK_AHEAD: &str = "the wall clock of this node is more than \
     no writes; either side may be wrong, or this machine has slept";
 const OUTDATED: &str = "nodes of a later epoch of this cluster run, and this one does not know \
     them. After lost disks, start ONE such node on an empty folder, with itself alone under \
-    `members` and a running node under `join`; the others keep their folders, and learn from it. \
+    `members` and a running node under `join`; the others keep their folders, and learn from it, \
+    unless `members` was ever rewritten: then each must join so. \
     If a new cluster is meant, stop the old nodes, and restart this one";
 
 impl Node {

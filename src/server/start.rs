@@ -21,6 +21,7 @@ use super::{
 };
 use quorate_config::{Address, EngineConfig, NodeConfig};
 use quorate_engine::EngineError;
+use quorate_protocol::topology::ClusterState;
 use quorate_protocol::{BadSettings, Node, Settings};
 use quorate_wire::store_server::StoreServer;
 use std::future::Future;
@@ -166,6 +167,13 @@ async fn claim(config: &NodeConfig) -> Result<Arc<Identity>, ServeError> {
     if identity.members().is_none() && !config.join.is_empty() {
         let (fingerprint, members) = join(config).await.map_err(ServeError::Join)?;
         identity.keep(fingerprint, members)?;
+    }
+    // In the first epoch, the other members take the fingerprint from their files.
+    let names_all = |it: &ClusterState| it.members == Layout::of(config).members;
+    if let Some(members) = identity.members().filter(|it| it.epoch == 1 && names_all(it))
+        && config.join.is_empty()
+    {
+        identity.keep(fingerprint(config), members)?;
     }
     Ok(Arc::new(identity))
 }

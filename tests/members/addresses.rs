@@ -21,3 +21,38 @@ fn a_grown_cluster_moves_only_with_all_its_addresses() {
     new.start_all();
     assert_all(&new, 4, "kept");
 }
+
+#[test]
+fn a_member_that_has_joined_again_moves_with_the_others() {
+    let two = format!("{QUICK}\n  replication: {{n: 2}}");
+    let (mut old, mut new) = (Cluster::start(2, &two), Cluster::prepare(2, &two));
+    old.kill(2);
+    fs::remove_dir_all(old.data_path(2)).unwrap();
+    change_file(&old, 2, |file| {
+        let alone = Vec::from_iter(file.lines().filter(|it| !it.contains("{id: 1,")));
+        format!("join: [\"{}\"]\n{}", old.grpc(1), alone.join("\n"))
+    });
+    old.spawn(2);
+    old.wait_ready(2);
+    write_all(&old, 2, "kept");
+    (1..=2).for_each(|node| old.kill(node));
+    (1..=2).for_each(|node| fs::rename(old.data_path(node), new.data_path(node)).unwrap());
+    new.start_all();
+    assert_all(&new, 2, "kept");
+}
+
+#[test]
+fn empty_members_whose_files_were_rewritten_do_not_stay_a_second_cluster() {
+    let mut cluster = three_and_one();
+    cluster.start_all();
+    wait_for_members(&cluster, 4, &[1, 2, 3, 4]);
+    for node in 1..=3 {
+        cluster.kill(node);
+        fs::remove_dir_all(cluster.data_path(node)).unwrap();
+        change_file(&cluster, node, |file| file.replace("{id: 1,", "{id: 1, weight: 2,"));
+    }
+    (1..=3).for_each(|node| cluster.spawn(node));
+    cluster.wait_for(1, "/health/live", 200);
+    let put = || cluster.request(1, "PUT", "/v1/kv/key", &[], b"new").text();
+    common::until("n1 refuses", || put().contains("a later epoch"));
+}

@@ -279,7 +279,12 @@ impl Driver {
 
     pub(super) fn take_messages(&mut self, place: usize, frame: Frame) -> io::Result<()> {
         let ((header, fingerprint), mut items) = frame.open::<(Header, u64)>()?;
-        if fingerprint == self.shared.fingerprint && self.peers.number(header.from).is_none() {
+        let is_stranger = match fingerprint == self.shared.fingerprint {
+            true => self.peers.number(header.from).is_none(),
+            // A lost disk takes the fingerprint along, and the file may have changed since.
+            false => header.to == self.shared.id() && self.identity.fingerprint().is_none(),
+        };
+        if is_stranger {
             self.step(Input::Stranger { epoch: header.epoch });
         }
         self.peers.check(place, header, fingerprint)?;
