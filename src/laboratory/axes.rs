@@ -11,7 +11,7 @@ use serde::ser::SerializeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 /// Axes with a word of their own; every other axis is a path inside `cluster`, `network` or `disk`.
@@ -65,6 +65,23 @@ impl Matrix {
                     all.extend(names.map(|name| (axis, format!("{path}.{name}"))));
                 }
                 _ => all.push((axis, path)),
+            }
+        }
+        all
+    }
+
+    /// Each axis with the field that it replaces, and its values. `load` replaces those it names.
+    fn replaced_fields(&self) -> Vec<(&str, String, Vec<&Value>)> {
+        let mut all = Vec::new();
+        for (axis, values) in &self.0 {
+            if axis != "load" {
+                all.push((axis.as_str(), path(axis), values.iter().collect()));
+                continue;
+            }
+            let names = values.iter().filter_map(Value::as_object).flat_map(|map| map.keys());
+            for name in BTreeSet::from_iter(names) {
+                let values = values.iter().filter_map(|it| it.get(name)).collect();
+                all.push((axis, format!("load.{name}"), values));
             }
         }
         all
@@ -187,23 +204,22 @@ pub fn check_nothing_is_lost(
     matrix: &Matrix,
 ) -> Result<(), SpecError> {
     let refuse = |axis: &str, message| Err(source.error(&format!("matrix.{axis}"), message));
-    for (place, (axis, values)) in matrix.0.iter().enumerate().filter(|(_, it)| it.0 != "load") {
-        let field = path(axis);
-        for (other_place, (other, _)) in matrix.0.iter().enumerate() {
-            let level = path(other).strip_prefix(&field).map(str::to_string);
-            if axis == "quorum" && matches!(level.as_deref(), Some("r" | "w")) {
-                return refuse(other, "sets what `quorum` sets; allowed: one of the two".into());
-            }
-            let Some(inner) = path(other).strip_prefix(&format!("{field}.")).map(str::to_string)
-            else {
+    let all = matrix.replaced_fields();
+    for (place, &(axis, ref field, ref values)) in all.iter().enumerate() {
+        for (other_place, (other, inner, _)) in all.iter().enumerate() {
+            let Some(rest) = inner.strip_prefix(field).filter(|_| other_place != place) else {
                 continue;
             };
+            if rest.is_empty() || axis == "quorum" && matches!(rest, "r" | "w") {
+                return refuse(other, format!("sets what `{axis}` sets; allowed: one of the two"));
+            }
+            let Some(inner) = rest.strip_prefix('.') else { continue };
             if other_place < place {
                 return refuse(axis, format!("replaces what `{other}` sets; allowed: before it"));
             }
-            if let Some(clash) = values.iter().find_map(|it| clash(it, &inner))
-                && axis != "workload"
-            {
+            // A whole workload has every field, and is there to be changed.
+            let mut said = values.iter().filter(|it| axis != "workload" || !it["base"].is_null());
+            if let Some(clash) = said.find_map(|it| clash(it, inner)) {
                 let allowed = format!("the settings among the values of `{axis}`");
                 return refuse(other, format!("{clash}; allowed: {allowed}"));
             }
