@@ -424,7 +424,7 @@ impl Difference {
             let more = parted(&line.cells, |it| it.extremes[0] > 1.0).map(|it| ("more", it));
             let less = parted(&line.cells, |it| it.extremes[1] < 1.0).map(|it| ("less", it));
             if let Some((word, cell)) = more.or(less).filter(|_| line.has_zeros && !line.is_new) {
-                verdict = format!("{word} in every trial of a cell");
+                verdict = format!("{word} in {} of a cell", cell.trials);
                 cells.push(format!("{} {}", line.figure, cell.words));
             } else if let Some(cell) = line.worst_cell().filter(|_| !apart[1].1) {
                 cells.push(format!("{} {}; {}", line.figure, cell.words, self.advice()));

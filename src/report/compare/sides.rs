@@ -15,6 +15,9 @@ const COVERED: &str = "later writes may hide losses; choose a workload that only
 const OTHER_WORK: &str = "less goes wrong in a run that does less; give both the same `rate`, \
     `phases` and `repeats`";
 
+/// How often chance may put all trials that are not 0 into one of two runs.
+const SELDOM: f64 = 0.001;
+
 pub(super) const DILUTED: &str =
     "totals grow, and a phase or a fault weighs less in a longer run; give both the same `phases`";
 
@@ -84,6 +87,8 @@ pub(super) struct Change {
     pub extremes: [f64; 2],
     /// How often chance puts all later trials above all earlier ones.
     chance: f64,
+    /// Which have parted, if any. Beside a run with nothing but zeros, many are enough.
+    pub trials: &'static str,
     /// The highest value of both runs.
     most: f64,
     pub is_same: bool,
@@ -134,10 +139,19 @@ impl Sides {
             let means = [old, new].map(|cell| mean_of(figure, cell.iter().copied()));
             let [before, after] = means.map(|mean| figure.show(mean));
             let [from, to] = [old, new].map(|cell| number::spread(cell).unwrap_or_default());
+            let has_alone = |own: &[f64], other: &[f64]| {
+                let count = own.iter().filter(|it| **it > 0.0).count();
+                other.iter().all(|it| *it == 0.0)
+                    && count < own.len()
+                    && fisher((count, own.len()), (0, other.len())) <= SELDOM
+            };
+            let alone = has_alone(new, old).then_some(f64::INFINITY);
+            let alone = alone.or(has_alone(old, new).then_some(0.0));
             Change {
                 means,
-                extremes: [to.0 / from.1, to.1 / from.0],
-                chance: fisher((new.len(), new.len()), (0, old.len())),
+                extremes: alone.map_or([to.0 / from.1, to.1 / from.0], |ratio| [ratio; 2]),
+                chance: alone.map_or(fisher((new.len(), new.len()), (0, old.len())), |_| SELDOM),
+                trials: alone.map_or("every trial", |_| "many trials"),
                 most: from.1.max(to.1),
                 is_same: old == new,
                 words: format!("went from {before} to {after} at {name}"),
