@@ -410,7 +410,7 @@ measure: [detection]
 faults: [{kill: {node: 1, at_s: 1, every_s: 40, restart_after_s: 25, jitter_s: 1}}]
 ";
 
-/// Twenty deaths before three observers: within a tenth of what the settings promise.
+/// A hundred deaths before three observers: within a tenth of what the settings promise.
 #[test]
 fn detectors_notice_deaths_when_their_closed_form_says() {
     let detectors = "\
@@ -420,7 +420,7 @@ matrix:
     - phi_accrual: {threshold: 2, suspect_threshold: 1, window: 10}
     - phi_accrual: {threshold: 8, suspect_threshold: 1, window: 10}
 ";
-    let trials = trials(&format!("{DETECTION}{detectors}"));
+    let trials = trials(&format!("{DETECTION}{detectors}").replace("800", "4000"));
     let labels: Vec<_> =
         trials.iter().map(|trial| trial.cell.labels["strategies.detection"].as_str()).collect();
     assert_eq!(labels, ["heartbeat", "phi_accrual threshold 2", "phi_accrual threshold 8"]);
@@ -430,10 +430,10 @@ matrix:
         assert!((expected - seconds).abs() < 0.005, "{expected} for {seconds}");
         let gap = measure.value / expected - 1.0;
         assert!(gap.abs() < 0.1, "{} for {expected}", measure.value);
-        assert_eq!(measure.samples, 20 * 3);
+        assert_eq!(measure.samples, 100 * 3);
         let spread = measure.spread.unwrap();
         assert!(spread.p75 - spread.p25 > 0.4, "deaths come at any moment: {spread:?}");
-        assert_eq!(trial.faults.len(), 20);
+        assert_eq!(trial.faults.len(), 100);
     }
 }
 
@@ -459,7 +459,9 @@ name: x
 question: What does membership cost?
 backend: simulation
 load: {mode: none}
-cluster: {timing: {heartbeat_peers: 10}}
+cluster:
+  timing: {heartbeat_peers: 10}
+  strategies: {detection: {heartbeat: {down_after_ms: 3500}}}
 phases: {settle_s: 0, warm_up_s: 12, measure_s: 60}
 measure: [gossip, detection]
 matrix: {nodes: [11, 100]}

@@ -1385,7 +1385,28 @@ fn the_greetings_after_a_restart_teach_a_detector_nothing() {
     let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 100}
 faults: [kill: {node: 1, at_s: 10, restart_after_s: 9, every_s: 20}]
 matrix: {strategies.detection.phi_accrual.distribution: [normal]}\nexpect: detection_time_s < 1.7";
-    ends(0, "Mind that without `jitter_s`", &[setup]);
+    ends(0, "Passed", &[setup]);
+}
+
+#[test]
+fn regular_faults_do_not_lock_onto_heartbeats() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 600}\nrepeats: 3";
+    let kills = "faults: [kill: {node: 2, at_s: 1, every_s: 9, restart_after_s: 5, jitter_s: 0.2}]
+matrix: {timing.heartbeat_interval_ms: [1000, 1900]}\nanswer: {lowest: detection_time_s}";
+    ends(0, "1900 has the lowest", &[setup, kills]);
+    let pauses = "faults: [pause: {node: 2, every_s: 30, for_s: 2.9}]
+matrix: {strategies.detection.heartbeat.down_after_ms: [3200]}\nexpect: mistakes_per_peer_hour < 5";
+    ends(2, "at least the heartbeat interval, 1,", &[setup, pauses]);
+    ends(1, "Failed", &[setup, &pauses.replace("2.9", "2.9, jitter_s: 1")]);
+}
+
+#[test]
+fn an_axis_undoes_no_load_and_no_change_of_a_workload() {
+    let load = "matrix:\n  load: [{route: any, levels: {read: one}}]";
+    ends(2, "sets what `load` sets", &[OPEN, load, "  load.route: [replica]"]);
+    ends(2, "would replace", &[OPEN, load, "  load.levels.read: [all]"]);
+    let workload = "matrix: {workload: [{base: a, field_length: 9}], workload.field_length: [5]}";
+    ends(2, "would replace 9", &[OPEN, workload]);
 }
 
 #[test]
@@ -1414,4 +1435,12 @@ faults: [link: {from: 1, to: 2, loss: 1, at_s: 5, for_s: 100},
   link: {from: 1, to: 2, loss: 1, at_s: 106, for_s: 5},
   link: {from: 2, to: 1, loss: 1, at_s: 100, for_s: 11}]\nexpect: mistake_duration_s < 10";
     ends(1, "mean mistake duration 3", &[setup]);
+}
+
+#[test]
+fn what_never_happened_and_now_often_does_fails_a_guard() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 20}\nrepeats: 30
+faults: [kill: {node: 1, at_s: 2, restart_after_s: 4}]";
+    let each = ["", "cluster: {strategies: {detection: {heartbeat: {down_after_ms: 4600}}}}"];
+    guard_ends(1, "undetected_deaths > 1x", "more than 1 times", &[setup], each);
 }

@@ -40,6 +40,9 @@ pub struct Limits {
     /// to reach what otherwise needs a long partition.
     #[serde(skip)]
     pub clock_check: bool,
+    /// A node draws when its second heartbeat comes. Scenarios can count whole intervals instead.
+    #[serde(skip)]
+    pub stagger: bool,
 }
 
 impl Default for Limits {
@@ -54,6 +57,7 @@ impl Default for Limits {
             stream_kib_per_s: 50 << 10,
             record_bytes: RECORD_BYTES,
             clock_check: true,
+            stagger: true,
         }
     }
 }

@@ -192,6 +192,7 @@ impl Node {
         let incarnation =
             [settings.id.0, boot.incarnation, boot.actor].map(u64::to_le_bytes).concat();
         let sequence = xxh3_64_with_seed(&incarnation, settings.seed);
+        let drawn = if settings.limits.stagger { sequence } else { 0 };
         let members = settings.topology.members.len();
         let ids: Vec<NodeId> = settings.topology.members.iter().map(|it| it.id).collect();
         let mut node = Node {
@@ -228,7 +229,7 @@ impl Node {
             boot,
         };
         let (membership, mut ctx) = node.membership_context(now, out);
-        membership.start(&mut ctx);
+        membership.start(&mut ctx, drawn);
         node.fetch_new_ranges(now, out);
         node.load_progress(out);
         node.load_next_epoch(out);

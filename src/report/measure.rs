@@ -265,9 +265,6 @@ fn quantile(sorted: &[f64], share: f64) -> Option<f64> {
 }
 
 impl Measure {
-    pub const NO_JITTER: &str = "without `jitter_s`, deaths may all come at one moment between two \
-        heartbeats, which shifts the detection time by up to half their interval";
-
     /// With the lower bound of a mean, if this counts times that it lacks.
     #[must_use]
     pub fn bounding(mut self, mean: Quantity, ended: &[f64], cut_off: &[f64]) -> Measure {

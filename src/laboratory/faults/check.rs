@@ -56,6 +56,7 @@ pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
         nodes(&place, fault, spec)?;
         times(&place, fault, spec.phases.measure_s)?;
         last_death(&place, fault, spec)?;
+        pauses_vary(&place, fault, spec)?;
         effect(&place, fault, spec)?;
         for (earlier, other) in spec.faults[..index].iter().enumerate() {
             contradiction(&place, fault, earlier, other, spec.phases.measure_s)?;
@@ -173,23 +174,34 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
     };
     let allowed = format!("a time within the measured phase: 0 to below {measure_s} s");
     place.require(field, at_s, (0.0..measure_s).contains(&at_s), &allowed)?;
-    match fault {
-        Fault::Pause(Pause { every_s, for_s, .. }) => {
+    let fits = |jitter_s: f64| {
+        let allowed = format!("what is left of the measured phase, {} s", measure_s - at_s);
+        place.require("jitter_s", jitter_s, at_s + jitter_s <= measure_s, &allowed)
+    };
+    match *fault {
+        Fault::Pause(Pause { every_s, for_s, jitter_s, .. }) => {
             let allowed = format!("more seconds than one pause lasts, {for_s}");
-            place.require("every_s", every_s, every_s > for_s, &allowed)
+            place.require("every_s", every_s, every_s > for_s, &allowed)?;
+            let allowed = format!("more seconds than {jitter_s} of jitter and {for_s} of pause");
+            place.require("every_s", every_s, every_s > for_s + jitter_s, &allowed)?;
+            fits(jitter_s)
         }
-        Fault::Kill(kill) | Fault::Stop(kill) => {
-            let allowed = format!("what is left of the measured phase, {} s", measure_s - at_s);
-            place.require(
-                "jitter_s",
-                kill.jitter_s,
-                at_s + kill.jitter_s <= measure_s,
-                &allowed,
-            )?;
-            restart(place, kill)
-        }
+        Fault::Kill(kill) | Fault::Stop(kill) => fits(kill.jitter_s).and(restart(place, &kill)),
         _ => Ok(()),
     }
+}
+
+/// A node sends its overdue heartbeat when it resumes, so regular pauses lock onto its heartbeats.
+fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+    let Fault::Pause(Pause { every_s, first_at_s, jitter_s, .. }) = *fault else { return Ok(()) };
+    let interval_s = f64::from(spec.cluster.timing.heartbeat_interval_ms) / 1e3;
+    let matters = spec.measure.contains(&MeasureKind::Detection)
+        && first_at_s + every_s < spec.phases.measure_s;
+    let allowed = format!(
+        "at least the heartbeat interval, {interval_s}, with `measure: [detection]`: otherwise \
+         all pauses come at the same moment between two heartbeats"
+    );
+    place.require("jitter_s", jitter_s, jitter_s >= interval_s || !matters, &allowed)
 }
 
 /// Every death counts, so one just before the end would void the detection time of all.

@@ -1,6 +1,8 @@
 //! What faults of links, disks and clocks mean for each node.
 
-use super::kinds::{Fault, LinkTrouble, Partition, Shape};
+use super::kinds::{
+    ClockTrouble, CpuTrouble, DiskTrouble, Fault, Kill, LinkTrouble, Partition, Pause, Shape,
+};
 use super::target::Node;
 use quorate_faults::{Conditions, Link, LinkFault, MessageKind};
 use quorate_strategies::NodeId;
@@ -41,18 +43,26 @@ pub fn with_joined<'a>(
     all
 }
 
-/// Whom each node no longer hears because of a death, a pause or a cut. Each death has an entry
-/// of its own, as each must be detected.
+/// Whether a fault may let node `to` mark node `from` as down.
+pub fn may_silence(fault: &Fault, nodes: u16, from: u16, to: u16) -> bool {
+    match fault {
+        Fault::Link(link) => is_hit(link, from, to),
+        Fault::Partition(partition) => is_cut(partition, nodes, from, to),
+        Fault::Kill(Kill { node, .. })
+        | Fault::Stop(Kill { node, .. })
+        | Fault::Pause(Pause { node, .. })
+        | Fault::Disk(DiskTrouble { node, .. })
+        | Fault::Clock(ClockTrouble { node, .. })
+        | Fault::Cpu(CpuTrouble { node, .. }) => node.contains(from) && !node.contains(to),
+        Fault::Join(_) | Fault::Leave(_) | Fault::Random(_) => false,
+    }
+}
+
+/// Whom each node may mark as down because of a fault. Each death has an entry of its own, as each
+/// must be detected.
 pub fn unheard(fault: &Fault, nodes: u16) -> Vec<(NodeId, Vec<NodeId>)> {
-    let is_lost = |from: u16, to: u16| match fault {
-        Fault::Kill(kill) | Fault::Stop(kill) => {
-            kill.node.contains(from) && !kill.node.contains(to)
-        }
-        Fault::Pause(pause) => pause.node.contains(from) && !pause.node.contains(to),
-        _ => is_silenced([fault].into_iter(), nodes, from, to),
-    };
     let of = |to: u16| {
-        let lost = (1..=nodes).filter(|from| *from != to && is_lost(*from, to));
+        let lost = (1..=nodes).filter(|from| *from != to && may_silence(fault, nodes, *from, to));
         let lost = Vec::from_iter(lost.map(|from| NodeId(from.into())));
         let together = if fault.process().is_none() { usize::MAX } else { 1 };
         Vec::from_iter(lost.chunks(together).map(|it| (NodeId(to.into()), it.to_vec())))
@@ -184,7 +194,7 @@ mod tests {
         let one_way = [(1, vec![3]), (2, vec![3])];
         assert_eq!(lost("partition: {shape: one_way, node: 3, at_s: 0}"), one_way);
         assert_eq!(lost("link: {node: 1, loss: 1, at_s: 0}"), halves);
-        assert_eq!(lost("link: {node: 1, loss: 0.5, at_s: 0}"), []);
+        assert_eq!(lost("link: {node: 1, loss: 0.5, at_s: 0}"), halves);
         let paused = lost("pause: {node: 3, first_at_s: 0, every_s: 9, for_s: 5}");
         assert_eq!(paused, one_way);
     }

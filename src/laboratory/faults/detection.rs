@@ -4,14 +4,11 @@
 //! Detectors", IEEE Transactions on Computers 51(5), 2002, section 2.2: detection time (T_D),
 //! mistake rate (the inverse of T_MR) and mistake duration (T_M).
 
-use super::conditions::unheard;
-use super::kinds::Fault;
 use crate::matrix::Planned;
 use crate::run::closed_form;
 use quorate_report::measure::{
     DETECTED_BY_ALL_S, DETECTION_TIME_S, MISTAKEN_OBSERVERS, Measure, UNDETECTED_DEATHS,
 };
-use quorate_report::trial::{FaultWindow, Impact};
 use quorate_simulator::Event;
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -85,14 +82,9 @@ pub struct DetectionResults {
 impl DetectionResults {
     /// Detection time with its closed form, and the observers that gave none.
     pub fn of_deaths(&self, planned: &Planned) -> Vec<Measure> {
-        let is_fixed =
-            |it: &Fault| matches!(it, Fault::Kill(it) | Fault::Stop(it) if it.jitter_s == 0.0);
         let time = DETECTION_TIME_S.mean(&self.detections_s).map(|mut measure| {
             if let Some((expected_s, source)) = closed_form::detection_s(planned) {
                 measure = measure.expecting(expected_s, source);
-            }
-            if planned.faults.iter().any(is_fixed) {
-                measure = measure.noting(Measure::NO_JITTER);
             }
             let judged_ms = planned.cluster.timing.judged_every_ms();
             measure.noting(&format!("peers are judged every {judged_ms} ms"))
@@ -106,37 +98,6 @@ impl DetectionResults {
         undetected.example = self.shortest_miss.clone().map(|it| it.1);
         let counts = [undetected, MISTAKEN_OBSERVERS.of(mistaken as f64, all + mistaken)];
         time.into_iter().chain(counts).filter(|it| it.samples > 0).collect()
-    }
-
-    /// Notes how soon half of the observers had noticed each fault. `nodes`: before any has joined.
-    pub fn note(&self, windows: &mut [FaultWindow], faults: &[Fault], nodes: u16) {
-        let with_fault =
-            |it: &FaultWindow| Some((it.clone(), faults.iter().find(|of| of.has(it))?));
-        let mut all = Vec::from_iter(windows.iter().filter_map(with_fault));
-        all.retain(|it| it.0.ends_a_node() || it.1.moves_data());
-        for window in windows {
-            let Some((FaultWindow { from_s, to_s, .. }, fault)) = with_fault(window) else {
-                continue;
-            };
-            let earlier = || all.iter().filter(|it| it.0.from_s <= from_s);
-            let joined = earlier().filter(|it| matches!(it.1, Fault::Join(_))).count() as u16;
-            let deaths = earlier().filter(|it| it.0.ends_a_node() && it.0.to_s > from_s);
-            let dead =
-                Vec::from_iter(deaths.filter_map(|it| it.1.process()).flat_map(|it| it.ids()));
-            let mut pairs = unheard(fault, nodes + joined);
-            pairs.retain(|it| {
-                !dead.contains(&it.0)
-                    && it.1.iter().any(|id| window.ends_a_node() || !dead.contains(id))
-            });
-            let downs =
-                Vec::from_iter(self.downs.iter().filter(|it| (from_s..to_s).contains(&it.0)));
-            let mut times_s = Vec::from_iter(pairs.iter().filter_map(|(observer, lost)| {
-                Some(downs.iter().find(|it| it.1 == *observer && lost.contains(&it.2))?.0 - from_s)
-            }));
-            times_s.sort_by(f64::total_cmp);
-            let noticed_s = times_s.get(pairs.len().saturating_sub(1) / 2).copied();
-            window.impact = Some(Impact { noticed_s, ..Impact::default() });
-        }
     }
 }
 

@@ -52,6 +52,11 @@ pub struct Pause {
     #[serde(default)]
     #[schemars(range(min = 0))]
     pub first_at_s: f64,
+    /// Each pause comes later than that by up to so much. Without it, all come at the same moment
+    /// between two heartbeats, so `measure: [detection]` needs a heartbeat interval here.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    #[schemars(range(min = 0, max = 86_400))]
+    pub jitter_s: f64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -71,8 +76,7 @@ pub struct Kill {
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub every_s: Option<f64>,
     /// Each kill comes later than that by up to so much: evenly spread over the kills, from a place
-    /// that the seed draws. A node's heartbeats begin with its start, so without it every death
-    /// comes at the same moment between two heartbeats.
+    /// that the seed draws.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[schemars(range(min = 0, max = 86_400))]
     pub jitter_s: f64,
@@ -89,9 +93,18 @@ fn is_zero(number: &f64) -> bool {
 /// A sequence with this step, modulo 1, leaves no gap and no heap (Weyl 1916): the golden ratio.
 const EVENLY: f64 = 0.618_033_988_749_894_9;
 
+impl Pause {
+    /// A kill that has the same times.
+    pub fn as_kill(&self) -> Kill {
+        let Pause { node, every_s, for_s, first_at_s: at_s, jitter_s } = *self;
+        let (restart_after_s, every_s) = (Some(for_s), Some(every_s));
+        Kill { node, at_s, restart_after_s, every_s, jitter_s, loses_disk: false }
+    }
+}
+
 impl Kill {
     /// When it is killed, in seconds since the measured phase of `measure_s` began.
-    pub fn times_s(&self, measure_s: f64, seed: u64) -> impl Iterator<Item = f64> {
+    pub fn times_s(self, measure_s: f64, seed: u64) -> impl Iterator<Item = f64> {
         let (first, every, jitter_s) = (self.at_s, self.every_s, self.jitter_s);
         let drawn = SplitMix64::seed_from_u64(seed ^ u64::from(*self.node.numbers().start()))
             .random::<f64>();

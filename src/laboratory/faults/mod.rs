@@ -17,6 +17,7 @@ pub mod detection;
 pub mod impact;
 mod journal;
 pub mod kinds;
+mod noticed;
 mod orders;
 pub mod random;
 pub mod ranges;

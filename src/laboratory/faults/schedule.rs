@@ -26,10 +26,9 @@ pub fn spans(fault: &Fault, measure_s: f64, seed: u64) -> Vec<(f64, Option<f64>)
             let times = kill.times_s(measure_s, seed);
             times.map(|at_s| (at_s, start(at_s).filter(|end_s| *end_s < measure_s))).collect()
         }
-        Fault::Pause(Pause { every_s, for_s, first_at_s, .. }) => {
-            let starts = (0..).map(|n| first_at_s + f64::from(n) * every_s);
-            let starts = starts.take_while(|at_s| *at_s < measure_s);
-            starts.map(|at_s| (at_s, Some((at_s + for_s).min(measure_s)))).collect()
+        Fault::Pause(pause) => {
+            let starts = pause.as_kill().times_s(measure_s, seed);
+            starts.map(|at_s| (at_s, Some((at_s + pause.for_s).min(measure_s)))).collect()
         }
         Fault::Partition(Partition { at_s, for_s, .. })
         | Fault::Link(LinkTrouble { at_s, for_s, .. })
@@ -107,12 +106,6 @@ pub fn window(faults: &[Fault], place: usize, from_s: f64, to_s: f64) -> FaultWi
     FaultWindow { what, node, from_s, to_s, impact: None }
 }
 
-impl Fault {
-    pub fn has(&self, window: &FaultWindow) -> bool {
-        window.what == self.what() && window.node.split(" #").next() == Some(&self.target())
-    }
-}
-
 /// Whether two kills of one node, or a kill and a pause, may meet: when it is, and between which
 /// times each may be there.
 pub fn overlap(a: &Fault, b: &Fault, measure_s: f64) -> Option<f64> {
@@ -123,6 +116,9 @@ pub fn overlap(a: &Fault, b: &Fault, measure_s: f64) -> Option<f64> {
         {
             *restart_after_s = restart_after_s.map(|after_s| after_s + *jitter_s);
             *jitter_s = 0.0;
+        }
+        if let Fault::Pause(Pause { jitter_s, for_s, .. }) = &mut fault {
+            *for_s += std::mem::take(jitter_s);
         }
         spans(&fault, measure_s, 0)
     };
@@ -155,7 +151,7 @@ mod tests {
 
     #[test]
     fn pauses_repeat_until_the_phase_ends() {
-        let pause = Pause { node: ONE, every_s: 10.0, for_s: 1.0, first_at_s: 5.0 };
+        let pause = Pause { node: ONE, every_s: 10.0, for_s: 1.0, first_at_s: 5.0, jitter_s: 0.0 };
         let expected = [
             (5.0, 0, true),
             (6.0, 0, false),
@@ -169,7 +165,7 @@ mod tests {
 
     #[test]
     fn faults_of_several_kinds_are_taken_in_the_order_of_time() {
-        let pause = Pause { node: ONE, every_s: 4.0, for_s: 2.0, first_at_s: 2.0 };
+        let pause = Pause { node: ONE, every_s: 4.0, for_s: 2.0, first_at_s: 2.0, jitter_s: 0.0 };
         let clock = ClockTrouble { node: ONE, ahead_ms: 1, drift_ppm: 0, at_s: 1.0, for_s: None };
         let faults = [Fault::Kill(kill(2, 3.0)), Fault::Pause(pause), Fault::Clock(clock)];
         let expected =

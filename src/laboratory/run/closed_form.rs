@@ -46,6 +46,9 @@ pub fn detection_s(planned: &Planned) -> Option<(f64, &'static str)> {
         ),
         _ => return None,
     };
+    if let Some((least_ms, most_ms)) = number("min_interval_ms").zip(number("max_interval_ms")) {
+        (least_ms / 1e3..=most_ms / 1e3).contains(&interval_s).then_some(())?;
+    }
     let unheard_s = interval_s / 2.0 + interval_s * loss / kept;
     Some((silence_s - unheard_s + delay_s, source))
 }

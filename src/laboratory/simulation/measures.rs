@@ -105,7 +105,11 @@ fn detection(results: &DetectionResults, planned: &Planned) -> Vec<Measure> {
         durations_s.extend((only_deaths && *one_s < 3.0 * heartbeat_s).then_some(one_s));
     }
     measures.extend(MISTAKE_DURATION_S.mean(&durations_s));
-    let cut_off_s = [&results.cut_off_s[..], &unheard_s].concat();
+    let mut cut_off_s = [&results.cut_off_s[..], &unheard_s].concat();
+    // Where mistakes come and go all the time, the end of a trial always meets a few.
+    if only_deaths && 10 * cut_off_s.len() <= durations_s.len() {
+        cut_off_s.retain(|it| *it >= 3.0 * heartbeat_s);
+    }
     measures.push(UNENDED_MISTAKES.outlasting(MISTAKE_DURATION_S, &cut_off_s, &durations_s));
     let lasting = cut_off_s.iter().filter(|it| **it > (10.0 * heartbeat_s).max(2.0 * longest_s));
     measures.push(LASTING_MISTAKES.of(lasting.count() as f64, cut_off_s.len() as u64));

@@ -292,9 +292,11 @@ impl Membership {
         self.index(id).map_or(0, |index| self.members[index].state.epoch)
     }
 
-    /// Sends the first heartbeats at once, so that a new cluster is ready quickly.
-    pub fn start(&mut self, ctx: &mut MembershipContext) {
-        self.beat(ctx);
+    /// Sends the first heartbeats at once, so that a new cluster is ready quickly. The next ones
+    /// follow after a `drawn` part of the interval. So nodes that start together do not beat in
+    /// step, and a fault that is timed from a start may come at any moment between two heartbeats.
+    pub fn start(&mut self, ctx: &mut MembershipContext, drawn: u64) {
+        self.send_heartbeats(ctx, self.heartbeat_interval_us - drawn % self.heartbeat_interval_us);
         self.arm_gossip(ctx);
         self.arm_judgement(ctx, self.judge_interval_us);
     }
@@ -330,6 +332,10 @@ impl Membership {
 
     /// Sends a heartbeat to every peer that this node watches, and sets the timer for the next one.
     pub fn beat(&mut self, ctx: &mut MembershipContext) {
+        self.send_heartbeats(ctx, self.heartbeat_interval_us);
+    }
+
+    fn send_heartbeats(&mut self, ctx: &mut MembershipContext, next_after_us: u64) {
         let (incarnation, now_us) = (self.incarnation, ctx.now.mono_us);
         for member in self.members.iter_mut().filter(|member| member.is_judged_here(now_us)) {
             if !std::mem::take(&mut member.muted) {
@@ -340,7 +346,7 @@ impl Membership {
                 );
             }
         }
-        let at_us = ctx.now.mono_us + self.heartbeat_interval_us;
+        let at_us = now_us + next_after_us;
         ctx.out.push(Effect::Timer { at_us, timer: Timer::Heartbeat });
     }
 

@@ -119,7 +119,7 @@ fn settings(members: u64, n: usize) -> Settings {
             ..Replication::default()
         },
         timing: Timing { heartbeat_interval_ms: 100, gossip_interval_ms: 100, ..Timing::default() },
-        limits: Limits { in_flight: 64, ..Limits::default() },
+        limits: Limits { in_flight: 64, stagger: false, ..Limits::default() },
         partitioning: Choice::default(),
         conflict: Choice::default(),
         detection: Choice::<Detection>::new("heartbeat", detection).unwrap(),

@@ -218,9 +218,9 @@ pub(super) fn refuses_rightly(
     // The medians of rare counts are all 0.
     let mean = |cell: &Vec<f64>| cell.iter().sum::<f64>() / cell.len().max(1) as f64;
     let sum = |row: &Row| row.cells.iter().map(mean).sum::<f64>();
-    let breaks_fewer = |it| asked.figure.is_of_promises() && sum(it) < sum(first);
+    let breaks_no_more = |it| asked.figure.is_of_promises() && sum(it) <= sum(first);
     let out = rivals.iter().filter(|it| !it.judged.failures.is_empty());
-    let out = out.filter(|it| leads(asked, it, first) || breaks_fewer(it));
+    let out = out.filter(|it| leads(asked, it, first) || breaks_no_more(it));
     let rival = out
         .filter_map(|it| choice(&table, it))
         .find(|it| it.at.concat().into_iter().any(has_conflicts) && table.meets(it, &limits))?;

@@ -83,7 +83,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         left_out_loads(answer, trials),
         idle(trials),
         setup::no_time_to_converge(answer, trials),
-        setup::heartbeats(answer, trials).or_else(|| setup::no_jitter(answer, trials)),
+        setup::heartbeats(answer, trials),
         setup::faults_without_load(trials),
         setup::closed_loop(answer, info, trials),
         of_a_forwarder(answer, trials),

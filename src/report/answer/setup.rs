@@ -110,17 +110,8 @@ pub(super) fn heartbeats(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let is_compared = answer.figure == Figure::Measure(DETECTION_TIME_S).words()
         && axes.any(|axis| axis.ends_with("heartbeat_interval_ms"));
     let note = "Mind that the timeouts of `heartbeat` count from the last heartbeat and do not \
-                follow its interval, so rare ones can seem quicker. A fault's `jitter_s` spreads \
-                the deaths between two of them.";
+                follow its interval, so rare ones can seem quicker.";
     is_compared.then(|| note.to_string())
-}
-
-pub(super) fn no_jitter(answer: &Answer, trials: &[Trial]) -> Option<String> {
-    let note = crate::measure::Measure::NO_JITTER;
-    let is_fixed = trials.iter().flat_map(|it| &it.measures).any(|it| it.about.contains(note));
-    let decides =
-        ["detection time", "detected by all"].iter().any(|it| answer.sentence.contains(it));
-    (is_fixed && decides).then(|| format!("Mind that {note}."))
 }
 
 pub(super) fn faults_without_load(trials: &[Trial]) -> Option<String> {

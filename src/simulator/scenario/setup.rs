@@ -57,6 +57,7 @@ pub const NAMES: &[(&str, &str)] = &[
     ("in_flight", "1 to 524288"),
     ("stream_kib_per_s", "1 to 100000000"),
     ("clock_check", "on or off"),
+    ("stagger", "on or off"),
     ("record_bytes", "the size of the largest record: 100 to 1000000"),
     ("delay", Delay::ALLOWED),
     ("loss", "a probability, 0 to 1"),
@@ -86,6 +87,7 @@ impl Setup {
         let mut config = Config::of(3, 1);
         config.cluster.timing.heartbeat_interval_ms = 100;
         config.cluster.timing.gossip_interval_ms = 100;
+        config.cluster.limits.stagger = false;
         if let Ok(none) = Choice::named("none") {
             config.cluster.strategies.repair = none;
         }
@@ -201,6 +203,7 @@ fn set(config: &mut Config, name: &str, value: &str) -> Option<()> {
         "in_flight" => cluster.limits.in_flight = whole(value, 1..=524_288)? as usize,
         "stream_kib_per_s" => cluster.limits.stream_kib_per_s = whole(value, 1..=100_000_000)?,
         "clock_check" => cluster.limits.clock_check = switch(value)?,
+        "stagger" => cluster.limits.stagger = switch(value)?,
         "record_bytes" => cluster.limits.record_bytes = whole(value, 100..=1_000_000)? as usize,
         "commit" => config.disk.commit = value.parse::<Delay>().ok()?,
         "read" => config.disk.read = value.parse::<Delay>().ok()?,

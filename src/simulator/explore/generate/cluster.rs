@@ -52,6 +52,7 @@ impl Generator {
         if seed % 2 == 1 {
             set("clock_check", "off");
         }
+        set("stagger", if seed % 5 < 3 { "on" } else { "off" });
         if seed % 3 == 1 {
             // Near 0, times in the past are cut off, and that hides some errors.
             set("uptime", "60min");
