@@ -10,11 +10,11 @@ const SUPERSEDED: &str = "the others have heard a later start of this node, and 
 pub const CLOCK_AHEAD: &str = "the wall clock of this node is more than \
     `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes \
     no writes; either side may be wrong, or this machine has slept";
-const OUTDATED: &str = "nodes of a later epoch of this cluster run, and this one does not know \
-    them. After lost disks, start ONE such node on an empty folder, with itself alone under \
-    `members` and a running node under `join`; the others keep their folders, and learn from it, \
-    unless `members` was ever rewritten: then each must join so. \
-    If a new cluster is meant, stop the old nodes, and restart this one";
+const OUTDATED: &str = "nodes of a later epoch have called this one as their member, and it does \
+    not know them. If they are of another cluster, stop them, and restart this node. After lost \
+    disks, start ONE such node on an empty folder, with itself alone under `members` and a node \
+    that has its data under `join`; the others keep their folders, and learn from it. If `members` \
+    was ever rewritten, each must join so";
 
 impl Node {
     /// Whether the cluster can serve all keys, as far as this node knows: a majority of the owners

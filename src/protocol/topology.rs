@@ -230,6 +230,9 @@ impl Node {
 
     /// The state in which the ranges of this change begin to move, if it is allowed now.
     fn allowed(&self, change: TopologyChange) -> Result<ClusterState, Failure> {
+        if let Some(why) = self.outdated() {
+            return Err(Failure::Overloaded { what: why.to_string() });
+        }
         let is_forced = change.force;
         let mut state = self.cluster_state().changed(change, self.settings.replication.n)?;
         if state.next.is_none() {
@@ -353,9 +356,15 @@ impl Node {
     }
 
     /// Switches to the epoch of `state`. Does nothing if this node is in it or in a later one.
-    pub(super) fn adopt(&mut self, now: Now, state: ClusterState, out: &mut Vec<Effect>) {
+    pub(super) fn adopt(&mut self, now: Now, mut state: ClusterState, out: &mut Vec<Effect>) {
         if state.epoch <= self.routing.epoch() {
             return;
+        }
+        if state.epoch == self.routing.epoch() + 1 {
+            // The members may have moved since it was proposed.
+            for (id, at) in &mut state.addresses {
+                *at = self.settings.addresses.get(id).unwrap_or(at).clone();
+            }
         }
         let write_timeout_us = u64::from(self.settings.timing.write_timeout_ms) * 1_000;
         (self.settled_us, self.undecided_us) = (now.mono_us + write_timeout_us, None);
@@ -433,7 +442,7 @@ impl Node {
     /// Ends the change once every new member has its ranges. The first live member proposes the
     /// next epoch. If it fails to, others do; only one proposal succeeds.
     pub(super) fn end_change(&mut self, now: Now, out: &mut Vec<Effect>) {
-        if self.proposed.is_some() {
+        if self.proposed.is_some() || self.outdated().is_some() {
             return;
         }
         let overdue = self.overdue_epoch(now);

@@ -138,6 +138,8 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
 async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersReply, Status> {
     let stopping = || Status::unavailable(STOPPING);
     let report = node.report().await.ok_or_else(stopping)?;
+    // A second cluster must neither grow nor hand out its fingerprint.
+    report.node.outdated.map_or(Ok(()), |why| Err(Status::unavailable(why)))?;
     let members = report.members;
     let (named, known) = (asked.leave.len(), members.addresses.len());
     if named > known {
@@ -183,26 +185,31 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
                        empty folder, if its disk is lost), or take it out";
             return Err(Status::unavailable(format!("{} {why}", down.id)));
         }
-        let (reply, answered) = oneshot::channel();
-        let sent = node.inbox.send(Inbound::Change { change, reply }).await;
-        sent.map_err(|_| stopping())?;
-        match answered.await.map_err(|_| stopping())? {
-            Reply::Failed(failure @ Failure::Invalid(_)) => {
-                return Err(Status::invalid_argument(failure.to_string()));
-            }
-            Reply::Failed(failure @ Failure::TooFewReplicas { .. }) => {
-                return Err(Status::unavailable(format!("{failure}. {NO_MAJORITY}")));
-            }
-            Reply::Failed(Failure::Overloaded { what }) => return Err(Status::unavailable(what)),
-            Reply::Failed(failure) => {
-                let open = "The change may still take place: see `quorate status` in some seconds";
-                return Err(Status::unavailable(format!("{failure}. {open}")));
-            }
-            Reply::Written { .. } | Reply::Read(_) => {}
-        }
+        decide(node, change).await?;
     }
     let members = node.report().await.ok_or_else(stopping)?.members;
     Ok(MembersReply { state: members.encode(), fingerprint: node.shared.fingerprint })
+}
+
+async fn decide(node: &NodeHandle, change: TopologyChange) -> Result<(), Status> {
+    let stopping = || Status::unavailable(STOPPING);
+    let (reply, answered) = oneshot::channel();
+    let sent = node.inbox.send(Inbound::Change { change, reply }).await;
+    sent.map_err(|_| stopping())?;
+    match answered.await.map_err(|_| stopping())? {
+        Reply::Failed(failure @ Failure::Invalid(_)) => {
+            Err(Status::invalid_argument(failure.to_string()))
+        }
+        Reply::Failed(failure @ Failure::TooFewReplicas { .. }) => {
+            Err(Status::unavailable(format!("{failure}. {NO_MAJORITY}")))
+        }
+        Reply::Failed(Failure::Overloaded { what }) => Err(Status::unavailable(what)),
+        Reply::Failed(failure) => {
+            let open = "The change may still take place: see `quorate status` in some seconds";
+            Err(Status::unavailable(format!("{failure}. {open}")))
+        }
+        Reply::Written { .. } | Reply::Read(_) => Ok(()),
+    }
 }
 
 fn check_settings(node: &NodeHandle, settings: &str) -> Result<(), Status> {

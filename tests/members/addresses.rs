@@ -51,8 +51,22 @@ fn empty_members_whose_files_were_rewritten_do_not_stay_a_second_cluster() {
         fs::remove_dir_all(cluster.data_path(node)).unwrap();
         change_file(&cluster, node, |file| file.replace("{id: 1,", "{id: 1, weight: 2,"));
     }
-    (1..=3).for_each(|node| cluster.spawn(node));
-    cluster.wait_for(1, "/health/live", 200);
-    let put = || cluster.request(1, "PUT", "/v1/kv/key", &[], b"new").text();
-    common::until("n1 refuses", || put().contains("a later epoch"));
+    let refuses = |cluster: &mut Cluster, node| {
+        cluster.wait_for(node, "/health/live", 200);
+        cluster.request(node, "GET", "/health/ready", &[], b"").text().contains("a later epoch")
+    };
+    for _start in 0..2 {
+        cluster.spawn(1);
+        common::until("n1 refuses", || refuses(&mut cluster, 1));
+        cluster.kill(1);
+    }
+
+    // A node that has run without such calls is of another cluster.
+    cluster.kill(4);
+    cluster.spawn(2);
+    assert!(!refuses(&mut cluster, 2));
+    cluster.kill(2);
+    [2, 4].into_iter().for_each(|node| cluster.spawn(node));
+    common::until("n4 calls", || cluster.log(2).contains("configured differently"));
+    assert!(!refuses(&mut cluster, 2));
 }

@@ -399,3 +399,17 @@ fn a_node_that_is_ignored_for_a_later_start_says_so() {
     cluster.run(10_000 * MS);
     assert!(cluster.node(3).why_not_ready().unwrap().contains("a later start of this node"));
 }
+
+#[test]
+fn an_epoch_that_was_proposed_before_a_move_brings_no_old_address_back() {
+    let mut cluster = Cluster::three();
+    let now = cluster.now(NodeId(1));
+    let mut node = cluster.processes.remove(&NodeId(1)).unwrap().node;
+    node.settings.addresses.insert(NodeId(2), Address { grpc: "new".into(), http: "new".into() });
+    let mut proposed = node.cluster_state();
+    proposed.epoch += 1;
+    let expected = proposed.clone();
+    proposed.addresses.iter_mut().for_each(|it| it.1.grpc = "old".into());
+    node.adopt(now, proposed, &mut Vec::new());
+    assert_eq!(node.cluster_state(), expected);
+}

@@ -281,8 +281,11 @@ impl Driver {
         let ((header, fingerprint), mut items) = frame.open::<(Header, u64)>()?;
         let is_stranger = match fingerprint == self.shared.fingerprint {
             true => self.peers.number(header.from).is_none(),
-            // A lost disk takes the fingerprint along, and the file may have changed since.
-            false => header.to == self.shared.id() && self.identity.fingerprint().is_none(),
+            false => {
+                header.to == self.shared.id()
+                    && header.epoch > 2
+                    && self.identity.may_belong_to_callers()
+            }
         };
         if is_stranger {
             self.step(Input::Stranger { epoch: header.epoch });

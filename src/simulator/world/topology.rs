@@ -38,7 +38,7 @@ impl World {
             force: asked.force,
         };
         self.log.note(self.now_us, format_args!("an operator wants {change:?}"));
-        let others = self.ids().filter(|id| !named.contains(id));
+        let others = self.ids().filter(|id| !named.contains(id) && !self.is_outdated(*id));
         let epochs = others.filter_map(|id| Some((self.node(id)?.cluster_state().epoch, id)));
         let latest = epochs.max_by_key(|(epoch, id)| (*epoch, u64::MAX - id.0));
         if let Some(via) = asked.via.or(latest.map(|(_, id)| id)) {
