@@ -114,6 +114,11 @@ impl Liveness {
         (self.verdict, self.hears_us) = (Health::Up, HearsUs::Yes);
     }
 
+    /// Whether the peer is up only for a detector that has heard nothing since it began.
+    pub fn is_untrained(&self) -> bool {
+        self.verdict.is_alive() && self.irregular == IRREGULAR_INTERVALS
+    }
+
     /// A member that this node does not watch has sent a heartbeat.
     pub fn greeted(&mut self, incarnation: u64) {
         self.incarnation = self.incarnation.max(incarnation);

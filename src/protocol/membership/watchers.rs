@@ -119,6 +119,9 @@ impl Membership {
             let is_unreachable = member.is_judged_here(now_us) && member.liveness.is_silent();
             if (is_orphan || is_cut_off || is_unreachable && !is_down) && !member.is_watched {
                 member.probe(now_us, &self.detection);
+            } else if is_down && member.liveness.is_untrained() {
+                // The watchers know more than a detector that has only begun with the probe.
+                member.probed_until_us = 0;
             }
             if !member.is_judged_here(now_us) {
                 let incarnation = member.state.incarnation;
