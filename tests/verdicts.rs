@@ -1443,4 +1443,15 @@ fn what_never_happened_and_now_often_does_fails_a_guard() {
 faults: [kill: {node: 1, at_s: 2, restart_after_s: 4}]";
     let each = ["", "cluster: {strategies: {detection: {heartbeat: {down_after_ms: 4600}}}}"];
     guard_ends(1, "undetected_deaths > 1x", "more than 1 times", &[setup], each);
+    let [seldom, quicker] = ["4050", "3900"].map(|it| each[1].replace("4600", it));
+    guard_ends(1, "undetected_deaths > 1x", "more than 1 times", &[setup], [&seldom, each[1]]);
+    guard_ends(2, "detection_time_s < 0.99x", "lacks its longest", &[setup], [each[1], &quicker]);
+}
+
+#[test]
+fn a_node_that_probes_a_dead_peer_believes_its_watchers() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 55}
+cluster: {nodes: 9, timing: {heartbeat_interval_ms: 100, heartbeat_peers: 4}}
+matrix: {strategies.detection: [phi_accrual]}\nfaults: [kill: {node: 1, at_s: 30}]";
+    ends(0, "Passed", &[setup, "expect: detected_by_all_s < 5"]);
 }

@@ -40,7 +40,7 @@ pub struct Limits {
     /// to reach what otherwise needs a long partition.
     #[serde(skip)]
     pub clock_check: bool,
-    /// A node draws when its second heartbeat comes. Scenarios can count whole intervals instead.
+    /// A node draws the phase of its heartbeats. Scenarios can count whole intervals instead.
     #[serde(skip)]
     pub stagger: bool,
 }

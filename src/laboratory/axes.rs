@@ -217,8 +217,10 @@ pub fn check_nothing_is_lost(
             if other_place < place {
                 return refuse(axis, format!("replaces what `{other}` sets; allowed: before it"));
             }
-            // A whole workload has every field, and is there to be changed.
-            let mut said = values.iter().filter(|it| axis != "workload" || !it["base"].is_null());
+            // A whole workload has every field. Only those matter that tell it from another.
+            let own = values.iter().filter(|it| it.is_object()).map(|it| clash(it, inner));
+            let all_count = axis != "workload" || BTreeSet::from_iter(own).len() > 1;
+            let mut said = values.iter().filter(|it| all_count || !it["base"].is_null());
             if let Some(clash) = said.find_map(|it| clash(it, inner)) {
                 let allowed = format!("the settings among the values of `{axis}`");
                 return refuse(other, format!("{clash}; allowed: {allowed}"));

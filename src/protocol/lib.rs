@@ -192,7 +192,7 @@ impl Node {
         let incarnation =
             [settings.id.0, boot.incarnation, boot.actor].map(u64::to_le_bytes).concat();
         let sequence = xxh3_64_with_seed(&incarnation, settings.seed);
-        let drawn = if settings.limits.stagger { sequence } else { 0 };
+        let drawn = settings.limits.stagger.then_some(sequence);
         let members = settings.topology.members.len();
         let ids: Vec<NodeId> = settings.topology.members.iter().map(|it| it.id).collect();
         let mut node = Node {

@@ -52,6 +52,9 @@ const PLACING: [&str; 6] = [
     "workload.insert_order",
 ];
 
+const PLAIN_MEANS: &str = "the plain mean of shares, of broken promises, of times of detection, \
+                           gossip and moves, and where some value is 0";
+
 const THIS_RING: &str = "a run has only one ring, and another may give another difference: \
                          `draw_rings: true` in both tells";
 
@@ -86,6 +89,8 @@ pub struct Line {
     pub is_new: bool,
     /// Some cell had this figure before, and lacks it now, or in more of its trials.
     pub is_missing: bool,
+    /// One of the runs lacks its longest times.
+    pub is_cut: bool,
     /// Says so if some cell has too few operations for this figure.
     #[serde(skip)]
     too_few: Option<String>,
@@ -163,6 +168,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             is_real,
             is_new: sides.is_new,
             is_missing: sides.is_missing,
+            is_cut: sides.is_cut,
             too_few: sides.too_few.clone(),
             flattered: sides.flattered.clone(),
             by_cell,
@@ -177,8 +183,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     notes.extend(distinct(compared.iter().filter_map(|(_, sides)| sides.note())));
     if pairs.len() > 1 {
         let mean = format!("the geometric mean over those of the {} cells", pairs.len());
-        let zeros = "the plain mean of shares, of broken promises, and where some value is 0";
-        notes.insert(0, format!("a figure is {mean} that have it; {zeros}"));
+        notes.insert(0, format!("a figure is {mean} that have it; {PLAIN_MEANS}"));
     }
     let [earlier, later] = [&old, &new].map(|it| it.iter().map(|it| it.disturbed).sum::<usize>());
     if earlier + later > 0 {
@@ -234,6 +239,7 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         is_real: !(low..=high).contains(&1.0),
         is_new: false,
         is_missing: false,
+        is_cut: false,
         too_few: pairs
             .any(|(old, new)| sides::is_diluted(&Figure::Rate, old, new))
             .then(|| format!("{} is unsure: {}", Figure::Rate.title(), sides::DILUTED)),
@@ -436,6 +442,8 @@ impl Difference {
                     name.as_ref().map(|name| format!("{} at least {by}: {name}", line.figure)),
                 );
             }
+            let verdict =
+                if line.is_cut { "cannot tell: times are missing".into() } else { verdict };
             table.row(vec![line.figure.clone(), before, after, ratio, interval, verdict]);
         }
         let mut text = table.render(width);

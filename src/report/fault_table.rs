@@ -160,7 +160,8 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
         let longest = seen.iter().max_by(|a, b| a.longest_outage_s.total_cmp(&b.longest_outage_s));
         let least = if longest.is_some_and(|it| it.outage_goes_on) { "≥ " } else { "" };
         cells.push(format!("{least}{}", seconds(longest.map_or(0.0, |it| it.longest_outage_s))));
-        cells.push(middle(&|it| it.noticed_s, seconds));
+        let is_unclear = 2 * seen.iter().filter(|it| it.noticed_with_others).count() >= seen.len();
+        cells.push(if is_unclear { "unclear".into() } else { middle(&|it| it.noticed_s, seconds) });
         cells.push(middle(&|it| it.recovered_s, seconds));
         cells
     };

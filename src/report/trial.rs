@@ -176,10 +176,12 @@ pub struct Impact {
     /// this trial.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovered_s: Option<f64>,
-    /// Until half of the observers had marked a dead node as down, or one behind a partition.
-    /// None: nobody was lost, or it was not noticed.
+    /// Until half of the observers had marked a node as down because of it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub noticed_s: Option<f64>,
+    /// They did, but another fault may have been the cause.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub noticed_with_others: bool,
     /// The shares of the reads and of the writes that failed while it lasted.
     #[serde(default)]
     pub failed_shares: [f64; 2],

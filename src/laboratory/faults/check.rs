@@ -191,7 +191,7 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
     }
 }
 
-/// A node sends its overdue heartbeat when it resumes, so regular pauses lock onto its heartbeats.
+/// Regular pauses would all count as one sample of how a detector takes them.
 fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
     let Fault::Pause(Pause { every_s, first_at_s, jitter_s, .. }) = *fault else { return Ok(()) };
     let interval_s = f64::from(spec.cluster.timing.heartbeat_interval_ms) / 1e3;
@@ -199,7 +199,7 @@ fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), Spec
         && first_at_s + every_s < spec.phases.measure_s;
     let allowed = format!(
         "at least the heartbeat interval, {interval_s}, with `measure: [detection]`: otherwise \
-         all pauses come at the same moment between two heartbeats"
+         all pauses may come at the same moment between two heartbeats"
     );
     place.require("jitter_s", jitter_s, jitter_s >= interval_s || !matters, &allowed)
 }

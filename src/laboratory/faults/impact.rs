@@ -113,7 +113,7 @@ pub fn judge(
             outage_goes_on,
             stalled_s,
             failed_shares: failed_shares(ended.iter().filter(|it| is_hit(it))),
-            noticed_s: fault.impact.take().and_then(|impact| impact.noticed_s),
+            ..fault.impact.take().unwrap_or_default()
         });
     }
 }

@@ -52,7 +52,7 @@ pub struct Pause {
     #[serde(default)]
     #[schemars(range(min = 0))]
     pub first_at_s: f64,
-    /// Each pause comes later than that by up to so much. Without it, all come at the same moment
+    /// Each pause comes later than that by up to so much. Without it, all may come at one moment
     /// between two heartbeats, so `measure: [detection]` needs a heartbeat interval here.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[schemars(range(min = 0, max = 86_400))]
@@ -108,12 +108,7 @@ impl Kill {
         let (first, every, jitter_s) = (self.at_s, self.every_s, self.jitter_s);
         let drawn = SplitMix64::seed_from_u64(seed ^ u64::from(*self.node.numbers().start()))
             .random::<f64>();
-        // What must lie evenly is the life between a start and the next kill. Starts follow kills,
-        // so that is the difference of two neighbours: of this sequence, the even one.
-        let late_s = move |n: u32| {
-            let n = f64::from(n);
-            jitter_s * (drawn * (n + 1.0) + n * (n + 1.0) / 2.0 * EVENLY).fract()
-        };
+        let late_s = move |n: u32| jitter_s * (drawn + f64::from(n) * EVENLY).fract();
         let kills = if every.is_some() { u32::MAX } else { 1 };
         let times =
             (0..kills).map(move |n| first + f64::from(n) * every.unwrap_or_default() + late_s(n));

@@ -35,18 +35,19 @@ impl Timetable<'_> {
         })
     }
 
-    /// The cause of a silence is the first fault that lets no heartbeat pass, or else the last one
-    /// that disturbs them. `own` has begun at `from_s`.
-    fn is_cause(&self, own: &Fault, from_s: f64, (at_s, by, peer): (f64, NodeId, NodeId)) -> bool {
+    /// The cause of a silence is the first fault that lets no heartbeat pass. Without one, it may
+    /// be any that disturbs them.
+    fn causes(&self, (at_s, by, peer): (f64, NodeId, NodeId)) -> Vec<&Fault> {
         let (nodes, from, to) = (self.nodes(at_s), peer.0 as u16, by.0 as u16);
-        let rank = |fault: &Fault, from_s: f64| {
-            let is_total = matches!(fault, Fault::Kill(_) | Fault::Stop(_) | Fault::Pause(_))
-                || is_silenced([fault].into_iter(), nodes, from, to);
-            (is_total, if is_total { -from_s } else { from_s })
+        let is_total = |fault: &Fault| {
+            matches!(fault, Fault::Kill(_) | Fault::Stop(_) | Fault::Pause(_))
+                || is_silenced([fault].into_iter(), nodes, from, to)
         };
-        let active = self.begun(at_s).filter(|it| it.1.end > at_s);
-        let mut rivals = active.filter(|it| may_silence(it.0, nodes, from, to));
-        rivals.all(|(fault, time)| rank(fault, time.start) <= rank(own, from_s))
+        let mut all = Vec::from_iter(self.begun(at_s));
+        all.retain(|it| it.1.end > at_s && may_silence(it.0, nodes, from, to));
+        let first_s = all.iter().filter(|it| is_total(it.0)).map(|it| it.1.start).reduce(f64::min);
+        all.retain(|it| first_s.is_none_or(|first_s| is_total(it.0) && it.1.start == first_s));
+        all.iter().map(|it| it.0).collect()
     }
 }
 
@@ -63,19 +64,23 @@ impl DetectionResults {
         }
         for (place, window) in windows.iter_mut().filter_map(|it| Some((place(it)?, it))) {
             let (fault, from_s) = (&faults[place], window.from_s);
-            let is_cause = |down| all.is_cause(fault, from_s, down);
-            let mut pairs = unheard(fault, all.nodes(from_s));
-            pairs.retain(|(by, lost)| {
-                !all.is_gone(from_s, *by) && lost.iter().any(|it| is_cause((from_s, *by, *it)))
-            });
+            let is_cause = |down| all.causes(down).contains(&fault);
             let downs = self.downs.iter().filter(|it| (from_s..window.to_s).contains(&it.0));
-            let downs = Vec::from_iter(downs.filter(|it| is_cause(**it)));
-            let mut times_s = Vec::from_iter(pairs.iter().filter_map(|(by, lost)| {
-                Some(downs.iter().find(|it| it.1 == *by && lost.contains(&it.2))?.0 - from_s)
-            }));
-            times_s.sort_by(f64::total_cmp);
-            let noticed_s = times_s.get(pairs.len().saturating_sub(1) / 2).copied();
-            window.impact = Some(Impact { noticed_s, ..Impact::default() });
+            let downs = Vec::from_iter(downs.copied().filter(|it| is_cause(*it)));
+            let (mut noticed, mut observers) = (Vec::new(), 0_usize);
+            for (by, lost) in unheard(fault, all.nodes(from_s)) {
+                let down = downs.iter().find(|it| it.1 == by && lost.contains(&it.2));
+                let could = down.is_some() || lost.iter().any(|it| is_cause((from_s, by, *it)));
+                if could && !all.is_gone(from_s, by) {
+                    observers += 1;
+                    noticed.extend(down.copied());
+                }
+            }
+            noticed.sort_by(|a, b| a.0.total_cmp(&b.0));
+            let middle = noticed.get(observers.saturating_sub(1) / 2);
+            let noticed_with_others = middle.is_some_and(|it| all.causes(*it).len() > 1);
+            let noticed_s = middle.filter(|_| !noticed_with_others).map(|it| it.0 - from_s);
+            window.impact = Some(Impact { noticed_s, noticed_with_others, ..Impact::default() });
         }
     }
 }
@@ -97,14 +102,17 @@ mod tests {
 
     #[test]
     fn a_detection_counts_for_the_fault_that_caused_it() {
-        for loss in ["1", "0.99"] {
+        for (loss, beside_another) in [("1", Some(3.0)), ("0.99", None)] {
             let cut = format!("link: {{node: 1, loss: {loss}, at_s: 10}}");
             let alike = format!("[link: {{node: 1, loss: 0.1, at_s: 1}}, {cut}]");
-            assert_eq!(noticed(&alike, &[2, 3, 4]), [None, Some(3.0)]);
+            assert_eq!(noticed(&alike, &[2, 3, 4]), [None, beside_another]);
+            assert_eq!(noticed(&format!("[{cut}]"), &[2, 3, 4]), [Some(3.0)]);
         }
         let kill = "kill: {node: 1, at_s: 10}";
         let later = format!("[{kill}, partition: {{shape: halves, at_s: 12}}]");
         assert_eq!(noticed(&later, &[2, 3, 4]), [Some(3.0), None]);
+        let short = format!("[partition: {{shape: node, at_s: 9.9, for_s: 0.2}}, {kill}]");
+        assert_eq!(noticed(&short, &[2, 3, 4]), [None, Some(3.0)]);
         let left = format!("[leave: {{node: 3, at_s: 1}}, leave: {{node: 4, at_s: 5}}, {kill}]");
         assert_eq!(noticed(&left, &[2]), [None, None, Some(3.0)]);
     }

@@ -216,13 +216,10 @@ mod tests {
         assert!(one.len() == 101 && one[0] != two[0]);
         let late = one.iter().enumerate().map(|(n, at_s)| at_s - 5.0 - 10.0 * n as f64);
         assert!(late.into_iter().all(|late_s| (0.0..1.0 + 1e-9).contains(&late_s)));
-        // The time between a start and the next kill decides between which heartbeats the node
-        // dies. It is measured in intervals of the jitter's length.
-        let uptimes: Vec<f64> =
-            one.windows(2).map(|pair| (pair[1] - pair[0] - 2.0).fract()).collect();
         for tenth in 0..10 {
             let from = f64::from(tenth) / 10.0;
-            let inside = uptimes.iter().filter(|at| (from..from + 0.1).contains(*at)).count();
+            let inside =
+                one[..100].iter().filter(|at| (from..from + 0.1).contains(&at.fract())).count();
             assert!((9..=11).contains(&inside), "{inside} of 100 in the tenth from {from}");
         }
     }

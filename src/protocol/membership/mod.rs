@@ -97,6 +97,7 @@ pub(super) struct Membership {
     pause_guard_us: u64,
     /// When the `Judge` timer should fire next.
     judge_due_us: u64,
+    phase_us: Option<u64>,
     /// The start phase ends at this time. Before that, peers may not have sent a heartbeat yet, so
     /// requests are sent to all.
     started_until_us: u64,
@@ -219,6 +220,7 @@ impl Membership {
             issued_after_us: 0,
             majority_us: [0; 2],
             backoff_us: 0,
+            phase_us: None,
             random: Xoshiro256PlusPlus::seed_from_u64(settings.seed),
         };
         membership.follow(settings, now);
@@ -292,11 +294,12 @@ impl Membership {
         self.index(id).map_or(0, |index| self.members[index].state.epoch)
     }
 
-    /// Sends the first heartbeats at once, so that a new cluster is ready quickly. The next ones
-    /// follow after a `drawn` part of the interval. So nodes that start together do not beat in
-    /// step, and a fault that is timed from a start may come at any moment between two heartbeats.
-    pub fn start(&mut self, ctx: &mut MembershipContext, drawn: u64) {
-        self.send_heartbeats(ctx, self.heartbeat_interval_us - drawn % self.heartbeat_interval_us);
+    /// Sends the first heartbeats at once, so that a new cluster is ready quickly. The others have
+    /// a `drawn` phase, which outlasts pauses. So nodes that start together do not beat in step,
+    /// and a fault may come at any moment between two heartbeats.
+    pub fn start(&mut self, ctx: &mut MembershipContext, drawn: Option<u64>) {
+        self.phase_us = drawn.map(|it| it % self.heartbeat_interval_us);
+        self.beat(ctx);
         self.arm_gossip(ctx);
         self.arm_judgement(ctx, self.judge_interval_us);
     }
@@ -332,10 +335,6 @@ impl Membership {
 
     /// Sends a heartbeat to every peer that this node watches, and sets the timer for the next one.
     pub fn beat(&mut self, ctx: &mut MembershipContext) {
-        self.send_heartbeats(ctx, self.heartbeat_interval_us);
-    }
-
-    fn send_heartbeats(&mut self, ctx: &mut MembershipContext, next_after_us: u64) {
         let (incarnation, now_us) = (self.incarnation, ctx.now.mono_us);
         for member in self.members.iter_mut().filter(|member| member.is_judged_here(now_us)) {
             if !std::mem::take(&mut member.muted) {
@@ -346,7 +345,8 @@ impl Membership {
                 );
             }
         }
-        let at_us = now_us + next_after_us;
+        let late_us = self.phase_us.map_or(0, |it| (now_us + it) % self.heartbeat_interval_us);
+        let at_us = now_us + self.heartbeat_interval_us - late_us;
         ctx.out.push(Effect::Timer { at_us, timer: Timer::Heartbeat });
     }
 

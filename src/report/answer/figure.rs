@@ -263,9 +263,11 @@ impl Figure {
         self.is_of_failures() || matches!(self, Figure::Measure(it) if it.unit == "share")
     }
 
-    /// Whether it counts events, or is their share. Then only the sum of the trials matters.
+    /// Whether it counts events, or is their share or mean. Then only the sum of trials matters.
     pub(crate) fn adds_up(&self) -> bool {
-        self.is_share() || self.counts_violations() || self.is_averaged()
+        let mut waits = LEFT_OUT.iter().flat_map(|it| [it.0, it.1].map(Figure::Measure));
+        let is_of_waits = waits.any(|it| it == *self);
+        self.is_share() || self.counts_violations() || self.is_averaged() || is_of_waits
     }
 
     /// The values whose geometric mean stands for these.
@@ -476,5 +478,12 @@ mod tests {
         assert_eq!(shown("detection_time_s", 1.0), "1 s");
         assert_eq!(shown("lost_writes", 1.0), "1 write");
         assert_eq!(shown("mistakes_per_peer_hour", 3.8), "3.8/h");
+    }
+
+    #[test]
+    fn a_detector_does_not_win_by_varying_more() {
+        let [wide, narrow] = [[0.1, 2.1], [0.9, 1.0]].map(|it| [it.repeat(20)]);
+        let time = Figure::parse("detection_time_s").unwrap();
+        assert!(time.compare(&wide, &narrow).unwrap().ratio() > 1.1);
     }
 }

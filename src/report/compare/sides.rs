@@ -27,6 +27,8 @@ pub(super) struct Sides {
     pub after: Vec<Vec<f64>>,
     names: Vec<String>,
     pub is_missing: bool,
+    /// One of the runs lacks its longest times.
+    pub is_cut: bool,
     /// Some cell had no violation at all before, and has one now.
     pub is_new: bool,
     pub too_few: Option<String>,
@@ -234,6 +236,8 @@ pub(super) fn sides(
         sides.is_missing |= !before.is_empty() && after.is_empty()
             || new.trials.iter().any(|trial| figure.left_out(trial).is_some())
             || matches!(figure, Figure::Measure(_)) && lacking(new) > lacking(old);
+        let mut both = old.trials.iter().chain(&new.trials);
+        sides.is_cut |= both.any(|it| figure.left_out(it).is_some());
         let few = figure.too_few(&old.trials).or_else(|| figure.too_few(&new.trials));
         if let Some(few) = few.or_else(|| figure.waited(&new.all)) {
             sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));
@@ -341,6 +345,8 @@ fn flattered(figure: &Figure, old: &Group<'_>, new: &Group<'_>) -> Option<&'stat
         Some(HIDDEN)
     } else if is_diluted(figure, old, new) {
         Some(DILUTED)
+    } else if old.trials.iter().any(|it| figure.left_out(it).is_some()) {
+        Some("the earlier run lacks its longest times; watch them to their end")
     } else if did_more(figure, old, new) {
         Some(OTHER_WORK)
     } else if matches!(figure, Figure::Latency { .. }) && has_fallen(Figure::Outage, MOST_OUTAGE) {
