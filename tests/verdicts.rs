@@ -1455,3 +1455,28 @@ cluster: {nodes: 9, timing: {heartbeat_interval_ms: 100, heartbeat_peers: 4}}
 matrix: {strategies.detection: [phi_accrual]}\nfaults: [kill: {node: 1, at_s: 30}]";
     ends(0, "Passed", &[setup, "expect: detected_by_all_s < 5"]);
 }
+
+#[test]
+fn many_repeats_do_not_hide_that_it_depends_on_the_load() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nrepeats: 20\nphases: {measure_s: 130}
+answer: {lowest: detection_time_s}\nmatrix:\n  strategies.detection:
+    [heartbeat, phi_accrual: {threshold: 1.05, suspect_threshold: 0.5, max_interval_ms: 10000}]
+  faults:\n  - sound: [kill: {node: 1, at_s: 100}]
+  - flaky: [link: {loss: 0.5, at_s: 0, for_s: 95}, kill: {node: 1, at_s: 100}]";
+    ends(3, "It depends on the load", &[setup]);
+}
+
+#[test]
+fn a_guard_does_not_pass_over_a_cell_that_had_no_time_before() {
+    let setup = "load: {mode: none}\nmeasure: [detection]\nrepeats: 3\nphases: {measure_s: 50}
+matrix: {strategies.detection: [heartbeat, phi_accrual]}";
+    let kill = |it| format!("faults: [kill: {{node: 1, at_s: 9, restart_after_s: {it}}}]");
+    guard_ends(2, "detection_time_s > 2x", "earlier run lacks it", &[setup], [&kill(8), &kill(40)]);
+}
+
+#[test]
+fn a_slow_link_and_an_earlier_fault_are_no_overload() {
+    let setup = "answer: {highest: rate, where: failed < 10%}\nmatrix: {rate: [50, 200]}
+faults: [link: {delay: constant(400ms), at_s: 0}, partition: {shape: halves, at_s: 3, for_s: 1}]";
+    ends(0, "kept the most that was offered", &[setup]);
+}

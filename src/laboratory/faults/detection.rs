@@ -58,6 +58,8 @@ pub struct DetectionResults {
     pub by_all_s: Vec<f64>,
     /// Observers that did not detect a crash before the node was back.
     pub undetected: u64,
+    /// Those that did, but were cut off and give no time.
+    untimed: u64,
     /// How long those of them had watched that would have given a time.
     missed_s: Vec<f64>,
     /// The same for `by_all_s`.
@@ -92,7 +94,7 @@ impl DetectionResults {
         let (all, mistaken) =
             (self.undetected + self.detections_s.len() as u64, self.mistaken_observers);
         let mut undetected = UNDETECTED_DEATHS
-            .of(self.undetected as f64, all)
+            .of(self.undetected as f64, all + self.untimed)
             .bounding(DETECTION_TIME_S, &self.detections_s, &self.missed_s)
             .bounding(DETECTED_BY_ALL_S, &self.by_all_s, &self.missed_by_some_s);
         undetected.example = self.shortest_miss.clone().map(|it| it.1);
@@ -257,7 +259,7 @@ impl DetectionMonitor {
             let is_timed = !self.untimed.contains(&pair);
             has_time |= is_timed && detected != Some(0.0);
             match detected {
-                _ if !is_timed => {}
+                _ if !is_timed => results.untimed += u64::from(detected.is_some()),
                 None => results.missed_s.push(watched_s),
                 Some(0.0) => results.mistaken_observers += 1,
                 Some(after_s) => results.detections_s.push(after_s),

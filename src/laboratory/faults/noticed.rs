@@ -8,6 +8,9 @@ use quorate_report::trial::{FaultWindow, Impact};
 use quorate_strategies::NodeId;
 use std::ops::Range;
 
+/// A silence outlasts its fault, until the next heartbeat has arrived.
+const LINGERS_S: f64 = 5.0;
+
 /// The faults of a trial, each with its times in their order.
 struct Timetable<'a> {
     faults: Vec<(&'a Fault, Vec<Range<f64>>)>,
@@ -39,14 +42,14 @@ impl Timetable<'_> {
     /// be any that disturbs them.
     fn causes(&self, (at_s, by, peer): (f64, NodeId, NodeId)) -> Vec<&Fault> {
         let (nodes, from, to) = (self.nodes(at_s), peer.0 as u16, by.0 as u16);
-        let is_total = |fault: &Fault| {
-            matches!(fault, Fault::Kill(_) | Fault::Stop(_) | Fault::Pause(_))
-                || is_silenced([fault].into_iter(), nodes, from, to)
+        let is_total = |&(fault, time): &(&Fault, &Range<f64>)| {
+            let stops = matches!(fault, Fault::Kill(_) | Fault::Stop(_) | Fault::Pause(_));
+            time.end > at_s && (stops || is_silenced([fault].into_iter(), nodes, from, to))
         };
         let mut all = Vec::from_iter(self.begun(at_s));
-        all.retain(|it| it.1.end > at_s && may_silence(it.0, nodes, from, to));
-        let first_s = all.iter().filter(|it| is_total(it.0)).map(|it| it.1.start).reduce(f64::min);
-        all.retain(|it| first_s.is_none_or(|first_s| is_total(it.0) && it.1.start == first_s));
+        all.retain(|it| it.1.end + LINGERS_S > at_s && may_silence(it.0, nodes, from, to));
+        let first_s = all.iter().filter(|it| is_total(it)).map(|it| it.1.start).reduce(f64::min);
+        all.retain(|it| first_s.is_none_or(|first_s| is_total(it) && it.1.start == first_s));
         all.iter().map(|it| it.0).collect()
     }
 }
@@ -113,6 +116,8 @@ mod tests {
         assert_eq!(noticed(&later, &[2, 3, 4]), [Some(3.0), None]);
         let short = format!("[partition: {{shape: node, at_s: 9.9, for_s: 0.2}}, {kill}]");
         assert_eq!(noticed(&short, &[2, 3, 4]), [None, Some(3.0)]);
+        let over = "[link: {loss: 0.1, at_s: 1}, partition: {shape: node, at_s: 10, for_s: 2.9}]";
+        assert_eq!(noticed(over, &[2, 3, 4]), [None, None]);
         let left = format!("[leave: {{node: 3, at_s: 1}}, leave: {{node: 4, at_s: 5}}, {kill}]");
         assert_eq!(noticed(&left, &[2]), [None, None, Some(3.0)]);
     }

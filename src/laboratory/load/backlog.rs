@@ -13,6 +13,8 @@ pub struct Backlog {
     answered: u64,
     /// Its operations that were not acknowledged.
     errors: u64,
+    /// Those among them that were due in the last quarter, or got no answer.
+    late_errors: u64,
     /// Operations in flight when each quarter began.
     in_flight: [u64; 4],
     /// For how long operations were in flight during each quarter, all together.
@@ -34,6 +36,7 @@ impl Backlog {
         self.answered += u64::from(judged.contains(&waited.end));
         self.errors += u64::from(!is_served && judged.contains(&waited.start));
         let quarter_ns = judged.end.saturating_sub(judged.start) / 4;
+        self.late_errors += u64::from(!is_served && waited.start >= judged.start + 3 * quarter_ns);
         for quarter in 0..4 {
             let at_ns = judged.start + quarter as u64 * quarter_ns;
             self.in_flight[quarter] += u64::from(waited.start < at_ns && at_ns <= waited.end);
@@ -51,6 +54,7 @@ impl Backlog {
     /// An operation of the measured phase got no answer at all.
     pub fn unanswered(&mut self) {
         self.errors += 1;
+        self.late_errors += 1;
     }
 
     /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
@@ -88,7 +92,9 @@ impl Backlog {
         let is_large = missing > due / 10 + 3 && !is_level && !is_delay;
         let grows = is_steady || is_large || is_late && !is_delay;
         let fails = self.errors > due / KEPT_UP;
-        (missing > due / KEPT_UP && (grows || fails), is_steady || is_large && !fails)
+        // A full queue fails to the end, unlike a fault that is over.
+        let overflows = fails && self.late_errors > 0;
+        (missing > due / KEPT_UP && (grows || overflows), is_steady || is_large && !fails)
     }
 
     /// Ever more operations may take a slow way. But in a queue each of them waits longer, too.

@@ -265,9 +265,12 @@ impl Figure {
 
     /// Whether it counts events, or is their share or mean. Then only the sum of trials matters.
     pub(crate) fn adds_up(&self) -> bool {
-        let mut waits = LEFT_OUT.iter().flat_map(|it| [it.0, it.1].map(Figure::Measure));
-        let is_of_waits = waits.any(|it| it == *self);
-        self.is_share() || self.counts_violations() || self.is_averaged() || is_of_waits
+        self.is_share() || self.counts_violations() || self.is_averaged() || self.is_of_waits()
+    }
+
+    /// Whether it is a mean of times that a trial may cut off, or the count of those.
+    pub(crate) fn is_of_waits(&self) -> bool {
+        LEFT_OUT.iter().any(|it| [it.0, it.1].map(Figure::Measure).contains(self))
     }
 
     /// The values whose geometric mean stands for these.

@@ -18,9 +18,14 @@ pub(super) fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row])
     let level = ALPHA / (rivals.len() * found.loads) as f64;
     let is_better = |a: &Vec<f64>, b: &Vec<f64>, by: f64| {
         let (low, high) = if found.goal.order == Order::Highest { (b, a) } else { (a, b) };
-        low.iter().all(|low| high.iter().all(|high| low * by < *high))
-            && compare(&[low.to_vec()], &[high.to_vec()])
-                .map_or(low.len().min(high.len()) >= 3, |it| it.p() <= level)
+        // Of many trials, some always overlap.
+        let by_means = || found.goal.figure.compare(&[high.to_vec()], &[low.to_vec()]);
+        let is_clear = low.len().min(high.len()) >= 5
+            && by_means().is_some_and(|it| it.ratio() > by && it.interval(level).0 > 1.0);
+        is_clear
+            || low.iter().all(|low| high.iter().all(|high| low * by < *high))
+                && compare(&[low.to_vec()], &[high.to_vec()])
+                    .map_or(low.len().min(high.len()) >= 3, |it| it.p() <= level)
     };
     let wins = |a: &Row, b: &Row, by: f64| {
         a.cells.iter().zip(&b.cells).filter(|(a, b)| is_better(a, b, by)).count()

@@ -161,7 +161,7 @@ impl Guard {
         let (worse, [before, after]) = (usize::from(self.is_more), &line.shown);
         let may_be_beyond = |it: &&Change| {
             let by_trials = line.has_zeros && !it.is_same;
-            self.is_beyond(if by_trials { it.extremes[worse] } else { it.means[1] / it.means[0] })
+            self.is_beyond(if by_trials { it.extremes[worse] } else { it.ratios[worse] })
         };
         let (worst, went) = (line.alone[worse], format!("went from {before} to {after}"));
         let doubt = match (line.ratio, line.cells.iter().find(may_be_beyond)) {

@@ -8,8 +8,10 @@ use crate::group::{Group, Names, achieved};
 use crate::measure::LOST_WRITES;
 use crate::number;
 use crate::trial::{Cell, Trial};
+use std::slice::from_ref;
 
 const HIDDEN: &str = "a closed loop hides what faults do to it; offer a `rate`";
+const NOT_BEFORE: &str = "some cell of the earlier run lacks it";
 const UNTIMED: &str = "one run left more mistaken observers out";
 const COVERED: &str = "later writes may hide losses; choose a workload that only inserts";
 const OTHER_WORK: &str = "less goes wrong in a run that does less; give both the same `rate`, \
@@ -85,6 +87,8 @@ fn least_growth(figure: &Figure, (old, new): (&Group<'_>, &Group<'_>), alpha: f6
 pub(super) struct Change {
     /// Before and after.
     pub means: [f64; 2],
+    /// The lowest and the highest ratio of these that a guard must reckon with.
+    pub ratios: [f64; 2],
     /// The lowest and the highest ratio of a later trial to an earlier one.
     pub extremes: [f64; 2],
     /// How often chance puts all later trials above all earlier ones.
@@ -149,8 +153,12 @@ impl Sides {
             };
             let alone = has_alone(new, old).then_some(f64::INFINITY);
             let alone = alone.or(has_alone(old, new).then_some(0.0));
+            // In a plain mean of times, a slow cell hides how much a quick one varies.
+            let is_hidden = figure.is_of_waits() && old != new;
+            let own = is_hidden.then(|| figure.compare(from_ref(new), from_ref(old))).flatten();
             Change {
                 means,
+                ratios: own.map_or([means[1] / means[0]; 2], |it| it.interval(ALPHA).into()),
                 extremes: alone.map_or([to.0 / from.1, to.1 / from.0], |ratio| [ratio; 2]),
                 chance: alone.map_or(fisher((new.len(), new.len()), (0, old.len())), |_| SELDOM),
                 trials: alone.map_or("every trial", |_| "many trials"),
@@ -238,6 +246,9 @@ pub(super) fn sides(
             || matches!(figure, Figure::Measure(_)) && lacking(new) > lacking(old);
         let mut both = old.trials.iter().chain(&new.trials);
         sides.is_cut |= both.any(|it| figure.left_out(it).is_some());
+        if before.is_empty() && !after.is_empty() {
+            sides.too_few = Some(format!("{} is unsure: {NOT_BEFORE}", figure.title()));
+        }
         let few = figure.too_few(&old.trials).or_else(|| figure.too_few(&new.trials));
         if let Some(few) = few.or_else(|| figure.waited(&new.all)) {
             sides.too_few = Some(format!("{} is unsure: some cell had {few}", figure.title()));

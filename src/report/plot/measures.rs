@@ -14,10 +14,15 @@ use crate::measured;
 use crate::number::significant;
 use crate::reader::Run;
 
-/// One figure per measure: a panel for each sweep, a line for each combination of what else varies.
+/// One figure per measure that is not always 0: a panel for each sweep, a line for each combination
+/// of what else varies.
 pub(super) fn figures(run: &Run) -> Vec<Figure> {
     let mut figures = Vec::new();
     for kind in measured::kinds(&run.trials) {
+        let mut all = run.trials.iter().flat_map(|it| &it.measures);
+        if !all.any(|it| it.name == kind.name && (it.value != 0.0 || it.expected.is_some())) {
+            continue;
+        }
         let (mut groups, drawn) = (group::groups(&run.trials), figures.len());
         let note = measured::drop_cut_off(&mut groups, &kind.name);
         let with = groups.iter().filter(|group| measured::of(group, &kind.name).is_some());
