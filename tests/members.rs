@@ -484,17 +484,19 @@ fn first_members_that_have_all_lost_their_disks_do_not_stay_a_second_cluster() {
         cluster.kill(node);
         fs::remove_dir_all(cluster.data_path(node)).unwrap();
     }
+    cluster.kill(4);
     (1..=3).for_each(|node| cluster.spawn(node));
-    cluster.wait_for(1, "/health/live", 200);
+    (1..=3).for_each(|node| cluster.wait_ready(node));
+    common::until("n2 has no more to read", || {
+        cluster.log(2).rsplit("starting").next().unwrap().contains("received all data")
+    });
+    cluster.spawn(4);
     let put = || cluster.request(1, "PUT", "/v1/kv/key", &[], b"new").text();
     common::until("n1 refuses", || put().contains("a later epoch"));
     let change = quorate(&["cluster", "cancel", "--cluster", &cluster.grpc(1).to_string()]);
     assert!(String::from_utf8_lossy(&change.stderr).contains("a later epoch"), "{change:?}");
 
     let fills = |cluster: &Cluster| cluster.log(2).matches("received all data").count();
-    common::until("n2 has no more to read", || {
-        cluster.log(2).rsplit("starting").next().unwrap().contains("received all data")
-    });
     cluster.kill(1);
     fs::remove_dir_all(cluster.data_path(1)).unwrap();
     change_file(&cluster, 1, |file| {

@@ -64,9 +64,11 @@ pub enum Input {
     Space(Space),
     /// The engine has failed by itself, such as in a flush, and takes no more writes.
     ReadOnly,
-    /// A node of this cluster that is no member here has called, from this epoch.
+    /// A node that is no member here has called this one as its member, from this epoch.
     Stranger {
         epoch: u64,
+        /// It has another fingerprint.
+        is_foreign: bool,
     },
     /// The result of [`Effect::Scan`].
     Scanned {

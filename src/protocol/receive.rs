@@ -23,6 +23,10 @@ impl Node {
             self.counters.misdirected += 1;
             return;
         }
+        // Nobody calls a node that has left, so it would go on with this one as its replica.
+        if self.outdated().is_some() && header.epoch <= self.routing.epoch() {
+            return;
+        }
         if !membership::is_plausible(header.incarnation, now) {
             self.counters.incarnations_ignored += 1;
             return;

@@ -76,9 +76,6 @@ struct Stored {
     /// was made meanwhile has other ones, and may lack writes.
     #[serde(default)]
     running_in: Option<[u64; 2]>,
-    /// See [`Identity::may_belong_to_callers`].
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    was_called: bool,
 }
 
 /// What every format has in common.
@@ -142,7 +139,6 @@ impl Identity {
         // The members of the first configuration stay allowed, whatever was accepted since.
         let layout = earlier.as_ref().filter(|_| is_bound).map_or(layout, |it| it.layout.clone());
         let checkpoint = earlier.as_ref().map_or(0, |it| it.checkpoint);
-        let was_called = earlier.as_ref().is_some_and(|it| it.was_called);
         let before =
             earlier.as_ref().map(|it| Boot { incarnation: it.incarnation, actor: it.actor });
         let Boot { incarnation, actor } = Boot::after(before, random(&folder.join(FILE))?, wall_s);
@@ -161,7 +157,6 @@ impl Identity {
             checkpoint,
             starts,
             running_in: Some(stamps),
-            was_called,
         };
         stored.write(folder)?;
         let (stored, is_first) = (stored.into(), before.is_none());
@@ -215,17 +210,6 @@ impl Identity {
         }
         stored.incarnation = incarnation;
         self.save(&stored)
-    }
-
-    /// A node with another fingerprint has called this one as its member. It may be right if this
-    /// folder is new: a lost disk takes the fingerprint along, and the file may have changed since.
-    /// A restart does not end that doubt.
-    pub fn may_belong_to_callers(&self) -> bool {
-        let mut stored = self.stored.lock();
-        if self.is_first && !std::mem::replace(&mut stored.was_called, true) {
-            self.save(&stored).unwrap_or_else(|error| tracing::warn!("{error}"));
-        }
-        stored.was_called
     }
 
     pub fn fingerprint(&self) -> Option<u64> {

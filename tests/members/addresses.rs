@@ -55,18 +55,15 @@ fn empty_members_whose_files_were_rewritten_do_not_stay_a_second_cluster() {
         cluster.wait_for(node, "/health/live", 200);
         cluster.request(node, "GET", "/health/ready", &[], b"").text().contains("a later epoch")
     };
+    // A start that nobody has called changes nothing.
+    cluster.kill(4);
+    cluster.spawn(1);
+    assert!(!refuses(&mut cluster, 1));
+    cluster.kill(1);
+    cluster.spawn(4);
     for _start in 0..2 {
         cluster.spawn(1);
         common::until("n1 refuses", || refuses(&mut cluster, 1));
         cluster.kill(1);
     }
-
-    // A node that has run without such calls is of another cluster.
-    cluster.kill(4);
-    cluster.spawn(2);
-    assert!(!refuses(&mut cluster, 2));
-    cluster.kill(2);
-    [2, 4].into_iter().for_each(|node| cluster.spawn(node));
-    common::until("n4 calls", || cluster.log(2).contains("configured differently"));
-    assert!(!refuses(&mut cluster, 2));
 }

@@ -98,6 +98,7 @@ pub(super) struct Membership {
     /// When the `Judge` timer should fire next.
     judge_due_us: u64,
     phase_us: Option<u64>,
+    greets_until_us: u64,
     /// The start phase ends at this time. Before that, peers may not have sent a heartbeat yet, so
     /// requests are sent to all.
     started_until_us: u64,
@@ -221,6 +222,7 @@ impl Membership {
             majority_us: [0; 2],
             backoff_us: 0,
             phase_us: None,
+            greets_until_us: 0,
             random: Xoshiro256PlusPlus::seed_from_u64(settings.seed),
         };
         membership.follow(settings, now);
@@ -300,6 +302,7 @@ impl Membership {
     pub fn start(&mut self, ctx: &mut MembershipContext, drawn: Option<u64>) {
         self.phase_us = drawn.map(|it| it % self.heartbeat_interval_us);
         self.beat(ctx);
+        self.greets_until_us = ctx.now.mono_us + self.heartbeat_interval_us;
         self.arm_gossip(ctx);
         self.arm_judgement(ctx, self.judge_interval_us);
     }
@@ -337,8 +340,10 @@ impl Membership {
     pub fn beat(&mut self, ctx: &mut MembershipContext) {
         let (incarnation, now_us) = (self.incarnation, ctx.now.mono_us);
         for member in self.members.iter_mut().filter(|member| member.is_judged_here(now_us)) {
-            if !std::mem::take(&mut member.muted) {
-                let hears = member.liveness.hears();
+            let hears = member.liveness.hears();
+            // A peer whose answer is still on its way would take this node for deaf.
+            let is_early = hears == 0 && now_us < self.greets_until_us;
+            if !std::mem::take(&mut member.muted) && !is_early {
                 ctx.send(
                     member.state.id,
                     Message::Heartbeat { incarnation, hears, unscheduled: false },

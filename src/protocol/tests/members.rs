@@ -413,3 +413,19 @@ fn an_epoch_that_was_proposed_before_a_move_brings_no_old_address_back() {
     node.adopt(now, proposed, &mut Vec::new());
     assert_eq!(node.cluster_state(), expected);
 }
+
+#[test]
+fn outdated_nodes_serve_no_peer_and_yield_to_a_foreign_one_only_while_it_calls() {
+    for is_foreign in [false, true] {
+        let mut cluster = Cluster::three();
+        cluster.run(1_000 * MS);
+        for id in [NodeId(2), NodeId(3)] {
+            let (now, called) = (cluster.now(id), Input::Stranger { epoch: 3, is_foreign });
+            cluster.processes.get_mut(&id).unwrap().node.step(now, called, &mut Vec::new());
+        }
+        cluster.run(8_000 * MS);
+        assert!(cluster.processes.values().all(|it| !it.node.is_ready()));
+        cluster.run(8_000 * MS);
+        assert!(cluster.processes.values().all(|it| it.node.is_ready() == is_foreign));
+    }
+}

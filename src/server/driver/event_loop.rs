@@ -279,16 +279,10 @@ impl Driver {
 
     pub(super) fn take_messages(&mut self, place: usize, frame: Frame) -> io::Result<()> {
         let ((header, fingerprint), mut items) = frame.open::<(Header, u64)>()?;
-        let is_stranger = match fingerprint == self.shared.fingerprint {
-            true => self.peers.number(header.from).is_none(),
-            false => {
-                header.to == self.shared.id()
-                    && header.epoch > 2
-                    && self.identity.may_belong_to_callers()
-            }
-        };
-        if is_stranger {
-            self.step(Input::Stranger { epoch: header.epoch });
+        let is_foreign = fingerprint != self.shared.fingerprint;
+        let is_unknown = is_foreign || self.peers.number(header.from).is_none();
+        if is_unknown && header.to == self.shared.id() {
+            self.step(Input::Stranger { epoch: header.epoch, is_foreign });
         }
         self.peers.check(place, header, fingerprint)?;
         let mut messages = Vec::with_capacity(32);
