@@ -1480,3 +1480,9 @@ fn a_slow_link_and_an_earlier_fault_are_no_overload() {
 faults: [link: {delay: constant(400ms), at_s: 0}, partition: {shape: halves, at_s: 3, for_s: 1}]";
     ends(0, "kept the most that was offered", &[setup]);
 }
+
+#[test]
+fn a_fault_is_not_cut_short_in_silence() {
+    let fault = "faults: [link: {bytes_per_s: 10000, at_s: 8, for_s: 30}]";
+    ends(2, "the 2 s that are left, or `phases.measure_s: 38`", &["load: {rate: 9}", fault]);
+}

@@ -1,6 +1,8 @@
 //! What faults of an experiment must fit: its nodes, its phases, and each other.
 
-use super::kinds::{Fault, Kill, Partition, Pause, Shape};
+use super::kinds::{
+    ClockTrouble, CpuTrouble, DiskTrouble, Fault, Kill, LinkTrouble, Partition, Pause, Shape,
+};
 use super::schedule::overlap;
 use super::target::{DataCenter, Node, Role};
 use crate::error::SpecError;
@@ -187,6 +189,15 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
             fits(jitter_s)
         }
         Fault::Kill(kill) | Fault::Stop(kill) => fits(kill.jitter_s).and(restart(place, &kill)),
+        Fault::Partition(Partition { for_s: Some(for_s), .. })
+        | Fault::Link(LinkTrouble { for_s: Some(for_s), .. })
+        | Fault::Disk(DiskTrouble { for_s: Some(for_s), .. })
+        | Fault::Clock(ClockTrouble { for_s: Some(for_s), .. })
+        | Fault::Cpu(CpuTrouble { for_s: Some(for_s), .. }) => {
+            let (left_s, end_s) = ((measure_s - at_s) as f32, (at_s + for_s) as f32);
+            let allowed = format!("the {left_s} s that are left, or `phases.measure_s: {end_s}`");
+            place.require("for_s", for_s, end_s <= measure_s as f32, &allowed)
+        }
         _ => Ok(()),
     }
 }

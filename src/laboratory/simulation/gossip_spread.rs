@@ -6,7 +6,7 @@
 use quorate_simulator::World;
 use quorate_strategies::NodeId;
 
-/// Nodes are polled this often in each gossip interval: the resolution of the results.
+/// Nodes are polled at least this often in each gossip interval.
 const POLLS: u64 = 20;
 
 pub struct GossipSpread {
@@ -66,7 +66,7 @@ impl GossipSpread {
     }
 
     fn poll_us(&self) -> u64 {
-        (self.interval_us / POLLS).max(1)
+        (self.interval_us / POLLS).clamp(1, 50_000)
     }
 
     /// Asks the nodes that did not know at the last poll. A node that is down need not know.

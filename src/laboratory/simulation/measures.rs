@@ -68,9 +68,9 @@ fn gossip(planned: &Planned, measured_s: f64, observed: &Observed) -> Vec<Measur
     let mut measures = Vec::new();
     let SpreadResults { rounds, cut_off } = &observed.spread;
     if let Some(measure) = ROUNDS_TO_INFORM_ALL.mean(rounds) {
-        let interval_ms = planned.cluster.timing.gossip_interval_ms;
-        let note = format!("a round lasts {interval_ms} ms; the news is that a node has started");
-        measures.push(measure.noting(&note));
+        let note = "a round lasts `gossip_interval_ms`; each time is rounded up to 0.05 rounds or \
+                    50 ms, whichever is less; the news is that a node has started";
+        measures.push(measure.noting(note));
     }
     let unheard = UNHEARD_ANNOUNCEMENTS.outlasting(ROUNDS_TO_INFORM_ALL, cut_off, rounds);
     measures.extend((unheard.samples > 0).then_some(unheard));
