@@ -93,6 +93,8 @@ pub(super) struct SessionContext {
     /// Notified when a connection is lost: the topology may have changed.
     pub lost: Arc<Notify>,
     pub connect_timeout: Duration,
+    /// That of the seed. A node of another cluster may have taken the address of a member.
+    pub fingerprint: u64,
 }
 
 fn size(request: &Request) -> usize {
@@ -441,7 +443,8 @@ pub(super) async fn run(
     let mut backoff = FIRST_BACKOFF;
     let mut was_silent = false;
     loop {
-        let opened = tokio::time::timeout(context.connect_timeout, open(&connection)).await;
+        let opening = open(&connection, context.fingerprint);
+        let opened = tokio::time::timeout(context.connect_timeout, opening).await;
         let opened = opened.ok().and_then(Result::ok);
         if opened.is_some() {
             if was_silent {
@@ -466,13 +469,13 @@ pub(super) async fn run(
 }
 
 /// Connects, and waits until the node takes requests.
-async fn open(connection: &Connection) -> io::Result<Exchange<'_>> {
+async fn open(connection: &Connection, fingerprint: u64) -> io::Result<Exchange<'_>> {
     let mut stream = connect(&connection.address).await?;
     stream.write_all(&single(Kind::Ping, &())).await?;
     let mut frames = Frames::default();
-    match receive(&mut stream, &mut frames).await?.kind {
-        Kind::Pong => {}
-        _ => return Err(io::ErrorKind::ConnectionRefused.into()),
+    let pong = receive(&mut stream, &mut frames).await?;
+    if pong.kind != Kind::Pong || (connection.node, fingerprint) != pong.open()?.0 {
+        return Err(io::ErrorKind::ConnectionRefused.into());
     }
     Ok(Exchange::new(connection, stream, frames))
 }

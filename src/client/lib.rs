@@ -194,11 +194,16 @@ impl Client {
     /// If no seed replies, if its reply is invalid, or if no member can be reached.
     pub async fn connect(seeds: &[SocketAddr], options: Options) -> Result<Client, ClientError> {
         let timeout = Duration::from_millis(options.connect_timeout_ms.into());
-        let layout = ClusterLayout::of(&tasks::first_status(seeds, timeout).await?)?;
+        let status = tasks::first_status(seeds, timeout).await?;
+        let (layout, fingerprint) = (ClusterLayout::of(&status)?, status.fingerprint);
         let stop = CancellationToken::new();
         let guard = Arc::new(stop.clone().drop_guard());
         let lost = Arc::new(Notify::new());
-        let context = connection::SessionContext { lost: lost.clone(), connect_timeout: timeout };
+        let context = connection::SessionContext {
+            lost: lost.clone(),
+            connect_timeout: timeout,
+            fingerprint,
+        };
         let (nodes, tried) = tasks::open_nodes(&layout, &[], &options, &context, &stop);
         for first_attempt in tried.into_iter().filter(|_| options.awaits_sessions) {
             // An error means that the task has ended. Then its first attempt has ended, too.

@@ -106,7 +106,9 @@ async fn update_layout(shared: &Shared, context: &SessionContext) {
     let routing = shared.routing.load_full();
     for node in routing.nodes.iter().filter(|node| node.is_up()) {
         let status = status_at(node.address(), context.connect_timeout).await;
-        let Ok(status) = status else { continue };
+        let Some(status) = status.ok().filter(|it| it.fingerprint == context.fingerprint) else {
+            continue;
+        };
         let Ok(layout) = ClusterLayout::of(&status) else { continue };
         if layout.epoch() >= routing.layout.epoch() && layout != routing.layout {
             install(shared, &routing, layout, context).await;

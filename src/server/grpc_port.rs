@@ -162,7 +162,8 @@ impl GrpcPort {
                 // A client counts a node as connected when its first ping is answered.
                 let open = self.closing.run_until_cancelled(self.node.shared.opened());
                 if open.await.is_some() {
-                    stream.write_all(&single(Kind::Pong, &())).await?;
+                    let own = (self.node.shared.id(), self.node.shared.fingerprint);
+                    stream.write_all(&single(Kind::Pong, &own)).await?;
                     self.tell(Inbound::Client { stream: loop_stream(stream)?, frames }).await?;
                 }
             }

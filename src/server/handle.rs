@@ -142,6 +142,7 @@ impl NodeHandle {
             _ => None,
         };
         StatusReply {
+            fingerprint: self.shared.fingerprint,
             id: status.id.0,
             incarnation: status.incarnation,
             epoch: status.epoch,

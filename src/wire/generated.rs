@@ -260,6 +260,9 @@ pub struct StatusReply {
     /// Hints and copies that were not kept since it has started.
     #[prost(uint64, tag = "24")]
     pub hints_dropped: u64,
+    /// Equal on all nodes of one cluster.
+    #[prost(uint64, tag = "25")]
+    pub fingerprint: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct HotKey {

@@ -98,7 +98,8 @@ structs! {
     StatusReply {
         id, incarnation, epoch, ready, members, partitioning, replicas, conflict, compaction,
         detection, repair, engine, version, data_bytes, behind, comparing, differing_keys,
-        behind_for_ms, hints_paused, problem, hot_keys, handoff, oldest_write_ms, hints_dropped
+        behind_for_ms, hints_paused, problem, hot_keys, handoff, oldest_write_ms, hints_dropped,
+        fingerprint
     }
     HotKey { key, share }
     MemberStatus {

@@ -67,3 +67,21 @@ fn empty_members_whose_files_were_rewritten_do_not_stay_a_second_cluster() {
         cluster.kill(1);
     }
 }
+
+#[test]
+fn a_client_writes_nothing_into_another_cluster_at_the_address_of_a_member() {
+    let mut cluster = Cluster::start(3, "replication: {n: 3}");
+    cluster.kill(1);
+    fs::remove_dir_all(cluster.data_path(1)).unwrap();
+    change_file(&cluster, 1, |file| {
+        let alone = file.lines().filter(|it| !it.contains("{id: 2,") && !it.contains("{id: 3,"));
+        Vec::from_iter(alone).join("\n").replace("{n: 3}", "{n: 1}")
+    });
+    cluster.spawn(1);
+    cluster.wait_ready(1);
+    for key in (0..20).map(|it| format!("k{it}")) {
+        let put = quorate(&["put", &key, "v", "--cluster", &cluster.grpc(2).to_string()]);
+        assert!(put.status.success(), "{put:?}");
+        assert_eq!(cluster.request(2, "GET", &format!("/v1/kv/{key}"), &[], b"").status, 200);
+    }
+}

@@ -112,7 +112,7 @@ impl Fake {
         loop {
             let frame = crate::connection::receive(&mut stream, &mut frames).await?;
             let answer = match frame.kind {
-                Kind::Ping => single(Kind::Pong, &()),
+                Kind::Ping => single(Kind::Pong, &(self.status.id, self.status.fingerprint)),
                 Kind::Ask => {
                     assert_eq!(frame.open::<Ask>().unwrap().0, Ask::Status);
                     single(Kind::Told, &Told::Status(self.status.clone()))
