@@ -145,7 +145,6 @@ pub struct Node {
     peer_clocks: PeerClocks,
     newest_epoch: u64,
     epoch_of_strangers: u64,
-    doubted_until_us: u64,
     /// The latest incarnation of this node that a peer has heard. If that is a later one, the peer
     /// ignores this one.
     heard_incarnation: u64,
@@ -218,7 +217,6 @@ impl Node {
             peer_clocks: PeerClocks::default(),
             newest_epoch: settings.topology.epoch,
             epoch_of_strangers: 0,
-            doubted_until_us: 0,
             heard_incarnation: 0,
             starts_on_disk: Some(Vec::new()),
             stepped_us: now.mono_us,
@@ -256,7 +254,7 @@ impl Node {
                 self.replica.space = space;
                 self.coordinator.handoff.lacks_space = space == Space::Critical;
             }
-            Input::Stranger { epoch, is_foreign } => self.called(now, epoch, is_foreign),
+            Input::Stranger { epoch, is_foreign } => self.called(epoch, is_foreign),
             Input::Peer { header, messages } => self.peer(now, header, messages, out),
             Input::Timer(timer) => self.timer(now, timer, out),
             Input::Disconnected { peer } => {

@@ -10,9 +10,6 @@ const SUPERSEDED: &str = "the others have heard a later start of this node, and 
 pub const CLOCK_AHEAD: &str = "the wall clock of this node is more than \
     `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes \
     no writes; either side may be wrong, or this machine has slept";
-/// Several times the longest pause between two attempts to connect.
-const DOUBTED_US: u64 = 10_000_000;
-
 const OUTDATED: &str = "nodes of a later epoch have called this one as their member, and it does \
     not know them. If they are of another cluster, stop them, and restart this node. After lost \
     disks, start ONE such node on an empty folder, with itself alone under `members` and a node \
@@ -67,18 +64,14 @@ impl Node {
     /// A whole change of the members has passed this node by. If all that it knows of are as empty
     /// as it is, they would be a second cluster.
     pub(super) fn outdated(&self) -> Option<&'static str> {
-        let is_doubted = self.stepped_us < self.doubted_until_us;
-        (is_doubted || self.epoch_of_strangers >= self.routing.epoch() + 2).then_some(OUTDATED)
+        (self.epoch_of_strangers >= self.routing.epoch() + 2).then_some(OUTDATED)
     }
 
     /// Until its members have changed, a node has its fingerprint from a file that may have been
-    /// rewritten. So it cannot tell a foreign caller from a member, and yields while that calls.
-    pub(super) fn called(&mut self, now: crate::Now, epoch: u64, is_foreign: bool) {
-        let own = self.routing.epoch();
-        if !is_foreign {
+    /// rewritten. So it cannot tell a foreign caller from a member, and yields to it.
+    pub(super) fn called(&mut self, epoch: u64, is_foreign: bool) {
+        if !is_foreign || self.routing.epoch() <= 2 {
             self.epoch_of_strangers = self.epoch_of_strangers.max(epoch);
-        } else if own <= 2 && epoch >= own + 2 {
-            self.doubted_until_us = now.mono_us + DOUBTED_US;
         }
     }
 

@@ -415,7 +415,7 @@ fn an_epoch_that_was_proposed_before_a_move_brings_no_old_address_back() {
 }
 
 #[test]
-fn outdated_nodes_serve_no_peer_and_yield_to_a_foreign_one_only_while_it_calls() {
+fn outdated_nodes_serve_no_peer_also_after_the_calls_have_ended() {
     for is_foreign in [false, true] {
         let mut cluster = Cluster::three();
         cluster.run(1_000 * MS);
@@ -426,6 +426,6 @@ fn outdated_nodes_serve_no_peer_and_yield_to_a_foreign_one_only_while_it_calls()
         cluster.run(8_000 * MS);
         assert!(cluster.processes.values().all(|it| !it.node.is_ready()));
         cluster.run(8_000 * MS);
-        assert!(cluster.processes.values().all(|it| it.node.is_ready() == is_foreign));
+        assert!(cluster.processes.values().all(|it| !it.node.is_ready()));
     }
 }
