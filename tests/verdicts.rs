@@ -1374,7 +1374,7 @@ faults: [kill: {node: 1, at_s: 100, restart_after_s: 40, every_s: 400},
 fn a_young_mistake_refutes_no_long_limit_on_its_duration() {
     let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 105}\nrepeats: 5
 faults: [kill: {node: 1, at_s: 5, restart_after_s: 30},
-  pause: {node: 3, first_at_s: 100, every_s: 1000, for_s: 6}]
+  pause: {node: 3, first_at_s: 100, every_s: 1000, for_s: 5}]
 matrix: {strategies.detection.heartbeat.down_after_ms: [3000, 9000]}
 answer: {lowest: detection_time_s, where: mistake_duration_s < 20}";
     ends(3, "duration was not watched as long as", &[setup]);
@@ -1398,6 +1398,8 @@ matrix: {timing.heartbeat_interval_ms: [1000, 1900]}\nanswer: {lowest: detection
 matrix: {strategies.detection.heartbeat.down_after_ms: [3200]}\nexpect: mistakes_per_peer_hour < 5";
     ends(2, "at least the heartbeat interval, 1,", &[setup, pauses]);
     ends(1, "Failed", &[setup, &pauses.replace("2.9", "2.9, jitter_s: 1")]);
+    let cuts = [1, 2, 3, 4, 5].map(|it| format!("- link: {{loss: 1, at_s: {it}0, for_s: 2}}"));
+    ends(2, "5 faults at one moment", &[setup, "faults:", &cuts.join("\n")]);
 }
 
 #[test]
@@ -1485,4 +1487,9 @@ faults: [link: {delay: constant(400ms), at_s: 0}, partition: {shape: halves, at_
 fn a_fault_is_not_cut_short_in_silence() {
     let fault = "faults: [link: {bytes_per_s: 10000, at_s: 8, for_s: 30}]";
     ends(2, "the 2 s that are left, or `phases.measure_s: 38`", &["load: {rate: 9}", fault]);
+    let pause = "faults: [pause: {node: 1, first_at_s: 8, for_s: 30, every_s: 99}]";
+    ends(2, "the 2 s that are left", &["load: {rate: 9}", pause]);
+    let kill = "faults: [kill: {node: 1, at_s: 2, restart_after_s: 10}]";
+    ends(2, "a restart before the end", &["load: {rate: 9}", kill]);
+    ends(2, "the end of a line at 60 s", &["load: {rate: 9, shape: [line: [[0, 1], [60, 9]]]}"]);
 }

@@ -10,6 +10,7 @@ use crate::parse::Source;
 use crate::spec::{Backend, MeasureKind, RouteSpec, Spec};
 use quorate_config::EngineConfig;
 use quorate_faults::{ClockFault, DiskFault, Link};
+use std::collections::BTreeSet;
 
 /// Where a fault stands in the file.
 struct Place<'a> {
@@ -59,6 +60,7 @@ pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
         times(&place, fault, spec.phases.measure_s)?;
         last_death(&place, fault, spec)?;
         pauses_vary(&place, fault, spec)?;
+        cuts_vary(&place, spec)?;
         effect(&place, fault, spec)?;
         for (earlier, other) in spec.faults[..index].iter().enumerate() {
             contradiction(&place, fault, earlier, other, spec.phases.measure_s)?;
@@ -180,24 +182,31 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
         let allowed = format!("what is left of the measured phase, {} s", measure_s - at_s);
         place.require("jitter_s", jitter_s, at_s + jitter_s <= measure_s, &allowed)
     };
+    let ends = |field: &str, for_s: f64| {
+        let (left_s, end_s) = ((measure_s - at_s) as f32, (at_s + for_s) as f32);
+        let allowed = format!("the {left_s} s that are left, or `phases.measure_s: {end_s}`");
+        place.require(field, for_s, end_s <= measure_s as f32, &allowed)
+    };
     match *fault {
         Fault::Pause(Pause { every_s, for_s, jitter_s, .. }) => {
             let allowed = format!("more seconds than one pause lasts, {for_s}");
             place.require("every_s", every_s, every_s > for_s, &allowed)?;
             let allowed = format!("more seconds than {jitter_s} of jitter and {for_s} of pause");
             place.require("every_s", every_s, every_s > for_s + jitter_s, &allowed)?;
-            fits(jitter_s)
+            fits(jitter_s).and(ends("for_s", for_s))
         }
-        Fault::Kill(kill) | Fault::Stop(kill) => fits(kill.jitter_s).and(restart(place, &kill)),
+        Fault::Kill(kill) | Fault::Stop(kill) => {
+            fits(kill.jitter_s).and(restart(place, &kill))?;
+            let Some(after_s) = kill.restart_after_s else { return Ok(()) };
+            let allowed =
+                format!("none, or a restart before the end of `phases.measure_s`, {measure_s}");
+            place.require("restart_after_s", after_s, at_s + after_s < measure_s, &allowed)
+        }
         Fault::Partition(Partition { for_s: Some(for_s), .. })
         | Fault::Link(LinkTrouble { for_s: Some(for_s), .. })
         | Fault::Disk(DiskTrouble { for_s: Some(for_s), .. })
         | Fault::Clock(ClockTrouble { for_s: Some(for_s), .. })
-        | Fault::Cpu(CpuTrouble { for_s: Some(for_s), .. }) => {
-            let (left_s, end_s) = ((measure_s - at_s) as f32, (at_s + for_s) as f32);
-            let allowed = format!("the {left_s} s that are left, or `phases.measure_s: {end_s}`");
-            place.require("for_s", for_s, end_s <= measure_s as f32, &allowed)
-        }
+        | Fault::Cpu(CpuTrouble { for_s: Some(for_s), .. }) => ends("for_s", for_s),
         _ => Ok(()),
     }
 }
@@ -213,6 +222,25 @@ fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), Spec
          all pauses may come at the same moment between two heartbeats"
     );
     place.require("jitter_s", jitter_s, jitter_s >= interval_s || !matters, &allowed)
+}
+
+/// The same of a list of partitions or faults of links.
+fn cuts_vary(place: &Place<'_>, spec: &Spec) -> Result<(), SpecError> {
+    let start_ms = |fault: &Fault| match fault {
+        Fault::Partition(Partition { at_s, .. }) | Fault::Link(LinkTrouble { at_s, .. }) => {
+            Some((at_s * 1e3).round() as u64)
+        }
+        _ => None,
+    };
+    let Some(own_ms) = start_ms(&spec.faults[place.index]) else { return Ok(()) };
+    let all = BTreeSet::from_iter(spec.faults.iter().filter_map(start_ms));
+    let interval_ms = u64::from(spec.cluster.timing.heartbeat_interval_ms);
+    let are_locked = spec.measure.contains(&MeasureKind::Detection)
+        && all.len() >= 5
+        && all.iter().all(|it| it.abs_diff(own_ms).is_multiple_of(interval_ms));
+    let found = format!("{} faults at one moment between two heartbeats", all.len());
+    let allowed = format!("with `measure: [detection]`, starts spread over {interval_ms} ms");
+    place.require("at_s", found, !are_locked, &allowed)
 }
 
 /// Every death counts, so one just before the end would void the detection time of all.

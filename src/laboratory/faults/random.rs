@@ -119,7 +119,7 @@ fn schedule(asked: &Random, spec: &Spec) -> Vec<Fault> {
         let kind = kinds[random.random_range(0..kinds.len())];
         one(kind, hundredths(pair[0]), for_s, spec, &mut random)
     };
-    let drawn = starts.windows(2).map(fault);
+    let drawn = starts.windows(2).filter(|it| it[0] + SHORTEST_S < measure_s).map(fault);
     let is_free = |fault: &Fault| {
         let mut listed = spec.faults.iter().filter(|it| !matches!(it, Fault::Random(_)));
         listed.all(|other| may_meet(fault, other, measure_s).is_none())

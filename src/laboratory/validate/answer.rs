@@ -174,7 +174,11 @@ fn ends_a_node(faults: &[Fault]) -> bool {
 fn comes_in_time(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
     let bursts = spec.load.shape.iter().filter_map(|part| match part {
         Part::Burst(burst) => Some(("load.shape", "a first burst", burst.every_s)),
-        Part::Line(_) | Part::Sine(_) => None,
+        Part::Line(points) => {
+            let last_s = points.last()?.0;
+            (last_s > spec.phases.measure_s).then_some(("load.shape", "the end of a line", last_s))
+        }
+        Part::Sine(_) => None,
     });
     let mixes = workload.later.iter().map(|later| ("workload", "a later mix", later.from_s));
     let measure_s = spec.phases.measure_s;

@@ -269,7 +269,7 @@ impl Figure {
     }
 
     /// Whether it is a mean of times that a trial may cut off, or the count of those.
-    pub(crate) fn is_of_waits(&self) -> bool {
+    fn is_of_waits(&self) -> bool {
         LEFT_OUT.iter().any(|it| [it.0, it.1].map(Figure::Measure).contains(self))
     }
 

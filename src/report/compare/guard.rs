@@ -66,7 +66,11 @@ impl Guard {
             let all: Vec<&str> = difference.lines.iter().map(|it| it.figure.as_str()).collect();
             return Err(format!("{name} is not in both runs; there are: {}", all.join(", ")));
         };
-        let forbids = |note: &&String| [NOT_SIMULATED, super::ONE_RING].contains(&note.as_str());
+        let is_in_rounds = self.figure == Figure::Measure(crate::measure::ROUNDS_TO_INFORM_ALL);
+        let forbids = |note: &&String| {
+            [NOT_SIMULATED, super::ONE_RING].contains(&note.as_str())
+                || is_in_rounds && note.contains("gossip_interval_ms:")
+        };
         if let Some(why) = difference.notes.iter().find(forbids) {
             return Err(format!("{name} cannot be compared: {why}"));
         }

@@ -153,8 +153,8 @@ impl Sides {
             };
             let alone = has_alone(new, old).then_some(f64::INFINITY);
             let alone = alone.or(has_alone(old, new).then_some(0.0));
-            // In a plain mean of times, a slow cell hides how much a quick one varies.
-            let is_hidden = figure.is_of_waits() && old != new;
+            // In a plain mean, a large cell hides how much a small one varies.
+            let is_hidden = figure.adds_up() && self.names.len() > 1 && old != new;
             let own = is_hidden.then(|| figure.compare(from_ref(new), from_ref(old))).flatten();
             Change {
                 means,
