@@ -17,7 +17,7 @@
 //! also sends heartbeats to a member for a while, which answers them,
 //!
 //! * if a request to it was not answered in time, since the link between the two may be broken,
-//! * if all its watchers are down,
+//! * if all its watchers are down, or those that may be down would decide about it,
 //! * if most of those are silent that the node watches, since it may be cut off itself.
 
 use super::{Beat, Member, Membership, MembershipContext};
@@ -102,12 +102,15 @@ impl Membership {
         let is_cut_off = self.is_cut_off();
         for index in 0..self.members.len() {
             let Member { watchers, .. } = &self.members[index];
-            let reports = reports.get(&index).copied().unwrap_or_default();
-            let (mut is_down, mut is_orphan) = (false, false);
-            if reports > 0 || dead >= watchers.len() {
+            let against = reports.get(&index).copied().unwrap_or_default();
+            let (mut is_down, mut is_unsure) = (false, false);
+            if against > 0 || dead >= watchers.len() {
                 let live = watchers.iter().filter(|place| is_live(&self.members[**place]));
+                // Two that have died together would keep each other up.
+                let doubted = live.clone().filter(|place| reports.contains_key(place)).count();
                 let live = live.count();
-                (is_down, is_orphan) = (2 * reports > live, live == 0);
+                is_down = 2 * against > live;
+                is_unsure = live == 0 || !is_down && 2 * against >= live - doubted;
             }
             let (now_us, failed_after_us) = (ctx.now.mono_us, self.failed_after_us);
             let member = &mut self.members[index];
@@ -117,7 +120,7 @@ impl Membership {
             }
             // Whom only this node cannot reach, it goes on probing.
             let is_unreachable = member.is_judged_here(now_us) && member.liveness.is_silent();
-            if (is_orphan || is_cut_off || is_unreachable && !is_down) && !member.is_watched {
+            if (is_unsure || is_cut_off || is_unreachable && !is_down) && !member.is_watched {
                 member.probe(now_us, &self.detection);
             } else if is_down && member.liveness.is_untrained() {
                 // The watchers know more than a detector that has only begun with the probe.

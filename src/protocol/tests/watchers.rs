@@ -148,3 +148,14 @@ fn a_node_without_its_watchers_is_up_and_one_that_is_alone_takes_all_for_down() 
     let alone = left.clone().next().unwrap();
     assert!((1..=30).all(|of| of == alone || !health(&cluster, alone, of).is_alive()));
 }
+
+#[test]
+fn two_dead_watchers_do_not_keep_each_other_up() {
+    let mut cluster = thirty(|it| it.timing.heartbeat_peers = 2);
+    let dead = [NodeId(9), watchers(&cluster, 9)[0]];
+    dead.into_iter().for_each(|id| cluster.crash(id));
+    cluster.run(5_000 * MS);
+    for at in (1..=30).filter(|id| !dead.contains(&NodeId(*id))) {
+        assert!(dead.iter().all(|id| health(&cluster, at, id.0) == Health::Down), "n{at}");
+    }
+}

@@ -92,10 +92,12 @@ impl Checker {
             None => world.ids().all(|node| is_healthy(&node)),
         };
         // Members that it does not watch, a node cannot ask before gossip has named them.
+        let watches_all = usize::from(self.config.nodes) <= cluster.timing.heartbeat_peers + 1;
         let gave_up_at_once = matches!(why, Failure::TooFewReplicas { .. })
-            && usize::from(self.config.nodes) <= cluster.timing.heartbeat_peers + 1
+            && watches_all
             && had_recovered(Part::Pause(request.node));
         is_enough
+            && (watches_all || sent.at_us >= RECOVERY_US)
             && (is_healthy(&request.node) || gave_up_at_once)
             && is_member(world, request.node)
             && [Part::Network, Part::Clocks].into_iter().all(had_recovered)
@@ -180,7 +182,10 @@ impl Checker {
             .filter_map(|id| world.node(id).filter(|node| node.is_bootstrapping()))
             .map(|node| BOOTSTRAP_US + node.counters().streamed_bytes * 1_000_000 / bytes_per_s)
             .fold(RECOVERY_US, u64::max);
-        let quiet = self.fault_free_since_us.is_some_and(|us| us + recovery_us <= sent.at_us);
+        // An empty node begins anew with each epoch.
+        let began_us = if recovery_us > RECOVERY_US { self.incarnations.newest.1 } else { 0 };
+        let quiet =
+            self.fault_free_since_us.is_some_and(|us| us.max(began_us) + recovery_us <= sent.at_us);
         let state = world.node(request.node).map(|node| node.cluster_state());
         request.operation == Operation::Get
             && request.level == Some(Level::All)

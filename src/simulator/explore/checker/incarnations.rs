@@ -20,6 +20,8 @@ pub struct Incarnations {
     skewed: BTreeSet<NodeId>,
     /// Whether a node with a new disk has used an old incarnation again.
     pub repeated: bool,
+    /// The latest epoch, and when it was first seen.
+    pub newest: (u64, u64),
 }
 
 #[derive(Debug)]
@@ -57,6 +59,9 @@ impl Incarnations {
             }
             let Some(now) = world.now_of(id) else { continue };
             let header = node.header(id, now, 0);
+            if header.epoch > self.newest.0 {
+                self.newest = (header.epoch, world.now_us());
+            }
             let gossip = world.ids().map(|peer| (peer, node.known_version(peer))).collect();
             let incarnation =
                 Incarnation { boot, epoch: header.epoch, clock: header.clock, gossip };
