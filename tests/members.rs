@@ -495,6 +495,12 @@ fn first_members_that_have_all_lost_their_disks_do_not_stay_a_second_cluster() {
     common::until("n1 refuses", || put().contains("a later epoch"));
     let change = quorate(&["cluster", "cancel", "--cluster", &cluster.grpc(1).to_string()]);
     assert!(String::from_utf8_lossy(&change.stderr).contains("a later epoch"), "{change:?}");
+    [4, 1].into_iter().for_each(|node| cluster.kill(node));
+    cluster.spawn(1);
+    cluster.wait_for(1, "/health/live", 200);
+    let put = || cluster.request(1, "PUT", "/v1/kv/key", &[], b"new").text();
+    common::until("n1 still refuses", || put().contains("a later epoch"));
+    cluster.spawn(4);
 
     let fills = |cluster: &Cluster| cluster.log(2).matches("received all data").count();
     cluster.kill(1);

@@ -14,7 +14,7 @@ use std::process::ExitCode;
 /// Where the cluster is.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct ClusterArgs {
-    /// gRPC addresses of nodes; the first that answers tells about all the others
+    /// gRPC addresses of some nodes, which tell about all the others
     #[arg(
         long,
         value_name = "ADDR[,ADDR]",

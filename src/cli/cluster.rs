@@ -72,7 +72,8 @@ struct Leave {
     #[arg(long)]
     no_wait: bool,
     /// Accept that acknowledged writes are lost with nodes that are down, or send no data for the
-    /// write timeout and 30 s. If a change waits for such nodes, it goes on
+    /// write timeout and 30 s. If a change waits for such nodes, it goes on. Stop them first, and
+    /// never start them again
     #[arg(long)]
     force: bool,
     #[command(flatten)]
@@ -100,10 +101,11 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 
 fn run_leave(Leave { nodes, no_wait, force, access }: Leave) -> anyhow::Result<ExitCode> {
     let left = access.with_client(async |client: &Client| {
+        let epoch = client.epoch();
         client.leave(&nodes, force).await.map_err(|error| error.to_string())?;
         if !no_wait {
             say("the members have agreed; now the data moves");
-            access.within(wait(client, &nodes, force)).await??;
+            access.within(wait(client, epoch, &nodes, force)).await??;
         }
         Ok::<(), String>(())
     })?;
@@ -261,12 +263,19 @@ async fn settled(client: &Client, began: Instant) -> Vec<StatusReply> {
 }
 
 /// Until the newest epoch has none of these members, and those of them that run know it.
-async fn wait(client: &Client, nodes: &[NodeId], is_forced: bool) -> Result<(), String> {
+async fn wait(
+    client: &Client,
+    mut epoch: u64,
+    nodes: &[NodeId],
+    is_forced: bool,
+) -> Result<(), String> {
     let (mut has_begun, mut is_over) = (false, false);
     for poll in 1_u32.. {
         let answers = client.status_all().await;
         let running = || answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
-        if let Some(view) = running().max_by_key(|view| view.epoch) {
+        // A member with a new disk starts in the first epoch, which they may not be part of.
+        if let Some(view) = running().filter(|it| it.epoch >= epoch).max_by_key(|it| it.epoch) {
+            epoch = view.epoch;
             match view.members.iter().find(|member| nodes.contains(&NodeId(member.id))) {
                 // A node that is cut off from the others may never know.
                 None if is_over && poll.is_multiple_of(10) => break,

@@ -50,7 +50,9 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
     let Args { id, like, grpc, http, place: Place { weight, rack, data_center } } = args;
     let like = NodeConfig::load(&like)?;
     let others = like.members.into_iter().filter(|member| member.id != id);
-    let config = NodeConfig {
+    let file = format!("{id}.yaml");
+    let earlier = NodeConfig::load(file.as_ref()).ok();
+    let mut config = NodeConfig {
         id,
         data: id.to_string().into(),
         members: vec![MemberConfig { id, grpc, http, weight, rack, data_center }],
@@ -61,7 +63,14 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
         ..like
     };
     config.check()?;
-    let (file, text) = (format!("{id}.yaml"), serde_yaml::to_string(&config)?);
+    config.cluster_id = match earlier {
+        Some(earlier) => earlier.cluster_id,
+        None => {
+            let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+            runtime.block_on(quorate_server::cluster_id(&config)).map_err(ServeError::Join)?
+        }
+    };
+    let text = serde_yaml::to_string(&config)?;
     let again = format!("`quorate serve --config {file}`");
     let is_new = !fs::exists(&file)?;
     match fs::read(&file) {

@@ -104,7 +104,7 @@ fn as_text(view: &StatusReply, answers: &Answers) -> String {
         "{} nodes, {} replicas of each key, epoch {}, as {id} sees them (quorate {})\n\n\
          {table}{problems}\n\
          partitioning  {}\nconflict      {}\ncompaction    {}\ndetection     {}\n\
-         handoff       {}\nrepair        {}\nengine        {}\n{}",
+         handoff       {}\nrepair        {}\nengine        {}\ncluster_id    {}\n{}",
         view.members.len(),
         view.replicas,
         view.epoch,
@@ -116,6 +116,7 @@ fn as_text(view: &StatusReply, answers: &Answers) -> String {
         plain(&view.handoff),
         plain(&view.repair),
         plain(&view.engine),
+        view.fingerprint,
         hot_keys(view),
     )
 }
@@ -190,6 +191,7 @@ fn as_json(view: &StatusReply, answers: &Answers) -> Value {
     });
     json!({
         "as_seen_by": view.id,
+        "cluster_id": view.fingerprint.to_string(),
         "epoch": view.epoch,
         "replicas": view.replicas,
         "version": view.version,

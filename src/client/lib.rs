@@ -127,6 +127,8 @@ impl Default for Options {
 pub enum ClientError {
     #[error("no node answers at {tried}")]
     NoSeed { tried: String },
+    #[error("{first} and {second} are of different clusters, or have other settings; name one")]
+    TwoClusters { first: SocketAddr, second: SocketAddr },
     #[error("the status of {node} is not valid for this client: {what}")]
     BadStatus { node: NodeId, what: String },
     #[error("none of the cluster's nodes takes requests: {tried}; `quorate status` says why")]
@@ -164,6 +166,8 @@ struct Refusal {
 
 /// State that the clones of a client and its tasks share.
 struct Shared {
+    /// That of the seed.
+    fingerprint: u64,
     options: Options,
     clock: Clock,
     routing: ArcSwap<Routing>,
@@ -185,8 +189,7 @@ pub struct Client {
 }
 
 impl Client {
-    /// Asks one seed after the other until one replies with the members. Then connects to all
-    /// members.
+    /// Asks the seeds for the members, and connects to all of those.
     ///
     /// Must be called in a tokio runtime, which then also runs the background tasks of the client.
     ///
@@ -215,6 +218,7 @@ impl Client {
         }
         let seed = options.seed.unwrap_or_else(process_seed);
         let shared = Arc::new(Shared {
+            fingerprint,
             budget: Budget::new(options.retry_share, seed),
             clock: Clock(Instant::now()),
             routing: ArcSwap::from_pointee(Routing::new(layout, nodes)),
@@ -267,8 +271,7 @@ impl Client {
             let known: Vec<_> = self.members().iter().map(NodeId::to_string).collect();
             return Err(ClientError::NotAMember { node: id, known: known.join(", ") });
         };
-        let timeout = Duration::from_millis(self.shared.options.connect_timeout_ms.into());
-        tasks::status_of(id, node.address(), timeout).await
+        tasks::status_of(&self.shared, id, node.address()).await
     }
 
     /// Takes members out of the cluster. The others agree on that at once; then the ranges move,
@@ -297,7 +300,8 @@ impl Client {
         let asked = routing.nodes.iter().filter(stays);
         let asked = asked.map(async |node| (self.status(node.id).await.ok(), node));
         let all = futures_util::future::join_all(asked).await;
-        let latest = all.iter().rev().max_by_key(|(status, _)| status.as_ref().map(|it| it.epoch));
+        let epochs = all.iter().filter_map(|(status, node)| Some((status.as_ref()?.epoch, node)));
+        let latest = epochs.rev().max_by_key(|(epoch, _)| *epoch);
         let node = latest.map(|(_, node)| node).ok_or_else(|| ClientError::NoMember {
             tried: self.members().iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
         })?;
@@ -308,21 +312,13 @@ impl Client {
     /// repaired. Returns their status after that; [`StatusReply::comparing`] says when they have
     /// begun all comparisons.
     pub async fn compare_records(&self) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
-        let routing = self.shared.routing.load_full();
-        let asked = routing
-            .nodes
-            .iter()
-            .map(async |node| (node.id, tasks::order(node, &Ask::Repair).await));
-        futures_util::future::join_all(asked).await
+        self.order_all(&Ask::Repair).await
     }
 
     /// Asks every member to read all its records. Its status says `comparing` until it has, and has
     /// a `problem` if it has met damage.
     pub async fn scrub(&self) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
-        let routing = self.shared.routing.load_full();
-        let asked =
-            routing.nodes.iter().map(async |node| (node.id, tasks::order(node, &Ask::Scrub).await));
-        futures_util::future::join_all(asked).await
+        self.order_all(&Ask::Scrub).await
     }
 
     /// Pauses or resumes hinted handoff on every member, until it restarts. Returns their status
@@ -331,10 +327,13 @@ impl Client {
         &self,
         pause: bool,
     ) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
-        let routing = self.shared.routing.load_full();
-        let ask = Ask::Hints { pause };
+        self.order_all(&Ask::Hints { pause }).await
+    }
+
+    async fn order_all(&self, ask: &Ask) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
+        let (shared, routing) = (&self.shared, self.shared.routing.load_full());
         let asked =
-            routing.nodes.iter().map(async |node| (node.id, tasks::order(node, &ask).await));
+            routing.nodes.iter().map(async |node| (node.id, tasks::order(shared, node, ask).await));
         futures_util::future::join_all(asked).await
     }
 
@@ -344,9 +343,8 @@ impl Client {
         let mut all = futures_util::future::join_all(asked).await;
         let newest = all.iter().filter_map(|(_, it)| it.as_ref().ok()).max_by_key(|it| it.epoch);
         let members = newest.into_iter().flat_map(|status| &status.members);
-        let timeout = Duration::from_millis(self.shared.options.connect_timeout_ms.into());
         let new = members.filter(|it| all.iter().all(|(id, _)| id.0 != it.id)).map(async |it| {
-            (NodeId(it.id), tasks::status_of(NodeId(it.id), &it.grpc, timeout).await)
+            (NodeId(it.id), tasks::status_of(&self.shared, NodeId(it.id), &it.grpc).await)
         });
         let new = futures_util::future::join_all(new).await;
         all.extend(new);

@@ -4,10 +4,13 @@
 use super::connection::{self, Connection, SessionContext};
 use super::routing::{ClusterLayout, Node, Routing};
 use super::{ClientError, Options, Shared};
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
 use quorate_api::Reply;
 use quorate_strategies::NodeId;
 use quorate_wire::frame::{Frames, Kind, single};
 use quorate_wire::{Ask, MembersChange, StatusReply, Told};
+use std::cmp::Reverse;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -105,10 +108,7 @@ pub(super) async fn refresh(shared: Arc<Shared>, context: SessionContext) {
 async fn update_layout(shared: &Shared, context: &SessionContext) {
     let routing = shared.routing.load_full();
     for node in routing.nodes.iter().filter(|node| node.is_up()) {
-        let status = status_at(node.address(), context.connect_timeout).await;
-        let Some(status) = status.ok().filter(|it| it.fingerprint == context.fingerprint) else {
-            continue;
-        };
+        let Ok(status) = status_of(shared, node.id, node.address()).await else { continue };
         let Ok(layout) = ClusterLayout::of(&status) else { continue };
         if layout.epoch() >= routing.layout.epoch() && layout != routing.layout {
             install(shared, &routing, layout, context).await;
@@ -141,27 +141,51 @@ async fn install(shared: &Shared, old: &Routing, layout: ClusterLayout, context:
     }
 }
 
-/// Asks one seed after the other, and returns the first status.
+/// The newest status of the seeds. One of them may be of another cluster by now: so all that
+/// answer must agree, or most of all, which are ready.
 pub(super) async fn first_status(
     seeds: &[SocketAddr],
     timeout: Duration,
 ) -> Result<StatusReply, ClientError> {
-    let mut tried = Vec::new();
-    for seed in seeds {
-        match status_at(&seed.to_string(), timeout).await {
-            Ok(status) => return Ok(status),
+    let asked = seeds.iter().map(async |seed| (seed, status_at(&seed.to_string(), timeout).await));
+    let mut asked: FuturesUnordered<_> = asked.collect();
+    let (mut tried, mut found) = (Vec::new(), Vec::<(_, StatusReply)>::new());
+    while let Some((seed, answer)) = asked.next().await {
+        match answer {
+            Ok(status) => {
+                let agree = |it: &StatusReply| it.ready && it.fingerprint == status.fingerprint;
+                found.push((seed, status.clone()));
+                if 2 * found.iter().filter(|it| agree(&it.1)).count() > seeds.len() {
+                    found.retain(|it| agree(&it.1));
+                    break;
+                }
+            }
             Err(cause) => tried.push(format!("{seed} ({cause})")),
         }
     }
-    Err(ClientError::NoSeed { tried: tried.join(", ") })
+    found.sort_by_key(|(seed, it)| (Reverse(it.epoch), **seed));
+    let mut found = found.into_iter();
+    let (&first, best) = found.next().ok_or(ClientError::NoSeed { tried: tried.join(", ") })?;
+    match found.find(|(_, it)| it.fingerprint != best.fingerprint) {
+        Some((&second, _)) => Err(ClientError::TwoClusters { first, second }),
+        None => Ok(best),
+    }
 }
 
+/// Fails if another node has taken the address.
 pub(super) async fn status_of(
+    shared: &Shared,
     node: NodeId,
     address: &str,
-    timeout: Duration,
 ) -> Result<StatusReply, ClientError> {
-    let answer = status_at(address, timeout).await;
+    let timeout = Duration::from_millis(shared.options.connect_timeout_ms.into());
+    let answer = status_at(address, timeout).await.and_then(|status| match status {
+        _ if status.fingerprint != shared.fingerprint => {
+            Err("a node of another cluster, or with other settings, listens there".to_string())
+        }
+        _ if status.id != node.0 => Err(format!("{} listens there", NodeId(status.id))),
+        _ => Ok(status),
+    });
     answer.map_err(|cause| ClientError::Unreachable { node, address: address.to_string(), cause })
 }
 
@@ -174,8 +198,13 @@ pub(super) async fn change(node: &Node, change: MembersChange) -> Result<(), Cli
 }
 
 /// Asks for something whose answer is the status.
-pub(super) async fn order(node: &Node, order: &Ask) -> Result<StatusReply, ClientError> {
+pub(super) async fn order(
+    shared: &Shared,
+    node: &Node,
+    order: &Ask,
+) -> Result<StatusReply, ClientError> {
     let address = node.address().to_string();
+    status_of(shared, node.id, &address).await?;
     let answer = status_after(&address, order, ORDER_LIMIT).await;
     answer.map_err(|cause| ClientError::Unreachable { node: node.id, address, cause })
 }

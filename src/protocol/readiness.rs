@@ -11,7 +11,9 @@ pub const CLOCK_AHEAD: &str = "the wall clock of this node is more than \
     `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes \
     no writes; either side may be wrong, or this machine has slept";
 const OUTDATED: &str = "nodes of a later epoch have called this one as their member, and it does \
-    not know them. If they are of another cluster, stop them, and restart this node. After lost \
+    not know them; its log names them (`refused a link`). \
+    If they are of another cluster, stop them, remove the file `outdated` from the data folder, \
+    and restart this node. After lost \
     disks, start ONE such node on an empty folder, with itself alone under `members` and a node \
     that has its data under `join`; the others keep their folders, and learn from it. If `members` \
     was ever rewritten, each must join so";
@@ -63,7 +65,7 @@ impl Node {
 
     /// A whole change of the members has passed this node by. If all that it knows of are as empty
     /// as it is, they would be a second cluster.
-    pub(super) fn outdated(&self) -> Option<&'static str> {
+    pub fn outdated(&self) -> Option<&'static str> {
         (self.epoch_of_strangers >= self.routing.epoch() + 2).then_some(OUTDATED)
     }
 

@@ -41,6 +41,8 @@ pub const ENGINE: &str = "engine";
 const FILE: &str = "identity.json";
 const CHECKSUM: &str = "checksum";
 const LOCK: &str = "identity.lock";
+/// Holds the epoch of members that this node does not know. An operator may remove it.
+const OUTDATED: &str = "outdated";
 /// So many earlier starts are remembered.
 const STARTS: usize = 1_000;
 
@@ -210,6 +212,17 @@ impl Identity {
         }
         stored.incarnation = incarnation;
         self.save(&stored)
+    }
+
+    /// Keeps a node from serving as a second cluster after its restart, too.
+    pub fn mark_outdated(&self, epoch: u64) -> io::Result<()> {
+        let mut file = File::create(self.folder.join(OUTDATED))?;
+        write!(file, "{epoch}").and_then(|()| file.sync_all())?;
+        File::open(&self.folder)?.sync_all()
+    }
+
+    pub fn outdated_by(&self) -> Option<u64> {
+        fs::read_to_string(self.folder.join(OUTDATED)).ok()?.parse().ok()
     }
 
     pub fn fingerprint(&self) -> Option<u64> {

@@ -30,6 +30,9 @@ const NO_MAJORITY: &str = "A change of the members needs a majority of the first
                            all that are down; if their disks are lost, with empty folders. \
                            `quorate status` of such a node says whether it must join first";
 
+const QUESTION_LIMIT: Duration = Duration::from_secs(3);
+const CHANGE_LIMIT: Duration = Duration::from_secs(10);
+
 /// Between two attempts to join.
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -67,8 +70,17 @@ pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
         leave: config.replaces.iter().map(|replaced| replaced.0).collect(),
     };
     let (mut logged, mut while_up) = (BTreeSet::new(), 0);
-    for address in config.join.iter().cycle() {
-        let error = match ask(&address.to_string(), change.clone()).await {
+    let cluster_id = cluster_id(config).await?;
+    for address in config.join.iter().map(ToString::to_string).cycle() {
+        let asked = async {
+            let found = cluster_at(&address).await?;
+            if let Some(own) = cluster_id.filter(|own| *own != found) {
+                let why = format!("that node is of the cluster {found}, and `cluster_id` is {own}");
+                return Err(Status::unavailable(why));
+            }
+            ask(&address, change.clone(), CHANGE_LIMIT).await
+        };
+        let error = match asked.await {
             Ok(reply) => {
                 let members = serde_json::from_slice(&reply.state);
                 let members = members.map_err(|error| format!("{address}: {error}"))?;
@@ -93,11 +105,41 @@ pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
     Err("`join` names no member".to_string())
 }
 
-async fn ask(address: &str, change: MembersChange) -> Result<MembersReply, Status> {
+/// The cluster that a node is to join. None: its file does not say, and no member answers.
+///
+/// # Errors
+/// If nodes of several clusters answer.
+pub async fn cluster_id(config: &NodeConfig) -> Result<Option<u64>, String> {
+    if config.cluster_id.is_some() {
+        return Ok(config.cluster_id);
+    }
+    let asked = config.join.iter().map(|address| async move {
+        Some((cluster_at(&address.to_string()).await.ok()?, address))
+    });
+    let mut found = futures_util::future::join_all(asked).await.into_iter().flatten();
+    let Some((id, first)) = found.next() else { return Ok(None) };
+    match found.find(|(other, _)| *other != id) {
+        None => Ok(Some(id)),
+        Some((other, second)) => Err(format!(
+            "{first} is of the cluster {id}, and {second} of {other}; put the right one into the \
+             file, as `cluster_id`"
+        )),
+    }
+}
+
+async fn cluster_at(address: &str) -> Result<u64, Status> {
+    Ok(ask(address, MembersChange::default(), QUESTION_LIMIT).await?.fingerprint)
+}
+
+async fn ask(
+    address: &str,
+    change: MembersChange,
+    limit: Duration,
+) -> Result<MembersReply, Status> {
     let unreachable = |error| Status::unavailable(chain(&error));
     let channel = connect(address).await.map_err(unreachable)?;
     let mut request = tonic::Request::new(change);
-    request.set_timeout(Duration::from_secs(10));
+    request.set_timeout(limit);
     Ok(StoreClient::new(channel).change_members(request).await?.into_inner())
 }
 

@@ -73,7 +73,7 @@ mod tests;
 mod waiting;
 
 pub use identity::{ENGINE, IdentityError, checkpoint_of, copy_identity, mark_incomplete};
-pub use join::check_location;
+pub use join::{check_location, cluster_id};
 pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, STREAMED, client_key};
 pub use start::{ServeError, UnderTest, run};
 

@@ -84,4 +84,33 @@ fn a_client_writes_nothing_into_another_cluster_at_the_address_of_a_member() {
         assert!(put.status.success(), "{put:?}");
         assert_eq!(cluster.request(2, "GET", &format!("/v1/kv/{key}"), &[], b"").status, 200);
     }
+    let status =
+        quorate(&["cluster", "status", "--node", "n1", "--cluster", &cluster.grpc(2).to_string()]);
+    assert!(format!("{status:?}").contains("a node of another cluster"), "{status:?}");
+
+    let seeds = [1, 2, 3].map(|it| cluster.grpc(it).to_string());
+    assert!(quorate(&["get", "k0", "--cluster", &seeds.join(",")]).status.success());
+    let put = quorate(&["put", "k0", "v", "--cluster", &seeds[..2].join(",")]);
+    assert!(format!("{put:?}").contains("of different clusters"), "{put:?}");
+
+    // Nor does a new node guess which of the two is meant, or join one that is not.
+    cluster.kill(3);
+    fs::remove_dir_all(cluster.data_path(3)).unwrap();
+    change_file(&cluster, 3, |file| {
+        let alone = file.lines().filter(|it| !it.contains("{id: 1,") && !it.contains("{id: 2,"));
+        let (alone, [a, b]) = (Vec::from_iter(alone).join("\n"), [1, 2].map(|it| cluster.grpc(it)));
+        format!("join: [\"{a}\", \"{b}\"]\n{alone}")
+    });
+    cluster.spawn(3);
+    common::until("n3 asks which", || cluster.log(3).contains("as `cluster_id`"));
+    cluster.kill(3);
+    let status = quorate(&["status", "--cluster", &cluster.grpc(2).to_string()]).stdout;
+    let status = String::from_utf8(status).unwrap();
+    let id = status.lines().find_map(|it| it.strip_prefix("cluster_id")).unwrap();
+    change_file(&cluster, 3, |file| format!("cluster_id:{id}\n{file}"));
+    cluster.spawn(3);
+    common::until("n3 has passed n1 over, and joined n2", || {
+        let log = cluster.log(3);
+        log.split_once("and `cluster_id` is").is_some_and(|it| it.1.contains("is up peer=n2"))
+    });
 }

@@ -121,10 +121,10 @@ impl Cluster {
         for (held, member) in ports.into_iter().zip(&members) {
             let config = NodeConfig {
                 id: member.id,
-                // Beside the file that says so.
-                data: PathBuf::from(member.id.to_string()),
+                data: PathBuf::from(member.id.to_string()), // Beside the file that says so.
                 members: configs.clone(),
                 replaces: None,
+                cluster_id: None,
                 join: Vec::new(),
                 listen: Listen::default(),
                 cluster: spec.config(),

@@ -83,6 +83,10 @@ impl Driver {
         // Otherwise the kernel adds up to 50 µs to each delay of a link.
         #[cfg(target_os = "linux")]
         let _ = rustix::thread::set_current_timer_slack(std::num::NonZeroU64::new(1_000));
+        if let Some(epoch) = self.identity.outdated_by() {
+            self.step(Input::Stranger { epoch, is_foreign: false });
+            self.node.outdated().inspect(|why| tracing::warn!("not ready: {why}"));
+        }
         self.finish_round();
         self.publish_ready();
         while !self.state.ended {
@@ -282,7 +286,12 @@ impl Driver {
         let is_foreign = fingerprint != self.shared.fingerprint;
         let is_unknown = is_foreign || self.peers.number(header.from).is_none();
         if is_unknown && header.to == self.shared.id() {
+            let was_outdated = self.node.outdated().is_some();
             self.step(Input::Stranger { epoch: header.epoch, is_foreign });
+            if !was_outdated && self.node.outdated().is_some() {
+                let marked = self.identity.mark_outdated(header.epoch);
+                marked.unwrap_or_else(|error| tracing::error!("cannot write `outdated`: {error}"));
+            }
         }
         self.peers.check(place, header, fingerprint)?;
         let mut messages = Vec::with_capacity(32);
