@@ -1400,6 +1400,15 @@ matrix: {strategies.detection.heartbeat.down_after_ms: [3200]}\nexpect: mistakes
     ends(1, "Failed", &[setup, &pauses.replace("2.9", "2.9, jitter_s: 1")]);
     let cuts = [1, 2, 3, 4, 5].map(|it| format!("- link: {{loss: 1, at_s: {it}0, for_s: 2}}"));
     ends(2, "5 faults at one moment", &[setup, "faults:", &cuts.join("\n")]);
+    let off = "- link: {loss: 1, at_s: 60.5, for_s: 2}";
+    ends(2, "5 faults at one moment", &[setup, "faults:", &cuts.join("\n"), off]);
+    let pauses =
+        cuts.join("\n").replace("link: {loss: 1, ", "pause: {node: 1, every_s: 999, first_");
+    ends(2, "5 faults at one moment", &[setup, "faults:", &pauses]);
+    let delays = cuts.join("\n").replace("loss: 1", "delay: constant(5ms)");
+    ends(0, "Passed", &[setup, "expect: mistakes_per_peer_hour < 5\nfaults:", &delays]);
+    let short = "faults: [pause: {node: 1, first_at_s: 0.001, for_s: 0.005, every_s: 0.1}]";
+    ends(2, "no request may meet a pause", &[OPEN, short]);
 }
 
 #[test]
@@ -1491,5 +1500,44 @@ fn a_fault_is_not_cut_short_in_silence() {
     ends(2, "the 2 s that are left", &["load: {rate: 9}", pause]);
     let kill = "faults: [kill: {node: 1, at_s: 2, restart_after_s: 10}]";
     ends(2, "a restart before the end", &["load: {rate: 9}", kill]);
+    let kill = "faults: [kill: {node: 1, at_s: 2, jitter_s: 6, restart_after_s: 4}]";
+    ends(2, "a restart before the end", &["load: {rate: 9}", kill]);
+    let pause = "faults: [pause: {node: 1, first_at_s: 2, jitter_s: 6, for_s: 4, every_s: 99}]";
+    ends(2, "the 2 s that are left", &["load: {rate: 9}", pause]);
+    let burst = "load: {rate: 9, shape: [burst: {every_s: 9, for_s: 5, factor: 3}]}";
+    ends(2, "the end of the first burst at 14 s", &[burst]);
+    ends(2, "crest at 15 s", &["load: {rate: 9, shape: [sine: {period_s: 60, depth: 1}]}"]);
     ends(2, "the end of a line at 60 s", &["load: {rate: 9, shape: [line: [[0, 1], [60, 9]]]}"]);
+}
+
+#[test]
+fn timeouts_are_no_backlog() {
+    let setup = "answer: {highest: rate, where: failed < 20%}\nmatrix: {rate: [50, 200]}";
+    let lossy = "network: {loss: 0.02}\ncluster: {replication: {r: 3, w: 3}}";
+    ends(0, "kept the most that was offered", &[setup, lossy]);
+}
+
+#[test]
+fn a_guard_does_not_compare_rounds_of_different_lengths() {
+    let each = [500, 1000].map(|ms| format!("cluster: {{timing: {{gossip_interval_ms: {ms}}}}}"));
+    let lines = [
+        "load: {mode: none}\nrepeats: 3\nmeasure: [gossip]",
+        "faults: [kill: {node: 1, at_s: 2, restart_after_s: 2}]",
+    ];
+    cannot_guard("rounds_to_inform_all > 2x", "cannot be compared", &lines, [&each[0], &each[1]]);
+}
+
+#[test]
+fn a_stopped_node_answers_its_open_requests() {
+    let stop = "network: {delay: constant(50ms)}\nexpect: failed = 0
+faults: [stop: {node: 1, at_s: 1, restart_after_s: 1}]";
+    ends(0, "Passed", &[OPEN, stop]);
+    ends(1, "Failed", &[OPEN, &stop.replace("stop", "kill")]);
+}
+
+#[test]
+fn a_guard_names_the_cell_that_it_cannot_vouch_for() {
+    let cells = "repeats: 3\nmatrix:\n  network.delay: [exponential(9ms), constant(1ms), \
+                 constant(2ms), constant(3ms), constant(4ms), constant(5ms)]";
+    guard_ends(0, "read.p99 > 1.4x", "for the mean of the", &[OPEN, cells], ["", "seed: 2"]);
 }

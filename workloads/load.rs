@@ -95,6 +95,7 @@ pub struct Overrides {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub popular_for_s: Option<f64>,
     /// What an operation writes expires after so many seconds. Loaded records stay.
+    /// In a shorter trial nothing expires.
     #[schemars(range(min = 0.001))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ttl_s: Option<f64>,

@@ -141,9 +141,18 @@ pub fn additive(cells: &[Vec<f64>]) -> Vec<Vec<f64>> {
         let pulls: Cell = cell.iter().map(|it| (-others * without(it).ln()).min(FAR)).collect();
         let middle = own / all - 1.0 - mean(&pulls);
         // Where nothing was counted at all, nobody knows how much that varies.
-        pulls.iter().map(|pull| if own > 0.0 { all * (middle + pull).exp() } else { 0.0 }).collect()
+        pulls.iter().map(|pull| if all > 0.0 { all * (middle + pull).exp() } else { 0.0 }).collect()
     };
     cells.iter().map(cell).collect()
+}
+
+fn is_none(cell: &Cell) -> bool {
+    !cell.is_empty() && cell.iter().all(|it| *it == 0.0)
+}
+
+/// Whether the loads at which nothing was counted are the same for both.
+pub fn zeros_agree(a: &[Vec<f64>], b: &[Vec<f64>]) -> bool {
+    a.iter().map(is_none).eq(b.iter().map(is_none))
 }
 
 /// [`compare`] for what adds up. Such values may have a long tail, which few trials do not show. So
@@ -151,7 +160,6 @@ pub fn additive(cells: &[Vec<f64>]) -> Vec<Vec<f64>> {
 /// permutation test). That takes four trials of each choice at one load, or more loads.
 pub fn compare_sums(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     // A load at which neither has any adds nothing to the sums.
-    let is_none = |cell: &Cell| !cell.is_empty() && cell.iter().all(|it| *it == 0.0);
     let loads = (a.len() == b.len()).then(|| a.iter().cloned().zip(b.iter().cloned()))?;
     let (a, b): &(Vec<_>, Vec<_>) = &loads.filter(|(a, b)| !is_none(a) || !is_none(b)).unzip();
     let found = compare(&additive(a), &additive(b))?;
@@ -532,5 +540,13 @@ mod tests {
     fn one_small_count_among_zeros_does_not_hide_a_wide_gap() {
         let (few, many) = (vec![0.0, 0.0, 1.0, 0.0, 0.0], vec![99.0, 97.0, 105.0, 121.0, 98.0]);
         assert!(compare_sums(&[few], &[many]).is_some_and(|it| it.p() < ALPHA / 2.0));
+    }
+
+    #[test]
+    fn a_load_without_any_does_not_void_a_sum() {
+        let few = [vec![0.0; 5], vec![9.0, 11.0, 10.0, 12.0, 8.0]];
+        let many = [vec![1.0, 0.0, 2.0, 1.0, 1.0], vec![99.0, 97.0, 105.0, 101.0, 93.0]];
+        let found = compare_sums(&few, &many).unwrap();
+        assert!(found.p() < ALPHA && (found.ratio() - 0.1).abs() < 1e-9);
     }
 }

@@ -46,7 +46,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let verdicts: Vec<_> = args.fail_if.iter().map(|guard| guard.fails(&found)).collect();
     for (guard, verdict) in args.fail_if.iter().zip(&verdicts) {
         match verdict {
-            Ok(false) => say(format!("quorate: {}", guard.passed())),
+            Ok(false) => say(format!("quorate: {}", guard.passed(&found))),
             Ok(true) => say(format!("quorate: {guard}")),
             Err(why) => say(format!("quorate: {why}")),
         }

@@ -145,8 +145,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         .into_iter()
         .filter_map(|figure| Some((figure.clone(), sides(&pairs, &names, &figure)?)))
         .collect();
-    let comparisons: Vec<Option<Comparison>> =
-        compared.iter().map(|(it, sides)| it.compare(&sides.after, &sides.before)).collect();
+    let comparisons: Vec<_> = compared.iter().map(|(it, sides)| sides.compare(it)).collect();
     let ps: Vec<f64> =
         comparisons.iter().map(|it| it.as_ref().map_or(1.0, Comparison::p)).collect();
     let judged = compared.iter().zip(&comparisons).zip(holm(&ps));
@@ -192,8 +191,9 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         notes.insert(0, format!("disturbed trials: {earlier} before, {later} after{unfair}"));
     }
     let missing = old.len() - pairs.len();
-    if missing > 0 {
-        notes.insert(0, format!("the later run lacks {missing} of {} cells", old.len()));
+    for (run, all) in [("later", old.len()), ("earlier", new.len())] {
+        let lacks = |count| format!("the {run} run lacks {count} of {all} cells: not compared");
+        notes.splice(0..0, (all > pairs.len()).then(|| lacks(all - pairs.len())));
     }
     let lines = highest.into_iter().chain(lines).collect();
     let is_short = |it: &Group<'_>| it.is_disturbed() || it.disturbed > 0 && it.trials.len() < 3;

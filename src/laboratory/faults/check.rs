@@ -7,7 +7,7 @@ use super::schedule::overlap;
 use super::target::{DataCenter, Node, Role};
 use crate::error::SpecError;
 use crate::parse::Source;
-use crate::spec::{Backend, MeasureKind, RouteSpec, Spec};
+use crate::spec::{Arrivals, Backend, MeasureKind, RouteSpec, Spec};
 use quorate_config::EngineConfig;
 use quorate_faults::{ClockFault, DiskFault, Link};
 use std::collections::BTreeSet;
@@ -182,10 +182,10 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
         let allowed = format!("what is left of the measured phase, {} s", measure_s - at_s);
         place.require("jitter_s", jitter_s, at_s + jitter_s <= measure_s, &allowed)
     };
-    let ends = |field: &str, for_s: f64| {
+    let ends = |at_s: f64, for_s: f64| {
         let (left_s, end_s) = ((measure_s - at_s) as f32, (at_s + for_s) as f32);
         let allowed = format!("the {left_s} s that are left, or `phases.measure_s: {end_s}`");
-        place.require(field, for_s, end_s <= measure_s as f32, &allowed)
+        place.require("for_s", for_s, end_s <= measure_s as f32, &allowed)
     };
     match *fault {
         Fault::Pause(Pause { every_s, for_s, jitter_s, .. }) => {
@@ -193,30 +193,43 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
             place.require("every_s", every_s, every_s > for_s, &allowed)?;
             let allowed = format!("more seconds than {jitter_s} of jitter and {for_s} of pause");
             place.require("every_s", every_s, every_s > for_s + jitter_s, &allowed)?;
-            fits(jitter_s).and(ends("for_s", for_s))
+            fits(jitter_s).and(ends(at_s + jitter_s, for_s))
         }
         Fault::Kill(kill) | Fault::Stop(kill) => {
             fits(kill.jitter_s).and(restart(place, &kill))?;
             let Some(after_s) = kill.restart_after_s else { return Ok(()) };
             let allowed =
                 format!("none, or a restart before the end of `phases.measure_s`, {measure_s}");
-            place.require("restart_after_s", after_s, at_s + after_s < measure_s, &allowed)
+            let back_s = at_s + kill.jitter_s + after_s;
+            place.require("restart_after_s", after_s, back_s < measure_s, &allowed)
         }
         Fault::Partition(Partition { for_s: Some(for_s), .. })
         | Fault::Link(LinkTrouble { for_s: Some(for_s), .. })
         | Fault::Disk(DiskTrouble { for_s: Some(for_s), .. })
         | Fault::Clock(ClockTrouble { for_s: Some(for_s), .. })
-        | Fault::Cpu(CpuTrouble { for_s: Some(for_s), .. }) => ends("for_s", for_s),
+        | Fault::Cpu(CpuTrouble { for_s: Some(for_s), .. }) => ends(at_s, for_s),
         _ => Ok(()),
     }
 }
 
-/// Regular pauses would all count as one sample of how a detector takes them.
+/// Regular pauses would all count as one sample of how a detector or the load takes them.
 fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
-    let Fault::Pause(Pause { every_s, first_at_s, jitter_s, .. }) = *fault else { return Ok(()) };
+    let Fault::Pause(Pause { every_s, first_at_s, jitter_s, for_s, .. }) = *fault else {
+        return Ok(());
+    };
+    if first_at_s + every_s >= spec.phases.measure_s {
+        return Ok(());
+    }
+    if let (Some(rate), Arrivals::Constant) = (spec.load.rate, spec.load.arrival) {
+        let allowed = format!(
+            "the time between two requests, {:.3}, or with `load.arrival: poisson`: otherwise no \
+             request may meet a pause",
+            (1e3 / rate).ceil() / 1e3
+        );
+        place.require("jitter_s", jitter_s, jitter_s.max(for_s) * rate >= 1.0, &allowed)?;
+    }
     let interval_s = f64::from(spec.cluster.timing.heartbeat_interval_ms) / 1e3;
-    let matters = spec.measure.contains(&MeasureKind::Detection)
-        && first_at_s + every_s < spec.phases.measure_s;
+    let matters = spec.measure.contains(&MeasureKind::Detection);
     let allowed = format!(
         "at least the heartbeat interval, {interval_s}, with `measure: [detection]`: otherwise \
          all pauses may come at the same moment between two heartbeats"
@@ -224,21 +237,27 @@ fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), Spec
     place.require("jitter_s", jitter_s, jitter_s >= interval_s || !matters, &allowed)
 }
 
-/// The same of a list of partitions or faults of links.
+/// The same of a list of faults that silence a node.
 fn cuts_vary(place: &Place<'_>, spec: &Spec) -> Result<(), SpecError> {
+    let interval_ms = u64::from(spec.cluster.timing.heartbeat_interval_ms).max(1);
+    let long_us = 1e3 * interval_ms as f64;
     let start_ms = |fault: &Fault| match fault {
-        Fault::Partition(Partition { at_s, .. }) | Fault::Link(LinkTrouble { at_s, .. }) => {
-            Some((at_s * 1e3).round() as u64)
-        }
+        Fault::Link(link) if link.loss < 0.5 && link.delay.mean_us() < Some(long_us) => None,
+        Fault::Pause(pause) if pause.jitter_s * 1e3 >= interval_ms as f64 => None,
+        Fault::Partition(Partition { at_s, .. })
+        | Fault::Link(LinkTrouble { at_s, .. })
+        | Fault::Pause(Pause { first_at_s: at_s, .. }) => Some((at_s * 1e3).round() as u64),
         _ => None,
     };
     let Some(own_ms) = start_ms(&spec.faults[place.index]) else { return Ok(()) };
     let all = BTreeSet::from_iter(spec.faults.iter().filter_map(start_ms));
-    let interval_ms = u64::from(spec.cluster.timing.heartbeat_interval_ms);
+    let near_ms = interval_ms / 20;
+    let is_in_step = |it: &&u64| (it.abs_diff(own_ms) + near_ms) % interval_ms <= 2 * near_ms;
+    let in_step = all.iter().filter(is_in_step).count();
+    // More than chance puts there.
     let are_locked = spec.measure.contains(&MeasureKind::Detection)
-        && all.len() >= 5
-        && all.iter().all(|it| it.abs_diff(own_ms).is_multiple_of(interval_ms));
-    let found = format!("{} faults at one moment between two heartbeats", all.len());
+        && in_step >= (all.len() - 1).clamp(5, 10).max(all.len() / 3);
+    let found = format!("{in_step} faults at one moment between two heartbeats");
     let allowed = format!("with `measure: [detection]`, starts spread over {interval_ms} ms");
     place.require("at_s", found, !are_locked, &allowed)
 }

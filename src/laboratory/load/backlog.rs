@@ -15,6 +15,11 @@ pub struct Backlog {
     errors: u64,
     /// Those among them that were due in the last quarter, or got no answer.
     late_errors: u64,
+    /// Those among them that were still in flight at the end.
+    doomed: u64,
+    /// The waits of the first acknowledged operations, and of those of the last quarter: how many,
+    /// and their sum.
+    served: [[u64; 2]; 2],
     /// Operations in flight when each quarter began.
     in_flight: [u64; 4],
     /// For how long operations were in flight during each quarter, all together.
@@ -37,6 +42,14 @@ impl Backlog {
         self.errors += u64::from(!is_served && judged.contains(&waited.start));
         let quarter_ns = judged.end.saturating_sub(judged.start) / 4;
         self.late_errors += u64::from(!is_served && waited.start >= judged.start + 3 * quarter_ns);
+        self.doomed += u64::from(!is_served && waited.start < end_ns && end_ns <= waited.end);
+        let is_first = waited.start < judged.start + quarter_ns / 25 || self.served[0][0] == 0;
+        let is_last = waited.start >= judged.start + 3 * quarter_ns;
+        if is_served && judged.contains(&waited.start) && (is_first || is_last) {
+            let [count, sum_ns] = &mut self.served[usize::from(!is_first)];
+            *count += 1;
+            *sum_ns += waited.end.saturating_sub(waited.start);
+        }
         for quarter in 0..4 {
             let at_ns = judged.start + quarter as u64 * quarter_ns;
             self.in_flight[quarter] += u64::from(waited.start < at_ns && at_ns <= waited.end);
@@ -71,7 +84,11 @@ impl Backlog {
     /// Whether there is a backlog, and whether it grew in each quarter or to a tenth of the load.
     fn judge(&self, due: u64, end_ns: u64) -> (bool, bool) {
         let measured_ns = end_ns.saturating_sub(self.from_ns);
-        let missing = due.saturating_sub(self.answered);
+        // What waits in vain for its deadline is in no queue, unless the rest waits longer, too.
+        let [before, after] = self.served.map(|[count, sum_ns]| sum_ns.checked_div(count));
+        let is_slower = |(before, after)| after > before + before / 2 + measured_ns / KEPT_UP / 2;
+        let may_queue = before.zip(after).is_none_or(is_slower);
+        let missing = due.saturating_sub(self.answered + if may_queue { 0 } else { self.doomed });
         let [first, early, _, late] = self.in_flight;
         let last = first + missing;
         let is_clearly_above = |before: u64| last > before + 3 * before.isqrt() + 3;
@@ -93,7 +110,7 @@ impl Backlog {
         let grows = is_steady || is_large || is_late && !is_delay;
         let fails = self.errors > due / KEPT_UP;
         // A full queue fails to the end, unlike a fault that is over.
-        let overflows = fails && self.late_errors > 0;
+        let overflows = fails && self.late_errors > 0 && may_queue;
         (missing > due / KEPT_UP && (grows || overflows), is_steady || is_large && !fails)
     }
 

@@ -68,6 +68,8 @@ pub struct Client {
     unresponsive: BTreeSet<NodeId>,
     /// For each node how many requests wait, and since when none was answered.
     waiting: BTreeMap<NodeId, (usize, u64)>,
+    /// Nodes that take no new requests, with the last tag that they still answer.
+    stopping: BTreeMap<NodeId, u64>,
     last_tag: u64,
     turn: usize,
 }
@@ -83,6 +85,7 @@ impl Client {
             expiries: BTreeSet::new(),
             unresponsive: BTreeSet::new(),
             waiting: BTreeMap::new(),
+            stopping: BTreeMap::new(),
             last_tag: 0,
             turn: 0,
         }
@@ -90,6 +93,18 @@ impl Client {
 
     pub fn store(&self) -> Arc<dyn Store> {
         Arc::clone(&self.outbox) as Arc<dyn Store>
+    }
+
+    pub fn drain(&mut self, node: NodeId) {
+        self.stopping.insert(node, self.last_tag);
+    }
+
+    /// Takes a stopping node that has answered all, or the one that is `due` to start again.
+    pub fn drained(&mut self, due: Option<NodeId>) -> Option<NodeId> {
+        let (&node, _) = self.stopping.iter().find(|(node, last)| {
+            due == Some(**node) || self.pending.range(..=**last).all(|it| it.1.node != **node)
+        })?;
+        self.stopping.remove(&node).map(|_| node)
     }
 
     /// When the next message arrives or the next request expires.
@@ -180,7 +195,7 @@ impl Client {
             Route::NonReplica => world.ids().filter(|id| !replicas.contains(id)).collect(),
         };
         let owners = if others.is_empty() { replicas } else { &others };
-        let runs = |id: &NodeId| world.node(*id).is_some();
+        let runs = |id: &NodeId| world.node(*id).is_some() && !self.stopping.contains_key(id);
         let running: Vec<NodeId> = owners.iter().copied().filter(runs).collect();
         let is_quiet = |it: &(usize, u64)| it.0 > 0 && world.now_us() > it.1 + QUIET_US;
         let answers = |id: &NodeId| {

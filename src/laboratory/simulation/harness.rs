@@ -56,6 +56,7 @@ impl<'a> Harness<'a> {
             let now_ns = (next_us - self.origin_us) * 1_000;
             self.clock_ns.store(now_ns, Ordering::Relaxed);
             self.client.deliver(&mut self.world);
+            self.end_drained(None);
             self.take_outputs();
             self.client.send(&self.world);
             if next_us == until_us && self.client.next_us().is_none_or(|at_us| at_us > until_us) {
@@ -87,6 +88,7 @@ impl<'a> Harness<'a> {
     }
 
     pub fn start(&mut self, node: NodeId) {
+        self.end_drained(Some(node));
         self.detection.started(self.world.now_us(), node);
         // A node that runs stays as it is.
         let _ = self.world.start(node, StartOptions::default());
@@ -98,6 +100,20 @@ impl<'a> Harness<'a> {
         // A node that does not run stays as it is.
         let _ = self.world.crash(node, Crash::Kill);
         self.take_outputs();
+    }
+
+    /// Like SIGTERM: the node ends when it has answered its open requests.
+    pub fn stop(&mut self, node: NodeId) {
+        self.detection.crashed(self.world.now_us(), node);
+        self.client.drain(node);
+        self.end_drained(None);
+    }
+
+    fn end_drained(&mut self, due: Option<NodeId>) {
+        while let Some(node) = self.client.drained(due) {
+            let _ = self.world.crash(node, Crash::Kill);
+            self.take_outputs();
+        }
     }
 
     pub fn pause(&mut self, node: NodeId) {

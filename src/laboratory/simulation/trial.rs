@@ -266,6 +266,10 @@ fn perform(
     match (fault, begins) {
         (Fault::Pause(_) | Fault::Cpu(_), true) => harness.pause(node),
         (Fault::Pause(_) | Fault::Cpu(_), false) => harness.resume(node),
+        (Fault::Stop(_), true) => {
+            harness.stop(node);
+            spread.crashed(node);
+        }
         (_, true) => {
             harness.kill(node);
             spread.crashed(node);

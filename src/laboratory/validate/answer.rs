@@ -172,17 +172,21 @@ fn ends_a_node(faults: &[Fault]) -> bool {
 
 /// A burst or a mix that begins after the trial tests nothing.
 fn comes_in_time(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
-    let bursts = spec.load.shape.iter().filter_map(|part| match part {
-        Part::Burst(burst) => Some(("load.shape", "a first burst", burst.every_s)),
-        Part::Line(points) => {
-            let last_s = points.last()?.0;
-            (last_s > spec.phases.measure_s).then_some(("load.shape", "the end of a line", last_s))
-        }
-        Part::Sine(_) => None,
+    let measure_s = spec.phases.measure_s;
+    let shapes = spec.load.shape.iter().filter_map(|part| {
+        let (what, at_s) = match part {
+            Part::Burst(burst) if burst.every_s >= measure_s => {
+                return Some(("load.shape", "a first burst", burst.every_s));
+            }
+            Part::Burst(burst) => ("the end of the first burst", burst.every_s + burst.for_s),
+            Part::Line(points) => ("the end of a line", points.last()?.0),
+            Part::Sine(sine) => ("the first crest", sine.period_s / 4.0),
+        };
+        (at_s as f32 > measure_s as f32).then_some(("load.shape", what, at_s))
     });
     let mixes = workload.later.iter().map(|later| ("workload", "a later mix", later.from_s));
-    let measure_s = spec.phases.measure_s;
-    bursts.chain(mixes).try_for_each(|(field, what, at_s)| {
+    let moves = workload.popular_for_s.map(|at_s| ("workload", "other popular keys", at_s));
+    shapes.chain(mixes).chain(moves).try_for_each(|(field, what, at_s)| {
         let found = format!("{what} at {at_s} s, only after the trial");
         let allowed = format!("before `phases.measure_s`, {measure_s}");
         require(source, field, &found, at_s < measure_s, &allowed)

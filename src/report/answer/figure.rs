@@ -1,7 +1,7 @@
 //! The figures that an answer may be about, by the names that the YAML has for them.
 
 use super::implied::MOST_FAILED;
-use super::statistics::{Comparison, additive, compare, compare_sums};
+use super::statistics::{Comparison, additive, compare, compare_sums, zeros_agree};
 use crate::measure::{
     BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, NOT_FOUND_SHARE,
     OF_EVENTS, QUANTITIES, Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
@@ -255,7 +255,7 @@ impl Figure {
     pub fn compare(&self, a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
         let has_enough =
             |cells: &[Vec<f64>]| cells.iter().any(|it| it.len() >= self.least_trials());
-        (has_enough(a) && has_enough(b))
+        (has_enough(a) && has_enough(b) && (!self.is_of_events() || zeros_agree(a, b)))
             .then(|| if self.adds_up() { compare_sums(a, b) } else { compare(a, b) })?
     }
 

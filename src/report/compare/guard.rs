@@ -51,9 +51,23 @@ impl Guard {
     }
 
     /// What is said of a guard that has passed.
-    pub fn passed(&self) -> String {
+    pub fn passed(&self, difference: &Difference) -> String {
         let relation = if self.is_more { '>' } else { '<' };
-        format!("the guard against {} {relation} {}x has passed", self.figure.title(), self.ratio)
+        let (name, worse) = (self.figure.title(), usize::from(self.is_more));
+        let passed = format!("the guard against {name} {relation} {}x has passed", self.ratio);
+        let cells = difference.lines.iter().filter(|it| it.figure == name).flat_map(|it| &it.cells);
+        let open: Vec<_> = cells.filter(|it| self.is_beyond(it.interval[worse])).collect();
+        let far = |it: &Change| it.interval[worse].ln().abs();
+        let Some(worst) = open.iter().max_by(|a, b| far(a).total_cmp(&far(b))) else {
+            return passed;
+        };
+        format!(
+            "{passed} for the mean of the cells, but {} of them have too few `repeats` to tell \
+             alone: it {}, where the ratio may be {}",
+            open.len(),
+            worst.words,
+            ratio(worst.interval[worse])
+        )
     }
 
     /// Whether the difference is more than chance and beyond the ratio.

@@ -2,7 +2,7 @@
 
 use super::{CELL_ALPHA, extremes};
 use crate::answer::{
-    ALPHA, Figure, MOST_OUTAGE, fisher, gains_by_failures, most_in_time, same_choice,
+    ALPHA, Figure, MOST_OUTAGE, fisher, gains_by_failures, most_in_time, same_choice, zeros_agree,
 };
 use crate::group::{Group, Names, achieved};
 use crate::measure::LOST_WRITES;
@@ -89,6 +89,8 @@ pub(super) struct Change {
     pub means: [f64; 2],
     /// The lowest and the highest ratio of these that a guard must reckon with.
     pub ratios: [f64; 2],
+    /// Those that the trials of this cell alone allow.
+    pub interval: [f64; 2],
     /// The lowest and the highest ratio of a later trial to an earlier one.
     pub extremes: [f64; 2],
     /// How often chance puts all later trials above all earlier ones.
@@ -136,6 +138,11 @@ impl Sides {
         self.too_few.as_deref().map(|it| if it.ends_with(DILUTED) { DILUTED } else { it }.into())
     }
 
+    /// None also if a cell has something in one run only: [`parted`] judges that better.
+    pub fn compare(&self, figure: &Figure) -> Option<super::Comparison> {
+        figure.compare(&self.after, &self.before).filter(|_| zeros_agree(&self.after, &self.before))
+    }
+
     pub fn has_zeros(&self) -> bool {
         self.before.iter().chain(&self.after).flatten().any(|value| *value == 0.0)
     }
@@ -153,12 +160,15 @@ impl Sides {
             };
             let alone = has_alone(new, old).then_some(f64::INFINITY);
             let alone = alone.or(has_alone(old, new).then_some(0.0));
-            // In a plain mean, a large cell hides how much a small one varies.
-            let is_hidden = figure.adds_up() && self.names.len() > 1 && old != new;
+            let is_hidden = self.names.len() > 1 && old != new;
             let own = is_hidden.then(|| figure.compare(from_ref(new), from_ref(old))).flatten();
+            let seen = [means[1] / means[0]; 2];
+            let interval = own.map_or(seen, |it| it.interval(ALPHA).into());
             Change {
                 means,
-                ratios: own.map_or([means[1] / means[0]; 2], |it| it.interval(ALPHA).into()),
+                // In a plain mean, a large cell hides how much a small one varies.
+                ratios: if figure.adds_up() { interval } else { seen },
+                interval,
                 extremes: alone.map_or([to.0 / from.1, to.1 / from.0], |ratio| [ratio; 2]),
                 chance: alone.map_or(fisher((new.len(), new.len()), (0, old.len())), |_| SELDOM),
                 trials: alone.map_or("every trial", |_| "many trials"),
