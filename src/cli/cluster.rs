@@ -288,6 +288,7 @@ async fn wait(
         }
         if poll.is_multiple_of(POLLS_UNTIL_WORD) {
             let troubles = answers.iter().filter_map(|(id, answer)| match answer {
+                Err(it @ quorate_client::ClientError::Replaced { .. }) => Some(format!("; {it}")),
                 Err(_) => Some(format!("; {id} does not answer")),
                 Ok(it) => (!it.problem.is_empty()).then(|| format!("; {id} {}", it.problem)),
             });

@@ -43,7 +43,10 @@ fn no_reply(answers: &Answers, asked: Option<NodeId>) -> (u8, String) {
     };
     match answers.iter().find(|(id, _)| *id == node) {
         None => (COULD_NOT_RUN, format!("{node} is no member of the cluster; members: {members}")),
-        Some((_, Err(error @ ClientError::Unreachable { .. }))) => (FAILED, error.to_string()),
+        Some((
+            _,
+            Err(error @ (ClientError::Unreachable { .. } | ClientError::Replaced { .. })),
+        )) => (FAILED, error.to_string()),
         Some(_) => (FAILED, format!("{node} does not answer; members: {members}")),
     }
 }
@@ -97,9 +100,12 @@ fn as_text(view: &StatusReply, answers: &Answers) -> String {
         table.row(row(member, own(answers, member.id), is_behind(answers, member.id)));
     }
     let id = NodeId(view.id);
-    let running = || answers.iter().filter_map(|(id, it)| Some((id, it.as_ref().ok()?)));
-    let damaged = running().filter(|(_, it)| !it.problem.is_empty());
-    let problems: String = damaged.map(|(id, it)| format!("\n{id} {}\n", it.problem)).collect();
+    let problems = answers.iter().filter_map(|(id, answer)| match answer {
+        Ok(it) if !it.problem.is_empty() => Some(format!("\n{id} {}\n", it.problem)),
+        Err(error @ ClientError::Replaced { .. }) => Some(format!("\n{error}\n")),
+        _ => None,
+    });
+    let problems: String = problems.collect();
     format!(
         "{} nodes, {} replicas of each key, epoch {}, as {id} sees them (quorate {})\n\n\
          {table}{problems}\n\

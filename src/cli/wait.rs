@@ -64,8 +64,11 @@ fn at_rest(
     }
     let ready = view.members.iter().map(|member| {
         let id = NodeId(member.id);
-        let own = running().find(|it| it.id == member.id);
-        let own = own.ok_or_else(|| format!("{id} does not answer"))?;
+        let own = match answers.iter().find(|it| it.0 == id) {
+            Some((_, Ok(own))) => own,
+            Some((_, Err(error @ ClientError::Replaced { .. }))) => return Err(error.to_string()),
+            _ => return Err(format!("{id} does not answer")),
+        };
         match own.members.iter().find(|it| it.verdict != "up" || !it.change.is_empty()) {
             _ if !own.problem.is_empty() && !own.ready => Err(format!("{id} {}", own.problem)),
             Some(it) if !it.change.is_empty() => Err(format!("{} is {}", NodeId(it.id), it.change)),

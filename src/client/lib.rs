@@ -129,6 +129,8 @@ pub enum ClientError {
     NoSeed { tried: String },
     #[error("{first} and {second} are of different clusters, or have other settings; name one")]
     TwoClusters { first: SocketAddr, second: SocketAddr },
+    #[error("at {address}, the address of {node}, listens {what}")]
+    Replaced { node: NodeId, address: String, what: String },
     #[error("the status of {node} is not valid for this client: {what}")]
     BadStatus { node: NodeId, what: String },
     #[error("none of the cluster's nodes takes requests: {tried}; `quorate status` says why")]

@@ -4,8 +4,6 @@
 use super::connection::{self, Connection, SessionContext};
 use super::routing::{ClusterLayout, Node, Routing};
 use super::{ClientError, Options, Shared};
-use futures_util::StreamExt;
-use futures_util::stream::FuturesUnordered;
 use quorate_api::Reply;
 use quorate_strategies::NodeId;
 use quorate_wire::frame::{Frames, Kind, single};
@@ -141,34 +139,38 @@ async fn install(shared: &Shared, old: &Routing, layout: ClusterLayout, context:
     }
 }
 
-/// The newest status of the seeds. One of them may be of another cluster by now: so all that
-/// answer must agree, or most of all, which are ready.
+/// The newest status of the seeds. Some may be of another cluster by now, so all are asked.
 pub(super) async fn first_status(
     seeds: &[SocketAddr],
     timeout: Duration,
 ) -> Result<StatusReply, ClientError> {
     let asked = seeds.iter().map(async |seed| (seed, status_at(&seed.to_string(), timeout).await));
-    let mut asked: FuturesUnordered<_> = asked.collect();
-    let (mut tried, mut found) = (Vec::new(), Vec::<(_, StatusReply)>::new());
-    while let Some((seed, answer)) = asked.next().await {
+    let (mut tried, mut found) = (Vec::new(), Vec::new());
+    for (&seed, answer) in futures_util::future::join_all(asked).await {
         match answer {
-            Ok(status) => {
-                let agree = |it: &StatusReply| it.ready && it.fingerprint == status.fingerprint;
-                found.push((seed, status.clone()));
-                if 2 * found.iter().filter(|it| agree(&it.1)).count() > seeds.len() {
-                    found.retain(|it| agree(&it.1));
-                    break;
-                }
-            }
+            Ok(status) => found.push((seed, status)),
             Err(cause) => tried.push(format!("{seed} ({cause})")),
         }
     }
-    found.sort_by_key(|(seed, it)| (Reverse(it.epoch), **seed));
+    found.sort_by_key(|(_, it)| Reverse((it.epoch, it.ready)));
     let mut found = found.into_iter();
-    let (&first, best) = found.next().ok_or(ClientError::NoSeed { tried: tried.join(", ") })?;
-    match found.find(|(_, it)| it.fingerprint != best.fingerprint) {
-        Some((&second, _)) => Err(ClientError::TwoClusters { first, second }),
+    let (first, best) = found.next().ok_or(ClientError::NoSeed { tried: tried.join(", ") })?;
+    match found.find(|(seed, it)| !belongs(it, *seed, &best)) {
+        Some((second, _)) => Err(ClientError::TwoClusters { first, second }),
         None => Ok(best),
+    }
+}
+
+/// A restored copy has the fingerprint of its original, but none of its addresses. A member with a
+/// new disk may have another fingerprint, but then it does not serve.
+fn belongs(node: &StatusReply, at: SocketAddr, cluster: &StatusReply) -> bool {
+    let has = |id, grpc: &str| cluster.members.iter().any(|it| it.id == id && it.grpc == grpc);
+    let mut common = node.members.iter().filter(|it| has(it.id, &it.grpc));
+    match node.fingerprint == cluster.fingerprint {
+        true => common.next().is_some(),
+        false => {
+            !node.ready && (has(node.id, &at.to_string()) || common.any(|it| it.id == node.id))
+        }
     }
 }
 
@@ -179,14 +181,17 @@ pub(super) async fn status_of(
     address: &str,
 ) -> Result<StatusReply, ClientError> {
     let timeout = Duration::from_millis(shared.options.connect_timeout_ms.into());
-    let answer = status_at(address, timeout).await.and_then(|status| match status {
-        _ if status.fingerprint != shared.fingerprint => {
-            Err("a node of another cluster, or with other settings, listens there".to_string())
+    let (answer, address) = (status_at(address, timeout).await, address.to_string());
+    let what = match answer {
+        Err(cause) => return Err(ClientError::Unreachable { node, address, cause }),
+        Ok(it) if it.fingerprint != shared.fingerprint => {
+            let which = if it.problem.is_empty() { "" } else { ", which " };
+            format!("a node of another cluster, or with other settings{which}{}", it.problem)
         }
-        _ if status.id != node.0 => Err(format!("{} listens there", NodeId(status.id))),
-        _ => Ok(status),
-    });
-    answer.map_err(|cause| ClientError::Unreachable { node, address: address.to_string(), cause })
+        Ok(it) if it.id != node.0 => NodeId(it.id).to_string(),
+        Ok(it) => return Ok(it),
+    };
+    Err(ClientError::Replaced { node, address, what })
 }
 
 pub(super) async fn change(node: &Node, change: MembersChange) -> Result<(), ClientError> {
@@ -237,5 +242,23 @@ async fn ask(address: &str, question: &Ask, timeout: Duration) -> Result<Told, S
         Ok(Ok(told)) => Ok(told),
         Ok(Err(error)) => Err(error.to_string()),
         Err(_) => Err(format!("no answer within {} ms", timeout.as_millis())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_wire::MemberStatus;
+
+    #[test]
+    fn a_restored_copy_is_another_cluster_and_an_emptied_member_is_not() {
+        let status = |fingerprint, ready, grpc: &str| {
+            let members = vec![MemberStatus { grpc: grpc.into(), ..Default::default() }];
+            StatusReply { fingerprint, ready, members, ..Default::default() }
+        };
+        let (cluster, at) = (status(1, true, "a:1"), ([127, 0, 0, 1], 1).into());
+        let cases = [(1, true, "a:1"), (1, true, "b:1"), (2, false, "a:1"), (2, true, "a:1")];
+        let found = cases.map(|(id, ready, grpc)| belongs(&status(id, ready, grpc), at, &cluster));
+        assert_eq!(found, [true, false, true, false]);
     }
 }

@@ -59,8 +59,8 @@ pub struct NodeConfig {
     /// them to let it join.
     #[serde(default)]
     pub join: Vec<Address>,
-    /// The only cluster that this node joins, as `quorate status` names it. Another cluster may get
-    /// an address of `join` one day.
+    /// With `join`: this node passes over clusters of another id, as `quorate status` shows it.
+    /// Clusters that began with the same file have the same one, and so has a restored copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster_id: Option<u64>,
     /// The member whose place this node takes when it joins. It may be lost for ever.

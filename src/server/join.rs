@@ -75,7 +75,10 @@ pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
         let asked = async {
             let found = cluster_at(&address).await?;
             if let Some(own) = cluster_id.filter(|own| *own != found) {
-                let why = format!("that node is of the cluster {found}, and `cluster_id` is {own}");
+                let why = format!(
+                    "that node is of the cluster {found}, and `cluster_id` is {own}; if that \
+                     cluster is meant, correct the file of this node, and start it again"
+                );
                 return Err(Status::unavailable(why));
             }
             ask(&address, change.clone(), CHANGE_LIMIT).await
@@ -122,7 +125,7 @@ pub async fn cluster_id(config: &NodeConfig) -> Result<Option<u64>, String> {
         None => Ok(Some(id)),
         Some((other, second)) => Err(format!(
             "{first} is of the cluster {id}, and {second} of {other}; put the right one into the \
-             file, as `cluster_id`"
+             file of this node, or into that after `--like`, as `cluster_id`"
         )),
     }
 }

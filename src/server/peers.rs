@@ -331,8 +331,8 @@ impl Peers {
         }
         if fingerprint != *own {
             return refused(format!(
-                "nodes {from} and {id} {DIFFERENT} ({fingerprint:016x} and \
-                 {own:016x}); these settings must be equal: `members`, \
+                "nodes {from} and {id} {DIFFERENT} ({fingerprint} and \
+                 {own}); these settings must be equal: `members`, \
                  `cluster.replication.n`, `cluster.replication.linearizable`, \
                  `cluster.strategies.partitioning`, `cluster.strategies.conflict`, and whether \
                  `sloppy` or `handoff: neighbour` is on. To add a node, leave `members` as it was, \

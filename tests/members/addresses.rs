@@ -84,13 +84,11 @@ fn a_client_writes_nothing_into_another_cluster_at_the_address_of_a_member() {
         assert!(put.status.success(), "{put:?}");
         assert_eq!(cluster.request(2, "GET", &format!("/v1/kv/{key}"), &[], b"").status, 200);
     }
-    let status =
-        quorate(&["cluster", "status", "--node", "n1", "--cluster", &cluster.grpc(2).to_string()]);
+    let status = quorate(&["cluster", "status", "--cluster", &cluster.grpc(2).to_string()]);
     assert!(format!("{status:?}").contains("a node of another cluster"), "{status:?}");
 
     let seeds = [1, 2, 3].map(|it| cluster.grpc(it).to_string());
-    assert!(quorate(&["get", "k0", "--cluster", &seeds.join(",")]).status.success());
-    let put = quorate(&["put", "k0", "v", "--cluster", &seeds[..2].join(",")]);
+    let put = quorate(&["put", "k0", "v", "--cluster", &seeds.join(",")]);
     assert!(format!("{put:?}").contains("of different clusters"), "{put:?}");
 
     // Nor does a new node guess which of the two is meant, or join one that is not.

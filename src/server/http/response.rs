@@ -105,6 +105,7 @@ pub fn status(status: &StatusReply) -> Response {
         "epoch": status.epoch,
         "ready": status.ready,
         "version": status.version,
+        "cluster_id": status.fingerprint.to_string(),
         "replicas": status.replicas,
         "partitioning": parsed(&status.partitioning),
         "conflict": parsed(&status.conflict),
