@@ -17,7 +17,7 @@
 //! also sends heartbeats to a member for a while, which answers them,
 //!
 //! * if a request to it was not answered in time, since the link between the two may be broken,
-//! * if all its watchers are down, or those that may be down would decide about it,
+//! * if half of its watchers are down, or those that may be down would decide about it,
 //! * if most of those are silent that the node watches, since it may be cut off itself.
 
 use super::{Beat, Member, Membership, MembershipContext};
@@ -104,13 +104,14 @@ impl Membership {
             let Member { watchers, .. } = &self.members[index];
             let against = reports.get(&index).copied().unwrap_or_default();
             let (mut is_down, mut is_unsure) = (false, false);
-            if against > 0 || dead >= watchers.len() {
+            if against > 0 || 2 * dead >= watchers.len() {
                 let live = watchers.iter().filter(|place| is_live(&self.members[**place]));
                 // Two that have died together would keep each other up.
                 let doubted = live.clone().filter(|place| reports.contains_key(place)).count();
                 let live = live.count();
                 is_down = 2 * against > live;
-                is_unsure = live == 0 || !is_down && 2 * against >= live - doubted;
+                let are_few = 2 * live <= watchers.len();
+                is_unsure = live == 0 || !is_down && (are_few || 2 * against >= live - doubted);
             }
             let (now_us, failed_after_us) = (ctx.now.mono_us, self.failed_after_us);
             let member = &mut self.members[index];

@@ -150,10 +150,14 @@ fn a_node_without_its_watchers_is_up_and_one_that_is_alone_takes_all_for_down() 
 }
 
 #[test]
-fn two_dead_watchers_do_not_keep_each_other_up() {
+fn dead_watchers_do_not_keep_each_other_up() {
     let mut cluster = thirty(|it| it.timing.heartbeat_peers = 2);
-    let dead = [NodeId(9), watchers(&cluster, 9)[0]];
-    dead.into_iter().for_each(|id| cluster.crash(id));
+    let mut dead = vec![NodeId(9)];
+    for last in 0..4 {
+        let next = watchers(&cluster, dead[last].0).into_iter().find(|it| !dead.contains(it));
+        dead.extend(next);
+    }
+    dead.iter().for_each(|id| cluster.crash(*id));
     cluster.run(5_000 * MS);
     for at in (1..=30).filter(|id| !dead.contains(&NodeId(*id))) {
         assert!(dead.iter().all(|id| health(&cluster, at, id.0) == Health::Down), "n{at}");
