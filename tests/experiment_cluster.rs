@@ -377,6 +377,20 @@ faults: [link: {delay: constant(20ms), at_s: 0}, join: {at_s: 0.1}]";
     assert!(faults.contains("link,all,0,"), "{faults}{}", stderr(&output));
 }
 
+#[test]
+fn a_node_that_is_slow_to_stop_holds_up_no_other_fault() {
+    let yaml = "name: short\nquestion: y\nrecords: 20\nretry_disturbed: 0\nload: {rate: 100}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 3}\nfaults:
+- partition: {shape: node, node: 1, at_s: 0}\n- stop: {node: 1, at_s: 0.5, restart_after_s: 0.1}
+- pause: {node: 2, first_at_s: 0.8, for_s: 0.1, every_s: 9}";
+    let bench = Bench::new(yaml);
+    let output = bench.run(&[]);
+    let faults = fs::read_to_string(bench.run_folder().join("faults.csv")).unwrap();
+    let end_s = |fault| faults.split_once(fault)?.1.split(',').nth(2)?.parse::<f64>().ok();
+    let ends = end_s(",pause,").zip(end_s(",stop,"));
+    assert!(ends.is_some_and(|(pause, stop)| pause <= stop), "{faults}{}", stderr(&output));
+}
+
 /// There is one record, and one copy of it: without its owner nothing is answered.
 #[test]
 fn the_owner_of_the_popular_key_is_slow_and_then_dies() {

@@ -1408,7 +1408,8 @@ matrix: {strategies.detection.heartbeat.down_after_ms: [3200]}\nexpect: mistakes
     let delays = cuts.join("\n").replace("loss: 1", "delay: constant(5ms)");
     ends(0, "Passed", &[setup, "expect: mistakes_per_peer_hour < 5\nfaults:", &delays]);
     let short = "faults: [pause: {node: 1, first_at_s: 0.001, for_s: 0.005, every_s: 0.1}]";
-    ends(2, "no request may meet a pause", &[OPEN, short]);
+    ends(2, "may meet each pause", &[OPEN, short]);
+    ends(2, "may meet each pause", &[OPEN, &short.replace("0.005", "0.01")]);
 }
 
 #[test]
@@ -1532,6 +1533,7 @@ fn a_stopped_node_answers_its_open_requests() {
     let stop = "network: {delay: constant(50ms)}\nexpect: failed = 0
 faults: [stop: {node: 1, at_s: 1, restart_after_s: 1}]";
     ends(0, "Passed", &[OPEN, stop]);
+    ends(0, "Passed", &[OPEN, &stop.replace("after_s: 1", "after_s: 0.01")]);
     ends(1, "Failed", &[OPEN, &stop.replace("stop", "kill")]);
 }
 
@@ -1540,4 +1542,12 @@ fn a_guard_names_the_cell_that_it_cannot_vouch_for() {
     let cells = "repeats: 3\nmatrix:\n  network.delay: [exponential(9ms), constant(1ms), \
                  constant(2ms), constant(3ms), constant(4ms), constant(5ms)]";
     guard_ends(0, "read.p99 > 1.4x", "for the mean of the", &[OPEN, cells], ["", "seed: 2"]);
+}
+
+#[test]
+fn quick_reads_do_not_hide_a_queue_of_writes() {
+    let setup = "answer: {highest: rate, where: failed < 20%}\nnetwork: {bytes_per_s: 3000}
+cluster: {replication: {r: 1, w: 3}}\nphases: {warm_up_s: 3, measure_s: 6}
+matrix: {rate: [100, 2000], workload: [{base: b, field_count: 1}]}";
+    ends(0, ": 100 operations/s", &[setup]);
 }

@@ -222,11 +222,11 @@ fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), Spec
     }
     if let (Some(rate), Arrivals::Constant) = (spec.load.rate, spec.load.arrival) {
         let allowed = format!(
-            "the time between two requests, {:.3}, or with `load.arrival: poisson`: otherwise no \
-             request may meet a pause",
+            "the time between two requests, {:.3}, or with `load.arrival: poisson`: otherwise the \
+             requests may meet each pause at the same moment, or never",
             (1e3 / rate).ceil() / 1e3
         );
-        place.require("jitter_s", jitter_s, jitter_s.max(for_s) * rate >= 1.0, &allowed)?;
+        place.require("jitter_s", jitter_s, jitter_s.max(for_s / 10.0) * rate >= 1.0, &allowed)?;
     }
     let interval_s = f64::from(spec.cluster.timing.heartbeat_interval_ms) / 1e3;
     let matters = spec.measure.contains(&MeasureKind::Detection);

@@ -17,9 +17,10 @@ pub struct Backlog {
     late_errors: u64,
     /// Those among them that were still in flight at the end.
     doomed: u64,
-    /// The waits of the first acknowledged operations, and of those of the last quarter: how many,
-    /// and their sum.
-    served: [[u64; 2]; 2],
+    /// How many operations were acknowledged at first, and the sum of their waits.
+    opening: (u64, u64),
+    /// The longest wait of a later one.
+    longest_ns: Option<u64>,
     /// Operations in flight when each quarter began.
     in_flight: [u64; 4],
     /// For how long operations were in flight during each quarter, all together.
@@ -43,12 +44,13 @@ impl Backlog {
         let quarter_ns = judged.end.saturating_sub(judged.start) / 4;
         self.late_errors += u64::from(!is_served && waited.start >= judged.start + 3 * quarter_ns);
         self.doomed += u64::from(!is_served && waited.start < end_ns && end_ns <= waited.end);
-        let is_first = waited.start < judged.start + quarter_ns / 25 || self.served[0][0] == 0;
-        let is_last = waited.start >= judged.start + 3 * quarter_ns;
-        if is_served && judged.contains(&waited.start) && (is_first || is_last) {
-            let [count, sum_ns] = &mut self.served[usize::from(!is_first)];
-            *count += 1;
-            *sum_ns += waited.end.saturating_sub(waited.start);
+        if is_served && judged.contains(&waited.start) {
+            let ((count, sum_ns), wait_ns) =
+                (self.opening, waited.end.saturating_sub(waited.start));
+            match count == 0 || waited.start < judged.start + quarter_ns / 25 {
+                true => self.opening = (count + 1, sum_ns + wait_ns),
+                false => self.longest_ns = self.longest_ns.max(Some(wait_ns)),
+            }
         }
         for quarter in 0..4 {
             let at_ns = judged.start + quarter as u64 * quarter_ns;
@@ -72,22 +74,27 @@ impl Backlog {
 
     /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
     /// grow, and nothing fails.
-    pub fn has_built_up(&self, due: u64, end_ns: u64) -> bool {
-        self.judge(due, end_ns).0
+    pub fn has_built_up(&self, due: u64, end_ns: u64, parts: &[Backlog]) -> bool {
+        self.judge(due, end_ns, parts.iter().any(|it| it.may_queue(end_ns))).0
+    }
+
+    /// What waits in vain for its deadline is in no queue, unless others of its kind have
+    /// waited long and got through. A queue does that while it fills.
+    fn may_queue(&self, end_ns: u64) -> bool {
+        let least_ns = end_ns.saturating_sub(self.from_ns) / KEPT_UP / 2;
+        let before = self.opening.1.checked_div(self.opening.0);
+        let is_slower = |(before, after)| after > before + before / 2 + least_ns;
+        self.errors > 0 && before.zip(self.longest_ns).is_none_or(is_slower)
     }
 
     /// The same for a part of the load. Its few operations must leave no doubt.
     pub fn clearly_grows(&self, end_ns: u64) -> bool {
-        self.judge(self.due.iter().sum(), end_ns) == (true, true)
+        self.judge(self.due.iter().sum(), end_ns, self.may_queue(end_ns)) == (true, true)
     }
 
     /// Whether there is a backlog, and whether it grew in each quarter or to a tenth of the load.
-    fn judge(&self, due: u64, end_ns: u64) -> (bool, bool) {
+    fn judge(&self, due: u64, end_ns: u64, may_queue: bool) -> (bool, bool) {
         let measured_ns = end_ns.saturating_sub(self.from_ns);
-        // What waits in vain for its deadline is in no queue, unless the rest waits longer, too.
-        let [before, after] = self.served.map(|[count, sum_ns]| sum_ns.checked_div(count));
-        let is_slower = |(before, after)| after > before + before / 2 + measured_ns / KEPT_UP / 2;
-        let may_queue = before.zip(after).is_none_or(is_slower);
         let missing = due.saturating_sub(self.answered + if may_queue { 0 } else { self.doomed });
         let [first, early, _, late] = self.in_flight;
         let last = first + missing;

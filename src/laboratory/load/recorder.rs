@@ -236,6 +236,7 @@ impl Recorder {
             }
             record.count_message(NO_ANSWER.to_string());
             self.backlog.unanswered();
+            self.backlogs[usize::from(matches!(kind, Kind::Read | Kind::Scan))].unanswered();
         }
     }
 
@@ -262,7 +263,7 @@ impl Recorder {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
-        let behind = self.backlog.has_built_up(paced.due, end_ns)
+        let behind = self.backlog.has_built_up(paced.due, end_ns, &self.backlogs)
             || self.backlogs.iter().any(|it| it.clearly_grows(end_ns));
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
             kind: kind.name().to_string(),

@@ -54,11 +54,18 @@ impl Goal {
 
     /// A rate that is refused is not kept, unless a condition says how much may fail.
     fn is_refused(&self, trial: &Trial) -> bool {
-        let is_failed = |figure: &Figure| matches!(figure, Figure::Failed | Figure::FailedOfKind);
         super::decide::is_of_rates(self)
             && matches!(trial.cell.mode, Mode::Open { .. })
-            && !self.figures().any(|(_, figure)| is_failed(figure))
-            && Figure::FailedOfKind.of(trial).is_some_and(|share| share >= MOST_FAILED)
+            && !self.figures().any(|it| *it.1 == Figure::FailedOfKind)
+            && Figure::FailedOfKind.of(trial).is_some_and(|share| share >= self.most_refused())
+    }
+
+    /// A limit on all operations does not mean that most of one kind may fail.
+    fn most_refused(&self) -> f64 {
+        match self.figures().any(|it| *it.1 == Figure::Failed) {
+            true => (2.0 * self.allowed_failures().unwrap_or(1.0)).max(0.5),
+            false => MOST_FAILED,
+        }
     }
 }
 
@@ -94,7 +101,7 @@ fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition
     }
     if trials.iter().any(|trial| goal.is_refused(trial)) {
         let (figure, relation) = (Figure::FailedOfKind, Relation::Below);
-        all.push(Condition::Limit(Limit { figure, relation, value: MOST_FAILED }));
+        all.push(Condition::Limit(Limit { figure, relation, value: goal.most_refused() }));
     }
     all
 }
