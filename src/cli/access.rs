@@ -11,6 +11,9 @@ use serde_json::json;
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::process::ExitCode;
 
+/// An address, or why a name has none. A node that is down may have lost its name.
+type Seed = Result<SocketAddr, String>;
+
 /// Where the cluster is.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct ClusterArgs {
@@ -23,7 +26,7 @@ pub(super) struct ClusterArgs {
         value_delimiter = ','
     )]
     #[arg(default_value = "127.0.0.1:7101", value_parser = resolve)]
-    pub cluster: Vec<SocketAddr>,
+    pub cluster: Vec<Seed>,
     /// Give up after this many milliseconds
     #[arg(long, value_name = "MS", value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout_ms: Option<u32>,
@@ -69,13 +72,18 @@ fn nonempty(text: &str) -> Result<String, String> {
     Ok(text.to_string())
 }
 
-fn resolve(text: &str) -> Result<SocketAddr, String> {
+fn resolve(text: &str) -> Result<Seed, String> {
     let expected = "expected HOST:PORT, such as 127.0.0.1:7101";
     if let Some((scheme, _)) = text.split_once("://") {
         return Err(format!("{expected}, without `{scheme}://`"));
     }
-    let mut found = text.to_socket_addrs().map_err(|error| format!("{expected}: {error}"))?;
-    found.next().ok_or_else(|| format!("{expected}: the name has no address"))
+    match text.to_socket_addrs().map(|mut found| found.next()) {
+        Err(it) if it.kind() == std::io::ErrorKind::InvalidInput => {
+            Err(format!("{expected}: {it}"))
+        }
+        Err(error) => Ok(Err(format!("{text}: {error}"))),
+        Ok(found) => Ok(found.ok_or_else(|| format!("{text} has no address"))),
+    }
 }
 
 /// `n3` or `3`.
@@ -99,8 +107,12 @@ impl ClusterArgs {
         if let Some(timeout_ms) = self.timeout_ms {
             options.connect_timeout_ms = options.connect_timeout_ms.min(timeout_ms);
         }
+        let seeds: Vec<SocketAddr> = self.cluster.iter().flatten().copied().collect();
+        if let (true, Some(Err(why))) = (seeds.is_empty(), self.cluster.first()) {
+            anyhow::bail!("`--cluster`: {why}");
+        }
         runtime.block_on(async {
-            let client = Client::connect(&self.cluster, options).await;
+            let client = Client::connect(&seeds, options).await;
             let client = client.map_err(|error| match error {
                 ClientError::NoSeed { .. } => anyhow::anyhow!("{error}; `--cluster` names others"),
                 _ => error.into(),

@@ -332,23 +332,22 @@ impl Client {
         self.order_all(&Ask::Hints { pause }).await
     }
 
-    async fn order_all(&self, ask: &Ask) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
-        let (shared, routing) = (&self.shared, self.shared.routing.load_full());
-        let asked =
-            routing.nodes.iter().map(async |node| (node.id, tasks::order(shared, node, ask).await));
-        futures_util::future::join_all(asked).await
-    }
-
     /// The status of every member, and of every node that is joining.
     pub async fn status_all(&self) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
-        let asked = self.members().into_iter().map(async |id| (id, self.status(id).await));
+        self.order_all(&Ask::Status).await
+    }
+
+    /// Also asks members that only the answers name: the seed may have been behind.
+    async fn order_all(&self, ask: &Ask) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
+        let (shared, routing) = (&self.shared, self.shared.routing.load_full());
+        let order = async |id, address: &str| (id, tasks::order(shared, id, address, ask).await);
+        let asked = routing.nodes.iter().map(|node| order(node.id, node.address()));
         let mut all = futures_util::future::join_all(asked).await;
         let newest = all.iter().filter_map(|(_, it)| it.as_ref().ok()).max_by_key(|it| it.epoch);
         let members = newest.into_iter().flat_map(|status| &status.members);
-        let new = members.filter(|it| all.iter().all(|(id, _)| id.0 != it.id)).map(async |it| {
-            (NodeId(it.id), tasks::status_of(&self.shared, NodeId(it.id), &it.grpc).await)
-        });
-        let new = futures_util::future::join_all(new).await;
+        let new = members.filter(|it| all.iter().all(|(id, _)| id.0 != it.id));
+        let new =
+            futures_util::future::join_all(new.map(|it| order(NodeId(it.id), &it.grpc))).await;
         all.extend(new);
         all
     }

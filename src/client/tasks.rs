@@ -167,7 +167,8 @@ fn belongs(node: &StatusReply, at: SocketAddr, cluster: &StatusReply) -> bool {
     let has = |id, grpc: &str| cluster.members.iter().any(|it| it.id == id && it.grpc == grpc);
     let mut common = node.members.iter().filter(|it| has(it.id, &it.grpc));
     match node.fingerprint == cluster.fingerprint {
-        true => common.next().is_some(),
+        // A node that has left hears of no later member.
+        true => common.next().is_some() || node.members.iter().all(|it| it.id != node.id),
         false => {
             !node.ready && (has(node.id, &at.to_string()) || common.any(|it| it.id == node.id))
         }
@@ -205,13 +206,16 @@ pub(super) async fn change(node: &Node, change: MembersChange) -> Result<(), Cli
 /// Asks for something whose answer is the status.
 pub(super) async fn order(
     shared: &Shared,
-    node: &Node,
+    node: NodeId,
+    address: &str,
     order: &Ask,
 ) -> Result<StatusReply, ClientError> {
-    let address = node.address().to_string();
-    status_of(shared, node.id, &address).await?;
-    let answer = status_after(&address, order, ORDER_LIMIT).await;
-    answer.map_err(|cause| ClientError::Unreachable { node: node.id, address, cause })
+    let status = status_of(shared, node, address).await?;
+    if *order == Ask::Status {
+        return Ok(status);
+    }
+    let answer = status_after(address, order, ORDER_LIMIT).await;
+    answer.map_err(|cause| ClientError::Unreachable { node, address: address.to_string(), cause })
 }
 
 async fn status_at(address: &str, timeout: Duration) -> Result<StatusReply, String> {

@@ -88,6 +88,8 @@ fn a_client_writes_nothing_into_another_cluster_at_the_address_of_a_member() {
     assert!(format!("{status:?}").contains("a node of another cluster"), "{status:?}");
 
     let seeds = [1, 2, 3].map(|it| cluster.grpc(it).to_string());
+    let gone = format!("no..name:1,{}", seeds[1]);
+    assert!(quorate(&["get", "k0", "--cluster", &gone]).status.success());
     let put = quorate(&["put", "k0", "v", "--cluster", &seeds.join(",")]);
     assert!(format!("{put:?}").contains("of different clusters"), "{put:?}");
 
@@ -111,4 +113,26 @@ fn a_client_writes_nothing_into_another_cluster_at_the_address_of_a_member() {
         let log = cluster.log(3);
         log.split_once("and `cluster_id` is").is_some_and(|it| it.1.contains("is up peer=n2"))
     });
+}
+
+#[test]
+fn an_order_reaches_members_that_its_seed_does_not_know() {
+    let mut cluster = Cluster::start(3, "replication: {n: 1}");
+    let [left, stays] = [1, 2].map(|it| format!("--cluster={}", cluster.grpc(it)));
+    assert!(quorate(&["cluster", "leave", "n1", "n3", &stays]).status.success());
+    cluster.kill(3);
+    fs::remove_dir_all(cluster.data_path(3)).unwrap();
+    change_file(&cluster, 3, |file| {
+        let alone = file.lines().filter(|it| !it.contains("{id: 1,") && !it.contains("{id: 2,"));
+        let alone = Vec::from_iter(alone).join("\n").replace("id: 3", "id: 4");
+        format!("join: [\"{}\"]\n{alone}", cluster.grpc(2))
+    });
+    cluster.spawn(3);
+    assert!(quorate(&["cluster", "wait", "n4", &stays]).status.success());
+    assert!(quorate(&["hints", "pause", &left]).status.success());
+    assert_eq!(cluster.request(3, "GET", "/v1/status", &[], b"").json()["hints_paused"], true);
+
+    assert!(quorate(&["cluster", "leave", "n2", &stays]).status.success());
+    let put = quorate(&["put", "k", "v", &left, &format!("--cluster={}", cluster.grpc(3))]);
+    assert!(put.status.success(), "n1 knows none of the members, but is no other cluster: {put:?}");
 }
