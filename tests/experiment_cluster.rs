@@ -387,8 +387,8 @@ phases: {settle_s: 0, warm_up_s: 0, measure_s: 3}\nfaults:
     let output = bench.run(&[]);
     let faults = fs::read_to_string(bench.run_folder().join("faults.csv")).unwrap();
     let end_s = |fault| faults.split_once(fault)?.1.split(',').nth(2)?.parse::<f64>().ok();
-    let ends = end_s(",pause,").zip(end_s(",stop,"));
-    assert!(ends.is_some_and(|(pause, stop)| pause <= stop), "{faults}{}", stderr(&output));
+    let ends = end_s(",pause,").zip(end_s(",partition,"));
+    assert!(ends.is_some_and(|(pause, trial)| pause < trial), "{faults}{}", stderr(&output));
 }
 
 /// There is one record, and one copy of it: without its owner nothing is answered.

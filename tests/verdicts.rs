@@ -1516,6 +1516,8 @@ fn timeouts_are_no_backlog() {
     let setup = "answer: {highest: rate, where: failed < 20%}\nmatrix: {rate: [50, 200]}";
     let lossy = "network: {loss: 0.02}\ncluster: {replication: {r: 3, w: 3}}";
     ends(0, "kept the most that was offered", &[setup, lossy]);
+    let pause = "faults: [pause: {node: 1, first_at_s: 2, for_s: 0.15, every_s: 99}]";
+    ends(0, "kept the most that was offered", &[setup, lossy, pause]);
 }
 
 #[test]
@@ -1533,7 +1535,8 @@ fn a_stopped_node_answers_its_open_requests() {
     let stop = "network: {delay: constant(50ms)}\nexpect: failed = 0
 faults: [stop: {node: 1, at_s: 1, restart_after_s: 1}]";
     ends(0, "Passed", &[OPEN, stop]);
-    ends(0, "Passed", &[OPEN, &stop.replace("after_s: 1", "after_s: 0.01")]);
+    ends(1, "Failed", &[OPEN, &stop.replace("after_s: 1", "after_s: 0.01")]);
+    ends(2, "allowed: `kill`", &[OPEN, stop, "measure: [detection]"]);
     ends(1, "Failed", &[OPEN, &stop.replace("stop", "kill")]);
 }
 

@@ -7,7 +7,7 @@ use super::schedule::overlap;
 use super::target::{DataCenter, Node, Role};
 use crate::error::SpecError;
 use crate::parse::Source;
-use crate::spec::{Arrivals, Backend, MeasureKind, RouteSpec, Spec};
+use crate::spec::{Arrivals, Backend, LoadMode, MeasureKind, RouteSpec, Spec};
 use quorate_config::EngineConfig;
 use quorate_faults::{ClockFault, DiskFault, Link};
 use std::collections::BTreeSet;
@@ -262,9 +262,18 @@ fn cuts_vary(place: &Place<'_>, spec: &Spec) -> Result<(), SpecError> {
     place.require("at_s", found, !are_locked, &allowed)
 }
 
+pub(super) fn stops_blur_detection(spec: &Spec) -> bool {
+    spec.measure.contains(&MeasureKind::Detection) && spec.load.mode != LoadMode::Idle
+}
+
 /// Every death counts, so one just before the end would void the detection time of all.
 fn last_death(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
     let (Fault::Kill(kill) | Fault::Stop(kill)) = fault else { return Ok(()) };
+    if matches!(fault, Fault::Stop(_)) && stops_blur_detection(spec) {
+        let message = "the node lives on until it has answered, which would count as detection \
+                       time; allowed: `kill`, or without load, or without `measure: [detection]`";
+        return Err(place.error("", message));
+    }
     let measure_s = spec.phases.measure_s;
     let last_s = Kill { jitter_s: 0.0, ..*kill }.times_s(measure_s, 0).skip(1).last();
     let Some((last_s, dead_s)) = last_s.zip(kill.restart_after_s) else { return Ok(()) };

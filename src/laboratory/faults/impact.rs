@@ -112,7 +112,10 @@ pub fn judge(
             longest_outage_s,
             outage_goes_on,
             stalled_s,
-            failed_shares: failed_shares(ended.iter().filter(|it| is_hit(it))),
+            // Of earlier operations, mostly those are still open that fail anyway.
+            failed_shares: failed_shares(
+                ended.iter().filter(|it| is_hit(it) && it.begin_s() >= from_s),
+            ),
             ..fault.impact.take().unwrap_or_default()
         });
     }

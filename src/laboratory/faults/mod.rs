@@ -134,12 +134,6 @@ impl<'a> Timeline<'a> {
         }
         while let Some(step) = self.steps.get(self.next).filter(|step| step.at_s <= now_s).copied()
         {
-            if let (Fault::Stop(stop), false) = (&self.faults[step.fault], step.begins)
-                && stop.node.numbers().any(|node| cluster.is_stopping(node))
-            {
-                self.postpone(stop.node, now_s + 0.01);
-                continue;
-            }
             self.next += 1;
             if step.begins || !self.faults[step.fault].moves_data() {
                 self.record(step, now_s);
@@ -149,20 +143,6 @@ impl<'a> Timeline<'a> {
             }
         }
         Ok(())
-    }
-
-    /// A node may take seconds to stop. Only what is to happen to its process waits for that.
-    fn postpone(&mut self, node: Node, until_s: f64) {
-        let steps = &mut self.steps[self.next..];
-        let is_own =
-            |it: &&mut Step| self.faults[it.fault].process().is_some_and(|it| it.may_be(node));
-        let mut late_s = None;
-        for step in steps.iter_mut().skip(1).filter(is_own) {
-            let late_s = *late_s.get_or_insert((until_s - step.at_s).max(0.0));
-            step.at_s = until_s.max(step.at_s + late_s);
-        }
-        steps[0].at_s = until_s;
-        steps.sort_by(|a, b| a.at_s.total_cmp(&b.at_s));
     }
 
     /// Carries out a step. False if there was no process to do it to, as of a node that has left.
@@ -191,6 +171,8 @@ impl<'a> Timeline<'a> {
                     cluster.observers().map(|it| it.0).chain(kill.node.ids()).collect(),
                 ));
                 for node in kill.node.numbers() {
+                    // A stop may take seconds, and all later faults would wait for it.
+                    cluster.signal(node, Signal::KILL);
                     match kill.loses_disk {
                         true => self.moving.push((step.fault, cluster.replace_disk(node)?)),
                         false => cluster.restart(node)?,

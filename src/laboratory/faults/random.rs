@@ -147,6 +147,7 @@ fn one(kind: Kind, at_s: f64, for_s: f64, spec: &Spec, random: &mut Xoshiro256Pl
     let (length_s, for_s) = (for_s, Some(for_s));
     match kind {
         Kind::Kill => Fault::Kill(kill),
+        Kind::Stop if super::check::stops_blur_detection(spec) => Fault::Kill(kill),
         Kind::Stop => Fault::Stop(kill),
         Kind::Pause => {
             // Once: the next one would come after the end.

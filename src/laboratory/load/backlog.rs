@@ -17,6 +17,8 @@ pub struct Backlog {
     late_errors: u64,
     /// Those among them that were still in flight at the end.
     doomed: u64,
+    /// How long those have waited, together.
+    doomed_ns: u64,
     /// How many operations were acknowledged at first, and the sum of their waits.
     opening: (u64, u64),
     /// The longest wait of a later one.
@@ -43,7 +45,10 @@ impl Backlog {
         self.errors += u64::from(!is_served && judged.contains(&waited.start));
         let quarter_ns = judged.end.saturating_sub(judged.start) / 4;
         self.late_errors += u64::from(!is_served && waited.start >= judged.start + 3 * quarter_ns);
-        self.doomed += u64::from(!is_served && waited.start < end_ns && end_ns <= waited.end);
+        if !is_served && waited.start < end_ns && end_ns <= waited.end {
+            self.doomed += 1;
+            self.doomed_ns += waited.end - waited.start;
+        }
         if is_served && judged.contains(&waited.start) {
             let ((count, sum_ns), wait_ns) =
                 (self.opening, waited.end.saturating_sub(waited.start));
@@ -79,11 +84,12 @@ impl Backlog {
     }
 
     /// What waits in vain for its deadline is in no queue, unless others of its kind have
-    /// waited long and got through. A queue does that while it fills.
+    /// waited half as long and got through. A queue does that while it fills.
     fn may_queue(&self, end_ns: u64) -> bool {
         let least_ns = end_ns.saturating_sub(self.from_ns) / KEPT_UP / 2;
+        let half_ns = self.doomed_ns / self.doomed.max(1) / 2;
         let before = self.opening.1.checked_div(self.opening.0);
-        let is_slower = |(before, after)| after > before + before / 2 + least_ns;
+        let is_slower = |(before, after)| after > half_ns.max(before + before / 2 + least_ns);
         self.errors > 0 && before.zip(self.longest_ns).is_none_or(is_slower)
     }
 

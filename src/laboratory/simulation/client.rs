@@ -99,16 +99,11 @@ impl Client {
         self.stopping.insert(node, self.last_tag);
     }
 
-    pub fn is_draining(&self, node: NodeId) -> bool {
-        self.stopping.contains_key(&node)
-    }
-
-    /// Takes a stopping node that has answered all.
-    pub fn drained(&mut self) -> Option<NodeId> {
-        let (&node, _) = self
-            .stopping
-            .iter()
-            .find(|(node, last)| self.pending.range(..=**last).all(|it| it.1.node != **node))?;
+    /// Takes a stopping node that has answered all, or the one that is `due` to start again.
+    pub fn drained(&mut self, due: Option<NodeId>) -> Option<NodeId> {
+        let (&node, _) = self.stopping.iter().find(|(node, last)| {
+            due == Some(**node) || self.pending.range(..=**last).all(|it| it.1.node != **node)
+        })?;
         self.stopping.remove(&node).map(|_| node)
     }
 
@@ -200,7 +195,7 @@ impl Client {
             Route::NonReplica => world.ids().filter(|id| !replicas.contains(id)).collect(),
         };
         let owners = if others.is_empty() { replicas } else { &others };
-        let runs = |id: &NodeId| world.node(*id).is_some() && !self.is_draining(*id);
+        let runs = |id: &NodeId| world.node(*id).is_some() && !self.stopping.contains_key(id);
         let running: Vec<NodeId> = owners.iter().copied().filter(runs).collect();
         let is_quiet = |it: &(usize, u64)| it.0 > 0 && world.now_us() > it.1 + QUIET_US;
         let answers = |id: &NodeId| {

@@ -5,7 +5,6 @@ use crate::faults::detection::DetectionMonitor;
 use crate::run::interrupt::Interrupt;
 use quorate_simulator::{Crash, SimOutput, StartOptions, World};
 use quorate_strategies::NodeId;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -25,15 +24,13 @@ pub struct Harness<'a> {
     clock_ns: Arc<AtomicU64>,
     origin_us: u64,
     events: u32,
-    /// Nodes that start as soon as they have stopped.
-    restarts: BTreeSet<NodeId>,
 }
 
 impl<'a> Harness<'a> {
     pub fn new(world: World, client: Client, interrupt: &'a Interrupt) -> Harness<'a> {
         let detection = DetectionMonitor::new(world.ids().count());
-        let (clock_ns, restarts) = Default::default();
-        Harness { world, client, detection, interrupt, clock_ns, origin_us: 0, events: 0, restarts }
+        let clock_ns = Arc::default();
+        Harness { world, client, detection, interrupt, clock_ns, origin_us: 0, events: 0 }
     }
 
     /// The clock of a load that begins now.
@@ -59,7 +56,7 @@ impl<'a> Harness<'a> {
             let now_ns = (next_us - self.origin_us) * 1_000;
             self.clock_ns.store(now_ns, Ordering::Relaxed);
             self.client.deliver(&mut self.world);
-            self.end_drained();
+            self.end_drained(None);
             self.take_outputs();
             self.client.send(&self.world);
             if next_us == until_us && self.client.next_us().is_none_or(|at_us| at_us > until_us) {
@@ -91,10 +88,7 @@ impl<'a> Harness<'a> {
     }
 
     pub fn start(&mut self, node: NodeId) {
-        if self.client.is_draining(node) {
-            self.restarts.insert(node);
-            return;
-        }
+        self.end_drained(Some(node));
         self.detection.started(self.world.now_us(), node);
         // A node that runs stays as it is.
         let _ = self.world.start(node, StartOptions::default());
@@ -103,7 +97,6 @@ impl<'a> Harness<'a> {
 
     pub fn kill(&mut self, node: NodeId) {
         self.detection.crashed(self.world.now_us(), node);
-        self.restarts.remove(&node);
         // A node that does not run stays as it is.
         let _ = self.world.crash(node, Crash::Kill);
         self.take_outputs();
@@ -112,18 +105,14 @@ impl<'a> Harness<'a> {
     /// Like SIGTERM: the node ends when it has answered its open requests.
     pub fn stop(&mut self, node: NodeId) {
         self.detection.crashed(self.world.now_us(), node);
-        self.restarts.remove(&node);
         self.client.drain(node);
-        self.end_drained();
+        self.end_drained(None);
     }
 
-    fn end_drained(&mut self) {
-        while let Some(node) = self.client.drained() {
+    fn end_drained(&mut self, due: Option<NodeId>) {
+        while let Some(node) = self.client.drained(due) {
             let _ = self.world.crash(node, Crash::Kill);
             self.take_outputs();
-            if self.restarts.remove(&node) {
-                self.start(node);
-            }
         }
     }
 
