@@ -11,9 +11,6 @@ use serde_json::json;
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::process::ExitCode;
 
-/// An address, or why a name has none. A node that is down may have lost its name.
-type Seed = Result<SocketAddr, String>;
-
 /// Where the cluster is.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct ClusterArgs {
@@ -25,8 +22,8 @@ pub(super) struct ClusterArgs {
         hide_env_values = true,
         value_delimiter = ','
     )]
-    #[arg(default_value = "127.0.0.1:7101", value_parser = resolve)]
-    pub cluster: Vec<Seed>,
+    #[arg(default_value = "127.0.0.1:7101", value_parser = host_and_port)]
+    pub cluster: Vec<String>,
     /// Give up after this many milliseconds
     #[arg(long, value_name = "MS", value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout_ms: Option<u32>,
@@ -72,18 +69,13 @@ fn nonempty(text: &str) -> Result<String, String> {
     Ok(text.to_string())
 }
 
-fn resolve(text: &str) -> Result<Seed, String> {
+fn host_and_port(text: &str) -> Result<String, String> {
     let expected = "expected HOST:PORT, such as 127.0.0.1:7101";
     if let Some((scheme, _)) = text.split_once("://") {
         return Err(format!("{expected}, without `{scheme}://`"));
     }
-    match text.to_socket_addrs().map(|mut found| found.next()) {
-        Err(it) if it.kind() == std::io::ErrorKind::InvalidInput => {
-            Err(format!("{expected}: {it}"))
-        }
-        Err(error) => Ok(Err(format!("{text}: {error}"))),
-        Ok(found) => Ok(found.ok_or_else(|| format!("{text} has no address"))),
-    }
+    let port = text.rsplit_once(':').and_then(|(_, port)| port.trim().parse::<u16>().ok());
+    port.map(|_| text.trim().to_string()).ok_or_else(|| expected.to_string())
 }
 
 /// `n3` or `3`.
@@ -93,6 +85,11 @@ pub(super) fn node_id(text: &str) -> Result<NodeId, String> {
 }
 
 impl ClusterArgs {
+    /// Looks the names up. A node that is down may have none.
+    pub fn seeds(&self) -> impl Iterator<Item = SocketAddr> {
+        self.cluster.iter().filter_map(|it| it.to_socket_addrs().ok()?.next())
+    }
+
     /// Connects and runs `ask`, on the current thread.
     pub fn with_client<T>(&self, ask: impl AsyncFnOnce(&Client) -> T) -> anyhow::Result<T> {
         self.with_options(Options::default(), ask)
@@ -107,13 +104,14 @@ impl ClusterArgs {
         if let Some(timeout_ms) = self.timeout_ms {
             options.connect_timeout_ms = options.connect_timeout_ms.min(timeout_ms);
         }
-        let seeds: Vec<SocketAddr> = self.cluster.iter().flatten().copied().collect();
-        if let (true, Some(Err(why))) = (seeds.is_empty(), self.cluster.first()) {
-            anyhow::bail!("`--cluster`: {why}");
-        }
+        let (seeds, names) = (Vec::from_iter(self.seeds()), self.cluster.join(", "));
+        anyhow::ensure!(!seeds.is_empty(), "`--cluster`: found no address for {names}");
         runtime.block_on(async {
             let client = Client::connect(&seeds, options).await;
             let client = client.map_err(|error| match error {
+                ClientError::NoSeed { .. } if seeds.len() < self.cluster.len() => {
+                    anyhow::anyhow!("{error}; found no address for the rest of {names}")
+                }
                 ClientError::NoSeed { .. } => anyhow::anyhow!("{error}; `--cluster` names others"),
                 _ => error.into(),
             })?;

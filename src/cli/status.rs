@@ -65,7 +65,7 @@ fn view<'a>(
     if let Some(node) = node {
         return answered().find(|status| status.id == node.0);
     }
-    let first = access.cluster.iter().flatten().next().map(|address| address.to_string());
+    let first = access.seeds().next().map(|address| address.to_string());
     // A node that has left knows nothing of what came after that.
     let newest = answered().map(|status| status.epoch).max()?;
     let at_first = |status: &&StatusReply| {
@@ -280,7 +280,7 @@ mod tests {
     #[test]
     fn the_view_is_that_of_the_first_address() {
         let answers = vec![(NodeId(1), Ok(status(1))), (NodeId(2), Ok(status(2)))];
-        let cluster = vec![Ok("127.0.0.1:7102".parse().unwrap())];
+        let cluster = vec!["127.0.0.1:7102".parse().unwrap()];
         let access = ClusterArgs { cluster, timeout_ms: None, json: false };
         assert_eq!(view(&answers, None, &access).unwrap().id, 2);
         assert_eq!(view(&answers, Some(NodeId(1)), &access).unwrap().id, 1);

@@ -127,7 +127,10 @@ impl Default for Options {
 pub enum ClientError {
     #[error("no node answers at {tried}")]
     NoSeed { tried: String },
-    #[error("{first} and {second} are of different clusters, or have other settings; name one")]
+    #[error(
+        "{first} and {second} are of different clusters, have other settings, or one has long \
+         left; name only one of them"
+    )]
     TwoClusters { first: SocketAddr, second: SocketAddr },
     #[error("at {address}, the address of {node}, listens {what}")]
     Replaced { node: NodeId, address: String, what: String },
@@ -343,12 +346,17 @@ impl Client {
         let order = async |id, address: &str| (id, tasks::order(shared, id, address, ask).await);
         let asked = routing.nodes.iter().map(|node| order(node.id, node.address()));
         let mut all = futures_util::future::join_all(asked).await;
-        let newest = all.iter().filter_map(|(_, it)| it.as_ref().ok()).max_by_key(|it| it.epoch);
-        let members = newest.into_iter().flat_map(|status| &status.members);
-        let new = members.filter(|it| all.iter().all(|(id, _)| id.0 != it.id));
-        let new =
-            futures_util::future::join_all(new.map(|it| order(NodeId(it.id), &it.grpc))).await;
-        all.extend(new);
+        loop {
+            let newest = all.iter().filter_map(|it| it.1.as_ref().ok()).max_by_key(|it| it.epoch);
+            let members = newest.into_iter().flat_map(|status| &status.members);
+            let new = members.filter(|it| all.iter().all(|(id, _)| id.0 != it.id));
+            let new =
+                futures_util::future::join_all(new.map(|it| order(NodeId(it.id), &it.grpc))).await;
+            if new.is_empty() {
+                break;
+            }
+            all.extend(new);
+        }
         all
     }
 }

@@ -167,8 +167,7 @@ fn belongs(node: &StatusReply, at: SocketAddr, cluster: &StatusReply) -> bool {
     let has = |id, grpc: &str| cluster.members.iter().any(|it| it.id == id && it.grpc == grpc);
     let mut common = node.members.iter().filter(|it| has(it.id, &it.grpc));
     match node.fingerprint == cluster.fingerprint {
-        // A node that has left hears of no later member.
-        true => common.next().is_some() || node.members.iter().all(|it| it.id != node.id),
+        true => common.next().is_some(),
         false => {
             !node.ready && (has(node.id, &at.to_string()) || common.any(|it| it.id == node.id))
         }

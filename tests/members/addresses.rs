@@ -134,5 +134,5 @@ fn an_order_reaches_members_that_its_seed_does_not_know() {
 
     assert!(quorate(&["cluster", "leave", "n2", &stays]).status.success());
     let put = quorate(&["put", "k", "v", &left, &format!("--cluster={}", cluster.grpc(3))]);
-    assert!(put.status.success(), "n1 knows none of the members, but is no other cluster: {put:?}");
+    assert!(format!("{put:?}").contains("has long left"), "n4 might be a copy: {put:?}");
 }
