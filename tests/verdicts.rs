@@ -1518,6 +1518,8 @@ fn timeouts_are_no_backlog() {
     ends(0, "kept the most that was offered", &[setup, lossy]);
     let pause = "faults: [pause: {node: 1, first_at_s: 2, for_s: 0.15, every_s: 99}]";
     ends(0, "kept the most that was offered", &[setup, lossy, pause]);
+    let short = lossy.replace("w: 3}", "w: 3}, timing: {write_timeout_ms: 250}");
+    ends(0, "kept the most that was offered", &[setup, &short, pause]);
 }
 
 #[test]
@@ -1535,8 +1537,13 @@ fn a_stopped_node_answers_its_open_requests() {
     let stop = "network: {delay: constant(50ms)}\nexpect: failed = 0
 faults: [stop: {node: 1, at_s: 1, restart_after_s: 1}]";
     ends(0, "Passed", &[OPEN, stop]);
-    ends(1, "Failed", &[OPEN, &stop.replace("after_s: 1", "after_s: 0.01")]);
+    ends(1, "kill after slow stop", &[OPEN, &stop.replace("after_s: 1", "after_s: 0.01")]);
     ends(2, "allowed: `kill`", &[OPEN, stop, "measure: [detection]"]);
+    let drawn = "faults: [random: {seed: 1, mean_gap_s: 1, kinds: [stop]}]";
+    ends(2, "allowed: `kill`", &[OPEN, drawn, "measure: [detection]"]);
+    let lax = "cluster: {nodes: 1, replication: {n: 1}, engine: {btree: {sync: never}}}";
+    let durable = stop.replace("failed = 0", "lost_writes = 0\nmeasure: [promises]");
+    ends(0, "had no lost writes", &[OPEN, lax, &durable]);
     ends(1, "Failed", &[OPEN, &stop.replace("stop", "kill")]);
 }
 

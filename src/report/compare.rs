@@ -382,6 +382,13 @@ fn notes(before: &Run, after: &Run) -> Vec<String> {
     if [before, after].iter().all(|it| it.info.backend == SIMULATION) {
         return notes;
     }
+    let trips = [before, after].map(|run| {
+        let all = run.trials.iter().filter_map(|it| it.machine?.round_trip_us);
+        crate::number::median(&Vec::from_iter(all))
+    });
+    if let [Some(old), Some(new)] = trips {
+        notes.push(format!("a round trip on the machine: {old:.0} µs before, {new:.0} after"));
+    }
     notes.push(
         "the intervals do not cover what the machine did between the two runs, and that can be \
          more than a change does, even within a minute: to be sure, make the change an axis of \

@@ -10,7 +10,8 @@ pub(super) const HOW: &str = "counts are of the median trial and latencies of th
     the fault, also one of the warm-up. The outage is \
     that of the worst range in the worst trial, and lasts until the range next acknowledges a \
     request: with few requests, one timeout makes it long. Small ranges get few, so it cannot \
-    rank partitionings. The p50 may jump by chance between that of reads and that of writes";
+    rank partitionings. The p50 may jump by chance between that of reads and that of writes. A \
+    lost write counts by when it was made, whichever fault lost it";
 
 /// Of the summary, two lines each.
 const HEADINGS: [(&str, &str); 17] = [

@@ -32,6 +32,14 @@ impl Drop for Moving {
 }
 
 impl Cluster {
+    /// Whether a node, counted from 1, was told to end and still runs.
+    pub fn is_stopping(&mut self, node: u16) -> bool {
+        self.nodes.get_mut(usize::from(node) - 1).is_some_and(|node| {
+            node.reap();
+            node.killed && node.ended.is_none()
+        })
+    }
+
     /// Starts one more node, which joins the others.
     ///
     /// # Errors

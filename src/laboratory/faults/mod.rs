@@ -59,6 +59,8 @@ pub struct Timeline<'a> {
     moved_s: Vec<f64>,
     moving_s: Vec<f64>,
     journal: Journal,
+    /// Restarts that came before their stop had ended.
+    forced: Vec<Step>,
 }
 
 /// The faults that were injected, and how soon they were noticed.
@@ -89,6 +91,7 @@ impl<'a> Timeline<'a> {
             moved_s: Vec::new(),
             moving_s: Vec::new(),
             journal: Journal::default(),
+            forced: Vec::new(),
         }
     }
 
@@ -170,6 +173,8 @@ impl<'a> Timeline<'a> {
                 self.journal.note(Entry::Running(
                     cluster.observers().map(|it| it.0).chain(kill.node.ids()).collect(),
                 ));
+                let runs = kill.node.numbers().any(|node| cluster.is_stopping(node));
+                self.forced.extend((runs && matches!(fault, Fault::Stop(_))).then_some(step));
                 for node in kill.node.numbers() {
                     // A stop may take seconds, and all later faults would wait for it.
                     cluster.signal(node, Signal::KILL);
@@ -273,6 +278,7 @@ impl<'a> Timeline<'a> {
         let (mut windows, noticed) = (self.ended, self.journal.judge(&logs));
         let joins = self.faults.iter().filter(|it| matches!(it, Fault::Join(_))).count();
         noticed.note(&mut windows, self.faults, logs.len().saturating_sub(joins) as u16);
+        schedule::note_kills(&mut windows, self.faults, &self.forced);
         Ok(InjectedFaults { windows, noticed, moved_s: self.moved_s, moving_s: self.moving_s })
     }
 }

@@ -102,6 +102,7 @@ fn schedule(asked: &Random, spec: &Spec) -> Vec<Fault> {
     let is_alone = spec.servers() < 2;
     let possible = |kind: &Kind| match kind {
         Kind::Partition | Kind::Link => !is_alone,
+        Kind::Stop => !super::check::stops_blur_detection(spec),
         Kind::Disk => spec.cluster.engine != EngineConfig::Memory,
         _ => true,
     };
@@ -147,7 +148,6 @@ fn one(kind: Kind, at_s: f64, for_s: f64, spec: &Spec, random: &mut Xoshiro256Pl
     let (length_s, for_s) = (for_s, Some(for_s));
     match kind {
         Kind::Kill => Fault::Kill(kill),
-        Kind::Stop if super::check::stops_blur_detection(spec) => Fault::Kill(kill),
         Kind::Stop => Fault::Stop(kill),
         Kind::Pause => {
             // Once: the next one would come after the end.

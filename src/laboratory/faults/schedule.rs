@@ -96,6 +96,17 @@ pub fn windows(faults: &[Fault], measure_s: f64, seed: u64) -> Vec<FaultWindow> 
     windows
 }
 
+/// Renames the stops whose node still ran at these restarts, and was killed.
+pub fn note_kills(windows: &mut [FaultWindow], faults: &[Fault], restarts: &[Step]) {
+    for step in restarts {
+        let own = window(faults, step.fault, 0.0, step.at_s - 1e-6);
+        let mut alike = windows.iter_mut().filter(|it| it.what == own.what && it.node == own.node);
+        if let Some(window) = alike.find(|it| it.to_s >= own.to_s) {
+            window.what.insert_str(0, "kill after slow ");
+        }
+    }
+}
+
 pub fn window(faults: &[Fault], place: usize, from_s: f64, to_s: f64) -> FaultWindow {
     let (what, mut node) = (faults[place].what(), faults[place].target());
     // Two entries with the same name may do different things.

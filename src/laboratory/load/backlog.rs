@@ -21,8 +21,9 @@ pub struct Backlog {
     doomed_ns: u64,
     /// How many operations were acknowledged at first, and the sum of their waits.
     opening: (u64, u64),
-    /// The longest wait of a later one.
-    longest_ns: Option<u64>,
+    /// The longest recent wait of a later one, and its end. The first timeout freezes it.
+    longest: Option<(u64, u64)>,
+    has_timed_out: bool,
     /// Operations in flight when each quarter began.
     in_flight: [u64; 4],
     /// For how long operations were in flight during each quarter, all together.
@@ -49,12 +50,16 @@ impl Backlog {
             self.doomed += 1;
             self.doomed_ns += waited.end - waited.start;
         }
-        if is_served && judged.contains(&waited.start) {
+        if judged.contains(&waited.start) && !self.has_timed_out {
             let ((count, sum_ns), wait_ns) =
                 (self.opening, waited.end.saturating_sub(waited.start));
-            match count == 0 || waited.start < judged.start + quarter_ns / 25 {
-                true => self.opening = (count + 1, sum_ns + wait_ns),
-                false => self.longest_ns = self.longest_ns.max(Some(wait_ns)),
+            if !is_served {
+                self.has_timed_out = wait_ns > quarter_ns / 25 && self.longest.is_some();
+            } else if count == 0 || waited.start < judged.start + quarter_ns / 25 {
+                self.opening = (count + 1, sum_ns + wait_ns);
+            } else {
+                let recent = self.longest.filter(|(ns, at_ns)| at_ns + ns >= waited.end);
+                self.longest = recent.max(Some((wait_ns, waited.end)));
             }
         }
         for quarter in 0..4 {
@@ -80,28 +85,31 @@ impl Backlog {
     /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
     /// grow, and nothing fails.
     pub fn has_built_up(&self, due: u64, end_ns: u64, parts: &[Backlog]) -> bool {
-        self.judge(due, end_ns, parts.iter().any(|it| it.may_queue(end_ns))).0
+        self.judge(due, end_ns, parts).0
     }
 
     /// What waits in vain for its deadline is in no queue, unless others of its kind have
-    /// waited half as long and got through. A queue does that while it fills.
+    /// got through after nearly as long when the timeouts began. A queue does that while it fills.
     fn may_queue(&self, end_ns: u64) -> bool {
         let least_ns = end_ns.saturating_sub(self.from_ns) / KEPT_UP / 2;
-        let half_ns = self.doomed_ns / self.doomed.max(1) / 2;
+        let near_ns = self.doomed_ns / self.doomed.max(1) / 3 * 2;
         let before = self.opening.1.checked_div(self.opening.0);
-        let is_slower = |(before, after)| after > half_ns.max(before + before / 2 + least_ns);
-        self.errors > 0 && before.zip(self.longest_ns).is_none_or(is_slower)
+        let is_slower = |(before, (after, _))| after > near_ns.max(before + before / 2 + least_ns);
+        self.errors > 0 && before.zip(self.longest).is_none_or(is_slower)
     }
 
     /// The same for a part of the load. Its few operations must leave no doubt.
     pub fn clearly_grows(&self, end_ns: u64) -> bool {
-        self.judge(self.due.iter().sum(), end_ns, self.may_queue(end_ns)) == (true, true)
+        self.judge(self.due.iter().sum(), end_ns, std::slice::from_ref(self)) == (true, true)
     }
 
     /// Whether there is a backlog, and whether it grew in each quarter or to a tenth of the load.
-    fn judge(&self, due: u64, end_ns: u64, may_queue: bool) -> (bool, bool) {
+    fn judge(&self, due: u64, end_ns: u64, parts: &[Backlog]) -> (bool, bool) {
         let measured_ns = end_ns.saturating_sub(self.from_ns);
-        let missing = due.saturating_sub(self.answered + if may_queue { 0 } else { self.doomed });
+        let may_queue = parts.iter().any(|it| it.may_queue(end_ns));
+        let in_vain: u64 =
+            parts.iter().filter(|it| !it.may_queue(end_ns)).map(|it| it.doomed).sum();
+        let missing = due.saturating_sub(self.answered + in_vain);
         let [first, early, _, late] = self.in_flight;
         let last = first + missing;
         let is_clearly_above = |before: u64| last > before + 3 * before.isqrt() + 3;

@@ -99,6 +99,10 @@ impl Client {
         self.stopping.insert(node, self.last_tag);
     }
 
+    pub fn is_draining(&self, node: NodeId) -> bool {
+        self.stopping.contains_key(&node)
+    }
+
     /// Takes a stopping node that has answered all, or the one that is `due` to start again.
     pub fn drained(&mut self, due: Option<NodeId>) -> Option<NodeId> {
         let (&node, _) = self.stopping.iter().find(|(node, last)| {
@@ -195,7 +199,7 @@ impl Client {
             Route::NonReplica => world.ids().filter(|id| !replicas.contains(id)).collect(),
         };
         let owners = if others.is_empty() { replicas } else { &others };
-        let runs = |id: &NodeId| world.node(*id).is_some() && !self.stopping.contains_key(id);
+        let runs = |id: &NodeId| world.node(*id).is_some() && !self.is_draining(*id);
         let running: Vec<NodeId> = owners.iter().copied().filter(runs).collect();
         let is_quiet = |it: &(usize, u64)| it.0 > 0 && world.now_us() > it.1 + QUIET_US;
         let answers = |id: &NodeId| {

@@ -25,6 +25,8 @@ pub struct Observed {
     pub detection: DetectionResults,
     pub spread: SpreadResults,
     pub delays: Delays,
+    /// Restarts that came before their stop had ended.
+    pub forced: Vec<crate::faults::schedule::Step>,
 }
 
 impl Observed {

@@ -87,6 +87,7 @@ impl<'a> Bench<'a> {
         let (mut measured, observed) = self.measure(&mut harness, planned, &faults, tokens)?;
         let mut windows = schedule::windows(&faults, measured.measured_s, planned.seed);
         observed.detection.note(&mut windows, &faults, planned.cluster.nodes);
+        schedule::note_kills(&mut windows, &faults, &observed.forced);
         let judgement = judge(planned, &mut measured, &observed.delays, &windows);
         let (mut ranges, ended) = (KeyRanges::of(planned), std::mem::take(&mut measured.ended));
         let range_of = |record| ranges.number(record);
@@ -179,17 +180,18 @@ impl<'a> Bench<'a> {
         harness.detection.begin(begin_us);
         let (began, delays) = (harness.world.stats().clone(), delays(&harness.world));
         let mut spread = GossipSpread::new(planned.cluster.timing.gossip_interval_ms);
-        let mut active = BTreeSet::new();
+        let (mut active, mut forced) = (BTreeSet::new(), Vec::new());
         for step in steps {
             run_to(harness, &mut pacer, &mut spread, begin_us + us(step.at_s))?;
             let fault = &faults[step.fault];
-            if step.begins {
-                active.insert(step.fault);
-            } else {
-                active.remove(&step.fault);
-            }
+            match step.begins {
+                true => active.insert(step.fault),
+                false => active.remove(&step.fault),
+            };
             match fault.process() {
                 Some(node) => {
+                    let runs = node.ids().any(|id| harness.client.is_draining(id));
+                    forced.extend((runs && matches!(fault, Fault::Stop(_))).then_some(step));
                     let mut of = |id| perform(harness, &mut spread, fault, id, step.begins);
                     node.ids().for_each(&mut of);
                     if step.begins && matches!(fault, Fault::Kill(_) | Fault::Stop(_)) {
@@ -219,7 +221,7 @@ impl<'a> Bench<'a> {
         if planned.measure.contains(&MeasureKind::Promises) {
             read_copies(harness, planned, &mut measured, clock)?;
         }
-        Ok((measured, Observed { began, ended, detection, spread, delays }))
+        Ok((measured, Observed { began, ended, detection, spread, delays, forced }))
     }
 }
 

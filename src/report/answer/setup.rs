@@ -61,14 +61,7 @@ pub(super) fn diluted_outage(answer: &Answer, trials: &[Trial]) -> Option<String
     let all = choices.iter().flat_map(|choice| {
         let own = choice.at.iter().flatten();
         let impacts = own.flat_map(|it| &it.faults).filter_map(|it| it.impact.as_ref());
-        let shares = impacts.flat_map(|it| match it.failed_shares {
-            // Older results do not tell the kinds apart.
-            [0.0, 0.0] => {
-                let all = it.during.lost + it.during.acknowledged;
-                vec![(it.during.lost as f64 / all.max(1) as f64, "operations")]
-            }
-            [reads, writes] => vec![(reads, "reads"), (writes, "writes")],
-        });
+        let shares = impacts.flat_map(|it| it.failed_shares.into_iter().zip(["reads", "writes"]));
         shares.map(|(share, kind)| (share, kind, &choice.name))
     });
     let (most, kind, name) = all.max_by(|a, b| a.0.total_cmp(&b.0)).filter(|it| it.0 > 0.1)?;
@@ -117,7 +110,7 @@ pub(super) fn heartbeats(answer: &Answer, trials: &[Trial]) -> Option<String> {
 pub(super) fn faults_without_load(trials: &[Trial]) -> Option<String> {
     let loaded = trials.iter().filter(|trial| !trial.operations.is_empty());
     let impacts = loaded.flat_map(|trial| &trial.faults).filter_map(|it| it.impact.as_ref());
-    let most = impacts.map(|it| it.during.acknowledged + it.during.lost).max()?;
+    let most = impacts.map(|it| it.during.acknowledged + it.during.lost + it.after.lost).max()?;
     (most == 0).then(|| "Mind that no request met a fault, so they tested nothing.".to_string())
 }
 

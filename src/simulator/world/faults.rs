@@ -129,6 +129,11 @@ impl World {
         Ok(())
     }
 
+    /// Synchronises a node's disk, as an orderly stop does.
+    pub fn sync(&mut self, id: NodeId) {
+        self.machines[index(id)].disk.sync();
+    }
+
     /// Stops a process where it is. Its disk and the network go on without it.
     ///
     /// # Errors
