@@ -389,7 +389,7 @@ phases: {settle_s: 0, warm_up_s: 0, measure_s: 3}\nfaults:
     let end_s = |fault| faults.split_once(fault)?.1.split(',').nth(2)?.parse::<f64>().ok();
     let ends = end_s(",pause,").zip(end_s(",partition,"));
     assert!(ends.is_some_and(|(pause, trial)| pause < trial), "{faults}{}", stderr(&output));
-    assert!(faults.contains("kill after slow stop,n1"), "{faults}");
+    assert!(faults.contains("kill after stop,n1"), "{faults}");
 }
 
 /// There is one record, and one copy of it: without its owner nothing is answered.

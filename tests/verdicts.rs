@@ -1537,7 +1537,7 @@ fn a_stopped_node_answers_its_open_requests() {
     let stop = "network: {delay: constant(50ms)}\nexpect: failed = 0
 faults: [stop: {node: 1, at_s: 1, restart_after_s: 1}]";
     ends(0, "Passed", &[OPEN, stop]);
-    ends(1, "kill after slow stop", &[OPEN, &stop.replace("after_s: 1", "after_s: 0.01")]);
+    ends(1, "kill after stop", &[OPEN, &stop.replace("after_s: 1", "after_s: 0.01")]);
     ends(2, "allowed: `kill`", &[OPEN, stop, "measure: [detection]"]);
     let drawn = "faults: [random: {seed: 1, mean_gap_s: 1, kinds: [stop]}]";
     ends(2, "allowed: `kill`", &[OPEN, drawn, "measure: [detection]"]);
@@ -1560,4 +1560,12 @@ fn quick_reads_do_not_hide_a_queue_of_writes() {
 cluster: {replication: {r: 1, w: 3}}\nphases: {warm_up_s: 3, measure_s: 6}
 matrix: {rate: [100, 2000], workload: [{base: b, field_count: 1}]}";
     ends(0, ": 100 operations/s", &[setup]);
+}
+
+#[test]
+fn an_early_timeout_hides_no_later_queue() {
+    let setup = "answer: {highest: rate, where: failed < 20%}\nmatrix: {rate: [20, 400]}
+cluster: {replication: {r: 1, w: 3}}\nfaults:\n- link: {loss: 1, at_s: 1, for_s: 0.02}
+- link: {from: 1, bytes_per_s: 5000, at_s: 6}";
+    ends(0, ": 19.9 operations/s", &[setup]);
 }

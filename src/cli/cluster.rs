@@ -217,6 +217,8 @@ async fn scrub(client: &Client, running: &[StatusReply]) -> Result<(), String> {
 /// Why a node has not compared its records with all others that run.
 fn not_compared(status: &StatusReply, running: &[StatusReply]) -> Option<String> {
     let id = NodeId(status.id);
+    // A node that has left compares nothing.
+    running.iter().max_by_key(|it| it.epoch)?.members.iter().find(|it| it.id == status.id)?;
     if !status.problem.is_empty() {
         return Some(format!("{id} {}", status.problem));
     }

@@ -102,7 +102,7 @@ pub fn note_kills(windows: &mut [FaultWindow], faults: &[Fault], restarts: &[Ste
         let own = window(faults, step.fault, 0.0, step.at_s - 1e-6);
         let mut alike = windows.iter_mut().filter(|it| it.what == own.what && it.node == own.node);
         if let Some(window) = alike.find(|it| it.to_s >= own.to_s) {
-            window.what.insert_str(0, "kill after slow ");
+            window.what.insert_str(0, "kill after ");
         }
     }
 }

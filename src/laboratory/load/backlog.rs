@@ -21,9 +21,10 @@ pub struct Backlog {
     doomed_ns: u64,
     /// How many operations were acknowledged at first, and the sum of their waits.
     opening: (u64, u64),
-    /// The longest recent wait of a later one, and its end. The first timeout freezes it.
+    /// The longest recent wait of a later one, and its end.
     longest: Option<(u64, u64)>,
-    has_timed_out: bool,
+    /// The most that this was when something failed.
+    near_failure: Option<(u64, u64)>,
     /// Operations in flight when each quarter began.
     in_flight: [u64; 4],
     /// For how long operations were in flight during each quarter, all together.
@@ -50,11 +51,11 @@ impl Backlog {
             self.doomed += 1;
             self.doomed_ns += waited.end - waited.start;
         }
-        if judged.contains(&waited.start) && !self.has_timed_out {
+        if judged.contains(&waited.start) {
             let ((count, sum_ns), wait_ns) =
                 (self.opening, waited.end.saturating_sub(waited.start));
             if !is_served {
-                self.has_timed_out = wait_ns > quarter_ns / 25 && self.longest.is_some();
+                self.near_failure = self.near_failure.max(self.longest);
             } else if count == 0 || waited.start < judged.start + quarter_ns / 25 {
                 self.opening = (count + 1, sum_ns + wait_ns);
             } else {
@@ -89,13 +90,13 @@ impl Backlog {
     }
 
     /// What waits in vain for its deadline is in no queue, unless others of its kind have
-    /// got through after nearly as long when the timeouts began. A queue does that while it fills.
+    /// got through after nearly as long shortly before. A queue does that while it fills.
     fn may_queue(&self, end_ns: u64) -> bool {
         let least_ns = end_ns.saturating_sub(self.from_ns) / KEPT_UP / 2;
         let near_ns = self.doomed_ns / self.doomed.max(1) / 3 * 2;
         let before = self.opening.1.checked_div(self.opening.0);
         let is_slower = |(before, (after, _))| after > near_ns.max(before + before / 2 + least_ns);
-        self.errors > 0 && before.zip(self.longest).is_none_or(is_slower)
+        self.errors > 0 && before.zip(self.near_failure).is_none_or(is_slower)
     }
 
     /// The same for a part of the load. Its few operations must leave no doubt.
