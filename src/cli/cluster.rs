@@ -1,7 +1,7 @@
 //! `quorate cluster`: plans and makes changes of the members, and repairs what their data lacks.
 
 use super::access::{ClusterArgs, node_id};
-use super::hints::{PAUSED, POLLS_UNTIL_DOWN, unreached};
+use super::hints::{PAUSED, POLLS_UNTIL_DOWN, of_members, unreached};
 use super::{FAILED, join, plan, print_result, say, status};
 use quorate_client::Client;
 use quorate_strategies::NodeId;
@@ -147,7 +147,7 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
                 say("keys still differ; while clients write, that may last until they pause");
             }
             // Those that are down get what they miss when they are back.
-            let asked = client.compare_records().await;
+            let asked = of_members(client.compare_records().await);
             if asked.iter().all(|(_, answer)| answer.is_err()) {
                 return Err(asked.into_iter().find_map(|(_, answer)| answer.err()));
             }
@@ -217,8 +217,6 @@ async fn scrub(client: &Client, running: &[StatusReply]) -> Result<(), String> {
 /// Why a node has not compared its records with all others that run.
 fn not_compared(status: &StatusReply, running: &[StatusReply]) -> Option<String> {
     let id = NodeId(status.id);
-    // A node that has left compares nothing.
-    running.iter().max_by_key(|it| it.epoch)?.members.iter().find(|it| it.id == status.id)?;
     if !status.problem.is_empty() {
         return Some(format!("{id} {}", status.problem));
     }
@@ -246,7 +244,7 @@ async fn settled(client: &Client, began: Instant) -> Vec<StatusReply> {
     for poll in 1.. {
         tokio::time::sleep(POLL).await;
         let waited_ms = began.elapsed().as_millis() as u64;
-        let answers = client.status_all().await;
+        let answers = of_members(client.status_all().await);
         let running: Vec<_> = answers.into_iter().filter_map(|(_, it)| it.ok()).collect();
         let is_up = |id: u64| running.iter().any(|status| status.id == id);
         let is_busy = |it: &StatusReply| {

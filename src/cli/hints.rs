@@ -48,7 +48,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let (access, answers) = match args.command {
         Command::Status(access) => {
             let answers = access.with_client(async |client: &Client| client.status_all().await)?;
-            (access, answers)
+            (access, of_members(answers))
         }
         Command::Pause(access) => order(access, true)?,
         Command::Resume(access) => order(access, false)?,
@@ -72,14 +72,14 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 
 fn order(access: ClusterArgs, pause: bool) -> anyhow::Result<(ClusterArgs, Answers)> {
     let answers = access.with_client(async |client: &Client| client.pause_hints(pause).await)?;
-    Ok((access, answers))
+    Ok((access, of_members(answers)))
 }
 
 async fn wait(client: &Client) -> Result<Answers, String> {
     let (began, mut polls, mut unreached_polls) = (Instant::now(), 0_u32, 0);
     loop {
         let waited_ms = began.elapsed().as_millis() as u64;
-        let answers = client.status_all().await;
+        let answers = of_members(client.status_all().await);
         let runs = |id: &u64| answers.iter().any(|(node, it)| node.0 == *id && it.is_ok());
         let mut running = answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
         let has_hints = running.clone().any(|status| status.behind.iter().any(runs));
@@ -100,6 +100,15 @@ async fn wait(client: &Client) -> Result<Answers, String> {
         }
         tokio::time::sleep(POLL).await;
     }
+}
+
+/// The seed may be behind, and name nodes that have left. What those say counts for nothing.
+pub(super) fn of_members(mut answers: Answers) -> Answers {
+    let newest = answers.iter().flat_map(|(_, answer)| answer).max_by_key(|it| it.epoch);
+    if let Some(members) = newest.map(|it| it.members.clone()) {
+        answers.retain(|(id, _)| members.iter().any(|it| it.id == id.0));
+    }
+    answers
 }
 
 /// Names a node that runs, as its peers say, but is not among those that have answered.
@@ -195,5 +204,16 @@ mod tests {
         let status = StatusReply { hints_dropped: 20, ..Default::default() };
         let text = as_text(&vec![(NodeId(1), Ok(status))]);
         assert!(text.contains("\n20 hints were not kept"), "{text}");
+    }
+
+    #[test]
+    fn nodes_that_have_left_do_not_speak_for_the_cluster() {
+        let answer = |id, epoch, members: &[u64]| {
+            let member = |id: &u64| quorate_wire::MemberStatus { id: *id, ..Default::default() };
+            let members = members.iter().map(member).collect();
+            (NodeId(id), Ok(StatusReply { id, epoch, members, ..Default::default() }))
+        };
+        let all = vec![answer(1, 3, &[2, 3]), answer(2, 5, &[3]), answer(3, 5, &[3])];
+        assert_eq!(Vec::from_iter(of_members(all).iter().map(|it| it.0)), [NodeId(3)]);
     }
 }
