@@ -252,8 +252,9 @@ fn a_new_node_takes_the_place_of_one_that_is_lost() {
     write_all(&cluster, 1, "kept");
     cluster.kill(3);
     let new = Command::new(env!("CARGO_BIN_EXE_quorate"))
-        .args(["cluster", "replace", "n3", "n4", "--like", "n1.yaml"])
-        .args([format!("--grpc={}", cluster.grpc(4)), format!("--http={}", cluster.http(4))])
+        .args(["cluster", "replace", "n3", "n4", "--like", "n1.yaml", "--data", "volume/four"])
+        .args([format!("--grpc={}", cluster.grpc(4)), "--http=127.0.0.1:1".to_string()])
+        .arg(format!("--listen-http={}", cluster.http(4)))
         .current_dir(cluster.config_path(1).parent().unwrap())
         .stderr(fs::File::create(cluster.log_path(4)).unwrap())
         .spawn();
@@ -261,6 +262,7 @@ fn a_new_node_takes_the_place_of_one_that_is_lost() {
     for node in [1, 2, 4] {
         wait_for_members(&cluster, node, &[1, 2, 4]);
     }
+    assert!(cluster.config_path(1).with_file_name("volume/four/identity.json").exists());
     // The new node has every key: with one other it is a quorum.
     cluster.kill(2);
     assert_all(&cluster, 4, "kept");

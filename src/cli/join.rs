@@ -2,7 +2,7 @@
 
 use super::{say, serve};
 use anyhow::Context;
-use quorate_config::{Address, MemberConfig, NodeConfig};
+use quorate_config::{Address, Listen, MemberConfig, NodeConfig};
 use quorate_server::ServeError;
 use quorate_strategies::{Member, NodeId};
 use std::fs;
@@ -11,10 +11,11 @@ use std::process::ExitCode;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The id of the new node, such as n4. Its file and its data folder get this name
+    /// The id of the new node, such as n4. Its file gets this name
     #[arg(value_name = "ID", value_parser = super::access::node_id)]
     id: NodeId,
-    /// The file of a member. The new node takes its settings, and asks the nodes that it names
+    /// The file of a member. The new node takes its `cluster` and `threads`, and asks the nodes
+    /// that it names
     #[arg(long, value_name = "FILE")]
     like: PathBuf,
     /// Where other nodes and the client library reach the new node
@@ -23,6 +24,15 @@ pub struct Args {
     /// Where HTTP clients reach it
     #[arg(long, value_name = "HOST:PORT", value_parser = address)]
     http: Address,
+    /// Its data folder [default: one with the name of the node, in the current folder]
+    #[arg(long, value_name = "FOLDER")]
+    data: Option<PathBuf>,
+    /// Where it listens in place of `--grpc`, if its own machine has another address
+    #[arg(long, value_name = "HOST:PORT", value_parser = address)]
+    listen_grpc: Option<Address>,
+    /// The same for `--http`
+    #[arg(long, value_name = "HOST:PORT", value_parser = address)]
+    listen_http: Option<Address>,
     #[command(flatten)]
     place: Place,
 }
@@ -47,18 +57,19 @@ fn address(text: &str) -> Result<Address, String> {
 }
 
 pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
-    let Args { id, like, grpc, http, place: Place { weight, rack, data_center } } = args;
+    let Args { id, like, grpc, http, data, listen_grpc, listen_http, place } = args;
+    let Place { weight, rack, data_center } = place;
     let like = NodeConfig::load(&like)?;
     let others = like.members.into_iter().filter(|member| member.id != id);
     let file = format!("{id}.yaml");
     let earlier = NodeConfig::load(file.as_ref()).ok();
     let mut config = NodeConfig {
         id,
-        data: id.to_string().into(),
+        data: data.unwrap_or_else(|| id.to_string().into()),
         members: vec![MemberConfig { id, grpc, http, weight, rack, data_center }],
         join: others.map(|member| member.grpc).chain(like.join).collect(),
         replaces,
-        listen: Default::default(),
+        listen: Listen { grpc: listen_grpc, http: listen_http },
         seed: None,
         ..like
     };
@@ -81,17 +92,20 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
         ),
         Err(_) => {
             fs::write(&file, text).with_context(|| format!("cannot write {file}"))?;
-            say(format!("wrote {file}; starting {id}, as {again} does from now on"));
+            let data = std::path::absolute(&config.data)?;
+            say(format!("wrote {file}; the data of {id} goes to {} (`--data`)", data.display()));
+            say(format!("starting {id}, as {again} does from now on"));
         }
     }
     serve::run_node(file.as_ref(), false, Default::default()).inspect_err(|error| {
-        let is_refused =
-            matches!(error.downcast_ref(), Some(ServeError::Bind { .. } | ServeError::Join(_)));
-        if is_new && is_refused {
-            // It would only be in the way of the corrected command.
-            if fs::remove_file(&file).is_ok() {
-                say(format!("removed {file} again"));
-            }
+        let advice = match error.downcast_ref() {
+            Some(ServeError::Bind { .. }) => "; `--listen-grpc` and `--listen-http` set `listen`",
+            Some(ServeError::Join(_)) => "",
+            _ => return,
+        };
+        // It would only be in the way of the corrected command.
+        if is_new && fs::remove_file(&file).is_ok() {
+            say(format!("removed {file} again{advice}"));
         }
     })
 }
