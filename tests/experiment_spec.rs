@@ -974,6 +974,15 @@ fn a_plan_warns_if_it_cannot_choose() {
     };
     assert!(of_rates("load: {rate: 100}").unwrap().contains("only one rate"));
     assert_eq!(of_rates("load: {mode: open}"), None);
+    let of_tables = |rate: u32| {
+        let lines = format!(
+            "answer: {{lowest: write_amplification}}\nmeasure: [storage]\nload: {{rate: {rate}}}
+repeats: 3\nmatrix: {{strategies.compaction: [leveled, size_tiered]}}"
+        );
+        planned(&with(&lines), &[], &[]).unwrap().warning()
+    };
+    assert!(of_tables(1_000).unwrap().contains("a verdict takes 30"));
+    assert_eq!(of_tables(1_000_000), None);
 }
 
 #[test]

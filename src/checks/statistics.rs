@@ -177,6 +177,15 @@ pub fn compare_sums(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
         let error = found.difference.abs() / found.limit(least_p.max(ALPHA / 20.0));
         return Some(Comparison { error: error.min(found.error), ..found });
     }
+    let p = permutation(a, b);
+    let error = found.difference.abs() / found.limit(p.min(0.5));
+    let is_wider = p > ALPHA && error.is_finite() && error > found.error;
+    Some(if is_wider { Comparison { error, ..found } } else { found })
+}
+
+/// How often the sums differ as much if the trials of each load are dealt out anew. This needs no
+/// ratio, so it also tells about a choice that has counted nothing.
+pub fn permutation(a: &[Vec<f64>], b: &[Vec<f64>]) -> f64 {
     let mut loads: Vec<(Cell, usize)> =
         a.iter().zip(b).map(|(a, b)| ([&a[..], b].concat(), a.len())).collect();
     let apart = |loads: &[(Cell, usize)]| {
@@ -188,10 +197,7 @@ pub fn compare_sums(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
         loads.iter_mut().for_each(|(all, _)| all.shuffle(&mut random));
         apart(&loads) >= seen * (1.0 - 1e-9)
     };
-    let p = (0..RESAMPLES).filter(is_as_large).count() as f64 / RESAMPLES as f64;
-    let error = found.difference.abs() / found.limit(p.min(0.5));
-    let is_wider = p > ALPHA && error.is_finite() && error > found.error;
-    Some(if is_wider { Comparison { error, ..found } } else { found })
+    (0..RESAMPLES).filter(is_as_large).count() as f64 / RESAMPLES as f64
 }
 
 /// What each load adds to the variance of the sum of the differences, and from how many degrees of

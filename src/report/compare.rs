@@ -465,7 +465,7 @@ impl Difference {
 impl Line {
     /// One of several cells that has doubled in every trial, and is far from the mean of all.
     fn worst_cell(&self) -> Option<&Change> {
-        let least = 2.0 * self.ratio.filter(|_| self.cells.len() > 1)?.max(1.0);
+        let least = (NEAR * self.ratio.filter(|_| self.cells.len() > 1)?).max(2.0);
         let far = self.cells.iter().filter(|cell| cell.extremes[0] > least);
         far.max_by(|a, b| a.extremes[0].total_cmp(&b.extremes[0]))
     }

@@ -6,10 +6,14 @@ use crate::matrix::{Plan, Planned, counts};
 use crate::offer::has_linearizable;
 use crate::parse::Source;
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, RouteSpec, Spec};
-use quorate_report::answer::{Condition, Figure, figures, same_choice, share_a_load};
+use quorate_config::EngineConfig;
+use quorate_report::answer::{
+    Condition, Figure, LEAST_FLUSHES, figures, same_choice, share_a_load,
+};
 use quorate_report::measure::{
     DETECTED_BY_ALL_S, DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
-    MOVING_TIME_S, NOT_FOUND_SHARE, Quantity, SESSIONS, STALE_READS_SHARE, UNENDED_MOVES,
+    MOVING_TIME_S, NOT_FOUND_SHARE, Quantity, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE,
+    UNENDED_MOVES, WRITE_AMPLIFICATION,
 };
 use quorate_report::trial::{Mode, Target};
 use quorate_workloads::shape::Part;
@@ -81,11 +85,35 @@ impl Plan {
                         offer a `rate`, or ask for `highest: rate`";
             return Some(note.to_string());
         }
+        let flushes = self.trials.iter().filter_map(|it| most_flushes(it, &self.spec));
+        let is_of_tables =
+            matches!(figure, Figure::Measure(WRITE_AMPLIFICATION | SPACE_AMPLIFICATION));
+        if let Some(few) = flushes.reduce(f64::min).filter(|it| is_of_tables && *it < LEAST_FLUSHES)
+        {
+            return Some(format!(
+                "note: a node flushes at most {few:.0} times in a trial, and a verdict takes \
+                 {LEAST_FLUSHES}: lower `engine.lsm.memtable_mib`, or write more"
+            ));
+        }
         let least = figure.least_trials();
         ((self.spec.repeats as usize) < least).then(|| {
             format!("note: a comparison of latencies gives no verdict with `repeats` below {least}")
         })
     }
+}
+
+/// Of a node in an open loop, if each write has a key of its own.
+fn most_flushes(trial: &Planned, spec: &Spec) -> Option<f64> {
+    /// More than a key, its version and its place in a memtable usually take.
+    const OVERHEAD_BYTES: usize = 256;
+    let (Mode::Open { rate }, EngineConfig::Lsm(lsm)) = (trial.cell.mode, &trial.cluster.engine)
+    else {
+        return None;
+    };
+    let copies = trial.cluster.replication.n as f64 / f64::from(trial.cluster.nodes);
+    let writes = rate * spec.phases.measure_s * share(&trial.workload, "write") * copies;
+    let bytes = writes * (trial.workload.record_bytes() + OVERHEAD_BYTES) as f64;
+    Some((bytes / (lsm.memtable_mib << 20) as f64).ceil())
 }
 
 /// What targets, conditions and measures are about must happen in some cell.

@@ -114,8 +114,12 @@ impl Answer {
     }
 }
 
+/// In a test no choice is picked, so each must meet the targets, too.
 fn conditions(info: &RunInfo) -> Vec<Condition> {
-    info.expect.as_ref().and_then(|expected| expected.parse().ok()).unwrap_or_default()
+    let Some(expected) = &info.expect else { return Vec::new() };
+    let has_targets = info.answer.is_none() && !info.targets.is_empty();
+    let targets = has_targets.then_some(Condition::Targets);
+    distinct(expected.parse().into_iter().flatten().chain(targets))
 }
 
 pub(super) fn limits(info: &RunInfo) -> Vec<Limit> {

@@ -2,7 +2,7 @@
 
 use super::conditions::clauses;
 use super::decide::{Findings, Judged, Outcome, Row, is_of_rates};
-use super::statistics::{ALPHA, compare};
+use super::statistics::{ALPHA, compare, permutation};
 use super::wanted::Order;
 use super::words::{Said, list};
 use crate::number;
@@ -20,8 +20,16 @@ pub(super) fn depends_on_load(found: &Findings<'_>, first: &Row, rivals: &[Row])
         let (low, high) = if found.goal.order == Order::Highest { (b, a) } else { (a, b) };
         // Of many trials, some always overlap.
         let by_means = || found.goal.figure.compare(&[high.to_vec()], &[low.to_vec()]);
+        // A sum near 0 has no sure ratio.
+        let mean = |values: &[f64]| values.iter().sum::<f64>() / values.len() as f64;
+        let by_sums = || {
+            found.goal.figure.adds_up()
+                && mean(low) * by < mean(high)
+                && permutation(&[high.to_vec()], &[low.to_vec()]) <= level
+        };
         let is_clear = low.len().min(high.len()) >= 5
-            && by_means().is_some_and(|it| it.ratio() > by && it.interval(level).0 > 1.0);
+            && (by_means().is_some_and(|it| it.ratio() > by && it.interval(level).0 > 1.0)
+                || by_sums());
         is_clear
             || low.iter().all(|low| high.iter().all(|high| low * by < *high))
                 && compare(&[low.to_vec()], &[high.to_vec()])
@@ -92,6 +100,15 @@ pub(super) fn differences(first: &Judged, others: &[&Judged]) -> Vec<f64> {
 
 /// What follows an interval. Empty where there is one load.
 pub(super) fn by_load(first: &Judged, others: &[&Judged]) -> String {
+    let has_none = |other: &&&Judged| {
+        first.values.iter().zip(&other.values).any(|(own, other)| *own > 0.0 && *other == 0.0)
+    };
+    if let Some(other) = others.iter().filter(|it| it.values.len() > 1).find(has_none) {
+        let (own, other) = (&first.name, &other.name);
+        return format!(
+            " That is the average; at some load, it is 0 for {other}, but not for {own}."
+        );
+    }
     let each = differences(first, others);
     let spread = number::spread(&each).filter(|_| each.len() > others.len());
     spread.map_or(String::new(), |(least, most)| {

@@ -71,6 +71,7 @@ pub use figure::{Figure, KINDS, STALL_US};
 pub(super) use implied::{MANY_EMPTY, MOST_OUTAGE, gains_by_failures};
 pub(super) use luck::is_sure_miss;
 use quorate_checks::statistics;
+pub use samples::LEAST_FLUSHES;
 pub use simulated::simulates;
 pub use statistics::{ALPHA, Comparison, compare, fisher, holm, zeros_agree};
 pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};

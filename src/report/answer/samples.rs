@@ -15,7 +15,7 @@ use crate::{group, number, verdict};
 /// That nothing went wrong says something only if it could have so many times.
 const LEAST_CHANCES: u64 = 10;
 /// With fewer flushes a trial sees a part of one cycle of compactions, and each repeat the same.
-const LEAST_FLUSHES: f64 = 30.0;
+pub const LEAST_FLUSHES: f64 = 30.0;
 
 impl Figure {
     /// Says so if the usual one of these trials has too few operations for a percentile, or too few

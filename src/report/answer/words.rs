@@ -340,6 +340,9 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
                 percent(ratio - 1.0)
             )
         }
+        Some(_) if found.repeats < 5 && found.goal.figure.adds_up() => {
+            format!("Few trials say little about a sum: `repeats: 5` or more may tell{calmer}.")
+        }
         Some(_) if found.table.has_single_faults() => {
             format!("Many more repeats would help, since each has its faults only once{calmer}.")
         }

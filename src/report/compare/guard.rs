@@ -94,6 +94,7 @@ impl Guard {
         let fails = match line.ratio {
             _ if self.is_more && line.is_new => true,
             _ if line.by_cell.iter().any(|ratio| *ratio != 1.0 && beyond(*ratio)) => true,
+            _ if self.has_parted(&line.cells) => true,
             // Rates above the highest one fail, and two searches try different ones.
             Some(_) if line.is_capacity && !beyond(worst) => return Ok(false),
             _ if line.is_capacity => {
@@ -102,7 +103,7 @@ impl Guard {
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
             Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),
-            None if line.has_zeros => self.has_parted(&line.cells),
+            None if line.has_zeros => false,
             None if !beyond(line.after / line.before) => false,
             _ => {
                 let advice = format!("chance cannot be told; {}", difference.advice());

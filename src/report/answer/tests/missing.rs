@@ -10,7 +10,8 @@ use crate::measure::{
 use crate::reader::Run;
 
 fn unmet(yaml: &str, trials: &[Trial]) -> Vec<String> {
-    answer(&RunInfo { expect: serde_yaml::from_str(yaml).unwrap(), ..sample::info() }, trials).unmet
+    let expect = serde_yaml::from_str(yaml).unwrap();
+    answer(&RunInfo { expect, targets: Vec::new(), ..sample::info() }, trials).unmet
 }
 
 fn guard(text: &str, runs: [&[Trial]; 2]) -> Result<bool, String> {

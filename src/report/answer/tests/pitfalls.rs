@@ -371,7 +371,7 @@ fn a_closed_loop_that_stalls_for_any_cause_keeps_no_latency_limit() {
         }
         let found = asked(&format!("{{where: 'read.p50 < {limit}'}}"), &trials);
         let expect = serde_yaml::from_str(&format!("read.p50 < {limit}")).unwrap();
-        let unmet = answer(&RunInfo { expect, ..sample::info() }, &trials).unmet;
+        let unmet = answer(&RunInfo { expect, targets: vec![], ..sample::info() }, &trials).unmet;
         assert_eq!(unmet.is_empty(), found.outcome == Outcome::Best, "`expect` says the same");
         found.sentence
     };
