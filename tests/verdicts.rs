@@ -1567,5 +1567,67 @@ fn an_early_timeout_hides_no_later_queue() {
     let setup = "answer: {highest: rate, where: failed < 20%}\nmatrix: {rate: [20, 400]}
 cluster: {replication: {r: 1, w: 3}}\nfaults:\n- link: {loss: 1, at_s: 1, for_s: 0.02}
 - link: {from: 1, bytes_per_s: 5000, at_s: 6}";
+    ends(0, ": 19.8 operations/s", &[setup]);
+}
+
+#[test]
+fn a_slow_first_second_hides_no_later_queue() {
+    let setup = "answer: {highest: rate, where: failed < 20%}\nmatrix: {rate: [20, 400]}
+cluster: {replication: {r: 1, w: 3}}\nfaults:\n- link: {delay: constant(700ms), at_s: 0, for_s: 1}
+- link: {from: 1, bytes_per_s: 5000, at_s: 6}";
     ends(0, ": 19.9 operations/s", &[setup]);
+}
+
+#[test]
+fn steady_timeouts_hide_no_queue() {
+    let setup = "answer: {highest: rate, where: failed < 20%}\nrepeats: 3
+cluster: {replication: {r: 3, w: 3}}\nnetwork: {bytes_per_s: 100000, loss: 0.03}
+phases: {warm_up_s: 5, measure_s: 5}
+matrix:\n  rate: [145]\n  workload: [{field_count: 1, field_length: 2000, proportions: {read: 1}}]";
+    ends(0, "served that only under overload", &[setup]);
+}
+
+#[test]
+fn kills_at_round_seconds_meet_requests_in_flight() {
+    let setup = "load: {rate: 20}\nphases: {warm_up_s: 0, measure_s: 50}
+cluster: {engine: memory, replication: {r: 1, w: 1}}\nmeasure: [promises]\nexpect: durability
+matrix: {workload: [{field_count: 1, proportions: {insert: 1}}]}
+faults:\n- link: {delay: constant(30ms), at_s: 0}
+- kill: {node: 1, at_s: 1, restart_after_s: 1, every_s: 5}\nrepeats: 2";
+    ends(1, "Failed", &[setup]);
+    // A node that stops lives long enough to send its copies.
+    ends(0, "had no lost writes", &[&setup.replace("kill", "stop")]);
+}
+
+#[test]
+fn a_load_at_which_a_rival_never_fails_is_not_averaged_away() {
+    let setup = "answer: {lowest: failed}\nload: {rate: 100, arrival: poisson}\nrepeats: 12
+phases: {warm_up_s: 0, measure_s: 2}\nmatrix:\n  quorum: [[1, 3], [3, 1]]\n  faults:
+  - reads_lost: [link: {messages: read, loss: 0.012, at_s: 0}]
+  - writes_lost: [link: {messages: write, loss: 0.1, at_s: 0}]";
+    ends(3, "It depends on the load", &[setup]);
+}
+
+#[test]
+fn a_quick_choice_does_not_pass_a_test_for_a_slow_one() {
+    let test = "matrix: {quorum: [[1, 1], [2, 2]]}\nexpect: failed < 1%
+targets: [{kind: write, percentile: 50, below_ms: 0.4}]";
+    ends(1, "Failed: R=2 W=2: write p50", &[OPEN, test]);
+    ends(0, "Passed", &[OPEN, &test.replace("0.4", "4")]);
+}
+
+#[test]
+fn three_trials_of_a_count_are_told_that_five_may_do() {
+    let setup = "repeats: 3\nmeasure: [promises]\nanswer: {lowest: diverged_keys}
+phases: {measure_s: 3, warm_up_s: 0.5}\nload: {rate: 200}
+matrix: {strategies.handoff: [coordinator, none], records: [100]}
+faults: [kill: {node: 1, at_s: 0.5, restart_after_s: 1}]";
+    ends(3, "`repeats: 5` or more may tell", &[setup]);
+}
+
+#[test]
+fn cells_that_have_doubled_in_every_trial_fail_a_guard() {
+    let cells = "repeats: 3\nmatrix: {quorum: [[1, 1], [2, 2], [1, 3], [3, 1]]}";
+    let each = [5, 10].map(|ms| format!("network: {{delay: exponential({ms}ms)}}"));
+    guard_ends(1, "read.p50 > 1.6x", "more than 1.6 times", &[OPEN, cells], [&each[0], &each[1]]);
 }

@@ -5,7 +5,7 @@
 //! omission"). An open loop does not wait. Each operation has an intended start, and its response
 //! time is measured from there.
 
-use crate::seed::{Purpose, generator};
+use crate::seed::{Purpose, generator, random_seed};
 use crate::shape::{Shape, factor};
 use quorate_schema::OutOfRange;
 use rand::RngExt;
@@ -73,6 +73,8 @@ enum Gaps {
         gap_ns: f64,
         index: u64,
         step: u64,
+        /// See [`Schedule::with_drawn_phase`].
+        phase_seed: Option<u64>,
     },
     Poisson {
         mean_ns: f64,
@@ -108,7 +110,8 @@ impl Schedule {
         let gap_ns = NS_PER_S / rate_per_s;
         let gaps = match arrival {
             Arrival::Constant => {
-                Gaps::Constant { gap_ns, index: u64::from(stream), step: u64::from(streams) }
+                let (index, step) = (u64::from(stream), u64::from(streams));
+                Gaps::Constant { gap_ns, index, step, phase_seed: None }
             }
             Arrival::Poisson => Gaps::Poisson {
                 mean_ns: gap_ns * f64::from(streams),
@@ -128,6 +131,16 @@ impl Schedule {
         self
     }
 
+    /// Shifts constant arrivals by a part of a gap that is drawn anew about once a second. Without
+    /// that, all faults at round times come at the same moment between two operations.
+    #[must_use]
+    pub fn with_drawn_phase(mut self, seed: u64) -> Self {
+        if let Gaps::Constant { phase_seed, .. } = &mut self.gaps {
+            *phase_seed = Some(seed);
+        }
+        self
+    }
+
     /// The intended start of the next operation.
     pub fn next_ns(&mut self) -> u64 {
         let even_ns = self.next_even_ns();
@@ -139,9 +152,13 @@ impl Schedule {
 
     fn next_even_ns(&mut self) -> u64 {
         match &mut self.gaps {
-            Gaps::Constant { gap_ns, index, step } => {
+            Gaps::Constant { gap_ns, index, step, phase_seed } => {
+                let phase = phase_seed.map_or(0.0, |seed| {
+                    let second = *index / ((NS_PER_S / *gap_ns) as u64).max(1);
+                    random_seed(seed, Purpose::Arrivals, second as u32) as f64 / u64::MAX as f64
+                });
                 // This multiplies instead of adding gaps, so that rounding errors do not add up.
-                let due_ns = *index as f64 * *gap_ns;
+                let due_ns = (*index as f64 + phase) * *gap_ns;
                 *index += *step;
                 due_ns as u64
             }
@@ -175,6 +192,19 @@ mod tests {
             [0, 333_333_333, 666_666_666, 1_000_000_000]
         );
         assert_eq!(schedule.nth(3 * 86_400 - 4), Some(86_400 * 1_000_000_000));
+    }
+
+    #[test]
+    fn a_drawn_phase_keeps_the_rate_and_moves_against_round_seconds() {
+        let schedule = Schedule::new(Arrival::Constant, 10.0, 0, 0, 1).unwrap();
+        let starts: Vec<u64> = schedule.with_drawn_phase(1).take(10_000).collect();
+        let mut tenths = [0; 10];
+        for (second, starts) in (0..).zip(starts.chunks(10)) {
+            assert!(starts.iter().all(|it| it / 1_000_000_000 == second));
+            assert!(starts.windows(2).all(|it| (it[1] - it[0]).abs_diff(100_000_000) <= 1));
+            tenths[(starts[0] % 100_000_000 / 10_000_000) as usize] += 1;
+        }
+        assert!(tenths.iter().all(|it| (60..140).contains(it)), "{tenths:?}");
     }
 
     #[test]

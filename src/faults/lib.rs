@@ -34,6 +34,9 @@ use quorate_strategies::NodeId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// After it has told its clients, a stopping node takes for so long what they had sent already.
+pub const STOP_NOTICE: std::time::Duration = std::time::Duration::from_millis(100);
+
 /// All that is wrong around one node at a moment.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]

@@ -35,9 +35,6 @@ use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::CancellationToken;
 use tonic::transport::server::Server;
 
-/// After it has told its clients, a stopping node takes for so long what they had sent already.
-const NOTICE: Duration = Duration::from_millis(100);
-
 /// How long the tasks of connections may take to end.
 const TEAR_DOWN: Duration = Duration::from_millis(500);
 
@@ -309,7 +306,7 @@ async fn finish<T>(task: &mut JoinHandle<T>, what: &str) {
 /// Done when no client waits for a reply any more.
 async fn drained(inbox: &Sender) {
     if inbox.send(Inbound::Stopping).await.is_ok() {
-        tokio::time::sleep(NOTICE).await;
+        tokio::time::sleep(quorate_faults::STOP_NOTICE).await;
     }
     let (reply, answered) = oneshot::channel();
     if inbox.send(Inbound::Drain(reply)).await.is_ok() {

@@ -1,30 +1,43 @@
 //! Whether an open loop has left a backlog: much is unanswered at the end, and it has grown.
+//!
+//! An operation whose message was lost waits, too, but in no queue. So failed operations are left
+//! out altogether, unless others of their kind show that a queue has filled.
 
 use std::ops::Range;
 
 /// An open loop has kept up if at most one in so many operations has no answer at the end.
 const KEPT_UP: u64 = 100;
 
-#[derive(Default)]
+/// The usual wait is the lowest mean in one of so many parts of a trial, with its warm-up.
+const SLICES: usize = 100;
+
+/// The reads of a trial, or its writes.
 pub struct Backlog {
     /// When the measured phase begins.
     from_ns: u64,
-    /// Answers during it, also to what was asked before it.
+    served: Flow,
+    failed: Flow,
+    /// Operations of the measured phase that got no answer at all.
+    unanswered: u64,
+    /// How many failed ones were still in flight at the end, and the sum of their waits.
+    doomed: (u64, u64),
+    /// The same of the acknowledged ones that were due in each slice.
+    slices: [(u64, u64); SLICES],
+    /// The longest recent wait of an acknowledged one, and its end.
+    longest: Option<(u64, u64)>,
+    /// The most that this was when something failed.
+    near_failure: Option<(u64, u64)>,
+}
+
+/// What some operations did during the measured phase.
+#[derive(Default)]
+struct Flow {
+    /// Answers, also to what was asked before it.
     answered: u64,
     /// Its operations that were not acknowledged.
     errors: u64,
     /// Those among them that were due in the last quarter, or got no answer.
     late_errors: u64,
-    /// Those among them that were still in flight at the end.
-    doomed: u64,
-    /// How long those have waited, together.
-    doomed_ns: u64,
-    /// How many operations were acknowledged at first, and the sum of their waits.
-    opening: (u64, u64),
-    /// The longest recent wait of a later one, and its end.
-    longest: Option<(u64, u64)>,
-    /// The most that this was when something failed.
-    near_failure: Option<(u64, u64)>,
     /// Operations in flight when each quarter began.
     in_flight: [u64; 4],
     /// For how long operations were in flight during each quarter, all together.
@@ -35,34 +48,85 @@ pub struct Backlog {
     waits: [[f64; 2]; 4],
 }
 
+/// Whether a backlog has built up, of all parts together or of one. On a slow network much is in
+/// flight, too, but that does not grow, and nothing fails.
+pub fn has_built_up(parts: &[Backlog], due: u64, end_ns: u64) -> bool {
+    // The few operations of one part must leave no doubt.
+    let clearly_grows = |part: &Backlog| {
+        let due = part.served.due.iter().chain(&part.failed.due).sum();
+        judge(std::slice::from_ref(part), due, end_ns) == (true, true)
+    };
+    judge(parts, due, end_ns).0 || parts.iter().any(clearly_grows)
+}
+
+fn judge(parts: &[Backlog], mut due: u64, end_ns: u64) -> (bool, bool) {
+    let (mut all, mut measured_ns) = (Flow::default(), 0);
+    for part in parts {
+        measured_ns = end_ns.saturating_sub(part.from_ns);
+        all.add(&part.served);
+        if part.may_queue(measured_ns) {
+            all.add(&part.failed);
+            all.errors += part.unanswered;
+            all.late_errors += part.unanswered;
+        } else {
+            due = due.saturating_sub(part.failed.errors);
+        }
+    }
+    all.judge(due, measured_ns)
+}
+
 impl Backlog {
     pub fn new(from_ns: u64) -> Backlog {
-        Backlog { from_ns, ..Backlog::default() }
+        let (served, failed, unanswered, doomed, longest, near_failure) = Default::default();
+        let slices = [(0, 0); SLICES];
+        Backlog { from_ns, served, failed, unanswered, doomed, slices, longest, near_failure }
     }
 
     /// `waited`: from the intended start until the answer.
     pub fn answered(&mut self, waited: Range<u64>, is_served: bool, end_ns: u64) {
-        let judged = self.from_ns..end_ns;
+        let (judged, wait_ns) = (self.from_ns..end_ns, waited.end.saturating_sub(waited.start));
+        let count = |tally: &mut (u64, u64)| *tally = (tally.0 + 1, tally.1 + wait_ns);
+        if is_served {
+            self.served.record(&waited, true, &judged);
+            let slice = (waited.start / (end_ns / SLICES as u64).max(1)) as usize;
+            count(&mut self.slices[slice.min(SLICES - 1)]);
+            let recent = self.longest.filter(|(ns, at_ns)| at_ns + ns >= waited.end);
+            self.longest = recent.max(Some((wait_ns, waited.end)));
+        } else {
+            self.failed.record(&waited, false, &judged);
+            if waited.start < end_ns && end_ns <= waited.end {
+                count(&mut self.doomed);
+            }
+            if judged.contains(&waited.start) {
+                self.near_failure = self.near_failure.max(self.longest);
+            }
+        }
+    }
+
+    /// An operation of the measured phase got no answer at all.
+    pub fn unanswered(&mut self) {
+        self.unanswered += 1;
+    }
+
+    /// What waits in vain for its deadline is in no queue, unless others of its kind have
+    /// got through after nearly as long shortly before. A queue does that while it fills.
+    fn may_queue(&self, measured_ns: u64) -> bool {
+        let mean = |(count, sum_ns): &(u64, u64)| sum_ns.checked_div(*count);
+        let near_ns = mean(&self.doomed).unwrap_or_default() / 3 * 2;
+        let usual = self.slices.iter().filter_map(mean).min();
+        let least_ns = measured_ns / KEPT_UP / 2;
+        let is_slower = |(usual, (after, _))| after > near_ns.max(usual + usual / 2 + least_ns);
+        self.failed.errors + self.unanswered > 0
+            && usual.zip(self.near_failure).is_none_or(is_slower)
+    }
+}
+
+impl Flow {
+    fn record(&mut self, waited: &Range<u64>, is_served: bool, judged: &Range<u64>) {
         self.answered += u64::from(judged.contains(&waited.end));
         self.errors += u64::from(!is_served && judged.contains(&waited.start));
         let quarter_ns = judged.end.saturating_sub(judged.start) / 4;
         self.late_errors += u64::from(!is_served && waited.start >= judged.start + 3 * quarter_ns);
-        if !is_served && waited.start < end_ns && end_ns <= waited.end {
-            self.doomed += 1;
-            self.doomed_ns += waited.end - waited.start;
-        }
-        if judged.contains(&waited.start) {
-            let ((count, sum_ns), wait_ns) =
-                (self.opening, waited.end.saturating_sub(waited.start));
-            if !is_served {
-                self.near_failure = self.near_failure.max(self.longest);
-            } else if count == 0 || waited.start < judged.start + quarter_ns / 25 {
-                self.opening = (count + 1, sum_ns + wait_ns);
-            } else {
-                let recent = self.longest.filter(|(ns, at_ns)| at_ns + ns >= waited.end);
-                self.longest = recent.max(Some((wait_ns, waited.end)));
-            }
-        }
         for quarter in 0..4 {
             let at_ns = judged.start + quarter as u64 * quarter_ns;
             self.in_flight[quarter] += u64::from(waited.start < at_ns && at_ns <= waited.end);
@@ -77,40 +141,21 @@ impl Backlog {
         }
     }
 
-    /// An operation of the measured phase got no answer at all.
-    pub fn unanswered(&mut self) {
-        self.errors += 1;
-        self.late_errors += 1;
-    }
-
-    /// Whether a backlog has built up. On a slow network much is in flight, too, but that does not
-    /// grow, and nothing fails.
-    pub fn has_built_up(&self, due: u64, end_ns: u64, parts: &[Backlog]) -> bool {
-        self.judge(due, end_ns, parts).0
-    }
-
-    /// What waits in vain for its deadline is in no queue, unless others of its kind have
-    /// got through after nearly as long shortly before. A queue does that while it fills.
-    fn may_queue(&self, end_ns: u64) -> bool {
-        let least_ns = end_ns.saturating_sub(self.from_ns) / KEPT_UP / 2;
-        let near_ns = self.doomed_ns / self.doomed.max(1) / 3 * 2;
-        let before = self.opening.1.checked_div(self.opening.0);
-        let is_slower = |(before, (after, _))| after > near_ns.max(before + before / 2 + least_ns);
-        self.errors > 0 && before.zip(self.near_failure).is_none_or(is_slower)
-    }
-
-    /// The same for a part of the load. Its few operations must leave no doubt.
-    pub fn clearly_grows(&self, end_ns: u64) -> bool {
-        self.judge(self.due.iter().sum(), end_ns, std::slice::from_ref(self)) == (true, true)
+    fn add(&mut self, other: &Flow) {
+        self.answered += other.answered;
+        self.errors += other.errors;
+        self.late_errors += other.late_errors;
+        for at in 0..4 {
+            self.in_flight[at] += other.in_flight[at];
+            self.waited_ns[at] += other.waited_ns[at];
+            self.due[at] += other.due[at];
+            self.waits[at] = [0, 1].map(|it| self.waits[at][it] + other.waits[at][it]);
+        }
     }
 
     /// Whether there is a backlog, and whether it grew in each quarter or to a tenth of the load.
-    fn judge(&self, due: u64, end_ns: u64, parts: &[Backlog]) -> (bool, bool) {
-        let measured_ns = end_ns.saturating_sub(self.from_ns);
-        let may_queue = parts.iter().any(|it| it.may_queue(end_ns));
-        let in_vain: u64 =
-            parts.iter().filter(|it| !it.may_queue(end_ns)).map(|it| it.doomed).sum();
-        let missing = due.saturating_sub(self.answered + in_vain);
+    fn judge(&self, due: u64, measured_ns: u64) -> (bool, bool) {
+        let missing = due.saturating_sub(self.answered);
         let [first, early, _, late] = self.in_flight;
         let last = first + missing;
         let is_clearly_above = |before: u64| last > before + 3 * before.isqrt() + 3;
@@ -120,7 +165,8 @@ impl Backlog {
         // Half of what a steady backlog of that size would add in each.
         let step_ns = (measured_ns / 8 / due.max(1)) * missing;
         let rises = wait_ns.windows(2).all(|it| it[0] + step_ns < it[1]);
-        let is_steady = rises && is_clearly_above(early);
+        // On top of a long queue, the counts of two instants vary too much to tell.
+        let is_steady = rises && (is_clearly_above(early) || missing > due / 20 + 3);
         let is_level = wait_ns[2].abs_diff(wait_ns[3]) < step_ns;
         // A burst at the end leaves more in flight, too, but nothing waits longer.
         // An earlier stall is no measure of what is usual.
@@ -132,7 +178,7 @@ impl Backlog {
         let grows = is_steady || is_large || is_late && !is_delay;
         let fails = self.errors > due / KEPT_UP;
         // A full queue fails to the end, unlike a fault that is over.
-        let overflows = fails && self.late_errors > 0 && may_queue;
+        let overflows = fails && self.late_errors > 0;
         (missing > due / KEPT_UP && (grows || overflows), is_steady || is_large && !fails)
     }
 

@@ -142,6 +142,7 @@ impl Parameters {
     pub fn schedule(&self) -> Result<Option<Schedule>, OutOfRange> {
         let OfferedLoad::Open { rate, arrival } = self.offer else { return Ok(None) };
         let even = Schedule::new(arrival, rate, self.seed, 0, 1)?;
+        let even = if self.edges_s.is_empty() { even } else { even.with_drawn_phase(self.seed) };
         Ok(Some(even.shaped(self.shape.clone(), self.warm_up.as_nanos() as u64)))
     }
 }

@@ -1,7 +1,7 @@
 //! Counts outcomes and records latencies.
 
 use super::LATE_US;
-use super::backlog::Backlog;
+use super::backlog::{self, Backlog};
 use super::history::Kept;
 use super::pacer::PacerStats;
 use crate::faults::impact::{Completed, Ended};
@@ -94,8 +94,7 @@ pub struct Recorder {
     served: u64,
     /// None: they are not kept.
     ended: Option<Ended>,
-    backlog: Backlog,
-    /// That of the writes alone, and of the reads.
+    /// That of the writes, and that of the reads.
     backlogs: [Backlog; 2],
 }
 
@@ -128,7 +127,6 @@ impl Recorder {
             tenth: 0,
             served: 0,
             ended: None,
-            backlog: Backlog::new(warm_up_ns),
             backlogs: [warm_up_ns; 2].map(Backlog::new),
         }
     }
@@ -179,9 +177,8 @@ impl Recorder {
         let is_served = matches!(outcome, Outcome::Acknowledged { .. });
         self.served += meanwhile * u64::from(is_served);
         let is_read = matches!(done.kind, Kind::Read | Kind::Scan);
-        for backlog in [&mut self.backlog, &mut self.backlogs[usize::from(is_read)]] {
-            backlog.answered(done.intended_ns..done.answered_ns, is_served, end_ns);
-        }
+        let waited = done.intended_ns..done.answered_ns;
+        self.backlogs[usize::from(is_read)].answered(waited, is_served, end_ns);
         let is_measured = self.is_measured(done.intended_ns, done.answered_ns, end_ns);
         if !is_measured && meanwhile == 0 && done.answered_ns >= self.warm_up_ns {
             return;
@@ -235,7 +232,6 @@ impl Recorder {
                 _ => record.outcomes.unknown += 1,
             }
             record.count_message(NO_ANSWER.to_string());
-            self.backlog.unanswered();
             self.backlogs[usize::from(matches!(kind, Kind::Read | Kind::Scan))].unanswered();
         }
     }
@@ -263,8 +259,7 @@ impl Recorder {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
-        let behind = self.backlog.has_built_up(paced.due, end_ns, &self.backlogs)
-            || self.backlogs.iter().any(|it| it.clearly_grows(end_ns));
+        let behind = backlog::has_built_up(&self.backlogs, paced.due, end_ns);
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
             kind: kind.name().to_string(),
             outcomes: record.outcomes,

@@ -70,6 +70,8 @@ pub struct Client {
     waiting: BTreeMap<NodeId, (usize, u64)>,
     /// Nodes that take no new requests, with the last tag that they still answer.
     stopping: BTreeMap<NodeId, u64>,
+    /// Until when some of them run in any case.
+    notices: BTreeMap<NodeId, u64>,
     last_tag: u64,
     turn: usize,
 }
@@ -86,6 +88,7 @@ impl Client {
             unresponsive: BTreeSet::new(),
             waiting: BTreeMap::new(),
             stopping: BTreeMap::new(),
+            notices: BTreeMap::new(),
             last_tag: 0,
             turn: 0,
         }
@@ -95,7 +98,8 @@ impl Client {
         Arc::clone(&self.outbox) as Arc<dyn Store>
     }
 
-    pub fn drain(&mut self, node: NodeId) {
+    pub fn drain(&mut self, node: NodeId, now_us: u64) {
+        self.notices.insert(node, now_us + quorate_faults::STOP_NOTICE.as_micros() as u64);
         self.stopping.insert(node, self.last_tag);
     }
 
@@ -106,16 +110,17 @@ impl Client {
     /// Takes a stopping node that has answered all, or the one that is `due` to start again.
     pub fn drained(&mut self, due: Option<NodeId>) -> Option<NodeId> {
         let (&node, _) = self.stopping.iter().find(|(node, last)| {
-            due == Some(**node) || self.pending.range(..=**last).all(|it| it.1.node != **node)
+            let has_answered = || self.pending.range(..=**last).all(|it| it.1.node != **node);
+            due == Some(**node) || !self.notices.contains_key(node) && has_answered()
         })?;
         self.stopping.remove(&node).map(|_| node)
     }
 
-    /// When the next message arrives or the next request expires.
+    /// When the next message arrives, or the next request or notice expires.
     pub fn next_us(&self) -> Option<u64> {
         let arrival = self.in_transit.front().map(|(at_us, _)| *at_us);
         let expiry = self.expiries.first().map(|(at_us, _)| *at_us);
-        [arrival, expiry].into_iter().flatten().min()
+        [arrival, expiry].into_iter().flatten().chain(self.notices.values().copied()).min()
     }
 
     /// Sends the requests that the load has submitted since the last call.
@@ -147,6 +152,7 @@ impl Client {
     /// Delivers the messages that are due at this instant, and expires requests.
     pub fn deliver(&mut self, world: &mut World) {
         let now_us = world.now_us();
+        self.notices.retain(|_, until_us| *until_us > now_us);
         while self.in_transit.front().is_some_and(|(at_us, _)| *at_us <= now_us) {
             match self.in_transit.pop_front() {
                 Some((_, InTransit::Request(node, tag, request))) => {

@@ -105,8 +105,7 @@ impl<'a> Harness<'a> {
     /// Like SIGTERM: the node ends when it has answered its open requests.
     pub fn stop(&mut self, node: NodeId) {
         self.detection.crashed(self.world.now_us(), node);
-        self.client.drain(node);
-        self.end_drained(None);
+        self.client.drain(node, self.world.now_us());
     }
 
     fn end_drained(&mut self, due: Option<NodeId>) {
