@@ -5,7 +5,7 @@ use parking_lot::RwLock;
 use quorate_config::SyncPolicy;
 use quorate_storage::EngineError;
 use quorate_storage::Write;
-use quorate_storage::{Engine, Peek, Stats};
+use quorate_storage::{Engine, Peek, Show, Stats, show};
 use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -56,19 +56,18 @@ impl Engine for Memory {
         Ok(self.entries.read().get(key).cloned())
     }
 
-    fn scan(
+    fn scan_with(
         &self,
         from: Bound<&[u8]>,
         to: Bound<&[u8]>,
         limit: usize,
-    ) -> Result<Vec<(Bytes, Bytes)>, EngineError> {
+        each: &mut Show<'_>,
+    ) -> Result<usize, EngineError> {
         self.reads.fetch_add(1, Relaxed);
         if quorate_storage::bounds::is_empty(from, to)? {
-            return Ok(Vec::new());
+            return Ok(0);
         }
-        let entries = self.entries.read();
-        let found = entries.range::<[u8], _>((from, to)).take(limit);
-        Ok(found.map(|(key, value)| (key.clone(), value.clone())).collect())
+        show(self.entries.read().range::<[u8], _>((from, to)).take(limit).map(Ok), each)
     }
 
     fn stats(&self) -> Stats {

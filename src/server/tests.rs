@@ -14,7 +14,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_config::{EngineConfig, SyncPolicy};
-use quorate_engine::{Engine, EngineError, Memory, Peek, Stats, Write, wal};
+use quorate_engine::{Engine, EngineError, Memory, Peek, Show, Stats, Write, wal};
 use quorate_protocol::{Boot, Input, Node, Settings};
 use quorate_strategies::conflict::LOGICAL_BITS;
 use quorate_strategies::{Choice, Compaction, Conflict, NodeId};
@@ -74,13 +74,14 @@ impl Engine for Slow {
         self.engine.get(key)
     }
 
-    fn scan(
+    fn scan_with(
         &self,
         from: Bound<&[u8]>,
         to: Bound<&[u8]>,
         limit: usize,
-    ) -> Result<Vec<(Bytes, Bytes)>, EngineError> {
-        self.engine.scan(from, to, limit)
+        each: &mut Show<'_>,
+    ) -> Result<usize, EngineError> {
+        self.engine.scan_with(from, to, limit, each)
     }
 
     fn stats(&self) -> Stats {

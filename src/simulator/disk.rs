@@ -13,7 +13,7 @@
 use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_config::{EngineConfig, SyncPolicy};
-use quorate_storage::{Engine, EngineError, Peek, Stats, Write};
+use quorate_storage::{Engine, EngineError, Peek, Show, Stats, Write, show};
 use rand::{Rng, RngExt};
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -399,6 +399,16 @@ impl Engine for Disk {
         }
         let found = state.index.range::<[u8], _>((from, to)).take(limit);
         found.map(|(key, span)| Ok((key.clone(), self.read(&state, *span)?))).collect()
+    }
+
+    fn scan_with(
+        &self,
+        from: Bound<&[u8]>,
+        to: Bound<&[u8]>,
+        limit: usize,
+        each: &mut Show<'_>,
+    ) -> Result<usize, EngineError> {
+        show(self.scan(from, to, limit)?.into_iter().map(Ok), each)
     }
 
     fn stats(&self) -> Stats {

@@ -82,6 +82,25 @@ pub struct Stats {
 /// continues.
 pub type Show<'a> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'a;
 
+/// Passes entries to the callback of a scan until it has enough. Returns how many it got.
+///
+/// # Errors
+/// The first one among the entries.
+pub fn show<K: AsRef<[u8]>, V: AsRef<[u8]>, E>(
+    entries: impl Iterator<Item = Result<(K, V), E>>,
+    each: &mut Show<'_>,
+) -> Result<usize, E> {
+    let mut shown = 0;
+    for entry in entries {
+        let (key, value) = entry?;
+        shown += 1;
+        if each(key.as_ref(), value.as_ref()).is_break() {
+            break;
+        }
+    }
+    Ok(shown)
+}
+
 /// A storage engine: an ordered map of keys and values.
 ///
 /// All methods can be called from any thread. A read sees every write whose `commit` has returned.
@@ -134,10 +153,18 @@ pub trait Engine: Send + Sync {
         from: Bound<&[u8]>,
         to: Bound<&[u8]>,
         limit: usize,
-    ) -> Result<Vec<(Bytes, Bytes)>, EngineError>;
+    ) -> Result<Vec<(Bytes, Bytes)>, EngineError> {
+        let mut found = Vec::new();
+        self.scan_with(from, to, limit, &mut |key, value| {
+            found.push((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
+            ControlFlow::Continue(())
+        })?;
+        Ok(found)
+    }
 
     /// Like `scan`, but passes each entry to the callback `each`, without a copy. The callback can
-    /// end the scan. Returns the number of entries that were passed.
+    /// end the scan, and no value is read after that. Returns the number of entries that were
+    /// passed.
     ///
     /// # Errors
     /// As for `scan`. The callback may have got some entries before the error. They are correct.
@@ -147,11 +174,7 @@ pub trait Engine: Send + Sync {
         to: Bound<&[u8]>,
         limit: usize,
         each: &mut Show<'_>,
-    ) -> Result<usize, EngineError> {
-        let found = self.scan(from, to, limit)?;
-        let last = found.iter().position(|(key, value)| each(key, value).is_break());
-        Ok(last.map_or(found.len(), |last| last + 1))
-    }
+    ) -> Result<usize, EngineError>;
 
     /// Allows compactions to drop values that expire up to this time, in seconds since 1970. An
     /// engine drops none by its own clock: an expired value may still have to reach other replicas.

@@ -19,6 +19,6 @@ mod engine;
 mod error;
 mod write;
 
-pub use engine::{Engine, Peek, Show, Stats};
+pub use engine::{Engine, Peek, Show, Stats, show};
 pub use error::EngineError;
 pub use write::Write;

@@ -34,7 +34,8 @@
 //! # Caveats: what is left out, and what it would take
 //!
 //! * redb verifies checksums when it opens a file after a crash, not when it reads a page. **A
-//!   flipped bit on disk may be read as a wrong value.** The other engines find it.
+//!   flipped bit on disk may be read as a wrong value.** The other engines find it. Other damage
+//!   makes redb panic, which is printed, and returned as an error.
 //! * After an I/O error redb refuses reads as well as writes until it is opened again.
 //! * redb does not say what is in its cache. So `peek` always answers that only the disk knows, and
 //!   every read goes through a thread that may block.
@@ -52,16 +53,17 @@ use crate::disk::{Folder, Mode};
 use crate::failure::Failure;
 use crate::group::Groups;
 use crate::wal;
-use crate::{Engine, EngineError, Peek, Stats, Write};
+use crate::{Engine, EngineError, Peek, Show, Stats, Write};
 use arc_swap::ArcSwapOption;
 use backend::{Backend, Counts};
 use bytes::Bytes;
 use parking_lot::{Condvar, Mutex, RwLock};
 use quorate_config::{BtreeConfig, SyncPolicy};
-use quorate_storage::bounds::is_empty;
+use quorate_storage::{bounds::is_empty, show};
 use redb::{Builder, Database, Durability, ReadOnlyTable, ReadableDatabase, TableDefinition};
 use std::any::Any;
 use std::ops::Bound;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::thread::JoinHandle;
@@ -73,6 +75,7 @@ const TEMPORARY: &str = "btree.tmp";
 const TABLE: TableDefinition<'static, &[u8], &[u8]> = TableDefinition::new("records");
 
 type Records = ReadOnlyTable<&'static [u8], &'static [u8]>;
+type Redb<T> = Result<T, redb::Error>;
 
 /// With every setting: at most so many bytes of changes are in memory only.
 const UNSYNCED_BYTES: u64 = 64 << 20;
@@ -152,7 +155,7 @@ impl BTree {
             reads: AtomicU64::new(0),
             folder,
         };
-        tree.publish(&database).map_err(|error| engine_error(&tree.folder, error))?;
+        caught(|| tree.publish(&database)).map_err(|error| engine_error(&tree.folder, error))?;
         *tree.database.write() = Some(database);
         Ok(BTree { tree: Arc::new(tree), thread: Mutex::default(), owner: Mutex::new(Some(owner)) })
     }
@@ -198,7 +201,7 @@ fn start(
         let done_percent = (session.progress() * 100.0) as u32;
         tracing::info!(path, done_percent, "verifying a tree that was not closed");
     });
-    builder.create_with_backend(backend).map_err(|error| engine_error(folder, error.into()))
+    caught(|| Ok(builder.create_with_backend(backend)?)).map_err(|it| engine_error(folder, it))
 }
 
 /// Converts an error of redb.
@@ -224,8 +227,8 @@ impl Tree {
     }
 
     /// Converts an error of a read. If an earlier error is the cause, returns that one.
-    fn read_error(&self, error: impl Into<redb::Error>) -> EngineError {
-        match (error.into(), self.failure.reason()) {
+    fn read_error(&self, error: redb::Error) -> EngineError {
+        match (error, self.failure.reason()) {
             (redb::Error::PreviousIo, Some(failure)) => EngineError::ReadOnly(failure.to_string()),
             (error, _) => engine_error(&self.folder, error),
         }
@@ -246,10 +249,14 @@ impl Tree {
         })
     }
 
-    fn with_database<T>(&self, work: impl FnOnce(&Database) -> T) -> Result<T, EngineError> {
+    fn with_database<T>(
+        &self,
+        work: impl FnOnce(&Database) -> Redb<T>,
+    ) -> Result<Redb<T>, EngineError> {
         let database = self.database.read();
         let closed = || EngineError::ReadOnly("the engine is closed".to_string());
-        Ok(work(database.as_ref().ok_or_else(closed)?))
+        let database = database.as_ref().ok_or_else(closed)?;
+        Ok(caught(|| work(database)))
     }
 
     fn commit_group(&self, database: &Database, group: &[Batch]) -> Result<(), redb::Error> {
@@ -318,11 +325,32 @@ impl Tree {
         }
     }
 
-    fn newest(&self) -> Result<Arc<Records>, EngineError> {
+    /// Reads the tree of the newest commit.
+    fn read<T>(&self, work: impl FnOnce(&Records) -> Redb<T>) -> Result<T, EngineError> {
         self.reads.fetch_add(1, Relaxed);
         let closed = || EngineError::ReadOnly("the engine is closed".to_string());
-        self.newest.load_full().ok_or_else(closed)
+        let table = self.newest.load_full().ok_or_else(closed)?;
+        caught(|| work(&table)).map_err(|error| self.read_error(error))
     }
+}
+
+fn value(table: &Records, key: &[u8]) -> Redb<Option<Bytes>> {
+    Ok(table.get(key)?.map(|value| Bytes::copy_from_slice(value.value())))
+}
+
+/// A key or a value in its page.
+struct Slot(redb::AccessGuard<'static, &'static [u8]>);
+
+impl AsRef<[u8]> for Slot {
+    fn as_ref(&self) -> &[u8] {
+        self.0.value()
+    }
+}
+
+/// redb trusts the pages that it reads, and panics on a damaged one.
+fn caught<T>(work: impl FnOnce() -> Redb<T>) -> Redb<T> {
+    let damaged = |_| Err(redb::Error::Corrupted("a page is not valid".to_string()));
+    catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(damaged)
 }
 
 impl Engine for BTree {
@@ -335,42 +363,34 @@ impl Engine for BTree {
     }
 
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>, EngineError> {
-        let found = self.tree.newest()?.get(key).map_err(|error| self.tree.read_error(error))?;
-        Ok(found.map(|value| Bytes::copy_from_slice(value.value())))
+        self.tree.read(|table| value(table, key))
     }
 
     /// All keys are looked up in one state of the tree.
     fn multi_get(&self, keys: &[&[u8]]) -> Result<Vec<Option<Bytes>>, EngineError> {
-        let table = self.tree.newest()?;
-        let get = |key: &&[u8]| {
-            let found = table.get(*key).map_err(|error| self.tree.read_error(error))?;
-            Ok(found.map(|value| Bytes::copy_from_slice(value.value())))
-        };
-        keys.iter().map(get).collect()
+        self.tree.read(|table| keys.iter().map(|key| value(table, key)).collect())
     }
 
-    fn scan(
+    fn scan_with(
         &self,
         from: Bound<&[u8]>,
         to: Bound<&[u8]>,
         limit: usize,
-    ) -> Result<Vec<(Bytes, Bytes)>, EngineError> {
+        each: &mut Show<'_>,
+    ) -> Result<usize, EngineError> {
         if is_empty(from, to)? || limit == 0 {
-            return Ok(Vec::new());
+            return Ok(0);
         }
-        let range = self.tree.newest()?.range::<&[u8]>((from, to));
-        let copied = |entry: Result<_, redb::StorageError>| {
-            let (key, value): (redb::AccessGuard<&[u8]>, redb::AccessGuard<&[u8]>) = entry?;
-            Ok((Bytes::copy_from_slice(key.value()), Bytes::copy_from_slice(value.value())))
-        };
-        let found = range.and_then(|range| range.take(limit).map(copied).collect());
-        found.map_err(|error| self.tree.read_error(error))
+        self.tree.read(|table| {
+            let entries = table.range::<&[u8]>((from, to))?.take(limit);
+            Ok(show(entries.map(|it| it.map(|(key, value)| (Slot(key), Slot(value)))), each)?)
+        })
     }
 
     fn stats(&self) -> Stats {
         let tree = &self.tree;
         let file = tree.folder.open(FILE, Mode::Read).and_then(|handle| handle.bytes());
-        let cached = |database: &Database| database.cache_stats().used_bytes() as u64;
+        let cached = |database: &Database| Ok(database.cache_stats().used_bytes() as u64);
         Stats {
             writes: tree.writes.load(Relaxed),
             reads: tree.reads.load(Relaxed),
@@ -378,7 +398,7 @@ impl Engine for BTree {
             wal_syncs: tree.counts.syncs.load(Relaxed),
             tables: 1,
             table_bytes: file.unwrap_or_default(),
-            cache_bytes: tree.with_database(cached).unwrap_or_default(),
+            cache_bytes: tree.with_database(cached).ok().and_then(Result::ok).unwrap_or_default(),
             is_read_only: tree.failure.check().is_err(),
             ..Stats::default()
         }
@@ -399,9 +419,13 @@ impl Engine for BTree {
         let closed = if failed.is_ok() { self.tree.make_durable() } else { Ok(()) };
         self.tree.failure.set("the engine is closed");
         self.tree.newest.store(None);
-        *self.tree.database.write() = None;
+        // This commits once more.
+        let dropped = caught(|| {
+            *self.tree.database.write() = None;
+            Ok(())
+        });
         *owner = None;
-        failed.and(closed)
+        failed.and(closed).and(dropped.map_err(|error| engine_error(&self.tree.folder, error)))
     }
 }
 

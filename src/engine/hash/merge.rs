@@ -3,7 +3,7 @@
 //! A merge copies the live entries of an old file to the active file, and then deletes the old
 //! file. An entry is live if the index points to it. A tombstone is copied, too, if there is an
 //! older file, because that file may have an older value of the key. An expired value becomes a
-//! tombstone.
+//! tombstone. If too much of all files together is dead, the oldest is merged, however live it is.
 //!
 //! A merge does not fill the disk. It begins only if the live entries fit, and stops if commits
 //! have taken that space. It is tried again when the next file is closed, or when entries of a
@@ -134,14 +134,22 @@ impl Store {
         let is_small = |file: &Sealed| u64::from(file.bytes) < self.options.file_bytes / 4;
         let many_are_small = sealed.iter().filter(|file| is_small(file)).count() > SMALL_FILES;
         let keydir = self.keydir.read();
-        sealed.iter().enumerate().find_map(|(position, sealed)| {
-            let file = keydir.file(sealed.number).filter(|file| !file.is_damaged)?;
+        let sound = |sealed: &Sealed| keydir.file(sealed.number).filter(|file| !file.is_damaged);
+        let due = |position: usize, is_forced: bool| {
+            let sealed = sealed.get(position)?;
+            let file = sound(sealed)?;
             let tombstone_bytes = if position == 0 { 0 } else { file.tombstone_bytes };
             let bytes = u64::from(sealed.bytes);
             let dead = bytes - file.live_bytes - tombstone_bytes;
-            let is_due = dead * 100 >= bytes * self.options.merge_dead_percent;
+            let is_due = is_forced || dead * 100 >= bytes * self.options.merge_dead_percent;
             ((is_due || (many_are_small && is_small(sealed))) && bytes - dead <= room)
                 .then(|| (*sealed, Arc::clone(&file.file), position == 0))
+        };
+        (0..sealed.len()).find_map(|position| due(position, false)).or_else(|| {
+            // Tombstones go only with the oldest file, so one that stays alive must make way.
+            let sizes = sealed.iter().filter_map(|it| Some((it.bytes, sound(it)?.live_bytes)));
+            let (all, live) = sizes.fold((0, 0), |sum, it| (sum.0 + u64::from(it.0), sum.1 + it.1));
+            due(0, (all - live) * 100 > all * self.options.merge_dead_percent)
         })
     }
 

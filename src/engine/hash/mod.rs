@@ -72,7 +72,7 @@ pub use manifest::FILES;
 
 use crate::disk::Folder;
 use crate::threads::Shared;
-use crate::{Engine, EngineError, Peek, Stats, Write};
+use crate::{Engine, EngineError, Peek, Show, Stats, Write};
 use bytes::Bytes;
 use keydir::Found;
 use parking_lot::Mutex;
@@ -168,15 +168,16 @@ impl Engine for HashLog {
         keys.iter().zip(found).map(|(key, found)| value(key, found)).collect()
     }
 
-    fn scan(
+    fn scan_with(
         &self,
         from: Bound<&[u8]>,
         to: Bound<&[u8]>,
         limit: usize,
-    ) -> Result<Vec<(Bytes, Bytes)>, EngineError> {
+        each: &mut Show<'_>,
+    ) -> Result<usize, EngineError> {
         self.store.reads.add(1);
         if is_empty(from, to)? || limit == 0 {
-            return Ok(Vec::new());
+            return Ok(0);
         }
         if !self.store.keydir.read().is_ordered() {
             self.store.keydir.write().order();
@@ -186,7 +187,7 @@ impl Engine for HashLog {
             let value = file.value(location, &key)?;
             Ok((key, value))
         };
-        found.into_iter().map(read).collect()
+        quorate_storage::show(found.into_iter().map(read), each)
     }
 
     fn expire(&self, up_to_s: u64) {

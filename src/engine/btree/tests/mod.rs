@@ -82,3 +82,29 @@ fn a_part_of_a_page_at_the_end_does_not_count() {
     drop(engine);
     assert_eq!(open(&disk, SyncPolicy::Always).unwrap().get(b"a").unwrap().unwrap(), "2");
 }
+
+#[test]
+fn a_damaged_page_is_an_error_of_reads_and_commits() {
+    let disk = Simulated::new(1);
+    let engine = open(&disk, SyncPolicy::Always).unwrap();
+    let record = |it: u8| Write::Put { key: vec![it].into(), value: vec![it; 1_000].into() };
+    engine.commit((1..100).map(record).collect()).unwrap();
+    engine.close().unwrap();
+    let engine = open(&disk, SyncPolicy::Always).unwrap();
+    // Builds with debug assertions read all pages when they open the file. So empty the cache.
+    let filler = |it: u8| Write::Put { key: vec![200, it].into(), value: vec![0; 60_000].into() };
+    engine.commit((0..200).map(filler).collect()).unwrap();
+    engine.scan(Bound::Included(&[200]), Bound::Unbounded, 200).unwrap();
+    let path = Path::new("/db/btree.redb");
+    for (page, number) in disk.read_raw(path).unwrap().chunks(4_096).zip(0..) {
+        // The first byte says which kind of page it is.
+        if page.windows(900).any(|it| it == [50; 900]) {
+            disk.flip(path, number * 4_096, 2);
+        }
+    }
+    let error = engine.get(&[50]).unwrap_err().to_string();
+    assert!(error.contains("/db/btree.redb: corrupt"), "{error}");
+    assert!(engine.scan(Bound::Unbounded, Bound::Unbounded, 100).is_err());
+    assert!(engine.get(&[1]).unwrap().is_some());
+    assert!(engine.commit(vec![record(50)]).is_err() && engine.stats().is_read_only);
+}

@@ -230,3 +230,30 @@ fn a_merge_that_does_not_fit_on_the_disk_waits_and_loses_nothing() {
         assert!(everything(&engine) == all);
     }
 }
+
+#[test]
+fn a_first_file_that_stays_alive_does_not_keep_all_removals() {
+    let disk = Simulated::new(1);
+    let engine = open(&disk);
+    engine.commit(filler("stays").collect()).unwrap();
+    for round in 0..200 {
+        engine.commit(filler(&format!("{round}-")).collect()).unwrap();
+        engine.commit((0..20).map(|n| remove(format!("{round}-{n}"))).collect()).unwrap();
+    }
+    assert!(engine.stats().table_bytes < 20_000, "{:?}", engine.stats());
+    engine.close().unwrap();
+    assert_eq!(everything(&open(&disk)).len(), 20);
+}
+
+#[test]
+fn a_scan_reads_no_value_after_it_has_been_ended() {
+    let disk = Simulated::new(1);
+    let engine = open(&disk);
+    engine.commit(vec![put("a", [1; 200]), put("b", [2; 200])]).unwrap();
+    let path = Path::new("/db").join(&names(&disk, ".log")[0]);
+    let at = disk.read_raw(&path).unwrap().windows(200).position(|it| it == [2; 200]).unwrap();
+    disk.flip(&path, at as u64, 0);
+    let scan = |flow| engine.scan_with(Bound::Unbounded, Bound::Unbounded, 9, &mut |_, _| flow);
+    assert_eq!(scan(std::ops::ControlFlow::Break(())).unwrap(), 1);
+    assert!(scan(std::ops::ControlFlow::Continue(())).is_err());
+}
