@@ -15,6 +15,7 @@
 //!
 //! * A read may ask other nodes than the write did. So R + W > N does not make reads fresh: every
 //!   read sees the write only after the copies were handed back.
+//! * Nobody repairs a copy. So reads ask stand-ins last, and only they may show what is long gone.
 //! * A stand-in would forget which versions it has created once it has handed back the copy. So it
 //!   creates none, and except under `lww` a write needs an owner that is up.
 //! * A stand-in cannot tell a coordinator of a newer version. So under `lww` a write may lose to an
@@ -34,12 +35,16 @@ use quorate_api::{KeyRequest, Message};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
 use std::collections::{BTreeMap, BTreeSet};
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 /// The ticket of the scan for copies.
 pub const COPIES: Ticket = 3;
 
 /// Copies that are handed back at the same time.
 const AT_ONCE: usize = 64;
+
+/// So many receipts are kept in a pass. Further copies are handed back again in each.
+const RECEIPTS: usize = 1 << 20;
 
 /// The pause after a pass in which some copies could not be handed back. It doubles while none can.
 const FIRST_PAUSE_US: u64 = 1_000_000;
@@ -69,8 +74,11 @@ pub(crate) struct StandIns {
     is_scanning: bool,
     /// Whether it still looks whether earlier incarnations have left copies. No pass begins before.
     pub is_surveying: bool,
-    /// The keys whose copies are being handed back, with the hashes of these.
-    returning: BTreeMap<Bytes, u64>,
+    /// The keys whose copies are being handed back, with the hashes of these and their [`receipt`].
+    returning: BTreeMap<Bytes, (u64, u64)>,
+    /// The receipts of copies that must stay although the owners that are up have taken them: of
+    /// the last whole pass, and of the present one.
+    receipts: [BTreeSet<u64>; 2],
     /// Members that may lack what a copy has, and since when.
     pub lacking: BTreeMap<NodeId, u64>,
     /// Those of them that are down, and those that have taken all that this pass had for them.
@@ -87,6 +95,16 @@ fn may_go(ctx: &StepContext, key: &[u8]) -> bool {
         || ctx.settings.is_leaving(own)
 }
 
+/// Stands for a copy and those who would get it now.
+fn receipt(ctx: &StepContext, key: &[u8], hash: u64) -> u64 {
+    let owners = ctx.owners(key);
+    let alive = ctx.membership.alive(&owners).positions().map(|it| owners.at(it));
+    let starts = alive.flat_map(|id| [id.0, ctx.membership.known_version(id).0]);
+    starts
+        .chain([ctx.routing.epoch()])
+        .fold(hash, |all, it| xxh3_64_with_seed(&it.to_le_bytes(), all))
+}
+
 impl StandIns {
     /// Whether this node holds nothing that the owners lack.
     pub fn is_settled(&self, counters: &Counters, epoch: u64) -> bool {
@@ -99,7 +117,9 @@ impl StandIns {
         (seen != counters.copies_held).then(|| now_us.saturating_sub(begun_us))
     }
 
+    /// The next pass begins now, and hands all back again.
     pub fn end_pause(&mut self) {
+        self.receipts = Default::default();
         self.next_us = 0;
     }
 
@@ -189,6 +209,7 @@ impl StandIns {
         }
         let copies = copies.unwrap_or_default();
         let Some((last, _)) = copies.last() else {
+            self.receipts[0] = std::mem::take(&mut self.receipts[1]);
             let has_failed = std::mem::take(&mut self.has_failed);
             let is_repeated = self.settled_at == Some(self.begun_at) && self.pass_bytes.1 > 0;
             self.passed = (self.begun_at, self.begun_us);
@@ -207,9 +228,14 @@ impl StandIns {
         for (place, copy) in copies {
             let (key, hash) = (storage::client_key(&place), summary::hash(&place, &copy));
             self.pass_bytes.1 += (place.len() + copy.len()) as u64;
+            let receipt = receipt(ctx, &key, hash);
+            if !may_go(ctx, &key) && self.receipts[0].remove(&receipt) {
+                self.keep(receipt);
+                continue;
+            }
             match Record::decode(copy) {
                 Ok(record) => {
-                    self.returning.insert(key.clone(), hash);
+                    self.returning.insert(key.clone(), (hash, receipt));
                     found.push((key, record));
                 }
                 // The others that took the write have theirs.
@@ -217,6 +243,13 @@ impl StandIns {
             }
         }
         found
+    }
+
+    fn keep(&mut self, receipt: u64) {
+        self.has_failed = true;
+        if self.receipts[1].len() < RECEIPTS {
+            self.receipts[1].insert(receipt);
+        }
     }
 
     /// `is_taken`: the owners that are up have all that the copy has. It does not go if it has
@@ -229,11 +262,18 @@ impl StandIns {
                 self.lacking.entry(*owner).or_insert(ctx.now.mono_us);
             }
         }
-        let is_done = is_taken && may_go(ctx, key);
-        let Some(hash) = self.returning.remove(key).filter(|_| is_done) else {
+        let Some((hash, begun)) = self.returning.remove(key).filter(|_| is_taken) else {
             self.has_failed = true;
             return;
         };
+        if !may_go(ctx, key) {
+            self.has_failed = true;
+            // With other owners up by now, nobody knows who has taken it.
+            if begun == receipt(ctx, key, hash) {
+                self.keep(begun);
+            }
+            return;
+        }
         // Perhaps only new owners have taken it. They would remove it if the change is cancelled.
         if ctx.settings.lost.is_forced {
             return;

@@ -256,3 +256,36 @@ fn a_starting_node_does_not_know_its_peers_by_one_stand_in() {
     cluster.run(5_000 * MS);
     assert!(cluster.node(1).knows_its_peers(), "it has given up on them");
 }
+
+#[test]
+fn a_copy_that_has_missed_a_delete_answers_no_read_beside_owners() {
+    let (mut cluster, owners) = sloppy("lww");
+    lose(&mut cluster, &owners[..1]);
+    token(cluster.call(owners[1], put("apple", "red")));
+    cluster.run(10 * MS);
+    let has_copy = |id: &u64| cluster.disks[&NodeId(*id)].keys().any(|it| storage::is_copy(it));
+    let stand_in = (1..=6).find(has_copy).unwrap();
+    lose(&mut cluster, &[stand_in]);
+    token(cluster.call(owners[1], delete("apple")));
+    bring_back(&mut cluster, &[stand_in]);
+    assert!(values(cluster.call(stand_in, at(Level::One, get("apple")))).is_empty());
+}
+
+#[test]
+fn a_copy_that_waits_for_one_owner_is_not_sent_to_the_others_again_and_again() {
+    let (mut cluster, owners) = sloppy("lww");
+    let other = lose(&mut cluster, &owners[..1]);
+    token(cluster.call(other, put("apple", "red")));
+    cluster.run(20_000 * MS);
+    let reads = std::rc::Rc::new(std::cell::Cell::new(0));
+    let counted = reads.clone();
+    cluster.lose(move |_, _, message| {
+        let is_of_it = matches!(message, Message::Read { request } if request.key == "apple");
+        counted.set(counted.get() + u32::from(is_of_it));
+        false
+    });
+    cluster.run(40_000 * MS);
+    assert_eq!((reads.get(), copies(&cluster)), (0, 1));
+    bring_back(&mut cluster, &owners[..1]);
+    assert!(cluster.stored(owners[0], "apple").is_some() && copies(&cluster) == 0);
+}
