@@ -6,8 +6,10 @@
 
 mod guard;
 mod sides;
+mod trust;
 
 pub use guard::Guard;
+pub use trust::difference;
 
 use super::answer::{ALPHA, Comparison, Figure, MOST_OUTAGE, holm};
 use super::capacity::Capacity;
@@ -123,13 +125,12 @@ pub struct Difference {
     pub lines: Vec<Line>,
     /// Circumstances that differ.
     pub notes: Vec<String>,
+    #[serde(flatten)]
+    trust: trust::Trust,
 }
 
-/// Compares a run with an earlier one, in the usual figures and in those of `guards`.
-///
-/// # Errors
-/// If no cell of the one is in the other: says what differs.
-pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Difference, String> {
+/// Where a cell has calm trials, only these count.
+fn of_calm_trials(before: &Run, after: &Run, guards: &[Guard]) -> Result<Difference, String> {
     let (old, new) = (groups(&before.trials), groups(&after.trials));
     let same = |old: &Group<'_>| new.iter().find(|new| is_same(old.cell, new.cell));
     let pairs: Vec<_> = old.iter().filter_map(|old| Some((old, same(old)?))).collect();
@@ -190,7 +191,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         let unfair = if disturbed == [0; 3] { "" } else { unfair };
         notes.insert(0, format!("disturbed trials: {earlier} before, {later} after{unfair}"));
     }
-    let missing = old.len() - pairs.len();
+    let (cells, missing, trust) = (pairs.len(), old.len() - pairs.len(), Default::default());
     for (run, all) in [("later", old.len()), ("earlier", new.len())] {
         let lacks = |count| format!("the {run} run lacks {count} of {all} cells: not compared");
         notes.splice(0..0, (all > pairs.len()).then(|| lacks(all - pairs.len())));
@@ -199,7 +200,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     let is_short = |it: &Group<'_>| it.is_disturbed() || it.disturbed > 0 && it.trials.len() < 3;
     let lacks_calm = pairs.iter().any(|(old, new)| is_short(old) || is_short(new));
     let removes = after.trials.iter().any(removes_at_its_own_rate);
-    Ok(Difference { cells: pairs.len(), missing, disturbed, lacks_calm, removes, lines, notes })
+    Ok(Difference { cells, trust, missing, disturbed, lacks_calm, removes, lines, notes })
 }
 
 fn removes_at_its_own_rate(trial: &Trial) -> bool {
@@ -453,7 +454,7 @@ impl Difference {
                 if line.is_cut { "cannot tell: times are missing".into() } else { verdict };
             table.row(vec![line.figure.clone(), before, after, ratio, interval, verdict]);
         }
-        let mut text = table.render(width);
+        let mut text = self.trust.warning(width) + &table.render(width);
         text.push('\n');
         for note in cells.iter().chain(&self.notes) {
             text.push_str(&wrap(note, 0, 2, width));

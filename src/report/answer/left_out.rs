@@ -17,15 +17,7 @@ pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> 
     if groups(trials).iter().all(|it| it.disturbed == 0 || it.is_disturbed()) {
         return answer;
     }
-    let counting = |counts: fn(&Trial) -> bool| {
-        let copy = |trial: &Trial| Trial {
-            disturbed: if counts(trial) { Vec::new() } else { trial.disturbed.clone() },
-            // They are large, and no answer reads them.
-            by_node: BTreeMap::new(),
-            ..trial.clone()
-        };
-        decide(&trials.iter().map(copy).collect::<Vec<_>>())
-    };
+    let counting = |counts: fn(&Trial) -> bool| decide(&counting(trials, counts));
     if let Some(best) = best(&answer).filter(|_| trials.iter().any(may_be_own)) {
         let other = counting(may_be_own);
         // An `expect` that only these trials miss withholds no verdict, unless another leads.
@@ -69,7 +61,18 @@ fn best(answer: &Answer) -> Option<&str> {
     answer.choices.first().filter(|_| answer.outcome == Outcome::Best).map(|it| &it.name[..])
 }
 
+/// Copies in which some disturbed trials count as calm.
+pub(crate) fn counting(trials: &[Trial], counts: fn(&Trial) -> bool) -> Vec<Trial> {
+    let copy = |trial: &Trial| Trial {
+        disturbed: if counts(trial) { Vec::new() } else { trial.disturbed.clone() },
+        // They are large, and no answer reads them.
+        by_node: BTreeMap::new(),
+        ..trial.clone()
+    };
+    trials.iter().map(copy).collect()
+}
+
 /// It was disturbed, and not by other programs.
-fn may_be_own(trial: &Trial) -> bool {
+pub(crate) fn may_be_own(trial: &Trial) -> bool {
     !trial.disturbed.is_empty() && trial.machine.is_some_and(|it| it.crowd() <= 1.0)
 }

@@ -69,6 +69,7 @@ pub(super) use doubts::most_in_time;
 pub use effects::Effect;
 pub use figure::{Figure, KINDS, STALL_US};
 pub(super) use implied::{MANY_EMPTY, MOST_OUTAGE, gains_by_failures};
+pub(super) use left_out::{counting, may_be_own};
 pub(super) use luck::is_sure_miss;
 use quorate_checks::statistics;
 pub use samples::LEAST_FLUSHES;

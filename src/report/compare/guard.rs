@@ -70,11 +70,8 @@ impl Guard {
         )
     }
 
-    /// Whether the difference is more than chance and beyond the ratio.
-    ///
-    /// # Errors
-    /// If the figure is not in both runs, or if they cannot tell. A guard must not pass then.
-    pub fn fails(&self, difference: &Difference) -> Result<bool, String> {
+    /// [`Guard::fails`], if the trials can be trusted.
+    pub(super) fn is_broken(&self, difference: &Difference) -> Result<bool, String> {
         let name = self.figure.title();
         let Some(line) = difference.lines.iter().find(|line| line.figure == name) else {
             let all: Vec<&str> = difference.lines.iter().map(|it| it.figure.as_str()).collect();
@@ -91,10 +88,11 @@ impl Guard {
         line.too_few.clone().filter(|_| line.is_capacity).map_or(Ok(()), Err)?;
         let beyond = |ratio| self.is_beyond(ratio);
         let ([before, after], worst) = (&line.shown, line.alone[usize::from(self.is_more)]);
+        let has_three = line.cells.iter().all(|it| it.repeats >= 3);
         let fails = match line.ratio {
             _ if self.is_more && line.is_new => true,
             _ if line.by_cell.iter().any(|ratio| *ratio != 1.0 && beyond(*ratio)) => true,
-            _ if self.has_parted(&line.cells) => true,
+            _ if has_three && self.has_parted(&line.cells) => true,
             // Rates above the highest one fail, and two searches try different ones.
             Some(_) if line.is_capacity && !beyond(worst) => return Ok(false),
             _ if line.is_capacity => {
@@ -103,7 +101,7 @@ impl Guard {
                 return Err(format!("{name} went from {before} to {after}, but {advice}"));
             }
             Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),
-            None if line.has_zeros => false,
+            None if line.has_zeros => self.has_parted(&line.cells),
             None if !beyond(line.after / line.before) => false,
             _ => {
                 let advice = format!("chance cannot be told; {}", difference.advice());

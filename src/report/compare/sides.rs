@@ -99,6 +99,8 @@ pub(super) struct Change {
     pub trials: &'static str,
     /// The highest value of both runs.
     most: f64,
+    /// Of the run that has fewer.
+    pub repeats: usize,
     pub is_same: bool,
     pub words: String,
 }
@@ -173,6 +175,7 @@ impl Sides {
                 chance: alone.map_or(fisher((new.len(), new.len()), (0, old.len())), |_| SELDOM),
                 trials: alone.map_or("every trial", |_| "many trials"),
                 most: from.1.max(to.1),
+                repeats: old.len().min(new.len()),
                 is_same: old == new,
                 words: format!("went from {before} to {after} at {name}"),
             }

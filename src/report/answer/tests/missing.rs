@@ -233,3 +233,27 @@ fn who_holds_all_for_dead_has_no_detection_time() {
     let found = asked("lowest: detection_time_s", &trials);
     assert!(found.sentence.ends_with("each choice because of unended mistakes."), "{found:?}");
 }
+
+#[test]
+fn no_guard_passes_a_run_that_is_corrupt_or_interrupted_or_stalls_itself() {
+    let good = trials(9, [1.0; 3]);
+    assert_eq!(guard("read.p99 > 5x", [&good, &good]), Ok(false));
+    let mut corrupt = good.clone();
+    corrupt[0].operations[0].outcomes.invalid = 1;
+    assert!(guard("read.p99 > 5x", [&good, &corrupt]).unwrap_err().contains("INVALID DATA"));
+
+    let mut stalls = good.clone();
+    for trial in stalls.iter_mut().filter(|it| it.cell.repeat % 2 == 0) {
+        let response = &mut trial.operations[0].response;
+        response.record_n(3_000_000, response.len() / 10).unwrap();
+        (trial.disturbed, trial.machine) = (vec!["late".into()], Some(Default::default()));
+    }
+    assert!(guard("read.p99 > 5x", [&good, &stalls]).unwrap_err().contains("disturbed itself"));
+
+    let run =
+        |interrupted| Run { info: RunInfo { interrupted, ..sample::info() }, trials: good.clone() };
+    let guards = [Guard::parse("failed > 1x").unwrap()];
+    let found = difference(&run(false), &run(true), &guards).unwrap();
+    assert!(guards[0].fails(&found).unwrap_err().contains("the later run was interrupted"));
+    assert!(found.text(100).starts_with("the later run was interrupted"));
+}

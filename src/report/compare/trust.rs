@@ -1,0 +1,64 @@
+//! What keeps a run from giving an answer also keeps it from passing a guard.
+
+use super::{Difference, Guard, of_calm_trials};
+use crate::answer::{counting, may_be_own};
+use crate::reader::Run;
+use crate::text::wrap;
+use serde::Serialize;
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub(super) struct Trust {
+    /// Why one of the runs shows nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unsound: Option<String>,
+    /// The same comparison with the trials that the store may have disturbed itself.
+    #[serde(skip)]
+    with_own: Option<Box<Difference>>,
+}
+
+impl Trust {
+    pub fn warning(&self, width: usize) -> String {
+        self.unsound.as_ref().map_or(String::new(), |why| wrap(why, 0, 2, width) + "\n")
+    }
+}
+
+/// Compares a run with an earlier one, in the usual figures and in those of `guards`.
+///
+/// # Errors
+/// If no cell of the one is in the other: says what differs.
+pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Difference, String> {
+    let mut found = of_calm_trials(before, after, guards)?;
+    let runs = [("later", after), ("earlier", before)];
+    found.trust.unsound = runs.into_iter().find_map(|(name, run)| {
+        let mut operations = run.trials.iter().flat_map(|it| &it.operations);
+        match operations.any(|it| it.outcomes.invalid > 0) {
+            true => Some(format!("INVALID DATA: the {name} run read values that nobody wrote")),
+            false => run.info.interrupted.then(|| format!("the {name} run was interrupted")),
+        }
+    });
+    if !guards.is_empty() && after.trials.iter().any(may_be_own) {
+        let [before, after] = [before, after]
+            .map(|run| Run { info: run.info.clone(), trials: counting(&run.trials, may_be_own) });
+        found.trust.with_own = Some(Box::new(of_calm_trials(&before, &after, guards)?));
+    }
+    Ok(found)
+}
+
+impl Guard {
+    /// Whether the difference is more than chance and beyond the ratio.
+    ///
+    /// # Errors
+    /// If the figure is not in both runs, or if they cannot tell. A guard must not pass then.
+    pub fn fails(&self, difference: &Difference) -> Result<bool, String> {
+        let (Trust { unsound, with_own }, name) = (&difference.trust, self.figure.title());
+        match (self.is_broken(difference), unsound, with_own) {
+            (Ok(true), ..) => Ok(true),
+            (_, Some(why), _) => Err(format!("{name} cannot be compared: {why}")),
+            (Ok(false), _, Some(all)) if self.is_broken(all) != Ok(false) => Err(format!(
+                "{name} passes only without trials that the store may have disturbed itself; \
+                 offer a lower rate, or find a calmer machine with more cores"
+            )),
+            (verdict, ..) => verdict,
+        }
+    }
+}
