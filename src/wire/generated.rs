@@ -10,6 +10,7 @@ pub struct ClientBatch {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Request {
+    /// Any number; the reply has the same.
     #[prost(uint64, tag = "1")]
     pub tag: u64,
     #[prost(bytes = "bytes", tag = "2")]
@@ -18,6 +19,9 @@ pub struct Request {
     /// 1005: as one, but a read waits for the copy of the node that is asked.
     #[prost(uint32, tag = "7")]
     pub level: u32,
+    /// What the writer has seen, and so replaces: the `context` of an `Answer` or of a `Written` of
+    /// this key, never the `version` of one value. None: a blind write.
+    /// For a linearizable key it is a condition: this version, or if it is empty, no value at all.
     #[prost(bytes = "bytes", optional, tag = "8")]
     pub context: ::core::option::Option<::prost::bytes::Bytes>,
     /// 0: the node's default.
@@ -89,8 +93,10 @@ pub mod reply {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Answer {
+    /// None: not found. Several: siblings.
     #[prost(message, repeated, tag = "1")]
     pub values: ::prost::alloc::vec::Vec<Shown>,
+    /// For the next write, which replaces all these values.
     #[prost(bytes = "bytes", tag = "2")]
     pub context: ::prost::bytes::Bytes,
 }
@@ -104,6 +110,7 @@ pub struct Shown {
     pub flags: u32,
     #[prost(uint64, optional, tag = "4")]
     pub expires_at_ms: ::core::option::Option<u64>,
+    /// Only names this value. To replace it, send `Answer.context`.
     #[prost(bytes = "bytes", tag = "5")]
     pub version: ::prost::bytes::Bytes,
 }
@@ -119,10 +126,12 @@ pub struct Written {
 pub struct Failure {
     #[prost(enumeration = "failure::Kind", tag = "1")]
     pub kind: i32,
+    /// Replicas that have answered; with TOO_FEW_REPLICAS, those that are alive.
     #[prost(uint32, tag = "2")]
     pub acks: u32,
     #[prost(uint32, tag = "3")]
     pub needed: u32,
+    /// Empty where the kind and these numbers say it all.
     #[prost(string, tag = "4")]
     pub reason: ::prost::alloc::string::String,
     /// A write that may have reached a replica, and may surface later.
@@ -424,7 +433,8 @@ pub mod store_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Requests and replies in batches, matched by tag, in any order.
+        /// Requests and replies in batches, matched by tag. Requests are done in any order, also those of
+        /// one batch: wait for the reply to a put before a get that must see it.
         pub async fn session(
             &mut self,
             request: impl tonic::IntoStreamingRequest<Message = super::ClientBatch>,
@@ -527,7 +537,8 @@ pub mod store_server {
             >
             + std::marker::Send
             + 'static;
-        /// Requests and replies in batches, matched by tag, in any order.
+        /// Requests and replies in batches, matched by tag. Requests are done in any order, also those of
+        /// one batch: wait for the reply to a put before a get that must see it.
         async fn session(
             &self,
             request: tonic::Request<tonic::Streaming<super::ClientBatch>>,
