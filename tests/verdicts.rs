@@ -945,6 +945,17 @@ fn the_replay_of_a_simulation_says_that_it_is_the_same() {
     let output = replay.args(["replay", "results/x"]).current_dir(&folder).output().unwrap();
     let text = String::from_utf8_lossy(&output.stdout);
     assert!(text.contains("Reproduced: each of 2 trials"), "{text}{}", stderr(&output));
+    assert!(output.status.success());
+
+    // As if another build had measured it.
+    let run = std::fs::read_dir(folder.path().join("results/x")).unwrap().next().unwrap().unwrap();
+    std::fs::remove_file(run.path().join("SHA256SUMS")).unwrap();
+    let spec = std::fs::read_to_string(run.path().join("spec.yaml")).unwrap();
+    std::fs::write(run.path().join("spec.yaml"), spec.replace("seed: 1\n", "seed: 2\n")).unwrap();
+    let mut replay = Command::new(PROGRAM);
+    let output = replay.arg("replay").arg(run.path()).current_dir(&folder).output().unwrap();
+    let is_said = String::from_utf8_lossy(&output.stdout).contains("Not reproduced");
+    assert!(is_said && output.status.code() == Some(1), "{output:?}");
 }
 
 #[test]

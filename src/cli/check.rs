@@ -6,7 +6,8 @@ use anyhow::Context;
 use quorate_checks::import::{Imported, import};
 use quorate_checks::ledger::{Ledger, ledger};
 use quorate_checks::{
-    CHECKS, Check, Finding, History, LAST_READER, LOADER, Names, Outcome, Settings, Violation,
+    Action, CHECKS, Check, Finding, History, LAST_READER, LOADER, Names, Outcome, Settings,
+    Violation,
 };
 use quorate_report::history;
 use quorate_schema::unknown;
@@ -144,6 +145,9 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
+const NO_REGISTERS: &str = "Counters and appends are not judged by `fresh_reads` and the promises \
+                            to clients,\nbut by `linearizable`.\n";
+
 fn as_text(imported: &Imported, history: &History, judged: &Judged) -> String {
     let operations = history.operations();
     let count = |outcome| operations.iter().filter(|it| it.outcome == outcome).count();
@@ -174,6 +178,9 @@ fn as_text(imported: &Imported, history: &History, judged: &Judged) -> String {
         ]);
     }
     text.push_str(&table.render(width()));
+    if operations.iter().any(|it| matches!(it.action, Action::Increment(_) | Action::Append(_))) {
+        text.push_str(NO_REGISTERS);
+    }
     push_ledger(&mut text, &judged.ledger);
     let names =
         Names { value: &|value| imported.value(value), time: &|at_us| imported.time(at_us) };

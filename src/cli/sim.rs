@@ -12,8 +12,9 @@ use std::process::ExitCode;
 #[derive(Debug, clap::Args)]
 #[command(group(clap::ArgGroup::new("what").required(true).multiple(true)
                 .args(["script", "seed", "seeds", "explore", "fresh"])))]
-#[command(after_help = "Exit codes: 0 it ran; 1 an `expect` or an invariant did not hold, or it \
-                        did not settle; 2 the scenario does not parse or asks the impossible.")]
+#[command(after_help = "Exit codes: 0 it ran; 1 an `expect` or an invariant did not hold, it did \
+                        not settle, or it showed other output than its file has recorded; 2 the \
+                        scenario does not parse or asks the impossible.")]
 pub struct Args {
     /// The scenario, such as tests/scripts/quorum/write_and_read.qs; `-` is standard input
     #[arg(long, value_name = "FILE")]
@@ -35,18 +36,18 @@ pub struct Args {
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Some(path) = &args.script else { return explore::run(&args.explore, args.seed) };
     let shown = path.display();
-    let mut script =
-        Script::parse(&read_text(path)?).with_context(|| format!("cannot play {shown}"))?;
+    let text = read_text(path)?;
+    let mut script = Script::parse(&text).with_context(|| format!("cannot play {shown}"))?;
     args.seed.into_iter().for_each(|seed| script.reseed(seed));
     match args.check {
-        true => play(&args, path, &script, Checker::new(&script.setup().config()?)),
-        false => play(&args, path, &script, NoObserver),
+        true => play(&args, (path, &text), &script, Checker::new(&script.setup().config()?)),
+        false => play(&args, (path, &text), &script, NoObserver),
     }
 }
 
 fn play(
     args: &Args,
-    path: &Path,
+    (path, text): (&Path, &str),
     script: &Script,
     observer: impl Observer,
 ) -> anyhow::Result<ExitCode> {
@@ -54,8 +55,9 @@ fn play(
     let log = if args.trace { Log::text() } else { Log::Off };
     let mut player = Player::new(&script.setup(), observer, log)
         .with_context(|| format!("cannot play {shown}"))?;
-    let mut printed = Ok(());
+    let (mut printed, mut output) = (Ok(()), String::new());
     let played = script.play(&mut player, |block| {
+        output.push_str(block);
         if printed.is_ok() {
             printed = print(block);
         }
@@ -66,7 +68,9 @@ fn play(
         print(player.world().log().lines())?;
     }
     let Err(error) = played else {
-        let Err(error) = player.finish() else { return Ok(ExitCode::SUCCESS) };
+        let differs = || other_output(text, &output).filter(|_| args.seed.is_none());
+        let error = player.finish().err().map(|it| it.to_string()).or_else(differs);
+        let Some(error) = error else { return Ok(ExitCode::SUCCESS) };
         say(format!("quorate: {shown}: {error}"));
         return Ok(ExitCode::from(FAILED));
     };
@@ -78,5 +82,34 @@ fn play(
             Ok(ExitCode::from(FAILED))
         }
         _ => Err(error).with_context(|| format!("cannot play {shown}")),
+    }
+}
+
+/// Names the first block whose file has recorded something else than it has shown now.
+fn other_output(text: &str, output: &str) -> Option<String> {
+    let lines = Vec::from_iter(text.lines().map(str::trim_end).zip(1..));
+    let blocks = lines.split(|(line, _)| line.is_empty());
+    let mut recorded = blocks.filter(|block| block.iter().rev().skip(1).any(|it| it.0 == "---"));
+    let shown = Vec::from_iter(output.lines().map(str::trim_end));
+    let mut shown = shown.split(|line| line.is_empty());
+    let other =
+        recorded.find(|block| !shown.any(|it| it.iter().eq(block.iter().map(|it| &it.0))))?;
+    Some(format!("the block at line {} shows other output than the file has recorded", other[0].1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn recorded_output_must_come_again_and_hides_no_statement() {
+        let output = "cluster nodes=3\n---\nok\n\nget n1 a\n---\n  n1 get a: 1\n";
+        for same in [output, "cluster nodes=3\r\n---\r\nok\r\n\r\nget n1 a\r\n"] {
+            assert_eq!(other_output(same, output), None);
+        }
+        let other = other_output(&output.replace(": 1", ": 2"), output);
+        assert!(other.is_some_and(|it| it.contains("at line 5")));
+        assert!(Script::parse(output).is_ok());
+        assert!(Script::parse(&format!("{output}expect n1 holds a 2\n")).is_err());
     }
 }

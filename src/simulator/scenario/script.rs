@@ -57,7 +57,11 @@ impl Script {
                 output = false;
                 continue;
             }
-            if output {
+            if output && matches!(statement(line, nodes), Ok(Some(_))) {
+                let problem =
+                    "found a statement in the output of a block; allowed: after an empty line";
+                return Err(SyntaxError::new(1, problem).on(number));
+            } else if output {
                 continue;
             }
             output = line.trim_end() == "---";
