@@ -105,7 +105,17 @@ fn as_text(view: &StatusReply, answers: &Answers) -> String {
         Err(error @ ClientError::Replaced { .. }) => Some(format!("\n{error}\n")),
         _ => None,
     });
-    let problems: String = problems.collect();
+    let is_stuck = |it: &&MemberStatus| it.change == "joining" && it.verdict != "up";
+    let stuck = view.members.iter().filter(is_stuck).map(|it| {
+        format!(
+            "\n{} is joining, but {}. Requests count on it, too. Check that the others reach it at \
+             {}, or take the change back: `quorate cluster cancel`\n",
+            NodeId(it.id),
+            it.verdict,
+            it.grpc
+        )
+    });
+    let problems: String = problems.chain(stuck).collect();
     format!(
         "{} nodes, {} replicas of each key, epoch {}, as {id} sees them (quorate {})\n\n\
          {table}{problems}\n\

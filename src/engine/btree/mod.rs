@@ -34,7 +34,7 @@
 //! # Caveats: what is left out, and what it would take
 //!
 //! * redb verifies checksums when it opens a file after a crash, not when it reads a page. **A
-//!   flipped bit on disk may be read as a wrong value.** The other engines find it. Other damage
+//!   flipped bit on disk may be read as a wrong value.** The other engines find it. Some damage
 //!   makes redb panic, which is printed, and returned as an error.
 //! * After an I/O error redb refuses reads as well as writes until it is opened again.
 //! * redb does not say what is in its cache. So `peek` always answers that only the disk knows, and

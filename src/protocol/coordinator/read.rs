@@ -486,14 +486,7 @@ impl Read {
             return Some(self.resume_at_us.min(self.deadline_us));
         }
         if self.is_waiting() && now_us >= self.hedge_at_us && !self.turn_to_reserve(ctx) {
-            self.hedge_at_us = u64::MAX;
-            for position in self.silent().positions() {
-                ctx.membership.found_slow(self.owners.at(position), now_us);
-            }
-            let asked = self.asked;
-            while self.ask_another(ctx, id) {}
-            ctx.counters.hedges += u64::from(self.asked != asked);
-            self.go_on_with_fewer(ctx, id);
+            self.hedge(ctx, id);
         }
         Some(self.hedge_at_us.min(self.resend(ctx, id)).max(now_us + 1).min(self.deadline_us))
     }

@@ -15,7 +15,7 @@
 //!
 //! * A read may ask other nodes than the write did. So R + W > N does not make reads fresh: every
 //!   read sees the write only after the copies were handed back.
-//! * Nobody repairs a copy. So reads ask stand-ins last, and only they may show what is long gone.
+//! * Nobody repairs a copy. So it may show what is long gone, if no owner answers in time.
 //! * A stand-in would forget which versions it has created once it has handed back the copy. So it
 //!   creates none, and except under `lww` a write needs an owner that is up.
 //! * A stand-in cannot tell a coordinator of a newer version. So under `lww` a write may lose to an

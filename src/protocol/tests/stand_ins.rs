@@ -268,7 +268,14 @@ fn a_copy_that_has_missed_a_delete_answers_no_read_beside_owners() {
     lose(&mut cluster, &[stand_in]);
     token(cluster.call(owners[1], delete("apple")));
     bring_back(&mut cluster, &[stand_in]);
-    assert!(values(cluster.call(stand_in, at(Level::One, get("apple")))).is_empty());
+    let read = |cluster: &mut Cluster| values(cluster.call(stand_in, at(Level::One, get("apple"))));
+    assert!(read(&mut cluster).is_empty());
+
+    // Owners that are silent leave only the copy. That they were slow does not count afterwards.
+    cluster.lose(|from, to, message| from != to && matches!(message, Message::Read { .. }));
+    assert_eq!(read(&mut cluster), ["red"]);
+    cluster.heal();
+    assert!(read(&mut cluster).is_empty());
 }
 
 #[test]

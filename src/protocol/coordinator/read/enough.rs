@@ -29,15 +29,42 @@ impl Read {
     }
 
     /// Whether enough have answered: for damaged copies, all owners of an intact one. Stand-ins
-    /// alone cannot say that there is no record.
+    /// alone cannot say that there is no record. Nobody repairs their copies, so they show one only
+    /// when the live owners have had their time.
     pub(super) fn is_answered(&self, ctx: &StepContext) -> bool {
         let shows = |it| !ctx.resolver.answer(it, ctx.wall_ms()).values.is_empty();
         let knows = !self.answered.minus(self.owners.stand_ins()).is_empty()
-            || self.merged.as_ref().is_some_and(shows);
+            || self.merged.as_ref().is_some_and(shows)
+                && (self.hedge_at_us == u64::MAX || self.willing_owners(ctx).is_empty());
         (self.quorum.is_met(self.answered) && knows)
             || (self.purpose == Purpose::Rebuild
                 && self.answered.union(self.unreadable) == self.owners.all()
                 && self.may_rebuild(ctx))
+    }
+
+    fn willing_owners(&self, ctx: &StepContext) -> Set {
+        ctx.membership.alive(&self.owners).minus(self.refused.union(self.owners.stand_ins()))
+    }
+
+    /// Those that were asked are slow: asks all others.
+    pub(super) fn hedge(&mut self, ctx: &mut StepContext, id: RequestId) {
+        let (now_us, asked) = (ctx.now.mono_us, self.asked);
+        self.hedge_at_us = u64::MAX;
+        for position in self.silent().positions() {
+            ctx.membership.found_slow(self.owners.at(position), now_us);
+        }
+        while self.ask_another(ctx, id) {}
+        ctx.counters.hedges += u64::from(self.asked != asked);
+        self.go_on_with_fewer(ctx, id);
+        if self.state != State::Asking || self.owners.stand_ins().is_empty() || !self.is_of_client()
+        {
+            return;
+        }
+        if !self.willing_owners(ctx).minus(asked).is_empty() {
+            self.hedge_at_us = now_us + u64::from(ctx.settings.timing.hedge_ms) * 1_000;
+        } else if self.is_answered(ctx) {
+            self.decide(ctx, id);
+        }
     }
 
     /// An owner refuses or is slow. A handoff goes on with the others.
