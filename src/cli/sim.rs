@@ -85,16 +85,26 @@ fn play(
     }
 }
 
-/// Names the first block whose file has recorded something else than it has shown now.
+/// Names the first line at which the file has recorded something else than it has shown now.
 fn other_output(text: &str, output: &str) -> Option<String> {
     let lines = Vec::from_iter(text.lines().map(str::trim_end).zip(1..));
     let blocks = lines.split(|(line, _)| line.is_empty());
-    let mut recorded = blocks.filter(|block| block.iter().rev().skip(1).any(|it| it.0 == "---"));
     let shown = Vec::from_iter(output.lines().map(str::trim_end));
-    let mut shown = shown.split(|line| line.is_empty());
-    let other =
-        recorded.find(|block| !shown.any(|it| it.iter().eq(block.iter().map(|it| &it.0))))?;
-    Some(format!("the block at line {} shows other output than the file has recorded", other[0].1))
+    let shown = shown.split(|line| line.is_empty()).filter(|block| block.contains(&"---"));
+    // Blocks of comments alone show nothing.
+    let is_played = |block: &&[(&str, usize)]| block.iter().any(|it| !it.0.trim().starts_with('#'));
+    let is_recorded = |block: &[(&str, usize)]| block.iter().rev().skip(1).any(|it| it.0 == "---");
+    blocks.filter(is_played).zip(shown).filter(|it| is_recorded(it.0)).find_map(|(old, new)| {
+        let old = &old[old.iter().position(|it| it.0 == "---")?..];
+        let new = &new[new.iter().position(|it| *it == "---")?..];
+        let lines = |at: usize| (old.get(at).map(|it| it.0), new.get(at).copied());
+        let at = (0..old.len().max(new.len())).find(|at| lines(*at).0 != lines(*at).1)?;
+        let [was, is] = <[_; 2]>::from(lines(at)).map(|it| it.unwrap_or("nothing more"));
+        let line = old[0].1 + at;
+        Some(format!(
+            "line {line}: other output than was recorded\n  recorded: {was}\n  shown:    {is}"
+        ))
+    })
 }
 
 #[cfg(test)]
@@ -108,7 +118,7 @@ mod tests {
             assert_eq!(other_output(same, output), None);
         }
         let other = other_output(&output.replace(": 1", ": 2"), output);
-        assert!(other.is_some_and(|it| it.contains("at line 5")));
+        assert!(other.is_some_and(|it| it.starts_with("line 7:") && it.contains("get a: 2")));
         assert!(Script::parse(output).is_ok());
         assert!(Script::parse(&format!("{output}expect n1 holds a 2\n")).is_err());
     }
