@@ -947,6 +947,10 @@ fn the_replay_of_a_simulation_says_that_it_is_the_same() {
     assert!(text.contains("Reproduced: each of 2 trials"), "{text}{}", stderr(&output));
     assert!(output.status.success());
 
+    let mut again = Command::new(PROGRAM);
+    let output = again.args(["replay", "results/x"]).current_dir(&folder).output().unwrap();
+    assert!(stderr(&output).contains("has several runs"), "{output:?}");
+
     // As if another build had measured it.
     let run = std::fs::read_dir(folder.path().join("results/x")).unwrap().next().unwrap().unwrap();
     std::fs::remove_file(run.path().join("SHA256SUMS")).unwrap();
@@ -1578,7 +1582,7 @@ fn an_early_timeout_hides_no_later_queue() {
     let setup = "answer: {highest: rate, where: failed < 20%}\nmatrix: {rate: [20, 400]}
 cluster: {replication: {r: 1, w: 3}}\nfaults:\n- link: {loss: 1, at_s: 1, for_s: 0.02}
 - link: {from: 1, bytes_per_s: 5000, at_s: 6}";
-    ends(0, ": 19.8 operations/s", &[setup]);
+    ends(0, ": 20 operations/s", &[setup]);
 }
 
 #[test]
@@ -1586,7 +1590,7 @@ fn a_slow_first_second_hides_no_later_queue() {
     let setup = "answer: {highest: rate, where: failed < 20%}\nmatrix: {rate: [20, 400]}
 cluster: {replication: {r: 1, w: 3}}\nfaults:\n- link: {delay: constant(700ms), at_s: 0, for_s: 1}
 - link: {from: 1, bytes_per_s: 5000, at_s: 6}";
-    ends(0, ": 19.9 operations/s", &[setup]);
+    ends(0, ": 20 operations/s", &[setup]);
 }
 
 #[test]
@@ -1641,4 +1645,12 @@ fn cells_that_have_doubled_in_every_trial_fail_a_guard() {
     let cells = "repeats: 3\nmatrix: {quorum: [[1, 1], [2, 2], [1, 3], [3, 1]]}";
     let each = [5, 10].map(|ms| format!("network: {{delay: exponential({ms}ms)}}"));
     guard_ends(1, "read.p50 > 1.6x", "more than 1.6 times", &[OPEN, cells], [&each[0], &each[1]]);
+}
+
+#[test]
+fn a_harmless_fault_does_not_bunch_the_arrivals() {
+    let setup = "load: {rate: 20}\nphases: {measure_s: 20}\ndisk: {commit: constant(45ms)}
+matrix: {workload: [{field_count: 1, proportions: {update: 1}}]}\nexpect: update.p99 < 50ms
+faults: [clock: {node: 1, ahead_ms: 1, at_s: 19.9}]";
+    ends(0, "Passed", &[setup]);
 }

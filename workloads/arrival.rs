@@ -14,6 +14,9 @@ use serde::{Deserialize, Serialize};
 
 const NS_PER_S: f64 = 1e9;
 
+/// A drawn phase takes so many operations to reach its next value.
+const TURN: u64 = 50;
+
 /// The distribution of the times between two operations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -131,7 +134,7 @@ impl Schedule {
         self
     }
 
-    /// Shifts constant arrivals by a part of a gap that is drawn anew about once a second. Without
+    /// Lets constant arrivals wander within their gaps, which changes a gap by 2 % at most. Without
     /// that, all faults at round times come at the same moment between two operations.
     #[must_use]
     pub fn with_drawn_phase(mut self, seed: u64) -> Self {
@@ -154,8 +157,11 @@ impl Schedule {
         match &mut self.gaps {
             Gaps::Constant { gap_ns, index, step, phase_seed } => {
                 let phase = phase_seed.map_or(0.0, |seed| {
-                    let second = *index / ((NS_PER_S / *gap_ns) as u64).max(1);
-                    random_seed(seed, Purpose::Arrivals, second as u32) as f64 / u64::MAX as f64
+                    let (turn, along) = (*index / TURN, (*index % TURN) as f64 / TURN as f64);
+                    let [from, to] = [turn, turn + 1].map(|turn| {
+                        random_seed(seed, Purpose::Arrivals, turn as u32) as f64 / u64::MAX as f64
+                    });
+                    from + (to - from) * along
                 });
                 // This multiplies instead of adding gaps, so that rounding errors do not add up.
                 let due_ns = (*index as f64 + phase) * *gap_ns;
@@ -201,10 +207,10 @@ mod tests {
         let mut tenths = [0; 10];
         for (second, starts) in (0..).zip(starts.chunks(10)) {
             assert!(starts.iter().all(|it| it / 1_000_000_000 == second));
-            assert!(starts.windows(2).all(|it| (it[1] - it[0]).abs_diff(100_000_000) <= 1));
             tenths[(starts[0] % 100_000_000 / 10_000_000) as usize] += 1;
         }
-        assert!(tenths.iter().all(|it| (60..140).contains(it)), "{tenths:?}");
+        assert!(tenths.iter().all(|it| (25..200).contains(it)), "{tenths:?}");
+        assert!(starts.windows(2).all(|it| (it[1] - it[0]).abs_diff(100_000_000) <= 2_000_000));
     }
 
     #[test]

@@ -119,7 +119,7 @@ pub(super) fn perform(
 }
 
 /// The exit code of an experiment that asked for an answer and got none.
-const NO_VERDICT: u8 = 3;
+pub(super) const NO_VERDICT: u8 = 3;
 
 /// `is_wrong`: a read returned a value that nobody wrote, or what the file expects did not hold.
 /// That counts as a failure, even if the run was interrupted.

@@ -1,24 +1,26 @@
 //! `quorate replay`: runs an experiment again from its results, and compares with them.
 
-use super::experiment::{BUILD, perform};
-use super::{FAILED, print, text};
+use super::experiment::{BUILD, NO_VERDICT, perform};
+use super::{FAILED, print, say, text};
 use anyhow::anyhow;
 use quorate_laboratory::matrix::plan;
 use quorate_laboratory::parse::Source;
 use quorate_laboratory::run::Options;
 use quorate_laboratory::run::interrupt::ENDED_BY_SIGINT;
 use quorate_report::answer::{Answer, Outcome, answer};
-use quorate_report::compare::{Difference, Line, difference};
+use quorate_report::compare::{Difference, difference};
 use quorate_report::read;
-use quorate_report::trial::SIMULATION;
+use quorate_report::trial::{SIMULATION, Trial};
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
 /// Run a finished experiment again, on this machine, and compare with what it found
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Exit codes: 0 it was reproduced, be it a test that fails; 1 it was not; \
-                        2 it could not run. A simulation must repeat every figure. Processes must \
-                        give the same answer, and no figure that is surely a quarter apart.")]
+                        2 it could not run; 3 the runs cannot tell. A simulation must repeat \
+                        every figure. Processes must give the same answer, and no figure that is \
+                        surely a quarter apart. If one seems twice as large, they cannot tell.")]
 pub struct Args {
     /// The run's folder, such as results/quorum/20260301T120000Z-0123456789ab
     #[arg(value_name = "DIR")]
@@ -30,6 +32,11 @@ pub struct Args {
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let dir = super::report::newest(&args.run);
+    // The newest of several may be an earlier replay, which would then vouch for itself.
+    let folders = args.run.read_dir().into_iter().flatten().flatten();
+    let has_others = dir != args.run && folders.filter(|it| it.path().is_dir()).count() > 1;
+    let (all, newest) = (args.run.display(), dir.display());
+    anyhow::ensure!(!has_others, "{all} has several runs; allowed: one of them, such as {newest}");
     let before = read(&dir)?;
     let cut = "this run was interrupted; finish it with `quorate experiment --resume`";
     anyhow::ensure!(!before.info.interrupted, "{}: {cut}", dir.display());
@@ -39,51 +46,78 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Some((summary, code)) = perform(&plan, &options)? else {
         return Ok(ExitCode::from(ENDED_BY_SIGINT));
     };
-    let found = difference(&before, summary.run(), &[]).map_err(|message| anyhow!(message))?;
-    let width = text::terminal_width().unwrap_or(120).max(80);
+    if summary.run().info.interrupted {
+        say(format!("quorate: nothing was compared; the new run is {}", summary.dir.display()));
+        return Ok(code);
+    }
     // Both from their files, since JSON may change the last digit of a number.
-    let (old, new) = (&before.trials, &read(&summary.dir)?.trials);
-    let is_same = old.len() == new.len()
-        && old.iter().zip(new).all(|(a, b)| {
-            (&a.operations, &a.measures, &a.faults) == (&b.operations, &b.measures, &b.faults)
-        });
+    let after = read(&summary.dir)?;
+    let found = difference(&before, &after, &[]).map_err(|message| anyhow!(message))?;
+    let width = text::terminal_width().unwrap_or(120).max(80);
     let earlier = answer(&before.info, &before.trials);
-    let verdict = if is_same {
-        Ok(format!("each of {} trials gave the same figures", new.len()))
-    } else if before.info.backend == SIMULATION {
-        Err("a simulation repeats itself exactly, so these builds behave differently".to_string())
-    } else {
-        on_processes(&found, [&earlier, &summary.answer])
+    let is_simulated = before.info.backend == SIMULATION;
+    let (code, verdict) = match is_simulated {
+        true => in_simulation(&before.trials, &after.trials),
+        false => on_processes(&found, [&earlier, &summary.answer]),
     };
-    let (word, why) = match &verdict {
-        Ok(why) => ("Reproduced", why),
-        Err(why) => ("Not reproduced", why),
-    };
-    let table = if is_same { String::new() } else { found.text(width) + "\n" };
+    let table = if is_simulated && code == 0 { String::new() } else { found.text(width) + "\n" };
     let (now, folder) = (summary.answer_text(width), summary.dir.display());
     let earlier = earlier.sentence;
-    print(format!("{table}{now}before     {earlier}\nfiles      {folder}\n\n{word}: {why}.\n"))?;
-    Ok(match verdict {
-        _ if summary.run().info.interrupted => code,
-        Ok(_) => ExitCode::SUCCESS,
-        Err(_) => ExitCode::from(FAILED),
-    })
+    print(format!("{table}{now}before     {earlier}\nfiles      {folder}\n\n{verdict}.\n"))?;
+    Ok(ExitCode::from(code))
+}
+
+fn in_simulation(old: &[Trial], new: &[Trial]) -> (u8, String) {
+    let is_same = |(a, b): (&Trial, &Trial)| {
+        (&a.operations, &a.measures, &a.faults) == (&b.operations, &b.measures, &b.faults)
+    };
+    match old.len() == new.len() && old.iter().zip(new).all(is_same) {
+        true => (0, format!("Reproduced: each of {} trials gave the same figures", new.len())),
+        false => (FAILED, "Not reproduced: one build repeats a simulation exactly".to_string()),
+    }
 }
 
 /// No two runs on processes have the same figures.
-fn on_processes(found: &Difference, answers: [&Answer; 2]) -> Result<String, String> {
-    const APART: f64 = 1.25;
+fn on_processes(found: &Difference, answers: [&Answer; 2]) -> (u8, String) {
     let [before, after] = answers.map(|it| {
         let best = it.choices.first().filter(|_| it.outcome == Outcome::Best);
-        (it.outcome, best.map(|it| &it.name), it.invalid.is_some())
+        let has_failed = matches!(it.outcome, Outcome::NotAsExpected | Outcome::NoneMeets);
+        let failed = it.choices.iter().filter(|_| has_failed).flat_map(|choice| {
+            choice.failures.iter().map(|failure| (&choice.name, subject(&failure.what)))
+        });
+        (it.outcome, best.map(|it| &it.name), it.invalid.is_some(), BTreeSet::from_iter(failed))
     });
-    let is_apart = |it: &&Line| {
-        it.is_new || it.low.max(it.by_cell[1]) > APART || it.high.min(it.by_cell[0]) * APART < 1.0
-    };
-    let apart = Vec::from_iter(found.lines.iter().filter(is_apart).map(|it| it.figure.as_str()));
-    match apart[..] {
-        _ if before != after => Err("the answer is another one".to_string()),
-        [] => Ok("the same answer, and no figure is surely a quarter apart".to_string()),
-        _ => Err(format!("the same answer, but other figures: {}", apart.join(", "))),
+    let is_open = [before.0, after.0].contains(&Outcome::Undecided);
+    let [apart, seemingly] = [found.apart(), found.seemingly_apart()].map(|it| it.join(", "));
+    if !apart.is_empty() {
+        (FAILED, format!("Not reproduced. Surely a quarter apart or more: {apart}"))
+    } else if before != after && !is_open {
+        (FAILED, "Not reproduced: the answer is another one".to_string())
+    } else if before != after {
+        (NO_VERDICT, "Cannot tell: one of the runs has no verdict".to_string())
+    } else if !seemingly.is_empty() {
+        (
+            NO_VERDICT,
+            format!("Cannot tell. Twice as large in some cell, perhaps by chance: {seemingly}"),
+        )
+    } else {
+        (0, "Reproduced: the same answer, and all figures within a factor of 2".to_string())
+    }
+}
+
+/// What a failure is about, whatever its size: its first two words that are no numbers.
+fn subject(failure: &str) -> Vec<&str> {
+    let words = failure.split([' ', ',']).filter(|it| it.starts_with(char::is_alphabetic));
+    words.map(|it| it.trim_end_matches('s')).take(2).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn failures_are_told_apart_by_what_they_are_about() {
+        assert_eq!(subject("lost 1 write, wanted none"), subject("lost 20 writes, wanted none"));
+        assert_ne!(subject("read p50 0.96 ms"), subject("read p99 0.96 ms"));
     }
 }

@@ -241,7 +241,7 @@ impl InFlight {
         let genuine =
             answer.values.iter().all(|shown| is_genuine(&pending.key, &shown.payload.value));
         if !genuine {
-            self.results.lock().recorder.invalid(pending.kind, pending.intended_ns, self.end_ns());
+            self.results.lock().recorder.invalid(pending.kind);
         }
         Some((pending.key.clone(), value))
     }

@@ -180,6 +180,9 @@ impl Recorder {
         let waited = done.intended_ns..done.answered_ns;
         self.backlogs[usize::from(is_read)].answered(waited, is_served, end_ns);
         let is_measured = self.is_measured(done.intended_ns, done.answered_ns, end_ns);
+        if let Outcome::Acknowledged { genuine: false, .. } = outcome {
+            self.invalid(done.kind);
+        }
         if !is_measured && meanwhile == 0 && done.answered_ns >= self.warm_up_ns {
             return;
         }
@@ -216,11 +219,9 @@ impl Recorder {
         &mut self.by_node[at].1
     }
 
-    /// A value that no one wrote, seen by the read of a read-modify-write.
-    pub fn invalid(&mut self, kind: Kind, intended_ns: u64, end_ns: u64) {
-        if (self.warm_up_ns..end_ns).contains(&intended_ns) {
-            self.kinds.entry(kind).or_insert_with(KindRecord::new).outcomes.invalid += 1;
-        }
+    /// A read has shown a value that no one wrote. That counts in the warm-up, too.
+    pub fn invalid(&mut self, kind: Kind) {
+        self.kinds.entry(kind).or_insert_with(KindRecord::new).outcomes.invalid += 1;
     }
 
     /// An operation without an answer: a read was certainly not served, a write may have been done.
@@ -371,10 +372,9 @@ impl KindRecord {
 
     fn count(&mut self, outcome: Outcome<'_>) {
         match outcome {
-            Outcome::Acknowledged { found, genuine } => {
+            Outcome::Acknowledged { found, .. } => {
                 self.outcomes.acknowledged += 1;
                 self.outcomes.not_found += u64::from(!found);
-                self.outcomes.invalid += u64::from(!genuine);
             }
             Outcome::Failed(failure) => {
                 self.outcomes.failed += 1;
@@ -596,6 +596,16 @@ mod tests {
         assert_eq!((update.response.len(), update.errors.len()), (3, 3));
         assert_eq!((read.outcomes.failed, read.outcomes.unknown), (1, 0));
         assert_eq!(measured.by_node["n1"].len(), 3);
+    }
+
+    #[test]
+    fn a_value_that_nobody_wrote_counts_in_the_warm_up_too() {
+        let mut recorder = Recorder::new(NS_PER_S);
+        let garbage = Outcome::Acknowledged { found: true, genuine: false };
+        recorder.record(&done(Kind::Read, 0, 0, MS), garbage, 2 * NS_PER_S);
+        let measured = recorder.measured(2 * NS_PER_S, PacerStats::default(), true);
+        let Outcomes { acknowledged, invalid, .. } = measured.operations[0].outcomes;
+        assert_eq!((acknowledged, invalid), (0, 1));
     }
 
     #[test]

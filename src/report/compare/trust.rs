@@ -1,7 +1,9 @@
 //! What keeps a run from giving an answer also keeps it from passing a guard.
 
-use super::{Difference, Guard, of_calm_trials};
+use super::sides::{Change, parted};
+use super::{Difference, Guard, Line, NEAR, of_calm_trials};
 use crate::answer::{counting, may_be_own};
+use crate::group::distinct;
 use crate::reader::Run;
 use crate::text::wrap;
 use serde::Serialize;
@@ -36,12 +38,39 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             false => run.info.interrupted.then(|| format!("the {name} run was interrupted")),
         }
     });
-    if !guards.is_empty() && after.trials.iter().any(may_be_own) {
+    if runs.iter().flat_map(|(_, run)| &run.trials).any(may_be_own) {
         let [before, after] = [before, after]
             .map(|run| Run { info: run.info.clone(), trials: counting(&run.trials, may_be_own) });
         found.trust.with_own = Some(Box::new(of_calm_trials(&before, &after, guards)?));
     }
     Ok(found)
+}
+
+impl Difference {
+    /// The figures that are surely a quarter apart in some cell, or in all together.
+    pub fn apart(&self) -> Vec<&str> {
+        let is_apart = |line: &&Line| {
+            let is_far = |cell: &Change| cell.extremes[0] > NEAR || cell.extremes[1] * NEAR < 1.0;
+            let is_sure = |cell: &Change| cell.repeats >= 3 && is_far(cell);
+            line.is_new
+                || line.low.max(line.by_cell[1]) > NEAR
+                || line.high.min(line.by_cell[0]) * NEAR < 1.0
+                || line.has_zeros && parted(&line.cells, is_sure).is_some()
+        };
+        self.lines.iter().filter(is_apart).map(|it| it.figure.as_str()).collect()
+    }
+
+    /// The figures of which some cell was measured twice as large in one run, or in one alone.
+    /// Trials count that the store may have disturbed itself.
+    pub fn seemingly_apart(&self) -> Vec<&str> {
+        let is_far = |[a, b]: [f64; 2]| a.max(b) > 2.0 * a.min(b);
+        let is_apart = |line: &&Line| {
+            let mut means = line.cells.iter().map(|it| it.means);
+            line.is_missing || is_far([line.before, line.after]) || means.any(is_far)
+        };
+        let lines = self.lines.iter().chain(self.trust.with_own.iter().flat_map(|it| &it.lines));
+        distinct(lines.filter(is_apart).map(|it| it.figure.as_str()))
+    }
 }
 
 impl Guard {

@@ -257,3 +257,19 @@ fn no_guard_passes_a_run_that_is_corrupt_or_interrupted_or_stalls_itself() {
     assert!(guards[0].fails(&found).unwrap_err().contains("the later run was interrupted"));
     assert!(found.text(100).starts_with("the later run was interrupted"));
 }
+
+#[test]
+fn runs_are_apart_also_from_zero_and_seem_so_without_repeats() {
+    for (repeats, is_sure) in [(5, true), (1, false)] {
+        let good = Run { info: sample::info(), trials: trials(repeats, [1.0; 3]) };
+        let mut bad = Run { info: sample::info(), trials: good.trials.clone() };
+        bad.trials.iter_mut().for_each(|it| it.operations[0].outcomes.failed = 500);
+        let same = difference(&good, &good, &[]).unwrap();
+        assert!(same.apart().is_empty() && same.seemingly_apart().is_empty());
+        for found in [difference(&good, &bad, &[]).unwrap(), difference(&bad, &good, &[]).unwrap()]
+        {
+            assert_eq!(found.apart().iter().any(|it| it.contains("failed")), is_sure);
+            assert!(found.seemingly_apart().iter().any(|it| it.contains("failed")));
+        }
+    }
+}
