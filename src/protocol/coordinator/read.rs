@@ -178,6 +178,10 @@ impl Read {
             self.hedge_at_us = u64::MAX;
             self.ask(ctx, id, position);
         }
+        if self.has_stand_ins() {
+            // So each has had its time when stand-ins may answer alone.
+            self.willing_owners(ctx).positions().for_each(|position| self.ask(ctx, id, position));
+        }
         let asks_all = ctx.settings.replication.read_fanout == ReadFanout::All && own.is_none()
             || self.purpose == Purpose::HandBack;
         while (asks_all || !self.quorum.is_met(self.asked)) && self.ask_another(ctx, id) {}

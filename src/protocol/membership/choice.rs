@@ -67,12 +67,8 @@ impl Membership {
     }
 
     /// Chooses the owner to ask first. Owners that were not slow recently come first. Among equals,
-    /// stand-ins come last, since nobody repairs their copies. Then this node itself comes first,
-    /// and then nodes that are up.
+    /// this node itself comes first, and then nodes that are up.
     pub fn first_choice(&self, owners: &Owners, among: Set, now_us: u64) -> Option<usize> {
-        among.positions().min_by_key(|position| {
-            let rank = self.rank(owners.at(*position), now_us);
-            (rank.0, owners.stand_ins().contains(*position), rank)
-        })
+        among.positions().min_by_key(|position| self.rank(owners.at(*position), now_us))
     }
 }

@@ -42,7 +42,11 @@ impl Read {
                 && self.may_rebuild(ctx))
     }
 
-    fn willing_owners(&self, ctx: &StepContext) -> Set {
+    pub(super) fn has_stand_ins(&self) -> bool {
+        self.is_of_client() && !self.owners.stand_ins().is_empty()
+    }
+
+    pub(super) fn willing_owners(&self, ctx: &StepContext) -> Set {
         ctx.membership.alive(&self.owners).minus(self.refused.union(self.owners.stand_ins()))
     }
 
@@ -56,13 +60,7 @@ impl Read {
         while self.ask_another(ctx, id) {}
         ctx.counters.hedges += u64::from(self.asked != asked);
         self.go_on_with_fewer(ctx, id);
-        if self.state != State::Asking || self.owners.stand_ins().is_empty() || !self.is_of_client()
-        {
-            return;
-        }
-        if !self.willing_owners(ctx).minus(asked).is_empty() {
-            self.hedge_at_us = now_us + u64::from(ctx.settings.timing.hedge_ms) * 1_000;
-        } else if self.is_answered(ctx) {
+        if self.state == State::Asking && self.has_stand_ins() && self.is_answered(ctx) {
             self.decide(ctx, id);
         }
     }
