@@ -108,7 +108,7 @@ impl Backlog {
         self.unanswered += 1;
     }
 
-    /// What waits in vain for its deadline is in no queue, unless others of its kind have
+    /// What waits until its deadline is in no queue, unless others of its kind have
     /// got through after nearly as long shortly before. A queue does that while it fills.
     fn may_queue(&self, measured_ns: u64) -> bool {
         let mean = |(count, sum_ns): &(u64, u64)| sum_ns.checked_div(*count);

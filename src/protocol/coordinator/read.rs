@@ -17,6 +17,8 @@
 //! Tombstones are merged and repaired like any other record. A nearly full disk takes a repair only
 //! after the read has tried in vain to do without it.
 //!
+//! Where stand-ins take part, all live owners are asked at once: only their copies are repaired.
+//!
 //! A read also replaces damaged copies: see [`rebuild`].
 
 mod enough;
