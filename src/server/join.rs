@@ -1,7 +1,8 @@
 //! How nodes join and leave a cluster that runs.
 //!
 //! ```text
-//!   new node ──ChangeMembers(who it is)──► a member ──► the members agree on the next epoch
+//!   new node ──ChangeMembers(who it is)──► a member
+//!            ◄──connects to its address───     └──► the members agree on the next epoch
 //!            ◄──the epoch and its members──
 //!   keeps them, starts, and reads the ranges that it gains from their present owners
 //! ```
@@ -22,7 +23,9 @@ use quorate_wire::store_client::StoreClient;
 use quorate_wire::{MemberStatus, MembersChange, MembersReply};
 use std::collections::BTreeSet;
 use std::time::Duration;
+use tokio::net::TcpStream;
 use tokio::sync::oneshot;
+use tokio::time::timeout;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
 
@@ -30,15 +33,16 @@ const NO_MAJORITY: &str = "A change of the members needs a majority of the first
                            all that are down; if their disks are lost, with empty folders. \
                            `quorate status` of such a node says whether it must join first";
 
+const CONNECT_LIMIT: Duration = Duration::from_secs(1);
 const QUESTION_LIMIT: Duration = Duration::from_secs(3);
 const CHANGE_LIMIT: Duration = Duration::from_secs(10);
 
 /// Between two attempts to join.
 const PAUSE: Duration = Duration::from_millis(500);
 
-/// A node that was just lost is still up for some attempts. After so many its id was a mistake,
-/// and it must not be replaced at its next restart.
-const ATTEMPTS_WHILE_UP: u32 = 20;
+/// A node that was just lost is still up for some attempts, and a new name may not resolve at once.
+/// After so many, the id or the address was a mistake.
+const ATTEMPTS_IN_DOUBT: u32 = 20;
 
 /// The settings that all nodes of a cluster share, members aside.
 fn common_settings(config: &NodeConfig) -> Layout {
@@ -69,7 +73,7 @@ pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
         settings: serde_json::to_string(&common_settings(config)).unwrap_or_default(),
         leave: config.replaces.iter().map(|replaced| replaced.0).collect(),
     };
-    let (mut logged, mut while_up) = (BTreeSet::new(), 0);
+    let (mut logged, mut in_doubt) = (BTreeSet::new(), 0);
     let cluster_id = cluster_id(config).await?;
     for address in config.join.iter().map(ToString::to_string).cycle() {
         let asked = async {
@@ -93,11 +97,11 @@ pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
                 return Err(format!("{address}: {}", status.message()));
             }
             Err(status) => {
-                while_up += u32::from(status.code() == Code::FailedPrecondition);
+                in_doubt += u32::from(status.code() == Code::FailedPrecondition);
                 format!("{address}: {}", status.message())
             }
         };
-        if while_up == ATTEMPTS_WHILE_UP {
+        if in_doubt == ATTEMPTS_IN_DOUBT {
             return Err(error);
         }
         if logged.insert(error.clone()) {
@@ -148,7 +152,7 @@ async fn ask(
 
 async fn connect(address: &str) -> Result<Channel, tonic::transport::Error> {
     let endpoint = Endpoint::from_shared(format!("http://{address}"))?;
-    endpoint.connect_timeout(Duration::from_secs(1)).connect().await
+    endpoint.connect_timeout(CONNECT_LIMIT).connect().await
 }
 
 /// An error with its causes, in one line.
@@ -214,6 +218,7 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
                     ),
                 ));
             }
+            call_back(new.0.id, &new.1.grpc).await?;
             change.join.push(new);
             change.leave.extend(leaving);
         }
@@ -234,6 +239,19 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
     }
     let members = node.report().await.ok_or_else(stopping)?.members;
     Ok(MembersReply { state: members.encode(), fingerprint: node.shared.fingerprint })
+}
+
+/// Requests count on a node from the moment at which it joins. It listens before it asks.
+async fn call_back(new: NodeId, address: &str) -> Result<(), Status> {
+    let error = match timeout(CONNECT_LIMIT, TcpStream::connect(address)).await {
+        Ok(Ok(_)) => return Ok(()),
+        Ok(Err(error)) => error.to_string(),
+        Err(_) => "no answer".to_string(),
+    };
+    Err(Status::failed_precondition(format!(
+        "this member cannot reach {new} at {address}: {error}; its `grpc` must be an address that \
+         leads the other nodes to it"
+    )))
 }
 
 async fn decide(node: &NodeHandle, change: TopologyChange) -> Result<(), Status> {
