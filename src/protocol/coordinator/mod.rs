@@ -227,6 +227,12 @@ impl Coordinator {
             self.hurry(ctx);
         }
         let Some(message) = held else { return };
+        if let Message::Refused { reason: Refused::DiskFull | Refused::ReadOnly, .. } = message
+            && let Some(Pending::Read(read)) = self.pending.get_mut(id)
+            && read.purpose() == Purpose::HandBack
+        {
+            self.stand_ins.refused(&read.result().0, from);
+        }
         self.touch(ctx, id, |pending, ctx| {
             if let (Pending::Read(read), false) =
                 (&mut *pending, matches!(message, Message::Refused { .. }))

@@ -79,6 +79,9 @@ pub(crate) struct StandIns {
     /// The receipts of copies that must stay although the owners that are up have taken them: of
     /// the last whole pass, and of the present one.
     receipts: [BTreeSet<u64>; 2],
+    /// Owners whose disks have refused a copy in the present pass. They are not offered again what
+    /// they have refused in the last one.
+    refusing: BTreeSet<NodeId>,
     /// Members that may lack what a copy has, and since when.
     pub lacking: BTreeMap<NodeId, u64>,
     /// Those of them that are down, and those that have taken all that this pass had for them.
@@ -103,6 +106,11 @@ fn receipt(ctx: &StepContext, key: &[u8], hash: u64) -> u64 {
     starts
         .chain([ctx.routing.epoch()])
         .fold(hash, |all, it| xxh3_64_with_seed(&it.to_le_bytes(), all))
+}
+
+/// The receipt of a copy that the disk of this owner has refused.
+fn refusal(receipt: u64, owner: NodeId) -> u64 {
+    xxh3_64_with_seed(&owner.0.to_le_bytes(), receipt)
 }
 
 impl StandIns {
@@ -210,6 +218,7 @@ impl StandIns {
         let copies = copies.unwrap_or_default();
         let Some((last, _)) = copies.last() else {
             self.receipts[0] = std::mem::take(&mut self.receipts[1]);
+            self.refusing.clear();
             let has_failed = std::mem::take(&mut self.has_failed);
             let is_repeated = self.settled_at == Some(self.begun_at) && self.pass_bytes.1 > 0;
             self.passed = (self.begun_at, self.begun_us);
@@ -233,6 +242,12 @@ impl StandIns {
                 self.keep(receipt);
                 continue;
             }
+            let mut refusals = self.refusing.iter().map(|owner| refusal(receipt, *owner));
+            if let Some(refusal) = refusals.find(|it| self.receipts[0].remove(it)) {
+                self.keep(refusal);
+                self.ended(ctx, &key, false);
+                continue;
+            }
             match Record::decode(copy) {
                 Ok(record) => {
                     self.returning.insert(key.clone(), (hash, receipt));
@@ -249,6 +264,14 @@ impl StandIns {
         self.has_failed = true;
         if self.receipts[1].len() < RECEIPTS {
             self.receipts[1].insert(receipt);
+        }
+    }
+
+    /// The disk of an owner is full or has failed. The other owners were sent the copy.
+    pub fn refused(&mut self, key: &Bytes, owner: NodeId) {
+        if let Some((_, receipt)) = self.returning.get(key) {
+            self.keep(refusal(*receipt, owner));
+            self.refusing.insert(owner);
         }
     }
 

@@ -296,3 +296,27 @@ fn a_copy_that_waits_for_one_owner_is_not_sent_to_the_others_again_and_again() {
     bring_back(&mut cluster, &owners[..1]);
     assert!(cluster.stored(owners[0], "apple").is_some() && copies(&cluster) == 0);
 }
+
+#[test]
+fn an_owner_with_a_full_disk_is_not_sent_all_copies_again_and_again() {
+    let (mut cluster, _) = sloppy("lww");
+    lose(&mut cluster, &[1]);
+    for key in 0..4_000 {
+        token(cluster.call(2, Request { key: format!("k{key}").into(), ..put("", "red") }));
+    }
+    cluster.boot(NodeId(1), 200);
+    cluster.step(NodeId(1), Input::Space(crate::Space::Low));
+    cluster.run(40_000 * MS);
+    let (held, merges) = (copies(&cluster), std::rc::Rc::new(std::cell::Cell::new(0)));
+    let counted = merges.clone();
+    cluster.lose(move |_, _, message| {
+        counted.set(counted.get() + usize::from(matches!(message, Message::Merge { .. })));
+        false
+    });
+    cluster.run(17_000 * MS);
+    assert!(held > 1_000 && merges.get() < held / 2, "{merges:?} for {held} copies");
+    assert!((2..=6).any(|id| cluster.node(id).status().behind.iter().any(|it| it.0.0 == 1)));
+    cluster.step(NodeId(1), Input::Space(crate::Space::Enough));
+    cluster.run(40_000 * MS);
+    assert_eq!(copies(&cluster), 0);
+}
