@@ -50,6 +50,11 @@ fn check(cases: &[(&str, &str)]) {
 }
 
 #[test]
+fn a_test_must_expect_something() {
+    check(&["expect:", "expect: []", "expect: {}"].map(|it| (it, "expect: found no condition")));
+}
+
+#[test]
 fn unknown_names_suggest_the_near_one() {
     check(&[
         ("quesion: y", "x.yaml:6: unknown field `quesion`, did you mean `question`?"),

@@ -11,6 +11,9 @@ use serde_json::{Value, json};
 use std::collections::VecDeque;
 use std::path::Path;
 
+pub(crate) const NOTHING_EXPECTED: &str =
+    "found no condition, so this test could not fail; allowed: such as `failed < 1%` or `targets`";
+
 /// The text of an experiment's file, kept for the line numbers of later errors.
 #[derive(Clone, Debug)]
 pub struct Source {
@@ -54,6 +57,10 @@ impl Source {
         if let Some(rate) = spec.load.rate.filter(|rate| !rate.is_finite()) {
             let message = format!("found {rate}; allowed: operations per second above 0");
             return Err(self.error("load.rate", message));
+        }
+        let has_field = yaml::read(&self.text).is_ok_and(|it: Value| it.get("expect").is_some());
+        if has_field && spec.expect.is_none() {
+            return Err(self.error("expect", NOTHING_EXPECTED));
         }
         if settings.is_empty() {
             return super::axes::choose_strategies(self, spec, settings);

@@ -46,6 +46,9 @@ pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), Sp
     }
     if let Some(expected) = &spec.expect {
         let conditions = expected.parse().map_err(|message| source.error("expect", message))?;
+        if conditions.is_empty() {
+            return Err(source.error("expect", crate::parse::NOTHING_EXPECTED));
+        }
         freshness(source, spec, "expect", &conditions)?;
         rare_mistakes(source, spec, "expect", &conditions)?;
         let has_targets = !conditions.contains(&Condition::Targets) || !spec.targets.is_empty();

@@ -335,7 +335,10 @@ impl<O: Observer> Player<O> {
                 found.to_string()
             }
             Expect::Agree { key } => match disagreement(world, key)? {
-                None => return Ok(()),
+                None if world.owners(key).iter().any(|it| world.node(*it).is_some()) => {
+                    return Ok(());
+                }
+                None => "no owner that runs".to_string(),
                 Some(found) => found,
             },
         };

@@ -335,3 +335,10 @@ fn equal_values_of_different_versions_are_no_agreement() {
     assert!(parts.iter().any(|part| part.starts_with("n1 with b (n1 at 10.000 ms)")), "{found}");
     assert!(parts.iter().any(|part| part.starts_with("n3 with b (n2 at 10.150 ms)")), "{found}");
 }
+
+#[test]
+fn dead_replicas_do_not_agree() {
+    let script = Script::parse("cluster nodes=1 n=1\ncrash n1\nexpect replicas agree a\n").unwrap();
+    let mut player = Player::new(&script.setup(), NoObserver, Log::Off).unwrap();
+    assert_eq!(script.play(&mut player, |_| {}).unwrap_err().line, 3);
+}
