@@ -4,10 +4,12 @@ use anyhow::Context;
 use quorate_config::NodeConfig;
 use quorate_server::UnderTest;
 use rustix::process::{Pid, Signal, getppid, set_parent_process_death_signal};
-use std::env;
+use std::collections::BTreeMap;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
+use std::sync::{Mutex, PoisonError};
+use std::{env, panic};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
@@ -103,7 +105,22 @@ fn start_log(json: bool) -> anyhow::Result<()> {
         true => log.with(lines.json()).init(),
         false => log.with(lines.with_ansi(false).with_target(false)).init(),
     }
+    thin_out_panics();
     Ok(())
+}
+
+/// Prints ever fewer of the panics of one place. The engine `btree` catches one at each read of a
+/// damaged page.
+fn thin_out_panics() {
+    let (print, counts) = (panic::take_hook(), Mutex::new(BTreeMap::<_, u64>::new()));
+    panic::set_hook(Box::new(move |info| {
+        let mut counts = counts.lock().unwrap_or_else(PoisonError::into_inner);
+        let count = counts.entry(info.location().map(ToString::to_string)).or_default();
+        *count += 1;
+        if count.is_power_of_two() {
+            print(info);
+        }
+    }));
 }
 
 /// Completes at the first SIGTERM or SIGINT.
