@@ -278,24 +278,20 @@ impl StandIns {
     /// `is_taken`: the owners that are up have all that the copy has. It does not go if it has
     /// changed since.
     pub fn ended(&mut self, ctx: &mut StepContext, key: &Bytes, is_taken: bool) {
-        if !is_taken {
+        // With other owners up by now, nobody knows who has taken it.
+        let is_current = |(hash, begun): &(u64, u64)| *begun == receipt(ctx, key, *hash);
+        let taken = self.returning.remove(key).filter(|it| is_taken && is_current(it));
+        let Some((hash, begun)) = taken else {
             let owners = ctx.owners(key);
             self.served.retain(|id| owners.position(*id).is_none());
             for owner in owners.as_slice().iter().filter(|id| **id != ctx.settings.id) {
                 self.lacking.entry(*owner).or_insert(ctx.now.mono_us);
             }
-        }
-        let Some((hash, begun)) = self.returning.remove(key).filter(|_| is_taken) else {
             self.has_failed = true;
             return;
         };
         if !may_go(ctx, key) {
-            self.has_failed = true;
-            // With other owners up by now, nobody knows who has taken it.
-            if begun == receipt(ctx, key, hash) {
-                self.keep(begun);
-            }
-            return;
+            return self.keep(begun);
         }
         // Perhaps only new owners have taken it. They would remove it if the change is cancelled.
         if ctx.settings.lost.is_forced {

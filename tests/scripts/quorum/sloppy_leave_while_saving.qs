@@ -31,19 +31,19 @@ status n1
  25950.400 ms  n2 hears n1 n3 n4 n5
  25950.600 ms  n1 hears n2, n3 hears n2, n4 hears n2, n5 hears n2
  25951.200 ms  n2 has read its data from the other owners
- 26501.100 ms  n1 lives in epoch 3
- 26501.300 ms  n2 lives in epoch 3
- 26501.300 ms  n3 lives in epoch 3
- 26501.300 ms  n4 lives in epoch 3
- 26501.300 ms  n5 lives in epoch 3
- 28500.000 ms  n1 suspects n2, score 2.05
- 28600.000 ms  n1 suspects n3, score 2.10
- 28600.000 ms  n1 suspects n4, score 2.10
- 28600.000 ms  n1 suspects n5, score 2.10
- 29500.000 ms  n1 marks n2 down
- 29600.000 ms  n1 marks n3 down
- 29600.000 ms  n1 marks n4 down
- 29600.000 ms  n1 marks n5 down
+ 27601.100 ms  n1 lives in epoch 3
+ 27601.300 ms  n2 lives in epoch 3
+ 27601.300 ms  n3 lives in epoch 3
+ 27601.300 ms  n4 lives in epoch 3
+ 27601.300 ms  n5 lives in epoch 3
+ 29600.000 ms  n1 suspects n2, score 2.05
+ 29700.000 ms  n1 suspects n3, score 2.10
+ 29700.000 ms  n1 suspects n4, score 2.10
+ 29700.000 ms  n1 suspects n5, score 2.10
+ 30600.000 ms  n1 marks n2 down
+ 30700.000 ms  n1 marks n3 down
+ 30700.000 ms  n1 marks n4 down
+ 30700.000 ms  n1 marks n5 down
  85950.400 ms  n3 get apple: red (quorum, 1 of 1) after 0.400 ms
 n1 runs, not ready, epoch 3; sees n2 down, n3 down, n4 down, n5 down
 n1 counts read repairs 1, repair merges 1, writes saved for owners that were down 1, copies handed back 1, late answers 2
