@@ -119,6 +119,7 @@ fn bad_requests_say_what_is_allowed() {
         ("POST", "/v1/kv/k/increment", &[], b"{\"by\": 1}", 409, "lww"),
         ("POST", "/v1/kv/k/increment", &[], b"{\"by\": 1.5}", 400, "malformed JSON"),
         ("POST", "/v1/kv/k", &[], b"", 405, "method"),
+        ("GET", "/v1/kv/lock/a", &[], b"", 400, "%2F"),
         ("GET", "/v2/kv/k", &[], b"", 404, "/v1/kv/{key}"),
     ];
     for (method, path, headers, body, status, said) in cases {

@@ -335,6 +335,10 @@ impl NodeConfig {
     /// Refuses what no node can run with.
     pub fn check(&self) -> Result<(), OutOfRange> {
         check(self)?;
+        if self.data.starts_with("~") {
+            let allowed = "a path without `~`, which only a shell replaces";
+            return Err(OutOfRange::new("data", self.data.display(), allowed));
+        }
         let members = &self.members;
         if members.is_empty() {
             return Err(OutOfRange::new("members", "empty", "one node and more"));

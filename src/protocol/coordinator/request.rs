@@ -35,7 +35,7 @@ pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
         let latest = ctx.clock.peek(ctx.now.wall_us).saturating_add(CONTEXT_AHEAD);
         if ctx.resolver.latest(token) > latest {
             let why = "the context is none that a read returned: it names a time that is more \
-                       than ten years ahead";
+                       than ten years ahead; is it the version of a sibling instead?";
             return Err(Failure::Invalid(why.to_string()));
         }
     }

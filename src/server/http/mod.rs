@@ -188,8 +188,10 @@ async fn status(State(node): State<Arc<NodeHandle>>) -> Response {
     }
 }
 
-async fn unknown_path() -> Problem {
-    Problem::not_found("no such path; keys live under /v1/kv/{key}, with %2F for a slash in a key")
+async fn unknown_path(uri: axum::http::Uri) -> Problem {
+    let why = "no such path; keys live under /v1/kv/{key}, with %2F for a slash in a key";
+    // With 404, a client would take its key for absent.
+    if uri.path().contains("/v1/kv/") { Problem::bad_request(why) } else { Problem::not_found(why) }
 }
 
 async fn wrong_method() -> Problem {
