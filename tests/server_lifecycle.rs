@@ -265,6 +265,32 @@ fn each_new_connection_takes_the_place_of_an_idle_one() {
     }
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn connections_that_trickle_lose_their_place_and_refused_clients_learn_why() {
+    use rustix::process::{Pid, Resource, Rlimit, prlimit};
+    let mut cluster = Cluster::start(1, "replication: {n: 1}");
+    let limit = Rlimit { current: Some(100), maximum: Some(100) };
+    prlimit(Pid::from_raw(cluster.child(1).id() as i32), Resource::Nofile, limit).unwrap();
+    let begin = |port| {
+        let mut stream = std::net::TcpStream::connect(port).ok()?;
+        stream.write_all(b"P").ok().map(|()| stream)
+    };
+    let mut http: Vec<_> = (0..40).filter_map(|_| begin(cluster.http(1))).collect();
+    let (mut grpc, mut put) = (Vec::new(), Command::new(env!("CARGO_BIN_EXE_quorate")));
+    put.args(["put", "k", "v", "--cluster", &cluster.grpc(1).to_string()]);
+    common::until("a client is told", || {
+        grpc.extend((0..10).map(|_| begin(cluster.grpc(1))));
+        format!("{:?}", put.output()).contains("n1 says: too many connections for 100 open files")
+    });
+    common::until("both ports have room again", || {
+        http.retain_mut(|it| it.write_all(b"P").is_ok());
+        std::thread::sleep(std::time::Duration::from_millis(300));
+        let live = common::http::try_request(cluster.http(1), "GET", "/health/live", &[], b"");
+        live.is_ok() && put.output().unwrap().status.success()
+    });
+}
+
 /// Of HTTP/2.
 fn frame(kind: u8, flags: u8, stream: u32, body: &[u8]) -> Vec<u8> {
     let length = (body.len() as u32).to_be_bytes();

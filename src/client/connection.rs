@@ -9,8 +9,9 @@
 //! replies often submit further requests, which leave in the next frame without another wake-up.
 //! `submit` and the task share one lock, which is never held while a callback runs.
 
-use super::Options;
 use super::pending::{Entry, Pending};
+use super::socket::{connect, receive};
+use super::{ClientError, Options};
 use parking_lot::Mutex;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_strategies::NodeId;
@@ -23,7 +24,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
-use tokio::io::{AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::io::{AsyncWrite, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::{Notify, oneshot};
 use tokio_util::io::poll_read_buf;
@@ -433,11 +434,11 @@ pub(super) async fn until(
 }
 
 /// Connects, serves requests, and reconnects for ever. Sends to `tried` after the first attempt to
-/// connect, whether it succeeded or not.
+/// connect, with the reason if the node has refused it.
 pub(super) async fn run(
     connection: Arc<Connection>,
     context: SessionContext,
-    tried: oneshot::Sender<()>,
+    tried: oneshot::Sender<Option<ClientError>>,
 ) {
     let mut tried = Some(tried);
     let mut backoff = FIRST_BACKOFF;
@@ -445,7 +446,10 @@ pub(super) async fn run(
     loop {
         let opening = open(&connection, context.fingerprint);
         let opened = tokio::time::timeout(context.connect_timeout, opening).await;
-        let opened = opened.ok().and_then(Result::ok);
+        let (opened, refusal) = match opened {
+            Ok(Err(error)) => (None, error.downcast().ok()),
+            opened => (opened.ok().and_then(Result::ok), None),
+        };
         if opened.is_some() {
             if was_silent {
                 tokio::time::sleep(CATCH_UP).await;
@@ -454,7 +458,7 @@ pub(super) async fn run(
         }
         if let Some(tried) = tried.take() {
             // Only `Client::connect` waits for this. A later caller has dropped the receiver.
-            let _ = tried.send(());
+            let _ = tried.send(refusal);
         }
         if let Some(mut exchange) = opened {
             backoff = FIRST_BACKOFF;
@@ -474,28 +478,14 @@ async fn open(connection: &Connection, fingerprint: u64) -> io::Result<Exchange<
     stream.write_all(&single(Kind::Ping, &())).await?;
     let mut frames = Frames::default();
     let pong = receive(&mut stream, &mut frames).await?;
+    if pong.kind == Kind::End {
+        let (node, why) = (connection.node, pong.open()?.0);
+        return Err(io::Error::other(ClientError::Refused { node, why }));
+    }
     if pong.kind != Kind::Pong || (connection.node, fingerprint) != pong.open()?.0 {
         return Err(io::ErrorKind::ConnectionRefused.into());
     }
     Ok(Exchange::new(connection, stream, frames))
-}
-
-pub(super) async fn connect(address: &str) -> io::Result<TcpStream> {
-    let stream = TcpStream::connect(address).await?;
-    stream.set_nodelay(true)?;
-    Ok(stream)
-}
-
-/// Waits for the next frame.
-pub(super) async fn receive(stream: &mut TcpStream, frames: &mut Frames) -> io::Result<Frame> {
-    loop {
-        if let Some(frame) = frames.next_frame()? {
-            return Ok(frame);
-        }
-        if stream.read_buf(frames.room()).await? == 0 {
-            return Err(io::ErrorKind::UnexpectedEof.into());
-        }
-    }
 }
 
 #[cfg(test)]

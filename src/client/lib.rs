@@ -39,6 +39,7 @@ mod connection;
 mod pending;
 mod retry;
 mod routing;
+mod socket;
 mod tasks;
 
 #[cfg(test)]
@@ -213,13 +214,14 @@ impl Client {
             fingerprint,
         };
         let (nodes, tried) = tasks::open_nodes(&layout, &[], &options, &context, &stop);
+        let mut refusal = None;
         for first_attempt in tried.into_iter().filter(|_| options.awaits_sessions) {
             // An error means that the task has ended. Then its first attempt has ended, too.
-            let _ = first_attempt.await;
+            refusal = refusal.or(first_attempt.await.ok().flatten());
         }
         if options.awaits_sessions && !nodes.iter().any(|node| node.is_up()) {
             let addresses: Vec<_> = layout.addresses.iter().map(|(_, at)| at.as_str()).collect();
-            return Err(ClientError::NoMember { tried: addresses.join(", ") });
+            return Err(refusal.unwrap_or(ClientError::NoMember { tried: addresses.join(", ") }));
         }
         let seed = options.seed.unwrap_or_else(process_seed);
         let shared = Arc::new(Shared {

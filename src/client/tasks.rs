@@ -3,7 +3,7 @@
 
 use super::connection::{self, Connection, SessionContext};
 use super::routing::{ClusterLayout, Node, Routing};
-use super::{ClientError, Options, Shared};
+use super::{ClientError, Options, Shared, socket};
 use quorate_api::Reply;
 use quorate_strategies::NodeId;
 use quorate_wire::frame::{Frames, Kind, single};
@@ -39,7 +39,7 @@ pub(super) fn open_nodes(
     options: &Options,
     context: &SessionContext,
     stop: &CancellationToken,
-) -> (Vec<Node>, Vec<oneshot::Receiver<()>>) {
+) -> (Vec<Node>, Vec<oneshot::Receiver<Option<ClientError>>>) {
     let mut tried = Vec::new();
     let nodes = layout.addresses.iter().map(|(id, address)| {
         let same = |node: &&Node| node.id == *id && node.address() == address;
@@ -236,9 +236,9 @@ async fn status_after(
 /// Asks a node over a connection of its own.
 async fn ask(address: &str, question: &Ask, timeout: Duration) -> Result<Told, String> {
     let answer = async {
-        let mut stream = connection::connect(address).await?;
+        let mut stream = socket::connect(address).await?;
         stream.write_all(&single(Kind::Ask, question)).await?;
-        let frame = connection::receive(&mut stream, &mut Frames::default()).await?;
+        let frame = socket::receive(&mut stream, &mut Frames::default()).await?;
         io::Result::Ok(frame.open::<Told>()?.0)
     };
     match tokio::time::timeout(timeout, answer).await {

@@ -4,17 +4,28 @@ use crate::HTTP2_STREAM_BYTES;
 use crate::budget::{Budget, Share};
 use crate::clocks::Clocks;
 use crate::handle::NodeHandle;
+use crate::listener::Permit;
 use futures_util::task::AtomicWaker;
 use std::io::{self, IoSlice};
 use std::pin::Pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 use std::task::{Context, Poll, ready};
+use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
+use tokio::time::{Sleep, sleep};
+
+/// A request that has begun is active only with each such part. So one that trickles is idle.
+const PROGRESS_BYTES: u64 = 4 << 10;
 
 pub struct Connection {
     stream: TcpStream,
+    _permit: Permit,
+    /// Ends a connection that has not sent the preface of HTTP/2 by then.
+    deadline: Option<Pin<Box<Sleep>>>,
+    /// It is active again once it has received more than this.
+    active_beyond: u64,
     pub activity: Arc<Activity>,
     backlogs: Budget,
     backlog: Option<Share>,
@@ -112,7 +123,7 @@ pub struct Activity {
 }
 
 impl Activity {
-    /// For how long it has neither sent nor received.
+    /// For how long it has sent nothing, and received next to nothing.
     pub fn idle_us(&self) -> u64 {
         self.clocks.true_us().saturating_sub(self.latest_us.load(SeqCst))
     }
@@ -139,7 +150,7 @@ impl tonic::transport::server::Connected for Connection {
 }
 
 impl Connection {
-    pub fn new(stream: TcpStream, node: &NodeHandle) -> Connection {
+    pub fn new(stream: TcpStream, permit: Permit, node: &NodeHandle) -> Connection {
         let (clocks, (received, is_evicted, task)) = (node.clocks, Default::default());
         let latest_us = clocks.true_us().into();
         let activity = Arc::new(Activity { clocks, latest_us, received, is_evicted, task });
@@ -147,6 +158,9 @@ impl Connection {
             (node.backlogs.clone(), WriteBuffer::new(node.http2_buffers.clone()));
         Connection {
             stream,
+            _permit: permit,
+            deadline: None,
+            active_beyond: 0,
             activity,
             backlogs,
             backlog: None,
@@ -154,6 +168,16 @@ impl Connection {
             write_buffer,
             resets: Resets::default(),
         }
+    }
+
+    /// Afterwards, the pings of HTTP/2 notice a client that is silent.
+    pub fn with_preface_within(self, limit: Duration) -> Connection {
+        Connection { deadline: Some(Box::pin(sleep(limit))), ..self }
+    }
+
+    fn note_activity(&mut self, next_bytes: u64) {
+        self.active_beyond = self.activity.received() + next_bytes;
+        self.activity.latest_us.store(self.activity.clocks.true_us(), SeqCst);
     }
 
     fn count_backlog(&mut self) -> io::Result<()> {
@@ -175,11 +199,7 @@ impl Connection {
         if self.activity.is_evicted.load(SeqCst) {
             return Poll::Ready(Err(io::ErrorKind::ConnectionAborted.into()));
         }
-        let result = io(Pin::new(&mut self.stream), context);
-        if result.is_ready() {
-            self.activity.latest_us.store(self.activity.clocks.true_us(), SeqCst);
-        }
-        result
+        io(Pin::new(&mut self.stream), context)
     }
 }
 
@@ -199,6 +219,13 @@ impl AsyncRead for Connection {
         let result = this.poll(context, |stream, context| stream.poll_read(context, to));
         this.activity.received.fetch_add((to.filled().len() - before) as u64, SeqCst);
         this.resets.follow(&to.filled()[before..], &this.write_buffer.budget)?;
+        if this.activity.received() > this.active_beyond {
+            this.note_activity(PROGRESS_BYTES);
+        }
+        this.deadline.take_if(|_| this.resets.preface == Resets::PREFACE.len());
+        if this.deadline.as_mut().is_some_and(|it| it.as_mut().poll(context).is_ready()) {
+            return Poll::Ready(Err(io::ErrorKind::TimedOut.into()));
+        }
         result
     }
 }
@@ -222,6 +249,7 @@ impl AsyncWrite for Connection {
         let bytes =
             ready!(this.poll(context, |it, context| it.poll_write_vectored(context, parts)))?;
         this.write_buffer.written = this.write_buffer.written.map(|it| it + bytes);
+        this.note_activity(0);
         Poll::Ready(Ok(bytes))
     }
 

@@ -133,10 +133,10 @@ impl Driver {
 
     fn handle(&mut self, inbound: Inbound) {
         match inbound {
-            Inbound::Client { mut stream, frames } => {
+            Inbound::Client { mut stream, frames, permit } => {
                 let id = self.state.sessions.next_id();
                 self.watch(&mut stream, Owner::Session(id));
-                self.state.sessions.open(Socket::new(stream, frames));
+                self.state.sessions.open(Socket::new(stream, frames), permit);
                 self.take_requests(id);
                 if self.shared.is_stopping() {
                     self.state.sessions.stop(id, STOPPING);

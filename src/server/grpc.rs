@@ -15,7 +15,7 @@ use super::grpc_port::{GrpcPort, receive};
 use super::handle::STOPPING;
 use super::inbox::Inbound;
 use super::join;
-use super::listener::{FOR_CLIENTS, check_room};
+use super::listener::{Permit, Quota};
 use super::socket::Stream;
 use bounds::exhausted;
 use quorate_api::Failure;
@@ -69,14 +69,15 @@ pub struct ClientService {
 
 impl ClientService {
     /// Opens a session, and returns the client's end.
-    async fn pair(&self) -> io::Result<UnixStream> {
+    async fn pair(&self) -> io::Result<(UnixStream, Permit)> {
+        let take = || self.port.node.quotas.take(Quota::Clients);
+        let (permit, own_permit) = (take()?, take()?);
         let (own, node) = std::os::unix::net::UnixStream::pair()?;
-        check_room(&node, FOR_CLIENTS)?;
         own.set_nonblocking(true)?;
         node.set_nonblocking(true)?;
         let stream = Stream::Unix(mio::net::UnixStream::from_std(node));
-        self.port.tell(Inbound::Client { stream, frames: Frames::default() }).await?;
-        UnixStream::from_std(own)
+        self.port.tell(Inbound::Client { stream, frames: Frames::default(), permit }).await?;
+        Ok((UnixStream::from_std(own)?, own_permit))
     }
 }
 
@@ -93,7 +94,7 @@ impl Store for ClientService {
         let open = closing.run_until_cancelled(self.port.node.shared.opened());
         open.await.ok_or_else(|| Status::unavailable(STOPPING))?;
         let node = |error: io::Error| Status::unavailable(error.to_string());
-        let own = self.pair().await.map_err(node)?;
+        let (own, permit) = self.pair().await.map_err(node)?;
         let (stream, batches) = mpsc::channel(1);
         let replies =
             Batches { stream, budget: self.port.node.bodies.clone(), call: call(&request)? };
@@ -111,6 +112,7 @@ impl Store for ClientService {
             };
             // After the writer has failed, the node may never take the next batch.
             let _ = tokio::try_join!(reading, writing);
+            drop(permit);
         });
         Ok(Response::new(ReceiverStream::new(batches)))
     }

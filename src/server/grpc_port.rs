@@ -15,7 +15,7 @@ use super::connection::Connection;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::join;
-use super::listener::{FOR_CLIENTS, FOR_PEERS, Listener, check_room, move_down, note_refusal};
+use super::listener::{Listener, Permit, Quota, Quotas, note_refusal};
 use super::socket::Stream;
 use quorate_protocol::Input;
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
@@ -46,6 +46,7 @@ pub struct GrpcPort {
 pub fn tune(stream: &TcpStream) {
     let socket = SockRef::from(stream);
     let probes = TcpKeepalive::new().with_time(Duration::from_secs(10));
+    let probes = probes.with_interval(Duration::from_secs(5));
     let mut set = socket.set_tcp_nodelay(true).and(socket.set_tcp_keepalive(&probes));
     #[cfg(target_os = "linux")]
     {
@@ -85,10 +86,10 @@ impl GrpcPort {
         let connections = TaskTracker::new();
         let mut strangers = VecDeque::new();
         while let Some(stream) = self.closing.run_until_cancelled(listener.accept()).await {
-            let Ok(stream) = make_room(&mut strangers, stream).await else { continue };
+            let Ok(permit) = make_room(&mut strangers, &self.node.quotas).await else { continue };
             let (stranger, evicted) = mpsc::channel(1);
             strangers.push_back(stranger);
-            let serving = Arc::clone(&self).admit(stream, grpc.clone(), evicted);
+            let serving = Arc::clone(&self).admit(stream, permit, grpc.clone(), evicted);
             let ended = self.ended.clone();
             connections.spawn(async move { ended.run_until_cancelled(serving).await });
         }
@@ -99,6 +100,7 @@ impl GrpcPort {
     async fn admit(
         self: Arc<Self>,
         mut stream: TcpStream,
+        permit: Permit,
         grpc: mpsc::Sender<io::Result<Connection>>,
         mut evicted: mpsc::Receiver<()>,
     ) {
@@ -106,14 +108,16 @@ impl GrpcPort {
         let first = tokio::select! {
             biased;
             first = self.first_frame(&mut stream, &mut frames) => first,
-            _ = tokio::time::timeout(FIRST_FRAME, evicted.recv()) => return,
+            _ = tokio::time::timeout(FIRST_FRAME, evicted.recv()) => return drop(permit),
         };
+        // A question stays a stranger. All others have quotas of their own, or are peers.
+        let _permit = matches!(first, Ok(Some(Frame { kind: Kind::Ask, .. }))).then_some(permit);
         drop(evicted);
         let Some(first) = first.transpose() else {
-            match check_room(&stream, FOR_CLIENTS) {
+            if let Ok(permit) = self.node.quotas.take(Quota::Clients).inspect_err(note_refusal) {
+                let connection = Connection::new(stream, permit, &self.node);
                 // The node stops if nobody takes it.
-                Ok(()) => drop(grpc.send(Ok(Connection::new(stream, &self.node))).await),
-                Err(error) => note_refusal(&error),
+                let _ = grpc.send(Ok(connection.with_preface_within(FIRST_FRAME))).await;
             }
             return;
         };
@@ -158,13 +162,17 @@ impl GrpcPort {
                 tokio::time::timeout(FIRST_FRAME, stream.write_all(&told)).await??;
             }
             Kind::Ping => {
-                check_room(&stream, FOR_CLIENTS).inspect_err(note_refusal)?;
+                let permit = match self.node.quotas.take(Quota::Clients).inspect_err(note_refusal) {
+                    Ok(permit) => permit,
+                    Err(full) => return refuse(&mut stream, full).await,
+                };
                 // A client counts a node as connected when its first ping is answered.
                 let open = self.closing.run_until_cancelled(self.node.shared.opened());
                 if open.await.is_some() {
                     let own = (self.node.shared.id(), self.node.shared.fingerprint);
                     stream.write_all(&single(Kind::Pong, &own)).await?;
-                    self.tell(Inbound::Client { stream: loop_stream(stream)?, frames }).await?;
+                    let stream = loop_stream(stream)?;
+                    self.tell(Inbound::Client { stream, frames, permit }).await?;
                 }
             }
             other => {
@@ -202,19 +210,22 @@ impl GrpcPort {
     }
 }
 
-/// Without room for `new`, evicts the oldest connection that has not yet said what it is.
+/// Without room, evicts the oldest connection that has not yet said what it is.
 async fn make_room(
     strangers: &mut VecDeque<mpsc::Sender<()>>,
-    mut new: TcpStream,
-) -> io::Result<TcpStream> {
+    quotas: &Quotas,
+) -> io::Result<Permit> {
+    // Those that have come in a burst have not had their turn yet.
+    tokio::task::yield_now().await;
     loop {
         while strangers.pop_front_if(|it| it.is_closed()).is_some() {}
-        let Err(full) = check_room(&new, FOR_PEERS) else { return Ok(new) };
-        note_refusal(&full);
+        let full = match quotas.take(Quota::Strangers).inspect_err(note_refusal) {
+            Err(full) => full,
+            permit => return permit,
+        };
         let oldest = strangers.pop_front().ok_or(full)?;
         let _ = oldest.try_send(());
         oldest.closed().await;
-        new = move_down(new)?;
     }
 }
 

@@ -5,6 +5,7 @@ use super::calls::{Call, Calls, Room};
 use super::clocks::Clocks;
 use super::connection::Activity;
 use super::inbox::{Gone, Inbound, Report, Sender};
+use super::listener::Quotas;
 use super::shared::Shared;
 use super::space;
 use super::storage::Storage;
@@ -41,6 +42,7 @@ pub struct NodeHandle {
     pub backlogs: Budget,
     pub http2_buffers: Budget,
     pub open: Arc<Calls>,
+    pub quotas: Quotas,
     /// One thread at most waits for the figures of the engine.
     asks_engine: Arc<tokio::sync::Mutex<()>>,
     pub last_stats: parking_lot::Mutex<Stats>,
@@ -70,6 +72,7 @@ impl NodeHandle {
             http2_buffers: Budget::new(&open, Room::Backlogs),
             backlogs: Budget::new(&open, Room::Backlogs),
             open,
+            quotas: Quotas::default(),
         }
     }
 

@@ -1,6 +1,7 @@
 //! The driver's inbox, for everything that does not come through its sockets. What the readers
 //! have found waits apart: a backlog of reads would otherwise leave no place for calls.
 
+use super::listener::Permit;
 use super::peers::Connected;
 use super::socket::Stream;
 use bytes::Bytes;
@@ -25,6 +26,7 @@ pub type SessionId = usize;
 pub enum Inbound {
     /// A client has connected. `frames`: what has been received already.
     Client {
+        permit: Permit,
         stream: Stream,
         frames: Frames,
     },

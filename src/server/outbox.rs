@@ -104,6 +104,11 @@ impl Outbox {
         true
     }
 
+    /// Gives back the memory that it keeps for the next frame.
+    pub fn shrink(&mut self) {
+        self.spare = Batch::default();
+    }
+
     pub fn is_empty(&self) -> bool {
         self.urgent.is_empty() && self.batches.is_empty()
     }

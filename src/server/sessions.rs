@@ -1,6 +1,7 @@
 //! The connections of clients, and the replies to each.
 
 use super::inbox::SessionId;
+use super::listener::Permit;
 use super::outbox::Outbox;
 use super::socket::Socket;
 use quorate_api::{Failure, Reply};
@@ -16,6 +17,9 @@ const REPLIES_BYTES: usize = 4 * UNREAD_BYTES;
 /// If all sessions together hold more, those that hold most are closed.
 const ALL_BYTES: usize = 2 * REPLIES_BYTES;
 
+/// So many sessions keep their buffers for the next frames: up to a MiB each, which is not counted.
+const WITH_BUFFERS: SessionId = 128;
+
 const UNREAD_FRAMES: usize = 64;
 
 /// A session may have so many requests for each one that the node could still take.
@@ -29,6 +33,7 @@ const DRIFT_ONE_IN: u64 = 2_000;
 const LATE_US: u64 = 3_000_000;
 
 struct Session {
+    _permit: Permit,
     socket: Socket,
     outbox: Outbox,
     /// Requests that the node has not answered yet.
@@ -79,11 +84,20 @@ impl Sessions {
         self.open.vacant_key()
     }
 
-    pub fn open(&mut self, socket: Socket) {
+    pub fn open(&mut self, socket: Socket, _permit: Permit) {
         let outbox = Outbox::new(Kind::Replies);
-        let (outstanding, closing, broken, paused, quickest) = (0, false, false, false, None);
-        let session =
-            Session { socket, outbox, outstanding, closing, broken, paused, quickest, late: None };
+        let (outstanding, closing, broken, paused, quickest, late) = Default::default();
+        let session = Session {
+            _permit,
+            socket,
+            outbox,
+            outstanding,
+            closing,
+            broken,
+            paused,
+            quickest,
+            late,
+        };
         self.open.insert(session);
     }
 
@@ -126,7 +140,11 @@ impl Sessions {
     /// The next frame that was received.
     pub fn next_frame(&mut self, id: SessionId) -> Option<Frame> {
         let session = self.open.get_mut(id).filter(|session| !session.closing)?;
-        session.socket.frames.next_frame_up_to(CLIENT_BODY_BYTES).unwrap_or_else(|error| {
+        let frame = session.socket.frames.next_frame_up_to(CLIENT_BODY_BYTES);
+        if id >= WITH_BUFFERS && matches!(frame, Ok(None)) {
+            session.socket.frames.shrink();
+        }
+        frame.unwrap_or_else(|error| {
             self.stop(id, &error.to_string());
             None
         })
@@ -240,6 +258,10 @@ impl Sessions {
             let sent = socket.send(outbox, |frame| {
                 frame.seal(&());
             });
+            if id >= WITH_BUFFERS {
+                socket.shrink();
+                outbox.shrink();
+            }
             if sent.is_err() {
                 session.abandon();
             }
@@ -271,7 +293,7 @@ mod tests {
     fn open(sessions: &mut Sessions) -> (SessionId, Socket) {
         let (client, node) = UnixStream::pair().unwrap();
         let id = sessions.next_id();
-        sessions.open(Socket::new(Stream::Unix(node), Frames::default()));
+        sessions.open(Socket::new(Stream::Unix(node), Frames::default()), Permit::default());
         (id, Socket::new(Stream::Unix(client), Frames::default()))
     }
 
@@ -401,5 +423,21 @@ mod tests {
         assert!(matches!(last[0], (5, Reply::Failed(Failure::Overloaded { .. }))), "{last:?}");
         assert!(matches!(last[1], (6, Reply::Written { .. })));
         assert_eq!(sessions.resumed, [id]);
+    }
+
+    #[test]
+    fn only_some_idle_sessions_keep_their_buffers() {
+        let mut sessions = Sessions::default();
+        let clients: Vec<_> = (0..=WITH_BUFFERS).map(|_| open(&mut sessions)).collect();
+        let keeps = [0, clients.len() - 1].map(|id| {
+            let ping = quorate_wire::frame::single(Kind::Ping, &"x".repeat(9_000));
+            sessions.open[id].socket.frames.room().extend_from_slice(&ping);
+            let frame = sessions.next_frame(id).unwrap();
+            assert!(sessions.next_frame(id).is_none());
+            sessions.pong(id);
+            sessions.flush();
+            (!frame.body.is_unique(), sessions.open[id].bytes() > 0)
+        });
+        assert_eq!(keeps, [(true, true), (false, false)]);
     }
 }

@@ -106,6 +106,13 @@ impl Socket {
         (self.frames, self.frame, self.sent) = Default::default();
     }
 
+    /// Gives back the memory of the frame that was sent.
+    pub fn shrink(&mut self) {
+        if self.is_idle() {
+            (self.frame, self.sent) = Default::default();
+        }
+    }
+
     /// Whether the socket has taken all that it was given.
     pub fn is_idle(&self) -> bool {
         self.sent == self.frame.bytes().len()

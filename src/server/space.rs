@@ -43,11 +43,15 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
     node.storage.engine().set_reserve(node.config.cluster.limits.disk_reserve_mib << 20);
     let (mut before, mut has_failed) = (Space::Enough, false);
     let lock = Arc::new(LockFile::of(&node.config.data).ok());
-    let mut unfinished = (0, Instant::now());
+    let (mut unfinished, mut stored) = ((0, Instant::now()), None);
     loop {
         let (watched, lock) = (Arc::clone(&node), Arc::clone(&lock));
         let look = move || look(&watched, Option::as_ref(&lock).filter(|_| !has_failed));
         let Ok((stats, mut room)) = tokio::task::spawn_blocking(look).await else { return };
+        if stored.replace((stats.tables, stats.value_bytes)) != stored {
+            let node = Arc::clone(&node);
+            tokio::task::spawn_blocking(move || count_files(&node));
+        }
         if room.unfinished >= unfinished.0 || unfinished.1.elapsed() > GIVING_BACK {
             unfinished = (room.unfinished, Instant::now());
         }
@@ -65,6 +69,13 @@ pub async fn watch_space(node: Arc<NodeHandle>) {
             let _ = node.inbox.send(Inbound::Input(Input::Space(space))).await;
         }
         tokio::time::sleep(room.next_look()).await;
+    }
+}
+
+/// Connections get only descriptors that the engine does not need.
+fn count_files(node: &NodeHandle) {
+    if let Ok(files) = node.config.data.join(super::identity::ENGINE).read_dir() {
+        node.quotas.set_engine_files(files.count() as u64);
     }
 }
 

@@ -258,7 +258,8 @@ fn connect(inbox: &inbox::Sender) -> UnixStream {
     let (own, node) = UnixStream::pair().unwrap();
     node.set_nonblocking(true).unwrap();
     let stream = Stream::Unix(mio::net::UnixStream::from_std(node));
-    inbox.blocking_send(Inbound::Client { stream, frames: Frames::default() }).unwrap();
+    let (frames, permit) = Default::default();
+    inbox.blocking_send(Inbound::Client { stream, frames, permit }).unwrap();
     own
 }
 

@@ -245,6 +245,8 @@ impl Frame {
 #[derive(Debug, Default)]
 pub struct Frames {
     buffer: BytesMut,
+    /// Its memory has held earlier frames.
+    is_used: bool,
 }
 
 impl Frames {
@@ -259,6 +261,13 @@ impl Frames {
             self.buffer.reserve(ROOM_BYTES);
         }
         &mut self.buffer
+    }
+
+    /// Gives back the memory of the frames that were taken.
+    pub fn shrink(&mut self) {
+        if std::mem::take(&mut self.is_used) {
+            self.buffer = BytesMut::from(&self.buffer[..]);
+        }
     }
 
     /// The next frame. None: not all of it is there.
@@ -298,9 +307,10 @@ impl Frames {
         }
         self.buffer.advance(HEADER_BYTES);
         let body = self.buffer.split_to(length).freeze();
+        self.is_used = true;
         if length > 4 * ROOM_BYTES {
             // An idle connection must not keep the memory of a large frame.
-            self.buffer = BytesMut::from(&self.buffer[..]);
+            self.shrink();
         }
         match checksum(&body) == sum {
             true => Ok(Some(Frame { kind, body })),

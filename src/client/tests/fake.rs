@@ -110,7 +110,7 @@ impl Fake {
     async fn serve(self, mut stream: TcpStream) -> io::Result<()> {
         let mut frames = Frames::default();
         loop {
-            let frame = crate::connection::receive(&mut stream, &mut frames).await?;
+            let frame = crate::socket::receive(&mut stream, &mut frames).await?;
             let answer = match frame.kind {
                 Kind::Ping => single(Kind::Pong, &(self.status.id, self.status.fingerprint)),
                 Kind::Ask => {
