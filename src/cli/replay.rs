@@ -20,7 +20,8 @@ use std::process::ExitCode;
 #[command(after_help = "Exit codes: 0 it was reproduced, be it a test that fails; 1 it was not; \
                         2 it could not run; 3 the runs cannot tell. A simulation must repeat \
                         every figure. Processes must give the same answer, and no figure that is \
-                        surely a quarter apart. If one seems twice as large, they cannot tell.")]
+                        surely a quarter apart. If one seems twice as large, they cannot tell. \
+                        Nor can runs that differ, if some cell has no calm trial.")]
 pub struct Args {
     /// The run's folder, such as results/quorum/20260301T120000Z-0123456789ab
     #[arg(value_name = "DIR")]
@@ -58,6 +59,9 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let is_simulated = before.info.backend == SIMULATION;
     let (code, verdict) = match is_simulated {
         true => in_simulation(&before.trials, &after.trials),
+        false if !before.info.skipped.keys().eq(after.info.skipped.keys()) => {
+            (NO_VERDICT, "Cannot tell: one of the runs has skipped a store".to_string())
+        }
         false => on_processes(&found, [&earlier, &summary.answer]),
     };
     let table = if is_simulated && code == 0 { String::new() } else { found.text(width) + "\n" };
@@ -88,20 +92,32 @@ fn on_processes(found: &Difference, answers: [&Answer; 2]) -> (u8, String) {
         (it.outcome, best.map(|it| &it.name), it.invalid.is_some(), BTreeSet::from_iter(failed))
     });
     let is_open = [before.0, after.0].contains(&Outcome::Undecided);
-    let [apart, seemingly] = [found.apart(), found.seemingly_apart()].map(|it| it.join(", "));
-    if !apart.is_empty() {
-        (FAILED, format!("Not reproduced. Surely a quarter apart or more: {apart}"))
-    } else if before != after && !is_open {
-        (FAILED, "Not reproduced: the answer is another one".to_string())
-    } else if before != after {
-        (NO_VERDICT, "Cannot tell: one of the runs has no verdict".to_string())
-    } else if !seemingly.is_empty() {
-        (
-            NO_VERDICT,
-            format!("Cannot tell. Twice as large in some cell, perhaps by chance: {seemingly}"),
+    let [out_before, out_after] = answers.map(|it| {
+        BTreeSet::from_iter(
+            it.choices.iter().filter(|it| !it.failures.is_empty()).map(|it| &it.name),
         )
+    });
+    let [apart, seemingly] = [found.apart(), found.seemingly_apart()].map(|it| it.join(", "));
+    let (is_sure, what) = if !apart.is_empty() {
+        (true, format!("a quarter apart or more: {apart}"))
+    } else if before != after && !is_open {
+        (true, "the answer is another one".to_string())
+    } else if before != after {
+        (false, "one of the runs has no verdict".to_string())
+    } else if out_before != out_after {
+        (false, "the runs have ruled out different choices".to_string())
+    } else if !seemingly.is_empty() {
+        (false, format!("twice as large in some cell, perhaps by chance: {seemingly}"))
     } else {
-        (0, "Reproduced: the same answer, and all figures within a factor of 2".to_string())
+        return (
+            0,
+            "Reproduced: the same answer, and all figures within a factor of 2".to_string(),
+        );
+    };
+    match found.unfair() {
+        Some(why) => (NO_VERDICT, format!("Cannot tell, since {why}: {what}")),
+        None if is_sure => (FAILED, format!("Not reproduced: {what}")),
+        None => (NO_VERDICT, format!("Cannot tell: {what}")),
     }
 }
 

@@ -47,13 +47,17 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
 }
 
 impl Difference {
+    /// Why the runs may differ although the store does not.
+    pub fn unfair(&self) -> Option<&'static str> {
+        (self.disturbed != [0; 3]).then_some("some cells have no calm trial")
+    }
+
     /// The figures that are surely a quarter apart in some cell, or in all together.
     pub fn apart(&self) -> Vec<&str> {
         let is_apart = |line: &&Line| {
             let is_far = |cell: &Change| cell.extremes[0] > NEAR || cell.extremes[1] * NEAR < 1.0;
             let is_sure = |cell: &Change| cell.repeats >= 3 && is_far(cell);
-            line.is_new
-                || line.low.max(line.by_cell[1]) > NEAR
+            line.low.max(line.by_cell[1]) > NEAR
                 || line.high.min(line.by_cell[0]) * NEAR < 1.0
                 || line.has_zeros && parted(&line.cells, is_sure).is_some()
         };

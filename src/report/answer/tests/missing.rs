@@ -273,3 +273,22 @@ fn runs_are_apart_also_from_zero_and_seem_so_without_repeats() {
         }
     }
 }
+
+#[test]
+fn neither_one_event_nor_a_busy_machine_sets_runs_apart() {
+    let run = |first: f64| {
+        let mut trials = trials(3, [1.0; 3]);
+        for (at, trial) in trials.iter_mut().enumerate() {
+            trial
+                .measures
+                .push(crate::measure::LOST_WRITES.of(if at == 0 { first } else { 0.0 }, 9));
+        }
+        Run { info: sample::info(), trials }
+    };
+    let found = difference(&run(0.0), &run(1.0), &[]).unwrap();
+    assert!(found.apart().is_empty() && found.unfair().is_none());
+    assert_eq!(found.seemingly_apart(), ["lost writes"]);
+    let mut busy = run(0.0);
+    busy.trials.iter_mut().for_each(|it| it.disturbed.push("other programs".into()));
+    assert!(difference(&run(0.0), &busy, &[]).unwrap().unfair().is_some());
+}
