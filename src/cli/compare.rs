@@ -47,7 +47,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     for (guard, verdict) in args.fail_if.iter().zip(&verdicts) {
         match verdict {
             Ok(false) => say(format!("quorate: {}", guard.passed(&found))),
-            Ok(true) => say(format!("quorate: {guard}")),
+            Ok(true) => say(format!("quorate: {}", guard.failed(&found))),
             Err(why) => say(format!("quorate: {why}")),
         }
     }

@@ -3,7 +3,6 @@
 use super::sides::{Change, Flattered, parted};
 use super::{Difference, Line, NOT_SIMULATED, ratio};
 use crate::answer::{Figure, MANY_EMPTY, MOST_OUTAGE};
-use std::fmt;
 
 /// `read.p99 > 1.1x`.
 #[derive(Clone, Debug, PartialEq)]
@@ -11,18 +10,6 @@ pub struct Guard {
     pub(super) figure: Figure,
     is_more: bool,
     ratio: f64,
-}
-
-impl fmt::Display for Guard {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let relation = if self.is_more { "more" } else { "less" };
-        write!(
-            f,
-            "{} was measured at {relation} than {} times what it was",
-            self.figure.title(),
-            self.ratio
-        )
-    }
 }
 
 impl Guard {
@@ -48,6 +35,23 @@ impl Guard {
             ));
         }
         Ok(Guard { figure, is_more, ratio })
+    }
+
+    /// What is said of a guard that has failed. One cell is enough for that.
+    pub fn failed(&self, difference: &Difference) -> String {
+        let (name, relation) = (self.figure.title(), if self.is_more { "more" } else { "less" });
+        let failed =
+            format!("{name} was measured at {relation} than {} times what it was", self.ratio);
+        let cells = difference.lines.iter().filter(|it| it.figure == name).flat_map(|it| &it.cells);
+        let (all, times) = (cells.clone().count(), |it: &Change| it.means[1] / it.means[0]);
+        let beyond: Vec<_> = cells.filter(|it| all > 1 && self.is_beyond(times(it))).collect();
+        let far = |it: &Change| if self.is_more { times(it) } else { -times(it) };
+        match beyond.iter().max_by(|a, b| far(a).total_cmp(&far(b))) {
+            Some(worst) => {
+                format!("{failed} in {} of {all} cells: it {}", beyond.len(), worst.words)
+            }
+            None => failed,
+        }
     }
 
     /// What is said of a guard that has passed.
