@@ -90,6 +90,19 @@ fn a_lying_disk_loses_what_it_acknowledged_and_an_honest_one_nothing() {
 }
 
 #[test]
+fn a_volatile_disk_loses_only_what_was_not_synchronised() {
+    for (sync, found) in [("always", 200), ("never", 404)] {
+        let settings = format!("replication: {{n: 1}}\n  engine: {{lsm: {{sync: {sync}}}}}");
+        let mut cluster = start(1, &settings);
+        assert_eq!(put(&cluster, 1, "before").status, 200);
+        order(&cluster, 1, FOR_GOOD_MS, json!({"disk": {"volatile": true}}));
+        assert_eq!(put(&cluster, 1, "meanwhile").status, 200);
+        cluster.restart(1);
+        assert_eq!((get(&cluster, 1, "before"), get(&cluster, 1, "meanwhile")), (200, found));
+    }
+}
+
+#[test]
 fn a_full_disk_refuses_writes_and_a_slow_one_delays_them() {
     let mut cluster = start(1, "replication: {n: 1, r: 1, w: 1}\n  engine: {lsm: {sync: always}}");
     order(&cluster, 1, FOR_GOOD_MS, json!({"disk": {"slow": "constant(200ms)"}}));

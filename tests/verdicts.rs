@@ -206,7 +206,7 @@ fn a_last_death_counts_that_is_unnoticed_for_much_longer_than_the_others() {
 fn records_that_the_load_never_touches_can_be_lost() {
     let lines = [
         "matrix: {workload: [{field_count: 1, proportions: {insert: 1}}]}",
-        "load: {rate: 50}\ncluster: {engine: memory}",
+        "load: {rate: 50, arrival: poisson}\ncluster: {engine: memory}",
         "phases: {warm_up_s: 0, measure_s: 6}\nmeasure: [promises]\nexpect: durability\nfaults:",
         "  - kill: {node: 1, at_s: 0, restart_after_s: 0.5}",
         "  - kill: {node: 2, at_s: 0, restart_after_s: 0.5}",
@@ -371,7 +371,7 @@ fn the_report_says_what_all_trials_had_in_common() {
         "matrix: {strategies.conflict: [lww, vector_clock]}",
     ];
     let said = "setup 5 nodes, N=3, 20 records, values of up to 100 bytes, \
-                timing.hedge_ms 7, network.delay exponential(2ms), \
+                clients 50 µs from every node, timing.hedge_ms 7, network.delay exponential(2ms), \
                 a slow packet holds up those behind it, disk.commit constant(150us) ";
     ends(0, said, &lines);
 }
@@ -1653,4 +1653,40 @@ fn a_harmless_fault_does_not_bunch_the_arrivals() {
 matrix: {workload: [{field_count: 1, proportions: {update: 1}}]}\nexpect: update.p99 < 50ms
 faults: [clock: {node: 1, ahead_ms: 1, at_s: 19.9}]";
     ends(0, "Passed", &[setup]);
+}
+
+#[test]
+fn only_what_is_synchronised_survives_a_power_cut() {
+    let cut = "measure: [promises]\nanswer: {lowest: write.p50, where: durability}
+faults: [disk: {node: dc1, volatile: true, at_s: 0}, kill: {node: dc1, at_s: 3.9}]
+matrix: {engine.lsm.sync: [always, never]}";
+    ends(0, "sync never: lost", &[OPEN, cut]);
+}
+
+#[test]
+fn the_best_quorum_for_all_operations_follows_the_mix() {
+    let all = "answer: {lowest: all.p50}\nrepeats: 3\nmatrix: {quorum: [[1, 3], [3, 1]],";
+    let mix = |mix| format!("  workload.proportions: [{{{mix}}}]}}");
+    ends(0, "R=1 W=3 has the lowest overall p50", &[OPEN, all, &mix("read: 0.9, update: 0.1")]);
+    ends(0, "R=3 W=1 has the lowest overall p50", &[OPEN, all, &mix("read: 0.1, update: 0.9")]);
+    ends(2, "allowed: one on `read` and one on `write`", &[OPEN, "expect: all.p99 < 1s"]);
+}
+
+#[test]
+fn a_guard_that_fails_names_the_cell() {
+    let lines = [OPEN, "repeats: 3\nmatrix: {quorum: [[1, 1], [2, 2]]}"];
+    let delays = ["network: {delay: constant(1ms)}", "network: {delay: constant(2ms)}"];
+    let said = "in 1 of 2 cells: it went from 2.10 ms to 4.10 ms at R=2 W=2";
+    guard_ends(1, "read.p50 > 1.8x", said, &lines, delays);
+}
+
+#[test]
+fn a_kill_does_not_lock_onto_the_turns_of_the_client() {
+    let setup = "load: {rate: 100, route: any}\nphases: {warm_up_s: 0, measure_s: 1}\nrepeats: 15
+cluster: {engine: memory, replication: {r: 1, w: 1}}\nmeasure: [promises]\nexpect: durability
+matrix: {workload: [{field_count: 1, proportions: {insert: 1}}]}
+faults:\n- link: {delay: constant(9ms), at_s: 0}";
+    for node in 1..=3 {
+        ends(1, "wanted none", &[setup, &format!("- kill: {{node: {node}, at_s: 0.5}}")]);
+    }
 }

@@ -1,9 +1,12 @@
 //! What an experiment says under `load`: how requests are offered, and what they ask of the store.
 
+use crate::spec::Phases;
 use quorate_api::Level;
 use quorate_report::trial::Mode;
 use quorate_workloads::shape::mean_factor;
 use quorate_workloads::{Kind, Shape};
+use rand::{RngExt, SeedableRng};
+use rand_xoshiro::SplitMix64;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -59,7 +62,22 @@ impl Default for Load {
     }
 }
 
+/// See [`crate::matrix::Planned::phases`].
+const MOST_DRAWN_S: f64 = 2.0;
+
 impl crate::matrix::Planned {
+    /// Beside faults, constant arrivals get a longer warm-up, by a drawn part of one turn through
+    /// all nodes and replicas. Otherwise a fault would follow the same request in every trial.
+    pub fn phases(&self, asked: Phases) -> Phases {
+        let Mode::Open { rate } = self.cell.mode else { return asked };
+        if self.faults.is_empty() || self.load.arrival != Arrivals::Constant {
+            return asked;
+        }
+        let turn_s = f64::from(self.cluster.nodes) * f64::from(self.cell.n) / rate;
+        let part: f64 = SplitMix64::seed_from_u64(!self.seed).random();
+        Phases { warm_up_s: asked.warm_up_s + part * turn_s.min(MOST_DRAWN_S), ..asked }
+    }
+
     /// Whether timestamps decide between concurrent writes.
     pub fn is_by_clocks(&self) -> bool {
         !self.keeps_siblings() && !self.counts()

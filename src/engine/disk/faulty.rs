@@ -1,11 +1,11 @@
-//! A disk that misbehaves on demand: slow, full, failing, or ignoring synchronisations.
+//! A disk that misbehaves on demand: slow, full, failing, volatile, or ignoring synchronisations.
 //!
 //! ```text
 //!   engine ─► Faulty ──────────────► the disk below
-//!                └─► kept pages ──┘   while synchronisations are ignored; written when that ends
+//!                └─► kept pages ──┘   until a synchronisation counts, or the fault ends
 //! ```
 //!
-//! What a lying disk has not written is lost in a power cut. The system's cache would save it from
+//! What a disk has not written is lost in a power cut. The system's cache would save it from
 //! the end of the process, so it stays in the process: then `kill -9` is the power cut. Names of
 //! files change at once, as a journal may order it.
 //!
@@ -166,7 +166,7 @@ impl FaultyFile {
     /// Whether changes stay in the process.
     fn keeps(&self, access: Access) -> io::Result<bool> {
         let fault = self.trouble.meet(access)?;
-        Ok(fault.is_some_and(|fault| fault.ignores_syncs) || self.kept.has_any())
+        Ok(fault.is_some_and(|fault| fault.holds_writes_back()) || self.kept.has_any())
     }
 }
 
@@ -227,7 +227,6 @@ impl File for FaultyFile {
     fn sync_data(&self) -> io::Result<()> {
         match self.trouble.meet(Access::Sync)? {
             Some(fault) if fault.ignores_syncs => Ok(()),
-            // A write that was under way when the lies ended.
             _ if self.kept.has_any() => self.kept.write_out(),
             _ => self.file.sync_data(),
         }

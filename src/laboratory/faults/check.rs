@@ -106,7 +106,9 @@ fn nodes(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError>
                     1 => "with `cluster.data_centers`, which is 1".to_string(),
                     _ => format!("dc1 to dc{data_centers}, as `cluster.data_centers` says"),
                 };
-                let exists = data_centers > 1 && number <= data_centers;
+                // A single data centre has no links to other ones.
+                let is_of_links = matches!(fault, Fault::Link(_) | Fault::Partition(_));
+                let exists = (data_centers > 1 || !is_of_links) && number <= data_centers;
                 place.require(field, node, exists, &allowed)?;
             }
             Some(node @ Node::Role(Role::Coordinator)) => {
@@ -320,7 +322,7 @@ fn effect(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError
             "`delay`, `loss`, `duplicate`, `reorder` or `bytes_per_s`"
         }
         Fault::Disk(disk) if disk.disk() == DiskFault::default() => {
-            "`slow`, `bytes_per_s`, `full`, `errors` or `ignores_syncs`"
+            "`slow`, `bytes_per_s`, `full`, `errors`, `ignores_syncs` or `volatile`"
         }
         Fault::Clock(clock) if clock.clock() == ClockFault::default() => {
             "`ahead_ms` or `drift_ppm`"

@@ -121,7 +121,8 @@ pub fn cast(faults: &[Fault], planned: &Planned) -> Vec<Fault> {
             Node::DataCenter(data_center) => {
                 let name = String::from(data_center);
                 let members = planned.cluster.topology().members;
-                let its = || members.iter().filter(|member| member.data_center == name);
+                let is_all = planned.cluster.data_centers == 1;
+                let its = || members.iter().filter(|it| is_all || it.data_center == name);
                 let number = |member: Option<&Member>| member.map_or(0, |it| it.id.0 as u16);
                 let (first, last) = (number(its().next()), number(its().next_back()));
                 *node = Node::Nodes { data_center, first, last };

@@ -425,7 +425,7 @@ impl<'a> Runner<'a> {
             cluster: &mut running.cluster,
             store: running.connection.store(),
             tokens: &running.connection.tokens,
-            phases: self.plan.spec.phases,
+            phases: planned.phases(self.plan.spec.phases),
             faults: &faults,
             bearable_lag_ms: machine::bearable_lag_ms(&self.plan.spec),
             progress: &self.progress,

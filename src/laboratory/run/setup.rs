@@ -2,6 +2,7 @@
 
 use crate::axes;
 use crate::matrix::{Plan, Planned};
+use crate::simulation::ONE_WAY_US;
 use crate::spec::{Backend, ClusterSpec, Load};
 use crate::validate::has_kind;
 use quorate_faults::Delay;
@@ -31,7 +32,8 @@ pub(super) fn targets(plan: &Plan) -> Vec<Target> {
 
 /// `5 nodes, N=3, 1,000 records, …`, and then each setting that is not the default.
 pub(super) fn describe(trials: &[Planned]) -> String {
-    let mut each = trials.iter().map(facts);
+    let some_sync = trials.iter().any(Planned::syncs_always);
+    let mut each = trials.iter().map(|it| facts(it, some_sync));
     let mut shared = each.next().unwrap_or_default();
     each.for_each(|other| shared.retain(|fact| other.contains(fact)));
     shared.extend(
@@ -72,7 +74,7 @@ pub(super) fn spelled_out(plan: &Plan) -> String {
     text
 }
 
-fn facts(planned: &Planned) -> Vec<String> {
+fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
     let cluster = &planned.cluster;
     let mut facts = Vec::new();
     if super::provenance::is_started(&planned) {
@@ -106,12 +108,15 @@ fn facts(planned: &Planned) -> Vec<String> {
     if planned.target.name() == "http" && !planned.target.build().running().is_empty() {
         facts.push("other settings of the nodes as the file says (not checked)".to_string());
     }
+    if is_virtual && planned.cell.mode != Mode::Idle {
+        facts.push(format!("clients {ONE_WAY_US} µs from every node"));
+    }
     let (network, disk) = (Link::default(), DiskSpeed::default());
     let usual = settings(&ClusterSpec::default(), &network, &disk, &Load::default());
     let tells = |setting: &(String, String)| match setting.0.as_str() {
         "network.delay" => is_virtual,
         "network.ordered" => is_virtual && !matches!(planned.network.delay, Delay::Constant { .. }),
-        "disk.commit" => is_virtual && planned.syncs_always(),
+        "disk.commit" => is_virtual && some_sync,
         "engine" | "strategies.conflict" => false,
         name => !SAID.contains(&name) && !usual.contains(setting),
     };
@@ -240,5 +245,15 @@ mod tests {
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
         let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
         assert_eq!(tuned(&plan), [("lsm sync never".into(), "bloom_bits 0".into())].into());
+    }
+
+    #[test]
+    fn all_delays_of_a_simulation_are_told() {
+        let text = "{name: x, question: y, load: {rate: 9}, backend: simulation, \
+                    matrix: {engine.lsm.sync: [always, never]}}";
+        let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
+        let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+        let told = describe(&plan.trials);
+        assert!(told.contains("disk.commit") && told.contains("clients 50 µs"), "{told}");
     }
 }

@@ -38,6 +38,7 @@ mod measures;
 mod pacer;
 mod trial;
 
+pub(crate) use client::ONE_WAY_US;
 pub use trial::Bench;
 
 use crate::error::Error;

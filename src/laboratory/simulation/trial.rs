@@ -65,7 +65,8 @@ impl<'a> Bench<'a> {
     /// Settings that nodes refuse, nodes that do not find each other, records that cannot be
     /// written.
     pub fn run(&self, id: &str, planned: &Planned) -> Result<Option<Trial>, Error> {
-        match self.complete(id, planned) {
+        let own = Bench { phases: planned.phases(self.phases), ..*self };
+        match own.complete(id, planned) {
             Ok(trial) => Ok(Some(trial)),
             Err(TrialError::Interrupted) => Ok(None),
             Err(TrialError::Failed(error)) => Err(error),

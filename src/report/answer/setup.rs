@@ -163,7 +163,7 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     let has = |policy: &str| info.provenance.durability.contains(policy);
     let faults = || trials.iter().flat_map(|trial| &trial.faults);
     let is_kill = |it: &FaultWindow| it.what.starts_with("kill");
-    let lies = |it: &FaultWindow| it.what.contains("lying");
+    let lies = |it: &FaultWindow| it.what.contains("lying") || it.what.contains("volatile");
     let lies_then = |trial: &Trial, kill: &FaultWindow| {
         trial.faults.iter().any(|disk| lies(disk) && disk.node == kill.node && covers(disk, kill))
     };
@@ -192,7 +192,7 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     let survive = (is_in_files && trials.iter().any(is_honest)).then(|| {
         format!(
             "A kill is no power failure:{except} writes that were not synchronised survive it, but \
-             would not survive that."
+             would not survive that. A `disk` that is `volatile` loses them."
         )
     });
     let too_few = "Where fewer than W nodes lost what they had not synchronised at the same time, \

@@ -1,4 +1,4 @@
-//! Pages of one file that a lying disk has not written.
+//! Pages of one file that a lying or volatile disk has not written.
 
 use crate::disk::File;
 use parking_lot::Mutex;
@@ -85,13 +85,12 @@ impl Kept {
     /// Writes and synchronises what was kept back, and keeps nothing from then on.
     pub fn write_out(&self) -> io::Result<()> {
         let mut content = self.content.lock();
-        if let Some(content) = &mut *content {
-            content.write_out()?;
-            content.file.sync_data()?;
-        }
-        *content = None;
+        content.as_mut().map_or(Ok(()), Content::write_out)?;
+        let written = content.take();
         self.any.store(false, Relaxed);
-        Ok(())
+        // Other writes do not wait for a synchronisation.
+        drop(content);
+        written.map_or(Ok(()), |it| it.file.sync_data())
     }
 }
 
@@ -160,8 +159,11 @@ impl Content {
     }
 
     fn write_out(&mut self) -> io::Result<()> {
-        self.file.set_len(self.valid)?;
-        self.file.set_len(self.bytes)?;
+        for bytes in [self.valid, self.bytes] {
+            if self.file.bytes()? != bytes {
+                self.file.set_len(bytes)?;
+            }
+        }
         for (page, held) in std::mem::take(&mut self.pages) {
             let start = page * PAGE as u64;
             let length = (self.bytes - start).min(PAGE as u64) as usize;
