@@ -51,7 +51,7 @@ pub(super) fn record_key(token: Token, key: &[u8]) -> Bytes {
 }
 
 /// Where a node keeps its copy of a record that it does not own.
-pub(super) fn copy_key(storage_key: &[u8]) -> Bytes {
+pub fn copy_key(storage_key: &[u8]) -> Bytes {
     [&[COPIES], storage_key.get(1..).unwrap_or_default()].concat().into()
 }
 

@@ -10,6 +10,7 @@
 //! [`Invariant`] lists the invariants, and the faults under which they are not checked.
 
 mod availability;
+mod copies;
 mod data_loss;
 mod deadlines;
 mod history;
@@ -153,6 +154,7 @@ impl Checker {
     fn check_state(&mut self, world: &World) -> Result<(), Violation> {
         self.check_deadlines(world)?;
         self.check_queues(world)?;
+        self.check_copies(world)?;
         if self.members_change {
             incarnations::check_topologies(world, &self.data_loss)?;
         }
@@ -318,6 +320,7 @@ impl Checker {
         let Some(place) = history.write_of(sent.tag) else { return Ok(()) };
         let write = &mut history.writes[place];
         (write.state, write.ended_us) = (State::Done, Some(world.now_us()));
+        write.acknowledged = Some((token.clone(), needed));
         write.copies = needed.saturating_sub(stand_ins);
         if let Operation::Put { value, .. } = &write.operation {
             for version in records.iter().flatten().flat_map(|record| versions_of(record, value)) {

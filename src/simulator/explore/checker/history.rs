@@ -45,6 +45,8 @@ pub struct Write {
     pub state: State,
     /// How many replicas had the write when it was acknowledged. 0 if it was not acknowledged.
     pub copies: usize,
+    /// Its version, and how many nodes it has waited for, stand-ins included.
+    pub acknowledged: Option<(Bytes, usize)>,
     /// When the reply came. If the outcome is unknown, this is not before the deadline.
     pub ended_us: Option<u64>,
     /// Whether a read has returned the value.
@@ -144,6 +146,7 @@ impl History {
             ends_us: sent.at_us + timeout_us,
             state: State::Open,
             copies: 0,
+            acknowledged: None,
             ended_us: None,
             was_read: false,
             versions: Vec::new(),

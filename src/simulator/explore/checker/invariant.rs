@@ -20,6 +20,9 @@ pub enum Invariant {
     /// disk that has lost data since the request counts, too. This is not checked for what removed
     /// nodes can take among themselves, nor if most of the first members have lost their disks and
     /// are in an outdated epoch.
+    ///
+    /// With sloppy quorums, the last write of a key stays on so many nodes. That is not checked for
+    /// keys with deletes or expiry, nor once members have changed.
     AckedCopies,
     /// A read returns only values that were written to this key.
     NoPhantoms,

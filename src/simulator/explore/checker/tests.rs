@@ -404,3 +404,13 @@ fn a_linearizable_key_that_goes_back_is_found() {
         assert_eq!(fake.observer.violation().map(|it| it.invariant), broken);
     }
 }
+
+#[test]
+fn a_sloppy_write_that_has_lost_its_copies_is_found() {
+    let mut fake = Fake::new(&[("sloppy", "on")]);
+    let write = fake.put("value", None);
+    assert_eq!(fake.observer.check_copies(&fake.world), Ok(()));
+    fake.acknowledge(&write, numbers(&[hybrid_time(10), 1]));
+    let found = fake.observer.on_end(&fake.world).unwrap_err();
+    assert!(found.contains("had 2 copies, and has 0"), "{found}");
+}

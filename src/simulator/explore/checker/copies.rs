@@ -1,0 +1,41 @@
+//! A write that has counted on stand-ins keeps its number of copies while they hand them back.
+
+use super::{Checker, Invariant, Violation};
+use crate::world::World;
+use bytes::Bytes;
+use quorate_api::Operation;
+use quorate_protocol::storage::copy_key;
+use quorate_strategies::NodeId;
+use quorate_strategies::conflict::Record;
+
+impl Checker {
+    /// Of the last write of each key, unless records may be removed or have moved.
+    pub(super) fn check_copies(&self, world: &World) -> Result<(), Violation> {
+        if !self.config.cluster.replication.sloppy || self.members_change {
+            return Ok(());
+        }
+        for (key, history) in &self.keys {
+            let mut writes = history.writes.iter();
+            let may_go = writes.any(|it| it.operation == Operation::Delete || it.ttl_us.is_some());
+            let Some(write) = history.writes.last().filter(|_| !may_go) else { continue };
+            let Some((token, needed)) = &write.acknowledged else { continue };
+            let counts = |node: &NodeId| {
+                self.data_loss.since(*node, write.sent_us) || self.holds(world, *node, key, token)
+            };
+            let copies = world.ids().filter(counts).count();
+            if copies < *needed {
+                let text = format!("write #{} had {needed} copies, and has {copies}", write.tag);
+                return Err(Violation::new(Invariant::AckedCopies, text));
+            }
+        }
+        Ok(())
+    }
+
+    /// As an owner or as a stand-in.
+    fn holds(&self, world: &World, node: NodeId, key: &[u8], token: &Bytes) -> bool {
+        let place = world.storage_key(key);
+        let read = |place: Bytes| Record::decode(world.disk(node).ok()?.get(&place).ok()??).ok();
+        let mut records = [copy_key(&place), place].into_iter().filter_map(read);
+        records.any(|it| self.order.covers(&self.order.token(&it), token))
+    }
+}
