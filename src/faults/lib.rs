@@ -82,18 +82,9 @@ pub struct DiskFault {
     pub errors: f64,
     /// Synchronisations do nothing: what is written meanwhile is lost if the process is killed.
     pub ignores_syncs: bool,
-    /// What is written meanwhile, and not synchronised, is lost if the node is killed: that kill is
-    /// a power cut.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub volatile: bool,
 }
 
 impl DiskFault {
-    /// Whether the end of the process may lose what is written.
-    pub fn holds_writes_back(&self) -> bool {
-        self.ignores_syncs || self.volatile
-    }
-
     /// How long it takes to write so many bytes.
     pub fn write_us(&self, bytes: usize) -> u64 {
         self.bytes_per_s.map_or(0, |per_s| bytes as u64 * 1_000_000 / per_s.max(1))

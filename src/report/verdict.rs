@@ -29,9 +29,6 @@ impl Verdict {
     }
 }
 
-/// Operations of all kinds together.
-pub(super) const ALL: &str = "all";
-
 /// Kinds that only read; a target named `write` holds for all others.
 const READING: [&str; 3] = ["read", "scan", "get"];
 
@@ -40,9 +37,9 @@ pub(super) fn targets_of<'a>(targets: &'a [Target], kind: &str) -> Vec<&'a Targe
     targets.iter().filter(|target| is_kind(kind, &target.kind)).collect()
 }
 
-/// Whether `wanted` names operations of `kind`: itself, `all`, or `write` for all that write.
+/// Whether `wanted` names operations of `kind`: itself, or `write` for every kind that writes.
 pub(super) fn is_kind(kind: &str, wanted: &str) -> bool {
-    kind == wanted || wanted == ALL || (wanted == "write" && !READING.contains(&kind))
+    kind == wanted || (wanted == "write" && !READING.contains(&kind))
 }
 
 /// Judges by response time: the promise is to the user, who waits from the intended start.

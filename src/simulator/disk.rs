@@ -80,8 +80,6 @@ struct State {
     full: bool,
     /// While synchronisations are ignored: what the end of the process leaves of the log.
     kept: Option<usize>,
-    /// From here on, the end of the process leaves only what was synchronised.
-    volatile_from: Option<usize>,
     read_only: Option<String>,
     stats: Stats,
 }
@@ -112,12 +110,6 @@ impl Disk {
             (false, Some(_)) => (state.kept, state.synced) = (None, state.log.len()),
             _ => {}
         }
-    }
-
-    /// From now on, the end of the process loses what is written and not synchronised.
-    pub fn set_volatile(&self, is_volatile: bool) {
-        let mut state = self.state.lock();
-        state.volatile_from = is_volatile.then(|| state.volatile_from.unwrap_or(state.log.len()));
     }
 
     /// An access has failed: no more writes until the engine starts again.
@@ -166,8 +158,7 @@ impl Disk {
             let synced = state.synced;
             state.log.truncate(synced);
         }
-        let synced = state.volatile_from.map(|from| from.max(state.synced));
-        if let Some(kept) = state.kept.into_iter().chain(synced).min() {
+        if let Some(kept) = state.kept {
             state.log.truncate(kept);
         }
         // The next start reports a damaged log.
@@ -349,7 +340,6 @@ fn rewrite(state: &mut State) {
         span.at = at;
     }
     seal(&mut log);
-    state.volatile_from = state.volatile_from.map(|_| 0);
     (state.synced, state.log) = (log.len(), log);
 }
 

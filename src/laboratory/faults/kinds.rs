@@ -256,10 +256,6 @@ pub struct DiskTrouble {
     /// Synchronisations do nothing: what is written meanwhile is lost if the node is killed.
     #[serde(default)]
     pub ignores_syncs: bool,
-    /// What is written meanwhile, and not synchronised, is lost if the node is killed: that kill is
-    /// a power cut.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub volatile: bool,
     #[schemars(range(min = 0))]
     pub at_s: f64,
     /// None: until the measured phase ends.
@@ -270,8 +266,8 @@ pub struct DiskTrouble {
 
 impl DiskTrouble {
     pub fn disk(&self) -> DiskFault {
-        let DiskTrouble { slow, bytes_per_s, full, errors, ignores_syncs, volatile, .. } = *self;
-        DiskFault { slow, bytes_per_s, full, errors, ignores_syncs, volatile }
+        let DiskTrouble { slow, bytes_per_s, full, errors, ignores_syncs, .. } = *self;
+        DiskFault { slow, bytes_per_s, full, errors, ignores_syncs }
     }
 }
 
@@ -346,7 +342,6 @@ impl Fault {
             (disk.full, " full"),
             (disk.errors > 0.0, " failing"),
             (disk.ignores_syncs, " lying"),
-            (disk.volatile, " volatile"),
         ];
         troubles.iter().filter(|it| it.0).fold(self.kind().to_string(), |all, it| all + it.1)
     }

@@ -176,7 +176,6 @@ fn one(kind: Kind, at_s: f64, for_s: f64, spec: &Spec, random: &mut Xoshiro256Pl
                 full,
                 errors,
                 ignores_syncs,
-                volatile: false,
                 at_s,
                 for_s,
             })

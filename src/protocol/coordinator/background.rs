@@ -147,7 +147,7 @@ impl Coordinator {
         if ticket == COPIES {
             for (key, copy) in self.stand_ins.found(ctx, result) {
                 if !self.read_for(ctx, &key, Purpose::HandBack, Some(copy)) {
-                    self.stand_ins.ended(ctx, &key, false);
+                    self.stand_ins.ended(ctx, &key, None);
                 }
             }
             return self.stand_ins.go_on(ctx);

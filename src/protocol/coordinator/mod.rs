@@ -227,11 +227,8 @@ impl Coordinator {
             self.hurry(ctx);
         }
         let Some(message) = held else { return };
-        if let Message::Refused { reason: Refused::DiskFull | Refused::ReadOnly, .. } = message
-            && let Some(Pending::Read(read)) = self.pending.get_mut(id)
-            && read.purpose() == Purpose::HandBack
-        {
-            self.stand_ins.refused(&read.result().0, from);
+        if let Message::Refused { reason: Refused::DiskFull | Refused::ReadOnly, .. } = message {
+            self.stand_ins.refusing.insert(from);
         }
         self.touch(ctx, id, |pending, ctx| {
             if let (Pending::Read(read), false) =
@@ -345,8 +342,8 @@ impl Coordinator {
                     }
                     self.handoff.go_on(ctx);
                 }
-                (Purpose::HandBack, (key, found)) => {
-                    self.stand_ins.ended(ctx, &key, found.is_some());
+                (Purpose::HandBack, (key, _)) => {
+                    self.stand_ins.ended(ctx, &key, read.without_copy(ctx));
                     self.stand_ins.go_on(ctx);
                 }
                 (Purpose::Collect { .. }, _) => further = self.collection.read(ctx, read),

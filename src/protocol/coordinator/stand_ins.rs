@@ -28,6 +28,7 @@
 
 use super::UNTRACKED;
 use super::handoff::is_member;
+use crate::routing::Set;
 use crate::step_context::StepContext;
 use crate::{Counters, Effect, Ticket, storage, summary};
 use bytes::Bytes;
@@ -79,9 +80,9 @@ pub(crate) struct StandIns {
     /// The receipts of copies that must stay although the owners that are up have taken them: of
     /// the last whole pass, and of the present one.
     receipts: [BTreeSet<u64>; 2],
-    /// Owners whose disks have refused a copy in the present pass. They are not offered again what
-    /// they have refused in the last one.
-    refusing: BTreeSet<NodeId>,
+    /// Owners whose disks have refused a write in the present pass. A copy that only they lack is
+    /// not offered again.
+    pub refusing: BTreeSet<NodeId>,
     /// Members that may lack what a copy has, and since when.
     pub lacking: BTreeMap<NodeId, u64>,
     /// Those of them that are down, and those that have taken all that this pass had for them.
@@ -108,9 +109,9 @@ fn receipt(ctx: &StepContext, key: &[u8], hash: u64) -> u64 {
         .fold(hash, |all, it| xxh3_64_with_seed(&it.to_le_bytes(), all))
 }
 
-/// The receipt of a copy that the disk of this owner has refused.
-fn refusal(receipt: u64, owner: NodeId) -> u64 {
-    xxh3_64_with_seed(&owner.0.to_le_bytes(), receipt)
+/// The receipt of a copy that all owners that are up have taken, except those at these positions.
+fn except(receipt: u64, positions: impl Iterator<Item = usize>) -> u64 {
+    positions.fold(receipt, |all, it| xxh3_64_with_seed(&[it as u8], all))
 }
 
 impl StandIns {
@@ -197,6 +198,7 @@ impl StandIns {
             (self.begun_at, self.begun_us) = (ctx.counters.copies_held, ctx.now.mono_us);
             self.served =
                 self.lacking.keys().filter(|id| !self.down.contains(id)).copied().collect();
+            self.refusing.clear();
             self.pass_bytes = (ctx.counters.copied_bytes, 0);
         }
         self.is_scanning = true;
@@ -218,7 +220,6 @@ impl StandIns {
         let copies = copies.unwrap_or_default();
         let Some((last, _)) = copies.last() else {
             self.receipts[0] = std::mem::take(&mut self.receipts[1]);
-            self.refusing.clear();
             let has_failed = std::mem::take(&mut self.has_failed);
             let is_repeated = self.settled_at == Some(self.begun_at) && self.pass_bytes.1 > 0;
             self.passed = (self.begun_at, self.begun_us);
@@ -242,10 +243,13 @@ impl StandIns {
                 self.keep(receipt);
                 continue;
             }
-            let mut refusals = self.refusing.iter().map(|owner| refusal(receipt, *owner));
-            if let Some(refusal) = refusals.find(|it| self.receipts[0].remove(it)) {
+            let owners = ctx.owners(&key);
+            let alive = ctx.membership.alive(&owners).positions();
+            let refusal =
+                except(receipt, alive.filter(|it| self.refusing.contains(&owners.at(*it))));
+            if refusal != receipt && self.receipts[0].remove(&refusal) {
                 self.keep(refusal);
-                self.ended(ctx, &key, false);
+                self.note_lacking(ctx, &key);
                 continue;
             }
             match Record::decode(copy) {
@@ -267,29 +271,28 @@ impl StandIns {
         }
     }
 
-    /// The disk of an owner is full or has failed. The other owners were sent the copy.
-    pub fn refused(&mut self, key: &Bytes, owner: NodeId) {
-        if let Some((_, receipt)) = self.returning.get(key) {
-            self.keep(refusal(*receipt, owner));
-            self.refusing.insert(owner);
+    fn note_lacking(&mut self, ctx: &StepContext, key: &[u8]) {
+        let owners = ctx.owners(key);
+        self.served.retain(|id| owners.position(*id).is_none());
+        for owner in owners.as_slice().iter().filter(|id| **id != ctx.settings.id) {
+            self.lacking.entry(*owner).or_insert(ctx.now.mono_us);
         }
+        self.has_failed = true;
     }
 
-    /// `is_taken`: the owners that are up have all that the copy has. It does not go if it has
-    /// changed since.
-    pub fn ended(&mut self, ctx: &mut StepContext, key: &Bytes, is_taken: bool) {
-        // With other owners up by now, nobody knows who has taken it.
+    /// `without`: the owners that are up, and have not taken the copy. None: nobody knows. It does
+    /// not go if it has changed since.
+    pub fn ended(&mut self, ctx: &mut StepContext, key: &Bytes, without: Option<Set>) {
+        // An owner that has restarted meanwhile may have lost it.
         let is_current = |(hash, begun): &(u64, u64)| *begun == receipt(ctx, key, *hash);
-        let taken = self.returning.remove(key).filter(|it| is_taken && is_current(it));
-        let Some((hash, begun)) = taken else {
-            let owners = ctx.owners(key);
-            self.served.retain(|id| owners.position(*id).is_none());
-            for owner in owners.as_slice().iter().filter(|id| **id != ctx.settings.id) {
-                self.lacking.entry(*owner).or_insert(ctx.now.mono_us);
-            }
-            self.has_failed = true;
-            return;
+        let returned = self.returning.remove(key).filter(is_current);
+        let Some(((hash, begun), without)) = returned.zip(without) else {
+            return self.note_lacking(ctx, key);
         };
+        if !without.is_empty() {
+            self.keep(except(begun, without.positions()));
+            return self.note_lacking(ctx, key);
+        }
         if !may_go(ctx, key) {
             return self.keep(begun);
         }

@@ -320,3 +320,23 @@ fn an_owner_with_a_full_disk_is_not_sent_all_copies_again_and_again() {
     cluster.run(40_000 * MS);
     assert_eq!(copies(&cluster), 0);
 }
+
+#[test]
+fn an_owner_with_a_full_disk_keeps_no_copy_from_the_others() {
+    let (mut cluster, owners) = sloppy("lww");
+    let other = lose(&mut cluster, &owners);
+    let routing = cluster.node(other).routing.clone();
+    let is_theirs = |key: &Bytes| routing.owners(key).iter().all(|it| owners.contains(&it.0));
+    let keys = (0..).map(|it| Bytes::from(format!("k{it}"))).filter(is_theirs).take(200);
+    for key in keys.clone() {
+        token(cluster.call(other, Request { key, ..put("", "red") }));
+    }
+    owners.iter().for_each(|id| cluster.boot(NodeId(*id), 200));
+    for (some, space) in [(&owners[..], crate::Space::Low), (&owners[1..], crate::Space::Enough)] {
+        some.iter().for_each(|id| cluster.step(NodeId(*id), Input::Space(space)));
+        cluster.run(40_000 * MS);
+    }
+    for place in keys.map(|it| routing.storage_key(&it)) {
+        assert!(owners[1..].iter().all(|id| cluster.disks[&NodeId(*id)].contains_key(&place)));
+    }
+}

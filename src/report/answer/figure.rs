@@ -133,12 +133,11 @@ impl Figure {
     pub fn parse(name: &str) -> Result<Figure, String> {
         if let Some((kind, percentile)) = name.split_once('.') {
             let number = percentile.strip_prefix('p').and_then(|digits| digits.parse().ok());
-            let kinds = [&KINDS[..], &[verdict::ALL]].concat();
             return match number.filter(|it| (0.0..=100.0).contains(it)) {
-                Some(percentile) if kinds.contains(&kind) => {
+                Some(percentile) if KINDS.contains(&kind) => {
                     Ok(Figure::Latency { kind: kind.to_string(), percentile })
                 }
-                Some(_) => Err(quorate_schema::unknown("kind", kind, &kinds)),
+                Some(_) => Err(quorate_schema::unknown("kind", kind, &KINDS)),
                 None => Err(format!("`{percentile}` is no percentile; allowed: such as `p99.9`")),
             };
         }
@@ -314,7 +313,6 @@ impl Figure {
     pub fn words(&self) -> String {
         match self {
             Figure::Latency { kind, percentile } => {
-                let kind = if kind == verdict::ALL { "overall" } else { kind };
                 format!("{} {}", kind.replace('_', " "), number::percentile(*percentile))
             }
             Figure::Rate => "throughput".to_string(),
@@ -322,7 +320,6 @@ impl Figure {
             Figure::Memory => "memory".to_string(),
             Figure::Failed => "failed operations".to_string(),
             Figure::FailedOfKind => "failed operations of one kind".to_string(),
-            Figure::FailedOf(kind) if kind == verdict::ALL => Figure::Failed.words(),
             Figure::FailedOf(kind) => format!("failed {}s", kind.replace('_', " ")),
             Figure::Outage => "time in stalls".to_string(),
             Figure::Overlap => "fresh copies".to_string(),

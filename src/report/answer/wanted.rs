@@ -272,9 +272,6 @@ impl Condition {
             ));
         };
         let figure = Figure::parse(name)?;
-        if matches!(&figure, Figure::Latency { kind, .. } if kind == verdict::ALL) {
-            return Err("`all` takes no limit; allowed: one on `read` and one on `write`".into());
-        }
         let digits = limit.len()
             - limit.trim_start_matches(|c: char| c.is_ascii_digit() || ".,_".contains(c)).len();
         let (number, unit) = limit.split_at(digits);

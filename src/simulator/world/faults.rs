@@ -242,7 +242,6 @@ impl World {
         machine.disk_fault = conditions.disk;
         machine.disk.set_full(conditions.disk.full);
         machine.disk.ignore_syncs(conditions.disk.ignores_syncs);
-        machine.disk.set_volatile(conditions.disk.volatile);
         self.network.set_faults(id, conditions);
         Ok(())
     }

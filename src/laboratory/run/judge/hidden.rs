@@ -99,20 +99,17 @@ fn copies(planned: &Planned) -> Copies {
     for fault in &faults {
         let (Fault::Kill(kill) | Fault::Stop(kill)) = fault else { continue };
         let last_s = kill.every_s.map_or(kill.at_s + kill.jitter_s, |_| f64::MAX);
-        let is_kill = matches!(fault, Fault::Kill(_));
         let has_lied = |node: &_| {
             faults.iter().any(|fault| match fault {
                 Fault::Disk(it) => {
-                    let forgets =
-                        it.ignores_syncs || it.volatile && is_kill && !planned.syncs_always();
-                    forgets && it.at_s <= last_s && it.node.numbers().contains(node)
+                    it.ignores_syncs && it.at_s <= last_s && it.node.numbers().contains(node)
                 }
                 _ => false,
             })
         };
         ended.extend(kill.node.numbers());
         emptied.extend(kill.node.numbers().filter(|_| kill.loses_disk || is_memory));
-        let drops_buffers = buffers && is_kill;
+        let drops_buffers = buffers && matches!(fault, Fault::Kill(_));
         lying.extend(kill.node.numbers().filter(|node| drops_buffers || has_lied(node)));
     }
     // A node that is dead or cut off when it leaves takes its writes along.

@@ -65,8 +65,14 @@ impl Read {
         }
     }
 
-    /// An owner refuses or is slow. A handoff goes on with the others.
+    /// An owner refuses or is slow. A handoff goes on with the others. So does a hand-back, to
+    /// learn who has taken the copy.
     pub(super) fn go_on_with_fewer(&mut self, ctx: &mut StepContext, id: RequestId) {
+        let hands_back = self.purpose == Purpose::HandBack && self.state == State::Repairing;
+        if hands_back && !self.quorum.is_met(self.may_still_answer()) {
+            self.quorum = Quorum::each_of(self.asked.minus(self.refused));
+            self.finish_if_repaired(ctx, id);
+        }
         let Purpose::Handoff { to } = self.purpose else { return };
         let (target, sources) = handoff(&self.owners, to, 1);
         if self.state == State::Asking {
@@ -78,6 +84,15 @@ impl Read {
             self.quorum = Quorum::each_of(target);
             self.finish_if_repaired(ctx, id);
         }
+    }
+
+    /// The owners that should have a copy by now, and have not taken it. None: that is not known.
+    pub fn without_copy(&self, ctx: &StepContext) -> Option<Set> {
+        let is_known = self.state == State::Finished && self.epoch == ctx.routing.epoch();
+        let quorum =
+            self.purpose.quorum(ctx, &self.client, &self.owners).ok().filter(|_| is_known)?;
+        let lacking = ctx.membership.alive(&self.owners).minus(self.up_to_date);
+        Some(if quorum.is_met(self.up_to_date) { Set::default() } else { lacking })
     }
 
     /// A handoff that does not ask some of the other owners. None: no other is left.
