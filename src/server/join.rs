@@ -14,15 +14,19 @@ use super::budget::shortened;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::layout::Layout;
+use super::listener::Listener;
 use quorate_api::{Failure, Reply};
 use quorate_config::NodeConfig;
 use quorate_protocol::Address;
 use quorate_protocol::topology::{ClusterState, TopologyChange};
 use quorate_strategies::{Member, NodeId};
+use quorate_wire::frame::{Kind, single};
 use quorate_wire::store_client::StoreClient;
-use quorate_wire::{MemberStatus, MembersChange, MembersReply};
+use quorate_wire::{MemberStatus, MembersChange, MembersReply, Told};
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::time::Duration;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
@@ -241,12 +245,29 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
     Ok(MembersReply { state: members.encode(), fingerprint: node.shared.fingerprint })
 }
 
-/// Requests count on a node from the moment at which it joins. It listens before it asks.
+/// What a node says on its port until it has joined.
+fn greeting(new: NodeId) -> Told {
+    Told::Refused(format!("{new} asks to join a cluster; see its log"))
+}
+
+/// Greets whoever connects, for ever.
+pub async fn greet(listener: &mut Listener, own: NodeId) -> Infallible {
+    let greeting = single(Kind::Told, &greeting(own));
+    loop {
+        // The caller may have gone.
+        let _ = listener.accept().await.write_all(&greeting).await;
+    }
+}
+
+/// Requests count on a node from the moment at which it joins, so its address must be right.
 async fn call_back(new: NodeId, address: &str) -> Result<(), Status> {
-    let error = match timeout(CONNECT_LIMIT, TcpStream::connect(address)).await {
-        Ok(Ok(_)) => return Ok(()),
+    let expected = single(Kind::Told, &greeting(new));
+    let mut found = vec![0; expected.len()];
+    let greeted = async { TcpStream::connect(address).await?.read_exact(&mut found).await };
+    let error = match timeout(CONNECT_LIMIT, greeted).await {
+        Ok(Ok(_)) if found == expected[..] => return Ok(()),
         Ok(Err(error)) => error.to_string(),
-        Err(_) => "no answer".to_string(),
+        _ => "something else listens there, or nothing answers".to_string(),
     };
     Err(Status::failed_precondition(format!(
         "this member cannot reach {new} at {address}: {error}; its `grpc` must be an address that \

@@ -140,14 +140,19 @@ fn an_order_reaches_members_that_its_seed_does_not_know() {
 #[test]
 fn a_node_that_cannot_be_reached_does_not_join() {
     let mut cluster = three_and_one();
-    let (own, right) = (cluster.grpc(4).to_string(), fs::read(cluster.config_path(4)).unwrap());
-    change_file(&cluster, 4, |file| {
-        format!("listen: {{grpc: \"{own}\"}}\n{}", file.replace(&own, "127.0.0.1:1"))
-    });
-    (1..=4).for_each(|node| cluster.spawn(node));
-    common::until("n4 is told", || cluster.log(4).contains("cannot reach n4 at 127.0.0.1:1"));
-    wait_for_members(&cluster, 1, &[1, 2, 3]);
-    cluster.kill(4);
+    let right = fs::read_to_string(cluster.config_path(4)).unwrap();
+    let own = cluster.grpc(4).to_string();
+    (1..=3).for_each(|node| cluster.spawn(node));
+    let other = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    for wrong in ["127.0.0.1:1".to_string(), other.local_addr().unwrap().to_string()] {
+        let file = format!("listen: {{grpc: \"{own}\"}}\n{}", right.replace(&own, &wrong));
+        change_file(&cluster, 4, |_| file);
+        cluster.spawn(4);
+        let told = format!("cannot reach n4 at {wrong}");
+        common::until("n4 is told", || cluster.log(4).contains(&told));
+        wait_for_members(&cluster, 1, &[1, 2, 3]);
+        cluster.kill(4);
+    }
     fs::write(cluster.config_path(4), right).unwrap();
     cluster.spawn(4);
     wait_for_members(&cluster, 1, &[1, 2, 3, 4]);
