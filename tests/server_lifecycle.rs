@@ -291,6 +291,34 @@ fn connections_that_trickle_lose_their_place_and_refused_clients_learn_why() {
     });
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn idle_clients_stop_neither_a_growing_engine_nor_the_operator() {
+    use quorate_wire::frame::{Kind, single};
+    use rustix::process::{Pid, Resource, Rlimit, prlimit};
+    use std::io::Read;
+    let mut cluster = Cluster::start(1, "{replication: {n: 1}, engine: {lsm: {memtable_mib: 1}}}");
+    let (pid, limit) = (cluster.child(1).id(), Rlimit { current: Some(200), maximum: Some(200) });
+    prlimit(Pid::from_raw(pid as i32), Resource::Nofile, limit).unwrap();
+    let idle = |port, said: &[u8]| {
+        let mut stream = std::net::TcpStream::connect(port).unwrap();
+        stream.write_all(said).and_then(|()| stream.read_exact(&mut [0])).map(|()| stream)
+    };
+    let _sessions = [(); 70].map(|()| idle(cluster.grpc(1), &single(Kind::Ping, &())));
+    let _http = [(); 35].map(|()| idle(cluster.http(1), b"GET / HTTP/1.1\r\nHost: x\r\n\r\n"));
+    let mut repair = Command::new(env!("CARGO_BIN_EXE_quorate"));
+    let repair = repair.args(["cluster", "repair", "--cluster", &cluster.grpc(1).to_string()]);
+    assert!(repair.output().unwrap().status.success());
+    // They count like tables.
+    for file in 0..150 {
+        std::fs::write(cluster.data_path(1).join(format!("engine/other{file}")), "").unwrap();
+    }
+    common::until("connections have given way", || {
+        let _ = common::http::try_request(cluster.http(1), "PUT", "/v1/kv/k", &[], &[7; 200_000]);
+        std::fs::read_dir(format!("/proc/{pid}/fd")).unwrap().count() < 50
+    });
+}
+
 /// Of HTTP/2.
 fn frame(kind: u8, flags: u8, stream: u32, body: &[u8]) -> Vec<u8> {
     let length = (body.len() as u32).to_be_bytes();

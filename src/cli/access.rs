@@ -95,6 +95,11 @@ impl ClusterArgs {
         self.with_options(Options::default(), ask)
     }
 
+    /// The same for orders, which also a node takes that has no room for another client.
+    pub fn as_operator<T>(&self, ask: impl AsyncFnOnce(&Client) -> T) -> anyhow::Result<T> {
+        self.with_options(Options { needs_room: false, ..Options::default() }, ask)
+    }
+
     pub fn with_options<T>(
         &self,
         mut options: Options,

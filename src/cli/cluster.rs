@@ -100,7 +100,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 }
 
 fn run_leave(Leave { nodes, no_wait, force, access }: Leave) -> anyhow::Result<ExitCode> {
-    let left = access.with_client(async |client: &Client| {
+    let left = access.as_operator(async |client: &Client| {
         let epoch = client.epoch();
         client.leave(&nodes, force).await.map_err(|error| error.to_string())?;
         if !no_wait {
@@ -126,7 +126,7 @@ fn run_leave(Leave { nodes, no_wait, force, access }: Leave) -> anyhow::Result<E
 }
 
 fn cancel(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
-    if let Err(error) = access.with_client(async |client: &Client| client.cancel_change().await)? {
+    if let Err(error) = access.as_operator(async |client: &Client| client.cancel_change().await)? {
         say(format!("quorate: {error}"));
         return Ok(ExitCode::from(FAILED));
     }
@@ -185,7 +185,7 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
             }
         }
     };
-    let found = access.with_client(async |client: &Client| {
+    let found = access.as_operator(async |client: &Client| {
         access.within(rounds(client)).await.unwrap_or_else(|late| Ok(Err(late)))
     })?;
     match found {

@@ -47,13 +47,13 @@ type Answers = Vec<(NodeId, Result<StatusReply, ClientError>)>;
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let (access, answers) = match args.command {
         Command::Status(access) => {
-            let answers = access.with_client(async |client: &Client| client.status_all().await)?;
+            let answers = access.as_operator(async |client: &Client| client.status_all().await)?;
             (access, of_members(answers))
         }
         Command::Pause(access) => order(access, true)?,
         Command::Resume(access) => order(access, false)?,
         Command::Wait(access) => {
-            match access.with_client(async |client: &Client| access.within(wait(client)).await?)? {
+            match access.as_operator(async |client: &Client| access.within(wait(client)).await?)? {
                 Ok(answers) => (access, answers),
                 Err(why) => {
                     say(format!("quorate: {why}"));
@@ -71,7 +71,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 }
 
 fn order(access: ClusterArgs, pause: bool) -> anyhow::Result<(ClusterArgs, Answers)> {
-    let answers = access.with_client(async |client: &Client| client.pause_hints(pause).await)?;
+    let answers = access.as_operator(async |client: &Client| client.pause_hints(pause).await)?;
     Ok((access, of_members(answers)))
 }
 

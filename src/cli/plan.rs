@@ -34,7 +34,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         Member { id, weight, rack, data_center }
     };
     let join: Vec<Member> = BTreeSet::from_iter(join).into_iter().map(member).collect();
-    let answers = access.with_client(async |client: &Client| client.status_all().await)?;
+    let answers = access.as_operator(async |client: &Client| client.status_all().await)?;
     let running: Vec<StatusReply> = answers.into_iter().filter_map(|(_, it)| it.ok()).collect();
     match Plan::new(&running, &join, &leave) {
         Ok(plan) => {

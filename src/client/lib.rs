@@ -99,6 +99,8 @@ pub struct Options {
     pub connect_timeout_ms: u32,
     /// Whether connecting waits until a member takes requests. Nodes tell their status before that.
     pub awaits_sessions: bool,
+    /// Whether it fails if the nodes have no room for a session. Orders of operators need none.
+    pub needs_room: bool,
     /// The most requests that may wait for a reply on one connection. Further requests fail as
     /// `Overloaded`.
     pub in_flight: usize,
@@ -116,6 +118,7 @@ impl Default for Options {
             grace_ms: 250,
             connect_timeout_ms: 1_000,
             awaits_sessions: true,
+            needs_room: true,
             in_flight: 16_384,
             retry_share: 0.1,
             seed: None,
@@ -219,7 +222,8 @@ impl Client {
             // An error means that the task has ended. Then its first attempt has ended, too.
             refusal = refusal.or(first_attempt.await.ok().flatten());
         }
-        if options.awaits_sessions && !nodes.iter().any(|node| node.is_up()) {
+        let needs_one = options.awaits_sessions && (options.needs_room || refusal.is_none());
+        if needs_one && !nodes.iter().any(|node| node.is_up()) {
             let addresses: Vec<_> = layout.addresses.iter().map(|(_, at)| at.as_str()).collect();
             return Err(refusal.unwrap_or(ClientError::NoMember { tried: addresses.join(", ") }));
         }
@@ -303,8 +307,10 @@ impl Client {
     /// Asks a member that is up, and that stays. One with an empty disk may know no present member.
     async fn change(&self, change: MembersChange) -> Result<(), ClientError> {
         let routing = self.shared.routing.load_full();
-        let stays = |node: &&routing::Node| node.is_up() && !change.leave.contains(&node.id.0);
-        let asked = routing.nodes.iter().filter(stays);
+        let staying = routing.nodes.iter().filter(|node| !change.leave.contains(&node.id.0));
+        // They may only lack the room for a session.
+        let asks_all = !staying.clone().any(|node| node.is_up());
+        let asked = staying.filter(|node| asks_all || node.is_up());
         let asked = asked.map(async |node| (self.status(node.id).await.ok(), node));
         let all = futures_util::future::join_all(asked).await;
         let epochs = all.iter().filter_map(|(status, node)| Some((status.as_ref()?.epoch, node)));

@@ -142,6 +142,7 @@ impl Driver {
                     self.state.sessions.stop(id, STOPPING);
                 }
             }
+            Inbound::Shed(count) => self.state.sessions.shed(count),
             Inbound::Peer { mut stream, frames, first } => {
                 let place = self.peers.next_incoming();
                 self.watch(&mut stream, Owner::Incoming(place));

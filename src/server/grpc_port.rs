@@ -116,6 +116,7 @@ impl GrpcPort {
         let Some(first) = first.transpose() else {
             if let Ok(permit) = self.node.quotas.take(Quota::Clients).inspect_err(note_refusal) {
                 let connection = Connection::new(stream, permit, &self.node);
+                self.node.quotas.may_evict(Quota::Clients, &connection.activity);
                 // The node stops if nobody takes it.
                 let _ = grpc.send(Ok(connection.with_preface_within(FIRST_FRAME))).await;
             }

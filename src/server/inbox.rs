@@ -30,6 +30,8 @@ pub enum Inbound {
         stream: Stream,
         frames: Frames,
     },
+    /// So many sessions must end: the engine needs their file descriptors.
+    Shed(usize),
     /// A peer has connected, to send messages.
     Peer {
         stream: Stream,

@@ -2,11 +2,13 @@
 //! other one. Together they take at most three quarters of the file descriptors that the engine
 //! does not use: if that cannot open a file, it takes no more writes.
 
+use super::connection::Activity;
 use super::grpc_port::tune;
+use parking_lot::Mutex;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::io;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
 
@@ -38,6 +40,8 @@ pub enum Quota {
 #[derive(Default)]
 pub struct Quotas {
     open: [Arc<()>; 3],
+    /// Those of HTTP and gRPC. The driver has the sessions.
+    evictable: [Mutex<Vec<Weak<Activity>>>; 3],
     engine_files: AtomicU64,
 }
 
@@ -47,23 +51,60 @@ pub struct Permit {
     _counted: Arc<()>,
 }
 
-impl Quotas {
-    pub fn take(&self, quota: Quota) -> io::Result<Permit> {
-        // What each may hold in memory sets the most.
-        let (eighths, most, name) = match quota {
+impl Quota {
+    /// Eighths of the free descriptors, the most that memory allows, and its name.
+    fn terms(self) -> (u64, u64, &'static str) {
+        match self {
             Quota::Clients => (3, 8_192, "of gRPC and the client library"),
             Quota::Http => (2, 2_048, "of HTTP"),
             Quota::Strangers => (1, 2_048, "that have not said what they are"),
-        };
-        let (limit, counted) = (limit(), Arc::clone(&self.open[quota as usize]));
-        let free = limit.saturating_sub(OWN_FILES + self.engine_files.load(Relaxed));
-        let allowed = (free / 8 * eighths).clamp(LEAST, most);
-        if Arc::strong_count(&counted) as u64 - 1 <= allowed {
-            return Ok(Permit { _counted: counted });
         }
-        let cause = (allowed < most).then(|| format!(" for {limit} open files (ulimit -n)"));
+    }
+}
+
+impl Quotas {
+    fn allowed(&self, quota: Quota) -> u64 {
+        let (eighths, most, _) = quota.terms();
+        let free = limit().saturating_sub(OWN_FILES + self.engine_files.load(Relaxed));
+        (free / 8 * eighths).clamp(LEAST, most)
+    }
+
+    fn excess(&self, quota: Quota) -> usize {
+        let open = Arc::strong_count(&self.open[quota as usize]) - 1;
+        open.saturating_sub(self.allowed(quota) as usize)
+    }
+
+    pub fn take(&self, quota: Quota) -> io::Result<Permit> {
+        let permit = Permit { _counted: Arc::clone(&self.open[quota as usize]) };
+        if self.excess(quota) == 0 {
+            return Ok(permit);
+        }
+        let ((_, most, name), allowed) = (quota.terms(), self.allowed(quota));
+        let cause = (allowed < most).then(|| format!(" for {} open files (ulimit -n)", limit()));
         let cause = cause.unwrap_or_default();
         Err(io::Error::other(format!("too many connections{cause}; allowed: {allowed} {name}")))
+    }
+
+    pub fn may_evict(&self, quota: Quota, connection: &Arc<Activity>) {
+        let mut all = self.evictable[quota as usize].lock();
+        all.retain(|it| it.strong_count() > 0);
+        all.push(Arc::downgrade(connection));
+    }
+
+    /// Evicts the connection that has been idle longest. False: none has been for `least_us`.
+    pub fn evict(&self, quota: Quota, least_us: u64) -> bool {
+        let mut all = self.evictable[quota as usize].lock();
+        let open = all.iter().zip(0..).filter_map(|(it, at)| Some((it.upgrade()?, at)));
+        let idlest = open.max_by_key(|(it, _)| it.idle_us());
+        let idlest = idlest.filter(|(it, _)| it.idle_us() >= least_us);
+        idlest.map(|(it, at)| (it.evict(), all.swap_remove(at))).is_some()
+    }
+
+    /// Evicts what a grown engine leaves no room for. Returns how many sessions must end, too.
+    pub fn shed(&self) -> usize {
+        let left = |quota| (0..self.excess(quota)).filter(|_| !self.evict(quota, 0)).count();
+        left(Quota::Http);
+        left(Quota::Clients)
     }
 
     /// The engine keeps all its files open. Warns at each tenth of the limit from a half on.
@@ -71,8 +112,8 @@ impl Quotas {
         let (limit, before) = (limit().max(1), self.engine_files.swap(files, Relaxed));
         if 10 * files / limit > (10 * before / limit).max(4) {
             tracing::warn!(
-                "the engine has {files} of {limit} open files; raise `ulimit -Hn`, since at the \
-                 limit it takes no more writes"
+                "the engine has {files} files, and {limit} may be open; raise `ulimit -Hn`, since \
+                 at the limit it takes no more writes"
             );
         }
     }

@@ -164,6 +164,16 @@ impl Sessions {
         self.close(id);
     }
 
+    /// Closes so many sessions at once, first those that wait for the fewest replies.
+    pub fn shed(&mut self, count: usize) {
+        let mut ids = self.ids();
+        ids.sort_by_key(|id| self.open[*id].outstanding);
+        for id in ids.into_iter().take(count) {
+            self.open[id].abandon();
+            self.dirty.push(id);
+        }
+    }
+
     /// Tells a client to send its next requests elsewhere.
     pub fn announce_end(&mut self, id: SessionId, why: &str) {
         self.send_frame(id, Batch::single(Kind::End, &why.to_string()));

@@ -77,6 +77,9 @@ fn count_files(node: &NodeHandle) {
     if let Ok(files) = node.config.data.join(super::identity::ENGINE).read_dir() {
         node.quotas.set_engine_files(files.count() as u64);
     }
+    if let count @ 1.. = node.quotas.shed() {
+        let _ = node.inbox.blocking_send(Inbound::Shed(count));
+    }
 }
 
 /// The file that every engine holds open.

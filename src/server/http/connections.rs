@@ -7,7 +7,7 @@ use crate::listener::{Listener, Permit, Quota, note_refusal};
 use axum::extract::connect_info::Connected;
 use axum::serve::IncomingStream;
 use std::io;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 
 /// The connection that a request came by.
 #[derive(Clone)]
@@ -16,28 +16,21 @@ pub struct Origin(pub Arc<Activity>);
 pub struct Connections {
     listener: Listener,
     node: Arc<NodeHandle>,
-    open: Vec<Weak<Activity>>,
 }
 
 impl Connections {
     pub fn new(listener: Listener, node: Arc<NodeHandle>) -> Connections {
-        Connections { listener, node, open: Vec::new() }
+        Connections { listener, node }
     }
 
     /// Without room, evicts the connection that has been idle longest.
-    async fn make_room(&mut self) -> io::Result<Permit> {
+    async fn make_room(&self) -> io::Result<Permit> {
         loop {
-            self.open.retain(|activity| activity.strong_count() > 0);
-            let full = match self.node.quotas.take(Quota::Http) {
-                Err(full) => full,
-                permit => return permit,
-            };
-            let open = self.open.iter().zip(0..).filter_map(|(it, at)| Some((it.upgrade()?, at)));
-            let idlest = open.max_by_key(|(it, _)| it.idle_us());
-            let patience_us = self.node.open.patience_us;
-            let (idle, at) = idlest.filter(|(it, _)| it.idle_us() > patience_us).ok_or(full)?;
-            self.open.swap_remove(at);
-            idle.evict();
+            let NodeHandle { quotas, open, .. } = &*self.node;
+            let permit = quotas.take(Quota::Http);
+            if permit.is_ok() || !quotas.evict(Quota::Http, open.patience_us) {
+                return permit;
+            }
             // Its task closes it.
             tokio::task::yield_now().await;
         }
@@ -59,7 +52,7 @@ impl axum::serve::Listener for Connections {
             let new = self.listener.accept().await;
             if let Ok(permit) = self.make_room().await.inspect_err(note_refusal) {
                 let connection = Connection::new(new, permit, &self.node);
-                self.open.push(Arc::downgrade(&connection.activity));
+                self.node.quotas.may_evict(Quota::Http, &connection.activity);
                 return (connection, ());
             }
         }
