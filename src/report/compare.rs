@@ -26,6 +26,7 @@ use serde_json::Value;
 use sides::{Change, Sides, parted, sides};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use trust::asked;
 
 /// An interval that reaches beyond this ratio does not say that two figures are alike.
 const NEAR: f64 = 1.25;
@@ -137,7 +138,7 @@ fn of_calm_trials(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     if pairs.is_empty() {
         return Err(what_differs(&old, &new));
     }
-    let figures = figures(&before.trials, &after.trials);
+    let figures = [figures(&before.trials, &after.trials), asked(after)].concat();
     let highest = highest_rate([(before, &old), (after, &new)]);
     let guarded = guards.iter().flat_map(|it| [Some(it.figure.clone()), it.figure.failures()]);
     let guarded = guarded.flatten().filter(|figure| *figure != Figure::Rate || highest.is_none());

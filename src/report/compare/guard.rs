@@ -44,9 +44,10 @@ impl Guard {
             format!("{name} was measured at {relation} than {} times what it was", self.ratio);
         let cells = difference.lines.iter().filter(|it| it.figure == name).flat_map(|it| &it.cells);
         let (all, times) = (cells.clone().count(), |it: &Change| it.means[1] / it.means[0]);
-        let beyond: Vec<_> = cells.filter(|it| all > 1 && self.is_beyond(times(it))).collect();
+        let beyond: Vec<_> = cells.filter(|it| self.is_beyond(times(it))).collect();
         let far = |it: &Change| if self.is_more { times(it) } else { -times(it) };
         match beyond.iter().max_by(|a, b| far(a).total_cmp(&far(b))) {
+            Some(only) if all == 1 => format!("{failed}: it {}", only.words),
             Some(worst) => {
                 format!("{failed} in {} of {all} cells: it {}", beyond.len(), worst.words)
             }

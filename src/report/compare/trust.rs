@@ -2,7 +2,7 @@
 
 use super::sides::{Change, parted};
 use super::{Difference, Guard, Line, NEAR, of_calm_trials};
-use crate::answer::{counting, may_be_own};
+use crate::answer::{Figure, counting, figures, may_be_own};
 use crate::group::distinct;
 use crate::reader::Run;
 use crate::text::wrap;
@@ -44,6 +44,17 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         found.trust.with_own = Some(Box::new(of_calm_trials(&before, &after, guards)?));
     }
     Ok(found)
+}
+
+/// The latencies that an experiment ranks or limits. All other figures are compared anyway.
+pub(super) fn asked(run: &Run) -> Vec<Figure> {
+    let goal = run.info.answer.as_ref().and_then(|it| it.goal().ok());
+    let expected = run.info.expect.as_ref().and_then(|it| it.parse().ok()).unwrap_or_default();
+    let named = goal.iter().flat_map(|it| it.figures().map(|it| it.1)).chain(figures(&expected));
+    let targets = run.info.targets.iter().filter(|it| ![50.0, 99.0].contains(&it.percentile));
+    let targets =
+        targets.map(|it| Figure::Latency { kind: it.kind.clone(), percentile: it.percentile });
+    named.filter(|it| matches!(it, Figure::Latency { .. })).cloned().chain(targets).collect()
 }
 
 impl Difference {

@@ -292,3 +292,12 @@ fn neither_one_event_nor_a_busy_machine_sets_runs_apart() {
     busy.trials.iter_mut().for_each(|it| it.disturbed.push("other programs".into()));
     assert!(difference(&run(0.0), &busy, &[]).unwrap().unfair().is_some());
 }
+
+#[test]
+fn runs_are_compared_in_what_they_ask_for() {
+    let mut run = Run { info: sample::info(), trials: trials(3, [1.0; 3]) };
+    run.info.answer = serde_yaml::from_str("{lowest: read.p99.9, where: read.p75 < 1s}").unwrap();
+    run.info.expect = serde_yaml::from_str("read.p95 < 1s").unwrap();
+    let text = difference(&run, &run, &[]).unwrap().text(120);
+    assert!(["p99.9", "p75", "p95"].iter().all(|it| text.contains(it)), "{text}");
+}
