@@ -93,12 +93,14 @@ fn a_lying_disk_loses_what_it_acknowledged_and_an_honest_one_nothing() {
 fn a_volatile_disk_loses_only_what_was_not_synchronised() {
     for (sync, found) in [("always", 200), ("never", 404)] {
         let settings = format!("replication: {{n: 1}}\n  engine: {{lsm: {{sync: {sync}}}}}");
-        let mut cluster = start(1, &settings);
-        assert_eq!(put(&cluster, 1, "before").status, 200);
-        order(&cluster, 1, FOR_GOOD_MS, json!({"disk": {"volatile": true}}));
-        assert_eq!(put(&cluster, 1, "meanwhile").status, 200);
+        let mut cluster = Cluster::prepare(1, &settings);
+        cluster.arguments.push("--allow-faults-and-power-cuts");
+        cluster.start_all();
+        assert_eq!(put(&cluster, 1, "k").status, 200);
+        // Another fault writes nothing out.
+        order(&cluster, 1, FOR_GOOD_MS, json!({"disk": {"slow": "constant(1ms)"}}));
         cluster.restart(1);
-        assert_eq!((get(&cluster, 1, "before"), get(&cluster, 1, "meanwhile")), (200, found));
+        assert_eq!(get(&cluster, 1, "k"), found);
     }
 }
 

@@ -1658,18 +1658,22 @@ faults: [clock: {node: 1, ahead_ms: 1, at_s: 19.9}]";
 #[test]
 fn only_what_is_synchronised_survives_a_power_cut() {
     let cut = "measure: [promises]\nanswer: {lowest: write.p50, where: durability}
-faults: [disk: {node: dc1, volatile: true, at_s: 0}, kill: {node: dc1, at_s: 3.9}]
-matrix: {engine.lsm.sync: [always, never]}";
+matrix: {engine.lsm.sync: [always, never]}
+faults:\n- kill: {node: dc1, at_s: 3.9, loses_power: true}";
     ends(0, "sync never: lost", &[OPEN, cut]);
+    ends(2, "all kills or none", &[OPEN, cut, "- kill: {node: 1, at_s: 1, restart_after_s: 1}"]);
+    ends(2, "allowed: with `kill`", &[OPEN, &cut.replace("kill", "stop")]);
 }
 
 #[test]
-fn the_best_quorum_for_all_operations_follows_the_mix() {
-    let all = "answer: {lowest: all.p50}\nrepeats: 3\nmatrix: {quorum: [[1, 3], [3, 1]],";
-    let mix = |mix| format!("  workload.proportions: [{{{mix}}}]}}");
-    ends(0, "R=1 W=3 has the lowest overall p50", &[OPEN, all, &mix("read: 0.9, update: 0.1")]);
-    ends(0, "R=3 W=1 has the lowest overall p50", &[OPEN, all, &mix("read: 0.1, update: 0.9")]);
-    ends(2, "allowed: one on `read` and one on `write`", &[OPEN, "expect: all.p99 < 1s"]);
+fn a_power_cut_does_not_lock_onto_the_interval_of_syncs() {
+    let setup = "load: {rate: 100}\nphases: {settle_s: 0, warm_up_s: 0, measure_s: 1.1}\nrepeats: 9
+cluster: {engine: {lsm: {sync: interval, sync_interval_ms: 1000}}}\nmeasure: [promises]
+matrix: {workload: [{field_count: 1, proportions: {insert: 1}}]}\nexpect: lost_writes < 30
+faults: [kill: {node: dc1, at_s: 1.05, loses_power: true}]";
+    ends(1, "wanted below 30", &[setup]);
+    let often = setup.replace("at_s: 1.05", "at_s: 0, every_s: 0.6, restart_after_s: 0.1");
+    ends(2, "allowed: one kill of each node", &[&often]);
 }
 
 #[test]

@@ -31,6 +31,9 @@ pub struct Args {
     /// `PUT /v1/faults`. Experiments start their nodes so; never do it with data that you need.
     #[arg(long)]
     allow_faults: bool,
+    /// For experiments: the same, and a kill loses all that the engine has not synchronised.
+    #[arg(long = "allow-faults-and-power-cuts", hide = true)]
+    power_cuts: bool,
     /// For experiments and tests: this node has never run, so it need not wait for open writes.
     #[arg(long, hide = true)]
     first_start: bool,
@@ -49,8 +52,8 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
     if let Some(parent) = args.die_with_parent {
         die_with_parent(parent)?;
     }
-    let Args { allow_faults, first_start, .. } = args;
-    run_node(&file, args.log_json, UnderTest { allow_faults, first_start })
+    let Args { allow_faults, power_cuts, first_start, .. } = args;
+    run_node(&file, args.log_json, UnderTest { allow_faults, power_cuts, first_start })
 }
 
 pub(super) fn run_node(file: &Path, log_json: bool, test: UnderTest) -> anyhow::Result<ExitCode> {

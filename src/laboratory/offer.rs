@@ -1,7 +1,8 @@
 //! What an experiment says under `load`: how requests are offered, and what they ask of the store.
 
-use crate::spec::Phases;
+use crate::spec::{Fault, Phases};
 use quorate_api::Level;
+use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_report::trial::Mode;
 use quorate_workloads::shape::mean_factor;
 use quorate_workloads::{Kind, Shape};
@@ -62,20 +63,49 @@ impl Default for Load {
     }
 }
 
-/// See [`crate::matrix::Planned::phases`].
-const MOST_DRAWN_S: f64 = 2.0;
+/// The most that is drawn for a turn of requests.
+const LONGEST_TURN_S: f64 = 2.0;
 
 impl crate::matrix::Planned {
-    /// Beside faults, constant arrivals get a longer warm-up, by a drawn part of one turn through
-    /// all nodes and replicas. Otherwise a fault would follow the same request in every trial.
+    /// Its own phases. The warm-up is longer by a drawn part of each period that a fault would
+    /// otherwise meet at the same moment in every trial.
     pub fn phases(&self, asked: Phases) -> Phases {
-        let Mode::Open { rate } = self.cell.mode else { return asked };
-        if self.faults.is_empty() || self.load.arrival != Arrivals::Constant {
-            return asked;
+        let mut random = SplitMix64::seed_from_u64(!self.seed);
+        let drawn_s: f64 = self.periods_s().map(|it| it * random.random::<f64>()).iter().sum();
+        Phases { warm_up_s: asked.warm_up_s + drawn_s, ..asked }
+    }
+
+    /// A turn of constant arrivals through all nodes and replicas, and the interval of syncs.
+    fn periods_s(&self) -> [f64; 2] {
+        let is_regular = !self.faults.is_empty() && self.load.arrival == Arrivals::Constant;
+        let turn = f64::from(self.cluster.nodes) * f64::from(self.cell.n);
+        let turn_s = match self.cell.mode {
+            Mode::Open { rate } if is_regular => LONGEST_TURN_S.min(turn / rate),
+            _ => 0.0,
+        };
+        match self.cluster.engine.sync() {
+            Some((SyncPolicy::Interval, ms)) if self.kills_lose_writes() => {
+                [turn_s, ms as f64 / 1e3]
+            }
+            _ => [turn_s, 0.0],
         }
-        let turn_s = f64::from(self.cluster.nodes) * f64::from(self.cell.n) / rate;
-        let part: f64 = SplitMix64::seed_from_u64(!self.seed).random();
-        Phases { warm_up_s: asked.warm_up_s + part * turn_s.min(MOST_DRAWN_S), ..asked }
+    }
+
+    pub fn cuts_power(&self) -> bool {
+        self.faults.iter().any(Fault::cuts_power)
+    }
+
+    /// Whether it has kills that take acknowledged writes from an honest disk.
+    pub fn kills_lose_writes(&self) -> bool {
+        let buffers = matches!(self.cluster.engine, EngineConfig::Btree(_));
+        self.cluster.engine.sync().is_some_and(|(policy, _)| policy != SyncPolicy::Always)
+            && (self.cuts_power() || buffers && self.faults.iter().any(|it| it.kind() == "kill"))
+    }
+
+    /// What a node must be started with. Without it, plain disks and clocks are measured.
+    pub fn fault_flag(&self) -> Option<&'static str> {
+        let orders = self.faults.iter().any(Fault::needs_orders).then_some("--allow-faults");
+        self.cuts_power().then_some("--allow-faults-and-power-cuts").or(orders)
     }
 
     /// Whether timestamps decide between concurrent writes.

@@ -14,6 +14,7 @@ mod link;
 
 pub use link::FaultyLink;
 
+use super::UnderTest;
 use super::clocks::Clocks;
 use super::handle::NodeHandle;
 use super::http::{Problem, read};
@@ -43,11 +44,12 @@ pub struct Faults {
 }
 
 /// The clocks and the disk of a node, and who can spoil them if that is allowed.
-pub fn start(allowed: bool, seed: u64) -> (Clocks, Arc<dyn Disk>, Option<Arc<Faults>>) {
-    if !allowed {
+pub fn start(test: UnderTest, seed: u64) -> (Clocks, Arc<dyn Disk>, Option<Arc<Faults>>) {
+    if !test.allow_faults && !test.power_cuts {
         return (Clocks::start(), Arc::new(Real), None);
     }
-    let (clocks, disk) = (Clocks::with_faults(), Arc::new(Faulty::new(Arc::new(Real), seed)));
+    let clocks = Clocks::with_faults();
+    let disk = Arc::new(Faulty::new(Arc::new(Real), seed, test.power_cuts));
     let faults = Arc::new(Faults {
         conditions: Mutex::default(),
         version: AtomicU64::new(0),

@@ -77,6 +77,8 @@ fn hint(source: &io::Error) -> &'static str {
 pub struct UnderTest {
     /// Whoever reaches it over HTTP may spoil its links, its disk and its clocks.
     pub allow_faults: bool,
+    /// The same, and a kill loses all that the engine has not synchronised.
+    pub power_cuts: bool,
     /// It has never run, so it need not wait for writes that counted on a lost disk.
     pub first_start: bool,
 }
@@ -200,7 +202,7 @@ impl Running {
         let mut settings = Settings::from_config(&config, boot.actor ^ boot.incarnation);
         identity.apply(&mut settings)?;
         let picker = config.cluster.strategies.compaction.build();
-        let (clocks, disk, faults) = faults::start(test.allow_faults, config.id.0);
+        let (clocks, disk, faults) = faults::start(test, config.id.0);
         let engine =
             quorate_engine::open_on(disk, engine_config, &config.data.join(ENGINE), picker)?;
         let (poll, inbox, receiver) = inbox::channel().map_err(ServeError::Threads)?;

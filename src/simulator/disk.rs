@@ -68,6 +68,8 @@ impl Durability {
 pub(super) struct Disk {
     name: String,
     durability: Durability,
+    /// The end of the process loses all that was not synchronised.
+    pub is_volatile: bool,
     state: Mutex<State>,
 }
 
@@ -93,7 +95,8 @@ struct Span {
 
 impl Disk {
     pub fn new(name: String, durability: Durability) -> Self {
-        Disk { name, durability, state: Mutex::default() }
+        let is_volatile = matches!(durability, Durability::Buffered(_));
+        Disk { name, durability, is_volatile, state: Mutex::default() }
     }
 
     /// On a full disk commits fail until it has space again and the node has restarted.
@@ -154,7 +157,7 @@ impl Disk {
         if self.durability == Durability::Memory {
             *state = State { full: state.full, ..State::default() };
         }
-        if matches!(self.durability, Durability::Buffered(_)) {
+        if self.is_volatile {
             let synced = state.synced;
             state.log.truncate(synced);
         }

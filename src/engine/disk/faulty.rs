@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   engine ─► Faulty ──────────────► the disk below
-//!                └─► kept pages ──┘   until a synchronisation counts, or the fault ends
+//!                └─► kept pages ──┘   until a synchronisation counts, or the lies end
 //! ```
 //!
 //! What a disk has not written is lost in a power cut. The system's cache would save it from
@@ -36,6 +36,7 @@ pub struct Faulty {
 }
 
 struct Trouble {
+    is_volatile: bool,
     active: AtomicBool,
     fault: Mutex<(DiskFault, Xoshiro256PlusPlus)>,
 }
@@ -74,11 +75,12 @@ impl Trouble {
 }
 
 impl Faulty {
-    /// `disk`, healthy at first. The seed decides which accesses will fail.
-    pub fn new(disk: Arc<dyn Disk>, seed: u64) -> Faulty {
+    /// `disk`, healthy at first. The seed decides which accesses will fail. `is_volatile`: it
+    /// writes nothing before a synchronisation.
+    pub fn new(disk: Arc<dyn Disk>, seed: u64, is_volatile: bool) -> Faulty {
         let random = Xoshiro256PlusPlus::seed_from_u64(seed);
         let fault = Mutex::new((DiskFault::default(), random));
-        let trouble = Arc::new(Trouble { active: AtomicBool::new(false), fault });
+        let trouble = Arc::new(Trouble { is_volatile, active: AtomicBool::new(false), fault });
         Faulty { disk, trouble, files: Mutex::default() }
     }
 
@@ -88,9 +90,9 @@ impl Faulty {
     /// # Errors
     /// What was kept back cannot be written.
     pub fn set(&self, fault: DiskFault) -> io::Result<()> {
-        self.trouble.fault.lock().0 = fault;
+        let before = std::mem::replace(&mut self.trouble.fault.lock().0, fault);
         self.trouble.active.store(fault != DiskFault::default(), Relaxed);
-        if fault.ignores_syncs {
+        if fault.ignores_syncs || !before.ignores_syncs {
             return Ok(());
         }
         let files: Vec<Arc<Kept>> = self.files.lock().values().cloned().collect();
@@ -166,7 +168,8 @@ impl FaultyFile {
     /// Whether changes stay in the process.
     fn keeps(&self, access: Access) -> io::Result<bool> {
         let fault = self.trouble.meet(access)?;
-        Ok(fault.is_some_and(|fault| fault.holds_writes_back()) || self.kept.has_any())
+        let lies = fault.is_some_and(|fault| fault.ignores_syncs);
+        Ok(lies || self.trouble.is_volatile || self.kept.has_any())
     }
 }
 
@@ -240,7 +243,7 @@ mod tests {
     use crate::disk::Real;
 
     fn disk() -> (tempfile::TempDir, Faulty) {
-        (tempfile::tempdir().unwrap(), Faulty::new(Arc::new(Real), 1))
+        (tempfile::tempdir().unwrap(), Faulty::new(Arc::new(Real), 1, false))
     }
 
     #[test]

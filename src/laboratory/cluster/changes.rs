@@ -62,9 +62,11 @@ impl Cluster {
             seed: config.seed.map(|seed| seed ^ id.0),
             ..config
         };
-        let allow_faults = first.arguments.iter().any(|it| it == "--allow-faults");
+        let mut flags = first.arguments.iter().filter_map(|it| it.to_str());
+        let fault_flag = flags.find(|it| it.starts_with("--allow-faults"));
         drop((held_grpc, held_http));
-        self.nodes.push(Node::spawn(member, config, allow_faults, &dir)?);
+        let node = Node::spawn(member, config, fault_flag, &dir)?;
+        self.nodes.push(node);
         Ok(Moving::To { log: self.nodes[self.nodes.len() - 1].log.clone(), offset: 0 })
     }
 

@@ -85,18 +85,18 @@ struct Node {
 
 impl Cluster {
     /// Starts the nodes with their files in `dir` (created) and waits until each one is ready.
-    /// `allow_faults`: they will be told to spoil their links, disks or clocks.
+    /// `fault_flag` lets them spoil their links, disks or clocks.
     /// `stop` is asked while waiting: true ends the start with [`Error::Interrupted`].
     pub fn start(
         spec: &ClusterSpec,
         seed: u64,
-        allow_faults: bool,
+        fault_flag: Option<&str>,
         dir: &Path,
         stop: &dyn Fn() -> bool,
     ) -> Result<Cluster, Error> {
         let mut attempt = 1;
         loop {
-            match Self::try_start(spec, seed, allow_faults, dir, stop) {
+            match Self::try_start(spec, seed, fault_flag, dir, stop) {
                 Err(Error::Node { log, .. }) if attempt < ATTEMPTS && log.contains("in use") => {
                     attempt += 1;
                 }
@@ -108,7 +108,7 @@ impl Cluster {
     fn try_start(
         spec: &ClusterSpec,
         seed: u64,
-        allow_faults: bool,
+        fault_flag: Option<&str>,
         dir: &Path,
         stop: &dyn Fn() -> bool,
     ) -> Result<Cluster, Error> {
@@ -133,7 +133,7 @@ impl Cluster {
             };
             // Ours until this moment, so that no connection of an earlier node takes them.
             drop(held);
-            cluster.nodes.push(Node::spawn(*member, config, allow_faults, dir)?);
+            cluster.nodes.push(Node::spawn(*member, config, fault_flag, dir)?);
         }
         cluster.wait_ready(stop)?;
         Ok(cluster)
@@ -369,7 +369,7 @@ impl Node {
     fn spawn(
         member: Member,
         config: NodeConfig,
-        allow_faults: bool,
+        fault_flag: Option<&str>,
         dir: &Path,
     ) -> Result<Node, Error> {
         let name = config.id.to_string();
@@ -379,8 +379,7 @@ impl Node {
         let tie = format!("--die-with-parent={}", std::process::id());
         let mut arguments = ["serve", tie.as_str(), "--config"].map(OsString::from).to_vec();
         arguments.push(file.into());
-        // Otherwise plain disks and clocks are measured, without a layer that could spoil them.
-        arguments.extend(allow_faults.then(|| "--allow-faults".into()));
+        arguments.extend(fault_flag.map(OsString::from));
         arguments.push("--first-start".into());
         let mut node = Node::start(member, arguments, dir, true)?;
         node.arguments.pop();

@@ -8,7 +8,7 @@ use super::target::{DataCenter, Node, Role};
 use crate::error::SpecError;
 use crate::parse::Source;
 use crate::spec::{Arrivals, Backend, LoadMode, MeasureKind, RouteSpec, Spec};
-use quorate_config::EngineConfig;
+use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_faults::{ClockFault, DiskFault, Link};
 use std::collections::BTreeSet;
 
@@ -51,12 +51,13 @@ pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
                            `backend: processes`";
             return Err(place.error("", message));
         }
+        nodes(&place, fault, spec)?;
         if leaves(&fault) && left < spec.cluster.replication.n {
             let n = spec.cluster.replication.n;
             let message = format!("{left} nodes would remain, but {n} copies of each key need {n}");
             return Err(place.error("", message));
         }
-        nodes(&place, fault, spec)?;
+        power_cut(&place, fault, spec)?;
         times(&place, fault, spec.phases.measure_s)?;
         last_death(&place, fault, spec)?;
         pauses_vary(&place, fault, spec)?;
@@ -288,6 +289,31 @@ fn last_death(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecE
     place.require("every_s", found, is_watched || !is_timed, &allowed)
 }
 
+/// Disks are volatile for a whole trial, and only its warm-up is drawn.
+fn power_cut(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+    let (Fault::Kill(kill) | Fault::Stop(kill)) = fault else { return Ok(()) };
+    let is_plain = |it: &Fault| matches!(it, Fault::Kill(it) if !it.loses_power && !it.loses_disk);
+    let ends_it =
+        |it: &&Fault| matches!(it, Fault::Kill(it) | Fault::Stop(it) if it.node.may_be(kill.node));
+    let is_repeated = kill.every_s.is_some() || spec.faults.iter().filter(ends_it).count() > 1;
+    let message = match spec.cluster.engine.sync() {
+        _ if !kill.loses_power => return Ok(()),
+        _ if !fault.cuts_power() => "a node that stops synchronises first; allowed: with `kill`",
+        _ if !["quorate", "http"].contains(&spec.target.name()) => {
+            "other stores write to the real disk; allowed: with the target `quorate` or `http`"
+        }
+        _ if spec.faults.iter().any(is_plain) => {
+            "stands beside a plain `kill`; allowed: for all kills or none of a list"
+        }
+        Some((SyncPolicy::Interval, _)) if is_repeated => {
+            "after a restart it would meet `sync: interval` at the same moment in every trial; \
+             allowed: one kill of each node, and more `repeats`"
+        }
+        _ => return Ok(()),
+    };
+    Err(place.error("loses_power", message))
+}
+
 fn restart(place: &Place<'_>, kill: &Kill) -> Result<(), SpecError> {
     if kill.loses_disk && kill.restart_after_s.is_none() {
         let message = "a dead node needs no disk; allowed: with `restart_after_s`";
@@ -322,7 +348,7 @@ fn effect(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError
             "`delay`, `loss`, `duplicate`, `reorder` or `bytes_per_s`"
         }
         Fault::Disk(disk) if disk.disk() == DiskFault::default() => {
-            "`slow`, `bytes_per_s`, `full`, `errors`, `ignores_syncs` or `volatile`"
+            "`slow`, `bytes_per_s`, `full`, `errors` or `ignores_syncs`"
         }
         Fault::Clock(clock) if clock.clock() == ClockFault::default() => {
             "`ahead_ms` or `drift_ppm`"

@@ -3,6 +3,7 @@
 use super::random::Random;
 use super::target::Node;
 use quorate_faults::{ClockFault, Delay, DiskFault, Link, MessageKind};
+use quorate_report::trial::FaultWindow;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 use schemars::JsonSchema;
@@ -84,6 +85,9 @@ pub struct Kill {
     /// that it owns.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub loses_disk: bool,
+    /// Its machine loses power, and with it all that the engine has not synchronised.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub loses_power: bool,
 }
 
 fn is_zero(number: &f64) -> bool {
@@ -98,7 +102,15 @@ impl Pause {
     pub fn as_kill(&self) -> Kill {
         let Pause { node, every_s, for_s, first_at_s: at_s, jitter_s } = *self;
         let (restart_after_s, every_s) = (Some(for_s), Some(every_s));
-        Kill { node, at_s, restart_after_s, every_s, jitter_s, loses_disk: false }
+        Kill {
+            node,
+            at_s,
+            restart_after_s,
+            every_s,
+            jitter_s,
+            loses_disk: false,
+            loses_power: false,
+        }
     }
 }
 
@@ -335,6 +347,9 @@ pub struct CpuTrouble {
 impl Fault {
     /// Its name in results.
     pub fn what(&self) -> String {
+        if self.cuts_power() {
+            return FaultWindow::POWER_CUT.to_string();
+        }
         let Fault::Disk(disk) = self else { return self.kind().to_string() };
         let troubles = [
             (disk.slow.is_some(), " slow"),
@@ -418,6 +433,10 @@ impl Fault {
             }
             Fault::Join(_) | Fault::Random(_) => Vec::new(),
         }
+    }
+
+    pub fn cuts_power(&self) -> bool {
+        matches!(self, Fault::Kill(kill) if kill.loses_power)
     }
 
     /// Whether data moves between nodes because of it. It lasts as long as that takes.

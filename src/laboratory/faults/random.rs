@@ -143,6 +143,7 @@ fn one(kind: Kind, at_s: f64, for_s: f64, spec: &Spec, random: &mut Xoshiro256Pl
         every_s: None,
         jitter_s: 0.0,
         loses_disk: false,
+        loses_power: false,
     };
     let slow = Delay::constant_us(random.random_range(1..=50) * 1_000);
     let (length_s, for_s) = (for_s, Some(for_s));

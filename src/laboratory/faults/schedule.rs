@@ -151,7 +151,15 @@ mod tests {
 
     fn kill(node: u16, at_s: f64) -> Kill {
         let node = Node::Number(node);
-        Kill { node, at_s, restart_after_s: None, every_s: None, jitter_s: 0.0, loses_disk: false }
+        Kill {
+            node,
+            at_s,
+            restart_after_s: None,
+            every_s: None,
+            jitter_s: 0.0,
+            loses_disk: false,
+            loses_power: false,
+        }
     }
 
     /// Time, place in the list, and whether it begins.

@@ -31,7 +31,7 @@ use crate::run::progress::{Progress, length, summary_line};
 use crate::run::scratch::Scratch;
 use crate::run::trial::TrialRunner;
 use crate::simulation;
-use crate::spec::{Backend, Fault, Fresh};
+use crate::spec::{Backend, Fresh};
 use crate::target::{find, promises, resolve, store_name};
 use quorate_report::trial::{FORMAT, Mode, RunInfo, SIMULATION, Trial};
 use quorate_report::{RunWriter, Summary, search};
@@ -365,10 +365,7 @@ impl<'a> Runner<'a> {
             _ if !target.running().is_empty() => {
                 Cluster::running(&resolve(target.running()).map_err(Error::Client)?)
             }
-            None => {
-                let allow_faults = planned.faults.iter().any(Fault::needs_orders);
-                Cluster::start(&planned.cluster, seed, allow_faults, &dir, &stop)?
-            }
+            None => Cluster::start(&planned.cluster, seed, planned.fault_flag(), &dir, &stop)?,
             Some(program) => {
                 let program = find(program).ok_or(Error::NoProgram { program })?;
                 Cluster::start_others(&*target, &program, nodes, &dir, &stop)?

@@ -146,6 +146,9 @@ impl<'a> Bench<'a> {
         let refused =
             |bad: &dyn std::fmt::Display| TrialError::Failed(Error::Simulation(bad.to_string()));
         let mut world = World::stopped(config, Log::Off).map_err(|bad| refused(&bad))?;
+        if planned.cuts_power() {
+            world.make_disks_volatile();
+        }
         let needs_bytes =
             |wanted: &MeasureKind| matches!(wanted, MeasureKind::Messages | MeasureKind::Gossip);
         if planned.measure.iter().any(needs_bytes) {

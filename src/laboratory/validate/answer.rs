@@ -393,7 +393,6 @@ fn share(workload: &Workload, kind: &str) -> f64 {
         "read_modify_write" => all.read_modify_write,
         "delete" => all.delete,
         "scan" => all.scan,
-        "all" => 1.0,
         _ => all.update + all.insert + all.read_modify_write + all.delete,
     })
 }

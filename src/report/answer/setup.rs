@@ -1,6 +1,7 @@
 //! Setups that do not show what their author most likely wants to see.
 
 use super::choices::Table;
+use super::figure::has_lost_writes;
 use super::{Answer, Figure, Outcome};
 use crate::group::distinct;
 use crate::measure::{DETECTION_TIME_S, DIVERGED_KEYS, LOST_WRITES};
@@ -162,20 +163,28 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     trials.iter().find(|trial| Figure::Measure(LOST_WRITES).of(trial) == Some(0.0))?;
     let has = |policy: &str| info.provenance.durability.contains(policy);
     let faults = || trials.iter().flat_map(|trial| &trial.faults);
-    let is_kill = |it: &FaultWindow| it.what.starts_with("kill");
-    let lies = |it: &FaultWindow| it.what.contains("lying") || it.what.contains("volatile");
-    let lies_then = |trial: &Trial, kill: &FaultWindow| {
-        trial.faults.iter().any(|disk| lies(disk) && disk.node == kill.node && covers(disk, kill))
+    let is_kill = FaultWindow::is_kill;
+    let is_cut = |it: &FaultWindow| it.what == FaultWindow::POWER_CUT;
+    let lies = |it: &FaultWindow| it.what.contains("lying");
+    let loses_then = |trial: &Trial, kill: &FaultWindow| {
+        is_cut(kill)
+            || trial
+                .faults
+                .iter()
+                .any(|disk| lies(disk) && disk.node == kill.node && covers(disk, kill))
     };
     let forgets = |trial: &Trial, it: &FaultWindow| {
         // A node that is stopped synchronises its disk first.
         has("memory") && it.ends_a_node()
-            || is_kill(it) && (has("with btree") || lies_then(trial, it))
+            || is_kill(it) && (has("with btree") || loses_then(trial, it))
     };
     let are_enough = |trial: &Trial| {
         let dead = || trial.faults.iter().filter(|it| forgets(trial, it));
         let at_once = |last| dead().filter(|it| covers(it, last)).count();
+        // The size of a data centre is not recorded, but losses show that it was large enough.
+        let has_lost = |it: &Trial| it.cell.w >= trial.cell.w && has_lost_writes(it);
         dead().any(|last| at_once(last) >= trial.cell.w as usize)
+            || dead().any(|it| it.node.starts_with("dc")) && trials.iter().any(has_lost)
     };
     let is_in_memory = has("memory") || has("with btree") || faults().any(lies);
     let is_lax = has("never") || has("interval");
@@ -187,17 +196,19 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     let is_in_files = policies.any(|it| {
         (it.starts_with("never") || it.starts_with("interval")) && !it.contains("with btree")
     });
-    let is_honest = |it: &Trial| it.faults.iter().any(|kill| is_kill(kill) && !lies_then(it, kill));
+    let is_honest =
+        |it: &Trial| it.faults.iter().any(|kill| is_kill(kill) && !loses_then(it, kill));
     let except = if is_in_memory { " with `lsm` or `hash` on an honest disk," } else { "" };
     let survive = (is_in_files && trials.iter().any(is_honest)).then(|| {
         format!(
             "A kill is no power failure:{except} writes that were not synchronised survive it, but \
-             would not survive that. A `disk` that is `volatile` loses them."
+             would not survive that. `loses_power` makes it one."
         )
     });
     let too_few = "Where fewer than W nodes lost what they had not synchronised at the same time, \
                    such writes were hardly at risk.";
-    let too_few = (is_in_memory && !trials.iter().all(are_enough)).then(|| too_few.to_string());
+    let may_forget = is_in_memory || is_lax && faults().any(is_cut);
+    let too_few = (may_forget && !trials.iter().all(are_enough)).then(|| too_few.to_string());
     survive.into_iter().chain(too_few).reduce(|one, two| format!("{one} {two}"))
 }
 

@@ -129,6 +129,11 @@ impl World {
         Ok(())
     }
 
+    /// From now on, each end of a process loses all that was not synchronised.
+    pub fn make_disks_volatile(&mut self) {
+        self.machines.iter_mut().for_each(|it| it.disk.is_volatile = true);
+    }
+
     /// Synchronises a node's disk, as an orderly stop does.
     pub fn sync(&mut self, id: NodeId) {
         self.machines[index(id)].disk.sync();

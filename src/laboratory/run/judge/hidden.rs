@@ -11,7 +11,7 @@ use crate::matrix::Planned;
 use crate::spec::Fault;
 use quorate_checks::staleness::{Reads, Stale};
 use quorate_checks::{Action, History, LOADER, Operation, Outcome};
-use quorate_config::{EngineConfig, SyncPolicy};
+use quorate_config::EngineConfig;
 use quorate_report::trial::{FaultWindow, Hidden};
 use rayon::iter::ParallelIterator;
 use std::collections::BTreeSet;
@@ -93,8 +93,7 @@ struct Copies {
 fn copies(planned: &Planned) -> Copies {
     let [mut ended, mut emptied, mut lying] = [const { BTreeSet::new() }; 3];
     let is_memory = planned.cluster.engine == EngineConfig::Memory;
-    let buffers =
-        matches!(&planned.cluster.engine, EngineConfig::Btree(it) if it.sync != SyncPolicy::Always);
+    let buffers = planned.kills_lose_writes();
     let faults = cast(&planned.faults, planned);
     for fault in &faults {
         let (Fault::Kill(kill) | Fault::Stop(kill)) = fault else { continue };
