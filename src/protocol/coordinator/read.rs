@@ -387,7 +387,7 @@ impl Read {
     }
 
     fn may_start_again(&self) -> bool {
-        self.state == State::Repairing && self.overtaken < OVERTAKEN_MAX
+        self.state == State::Repairing && self.overtaken < OVERTAKEN_MAX && self.copy.is_none()
     }
 
     fn finish(&mut self, ctx: &mut StepContext) {

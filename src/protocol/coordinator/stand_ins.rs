@@ -91,12 +91,13 @@ pub(crate) struct StandIns {
 }
 
 /// Whether a copy can go that all owners have which are up. The level of the write may have counted
-/// on all of them, so none may be down; but a node that leaves cannot wait for that.
+/// on all of them, so none may be down; but a node that leaves waits for none that was given up.
 fn may_go(ctx: &StepContext, key: &[u8]) -> bool {
-    let (owners, own) = (ctx.owners(key), ctx.settings.id);
-    ctx.membership.alive(&owners) == owners.all()
-        || owners.position(own).is_some()
-        || ctx.settings.is_leaving(own)
+    let (owners, settings) = (ctx.owners(key), &ctx.settings);
+    let is_forced_out = |id| settings.lost.is_forced && settings.is_leaving(id);
+    let mut down = owners.all().minus(ctx.membership.alive(&owners)).positions();
+    down.all(|it| is_forced_out(owners.at(it)) && is_forced_out(settings.id))
+        || owners.position(settings.id).is_some()
 }
 
 /// Stands for a copy and those who would get it now.
@@ -203,7 +204,8 @@ impl StandIns {
         }
         self.is_scanning = true;
         let (ticket, after) = (COPIES, self.after.clone().unwrap_or(first));
-        ctx.out.push(Effect::Scan { ticket, after, until, limit: AT_ONCE, bytes: 4 << 20 });
+        let limit = AT_ONCE.min(ctx.settings.limits.in_flight.div_ceil(2));
+        ctx.out.push(Effect::Scan { ticket, after, until, limit, bytes: 4 << 20 });
     }
 
     /// Some copies were read. Returns those to hand back.

@@ -65,13 +65,10 @@ impl Read {
         }
     }
 
-    /// An owner refuses or is slow. A handoff goes on with the others. So does a hand-back, to
-    /// learn who has taken the copy.
+    /// An owner refuses or is slow. A handoff goes on with the others.
     pub(super) fn go_on_with_fewer(&mut self, ctx: &mut StepContext, id: RequestId) {
-        let hands_back = self.purpose == Purpose::HandBack && self.state == State::Repairing;
-        if hands_back && !self.quorum.is_met(self.may_still_answer()) {
-            self.quorum = Quorum::each_of(self.asked.minus(self.refused));
-            self.finish_if_repaired(ctx, id);
+        if self.purpose == Purpose::HandBack && self.is_waiting() {
+            return self.hand_to_the_others(ctx, id);
         }
         let Purpose::Handoff { to } = self.purpose else { return };
         let (target, sources) = handoff(&self.owners, to, 1);
@@ -84,6 +81,20 @@ impl Read {
             self.quorum = Quorum::each_of(target);
             self.finish_if_repaired(ctx, id);
         }
+    }
+
+    /// Each owner gets the copy as soon as it has answered. The end tells who has taken it.
+    fn hand_to_the_others(&mut self, ctx: &mut StepContext, id: RequestId) {
+        if std::mem::replace(&mut self.state, State::Repairing) == State::Asking {
+            self.answered
+                .minus(self.up_to_date)
+                .positions()
+                .for_each(|it| self.repair(ctx, id, it));
+        }
+        if !self.quorum.is_met(self.may_still_answer()) {
+            self.quorum = Quorum::each_of(self.asked.minus(self.refused));
+        }
+        self.finish_if_repaired(ctx, id);
     }
 
     /// The owners that should have a copy by now, and have not taken it. None: that is not known.
