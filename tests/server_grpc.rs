@@ -151,3 +151,21 @@ async fn a_change_of_the_members_is_small() {
         assert!(status.message().contains(said), "{status}");
     }
 }
+
+#[tokio::test]
+async fn few_joiners_are_called_back_at_once() {
+    let cluster = Cluster::start(1, "replication: {n: 1}");
+    let identity = std::fs::read(cluster.data_path(1).join("identity.json")).unwrap();
+    let mut identity: serde_json::Value = serde_json::from_slice(&identity).unwrap();
+    identity["layout"]["members"] = serde_json::json!([]);
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let (grpc, settings) =
+        (silent.local_addr().unwrap().to_string(), identity["layout"].to_string());
+    let join = Some(quorate_wire::MemberStatus { id: 9, grpc, ..Default::default() });
+    let change = quorate_wire::MembersChange { join, settings, ..Default::default() };
+    let client = connect(&cluster).await;
+    let asked = std::iter::repeat_n((client, change), 20)
+        .map(async |(mut client, change)| client.change_members(change).await.unwrap_err());
+    let said = format!("{:?}", tokio::task::JoinSet::from_iter(asked).join_all().await);
+    assert!(said.contains("cannot reach n9") && said.contains("other nodes ask"), "{said}");
+}

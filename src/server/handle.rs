@@ -43,6 +43,8 @@ pub struct NodeHandle {
     pub http2_buffers: Budget,
     pub open: Arc<Calls>,
     pub quotas: Quotas,
+    /// Each join that is being checked takes a connection of its own.
+    pub joins: tokio::sync::Semaphore,
     /// One thread at most waits for the figures of the engine.
     asks_engine: Arc<tokio::sync::Mutex<()>>,
     pub last_stats: parking_lot::Mutex<Stats>,
@@ -73,6 +75,7 @@ impl NodeHandle {
             backlogs: Budget::new(&open, Room::Backlogs),
             open,
             quotas: Quotas::default(),
+            joins: tokio::sync::Semaphore::new(2),
         }
     }
 

@@ -206,6 +206,8 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
         check_settings(node, &asked.settings)?;
         // A node that has joined, and asks again, has replaced the other one already.
         if let Some(new) = joining(&members, new)? {
+            let busy = |_| Status::unavailable("other nodes ask to join at this moment");
+            let _turn = node.joins.try_acquire().map_err(busy)?;
             let is_up = |it: &&quorate_protocol::MemberStatus| {
                 asked.leave.contains(&it.id.0) && it.health.is_alive()
             };

@@ -69,9 +69,12 @@ impl Quotas {
         (free / 8 * eighths).clamp(LEAST, most)
     }
 
+    fn open(&self, quota: Quota) -> usize {
+        Arc::strong_count(&self.open[quota as usize]) - 1
+    }
+
     fn excess(&self, quota: Quota) -> usize {
-        let open = Arc::strong_count(&self.open[quota as usize]) - 1;
-        open.saturating_sub(self.allowed(quota) as usize)
+        self.open(quota).saturating_sub(self.allowed(quota) as usize)
     }
 
     pub fn take(&self, quota: Quota) -> io::Result<Permit> {
@@ -100,11 +103,20 @@ impl Quotas {
         idlest.map(|(it, at)| (it.evict(), all.swap_remove(at))).is_some()
     }
 
-    /// Evicts what a grown engine leaves no room for. Returns how many sessions must end, too.
-    pub fn shed(&self) -> usize {
-        let left = |quota| (0..self.excess(quota)).filter(|_| !self.evict(quota, 0)).count();
-        left(Quota::Http);
-        left(Quota::Clients)
+    /// Evicts what a grown engine leaves no room for: idle connections, then sessions, then the
+    /// others. Returns how many sessions must end.
+    pub fn shed(&self, idle_us: u64) -> usize {
+        let [http, clients] = [Quota::Http, Quota::Clients].map(|it| self.excess(it));
+        if http + clients > 0 {
+            tracing::warn!(http, clients, "closing connections: the engine needs the open files");
+        }
+        let of_grpc = self.evictable[Quota::Clients as usize].lock().clone();
+        let of_grpc = of_grpc.iter().filter(|it| it.strong_count() > 0).count();
+        let sessions = self.open(Quota::Clients).saturating_sub(of_grpc);
+        let evict = |quota, count, us| (0..count).take_while(|_| self.evict(quota, us)).count();
+        evict(Quota::Http, http, 0);
+        let left = clients - evict(Quota::Clients, clients, idle_us);
+        left - evict(Quota::Clients, left.saturating_sub(sessions), 0)
     }
 
     /// The engine keeps all its files open. Warns at each tenth of the limit from a half on.

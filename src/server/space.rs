@@ -77,7 +77,7 @@ fn count_files(node: &NodeHandle) {
     if let Ok(files) = node.config.data.join(super::identity::ENGINE).read_dir() {
         node.quotas.set_engine_files(files.count() as u64);
     }
-    if let count @ 1.. = node.quotas.shed() {
+    if let count @ 1.. = node.quotas.shed(node.open.patience_us) {
         let _ = node.inbox.blocking_send(Inbound::Shed(count));
     }
 }
