@@ -67,12 +67,12 @@ impl Default for Load {
 const LONGEST_TURN_S: f64 = 2.0;
 
 impl crate::matrix::Planned {
-    /// Its own phases. The warm-up is longer by a drawn part of each period that a fault would
-    /// otherwise meet at the same moment in every trial.
+    /// Its own phases. They are longer by a drawn part of each period that a fault would otherwise
+    /// meet at the same moment in every trial. That of syncs passes idly, so the work is the same.
     pub fn phases(&self, asked: Phases) -> Phases {
         let mut random = SplitMix64::seed_from_u64(!self.seed);
-        let drawn_s: f64 = self.periods_s().map(|it| it * random.random::<f64>()).iter().sum();
-        Phases { warm_up_s: asked.warm_up_s + drawn_s, ..asked }
+        let [turn_s, sync_s] = self.periods_s().map(|it| it * random.random::<f64>());
+        Phases { settle_s: asked.settle_s + sync_s, warm_up_s: asked.warm_up_s + turn_s, ..asked }
     }
 
     /// A turn of constant arrivals through all nodes and replicas, and the interval of syncs.

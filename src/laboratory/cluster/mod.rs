@@ -9,6 +9,7 @@
 
 pub mod changes;
 pub mod http;
+mod kills;
 mod ports;
 pub mod resources;
 
@@ -79,6 +80,8 @@ struct Node {
     has_left: bool,
     /// Counters of its earlier incarnations when they were killed.
     earlier: BTreeMap<String, f64>,
+    /// Those of this one, if it is about to end.
+    last_counters: Option<BTreeMap<String, f64>>,
     /// What processes of this node that were killed had used.
     spent: Usage,
 }
@@ -284,22 +287,6 @@ impl Cluster {
         pidfd_open(pid, PidfdFlags::empty()).ok()
     }
 
-    /// Reads the counters of a node, counted from 1, and ends it by this signal. Returns when; None
-    /// if it had ended.
-    pub fn end(&mut self, node: u16, signal: Signal) -> Option<Instant> {
-        let node = self.nodes.get_mut(node as usize - 1)?;
-        node.reap();
-        if node.ended.is_some() || node.killed {
-            return None;
-        }
-        let counted = node.counters();
-        add(&mut node.earlier, &counted);
-        node.spent = node.usage();
-        node.killed = true;
-        node.signal(signal);
-        Some(Instant::now())
-    }
-
     /// Starts a node that was ended, counted from 1, again on its data. No effect on one that runs.
     pub fn restart(&mut self, node: u16) -> Result<(), Error> {
         match self.nodes.get_mut(node as usize - 1) {
@@ -398,7 +385,19 @@ impl Node {
         let child = spawn(&arguments, &log, out)?;
         let (earlier, spent) = (BTreeMap::new(), Usage::default());
         let (ended, killed, has_left) = (None, false, false);
-        Ok(Node { member, child, arguments, log, is_ours, ended, killed, has_left, earlier, spent })
+        Ok(Node {
+            member,
+            last_counters: None,
+            child,
+            arguments,
+            log,
+            is_ours,
+            ended,
+            killed,
+            has_left,
+            earlier,
+            spent,
+        })
     }
 
     fn is_ready(&self) -> bool {

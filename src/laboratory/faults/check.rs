@@ -58,6 +58,7 @@ pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
             return Err(place.error("", message));
         }
         power_cut(&place, fault, spec)?;
+        between_syncs(&place, fault, spec)?;
         times(&place, fault, spec.phases.measure_s)?;
         last_death(&place, fault, spec)?;
         pauses_vary(&place, fault, spec)?;
@@ -289,29 +290,52 @@ fn last_death(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecE
     place.require("every_s", found, is_watched || !is_timed, &allowed)
 }
 
-/// Disks are volatile for a whole trial, and only its warm-up is drawn.
+/// Disks are volatile for a whole trial.
 fn power_cut(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
-    let (Fault::Kill(kill) | Fault::Stop(kill)) = fault else { return Ok(()) };
     let is_plain = |it: &Fault| matches!(it, Fault::Kill(it) if !it.loses_power && !it.loses_disk);
-    let ends_it =
-        |it: &&Fault| matches!(it, Fault::Kill(it) | Fault::Stop(it) if it.node.may_be(kill.node));
-    let is_repeated = kill.every_s.is_some() || spec.faults.iter().filter(ends_it).count() > 1;
-    let message = match spec.cluster.engine.sync() {
-        _ if !kill.loses_power => return Ok(()),
-        _ if !fault.cuts_power() => "a node that stops synchronises first; allowed: with `kill`",
+    let message = match fault {
+        Fault::Stop(stop) if stop.loses_power => {
+            "a node that stops synchronises first; allowed: with `kill`"
+        }
+        _ if !fault.cuts_power() => return Ok(()),
         _ if !["quorate", "http"].contains(&spec.target.name()) => {
             "other stores write to the real disk; allowed: with the target `quorate` or `http`"
         }
         _ if spec.faults.iter().any(is_plain) => {
             "stands beside a plain `kill`; allowed: for all kills or none of a list"
         }
-        Some((SyncPolicy::Interval, _)) if is_repeated => {
-            "after a restart it would meet `sync: interval` at the same moment in every trial; \
-             allowed: one kill of each node, and more `repeats`"
-        }
         _ => return Ok(()),
     };
     Err(place.error("loses_power", message))
+}
+
+/// What a kill loses under `sync: interval` depends on its moment between two synchronisations.
+/// That is drawn only for the first start of a node.
+fn between_syncs(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+    let engine = &spec.cluster.engine;
+    let (Fault::Kill(kill), Some((SyncPolicy::Interval, ms))) = (fault, engine.sync()) else {
+        return Ok(());
+    };
+    let loses = kill.loses_power || matches!(engine, EngineConfig::Btree(_));
+    if !loses || !spec.measure.contains(&MeasureKind::Promises) {
+        return Ok(());
+    }
+    let is_slow =
+        |it: &Fault| matches!(it, Fault::Disk(it) if it.slow.is_some() || it.bytes_per_s.is_some());
+    if spec.backend == Backend::Simulation && spec.faults.iter().any(is_slow) {
+        let message = "a simulated `sync: interval` does not wait for a slow disk, so too little \
+                       would be lost; allowed: with `backend: processes`";
+        return Err(place.error("", message));
+    }
+    let is_earlier = |it: &Kill| it.node.may_be(kill.node) && it.at_s < kill.at_s;
+    let restarts = |it: &Fault| matches!(it, Fault::Kill(it) | Fault::Stop(it) if is_earlier(it));
+    let is_first = kill.every_s.is_none() && !spec.faults.iter().any(restarts);
+    let interval_s = ms as f64 / 1e3;
+    let allowed = format!(
+        "{interval_s} or more, since after a restart this kill would meet `sync: interval` at the \
+         same moment in every trial"
+    );
+    place.require("jitter_s", kill.jitter_s, is_first || kill.jitter_s >= interval_s, &allowed)
 }
 
 fn restart(place: &Place<'_>, kill: &Kill) -> Result<(), SpecError> {

@@ -135,6 +135,13 @@ impl<'a> Timeline<'a> {
                 self.moving.push((fault, moving));
             }
         }
+        let due = self.steps[self.next..].iter().take_while(|it| it.at_s <= now_s);
+        // A node that is still paused would not answer.
+        if due.clone().all(|it| it.begins || self.faults[it.fault].process().is_none()) {
+            let kills = due.map(|it| &self.faults[it.fault]).filter(|it| it.kind() == "kill");
+            let nodes = kills.filter_map(Fault::process).flat_map(Node::numbers);
+            nodes.for_each(|node| cluster.prepare_end(node));
+        }
         while let Some(step) = self.steps.get(self.next).filter(|step| step.at_s <= now_s).copied()
         {
             self.next += 1;

@@ -40,7 +40,8 @@ pub fn of(plan: &Plan, trials: &[Planned]) -> Duration {
             let is_loaded = planned.cell.mode != Mode::Idle;
             seconds += if is_loaded { planned.records as f64 / LOADED_PER_S } else { 0.0 };
         }
-        seconds += phases.settle_s + planned.phases(*phases).warm_up_s + phases.measure_s + TRIAL_S;
+        let phases = planned.phases(*phases);
+        seconds += phases.settle_s + phases.warm_up_s + phases.measure_s + TRIAL_S;
         seconds += if planned.other_build.is_some() { OTHER_BUILD_S } else { 0.0 };
         before = Some(planned);
     }

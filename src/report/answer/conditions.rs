@@ -411,6 +411,9 @@ pub(super) fn clauses_of(conditions: &[Condition], has_targets: bool) -> String 
                     Some(promise) => format!("kept {}", promise.replace('_', " ")),
                     None => format!("had no {}", it.name.replace('_', " ")),
                 },
+                (figure, _) if figure.counts_violations() => {
+                    format!("kept {} {}", figure.title(), bound(limit))
+                }
                 _ => format!("kept {} {}", limit.figure.words(), bound(limit)),
             })
         }

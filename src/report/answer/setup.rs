@@ -206,7 +206,7 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
         )
     });
     let too_few = "Where fewer than W nodes lost what they had not synchronised at the same time, \
-                   such writes were hardly at risk.";
+                   such writes were hardly at risk; elsewhere only luck keeps them.";
     let may_forget = is_in_memory || is_lax && faults().any(is_cut);
     let too_few = (may_forget && !trials.iter().all(are_enough)).then(|| too_few.to_string());
     survive.into_iter().chain(too_few).reduce(|one, two| format!("{one} {two}"))
