@@ -64,6 +64,8 @@ pub enum Input {
     Space(Space),
     /// The engine has failed by itself, such as in a flush, and takes no more writes.
     ReadOnly,
+    /// A member that no longer calls this node has refused it, with this encoded topology.
+    Removed(Bytes),
     /// A node that is no member here has called this one as its member, from this epoch.
     Stranger {
         epoch: u64,

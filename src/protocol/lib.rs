@@ -254,6 +254,8 @@ impl Node {
                 self.replica.space = space;
                 self.coordinator.handoff.lacks_space = space == Space::Critical;
             }
+            Input::Removed(_) if self.settings.removed.contains(&self.settings.id) => {}
+            Input::Removed(state) => self.told_topology(now, &state, out),
             Input::Stranger { epoch, is_foreign } => self.called(epoch, is_foreign),
             Input::Peer { header, messages } => self.peer(now, header, messages, out),
             Input::Timer(timer) => self.timer(now, timer, out),

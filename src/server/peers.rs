@@ -51,6 +51,9 @@ const FROZEN_US: u64 = 100_000;
 /// How a node says that another one does not belong to its cluster.
 const DIFFERENT: &str = "are configured differently";
 
+/// How a node tells a caller of its removal. The topology follows.
+pub const REMOVED: &str = "this node has left the cluster: ";
+
 const CONNECT_LIMIT: Duration = Duration::from_secs(1);
 
 /// Between two attempts to connect: quick at first, so that a cluster that starts is soon complete.
@@ -112,7 +115,7 @@ struct Link {
     number: usize,
     address: String,
     /// It is no member any more. The link stays until the next change of the members, so that the
-    /// node learns of its removal.
+    /// node learns of its removal. Later it is told when it calls.
     has_left: bool,
     /// Ends the task that connects.
     _stop: DropGuard,
@@ -273,8 +276,13 @@ impl Peers {
         }
     }
 
-    /// Reads why a peer closed our connection to it. Returns the peer if the connection is lost.
-    pub fn receive_close(&mut self, number: usize, buffer: &mut [u8]) -> Option<NodeId> {
+    /// Reads why a peer closed our connection to it. If the connection is lost, returns the peer,
+    /// and the topology if that has removed this node.
+    pub fn receive_close(
+        &mut self,
+        number: usize,
+        buffer: &mut [u8],
+    ) -> Option<(NodeId, Option<String>)> {
         let link = self.links.iter_mut().find(|link| link.number == number)?;
         let (socket, _) = link.socket.as_mut()?;
         let end = match socket.receive(buffer).and_then(|_| Ok(socket.frames.next_frame()?)) {
@@ -285,11 +293,12 @@ impl Peers {
             },
             Err(error) => error.to_string(),
         };
-        link.disconnect(&end);
+        let topology = end.split_once(REMOVED).map(|(_, it)| it.to_string());
+        link.disconnect(if topology.is_some() { "this node has left" } else { &end });
         if end.contains(DIFFERENT) {
             self.known.entry(link.id).or_default().refusal = Some(end);
         }
-        Some(link.id)
+        Some((link.id, topology))
     }
 
     /// The slot of the next connection of a peer to us.

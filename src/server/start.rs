@@ -8,7 +8,7 @@ use super::grpc_port::GrpcPort;
 use super::handle::NodeHandle;
 use super::identity::{ENGINE, Identity, IdentityError};
 use super::inbox::{self, Inbound, Sender};
-use super::join::{greet, join};
+use super::join::{greet, join, show_life};
 use super::layout::{Layout, fingerprint};
 use super::listener::{self, Listener};
 use super::peers::{LinkContext, Peers};
@@ -160,13 +160,14 @@ fn way_out(error: &EngineError) -> &'static str {
 }
 
 /// Locks the data folder. A node that is no member yet asks to become one.
-async fn claim(config: &NodeConfig, port: &mut Listener) -> Result<Arc<Identity>, ServeError> {
+async fn claim(config: &NodeConfig, ports: &mut Listeners) -> Result<Arc<Identity>, ServeError> {
     let (layout, wall_s) = (Layout::of(config), wall_us() / 1_000_000);
     let identity = Identity::claim(&config.data, config.id, layout, wall_s)?;
     if identity.members().is_none() && !config.join.is_empty() {
         let (fingerprint, members) = tokio::select! {
             joined = join(config) => joined.map_err(ServeError::Join)?,
-            never = greet(port, config.id) => match never {},
+            never = greet(&mut ports.grpc, config.id) => match never {},
+            never = show_life(&mut ports.http) => match never {},
         };
         identity.keep(fingerprint, members)?;
     }
@@ -197,7 +198,7 @@ impl Running {
         }
         let mut listeners = Listeners::bind(&config).await?;
         refuse_files(&config)?;
-        let identity = claim(&config, &mut listeners.grpc).await?;
+        let identity = claim(&config, &mut listeners).await?;
         let (engine_config, boot) = (&config.cluster.engine, identity.boot());
         let mut settings = Settings::from_config(&config, boot.actor ^ boot.incarnation);
         identity.apply(&mut settings)?;

@@ -151,9 +151,24 @@ fn a_node_that_cannot_be_reached_does_not_join() {
         let told = format!("cannot reach n4 at {wrong}");
         common::until("n4 is told", || cluster.log(4).contains(&told));
         wait_for_members(&cluster, 1, &[1, 2, 3]);
+        cluster.wait_for(4, "/health/live", 200);
         cluster.kill(4);
     }
     fs::write(cluster.config_path(4), right).unwrap();
     cluster.spawn(4);
     wait_for_members(&cluster, 1, &[1, 2, 3, 4]);
+}
+
+#[test]
+fn a_removed_node_is_told_so_also_after_the_others_have_restarted() {
+    let mut cluster = Cluster::start(4, QUICK);
+    cluster.kill(4);
+    let seed = format!("--cluster={}", cluster.grpc(1));
+    let left = quorate(&["cluster", "leave", "--force", "n4", &seed]);
+    assert!(left.status.success(), "{left:?}");
+    (1..=3).for_each(|node| wait_for_members(&cluster, node, &[1, 2, 3]));
+    (1..=3).for_each(|node| cluster.restart(node));
+    cluster.spawn(4);
+    common::until("n4 knows", || cluster.log(4).contains("this node has left the cluster; stop"));
+    assert_eq!(cluster.request(4, "PUT", "/v1/kv/k?w=one", &[], b"v").status, 503);
 }

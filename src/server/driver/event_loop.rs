@@ -11,11 +11,13 @@
 use super::{Driver, ROUND};
 use crate::ServeError;
 use crate::inbox::SessionId;
+use crate::peers::REMOVED;
 use crate::socket::{READ_BYTES, Stream};
 use crate::waiting::{Waiter, detach};
 use mio::{Events, Interest, Poll, Token};
 use quorate_api::{Header, Message};
 use quorate_protocol::Input;
+use quorate_protocol::topology::ClusterState;
 use quorate_wire::frame::{Frame, Kind};
 use quorate_wire::{BATCH_REQUESTS, Malformed};
 use rustix::event::{PollFd, PollFlags, Timespec};
@@ -221,7 +223,8 @@ impl Driver {
                 }
             }
             Owner::Link(number) => {
-                if let Some(peer) = self.peers.receive_close(number, buffer) {
+                if let Some((peer, topology)) = self.peers.receive_close(number, buffer) {
+                    topology.into_iter().for_each(|it| self.step(Input::Removed(it.into())));
                     self.step(Input::Disconnected { peer });
                 }
                 false
@@ -286,6 +289,13 @@ impl Driver {
         let is_foreign = fingerprint != self.shared.fingerprint;
         let is_unknown = is_foreign || self.peers.number(header.from).is_none();
         if is_unknown && header.to == self.shared.id() {
+            let is_news =
+                |it: &ClusterState| it.epoch > header.epoch && it.removed.contains(&header.from);
+            if let Some(members) = self.identity.members().filter(|it| !is_foreign && is_news(it)) {
+                tracing::warn!(peer = %header.from, "a node that has left still runs; stop it");
+                let topology = String::from_utf8_lossy(&members.encode()).into_owned();
+                return Err(io::Error::other(format!("{REMOVED}{topology}")));
+            }
             let was_outdated = self.node.outdated().is_some();
             self.step(Input::Stranger { epoch: header.epoch, is_foreign });
             if !was_outdated && self.node.outdated().is_some() {
