@@ -94,6 +94,7 @@ pub(super) struct SessionContext {
     /// Notified when a connection is lost: the topology may have changed.
     pub lost: Arc<Notify>,
     pub connect_timeout: Duration,
+    pub longest_pause: Duration,
     /// That of the seed. A node of another cluster may have taken the address of a member.
     pub fingerprint: u64,
 }
@@ -441,7 +442,7 @@ pub(super) async fn run(
     tried: oneshot::Sender<Option<ClientError>>,
 ) {
     let mut tried = Some(tried);
-    let mut backoff = FIRST_BACKOFF;
+    let (mut backoff, mut left) = (FIRST_BACKOFF, Duration::ZERO);
     let mut was_silent = false;
     loop {
         let opening = open(&connection, context.fingerprint);
@@ -461,14 +462,18 @@ pub(super) async fn run(
             let _ = tried.send(refusal);
         }
         if let Some(mut exchange) = opened {
-            backoff = FIRST_BACKOFF;
+            (backoff, left) = (FIRST_BACKOFF, Duration::ZERO);
             let error = std::future::poll_fn(|context| exchange.poll(context)).await;
             was_silent = error.kind() == io::ErrorKind::TimedOut;
         }
         connection.end();
-        context.lost.notify_one();
-        tokio::time::sleep(backoff).await;
-        backoff = (2 * backoff).min(MAX_BACKOFF);
+        // This makes work for other nodes, so it backs off however short the pauses are.
+        if left.is_zero() {
+            context.lost.notify_one();
+            (left, backoff) = (backoff, (2 * backoff).min(MAX_BACKOFF));
+        }
+        tokio::time::sleep(left.min(context.longest_pause)).await;
+        left = left.saturating_sub(context.longest_pause);
     }
 }
 

@@ -97,6 +97,8 @@ pub struct Options {
     pub grace_ms: u32,
     /// The timeout of each attempt to connect, and of each request for a node's status.
     pub connect_timeout_ms: u32,
+    /// The pause between attempts to connect doubles up to this, and a second at most.
+    pub reconnect_ms: u32,
     /// Whether connecting waits until a member takes requests. Nodes tell their status before that.
     pub awaits_sessions: bool,
     /// Whether it fails if the nodes have no room for a session. Orders of operators need none.
@@ -117,6 +119,7 @@ impl Default for Options {
             timeout_ms: 5_000,
             grace_ms: 250,
             connect_timeout_ms: 1_000,
+            reconnect_ms: 1_000,
             awaits_sessions: true,
             needs_room: true,
             in_flight: 16_384,
@@ -214,6 +217,7 @@ impl Client {
         let context = connection::SessionContext {
             lost: lost.clone(),
             connect_timeout: timeout,
+            longest_pause: Duration::from_millis(options.reconnect_ms.max(1).into()),
             fingerprint,
         };
         let (nodes, tried) = tasks::open_nodes(&layout, &[], &options, &context, &stop);
