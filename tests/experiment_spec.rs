@@ -50,6 +50,14 @@ fn check(cases: &[(&str, &str)]) {
 }
 
 #[test]
+fn faults_reckon_with_nodes_that_join() {
+    let beside = |fault| with(&format!("faults: [join: {{at_s: 2}}, {fault}]"));
+    planned(&beside("leave: {node: 1, at_s: 3}"), &[], &[]).unwrap();
+    assert!(refused(&beside("leave: {node: 1, at_s: 1}")).contains("2 nodes would remain"));
+    assert!(refused(&beside("kill: {node: dc1, at_s: 3}")).contains("would spare"));
+}
+
+#[test]
 fn a_test_must_expect_something() {
     check(&["expect:", "expect: []", "expect: {}"].map(|it| (it, "expect: found no condition")));
 }

@@ -41,9 +41,6 @@ impl Place<'_> {
 /// # Errors
 /// The first fault that cannot be injected, or that contradicts an earlier one.
 pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
-    let leaves = |fault: &&Fault| matches!(fault, Fault::Leave(_));
-    let left =
-        usize::from(spec.cluster.nodes).saturating_sub(spec.faults.iter().filter(leaves).count());
     for (index, fault) in spec.faults.iter().enumerate() {
         let place = Place { source, index, kind: fault.kind() };
         if fault.moves_data() && spec.backend == Backend::Simulation {
@@ -52,11 +49,7 @@ pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
             return Err(place.error("", message));
         }
         nodes(&place, fault, spec)?;
-        if leaves(&fault) && left < spec.cluster.replication.n {
-            let n = spec.cluster.replication.n;
-            let message = format!("{left} nodes would remain, but {n} copies of each key need {n}");
-            return Err(place.error("", message));
-        }
+        members(&place, fault, spec)?;
         power_cut(&place, fault, spec)?;
         between_syncs(&place, fault, spec)?;
         times(&place, fault, spec.phases.measure_s)?;
@@ -69,6 +62,26 @@ pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
         }
     }
     Ok(())
+}
+
+/// Whether a fault fits the joins and leaves before it.
+fn members(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
+    let all = || spec.faults.iter();
+    let joined = |by_s| all().filter(|it| matches!(it, Fault::Join(it) if it.at_s < by_s)).count();
+    let gone = |by_s| all().filter(|it| matches!(it, Fault::Leave(it) if it.at_s <= by_s)).count();
+    let left = |at_s| (usize::from(spec.cluster.nodes) + joined(at_s)).saturating_sub(gone(at_s));
+    let (n, last) = (spec.cluster.replication.n, DataCenter(spec.cluster.data_centers));
+    let names_last = fault.clone().nodes_mut().iter().any(|it| **it == Node::DataCenter(last));
+    let message = match fault {
+        Fault::Leave(it) if left(it.at_s) < n => {
+            format!("{} nodes would remain, but {n} copies of each key need {n}", left(it.at_s))
+        }
+        _ if names_last && joined(f64::MAX) > 0 => {
+            "would spare the node that joins this data centre; allowed: numbers of nodes".into()
+        }
+        _ => return Ok(()),
+    };
+    Err(place.error("", message))
 }
 
 fn nodes(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {

@@ -205,8 +205,8 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
              would not survive that. `loses_power` makes it one."
         )
     });
-    let too_few = "Where fewer than W nodes lost what they had not synchronised at the same time, \
-                   such writes were hardly at risk; elsewhere only luck keeps them.";
+    let too_few = "Writes that were not synchronised may have survived by luck: that takes few of \
+                   them, or fewer than W nodes that lose them at the same time.";
     let may_forget = is_in_memory || is_lax && faults().any(is_cut);
     let too_few = (may_forget && !trials.iter().all(are_enough)).then(|| too_few.to_string());
     survive.into_iter().chain(too_few).reduce(|one, two| format!("{one} {two}"))

@@ -153,7 +153,7 @@ fn writes_in_memory_are_at_risk_only_if_w_nodes_forget_them() {
     assert!(mixed.contains("no power failure: with `lsm` or `hash`"), "{mixed}");
     let lying = sure("always", &["kill", "kill", "disk lying", "disk lying"]);
     for said in [sure("memory", &["kill", "stop"]), sure("always", &["kill"]), lying] {
-        assert!(!said.contains("at risk"), "{said}");
+        assert!(!said.contains("at risk") && !said.contains("by luck"), "{said}");
     }
 }
 
