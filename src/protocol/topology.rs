@@ -424,11 +424,10 @@ impl Node {
             // Those that leave may hold copies for others.
             let members = settings.topology.members.iter().map(|member| member.id);
             let holds = |id: &NodeId| leaves(*id) && self.membership.epoch_of(*id) < epoch;
-            let may_be_lost = settings.lost.is_forced || !settings.counts_stand_ins();
             let is_late = settings.lost.is_forced && self.stepped_us >= self.settled_us + LOST_US;
             let is_lost = |id| match self.membership.health(id) {
                 Health::Deaf => is_late,
-                health => may_be_lost && health.is_down(),
+                health => settings.gives_up_on_leavers() && health.is_down(),
             };
             has_what_it_owns && members.filter(holds).all(is_lost)
         };

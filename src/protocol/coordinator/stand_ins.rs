@@ -94,9 +94,9 @@ pub(crate) struct StandIns {
 /// on all of them, so none may be down; but a node that leaves waits for none that was given up.
 fn may_go(ctx: &StepContext, key: &[u8]) -> bool {
     let (owners, settings) = (ctx.owners(key), &ctx.settings);
-    let is_forced_out = |id| settings.lost.is_forced && settings.is_leaving(id);
+    let is_given_up = |id| settings.gives_up_on_leavers() && settings.is_leaving(id);
     let mut down = owners.all().minus(ctx.membership.alive(&owners)).positions();
-    down.all(|it| is_forced_out(owners.at(it)) && is_forced_out(settings.id))
+    down.all(|it| is_given_up(owners.at(it)) && settings.is_leaving(settings.id))
         || owners.position(settings.id).is_some()
 }
 
