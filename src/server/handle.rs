@@ -44,7 +44,7 @@ pub struct NodeHandle {
     pub open: Arc<Calls>,
     pub quotas: Quotas,
     /// Each join that is being checked takes a connection of its own.
-    pub joins: tokio::sync::Semaphore,
+    pub joins: Arc<tokio::sync::Semaphore>,
     /// One thread at most waits for the figures of the engine.
     asks_engine: Arc<tokio::sync::Mutex<()>>,
     pub last_stats: parking_lot::Mutex<Stats>,
@@ -75,7 +75,7 @@ impl NodeHandle {
             backlogs: Budget::new(&open, Room::Backlogs),
             open,
             quotas: Quotas::default(),
-            joins: tokio::sync::Semaphore::new(2),
+            joins: tokio::sync::Semaphore::new(2).into(),
         }
     }
 

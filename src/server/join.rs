@@ -25,10 +25,12 @@ use quorate_wire::store_client::StoreClient;
 use quorate_wire::{MemberStatus, MembersChange, MembersReply, Told};
 use std::collections::BTreeSet;
 use std::convert::Infallible;
+use std::net::ToSocketAddrs;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::sync::oneshot;
+use tokio::sync::{OwnedSemaphorePermit, oneshot};
 use tokio::time::timeout;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
@@ -207,7 +209,7 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
         // A node that has joined, and asks again, has replaced the other one already.
         if let Some(new) = joining(&members, new)? {
             let busy = |_| Status::unavailable("other nodes ask to join at this moment");
-            let _turn = node.joins.try_acquire().map_err(busy)?;
+            let turn = Arc::clone(&node.joins).try_acquire_owned().map_err(busy)?;
             let is_up = |it: &&quorate_protocol::MemberStatus| {
                 asked.leave.contains(&it.id.0) && it.health.is_alive()
             };
@@ -224,7 +226,7 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
                     ),
                 ));
             }
-            call_back(new.0.id, &new.1.grpc).await?;
+            call_back(new.0.id, &new.1.grpc, turn).await?;
             change.join.push(new);
             change.leave.extend(leaving);
         }
@@ -267,7 +269,7 @@ pub async fn show_life(listener: &mut Listener) -> Infallible {
     loop {
         let (mut stream, mut head) = (listener.accept().await, [0; 2_048]);
         let _ = timeout(PAUSE, stream.read(&mut head)).await;
-        let (status, why) = match String::from_utf8_lossy(&head).split(' ').nth(1) {
+        let (status, why) = match String::from_utf8_lossy(&head).split([' ', '?']).nth(1) {
             Some("/health/live") => ("200 OK", "live\n"),
             Some("/health/ready") => ("503 Service Unavailable", "asks to join; see its log\n"),
             _ => continue,
@@ -280,10 +282,16 @@ pub async fn show_life(listener: &mut Listener) -> Infallible {
 }
 
 /// Requests count on a node from the moment at which it joins, so its address must be right.
-async fn call_back(new: NodeId, address: &str) -> Result<(), Status> {
+async fn call_back(new: NodeId, address: &str, turn: OwnedSemaphorePermit) -> Result<(), Status> {
     let expected = single(Kind::Told, &greeting(new));
     let mut found = vec![0; expected.len()];
-    let greeted = async { TcpStream::connect(address).await?.read_exact(&mut found).await };
+    let name = address.to_string();
+    let greeted = async {
+        // A look-up cannot be cancelled, so it keeps the turn.
+        let look_up = move || (name.to_socket_addrs(), turn);
+        let (addresses, _turn) = tokio::task::spawn_blocking(look_up).await?;
+        TcpStream::connect(addresses?.as_slice()).await?.read_exact(&mut found).await
+    };
     let error = match timeout(CONNECT_LIMIT, greeted).await {
         Ok(Ok(_)) if found == expected[..] => return Ok(()),
         Ok(Err(error)) => error.to_string(),

@@ -269,6 +269,11 @@ impl Peers {
         self.link(id).map(|link| link.number)
     }
 
+    /// Whether a node is no member, and hears nothing from this one.
+    pub fn is_out_of_touch(&mut self, id: NodeId) -> bool {
+        self.link(id).is_none_or(|link| link.has_left && link.socket.is_none())
+    }
+
     /// Takes a new connection of a link.
     pub fn connected(&mut self, Connected { to, stream, lost }: Connected) {
         if let Some(link) = self.link(to) {
@@ -287,6 +292,7 @@ impl Peers {
         let (socket, _) = link.socket.as_mut()?;
         let end = match socket.receive(buffer).and_then(|_| Ok(socket.frames.next_frame()?)) {
             Ok(None) => return None,
+            Ok(Some(frame)) if frame.kind == Kind::Told => "it still asks to join".to_string(),
             Ok(Some(frame)) => match frame.open::<String>() {
                 Ok((reason, _)) => format!("the peer closed it: {reason}"),
                 Err(error) => error.to_string(),

@@ -160,15 +160,22 @@ fn a_node_that_cannot_be_reached_does_not_join() {
 }
 
 #[test]
-fn a_removed_node_is_told_so_also_after_the_others_have_restarted() {
-    let mut cluster = Cluster::start(4, QUICK);
-    cluster.kill(4);
+fn a_removed_node_is_told_so_although_nobody_calls_it() {
+    let mut cluster = Cluster::start(5, QUICK);
+    (4..=5).for_each(|node| cluster.kill(node));
     let seed = format!("--cluster={}", cluster.grpc(1));
-    let left = quorate(&["cluster", "leave", "--force", "n4", &seed]);
+    let left = quorate(&["cluster", "leave", "--force", "n4", "n5", &seed]);
     assert!(left.status.success(), "{left:?}");
     (1..=3).for_each(|node| wait_for_members(&cluster, node, &[1, 2, 3]));
+    let is_told = |cluster: &mut Cluster, node| {
+        cluster.spawn(node);
+        common::until("it knows", || cluster.log(node).contains("has left the cluster; stop"));
+        assert_eq!(cluster.request(node, "PUT", "/v1/kv/k?w=one", &[], b"v").status, 503);
+        cluster.kill(node);
+    };
+    let elsewhere = common::free_addresses(1)[0];
+    change_file(&cluster, 5, |file| format!("listen: {{grpc: \"{elsewhere}\"}}\n{file}"));
+    is_told(&mut cluster, 5);
     (1..=3).for_each(|node| cluster.restart(node));
-    cluster.spawn(4);
-    common::until("n4 knows", || cluster.log(4).contains("this node has left the cluster; stop"));
-    assert_eq!(cluster.request(4, "PUT", "/v1/kv/k?w=one", &[], b"v").status, 503);
+    is_told(&mut cluster, 4);
 }

@@ -284,18 +284,25 @@ impl Driver {
         Ok(())
     }
 
+    /// The refusal carries the topology, so that the node learns of its removal.
+    fn refuse_if_removed(&self, header: &Header) -> io::Result<()> {
+        let says_so =
+            |it: &ClusterState| it.epoch >= header.epoch && it.removed.contains(&header.from);
+        let Some(members) = self.identity.members().filter(says_so) else { return Ok(()) };
+        if members.epoch > header.epoch {
+            tracing::warn!(peer = %header.from, "a node that has left still runs; stop it");
+        }
+        Err(io::Error::other(format!("{REMOVED}{}", String::from_utf8_lossy(&members.encode()))))
+    }
+
     pub(super) fn take_messages(&mut self, place: usize, frame: Frame) -> io::Result<()> {
         let ((header, fingerprint), mut items) = frame.open::<(Header, u64)>()?;
         let is_foreign = fingerprint != self.shared.fingerprint;
+        if !is_foreign && header.to == self.shared.id() && self.peers.is_out_of_touch(header.from) {
+            self.refuse_if_removed(&header)?;
+        }
         let is_unknown = is_foreign || self.peers.number(header.from).is_none();
         if is_unknown && header.to == self.shared.id() {
-            let is_news =
-                |it: &ClusterState| it.epoch > header.epoch && it.removed.contains(&header.from);
-            if let Some(members) = self.identity.members().filter(|it| !is_foreign && is_news(it)) {
-                tracing::warn!(peer = %header.from, "a node that has left still runs; stop it");
-                let topology = String::from_utf8_lossy(&members.encode()).into_owned();
-                return Err(io::Error::other(format!("{REMOVED}{topology}")));
-            }
             let was_outdated = self.node.outdated().is_some();
             self.step(Input::Stranger { epoch: header.epoch, is_foreign });
             if !was_outdated && self.node.outdated().is_some() {
