@@ -58,6 +58,14 @@ fn faults_reckon_with_nodes_that_join() {
 }
 
 #[test]
+fn all_choices_draw_their_warm_up_over_the_longest_interval_of_syncs() {
+    let cut = "faults: [kill: {node: dc1, at_s: 1, loses_power: true}]
+matrix: {engine.lsm: [{sync: never}, {sync: interval, sync_interval_ms: 30000}]}";
+    let trials = planned(&with(cut), &[], &[]).unwrap().trials;
+    assert_eq!(Vec::from_iter(trials.iter().map(|it| it.longest_interval_s)), [30.0; 2]);
+}
+
+#[test]
 fn a_test_must_expect_something() {
     check(&["expect:", "expect: []", "expect: {}"].map(|it| (it, "expect: found no condition")));
 }

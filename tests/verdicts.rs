@@ -1673,17 +1673,14 @@ matrix: {workload: [{field_count: 1, proportions: {insert: 1}}]}\nexpect: lost_w
 faults: [kill: {node: dc1, at_s: 1.05, loses_power: true}]";
     ends(1, "wanted below 30", &[setup]);
     let often = setup.replace("at_s: 1.05", "at_s: 0, every_s: 0.6, restart_after_s: 0.1");
-    ends(2, "jitter_s: found 0; allowed: 1 or more", &[&often]);
+    ends(2, "allowed: one kill of each node", &[&often]);
     let of_btree = often.replace("lsm", "btree").replace(", loses_power: true", "");
-    ends(2, "jitter_s: found 0; allowed: 1 or more", &[&of_btree]);
+    ends(2, "allowed: one kill of each node", &[&of_btree]);
     let slow = setup.replace("[kill", "[disk: {node: 1, slow: constant(9ms), at_s: 0}, kill");
     ends(2, "does not wait for a slow disk", &[&slow]);
-    // A longer interval brings no more writes.
-    ends(
-        0,
-        "kept lost writes below 140",
-        &[&setup.replace("1000", "30000").replace("< 30", "< 140")],
-    );
+    let apart = "kill: {node: 1, at_s: 0.5, loses_power: true}, kill: {node: 2";
+    let apart = setup.replace("kill: {node: dc1", apart).replace("1000", "10");
+    ends(0, "may have survived by luck", &[&apart]);
 }
 
 #[test]

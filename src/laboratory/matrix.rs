@@ -46,6 +46,8 @@ pub struct Planned {
     pub faults: Vec<Fault>,
     pub measure: Vec<MeasureKind>,
     pub seed: u64,
+    /// Of syncs, in the whole matrix: see [`Planned::phases`].
+    pub longest_interval_s: f64,
 }
 
 /// Whether all keys are counters.
@@ -122,7 +124,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     hold_workloads(source, &mut spec)?;
     other_build::hold(source, &mut spec)?;
     let drawn = faults::random::draw(source, &mut spec)?;
-    let cells = cells(source, &spec)?;
+    let cells = Planned::share_interval(cells(source, &spec)?);
     validate::kinds(source, &spec, &cells)?;
     validate::choices(source, &spec, &cells)?;
     faults::target::check_roles(source, &cells)?;
@@ -400,6 +402,7 @@ fn resolve(
         faults: spec.faults,
         measure,
         seed,
+        longest_interval_s: 0.0,
     };
     if copies.is_none() && planned.is_by_paxos() {
         let majority = planned.cell.n / 2 + 1;

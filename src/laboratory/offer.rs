@@ -67,28 +67,33 @@ impl Default for Load {
 const LONGEST_TURN_S: f64 = 2.0;
 
 impl crate::matrix::Planned {
-    /// Its own phases. They are longer by a drawn part of each period that a fault would otherwise
-    /// meet at the same moment in every trial. That of syncs passes idly, so the work is the same.
+    /// Its own phases. The warm-up is longer by a drawn part of each period that a fault would
+    /// otherwise meet at the same moment in every trial. Idle time would not do: engines also
+    /// synchronise by the bytes that they have written.
     pub fn phases(&self, asked: Phases) -> Phases {
         let mut random = SplitMix64::seed_from_u64(!self.seed);
-        let [turn_s, sync_s] = self.periods_s().map(|it| it * random.random::<f64>());
-        Phases { settle_s: asked.settle_s + sync_s, warm_up_s: asked.warm_up_s + turn_s, ..asked }
+        let drawn_s =
+            [self.turn_s(), self.longest_interval_s].map(|it| it * random.random::<f64>());
+        Phases { warm_up_s: asked.warm_up_s + drawn_s.iter().sum::<f64>(), ..asked }
     }
 
-    /// A turn of constant arrivals through all nodes and replicas, and the interval of syncs.
-    fn periods_s(&self) -> [f64; 2] {
+    /// A turn of constant arrivals through all nodes and replicas, if there are faults.
+    fn turn_s(&self) -> f64 {
         let is_regular = !self.faults.is_empty() && self.load.arrival == Arrivals::Constant;
         let turn = f64::from(self.cluster.nodes) * f64::from(self.cell.n);
-        let turn_s = match self.cell.mode {
+        match self.cell.mode {
             Mode::Open { rate } if is_regular => LONGEST_TURN_S.min(turn / rate),
             _ => 0.0,
-        };
-        match self.cluster.engine.sync() {
-            Some((SyncPolicy::Interval, ms)) if self.kills_lose_writes() => {
-                [turn_s, ms as f64 / 1e3]
-            }
-            _ => [turn_s, 0.0],
         }
+    }
+
+    /// Gives all cells the longest interval of syncs that a kill meets, so that they work alike.
+    pub(crate) fn share_interval(mut cells: Vec<Self>) -> Vec<Self> {
+        let at_risk = cells.iter().filter(|it| it.kills_lose_writes());
+        let syncs = at_risk.filter_map(|it| it.cluster.engine.sync());
+        let ms = syncs.filter(|it| it.0 == SyncPolicy::Interval).map(|it| it.1).max().unwrap_or(0);
+        cells.iter_mut().for_each(|it| it.longest_interval_s = ms as f64 / 1e3);
+        cells
     }
 
     pub fn cuts_power(&self) -> bool {

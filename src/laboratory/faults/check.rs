@@ -77,7 +77,9 @@ fn members(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecErro
             format!("{} nodes would remain, but {n} copies of each key need {n}", left(it.at_s))
         }
         _ if names_last && joined(f64::MAX) > 0 => {
-            "would spare the node that joins this data centre; allowed: numbers of nodes".into()
+            "would spare the node that joins this data centre, which no fault can name; allowed: \
+             the first nodes by their numbers, or no `join`"
+                .into()
         }
         _ => return Ok(()),
     };
@@ -326,7 +328,7 @@ fn power_cut(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecEr
 /// That is drawn only for the first start of a node.
 fn between_syncs(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
     let engine = &spec.cluster.engine;
-    let (Fault::Kill(kill), Some((SyncPolicy::Interval, ms))) = (fault, engine.sync()) else {
+    let (Fault::Kill(kill), Some((SyncPolicy::Interval, _))) = (fault, engine.sync()) else {
         return Ok(());
     };
     let loses = kill.loses_power || matches!(engine, EngineConfig::Btree(_));
@@ -343,12 +345,9 @@ fn between_syncs(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), Sp
     let is_earlier = |it: &Kill| it.node.may_be(kill.node) && it.at_s < kill.at_s;
     let restarts = |it: &Fault| matches!(it, Fault::Kill(it) | Fault::Stop(it) if is_earlier(it));
     let is_first = kill.every_s.is_none() && !spec.faults.iter().any(restarts);
-    let interval_s = ms as f64 / 1e3;
-    let allowed = format!(
-        "{interval_s} or more, since after a restart this kill would meet `sync: interval` at the \
-         same moment in every trial"
-    );
-    place.require("jitter_s", kill.jitter_s, is_first || kill.jitter_s >= interval_s, &allowed)
+    let message = "after a restart it would meet `sync: interval` at the same moment in every \
+                   trial; allowed: one kill of each node, and more `repeats`";
+    if is_first { Ok(()) } else { Err(place.error("", message)) }
 }
 
 fn restart(place: &Place<'_>, kill: &Kill) -> Result<(), SpecError> {

@@ -180,7 +180,11 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     };
     let are_enough = |trial: &Trial| {
         let dead = || trial.faults.iter().filter(|it| forgets(trial, it));
-        let at_once = |last| dead().filter(|it| covers(it, last)).count();
+        // A node that loses power later may have synchronised meanwhile.
+        let meet = |it: &FaultWindow, last: &FaultWindow| {
+            covers(it, last) && (!is_cut(it) || it.from_s == last.from_s)
+        };
+        let at_once = |last| dead().filter(|it| meet(it, last)).count();
         // The size of a data centre is not recorded, but losses show that it was large enough.
         let has_lost = |it: &Trial| it.cell.w >= trial.cell.w && has_lost_writes(it);
         dead().any(|last| at_once(last) >= trial.cell.w as usize)

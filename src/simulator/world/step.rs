@@ -296,8 +296,7 @@ impl World {
             && let Some(process) = machine.process.as_mut().filter(|process| !process.syncs)
         {
             process.syncs = true;
-            // As in the engines, the timer does not wait for a write.
-            let at_us = (self.now_us + 1).next_multiple_of(self.config.sync_interval_us().max(1));
+            let at_us = self.now_us + self.config.sync_interval_us();
             self.schedule(at_us, node, ProcessEvent::Synced);
         }
         self.start_commit(node);
