@@ -17,4 +17,4 @@ faults:
   - kill: {node: dc1, at_s: 4, restart_after_s: 0.5, loses_power: true}
 matrix:
   engine.lsm.sync: [always, interval, never]
-repeats: 3
+repeats: 5
