@@ -1,6 +1,8 @@
-//! Accepts connections, and bounds them. Each kind has a quota, so a flood of one kind shuts out no
-//! other one. Together they take at most three quarters of the file descriptors that the engine
-//! does not use: if that cannot open a file, it takes no more writes.
+//! Accepts connections, and bounds them. Each kind has a quota. Together they take at most three
+//! quarters of the file descriptors that the engine does not use: if that cannot open a file, it
+//! takes no more writes.
+//!
+//! Clients and peers begin as strangers, so a flood of questions can make them connect again.
 
 use super::connection::Activity;
 use super::grpc_port::tune;
