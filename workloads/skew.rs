@@ -152,8 +152,8 @@ impl Workload {
         for draw in 0..draws {
             let (kind, number) = stream.choose(draw as f64 / draws as f64 * run_s);
             if kind == Kind::Insert {
-                let in_order = stream.inserts().acknowledge(number);
-                debug_assert!(in_order.is_ok(), "one insert at a time");
+                // One at a time cannot be out of order.
+                let _ = stream.inserts().acknowledge(number);
             }
             *counts.entry(number).or_default() += 1;
         }

@@ -191,7 +191,8 @@ impl Group {
         mut next_sequence: u64,
         durable_sequence: u64,
     ) -> (&[u8], u64) {
-        debug_assert!(durable_sequence < next_sequence);
+        #[cfg(test)]
+        assert!(durable_sequence < next_sequence);
         if self.changes > 0 {
             self.end_record();
         }
