@@ -99,6 +99,9 @@ pub struct KeyRequest {
     /// A client waits for a read. What that must repair is stored even on a nearly full disk, and
     /// so is the promise to a delete.
     pub for_read: bool,
+    /// The sender will give up its own copy. So the answer waits for a synchronisation, whatever
+    /// the engine's `sync` says.
+    pub syncs: bool,
 }
 
 /// Orders the proposals for a linearizable key.

@@ -73,7 +73,7 @@ struct Leave {
     no_wait: bool,
     /// Accept that acknowledged writes are lost with nodes that are down, or send no data for the
     /// write timeout and 30 s. If a change waits for such nodes, it goes on. Stop them first, and
-    /// never start them again
+    /// never start them again. One that runs and may be a stand-in is still waited for
     #[arg(long)]
     force: bool,
     #[command(flatten)]

@@ -366,7 +366,11 @@ impl Node {
     /// Whether this node holds no copy for an owner that was down.
     pub fn has_handed_back(&self) -> bool {
         self.coordinator.has_handed_back(&self.counters, self.routing.epoch())
-            && !self.replica.saves_copies()
+            && !self.replica.changes_copies()
+    }
+
+    pub fn epoch(&self) -> u64 {
+        self.routing.epoch()
     }
 
     pub fn counters(&self) -> &Counters {
@@ -385,6 +389,7 @@ impl Node {
             loads: replica.loads,
             saves: replica.saves,
             queued: replica.queued,
+            queued_bytes: replica.queued_bytes,
             ..self.coordinator.in_flight()
         }
     }

@@ -88,11 +88,6 @@ impl Settings {
         self.replication.sloppy && self.topology.members.len() > self.replication.n
     }
 
-    /// Whether the change that is going on does without leaving nodes that are down.
-    pub(crate) fn gives_up_on_leavers(&self) -> bool {
-        self.lost.is_forced || !self.counts_stand_ins()
-    }
-
     /// Whether a node is no member after the change that is going on.
     pub(crate) fn is_leaving(&self, id: NodeId) -> bool {
         self.next.as_ref().is_some_and(|next| next.members.iter().all(|it| it.id != id))

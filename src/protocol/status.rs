@@ -128,6 +128,7 @@ pub struct InFlight {
     pub saves: usize,
     /// Changes that wait until the record of their key was read.
     pub queued: usize,
+    pub queued_bytes: usize,
 }
 
 /// How many client requests of one kind had which outcome.

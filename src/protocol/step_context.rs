@@ -120,7 +120,15 @@ impl StepContext<'_> {
         (participants, position): (&Owners, usize),
     ) -> KeyRequest {
         let stand_in = participants.stand_ins().contains(position);
-        KeyRequest { id, key: key.clone(), epoch, deadline_us, stand_in, for_read: false }
+        KeyRequest {
+            id,
+            key: key.clone(),
+            epoch,
+            deadline_us,
+            stand_in,
+            for_read: false,
+            syncs: false,
+        }
     }
 
     /// Milliseconds since 1970, for expiry.

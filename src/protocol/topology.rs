@@ -145,8 +145,8 @@ impl ClusterState {
         let joining = change.join.iter().map(|(member, _)| member);
         let next: Vec<Member> = stay.chain(joining).cloned().collect();
         if next.len() < n {
-            let left = next.len();
-            let why = format!("{left} nodes would remain, but {n} copies of each key need {n}");
+            let (left, or) = (next.len(), "for a lost node, see `quorate cluster replace`");
+            let why = format!("{left} nodes would remain, but {n} copies need {n}; {or}");
             return Err(Failure::Invalid(why));
         }
         let mut addresses: BTreeMap<_, _> = self.addresses.iter().cloned().collect();
@@ -424,10 +424,11 @@ impl Node {
             // Those that leave may hold copies for others.
             let members = settings.topology.members.iter().map(|member| member.id);
             let holds = |id: &NodeId| leaves(*id) && self.membership.epoch_of(*id) < epoch;
-            let is_late = settings.lost.is_forced && self.stepped_us >= self.settled_us + LOST_US;
+            let is_forced = settings.lost.is_forced;
+            let is_late = is_forced && self.stepped_us >= self.settled_us + LOST_US;
             let is_lost = |id| match self.membership.health(id) {
                 Health::Deaf => is_late,
-                health => settings.gives_up_on_leavers() && health.is_down(),
+                health => health.is_down() && (is_forced || !settings.counts_stand_ins()),
             };
             has_what_it_owns && members.filter(holds).all(is_lost)
         };

@@ -85,7 +85,7 @@ pub enum Told {
 structs! {
     Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes }
     LastHeard { incarnation, sent_us, held_us, voted }
-    KeyRequest { id, key, epoch, deadline_us, stand_in, for_read }
+    KeyRequest { id, key, epoch, deadline_us, stand_in, for_read, syncs }
     Ballot { number, actor }
     TokenRange { start, end }
     Attempt { actor, time }

@@ -5,7 +5,7 @@ use super::collection::TOMBSTONES;
 use super::handoff::{self, HINTS};
 use super::proposal::Repair;
 use super::scrub::SCRUB;
-use super::stand_ins::COPIES;
+use super::stand_ins::{COPIES, may_go};
 use super::{ClientRequest, Coordinator, Kind, Pending, Proposal, Purpose, Read};
 use crate::step_context::StepContext;
 use crate::{Counters, Ticket, storage};
@@ -146,7 +146,8 @@ impl Coordinator {
         }
         if ticket == COPIES {
             for (key, copy) in self.stand_ins.found(ctx, result) {
-                if !self.read_for(ctx, &key, Purpose::HandBack, Some(copy)) {
+                let is_last = may_go(ctx, &key);
+                if !self.read_for(ctx, &key, Purpose::HandBack { is_last }, Some(copy)) {
                     self.stand_ins.ended(ctx, &key, None);
                 }
             }

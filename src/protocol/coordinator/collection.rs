@@ -328,5 +328,6 @@ fn untracked(ctx: &StepContext, key: &Bytes) -> KeyRequest {
         deadline_us,
         stand_in: false,
         for_read: false,
+        syncs: false,
     }
 }

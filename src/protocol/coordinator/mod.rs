@@ -342,7 +342,7 @@ impl Coordinator {
                     }
                     self.handoff.go_on(ctx);
                 }
-                (Purpose::HandBack, (key, _)) => {
+                (Purpose::HandBack { .. }, (key, _)) => {
                     self.stand_ins.ended(ctx, &key, read.without_copy(ctx));
                     self.stand_ins.go_on(ctx);
                 }

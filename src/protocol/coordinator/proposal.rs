@@ -279,8 +279,15 @@ impl Proposal {
         };
         for position in to.positions() {
             let (key, deadline_us) = (self.client.key.clone(), self.ends_us);
-            let request =
-                KeyRequest { id, key, epoch: self.epoch, deadline_us, stand_in: false, for_read };
+            let request = KeyRequest {
+                id,
+                key,
+                epoch: self.epoch,
+                deadline_us,
+                stand_in: false,
+                for_read,
+                syncs: false,
+            };
             ctx.send(self.owners.at(position), message(request));
         }
     }

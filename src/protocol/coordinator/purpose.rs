@@ -1,6 +1,7 @@
 //! Why the coordinator reads a record, and how many owners it has to ask for that.
 
 use super::ClientRequest;
+use super::stand_ins::takers;
 use crate::quorum::Quorum;
 use crate::routing::{OWNERS_MAX, Owners, Set};
 use crate::step_context::StepContext;
@@ -22,8 +23,9 @@ pub enum Purpose {
     Rebuild,
     /// Nobody's answer: the copy of an owner that missed a write.
     Handoff { to: NodeId },
-    /// The owners get the copy that a stand-in has held for them.
-    HandBack,
+    /// The owners get the copy that a stand-in has held for them. `is_last`: the stand-in will not
+    /// offer it again, so they synchronise it.
+    HandBack { is_last: bool },
     /// If all owners have the same tombstone, it can be removed. Earlier reads in this epoch have
     /// asked so many members for old copies.
     Collect { epoch: u64, asked: usize },
@@ -77,19 +79,11 @@ impl Purpose {
             // Owners that a later read asks must also take part. Otherwise it could find a version
             // that the delete has missed.
             Purpose::Delete => at(replication.w)?.and(Quorum::new(replication.r, owners)?),
-            // If this node owns the key by now, its copy becomes its record.
-            Purpose::HandBack => match owners.position(ctx.settings.id) {
-                Some(own) if ctx.settings.next.is_none() => Quorum::each_of(Set::one(own)),
-                _ => {
-                    let alive = ctx.membership.alive(owners);
-                    let leaves = |place| ctx.settings.is_leaving(owners.at(place));
-                    let mut down = owners.all().minus(alive).positions();
-                    if !(ctx.settings.lost.is_forced && down.all(leaves)) {
-                        at(replication.w)?.require(alive)?;
-                    }
-                    Quorum::each_of(alive)
-                }
-            },
+            Purpose::HandBack { .. } => {
+                let alive = ctx.membership.alive(owners).intersection(takers(ctx, owners));
+                Quorum::some_of(alive, 1).require(alive)?;
+                Quorum::each_of(alive)
+            }
             Purpose::Rebuild | Purpose::Collect { .. } => Quorum::all(owners),
             // All that can be reached, and that one certainly. If it owns the key no more, the
             // others.

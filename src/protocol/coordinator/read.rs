@@ -156,7 +156,7 @@ impl Read {
 
     /// Asks the first replicas. Returns when `sweep` must be called.
     pub fn begin(&mut self, ctx: &mut StepContext, id: RequestId) -> u64 {
-        if self.purpose == Purpose::HandBack && !is_member(ctx, ctx.settings.id) {
+        if self.copy.is_some() && !is_member(ctx, ctx.settings.id) {
             self.state = State::Failed;
             return self.deadline_us;
         }
@@ -185,7 +185,7 @@ impl Read {
             self.willing_owners(ctx).positions().for_each(|position| self.ask(ctx, id, position));
         }
         let asks_all = ctx.settings.replication.read_fanout == ReadFanout::All && own.is_none()
-            || self.purpose == Purpose::HandBack;
+            || self.copy.is_some();
         while (asks_all || !self.quorum.is_met(self.asked)) && self.ask_another(ctx, id) {}
         self.hedge_at_us.min(self.deadline_us)
     }
@@ -210,7 +210,8 @@ impl Read {
     fn request(&self, id: RequestId, position: usize) -> KeyRequest {
         let (key, to) = (&self.client.key, (&self.owners, position));
         let request = StepContext::request(self.epoch, id, key, self.deadline_us, to);
-        KeyRequest { for_read: self.uses_reserve, ..request }
+        let syncs = self.purpose == Purpose::HandBack { is_last: true };
+        KeyRequest { for_read: self.uses_reserve, syncs, ..request }
     }
 
     pub fn is_waiting(&self) -> bool {

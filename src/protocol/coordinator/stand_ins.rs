@@ -6,7 +6,10 @@
 //! ```
 //!
 //! A copy lies apart from the records that a node owns, so that nothing mistakes it for one.
-//! [`Owners::stand_ins`](crate::routing::Owners::stand_ins) says who took part for whom.
+//! [`Owners::stand_ins`] says who took part for whom.
+//!
+//! A copy is removed only when the owners have synchronised it, and never while ranges move. A node
+//! that leaves is done when all owners that stay have its copies.
 //!
 //! A removal can fail unnoticed, so passes go on until one finds nothing. No tombstone is collected
 //! while any member has a copy of its key, even one that owns the key by now.
@@ -28,7 +31,7 @@
 
 use super::UNTRACKED;
 use super::handoff::is_member;
-use crate::routing::Set;
+use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
 use crate::{Counters, Effect, Ticket, storage, summary};
 use bytes::Bytes;
@@ -90,14 +93,18 @@ pub(crate) struct StandIns {
     served: BTreeSet<NodeId>,
 }
 
-/// Whether a copy can go that all owners have which are up. The level of the write may have counted
-/// on all of them, so none may be down; but a node that leaves waits for none that was given up.
-fn may_go(ctx: &StepContext, key: &[u8]) -> bool {
-    let (owners, settings) = (ctx.owners(key), &ctx.settings);
-    let is_given_up = |id| settings.gives_up_on_leavers() && settings.is_leaving(id);
-    let mut down = owners.all().minus(ctx.membership.alive(&owners)).positions();
-    down.all(|it| is_given_up(owners.at(it)) && settings.is_leaving(settings.id))
-        || owners.position(settings.id).is_some()
+/// The owners that must have a copy. The level of the write may have counted on all of them, so
+/// these are all that stay. If this node owns the key by now, its copy becomes its record.
+pub(super) fn takers(ctx: &StepContext, owners: &Owners) -> Set {
+    let own = owners.position(ctx.settings.id).filter(|_| ctx.settings.next.is_none());
+    let staying = owners.all().positions().filter(|it| !ctx.settings.is_leaving(owners.at(*it)));
+    own.map_or_else(|| staying.map(Set::one).fold(Set::default(), Set::union), Set::one)
+}
+
+/// Whether all are up that must have a copy.
+pub(super) fn may_go(ctx: &StepContext, key: &[u8]) -> bool {
+    let owners = ctx.owners(key);
+    takers(ctx, &owners).minus(ctx.membership.alive(&owners)).is_empty()
 }
 
 /// Stands for a copy and those who would get it now.
@@ -185,7 +192,7 @@ impl StandIns {
             self.watch_members(ctx);
         }
         let is_busy = self.is_scanning || !self.returning.is_empty();
-        let has_leftovers = self.pass_bytes.1 > 0 && !ctx.settings.lost.is_forced;
+        let has_leftovers = self.pass_bytes.1 > 0 && ctx.settings.next.is_none();
         // A node that was removed may hold what was deleted since.
         if !is_member(ctx, ctx.settings.id)
             || is_busy
@@ -298,15 +305,22 @@ impl StandIns {
         if !may_go(ctx, key) {
             return self.keep(begun);
         }
-        // Perhaps only new owners have taken it. They would remove it if the change is cancelled.
-        if ctx.settings.lost.is_forced {
+        // New owners would remove it if the change is cancelled.
+        if ctx.settings.next.is_some() {
             return;
         }
         let (key, epoch) = (key.clone(), ctx.routing.epoch());
         // However late it comes, the hash says whether the copy has changed.
         let deadline_us = u64::MAX;
-        let request =
-            KeyRequest { id: UNTRACKED, key, epoch, deadline_us, stand_in: true, for_read: false };
+        let request = KeyRequest {
+            id: UNTRACKED,
+            key,
+            epoch,
+            deadline_us,
+            stand_in: true,
+            for_read: false,
+            syncs: false,
+        };
         ctx.send(ctx.settings.id, Message::Collect { request, hash });
     }
 }

@@ -33,7 +33,7 @@ pub(super) fn make_change(
     key: &Bytes,
     work: Work,
 ) {
-    let Work { from, id, sent_us, expires_us, job } = work;
+    let Work { from, id, sent_us, expires_us, syncs, job } = work;
     let held_bytes = latch.record.as_ref().map_or(0, |record| record.bytes().len());
     let is_costly = held_bytes > LARGE_BYTES && matches!(job, Job::Apply { .. });
     let is_flooded = is_costly && *wasted_until_us > ctx.now.mono_us + WASTED_AHEAD_US;
@@ -86,23 +86,23 @@ pub(super) fn make_change(
     };
     let promise = promises.then(|| Confirmation::Found(Some(record.clone())));
     let answer = promise.unwrap_or(Confirmation::Stored { newer_version });
-    let change = Change { from, id, answer };
     if let Some(token) = token {
         ctx.send(from, Message::Applied { id, record: record.clone(), token });
     }
     if latch.record.as_ref() == Some(&record) {
         ctx.counters.unchanged += 1;
         *wasted_until_us = ctx.now.mono_us.max(*wasted_until_us) + costs_us;
-        return confirm_unchanged(ctx, latch, saves, change);
+    } else {
+        if !resolver.needs_record() && !is_old {
+            arrivals.note(key, ctx.now.mono_us, held.and_then(version));
+        }
+        let bytes = record.bytes().len();
+        let again = brought.map_or(0, |brought| bytes.saturating_sub(brought));
+        (*unsaved, *rewritten) = (*unsaved + bytes, *rewritten + again);
+        latch.last_save = saves.insert(Save { bytes, again, ..Save::unasked(key) });
+        save(ctx, latch, key, record, is_linearizable);
     }
-    if !resolver.needs_record() && !is_old {
-        arrivals.note(key, ctx.now.mono_us, held.and_then(version));
-    }
-    let (bytes, request, also) = (record.bytes().len(), Some(change), Vec::new());
-    let again = brought.map_or(0, |brought| bytes.saturating_sub(brought));
-    (*unsaved, *rewritten) = (*unsaved + bytes, *rewritten + again);
-    latch.last_save = saves.insert(Save { key: key.clone(), bytes, again, request, also });
-    save(ctx, latch, key, record, is_linearizable);
+    confirm(ctx, latch, saves, Change { from, id, answer }, syncs);
 }
 
 /// A write is best refused where it begins: nothing is lost there, and nothing needs a repair.
@@ -166,16 +166,29 @@ fn bounded(ctx: &StepContext, record: Record, parts: usize) -> Result<Record, Re
     Err(Refused::Resolver(why))
 }
 
-/// Acknowledges a change that did not change the record: at once, or after the last save if the
-/// record is still being saved.
-fn confirm_unchanged(
+/// Acknowledges a change after the last save of its key, or at once if there is none.
+fn confirm(
     ctx: &mut StepContext,
     latch: &Latch,
     saves: &mut Table<Save>,
     change: Change,
+    syncs: bool,
 ) {
     match saves.get_mut(latch.last_save) {
+        _ if syncs => mark(ctx, saves, storage::SYNCED, Some(change)),
+        Some(save) if save.request.is_none() => save.request = Some(change),
         Some(save) => save.also.push(change),
         None => change.confirm(ctx),
     }
+}
+
+/// Saves a key that synchronises all before it.
+pub(super) fn mark(
+    ctx: &mut StepContext,
+    saves: &mut Table<Save>,
+    key: Bytes,
+    request: Option<Change>,
+) {
+    let ticket = saves.insert(Save { request, ..Save::unasked(&key) });
+    ctx.out.push(Effect::Save { ticket, key, record: Bytes::from_static(b"1"), expires_s: 0 });
 }

@@ -14,6 +14,8 @@ pub(super) struct Work {
     pub sent_us: u64,
     /// The deadline of the request, on the clock of this node.
     pub expires_us: u64,
+    /// Whether the answer waits for a synchronisation.
+    pub syncs: bool,
     pub job: Job,
 }
 

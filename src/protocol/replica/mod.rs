@@ -42,7 +42,7 @@ use super::topology::SYSTEM_PREFIX;
 use super::{Branch, Effect, InFlight, Space, Ticket, storage, summary};
 use arrivals::Arrivals;
 use bytes::Bytes;
-use change::make_change;
+use change::{make_change, mark};
 use damage::Damage;
 use latch::{Job, Latch, Work};
 use quorate_api::{KeyRequest, Message, Refused, RequestId, room};
@@ -176,9 +176,9 @@ impl Replica {
         }
     }
 
-    /// Whether some copy for another owner is still being saved.
-    pub fn saves_copies(&self) -> bool {
-        self.latches.iter().any(|(key, latch)| latch.saves > 0 && storage::is_copy(key))
+    /// Whether some copy for another owner is being changed.
+    pub fn changes_copies(&self) -> bool {
+        self.latches.keys().any(|key| storage::is_copy(key))
     }
 
     pub fn in_flight(&self) -> InFlight {
@@ -186,6 +186,7 @@ impl Replica {
             loads: self.loads.len(),
             saves: self.saves.open.len(),
             queued: self.queued,
+            queued_bytes: self.queued_bytes,
             ..InFlight::default()
         }
     }
@@ -198,7 +199,7 @@ impl Replica {
         message: Message,
         copies_bytes: u64,
     ) {
-        let syncs = matches!(message, Message::ReadSynced { .. });
+        let collects = matches!(message, Message::ReadSynced { .. });
         let (request, job) = match message {
             Message::Apply { request, change, context, attempt } => {
                 (request, Some(Job::Apply { change, context, attempt }))
@@ -214,7 +215,8 @@ impl Replica {
             Message::Read { request } | Message::ReadSynced { request } => (request, None),
             _ => return,
         };
-        let KeyRequest { id, key, epoch, deadline_us, stand_in, for_read } = request;
+        let KeyRequest { id, key, epoch, deadline_us, stand_in, for_read, syncs } = request;
+        let syncs = syncs || collects;
         let mut storage_key = ctx.routing.storage_key(&key);
         if stand_in {
             storage_key = storage::copy_key(&storage_key);
@@ -250,8 +252,10 @@ impl Replica {
         }
         let (sent_us, expires_us) = (sender.latest_us, sender.own_us(deadline_us));
         match job {
-            Some(job) => self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, job }),
-            None if syncs && !stand_in && ctx.keeps_copies => {
+            Some(job) => {
+                self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, syncs, job })
+            }
+            None if collects && !stand_in && ctx.keeps_copies => {
                 let key = storage::copy_key(&storage_key);
                 let ticket = self.loads.insert(Load::Copy { from, id, expires_us, storage_key });
                 ctx.out.push(Effect::Load { ticket, key, expires_us });
@@ -278,18 +282,13 @@ impl Replica {
         let (from, storage_key) = (ctx.settings.id, ctx.routing.storage_key(key));
         let job = Job::Merge { record, replaces: None };
         let (id, sent_us, expires_us) = (RESTORED, u64::MAX, u64::MAX);
-        self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, job });
+        self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, syncs: false, job });
     }
 
     /// Saves [`storage::BOOTSTRAPPED`].
     pub fn mark_bootstrapped(&mut self, ctx: &mut StepContext) {
         self.unsaved_marks += 1;
-        self.mark(ctx, storage::BOOTSTRAPPED, None);
-    }
-
-    fn mark(&mut self, ctx: &mut StepContext, key: Bytes, request: Option<Change>) {
-        let ticket = self.saves.open.insert(Save { request, ..Save::unasked(&key) });
-        ctx.out.push(Effect::Save { ticket, key, record: Bytes::from_static(b"1"), expires_s: 0 });
+        mark(ctx, &mut self.saves.open, storage::BOOTSTRAPPED, None);
     }
 
     fn admit(
@@ -367,7 +366,12 @@ impl Replica {
                     Ok(_) if is_expired(ctx, expires_us) => refuse(ctx, from, id, Refused::Expired),
                     Ok(record) if syncs => {
                         let answer = Confirmation::Found(record);
-                        self.mark(ctx, storage::SYNCED, Some(Change { from, id, answer }));
+                        mark(
+                            ctx,
+                            &mut self.saves.open,
+                            storage::SYNCED,
+                            Some(Change { from, id, answer }),
+                        );
                     }
                     Ok(record) => ctx.send(from, Message::Found { id, record }),
                 }
@@ -449,6 +453,10 @@ impl Replica {
         self.read_only |= result.is_err();
         for change in save.request.into_iter().chain(save.also) {
             match &result {
+                // A mark vouches for the saves before it.
+                Ok(()) if is_mark && self.read_only => {
+                    refuse(ctx, change.from, change.id, Refused::ReadOnly);
+                }
                 Ok(()) => change.confirm(ctx),
                 Err(error) => {
                     refuse(ctx, change.from, change.id, Refused::Storage(error.clone()));

@@ -1,7 +1,7 @@
 //! Replicas read many records at once for a node that fills its disk, and for the summary of all
 //! records.
 
-use super::{Load, Replica, refuse};
+use super::{Load, Replica, mark, refuse};
 use crate::step_context::StepContext;
 use crate::topology::SYSTEM_PREFIX;
 use crate::{Branch, Effect, Ticket, storage, summary};
@@ -30,6 +30,7 @@ impl Replica {
             }
             self.queued -= latch.waiting.len();
             for work in latch.waiting.drain(..) {
+                self.queued_bytes -= work.job.bytes();
                 refuse(ctx, work.from, work.id, Refused::OtherEpoch { epoch });
             }
         }
@@ -105,7 +106,7 @@ impl Replica {
             // The removals must be durable before the others hear of them.
             if ctx.summary.has_read_all() && ctx.counters.cleaned_up > 0 {
                 self.unsaved_marks += 1;
-                self.mark(ctx, storage::SYNCED, None);
+                mark(ctx, &mut self.saves.open, storage::SYNCED, None);
             }
             return;
         }

@@ -78,7 +78,15 @@ fn record(time: u64, value: &'static str) -> Record {
 }
 
 fn of_key(id: RequestId) -> KeyRequest {
-    KeyRequest { id, key: KEY, epoch: 1, deadline_us: LATER_US, stand_in: false, for_read: false }
+    KeyRequest {
+        id,
+        key: KEY,
+        epoch: 1,
+        deadline_us: LATER_US,
+        stand_in: false,
+        for_read: false,
+        syncs: false,
+    }
 }
 
 fn merge(id: RequestId, record: Record) -> Message {
@@ -379,4 +387,18 @@ fn hints_whose_other_owners_are_down_do_not_hold_up_the_rest() {
         }
     }
     assert!(waiting > 64 && repaired > 64, "{waiting} and {repaired}");
+}
+
+#[test]
+fn changes_that_a_new_epoch_refuses_give_their_room_back() {
+    let mut solo = Solo::new();
+    let ticket = solo.tell_and_load(merge(1, record(10, "red")));
+    solo.tell(merge(2, record(20, "green")));
+    let mut state = solo.node.cluster_state();
+    state.members.retain(|it| it.id != solo.node.settings.id);
+    state.epoch += 2;
+    solo.tell(Message::Topology { state: state.encode() });
+    assert_eq!(solo.node.in_flight().queued, 1);
+    solo.step(Input::Loaded { ticket, result: Ok(None) });
+    assert_eq!(solo.node.in_flight().queued_bytes, 0);
 }

@@ -179,11 +179,13 @@ impl Checker {
             let Some(node) = world.node(id).filter(|node| !node.is_bootstrapping()) else {
                 continue;
             };
-            let InFlight { reads, writes, lingering, loads, saves, queued } = node.in_flight();
+            let InFlight { reads, writes, lingering, loads, saves, queued, queued_bytes } =
+                node.in_flight();
             for (what, found, limit) in [
                 ("requests", reads + writes, limit),
                 ("answered requests", lingering, limit),
                 ("changes and reads as a replica", loads + saves + queued, as_replica),
+                ("bytes of no change", if queued == 0 { queued_bytes } else { 0 }, 0),
             ] {
                 if found > limit {
                     let text = format!("{id} has {found} {what} in flight; its limit is {limit}");

@@ -58,7 +58,7 @@ pub(super) fn waits(id: NodeId, in_flight: &InFlight) -> Option<String> {
 }
 
 fn waiting(in_flight: &InFlight) -> Vec<(&'static str, u64)> {
-    let InFlight { reads, writes, lingering, loads, saves, queued } = *in_flight;
+    let InFlight { reads, writes, lingering, loads, saves, queued, .. } = *in_flight;
     let all = [
         ("reads", reads),
         ("writes", writes),

@@ -147,14 +147,15 @@ fn reason() -> impl Strategy<Value = quorate_api::Refused> {
 }
 
 fn request() -> impl Strategy<Value = quorate_api::KeyRequest> {
-    (any::<(u64, u64, u64, bool, bool)>(), bytes()).prop_map(
-        |((id, epoch, deadline_us, stand_in, for_read), key)| quorate_api::KeyRequest {
+    (any::<(u64, u64, u64, bool, bool, bool)>(), bytes()).prop_map(
+        |((id, epoch, deadline_us, stand_in, for_read, syncs), key)| quorate_api::KeyRequest {
             id,
             key,
             epoch,
             deadline_us,
             stand_in,
             for_read,
+            syncs,
         },
     )
 }

@@ -49,4 +49,4 @@ status n4
  39600.000 ms  n4 marks n5 down
 102000.950 ms  n3 get k20: red (quorum, 1 of 1) after 0.400 ms
 n4 runs, not ready, epoch 3; sees n1 down, n2 down, n3 down, n5 down
-n4 counts read repairs 1, repair merges 1, writes saved for owners that were down 1, copies handed back 1
+n4 counts read repairs 1, repair merges 1, writes saved for owners that were down 1

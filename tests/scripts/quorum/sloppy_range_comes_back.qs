@@ -85,7 +85,7 @@ get n5 k4 level=all
  13602.800 ms  n2 lives in epoch 4
  13701.900 ms  n4 lives in epoch 4
  13701.900 ms  n6 lives in epoch 4
- 16100.950 ms  n5 has read its data from the other owners
+ 16100.800 ms  n5 has read its data from the other owners
  19700.400 ms  n1 hears n4 n6, n2 hears n4 n6, n3 hears n4 n6
  19700.600 ms  n4 hears n1 n2 n3, n6 hears n1 n2 n3
  20100.800 ms  n1 has read its data from the other owners

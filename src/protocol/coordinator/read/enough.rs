@@ -67,7 +67,7 @@ impl Read {
 
     /// An owner refuses or is slow. A handoff goes on with the others.
     pub(super) fn go_on_with_fewer(&mut self, ctx: &mut StepContext, id: RequestId) {
-        if self.purpose == Purpose::HandBack && self.is_waiting() {
+        if self.copy.is_some() && self.is_waiting() {
             return self.hand_to_the_others(ctx, id);
         }
         let Purpose::Handoff { to } = self.purpose else { return };
