@@ -174,6 +174,21 @@ fn writes_that_may_still_leave_a_hint_are_waited_for() {
 }
 
 #[test]
+fn a_removed_node_is_told_so_although_its_clock_is_behind() {
+    let mut cluster = Cluster::prepare(4, QUICK);
+    cluster.arguments = vec!["--allow-faults"];
+    cluster.start_all();
+    let faults = br#"{"lease_ms": 600000, "conditions": {"clock": {"ahead_ms": -60000}}}"#;
+    assert!(cluster.request(4, "PUT", "/v1/faults", &[], faults).status < 300);
+    cluster.signal(4, rustix::process::Signal::STOP);
+    let seed = format!("--cluster={}", cluster.grpc(1));
+    let left = quorate(&["cluster", "leave", "--force", "n4", &seed]);
+    assert!(left.status.success(), "{left:?}");
+    cluster.signal(4, rustix::process::Signal::CONT);
+    common::until("it knows", || cluster.log(4).contains("has left the cluster; stop"));
+}
+
+#[test]
 fn owners_that_do_not_hear_each_other_are_not_called_equal() {
     let mut cluster = Cluster::prepare(3, QUICK);
     cluster.arguments = vec!["--allow-faults"];

@@ -239,7 +239,10 @@ async fn ask(address: &str, question: &Ask, timeout: Duration) -> Result<Told, S
         let mut stream = socket::connect(address).await?;
         stream.write_all(&single(Kind::Ask, question)).await?;
         let frame = socket::receive(&mut stream, &mut Frames::default()).await?;
-        io::Result::Ok(frame.open::<Told>()?.0)
+        match frame.kind {
+            Kind::End => Err(io::Error::other(frame.open::<String>()?.0)),
+            _ => Ok(frame.open::<Told>()?.0),
+        }
     };
     match tokio::time::timeout(timeout, answer).await {
         Ok(Ok(told)) => Ok(told),

@@ -99,6 +99,8 @@ pub struct State {
     ended: bool,
     /// Until then clients wait for the first data of this node.
     fills_until_us: Option<u64>,
+    /// Those that the log has warned of.
+    removed_callers: std::collections::BTreeSet<quorate_strategies::NodeId>,
     /// The later incarnation of this node that the log has told of.
     newer_self: Option<u64>,
     /// Why this node cannot go on.
@@ -460,7 +462,10 @@ impl Driver {
         let is_filling = self.node.is_bootstrapping() && now_us < fills_until_us;
         if !self.shared.is_open() && (ready || !is_filling && !self.peers.ids().any(unheard)) {
             self.shared.open();
-            tracing::info!("accepting requests of clients");
+            match why_not {
+                None => tracing::info!("accepting requests of clients"),
+                Some(why) => tracing::info!("answering clients, but not ready: {why}"),
+            }
         }
         // First, since the reason may ask for a restart.
         if let Some(Err(error)) = self.node.superseded_by().map(|it| self.identity.go_above(it)) {

@@ -110,9 +110,7 @@ impl GrpcPort {
             first = self.first_frame(&mut stream, &mut frames) => first,
             _ = tokio::time::timeout(FIRST_FRAME, evicted.recv()) => return drop(permit),
         };
-        // A question stays a stranger. All others have quotas of their own, or are peers.
-        let _permit = matches!(first, Ok(Some(Frame { kind: Kind::Ask, .. }))).then_some(permit);
-        drop(evicted);
+        drop((permit, evicted));
         let Some(first) = first.transpose() else {
             if let Ok(permit) = self.node.quotas.take(Quota::Clients).inspect_err(note_refusal) {
                 let connection = Connection::new(stream, permit, &self.node);
@@ -159,14 +157,12 @@ impl GrpcPort {
             }
             Kind::Ask => {
                 drop(frames);
+                let _permit = self.permit(Quota::Questions, &mut stream).await?;
                 let told = single(Kind::Told, &self.answer(first).await?);
                 tokio::time::timeout(FIRST_FRAME, stream.write_all(&told)).await??;
             }
             Kind::Ping => {
-                let permit = match self.node.quotas.take(Quota::Clients).inspect_err(note_refusal) {
-                    Ok(permit) => permit,
-                    Err(full) => return refuse(&mut stream, full).await,
-                };
+                let permit = self.permit(Quota::Clients, &mut stream).await?;
                 // A client counts a node as connected when its first ping is answered.
                 let open = self.closing.run_until_cancelled(self.node.shared.opened());
                 if open.await.is_some() {
@@ -182,6 +178,13 @@ impl GrpcPort {
             }
         }
         Ok(())
+    }
+
+    async fn permit(&self, quota: Quota, stream: &mut TcpStream) -> io::Result<Permit> {
+        match self.node.quotas.take(quota).inspect_err(note_refusal) {
+            Ok(permit) => Ok(permit),
+            Err(full) => refuse(stream, full).await,
+        }
     }
 
     async fn answer(&self, frame: Frame) -> io::Result<Told> {
@@ -235,7 +238,7 @@ fn loop_stream(stream: TcpStream) -> io::Result<Stream> {
 }
 
 /// Says why, and closes the connection.
-async fn refuse(stream: &mut TcpStream, error: io::Error) -> io::Result<()> {
+async fn refuse<T>(stream: &mut TcpStream, error: io::Error) -> io::Result<T> {
     stream.write_all(&single(Kind::End, &error.to_string())).await?;
     Err(error)
 }

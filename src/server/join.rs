@@ -266,19 +266,23 @@ pub async fn greet(listener: &mut Listener, own: NodeId) -> Infallible {
 /// Answers health checks while a join takes long. Before that, requests wait for the node.
 pub async fn show_life(listener: &mut Listener) -> Infallible {
     tokio::time::sleep(4 * PAUSE).await;
+    let mut callers = tokio::task::JoinSet::new();
     loop {
-        let (mut stream, mut head) = (listener.accept().await, [0; 2_048]);
-        let _ = timeout(PAUSE, stream.read(&mut head)).await;
-        let (status, why) = match String::from_utf8_lossy(&head).split([' ', '?']).nth(1) {
-            Some("/health/live") => ("200 OK", "live\n"),
-            Some("/health/ready") => ("503 Service Unavailable", "asks to join; see its log\n"),
-            _ => continue,
-        };
-        let fields = format!("connection: close\r\ncontent-length: {}", why.len());
-        let _ = stream
-            .write_all(format!("HTTP/1.1 {status}\r\n{fields}\r\n\r\n{why}").as_bytes())
-            .await;
+        callers.spawn(timeout(PAUSE, answer_health(listener.accept().await)));
+        while callers.try_join_next().is_some() {}
     }
+}
+
+async fn answer_health(mut stream: TcpStream) -> std::io::Result<()> {
+    let mut head = [0; 2_048];
+    let read = stream.read(&mut head).await?;
+    let (status, why) = match String::from_utf8_lossy(&head[..read]).split([' ', '?']).nth(1) {
+        Some("/health/live") => ("200 OK", "live\n"),
+        Some("/health/ready") => ("503 Service Unavailable", "asks to join; see its log\n"),
+        _ => return Ok(()),
+    };
+    let fields = format!("connection: close\r\ncontent-length: {}", why.len());
+    stream.write_all(format!("HTTP/1.1 {status}\r\n{fields}\r\n\r\n{why}").as_bytes()).await
 }
 
 /// Requests count on a node from the moment at which it joins, so its address must be right.

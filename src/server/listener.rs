@@ -1,8 +1,6 @@
 //! Accepts connections, and bounds them. Each kind has a quota. Together they take at most three
 //! quarters of the file descriptors that the engine does not use: if that cannot open a file, it
 //! takes no more writes.
-//!
-//! Clients and peers begin as strangers, so a flood of questions can make them connect again.
 
 use super::connection::Activity;
 use super::grpc_port::tune;
@@ -35,15 +33,17 @@ pub enum Quota {
     /// Of gRPC and of the client library.
     Clients,
     Http,
-    /// Those on the `grpc` port that have not yet said what they are, or ask one question.
+    /// Those on the `grpc` port that have not yet said what they are.
     Strangers,
+    /// Those that ask one question, such as `status`.
+    Questions,
 }
 
 #[derive(Default)]
 pub struct Quotas {
-    open: [Arc<()>; 3],
+    open: [Arc<()>; 4],
     /// Those of HTTP and gRPC. The driver has the sessions.
-    evictable: [Mutex<Vec<Weak<Activity>>>; 3],
+    evictable: [Mutex<Vec<Weak<Activity>>>; 4],
     engine_files: AtomicU64,
 }
 
@@ -54,21 +54,22 @@ pub struct Permit {
 }
 
 impl Quota {
-    /// Eighths of the free descriptors, the most that memory allows, and its name.
+    /// Sixteenths of the free descriptors, the most that memory allows, and its name.
     fn terms(self) -> (u64, u64, &'static str) {
         match self {
-            Quota::Clients => (3, 8_192, "of gRPC and the client library"),
-            Quota::Http => (2, 2_048, "of HTTP"),
+            Quota::Clients => (6, 8_192, "of gRPC and the client library"),
+            Quota::Http => (4, 2_048, "of HTTP"),
             Quota::Strangers => (1, 2_048, "that have not said what they are"),
+            Quota::Questions => (1, 2_048, "that ask a question"),
         }
     }
 }
 
 impl Quotas {
     fn allowed(&self, quota: Quota) -> u64 {
-        let (eighths, most, _) = quota.terms();
+        let (share, most, _) = quota.terms();
         let free = limit().saturating_sub(OWN_FILES + self.engine_files.load(Relaxed));
-        (free / 8 * eighths).clamp(LEAST, most)
+        (free / 16 * share).clamp(LEAST, most)
     }
 
     fn open(&self, quota: Quota) -> usize {
@@ -190,9 +191,9 @@ mod tests {
     fn connections_yield_to_the_engine_but_are_never_shut_out() {
         let quotas = Quotas::default();
         let fill = |quota| Vec::from_iter(std::iter::from_fn(|| quotas.take(quota).ok()));
-        for (left, allowed) in [(100, [30, 20, 10]), (0, [4, 4, 4])] {
+        for (left, allowed) in [(100, [30, 20, 5, 5]), (0, [4; 4])] {
             quotas.set_engine_files(limit() - left);
-            let all = [Quota::Clients, Quota::Http, Quota::Strangers].map(fill);
+            let all = [Quota::Clients, Quota::Http, Quota::Strangers, Quota::Questions].map(fill);
             assert_eq!(all.map(|it| it.len()), allowed);
         }
     }

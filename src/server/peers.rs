@@ -117,6 +117,8 @@ struct Link {
     /// It is no member any more. The link stays until the next change of the members, so that the
     /// node learns of its removal. Later it is told when it calls.
     has_left: bool,
+    /// When it first called after that, in an older epoch.
+    told_us: Option<u64>,
     /// Ends the task that connects.
     _stop: DropGuard,
     socket: Option<(Socket, oneshot::Sender<String>)>,
@@ -169,6 +171,7 @@ impl Peers {
             number,
             address,
             has_left: false,
+            told_us: None,
             _stop: stop.drop_guard(),
             socket: None,
             outbox: Outbox::new(Kind::Messages),
@@ -269,9 +272,12 @@ impl Peers {
         self.link(id).map(|link| link.number)
     }
 
-    /// Whether a node is no member, and hears nothing from this one.
-    pub fn is_out_of_touch(&mut self, id: NodeId) -> bool {
-        self.link(id).is_none_or(|link| link.has_left && link.socket.is_none())
+    /// Whether a node that calls is no member, and does not learn that over its link. That has a
+    /// second for it, since a refusal would also end the requests of a node that has just left.
+    pub fn is_out_of_touch(&mut self, id: NodeId, is_behind: bool, now_us: u64) -> bool {
+        let Some(link) = self.link(id) else { return true };
+        let mut is_deaf = || is_behind && now_us > *link.told_us.get_or_insert(now_us) + 1_000_000;
+        link.has_left && (link.socket.is_none() || is_deaf())
     }
 
     /// Takes a new connection of a link.

@@ -285,11 +285,11 @@ impl Driver {
     }
 
     /// The refusal carries the topology, so that the node learns of its removal.
-    fn refuse_if_removed(&self, header: &Header) -> io::Result<()> {
+    fn refuse_if_removed(&mut self, header: &Header) -> io::Result<()> {
         let says_so =
             |it: &ClusterState| it.epoch >= header.epoch && it.removed.contains(&header.from);
         let Some(members) = self.identity.members().filter(says_so) else { return Ok(()) };
-        if members.epoch > header.epoch {
+        if members.epoch > header.epoch && self.state.removed_callers.insert(header.from) {
             tracing::warn!(peer = %header.from, "a node that has left still runs; stop it");
         }
         Err(io::Error::other(format!("{REMOVED}{}", String::from_utf8_lossy(&members.encode()))))
@@ -298,7 +298,9 @@ impl Driver {
     pub(super) fn take_messages(&mut self, place: usize, frame: Frame) -> io::Result<()> {
         let ((header, fingerprint), mut items) = frame.open::<(Header, u64)>()?;
         let is_foreign = fingerprint != self.shared.fingerprint;
-        if !is_foreign && header.to == self.shared.id() && self.peers.is_out_of_touch(header.from) {
+        let is_behind = header.epoch < self.node.epoch();
+        let is_out = self.peers.is_out_of_touch(header.from, is_behind, self.now.mono_us);
+        if !is_foreign && header.to == self.shared.id() && is_out {
             self.refuse_if_removed(&header)?;
         }
         let is_unknown = is_foreign || self.peers.number(header.from).is_none();
