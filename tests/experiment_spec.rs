@@ -55,6 +55,7 @@ fn faults_reckon_with_nodes_that_join() {
     planned(&beside("leave: {node: 1, at_s: 3}"), &[], &[]).unwrap();
     assert!(refused(&beside("leave: {node: 1, at_s: 1}")).contains("2 nodes would remain"));
     assert!(refused(&beside("kill: {node: dc1, at_s: 3}")).contains("would spare"));
+    planned(&beside("kill: {node: dc1, at_s: 1, restart_after_s: 0.5}"), &[], &[]).unwrap();
 }
 
 #[test]
@@ -860,6 +861,7 @@ fn an_axis_drops_no_setting_in_silence() {
         ("matrix: {replication.r: [1, 3], quorum: [[2, 2]]}", "sets what `quorum` sets"),
         ("matrix: {quorum: [[1, 1], [1, 3]], replication.r: [1, 2]}", "sets what `quorum` sets"),
         ("matrix: {workload.record_count: [10, 99]}", "would run the same"),
+        ("matrix: {engine.lsm.sync_interval_ms: [10, 99]}", "with `sync: interval`"),
         ("matrix: {workload.field_count: [1, 2], workload: [a, b]}", "allowed: before it"),
         ("matrix: {engine: [lsm, hash], engine.lsm.sync: [never]}", "is no setting of `hash`"),
     ]);

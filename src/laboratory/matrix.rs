@@ -258,14 +258,10 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
                 "two trials are both {name}; allowed: values that differ, a `name` of its own for \
                  each workload, and no axis that the `target` lacks"
             ),
-            false if one.backend == Backend::Simulation && one.cluster != other.cluster => format!(
-                "{other_name} and {name} would run the same, since the simulation has no threads \
-                 and no storage engine; allowed: with `backend: processes`"
-            ),
-            false => format!(
-                "{other_name} and {name} would run the same; allowed: axes that change something, \
-                 and that no other field overrules"
-            ),
+            false => {
+                let why = setup::why_the_same(one, other);
+                format!("{other_name} and {name} would run the same{why}")
+            }
         };
         return Err(source.error("matrix", message));
     }

@@ -1,6 +1,7 @@
 //! Who owns what is a matter of chance, and may decide a comparison of partitionings.
 
 use super::error::SpecError;
+use super::faults::{kinds::Fault, target::Node};
 use super::matrix::{Plan, Planned, mix};
 use super::parse::Source;
 use super::spec::Spec;
@@ -21,7 +22,8 @@ fn are_drawn(cells: &[Planned]) -> Option<bool> {
     let hits_some_keys = |it: &Planned| {
         let has_load =
             it.cell.mode != Mode::Idle && (!it.target.build().is_other() || has_fixed_slots(it));
-        let is_uneven = !it.faults.is_empty()
+        let hits_all = |it: &Fault| matches!(it.process(), Some(Node::DataCenter(_)));
+        let is_uneven = !it.faults.iter().all(hits_all)
             || it.network.bytes_per_s.is_some()
             || it.cluster.data_centers > 1;
         has_load && is_uneven && it.cluster.nodes > 1

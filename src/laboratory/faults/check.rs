@@ -3,7 +3,7 @@
 use super::kinds::{
     ClockTrouble, CpuTrouble, DiskTrouble, Fault, Kill, LinkTrouble, Partition, Pause, Shape,
 };
-use super::schedule::overlap;
+use super::schedule::{overlap, widest};
 use super::target::{DataCenter, Node, Role};
 use crate::error::SpecError;
 use crate::parse::Source;
@@ -49,10 +49,10 @@ pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
             return Err(place.error("", message));
         }
         nodes(&place, fault, spec)?;
-        members(&place, fault, spec)?;
         power_cut(&place, fault, spec)?;
         between_syncs(&place, fault, spec)?;
         times(&place, fault, spec.phases.measure_s)?;
+        members(&place, fault, spec)?;
         last_death(&place, fault, spec)?;
         pauses_vary(&place, fault, spec)?;
         cuts_vary(&place, spec)?;
@@ -72,13 +72,14 @@ fn members(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecErro
     let left = |at_s| (usize::from(spec.cluster.nodes) + joined(at_s)).saturating_sub(gone(at_s));
     let (n, last) = (spec.cluster.replication.n, DataCenter(spec.cluster.data_centers));
     let names_last = fault.clone().nodes_mut().iter().any(|it| **it == Node::DataCenter(last));
+    let end_s = || widest(fault, spec.phases.measure_s).last()?.1;
     let message = match fault {
         Fault::Leave(it) if left(it.at_s) < n => {
             format!("{} nodes would remain, but {n} copies of each key need {n}", left(it.at_s))
         }
-        _ if names_last && joined(f64::MAX) > 0 => {
+        _ if names_last && joined(end_s().unwrap_or(f64::MAX)) > 0 => {
             "would spare the node that joins this data centre, which no fault can name; allowed: \
-             the first nodes by their numbers, or no `join`"
+             the first nodes by their numbers, or a later `join`"
                 .into()
         }
         _ => return Ok(()),

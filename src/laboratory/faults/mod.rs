@@ -126,6 +126,7 @@ impl<'a> Timeline<'a> {
     /// # Errors
     /// If a node cannot be started again, or does not follow an order.
     pub fn advance(&mut self, now_s: f64, cluster: &mut Cluster) -> Result<(), Error> {
+        let called = std::time::Instant::now();
         for (fault, mut moving) in std::mem::take(&mut self.moving) {
             if cluster.has_moved(&mut moving)? {
                 self.note_running(cluster);
@@ -142,11 +143,13 @@ impl<'a> Timeline<'a> {
             let nodes = kills.filter_map(Fault::process).flat_map(Node::numbers);
             nodes.for_each(|node| cluster.prepare_end(node));
         }
+        // The nodes have gone on serving while they were asked.
+        let begun_s = now_s + called.elapsed().as_secs_f64();
         while let Some(step) = self.steps.get(self.next).filter(|step| step.at_s <= now_s).copied()
         {
             self.next += 1;
             if step.begins || !self.faults[step.fault].moves_data() {
-                self.record(step, now_s);
+                self.record(step, begun_s);
             }
             if !self.inject(step, cluster)? && step.begins {
                 self.active.pop();

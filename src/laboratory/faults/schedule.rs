@@ -117,23 +117,24 @@ pub fn window(faults: &[Fault], place: usize, from_s: f64, to_s: f64) -> FaultWi
     FaultWindow { what, node, from_s, to_s, impact: None }
 }
 
-/// Whether two kills of one node, or a kill and a pause, may meet: when it is, and between which
-/// times each may be there.
+/// The times at which a fault may be there, whatever is drawn.
+pub fn widest(fault: &Fault, measure_s: f64) -> Vec<(f64, Option<f64>)> {
+    let mut fault = fault.clone();
+    if let Fault::Kill(Kill { jitter_s, restart_after_s, .. })
+    | Fault::Stop(Kill { jitter_s, restart_after_s, .. }) = &mut fault
+    {
+        *restart_after_s = restart_after_s.map(|after_s| after_s + *jitter_s);
+        *jitter_s = 0.0;
+    }
+    if let Fault::Pause(Pause { jitter_s, for_s, .. }) = &mut fault {
+        *for_s += std::mem::take(jitter_s);
+    }
+    spans(&fault, measure_s, 0)
+}
+
+/// When two faults may first be there at once.
 pub fn overlap(a: &Fault, b: &Fault, measure_s: f64) -> Option<f64> {
-    let widest = |fault: &Fault| {
-        let mut fault = fault.clone();
-        if let Fault::Kill(Kill { jitter_s, restart_after_s, .. })
-        | Fault::Stop(Kill { jitter_s, restart_after_s, .. }) = &mut fault
-        {
-            *restart_after_s = restart_after_s.map(|after_s| after_s + *jitter_s);
-            *jitter_s = 0.0;
-        }
-        if let Fault::Pause(Pause { jitter_s, for_s, .. }) = &mut fault {
-            *for_s += std::mem::take(jitter_s);
-        }
-        spans(&fault, measure_s, 0)
-    };
-    let (a, b) = (widest(a), widest(b));
+    let (a, b) = (widest(a, measure_s), widest(b, measure_s));
     let meet = |a: &(f64, Option<f64>), b: &(f64, Option<f64>)| {
         let at_s = a.0.max(b.0);
         let ends = |span: &(f64, Option<f64>)| span.1.is_none_or(|end_s| end_s > at_s);

@@ -5,6 +5,7 @@ use crate::matrix::{Plan, Planned};
 use crate::simulation::ONE_WAY_US;
 use crate::spec::{Backend, ClusterSpec, Load};
 use crate::validate::has_kind;
+use quorate_config::SyncPolicy;
 use quorate_faults::Delay;
 use quorate_report::answer::simulates;
 use quorate_report::number;
@@ -132,11 +133,22 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
 pub(crate) fn effective(planned: &Planned) -> Vec<(String, String)> {
     let Planned { cluster, network, disk, load, .. } = planned;
     let mut all = settings(cluster, network, disk, load);
-    if planned.backend == Backend::Simulation {
-        let is_idle = |path: &str| path.ends_with("sync_interval_ms") && planned.syncs_always();
-        all.retain(|(path, _)| simulates(path) && !is_idle(path));
-    }
+    let has_interval = matches!(cluster.engine.sync(), Some((SyncPolicy::Interval, _)));
+    let is_taken = |path: &str| planned.backend != Backend::Simulation || simulates(path);
+    all.retain(|(path, _)| is_taken(path) && (has_interval || !path.ends_with("sync_interval_ms")));
     all
+}
+
+/// Why two trials have the same effective settings, and what is allowed.
+pub(crate) fn why_the_same(one: &Planned, other: &Planned) -> &'static str {
+    if one.cluster.engine.sync() != other.cluster.engine.sync() {
+        "; allowed: `sync_interval_ms` with `sync: interval`"
+    } else if one.backend == Backend::Simulation && one.cluster != other.cluster {
+        ", since the simulation has no threads and no storage engine; allowed: with `backend: \
+         processes`"
+    } else {
+        "; allowed: axes that change something, and that no other field overrules"
+    }
 }
 
 /// Each setting by its path.
