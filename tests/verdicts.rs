@@ -1672,6 +1672,7 @@ cluster: {engine: {lsm: {sync: interval, sync_interval_ms: 1000}}}\nmeasure: [pr
 matrix: {workload: [{field_count: 1, proportions: {insert: 1}}]}\nexpect: lost_writes < 30
 faults: [kill: {node: dc1, at_s: 1.05, loses_power: true}]";
     ends(1, "wanted below 30", &[setup]);
+    ends(1, "they synchronise in step", &[setup]);
     let often = setup.replace("at_s: 1.05", "at_s: 0, every_s: 0.6, restart_after_s: 0.1");
     ends(2, "allowed: one kill of each node", &[&often]);
     let of_btree = often.replace("lsm", "btree").replace(", loses_power: true", "");
@@ -1700,4 +1701,11 @@ faults:\n- link: {delay: constant(9ms), at_s: 0}";
     for node in 1..=3 {
         ends(1, "wanted none", &[setup, &format!("- kill: {{node: {node}, at_s: 0.5}}")]);
     }
+}
+
+#[test]
+fn the_stale_reads_of_a_winner_are_told_unasked() {
+    let setup = "network: {delay: constant(20ms)}\nmatrix: {quorum: [[1, 1], [2, 2]]}\nrepeats: 3
+measure: [staleness]\nanswer: {lowest: read.p50}";
+    ends(0, "of its reads were stale", &[OPEN, setup]);
 }

@@ -54,6 +54,26 @@ pub(super) fn is_disturbed(trials: &[&Trial]) -> bool {
     deciding(trials).iter().any(|trial| !trial.disturbed.is_empty())
 }
 
+/// How many trials were disturbed, and how many by each cause, the commonest first.
+pub(super) fn disturbances(trials: &[Trial]) -> Option<String> {
+    let mut causes = BTreeMap::new();
+    for (trial, cause) in trials.iter().flat_map(|it| it.disturbed.iter().map(move |why| (it, why)))
+    {
+        let words = cause.replace(|it: char| !it.is_alphabetic(), "");
+        causes.entry(words).or_insert((0, &trial.id, cause)).0 += 1;
+    }
+    let mut causes = Vec::from_iter(causes.into_values());
+    causes.sort_by_key(|it| std::cmp::Reverse(it.0));
+    let each = causes.iter().map(|(count, id, cause)| match count {
+        1 => format!(". Trial {id}: {cause}"),
+        _ => format!(". {count} like trial {id}: {cause}"),
+    });
+    let (all, each) =
+        (trials.iter().filter(|it| !it.disturbed.is_empty()).count(), String::from_iter(each));
+    let rule = "figures other than broken promises use them only if none was calm";
+    (all > 0).then(|| format!("{all} of the trials; {rule}{each}"))
+}
+
 fn same_cell(a: &Cell, b: &Cell) -> bool {
     same_line(a, b) && a.workload == b.workload && a.mode == b.mode
 }
@@ -87,6 +107,11 @@ impl<'a> Group<'a> {
     /// Whether disturbed trials count, because none was calm.
     pub fn is_disturbed(&self) -> bool {
         is_disturbed(&self.trials)
+    }
+
+    /// Whether few calm trials stand against more disturbed ones. They may be the lucky ones.
+    pub fn has_too_few_calm(&self) -> bool {
+        self.is_disturbed() || self.trials.len() < self.disturbed.min(3)
     }
 
     /// What stands before its count of lost writes.

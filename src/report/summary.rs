@@ -216,17 +216,7 @@ impl Summary {
             let missed = "the rate does not count as kept: see `where`, or else the targets";
             notes.push(("MISSED".into(), missed.into()));
         }
-        if let Some(first) = self.run.trials.iter().find(|trial| !trial.disturbed.is_empty()) {
-            let all = self.run.trials.iter().filter(|trial| !trial.disturbed.is_empty()).count();
-            notes.push((
-                "disturbed".into(),
-                format!(
-                    "{all} of the trials; figures use them only if none was calm. Trial {}: {}",
-                    first.id,
-                    first.disturbed.join(", ")
-                ),
-            ));
-        }
+        notes.extend(group::disturbances(&self.run.trials).map(|it| ("disturbed".into(), it)));
         if self.run.trials.iter().any(|trial| trial.faults.iter().any(|it| it.impact.is_some())) {
             notes.push(("faults".into(), super::fault_table::HOW.into()));
             notes.push((

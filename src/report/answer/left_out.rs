@@ -33,7 +33,7 @@ pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> 
         }
     }
     let other = counting(|_| true);
-    let has_too_few = |it: &Group<'_>| !it.is_disturbed() && it.trials.len() < it.disturbed.min(3);
+    let has_too_few = |it: &Group<'_>| !it.is_disturbed() && it.has_too_few_calm();
     if answer.unmet.is_empty() && !other.unmet.is_empty() && groups(trials).iter().any(has_too_few)
     {
         let sure = "Disturbed trials count, since too few are calm. Those would pass.";

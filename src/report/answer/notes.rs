@@ -27,7 +27,7 @@ const FAR: f64 = 1e6;
 /// A load that needs this share of a core may be what limits a closed loop.
 const BUSY_LOAD: f64 = 0.4;
 /// So large a share of stale reads is said unasked.
-const MANY_STALE: f64 = 0.05;
+const MANY_STALE: f64 = 0.01;
 const ONE_RING: &str = "Mind that each choice has one ring, and another may give another answer: \
                         `draw_rings: true` tells.";
 const INTERVAL: &str = "gossip_interval_ms";
@@ -79,6 +79,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
             .then(|| "Each time includes a wait of `write_timeout_ms`.".to_string()),
         late_reads(trials),
         unseen_losses(answer, trials),
+        setup::syncs_in_step(info, trials),
         setup::cold_cache(trials),
         left_out_loads(answer, trials),
         idle(trials),
@@ -402,16 +403,18 @@ fn lost_updates(best: &str, answer: &Answer, trials: &[Trial]) -> Option<String>
     })
 }
 
-/// A store that does not wait for its copies seems to keep any rate, and drops them.
+/// The price of not waiting for copies. Such a store also seems to keep any rate, and drops them.
 fn stale_reads(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
-    info.answer.as_ref()?.goal().ok().filter(super::decide::is_of_rates)?;
+    let is_asked = |it: &Figure| *it == Figure::Measure(STALE_READS_SHARE);
+    let goal = info.answer.as_ref()?.goal().ok().filter(|it| !is_asked(&it.figure))?;
+    let is_of_rates = super::decide::is_of_rates(&goal);
     let choice = Table::whole(trials).choices.into_iter().find(|it| it.name == best)?;
-    let kept = choice.at.iter().filter(|trials| info.is_rate_kept(trials)).flatten();
+    let kept = choice.at.iter().filter(|it| !is_of_rates || info.is_rate_kept(it)).flatten();
     let is_unwatched = |it: &&Trial| {
         let writes = it.operations.iter().any(|all| verdict::is_kind(&all.kind, "write"));
         writes && it.cell.w < it.cell.n && Figure::Measure(STALE_READS_SHARE).of(it).is_none()
     };
-    if kept.clone().any(|it| is_unwatched(it) && !it.overlaps()) {
+    if is_of_rates && kept.clone().any(|it| is_unwatched(it) && !it.overlaps()) {
         let why = "may fall behind at that rate; `measure: [staleness]` shows it";
         return Some(format!("Mind that the other copies of {best} {why}."));
     }

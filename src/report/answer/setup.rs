@@ -220,3 +220,11 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
 fn covers(fault: &FaultWindow, other: &FaultWindow) -> bool {
     (fault.from_s..=fault.to_s + 0.05).contains(&other.from_s)
 }
+
+/// A write is lost only if no copy was synchronised, so the phases of the timers matter.
+pub(super) fn syncs_in_step(info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let loses = trials.iter().any(|it| it.cell.n > 1 && super::figure::has_lost_writes(it));
+    let note = "The nodes start together, so under `sync: interval` they synchronise in step; out \
+                of step, three copies would lose about half as much in the mean.";
+    (loses && info.provenance.durability.contains("interval")).then(|| note.to_string())
+}

@@ -43,7 +43,7 @@ fn figure(run: &Run, groups: &[Group<'_>], sweeps: &[Sweep<'_, '_>]) -> Figure {
     let point = |setting, group: &Group<'_>| {
         let (time, rate) = measures(group)?;
         let at = DataPoint { setting, ..DataPoint::at(time, rate.max(y.from)) };
-        Some(DataPoint { marker: true, disturbed: group.is_disturbed(), ..at })
+        Some(DataPoint { marker: true, disturbed: group.has_too_few_calm(), ..at })
     };
     let mut series = Vec::new();
     for sweep in sweeps {

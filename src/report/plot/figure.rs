@@ -48,7 +48,7 @@ pub(super) struct Figure {
     pub notes: Vec<String>,
 }
 
-const CROSSED: &str = "crossed: DISTURBED, no trial was calm";
+const CROSSED: &str = "crossed: DISTURBED, too few trials were calm";
 
 const MARGIN: f64 = 24.0;
 const GAP: f64 = 22.0;

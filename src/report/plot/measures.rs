@@ -108,7 +108,7 @@ fn panel(kind: &Measure, sweep: &Sweep<'_, '_>, names: &[String]) -> Panel {
     let mut series = Vec::new();
     for line in sweep.lines() {
         let found = sweep.points(&line, |x, group| {
-            Some((x, measured::of(group, &kind.name)?, group.is_disturbed()))
+            Some((x, measured::of(group, &kind.name)?, group.has_too_few_calm()))
         });
         let style = style::line(sweep.number(&line, names));
         let expected = |(x, it, _): &(f64, measured::Measured<'_>, bool)| {

@@ -18,7 +18,7 @@
 //! * It names what is shown, the experiment's question, and where the numbers come from.
 //! * Lines differ by colour, dash and marker. The colours suit colour-blind readers (Okabe and Ito,
 //!   "Color Universal Design", 2008).
-//! * A hollow marker is a saturated or failing trial. A crossed one is of disturbed trials alone.
+//! * A hollow marker is a saturated or failing trial. A crossed one has too few calm trials.
 //! * A fine dotted line with rings is the prediction of a published formula.
 //! * No text is cut: titles, headings and legends wrap, names of axes shrink.
 //! * Repeats show as median with the spread from smallest to largest.

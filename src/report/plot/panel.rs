@@ -14,7 +14,7 @@ pub(super) struct DataPoint {
     pub spread: Option<(f64, f64)>,
     pub marker: bool,
     pub hollow: bool,
-    /// Of disturbed trials alone.
+    /// Too few of its trials were calm.
     pub disturbed: bool,
     /// Written beside it, where no axis shows what tells the points of a line apart.
     pub setting: Option<f64>,

@@ -110,7 +110,7 @@ pub(super) fn latency(group: &Group<'_>, kind: &str, percentile: f64, x: f64) ->
     let us = group::each_at(&group.operations(kind), |it| &it.response, percentile);
     let ms: Vec<f64> = us.into_iter().map(|us| us / 1_000.0).filter(|ms| *ms > 0.0).collect();
     let spread = number::spread(&ms).filter(|_| ms.len() > 1);
-    let (hollow, disturbed) = (group.has_trouble(), group.is_disturbed());
+    let (hollow, disturbed) = (group.has_trouble(), group.has_too_few_calm());
     Some(DataPoint {
         setting: None,
         x,

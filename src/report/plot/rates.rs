@@ -43,7 +43,7 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
 fn cpu(group: &Group<'_>) -> Option<DataPoint> {
     let us: Vec<f64> = group.trials.iter().filter_map(|it| answer::Figure::Cpu.of(it)).collect();
     let spread = number::spread(&us).filter(|_| us.len() > 1);
-    let (hollow, disturbed) = (group.has_trouble(), group.is_disturbed());
+    let (hollow, disturbed) = (group.has_trouble(), group.has_too_few_calm());
     let (x, y) = (rate(group)?, number::median(&us)?);
     Some(DataPoint { setting: None, x, y, spread, marker: true, hollow, disturbed })
 }

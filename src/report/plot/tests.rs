@@ -143,7 +143,9 @@ fn every_figure_says_where_disturbed_trials_count() {
     assert!(figures(&run).iter().all(is_marked));
     run.trials.iter_mut().for_each(|trial| trial.faults.clear());
     run.trials.iter_mut().filter(|it| it.cell.repeat == 11).for_each(|it| it.disturbed.clear());
-    assert!(!figures(&run).iter().any(is_marked), "each point is of its calm trial");
+    assert!(figures(&run).iter().any(is_marked), "one calm trial may be the lucky one");
+    run.trials.iter_mut().filter(|it| it.cell.repeat == 12).for_each(|it| it.disturbed.clear());
+    assert!(!figures(&run).iter().any(is_marked), "each point is of its calm trials");
 }
 
 #[test]

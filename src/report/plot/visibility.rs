@@ -58,7 +58,7 @@ fn both(group: &Group<'_>, line: usize) -> [Series; 2] {
             let spread = number::spread(&shares).filter(|_| shares.len() > 1 && !expected);
             let x = number::median(&of(&|point| point.after_ms))?;
             let y = number::median(&shares)?;
-            let disturbed = group.is_disturbed() && !expected;
+            let disturbed = group.has_too_few_calm() && !expected;
             Some(DataPoint { setting: None, x, y, spread, marker: true, hollow: false, disturbed })
         };
         let points = (0..count).filter_map(point).collect();
