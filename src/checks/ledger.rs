@@ -29,7 +29,7 @@
 use crate::contents::{Contents, NONE};
 use crate::end_state::{counter, settled_us};
 use crate::finding::{Finding, Settings};
-use crate::history::{Action, History, LOADER, Operation, Outcome, Value};
+use crate::history::{Action, History, Operation, Outcome, Value};
 use crate::violation::Violation;
 use rayon::prelude::*;
 use std::collections::BTreeMap;
@@ -127,9 +127,7 @@ fn of_key(operations: &[Operation], settings: &Settings) -> Ledger {
     let mut ledger = Ledger::default();
     let key = Key::new(operations, settings.keeps_siblings, settled_us);
     for (place, write) in operations.iter().enumerate() {
-        // Loaded records would dilute the shares, the more so the more keys are read.
-        let counts = |fate: &Fate| write.client != LOADER || *fate >= Fate::Undecided;
-        let Some(fate) = key.fate(place).filter(counts) else { continue };
+        let Some(fate) = key.fate(place) else { continue };
         *ledger.writes.entry(fate).or_default() += 1;
         if fate == Fate::Lost {
             ledger.lost_us.push(write.ended_us);
@@ -144,8 +142,6 @@ fn of_key(operations: &[Operation], settings: &Settings) -> Ledger {
 
 fn of_counter(operations: &[Operation], settled_us: u64) -> BTreeMap<Fate, u64> {
     let Finding { kept, broken, undecided, .. } = counter(operations, settled_us);
-    let kept =
-        kept.saturating_sub(operations.iter().filter(|it| it.client == LOADER).count() as u64);
     let fates = [(Fate::Kept, kept), (Fate::Lost, broken), (Fate::Undecided, undecided)];
     fates.into_iter().filter(|(_, writes)| *writes > 0).collect()
 }

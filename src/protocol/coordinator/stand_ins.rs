@@ -110,7 +110,8 @@ pub(super) fn may_go(ctx: &StepContext, key: &[u8]) -> bool {
 /// Stands for a copy and those who would get it now.
 fn receipt(ctx: &StepContext, key: &[u8], hash: u64) -> u64 {
     let owners = ctx.owners(key);
-    let alive = ctx.membership.alive(&owners).positions().map(|it| owners.at(it));
+    let alive = ctx.membership.alive(&owners).intersection(takers(ctx, &owners));
+    let alive = alive.positions().map(|it| owners.at(it));
     let starts = alive.flat_map(|id| [id.0, ctx.membership.known_version(id).0]);
     starts
         .chain([ctx.routing.epoch()])
@@ -248,7 +249,8 @@ impl StandIns {
             let (key, hash) = (storage::client_key(&place), summary::hash(&place, &copy));
             self.pass_bytes.1 += (place.len() + copy.len()) as u64;
             let receipt = receipt(ctx, &key, hash);
-            if !may_go(ctx, &key) && self.receipts[0].remove(&receipt) {
+            if self.receipts[0].remove(&receipt) {
+                self.has_failed |= !may_go(ctx, &key);
                 self.keep(receipt);
                 continue;
             }
@@ -274,7 +276,6 @@ impl StandIns {
     }
 
     fn keep(&mut self, receipt: u64) {
-        self.has_failed = true;
         if self.receipts[1].len() < RECEIPTS {
             self.receipts[1].insert(receipt);
         }
@@ -302,12 +303,10 @@ impl StandIns {
             self.keep(except(begun, without.positions()));
             return self.note_lacking(ctx, key);
         }
-        if !may_go(ctx, key) {
-            return self.keep(begun);
-        }
+        self.has_failed |= !may_go(ctx, key);
         // New owners would remove it if the change is cancelled.
-        if ctx.settings.next.is_some() {
-            return;
+        if !may_go(ctx, key) || ctx.settings.next.is_some() {
+            return self.keep(begun);
         }
         let (key, epoch) = (key.clone(), ctx.routing.epoch());
         // However late it comes, the hash says whether the copy has changed.

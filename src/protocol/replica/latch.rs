@@ -86,11 +86,18 @@ pub(super) struct Latch {
     pub waiting: Vec<Work>,
     /// The number of saves in progress.
     pub saves: usize,
+    /// Of these, those that were asked for in an earlier epoch. While `loading`: 0 or the most.
+    pub old_saves: usize,
     /// The latest save. When it is durable, `record` is durable.
     pub last_save: Ticket,
 }
 
 impl Latch {
+    pub fn saved(&mut self) {
+        self.saves -= 1;
+        self.old_saves = self.old_saves.saturating_sub(1);
+    }
+
     pub fn is_idle(&self) -> bool {
         !self.loading && self.saves == 0
     }

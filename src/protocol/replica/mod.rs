@@ -234,12 +234,12 @@ impl Replica {
         if self.read_only && (job.is_some() || syncs) {
             return refuse(ctx, from, id, Refused::ReadOnly);
         }
-        let lacks_space = |job: &Job| match self.space {
-            Space::Enough => false,
-            Space::Low => !for_read && job.adds_data(),
-            Space::Critical => !matches!(job, Job::Collect { .. }),
+        let lacks_space = match (self.space, &job) {
+            (Space::Enough, _) | (_, Some(Job::Collect { .. })) => false,
+            (Space::Low, _) => !for_read && job.as_ref().is_some_and(Job::adds_data),
+            (Space::Critical, _) => job.is_some() || syncs && !collects,
         };
-        if job.as_ref().is_some_and(lacks_space) && !key.starts_with(SYSTEM_PREFIX) {
+        if lacks_space && !key.starts_with(SYSTEM_PREFIX) {
             return refuse(ctx, from, id, Refused::DiskFull);
         }
         if stand_in
@@ -439,6 +439,7 @@ impl Replica {
                 }
             }
         }
+        latch.old_saves = latch.old_saves.min(latch.saves);
         if latch.is_idle() {
             self.latches.remove(&key);
         }
@@ -465,7 +466,7 @@ impl Replica {
         }
         ctx.counters.copies_held += u64::from(save.bytes > 0 && storage::is_copy(&save.key));
         let Entry::Occupied(mut latch) = self.latches.entry(save.key) else { return };
-        latch.get_mut().saves -= 1;
+        latch.get_mut().saved();
         if latch.get().is_idle() {
             latch.remove();
         }

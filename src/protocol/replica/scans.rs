@@ -25,6 +25,7 @@ impl Replica {
     pub fn enter_epoch(&mut self, ctx: &mut StepContext) {
         let epoch = ctx.routing.epoch();
         for (place, latch) in &mut self.latches {
+            latch.old_saves = if latch.loading { usize::MAX } else { latch.saves };
             if latch.waiting.is_empty() || is_owned(ctx, &storage::client_key(place)) {
                 continue;
             }
@@ -67,7 +68,8 @@ impl Replica {
         after: Bytes,
         only_gained: bool,
     ) {
-        if self.is_full() {
+        // A change of an earlier epoch counts without the new owners, so they must find it here.
+        if self.is_full() || self.latches.values().any(|it| it.old_saves > 0) {
             return;
         }
         let is_new = ctx.bootstrap.is_some_and(|bootstrap| bootstrap.is_new);

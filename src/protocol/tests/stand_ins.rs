@@ -340,3 +340,22 @@ fn an_owner_with_a_full_disk_keeps_no_copy_from_the_others() {
         assert!(owners[1..].iter().all(|id| cluster.disks[&NodeId(*id)].contains_key(&place)));
     }
 }
+
+#[test]
+fn a_stand_in_leaves_although_no_pass_hands_all_copies_back() {
+    let (mut cluster, _) = strict("lww");
+    lose(&mut cluster, &[1]);
+    for key in 0..500 {
+        token(cluster.call(2, Request { key: format!("k{key}").into(), ..put("", "red") }));
+    }
+    let reads = std::cell::Cell::new(0);
+    cluster.lose(move |from, _, message| {
+        let hands_back = from == NodeId(6) && matches!(message, Message::Read { .. });
+        hands_back && reads.replace(reads.get() + 1) % 20 == 0
+    });
+    let leave = vec![NodeId(1), NodeId(6)];
+    let change = crate::topology::TopologyChange { leave, ..Default::default() };
+    cluster.step(NodeId(2), Input::Change { tag: u64::MAX - 1, change });
+    cluster.run(120_000 * MS);
+    assert_eq!(cluster.node(2).epoch(), 3);
+}

@@ -133,12 +133,11 @@ pub(super) fn lead_in_every_trial(found: &Findings<'_>) -> Option<String> {
         })
     });
     first.or_else(|| {
-        // Among many pairs, some would be apart by chance.
-        let ahead = |own| Vec::from_iter(open.iter().filter(|it| leads(it, own)));
-        let last = open.iter().copied().max_by_key(|own| ahead(own).len())?;
-        let others = Vec::from_iter(ahead(last).iter().map(|it| &it.judged.name[..]));
-        last.judged.ratio.filter(|_| 2 * others.len() + 1 >= open.len())?;
-        let (name, others) = (&last.judged.name, list(&others));
+        let is_last = |own| open.iter().filter(|it| leads(it, own)).count() + 1 == open.len();
+        let last = &open.iter().copied().find(|own| is_last(own))?.judged;
+        let name = &last.ratio.and(Some(last))?.name;
+        let others = open.iter().map(|it| &it.judged.name[..]).filter(|it| it != name);
+        let others = list(&Vec::from_iter(others));
         Some(format!(" Yet each trial of {name} was worse than each of {others}.{hint}"))
     })
 }
