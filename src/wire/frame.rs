@@ -22,7 +22,7 @@ use std::io;
 use xxhash_rust::xxh3::xxh3_64;
 
 /// Changes with every change of what is in a frame. Nodes and clients of another one are refused.
-pub const FORMAT: u8 = 8;
+pub const FORMAT: u8 = 9;
 
 /// How every frame begins. HTTP/2 begins with `PRI`, and TLS with the byte 22, so one port can
 /// serve all.
