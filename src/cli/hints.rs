@@ -45,6 +45,7 @@ pub(super) const PAUSED: &str =
 type Answers = Vec<(NodeId, Result<StatusReply, ClientError>)>;
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
+    let is_order = matches!(args.command, Command::Pause(_) | Command::Resume(_));
     let (access, answers) = match args.command {
         Command::Status(access) => {
             let answers = access.as_operator(async |client: &Client| client.status_all().await)?;
@@ -67,6 +68,10 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::from(FAILED));
     }
     print_result(access.json, || as_json(&answers), || as_text(&answers))?;
+    if is_order && let Some(why) = unreached(answers.iter().flat_map(|it| &it.1)) {
+        say(format!("quorate: {why}; run it again"));
+        return Ok(ExitCode::from(FAILED));
+    }
     Ok(ExitCode::SUCCESS)
 }
 

@@ -43,6 +43,9 @@ const CONNECT_LIMIT: Duration = Duration::from_secs(1);
 const QUESTION_LIMIT: Duration = Duration::from_secs(3);
 const CHANGE_LIMIT: Duration = Duration::from_secs(10);
 
+/// So many are answered at once until the node has joined. It needs the other descriptors then.
+const HEALTH_CHECKS: usize = 16;
+
 /// Between two attempts to join.
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -269,7 +272,9 @@ pub async fn show_life(listener: &mut Listener) -> Infallible {
     let mut callers = tokio::task::JoinSet::new();
     loop {
         callers.spawn(timeout(PAUSE, answer_health(listener.accept().await)));
-        while callers.try_join_next().is_some() {}
+        if callers.len() == HEALTH_CHECKS {
+            callers.join_next().await;
+        }
     }
 }
 
