@@ -8,7 +8,7 @@
 # 512, batches are larger, and two cores do about twice as much. The open loop offers far less, and
 # then has a p99 below 10 ms. A busy machine misses that.
 name: throughput
-question: How many durable operations a second, and how soon at 14,000 of them?
+question: How many durable operations a second? (The table also has the latency at 14,000.)
 answer: {highest: rate, where: "failed < 0.1%"}
 seed: 3
 cluster:

@@ -862,6 +862,7 @@ fn an_axis_drops_no_setting_in_silence() {
         ("matrix: {quorum: [[1, 1], [1, 3]], replication.r: [1, 2]}", "sets what `quorum` sets"),
         ("matrix: {workload.record_count: [10, 99]}", "would run the same"),
         ("matrix: {engine.lsm.sync_interval_ms: [10, 99]}", "with `sync: interval`"),
+        ("cluster: {engine: {hash: {sync_interval_ms: 99}}}", "with `sync: interval`"),
         ("matrix: {workload.field_count: [1, 2], workload: [a, b]}", "allowed: before it"),
         ("matrix: {engine: [lsm, hash], engine.lsm.sync: [never]}", "is no setting of `hash`"),
     ]);

@@ -1709,3 +1709,11 @@ fn the_stale_reads_of_a_winner_are_told_unasked() {
 measure: [staleness]\nanswer: {lowest: read.p50}";
     ends(0, "of its reads were stale", &[OPEN, setup]);
 }
+
+#[test]
+fn the_ledger_keeps_loaded_records_apart() {
+    let setup = "cluster: {engine: {lsm: {sync: never}}}\nmeasure: [promises]\nexpect: durability
+matrix: {workload: [{base: c, field_count: 1}]}
+faults: [kill: {node: dc1, at_s: 1, restart_after_s: 1, loses_power: true}]";
+    ends(1, " 1 0 loaded records lost: 20", &[OPEN, setup]);
+}

@@ -29,7 +29,7 @@
 use crate::contents::{Contents, NONE};
 use crate::end_state::{counter, settled_us};
 use crate::finding::{Finding, Settings};
-use crate::history::{Action, History, Operation, Outcome, Value};
+use crate::history::{Action, History, LOADER, Operation, Outcome, Value};
 use crate::violation::Violation;
 use rayon::prelude::*;
 use std::collections::BTreeMap;
@@ -105,6 +105,8 @@ const EXAMPLES: usize = 3;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Ledger {
     pub writes: BTreeMap<Fate, u64>,
+    /// Those of them that loaded a record before the history began.
+    pub loaded: BTreeMap<Fate, u64>,
     /// When each lost write had been acknowledged. Of counters nobody knows which it was.
     pub lost_us: Vec<u64>,
     /// The smallest ones of what was overwritten, resurrected or lost.
@@ -122,13 +124,20 @@ pub fn ledger(history: &History) -> Ledger {
 fn of_key(operations: &[Operation], settings: &Settings) -> Ledger {
     let settled_us = settled_us(operations, settings);
     if operations.iter().any(Operation::accumulates) {
-        return Ledger { writes: of_counter(operations, settled_us), ..Ledger::default() };
+        let writes = of_counter(operations, settled_us);
+        // The first increment has the best of the fates.
+        let is_loaded = operations.iter().any(|it| it.client == LOADER);
+        let loaded = writes.keys().take(is_loaded.into()).map(|fate| (*fate, 1)).collect();
+        return Ledger { writes, loaded, ..Ledger::default() };
     }
     let mut ledger = Ledger::default();
     let key = Key::new(operations, settings.keeps_siblings, settled_us);
     for (place, write) in operations.iter().enumerate() {
         let Some(fate) = key.fate(place) else { continue };
         *ledger.writes.entry(fate).or_default() += 1;
+        if write.client == LOADER {
+            *ledger.loaded.entry(fate).or_default() += 1;
+        }
         if fate == Fate::Lost {
             ledger.lost_us.push(write.ended_us);
         }
@@ -150,6 +159,9 @@ impl Ledger {
     fn and(mut self, other: Ledger) -> Ledger {
         for (fate, writes) in other.writes {
             *self.writes.entry(fate).or_default() += writes;
+        }
+        for (fate, writes) in other.loaded {
+            *self.loaded.entry(fate).or_default() += writes;
         }
         self.lost_us.extend(other.lost_us);
         self.examples.extend(other.examples);

@@ -96,6 +96,15 @@ impl crate::matrix::Planned {
         cells
     }
 
+    /// Names a `sync_interval_ms` that was set, and that no cell uses.
+    pub(crate) fn idle_interval(cells: &[Self]) -> Option<String> {
+        let all = || cells.iter().filter_map(|it| it.cluster.engine.sync());
+        let usual_ms = EngineConfig::default().sync()?.1;
+        let is_used = |ms| all().any(|it| it == (SyncPolicy::Interval, ms));
+        let (_, ms) = all().find(|(_, ms)| *ms != usual_ms && !is_used(*ms))?;
+        Some(format!("`sync_interval_ms: {ms}` changes nothing; allowed: with `sync: interval`"))
+    }
+
     pub fn cuts_power(&self) -> bool {
         self.faults.iter().any(Fault::cuts_power)
     }

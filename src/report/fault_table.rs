@@ -147,9 +147,13 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
                 .map(number::grouped)
         };
         let mut cells = vec![names.line(group.cell), names.load(group.cell), label.clone()];
-        let served = |us: u64| (us > 0).then_some(us as f64);
-        cells.extend(stages.map(|at| middle(&|it| served(at(it).response_p50_us), number::ms)));
-        cells.extend(stages.map(|at| middle(&|it| served(at(it).response_p99_us), number::ms)));
+        // The last answers before an outage say nothing of it.
+        let served = |it: Stage| Some(it).filter(|it| it.acknowledged >= it.lost.clamp(1, 10));
+        for us in [|it: Stage| it.response_p50_us, |it: Stage| it.response_p99_us] {
+            cells.extend(
+                stages.map(|at| middle(&|it| Some(us(served(at(it))?) as f64), number::ms)),
+            );
+        }
         let lost = [stages[1], stages[2]];
         // Nothing is known of the time after a fault that lasts to the end.
         let known = |it: Stage| Some(it).filter(|it| it.acknowledged + it.lost > 0);

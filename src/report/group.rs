@@ -66,11 +66,11 @@ pub(super) fn disturbances(trials: &[Trial]) -> Option<String> {
     causes.sort_by_key(|it| std::cmp::Reverse(it.0));
     let each = causes.iter().map(|(count, id, cause)| match count {
         1 => format!(". Trial {id}: {cause}"),
-        _ => format!(". {count} like trial {id}: {cause}"),
+        _ => format!(". One cause in {count}, for example trial {id}: {cause}"),
     });
     let (all, each) =
         (trials.iter().filter(|it| !it.disturbed.is_empty()).count(), String::from_iter(each));
-    let rule = "figures other than broken promises use them only if none was calm";
+    let rule = "figures use them only if none was calm, but tables of broken promises use all";
     (all > 0).then(|| format!("{all} of the trials; {rule}{each}"))
 }
 

@@ -63,6 +63,9 @@ impl Judged {
 pub struct Ledger {
     /// How many had which fate, such as `lost`.
     pub writes: BTreeMap<String, u64>,
+    /// Those of them that loaded a record before the load began.
+    #[serde(default)]
+    pub loaded: BTreeMap<String, u64>,
     /// A few of the bad ones.
     pub examples: Vec<Example>,
 }

@@ -7,12 +7,14 @@ use super::text::{Align, Column, TextTable, wrap};
 use super::trial::{Example, Ledger};
 use quorate_checks::ledger::Fate;
 use serde::Serialize;
+use std::collections::BTreeMap;
 
 pub(super) const TITLE: &str = "What became of the acknowledged writes";
 pub(super) const HIDDEN: &str =
     "Unless clients read before they write, later writes hide some that were lost or overwritten.";
 
-/// The writes of a cell, of all its repeats together: medians would not add up.
+/// The writes of a cell's clients, of all its repeats together: medians would not add up. Loaded
+/// records would dilute the shares.
 #[derive(Serialize)]
 pub(super) struct Bar {
     pub choice: String,
@@ -23,6 +25,8 @@ pub(super) struct Bar {
     /// `3.1 % overwritten`.
     pub lost: String,
     pub examples: Vec<Example>,
+    /// In the mean of its trials, with the loaded records.
+    lost_per_trial: f64,
 }
 
 /// The writes with one fate.
@@ -53,9 +57,14 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
     let bar = |group: &Group<'_>| {
         let ledgers = group.all.iter().filter_map(|trial| trial.judged.ledger.as_ref());
         let ledgers: Vec<&Ledger> = ledgers.collect();
-        let count = |fate: Fate| -> u64 {
-            ledgers.iter().filter_map(|ledger| ledger.writes.get(&fate.to_string())).sum()
+        let sum = |of: fn(&Ledger) -> &BTreeMap<String, u64>, fate: Fate| -> u64 {
+            ledgers.iter().filter_map(|it| of(it).get(&fate.to_string())).sum()
         };
+        let (all, loaded) = (|fate| sum(|it| &it.writes, fate), |fate| sum(|it| &it.loaded, fate));
+        let count = |fate| all(fate).saturating_sub(loaded(fate));
+        let harmed = Fate::ALL.into_iter().filter(|it| *it >= Fate::Undecided && loaded(*it) > 0);
+        let harmed =
+            harmed.map(|it| format!("loaded records {it}: {}", number::grouped(loaded(it) as f64)));
         let writes: u64 = Fate::ALL.into_iter().map(count).sum();
         let share = |part: u64| 100.0 * part as f64 / writes as f64;
         let mut before = 0;
@@ -76,13 +85,14 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
         });
         let hides = group.all.iter().any(|trial| trial.judged.hidden.is_some());
         let hidden = hides.then(|| "losses may be hidden".to_string());
-        let gone: Vec<String> = gone.into_iter().flatten().chain(hidden).collect();
+        let gone: Vec<String> = gone.into_iter().flatten().chain(harmed).chain(hidden).collect();
         let lost = if gone.is_empty() { "none lost".to_string() } else { gone.join(", ") };
         let load = names.load(group.cell);
         let examples = ledgers.iter().find(|ledger| !ledger.examples.is_empty());
         let examples = examples.map(|ledger| ledger.examples.clone()).unwrap_or_default();
         let choice = names.line(group.cell);
-        (writes > 0).then_some(Bar {
+        ledgers.iter().any(|it| !it.writes.is_empty()).then_some(Bar {
+            lost_per_trial: all(Fate::Lost) as f64 / ledgers.len() as f64,
             choice,
             load,
             trials: ledgers.len(),
@@ -97,10 +107,9 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
 
 /// Where most writes were lost. What was overwritten ranks nothing: a quicker choice hides more.
 pub(super) fn finding(bars: &[Bar]) -> String {
-    let share = |bar: &Bar| Some(bar.parts.iter().find(|it| it.fate == Fate::Lost)?.width);
-    let losing = bars.iter().filter_map(|bar| Some((share(bar)?, bar)));
-    match losing.max_by(|a, b| a.0.total_cmp(&b.0)) {
-        Some((_, it)) => format!("The worst is {}, {}: {}. {HIDDEN}", it.choice, it.load, it.lost),
+    let losing = bars.iter().filter(|it| it.lost_per_trial > 0.0);
+    match losing.max_by(|a, b| a.lost_per_trial.total_cmp(&b.lost_per_trial)) {
+        Some(it) => format!("Most were lost by {}, {}: {}. {HIDDEN}", it.choice, it.load, it.lost),
         None => format!("No write was found lost. {HIDDEN}"),
     }
 }

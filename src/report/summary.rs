@@ -227,7 +227,10 @@ impl Summary {
                     .into(),
             ));
         }
-        if self.run.trials.iter().any(|trial| trial.cell.repeat > 1) {
+        if group::groups(&self.run.trials)
+            .iter()
+            .any(|it| it.trials.len() > 1 || it.all.iter().any(|it| it.cell.repeat > 1))
+        {
             let spread = "median of the repeats; beneath it their min–max; failures are summed";
             let mut measures = self.run.trials.iter().flat_map(|it| &it.measures);
             let has_mean = measures.any(|it| it.is_averaged());

@@ -32,6 +32,7 @@ fn what_became_of_the_writes_is_in_the_summary_on_the_page_and_in_a_plot() {
     assert!(!write(folder.path(), &trials, false).contains("What became of"));
     let writes = [("kept", 1), ("replaced", 979), ("lost", 20)];
     let ledger = Ledger {
+        loaded: Default::default(),
         writes: writes.map(|(fate, writes)| (fate.to_string(), writes)).into(),
         examples: vec![Example { fate: "lost".into(), timeline: "  client 1  ├┤\n".into() }],
     };
@@ -46,7 +47,7 @@ fn what_became_of_the_writes_is_in_the_summary_on_the_page_and_in_a_plot() {
     let page = file("report.html");
     assert!(page.contains("<rect x=\"98.0%\" width=\"2.0%\" height=\"18\" fill=\"#d55e00\">"));
     assert!(page.contains("<title>20 lost</title>") && page.contains("client 1  ├┤"));
-    assert!(page.contains("The worst is R=1 W=1, "));
+    assert!(page.contains("Most were lost by R=1 W=1, "));
     assert!(file("plots/ledger.svg").contains("2 % lost"));
     assert_eq!(file("ledger.csv").lines().count(), 4);
 }

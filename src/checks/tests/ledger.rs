@@ -138,10 +138,3 @@ fn a_client_is_not_concurrent_with_itself() {
     assert_eq!(with(4), [(Fate::Kept, 1), (Fate::Replaced, 2)]);
     assert_eq!(with(2), [(Fate::Kept, 1), (Fate::Replaced, 1), (Fate::Lost, 1)]);
 }
-
-#[test]
-fn a_loaded_record_counts_only_if_it_came_to_harm() {
-    let ends = |value| fates(&[vec![write(5, 0, 0).by(crate::LOADER)], copy(&[value])].concat());
-    assert_eq!(ends(5), []);
-    assert_eq!(ends(Value::NOTHING.0), [(Fate::Lost, 1)]);
-}

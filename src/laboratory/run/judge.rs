@@ -169,7 +169,8 @@ impl Judgement {
         }
         if has_end {
             let found = ledger(history);
-            let writes = found.writes.iter().map(|(fate, writes)| (fate.to_string(), *writes));
+            let [writes, loaded] = [&found.writes, &found.loaded]
+                .map(|it| it.iter().map(|(fate, count)| (fate.to_string(), *count)).collect());
             let examples = found.examples.iter().map(|(fate, example)| Example {
                 fate: fate.to_string(),
                 timeline: example.timeline(&names),
@@ -181,8 +182,7 @@ impl Judgement {
             let is_open = all == 0 && (is_undecided || self.judged.hidden.is_some());
             let is_known = lost.len() as u64 == all && !is_open;
             self.broken.lost_writes_s = is_known.then(|| lost.collect());
-            self.judged.ledger =
-                Some(Ledger { writes: writes.collect(), examples: examples.collect() });
+            self.judged.ledger = Some(Ledger { writes, loaded, examples: examples.collect() });
         }
     }
 }

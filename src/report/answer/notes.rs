@@ -45,6 +45,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
     let notes = [
         Some(answer.sure.clone()),
         answer.open_sentence(),
+        implied_limit(answer, info),
         (is_best && info.provenance.syncs_differ()).then(durability),
         best.and_then(|it| targets(&it.name, info, trials)),
         kept_by_luck(answer, info, trials),
@@ -59,7 +60,6 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         limited_by_the_load(trials),
         simulated::rate(answer, trials),
         simulated::disk(trials),
-        implied_limit(answer, info),
         sizes_are_loads(answer, info, trials),
         full_of_siblings(trials).or_else(|| blind_updates(info, trials)),
         tuned(answer, info),

@@ -223,8 +223,14 @@ fn covers(fault: &FaultWindow, other: &FaultWindow) -> bool {
 
 /// A write is lost only if no copy was synchronised, so the phases of the timers matter.
 pub(super) fn syncs_in_step(info: &RunInfo, trials: &[Trial]) -> Option<String> {
-    let loses = trials.iter().any(|it| it.cell.n > 1 && super::figure::has_lost_writes(it));
-    let note = "The nodes start together, so under `sync: interval` they synchronise in step; out \
-                of step, three copies would lose about half as much in the mean.";
+    let hits_several = |it: &Trial| {
+        let kills = it.faults.iter().filter(|it| it.ends_a_node());
+        kills.map(|it| if it.node.starts_with("dc") { 2 } else { 1 }).sum::<u32>() > 1
+    };
+    let loses = trials
+        .iter()
+        .any(|it| it.cell.n > 1 && hits_several(it) && super::figure::has_lost_writes(it));
+    let note = "The nodes start together, so under `sync: interval` they synchronise in step: the \
+                worst case if several die at once.";
     (loses && info.provenance.durability.contains("interval")).then(|| note.to_string())
 }

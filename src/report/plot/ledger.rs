@@ -13,7 +13,7 @@ pub(super) const THICKNESS: f64 = 0.7;
 /// The figure, where writes were followed.
 pub(super) fn figures(run: &Run) -> Vec<Figure> {
     let bars = bars(&group::groups(&run.trials), &Names::of(&run.trials));
-    if bars.is_empty() {
+    if bars.iter().all(|it| it.parts.is_empty()) {
         return Vec::new();
     }
     let label = |bar: &ledger::Bar| format!("{}, {}: {}", bar.choice, bar.load, bar.lost);
@@ -27,7 +27,7 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
             colour: colour(part.fate),
         })
     });
-    let x = Axis::linear("share of the acknowledged writes (%)", 100.0, 5);
+    let x = Axis::linear("share of the clients' acknowledged writes (%)", 100.0, 5);
     let panel = Panel { y, bars: parts.collect(), ..Panel::new(String::new(), x, Vec::new()) };
     let legend = legend(&bars).into_iter().map(|entry| {
         (format!("{}: {}", entry.fate, entry.fate.about()), Sample::Area(colour(entry.fate)))
