@@ -230,7 +230,9 @@ impl Handoff {
     pub fn go_on(&mut self, ctx: &mut StepContext) {
         self.now_us = ctx.now.mono_us;
         let is_full = self.unsaved_bytes >= UNSAVED_BYTES;
-        if self.is_paused || is_full || self.is_surveying || !self.repairing.is_empty() {
+        // A hint that is delivered must be removed, which is a write.
+        let is_paused = self.is_paused || self.lacks_space;
+        if is_paused || is_full || self.is_surveying || !self.repairing.is_empty() {
             return;
         }
         let now_us = ctx.now.mono_us;

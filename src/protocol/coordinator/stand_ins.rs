@@ -94,11 +94,10 @@ pub(crate) struct StandIns {
 }
 
 /// The owners that must have a copy. The level of the write may have counted on all of them, so
-/// these are all that stay. If this node owns the key by now, its copy becomes its record.
+/// these are all that stay, also if this node is one of them by now.
 pub(super) fn takers(ctx: &StepContext, owners: &Owners) -> Set {
-    let own = owners.position(ctx.settings.id).filter(|_| ctx.settings.next.is_none());
     let staying = owners.all().positions().filter(|it| !ctx.settings.is_leaving(owners.at(*it)));
-    own.map_or_else(|| staying.map(Set::one).fold(Set::default(), Set::union), Set::one)
+    staying.map(Set::one).fold(Set::default(), Set::union)
 }
 
 /// Whether all are up that must have a copy.

@@ -19,7 +19,7 @@
 //!   before.
 //! * `Stored` is sent only when the record is durable here. If a merge changes nothing, and an
 //!   equal record is still being saved, `Stored` waits for that save.
-//! * A read returns only durable records, which a crash cannot undo.
+//! * A read returns only durable records, which a crash cannot undo, and only in its own epoch.
 //! * If a save fails, this replica refuses all changes until the node is restarted.
 //! * A request is refused before anything is changed if its epoch is another one, if its deadline
 //!   has passed, or if this node does not own the key.
@@ -32,6 +32,7 @@ mod arrivals;
 mod change;
 mod damage;
 mod latch;
+mod reads;
 mod scans;
 mod tombstones;
 
@@ -49,6 +50,7 @@ use quorate_api::{KeyRequest, Message, Refused, RequestId, room};
 use quorate_strategies::KeyHash;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
+use reads::Asked;
 use std::collections::hash_map::{Entry, HashMap};
 
 pub(super) struct Replica {
@@ -84,10 +86,10 @@ const DETACHED_BYTES: usize = 1 << 20;
 /// Why a record is being loaded.
 enum Load {
     /// To answer a Read, or a ReadSynced. `hash`: see [`Damage::hash`].
-    Read { from: NodeId, id: RequestId, expires_us: u64, syncs: bool, hash: u64 },
+    Read { asked: Asked, hash: u64 },
     /// Before a ReadSynced. An owner may still have a copy from its time as a stand-in, which would
     /// bring the value back once the tombstone is gone.
-    Copy { from: NodeId, id: RequestId, expires_us: u64, storage_key: Bytes },
+    Copy { asked: Asked, storage_key: Bytes },
     /// To make a change, and then those that wait in the latch of the key.
     Change { key: Bytes, first: Work },
     /// To answer a Fetch. `is_new`: this node did not have all its data when the scan began.
@@ -234,10 +236,10 @@ impl Replica {
         if self.read_only && (job.is_some() || syncs) {
             return refuse(ctx, from, id, Refused::ReadOnly);
         }
-        let lacks_space = match (self.space, &job) {
-            (Space::Enough, _) | (_, Some(Job::Collect { .. })) => false,
-            (Space::Low, _) => !for_read && job.as_ref().is_some_and(Job::adds_data),
-            (Space::Critical, _) => job.is_some() || syncs && !collects,
+        let lacks_space = match self.space {
+            Space::Enough => false,
+            Space::Low => !for_read && job.as_ref().is_some_and(Job::adds_data),
+            Space::Critical => job.is_some() || syncs,
         };
         if lacks_space && !key.starts_with(SYSTEM_PREFIX) {
             return refuse(ctx, from, id, Refused::DiskFull);
@@ -251,30 +253,18 @@ impl Replica {
             return refuse(ctx, from, id, Refused::Overloaded);
         }
         let (sent_us, expires_us) = (sender.latest_us, sender.own_us(deadline_us));
+        let asked = Asked { from, id, epoch, expires_us, syncs };
         match job {
             Some(job) => {
                 self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, syncs, job })
             }
             None if collects && !stand_in && ctx.keeps_copies => {
                 let key = storage::copy_key(&storage_key);
-                let ticket = self.loads.insert(Load::Copy { from, id, expires_us, storage_key });
+                let ticket = self.loads.insert(Load::Copy { asked, storage_key });
                 ctx.out.push(Effect::Load { ticket, key, expires_us });
             }
-            None => self.read(ctx, (from, id), storage_key, expires_us, syncs),
+            None => self.read(ctx, asked, storage_key),
         }
-    }
-
-    fn read(
-        &mut self,
-        ctx: &mut StepContext,
-        (from, id): (NodeId, RequestId),
-        key: Bytes,
-        expires_us: u64,
-        syncs: bool,
-    ) {
-        let hash = self.damage.hash(&key);
-        let ticket = self.loads.insert(Load::Read { from, id, expires_us, syncs, hash });
-        ctx.out.push(Effect::Load { ticket, key, expires_us });
     }
 
     /// Merges a record that this node has fetched from another owner.
@@ -356,36 +346,12 @@ impl Replica {
     ) {
         match self.loads.remove(ticket) {
             Some(Load::Change { key, first }) => self.make_waiting_changes(ctx, key, first, result),
-            Some(Load::Copy { from, id, expires_us, storage_key }) => match result {
-                Ok(None) => self.read(ctx, (from, id), storage_key, expires_us, true),
-                _ => refuse(ctx, from, id, Refused::Overloaded),
+            Some(Load::Copy { asked, storage_key }) => match result {
+                Ok(None) => self.read(ctx, asked, storage_key),
+                _ => refuse(ctx, asked.from, asked.id, Refused::Overloaded),
             },
-            Some(Load::Read { from, id, expires_us, syncs, hash }) => {
-                match result.and_then(decode).inspect(|_| self.damage.was_whole(hash)) {
-                    Err(error) => refuse(ctx, from, id, self.damage.failed(ctx, hash, error)),
-                    Ok(_) if is_expired(ctx, expires_us) => refuse(ctx, from, id, Refused::Expired),
-                    Ok(record) if syncs => {
-                        let answer = Confirmation::Found(record);
-                        mark(
-                            ctx,
-                            &mut self.saves.open,
-                            storage::SYNCED,
-                            Some(Change { from, id, answer }),
-                        );
-                    }
-                    Ok(record) => ctx.send(from, Message::Found { id, record }),
-                }
-            }
+            Some(Load::Read { asked, hash }) => self.answer(ctx, asked, hash, result),
             Some(Load::Fetch { .. } | Load::Summary { .. }) | None => {}
-        }
-    }
-
-    /// Only the loads of reads expire.
-    pub fn skipped(&mut self, ctx: &mut StepContext, ticket: Ticket) {
-        if let Some(Load::Read { from, id, .. } | Load::Copy { from, id, .. }) =
-            self.loads.remove(ticket)
-        {
-            refuse(ctx, from, id, Refused::Expired);
         }
     }
 
