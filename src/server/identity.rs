@@ -41,6 +41,9 @@ pub const ENGINE: &str = "engine";
 const FILE: &str = "identity.json";
 const CHECKSUM: &str = "checksum";
 const LOCK: &str = "identity.lock";
+/// Keeps room for the members of a new epoch, in case the disk is full by then.
+const RESERVE: &str = "identity.reserve";
+const RESERVE_BYTES: usize = 64 << 10;
 /// Holds the epoch of members that this node does not know. An operator may remove it.
 const OUTDATED: &str = "outdated";
 /// So many earlier starts are remembered.
@@ -161,6 +164,8 @@ impl Identity {
             running_in: Some(stamps),
         };
         stored.write(folder)?;
+        // The node can run without it.
+        let _ = fs::write(folder.join(RESERVE), vec![1; RESERVE_BYTES]);
         let (stored, is_first) = (stored.into(), before.is_none());
         Ok(Identity { folder: folder.to_path_buf(), stored, is_first, stamp, _lock: lock })
     }
@@ -266,7 +271,10 @@ impl Identity {
     pub fn keep(&self, fingerprint: u64, members: ClusterState) -> Result<(), IdentityError> {
         let mut stored = self.stored.lock();
         (stored.fingerprint, stored.members) = (Some(fingerprint), Some(members));
-        self.save(&stored)
+        self.save(&stored).or_else(|error| {
+            fs::remove_file(self.folder.join(RESERVE)).map_err(|_| error)?;
+            self.save(&stored)
+        })
     }
 }
 
