@@ -5,8 +5,8 @@
 #
 # Expected: `heartbeat` notices after its fixed silence of 1 s. `phi_accrual` waits until the silence has
 # the probability 10^-8, which takes 18 of the intervals that it has seen: 1.8 s. Clients lose only what
-# the dead node was answering. Until the others notice, a request that waits for the dead replica asks the
-# third one after 50 ms, so latencies rise to about that.
+# the dead node was answering. Its connections close at once, so the others ask the third replica, and
+# latencies hardly rise.
 name: kill
 question: How soon is a dead node noticed, and what do clients see until then?
 answer: {lowest: detection_time_s, where: "failed < 1%"}

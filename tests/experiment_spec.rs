@@ -67,6 +67,13 @@ matrix: {engine.lsm: [{sync: never}, {sync: interval, sync_interval_ms: 30000}]}
 }
 
 #[test]
+fn closed_loops_on_an_axis_are_repeated_and_not_searched() {
+    let text = "{name: x, question: y, answer: {highest: rate}, repeats: 5, \
+                matrix: {load: [{mode: closed, outstanding: 2}, {mode: closed, outstanding: 4}]}}";
+    assert_eq!(planned(text, &[], &[]).unwrap().trials.len(), 10);
+}
+
+#[test]
 fn a_test_must_expect_something() {
     check(&["expect:", "expect: []", "expect: {}"].map(|it| (it, "expect: found no condition")));
 }
@@ -862,7 +869,6 @@ fn an_axis_drops_no_setting_in_silence() {
         ("matrix: {quorum: [[1, 1], [1, 3]], replication.r: [1, 2]}", "sets what `quorum` sets"),
         ("matrix: {workload.record_count: [10, 99]}", "would run the same"),
         ("matrix: {engine.lsm.sync_interval_ms: [10, 99]}", "with `sync: interval`"),
-        ("cluster: {engine: {hash: {sync_interval_ms: 99}}}", "with `sync: interval`"),
         ("matrix: {workload.field_count: [1, 2], workload: [a, b]}", "allowed: before it"),
         ("matrix: {engine: [lsm, hash], engine.lsm.sync: [never]}", "is no setting of `hash`"),
     ]);

@@ -124,7 +124,8 @@ impl Workload {
     /// a whole run is simulated, and those records count as popular that it used most.
     pub fn realised_skew(&self, records: u64, seed: u64, draws: u64, run_s: f64) -> Skew {
         let moves = self.popular_for_s.is_some_and(|for_s| for_s < run_s);
-        if self.inserts() || moves || self.later.iter().any(|later| later.from_s < run_s) {
+        let mut later = self.later.iter().filter(|it| it.request_distribution.is_some());
+        if self.inserts() || moves || later.any(|it| it.from_s < run_s) {
             return self.skew_of_a_run(records, seed, draws, run_s);
         }
         let mut chooser = chooser(self, records, seed);

@@ -87,6 +87,15 @@ impl Matrix {
         all
     }
 
+    /// Whether an axis names modes of the load, and the open loop is not among them.
+    pub fn has_no_open_loop(&self) -> bool {
+        let mut modes = self.replaced_fields().into_iter().filter(|it| it.1 == "load.mode");
+        modes.any(|(axis, _, modes)| {
+            let are_all = self.0.iter().any(|it| it.0 == axis && it.1.len() == modes.len());
+            are_all && modes.iter().all(|it| **it != "open")
+        })
+    }
+
     /// Where a field has its value from: its axis if the matrix has one, else the field itself.
     pub fn place(&self, field: &str) -> String {
         let gives = |axis: &str, values: &[Value]| {

@@ -120,6 +120,7 @@ impl Spec {
         asked == Some("rate")
             && !given
             && self.load.mode == LoadMode::Open
+            && !self.matrix.has_no_open_loop()
             && self.backend == Backend::Processes
     }
 }
