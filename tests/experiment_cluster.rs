@@ -301,6 +301,7 @@ fn a_trial_is_cut_if_its_last_reads_are() {
     assert_eq!(code, Some(130), "{said}");
     let text = fs::read_to_string(bench.run_folder().join("summary.txt")).unwrap();
     assert!(text.contains("the last one was CUT"), "{text}");
+    assert!(text.contains("interrupted before every choice was judged"), "{text}");
 }
 
 #[test]

@@ -1717,3 +1717,15 @@ matrix: {workload: [{base: c, field_count: 1}]}
 faults: [kill: {node: dc1, at_s: 1, restart_after_s: 1, loses_power: true}]";
     ends(1, " 1 0 loaded records lost: 20", &[OPEN, setup]);
 }
+
+#[test]
+fn a_power_cut_that_met_no_unsynchronised_write_proves_nothing() {
+    let setup = "load: {rate: 5}\nphases: {warm_up_s: 0, measure_s: 9}\nmeasure: [promises]
+cluster: {engine: {lsm: {sync: interval, sync_interval_ms: 1}}}\nexpect: durability
+matrix: {workload: [{field_count: 1, proportions: {insert: 1}}]}
+faults: [kill: {node: dc1, at_s: 8, loses_power: true}]";
+    ends(1, "which is luck", &[setup]);
+    let always = setup.replace("sync: interval, ", "");
+    ends(0, "All nodes ran with `sync: always`", &[&always]);
+    ends(0, "`sync_interval_ms: 1` changes nothing", &[&always]);
+}

@@ -72,7 +72,7 @@ impl Fate {
             Fate::Replaced => {
                 "by a write that had seen it, or that began after its acknowledgement"
             }
-            Fate::Deleted => "by a client that may have seen it",
+            Fate::Deleted => "by a client that may have seen it, or itself a delete",
             Fate::Undecided => "the reads of its key at the end are missing, or cannot tell",
             Fate::Resurrected => "there again after its delete",
             Fate::Overwritten => "by a concurrent write that had not seen it",
@@ -125,7 +125,7 @@ fn of_key(operations: &[Operation], settings: &Settings) -> Ledger {
     let settled_us = settled_us(operations, settings);
     if operations.iter().any(Operation::accumulates) {
         let writes = of_counter(operations, settled_us);
-        // The first increment has the best of the fates.
+        // Unless some increments are lost, all have one fate.
         let is_loaded = operations.iter().any(|it| it.client == LOADER);
         let loaded = writes.keys().take(is_loaded.into()).map(|fate| (*fate, 1)).collect();
         return Ledger { writes, loaded, ..Ledger::default() };
@@ -290,7 +290,8 @@ impl<'a> Key<'a> {
                     && last.all(|read| read.action != Action::Read(Value::NOTHING))
                     && self.is_last(place)
                     && !self.has_rival(place);
-                is_lost.then_some(Fate::Lost)
+                let fate = if is_lost { Fate::Lost } else { Fate::Deleted };
+                (self.last < self.answers.len()).then_some(fate)
             }
             _ => None,
         }

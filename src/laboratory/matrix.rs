@@ -125,7 +125,6 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     other_build::hold(source, &mut spec)?;
     let drawn = faults::random::draw(source, &mut spec)?;
     let cells = Planned::share_interval(cells(source, &spec)?);
-    Planned::idle_interval(&cells).map_or(Ok(()), |it| Err(source.error("cluster.engine", it)))?;
     validate::kinds(source, &spec, &cells)?;
     validate::choices(source, &spec, &cells)?;
     faults::target::check_roles(source, &cells)?;

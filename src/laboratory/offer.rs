@@ -102,7 +102,7 @@ impl crate::matrix::Planned {
         let usual_ms = EngineConfig::default().sync()?.1;
         let is_used = |ms| all().any(|it| it == (SyncPolicy::Interval, ms));
         let (_, ms) = all().find(|(_, ms)| *ms != usual_ms && !is_used(*ms))?;
-        Some(format!("`sync_interval_ms: {ms}` changes nothing; allowed: with `sync: interval`"))
+        Some(format!("note: `sync_interval_ms: {ms}` changes nothing without `sync: interval`"))
     }
 
     pub fn cuts_power(&self) -> bool {

@@ -5,7 +5,8 @@ use super::number::{self, NONE};
 use super::text::{Align, Column, TextTable};
 use super::trial::{FaultWindow, Impact, Stage, Trial};
 
-pub(super) const HOW: &str = "counts are of the median trial and latencies of the median \
+pub(super) const HOW: &str = "lost writes are summed, other counts are of the median trial, \
+    and latencies of the median \
     occurrence, of all kinds together; `during` has each operation that was open at some time of \
     the fault, also one of the warm-up. The outage is \
     that of the worst range in the worst trial, and lasts until the range next acknowledges a \
@@ -148,7 +149,9 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
         };
         let mut cells = vec![names.line(group.cell), names.load(group.cell), label.clone()];
         // The last answers before an outage say nothing of it.
-        let served = |it: Stage| Some(it).filter(|it| it.acknowledged >= it.lost.clamp(1, 10));
+        let served = |it: Stage| {
+            Some(it).filter(|it| it.acknowledged >= it.lost.clamp(1, 10).max(it.lost / 50))
+        };
         for us in [|it: Stage| it.response_p50_us, |it: Stage| it.response_p99_us] {
             cells.extend(
                 stages.map(|at| middle(&|it| Some(us(served(at(it))?) as f64), number::ms)),

@@ -66,7 +66,7 @@ pub(super) fn disturbances(trials: &[Trial]) -> Option<String> {
     causes.sort_by_key(|it| std::cmp::Reverse(it.0));
     let each = causes.iter().map(|(count, id, cause)| match count {
         1 => format!(". Trial {id}: {cause}"),
-        _ => format!(". One cause in {count}, for example trial {id}: {cause}"),
+        _ => format!(". {count} had a cause of this kind (trial {id}): {cause}"),
     });
     let (all, each) =
         (trials.iter().filter(|it| !it.disturbed.is_empty()).count(), String::from_iter(each));

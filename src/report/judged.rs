@@ -12,6 +12,9 @@ pub struct Judged {
     pub share: Option<f64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ledger: Option<Ledger>,
+    /// If kills took what was not synchronised, the nodes that the largest of them spared.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub spared: Option<usize>,
     /// Kinds of operation that the workload has, and that did not occur.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub absent: Vec<String>,
@@ -63,9 +66,8 @@ impl Judged {
 pub struct Ledger {
     /// How many had which fate, such as `lost`.
     pub writes: BTreeMap<String, u64>,
-    /// Those of them that loaded a record before the load began.
-    #[serde(default)]
-    pub loaded: BTreeMap<String, u64>,
+    /// Those of them that loaded a record before the load began. None: that is not known.
+    pub loaded: Option<BTreeMap<String, u64>>,
     /// A few of the bad ones.
     pub examples: Vec<Example>,
 }

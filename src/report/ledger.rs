@@ -57,10 +57,13 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
     let bar = |group: &Group<'_>| {
         let ledgers = group.all.iter().filter_map(|trial| trial.judged.ledger.as_ref());
         let ledgers: Vec<&Ledger> = ledgers.collect();
-        let sum = |of: fn(&Ledger) -> &BTreeMap<String, u64>, fate: Fate| -> u64 {
-            ledgers.iter().filter_map(|it| of(it).get(&fate.to_string())).sum()
+        let sum = |all: &[&BTreeMap<String, u64>], fate: Fate| -> u64 {
+            all.iter().filter_map(|it| it.get(&fate.to_string())).sum()
         };
-        let (all, loaded) = (|fate| sum(|it| &it.writes, fate), |fate| sum(|it| &it.loaded, fate));
+        let whole = Vec::from_iter(ledgers.iter().map(|it| &it.writes));
+        let apart: Option<Vec<_>> = ledgers.iter().map(|it| it.loaded.as_ref()).collect();
+        let all = |fate| sum(&whole, fate);
+        let loaded = |fate| sum(apart.as_deref().unwrap_or_default(), fate);
         let count = |fate| all(fate).saturating_sub(loaded(fate));
         let harmed = Fate::ALL.into_iter().filter(|it| *it >= Fate::Undecided && loaded(*it) > 0);
         let harmed =
@@ -87,6 +90,7 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
         let hidden = hides.then(|| "losses may be hidden".to_string());
         let gone: Vec<String> = gone.into_iter().flatten().chain(harmed).chain(hidden).collect();
         let lost = if gone.is_empty() { "none lost".to_string() } else { gone.join(", ") };
+        let lost = lost + apart.as_ref().map_or(" (with the loaded records)", |_| "");
         let load = names.load(group.cell);
         let examples = ledgers.iter().find(|ledger| !ledger.examples.is_empty());
         let examples = examples.map(|ledger| ledger.examples.clone()).unwrap_or_default();

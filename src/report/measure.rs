@@ -149,7 +149,7 @@ quantities! {
         "from the death of a node until every other one has marked it as down, if all did";
     MOVING_TIME_S: "moving_time_s", "s",
         "from a change of the members, or the loss of a disk, until all data is where it belongs; \
-         it begins with a wait of `write_timeout_ms`, for writes that are on their way";
+         it begins with a wait for any earlier change, and of `write_timeout_ms`";
     UNENDED_MOVES: "unended_moves", "moves",
         "changes of the members, or lost disks, for which data still moved when the trial ended; \
          the moving time leaves them out, so it wins nothing";

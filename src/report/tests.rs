@@ -32,7 +32,7 @@ fn what_became_of_the_writes_is_in_the_summary_on_the_page_and_in_a_plot() {
     assert!(!write(folder.path(), &trials, false).contains("What became of"));
     let writes = [("kept", 1), ("replaced", 979), ("lost", 20)];
     let ledger = Ledger {
-        loaded: Default::default(),
+        loaded: Some(Default::default()),
         writes: writes.map(|(fate, writes)| (fate.to_string(), writes)).into(),
         examples: vec![Example { fate: "lost".into(), timeline: "  client 1  ├┤\n".into() }],
     };

@@ -56,7 +56,7 @@ fn of_two_updates_of_one_value_one_is_overwritten_unless_both_are_kept() {
 #[test]
 fn a_delete_may_have_seen_a_write_that_it_overlaps() {
     let both = [write(1, 10, 30), done(Action::Delete, 20, 40).by(2)];
-    assert_eq!(fates(&[&both[..], &copy(&[0])].concat()), [(Fate::Deleted, 1)]);
+    assert_eq!(fates(&[&both[..], &copy(&[0])].concat()), [(Fate::Deleted, 2)]);
 }
 
 #[test]
@@ -103,11 +103,11 @@ fn what_was_deleted_stays_so_or_is_resurrected() {
         let operations = vec![write(1, 10, 20), delete(30, 40), read(seen, 50, 51)];
         fates(&[operations, copy(&[last])].concat())
     };
-    assert_eq!(ends(0, 0), [(Fate::Deleted, 1)]);
+    assert_eq!(ends(0, 0), [(Fate::Deleted, 2)]);
     assert_eq!(ends(0, 1), [(Fate::Resurrected, 1), (Fate::Lost, 1)], "the delete is lost");
     assert_eq!(ends(1, 1), [(Fate::Kept, 1), (Fate::Lost, 1)], "it never was gone");
     let behind = [vec![write(1, 10, 20), delete(30, 40)], copy(&[0]), copy(&[1])].concat();
-    assert_eq!(fates(&behind), [(Fate::Deleted, 1)], "one copy is behind");
+    assert_eq!(fates(&behind), [(Fate::Deleted, 2)], "one copy is behind");
 }
 
 #[test]

@@ -106,6 +106,7 @@ pub fn judge(
             history.keys().map(|it| concurrent_updates(it, &measured.phase_us, &stale_us));
         judgement.judged.concurrent_updates = Some(chances.sum());
         judgement.judged.operations = Some(work);
+        judgement.judged.spared = hidden::spared(planned);
         judgement.measures.retain(|it| has_served || it.value > 0.0);
         // Writing to memory cannot fail.
         judgement.judged.history = pack(history.operations()).unwrap_or_default();
@@ -182,6 +183,7 @@ impl Judgement {
             let is_open = all == 0 && (is_undecided || self.judged.hidden.is_some());
             let is_known = lost.len() as u64 == all && !is_open;
             self.broken.lost_writes_s = is_known.then(|| lost.collect());
+            let loaded = (found.lost_us.len() as u64 == all).then_some(loaded);
             self.judged.ledger = Some(Ledger { writes, loaded, examples: examples.collect() });
         }
     }

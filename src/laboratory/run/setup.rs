@@ -142,8 +142,8 @@ pub(crate) fn effective(planned: &Planned) -> Vec<(String, String)> {
 /// Why two trials have the same effective settings, and what is allowed.
 pub(crate) fn why_the_same(one: &Planned, other: &Planned) -> &'static str {
     if one.cluster.engine.sync() != other.cluster.engine.sync() {
-        "; allowed: `sync_interval_ms` with `sync: interval`, as in the axis `engine.lsm: [{sync: \
-         always}, {sync: interval, sync_interval_ms: 10}]`"
+        "; allowed: `sync_interval_ms` with `sync: interval`, as in the axis `engine: [lsm: {sync: \
+         always}, lsm: {sync: interval, sync_interval_ms: 10}]`"
     } else if one.backend == Backend::Simulation && one.cluster != other.cluster {
         ", since the simulation has no threads and no storage engine; allowed: with `backend: \
          processes`"

@@ -61,8 +61,12 @@ pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), Sp
 }
 
 impl Plan {
-    /// Why the run cannot choose as its `answer` asks, if that is known before it begins.
+    /// What seems a slip, if that is known before the run begins.
     pub fn warning(&self) -> Option<String> {
+        Planned::idle_interval(&self.trials).or_else(|| self.cannot_choose())
+    }
+
+    fn cannot_choose(&self) -> Option<String> {
         let figure = self.spec.answer.as_ref()?.goal().ok()?.figure;
         let mut cells = self.trials.iter().map(|it| &it.cell);
         let first = cells.next()?;

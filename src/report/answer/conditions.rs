@@ -81,8 +81,14 @@ impl Judged {
 
 impl Answer {
     /// Of a run that was interrupted: nobody knows what the rest of it would have said.
-    pub(super) fn so_far(self) -> Answer {
+    pub(super) fn so_far(self, trials: &[Trial]) -> Answer {
+        // A trial that was cut short has no last reads, and so keeps every promise.
+        let is_unjudged = trials.iter().any(|it| it.judged.operations.is_some())
+            && crate::group::groups(trials).iter().any(|it| it.cut() > 0);
         let sentence = match self.outcome {
+            Outcome::Best | Outcome::Undecided | Outcome::Passed if is_unjudged => {
+                "No verdict: the run was interrupted before every choice was judged.".to_string()
+            }
             Outcome::NoData => {
                 "No verdict: the run ended before every choice was measured.".to_string()
             }

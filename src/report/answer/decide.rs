@@ -202,7 +202,7 @@ pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
     answer.next = notes::next(&answer, info, trials);
     answer.invalid = notes::invalid_data(trials);
     answer.effects.retain(|_| info.answer.is_some() || info.expect.is_none());
-    if info.interrupted { answer.so_far() } else { answer.without_skipped(info) }
+    if info.interrupted { answer.so_far(trials) } else { answer.without_skipped(info) }
 }
 
 fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {

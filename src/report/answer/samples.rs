@@ -170,6 +170,15 @@ impl Limit {
     /// Says so if these trials have too few operations for a ceiling. Without any failure, one
     /// on a share is shown only if there was room for three (the rule of three).
     pub(super) fn too_few(&self, trials: &[&Trial]) -> Option<String> {
+        let is_lucky = |it: &&Trial| {
+            let writes = it.operations.iter().any(|it| verdict::is_kind(&it.kind, "write"));
+            writes && it.judged.spared == Some(0) && self.figure.of(it) == Some(0.0)
+        };
+        let is_durability = self.figure == Figure::Measure(LOST_WRITES) && !self.allows(1.0);
+        if is_durability && trials.iter().all(is_lucky) {
+            let why = "no write between its last sync and the death of all nodes, which is luck";
+            return trials.first().map(|_| why.to_string());
+        }
         let is_ceiling = matches!(self.relation, Relation::Below | Relation::AtMost);
         if is_ceiling && matches!(self.figure, Figure::Latency { .. }) {
             return self.figure.by_kind(trials).iter().find_map(|it| it.too_few(trials));

@@ -212,7 +212,13 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     let too_few = "Writes that were not synchronised may have survived by luck: that takes few of \
                    them, or fewer than W nodes that lose them at the same time.";
     let may_forget = is_in_memory || is_lax && faults().any(is_cut);
-    let too_few = (may_forget && !trials.iter().all(are_enough)).then(|| too_few.to_string());
+    let is_lucky = |it: &&Trial| it.judged.spared.is_some() && !has_lost_writes(it);
+    let is_lucky = crate::group::groups(trials).iter().any(|it| it.all.iter().all(is_lucky));
+    if !is_lax && !is_in_memory && faults().any(is_cut) {
+        return Some("All nodes ran with `sync: always`.".to_string());
+    }
+    let too_few =
+        (is_lucky || may_forget && !trials.iter().all(are_enough)).then(|| too_few.to_string());
     survive.into_iter().chain(too_few).reduce(|one, two| format!("{one} {two}"))
 }
 
@@ -230,7 +236,7 @@ pub(super) fn syncs_in_step(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     let loses = trials
         .iter()
         .any(|it| it.cell.n > 1 && hits_several(it) && super::figure::has_lost_writes(it));
-    let note = "The nodes start together, so under `sync: interval` they synchronise in step: the \
-                worst case if several die at once.";
+    let note = "The nodes start together, so under `sync: interval` they synchronise in step; \
+                otherwise, several that die at once would lose less in the mean.";
     (loses && info.provenance.durability.contains("interval")).then(|| note.to_string())
 }

@@ -27,7 +27,7 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
             colour: colour(part.fate),
         })
     });
-    let x = Axis::linear("share of the clients' acknowledged writes (%)", 100.0, 5);
+    let x = Axis::linear("share of the acknowledged writes (%)", 100.0, 5);
     let panel = Panel { y, bars: parts.collect(), ..Panel::new(String::new(), x, Vec::new()) };
     let legend = legend(&bars).into_iter().map(|entry| {
         (format!("{}: {}", entry.fate, entry.fate.about()), Sample::Area(colour(entry.fate)))

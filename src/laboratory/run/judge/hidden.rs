@@ -73,6 +73,16 @@ pub(super) fn hidden(
     (!restarts().all(is_read)).then_some(Hidden::Unread)
 }
 
+/// The fewest nodes that live on at a kill which takes what was not synchronised.
+pub(super) fn spared(planned: &Planned) -> Option<usize> {
+    let faults = cast(&planned.faults, planned);
+    let kills =
+        || faults.iter().filter_map(|it| if let Fault::Kill(it) = it { Some(it) } else { None });
+    let at_once = |at_s| kills().filter(move |it| it.at_s == at_s).flat_map(|it| it.node.numbers());
+    let most = kills().map(|it| at_once(it.at_s).count()).max()?;
+    planned.kills_lose_writes().then(|| usize::from(planned.cluster.nodes).saturating_sub(most))
+}
+
 /// Whether two clocks may differ in speed by more than replicas allow for.
 fn drift_apart(faults: &[Fault]) -> bool {
     let (slowest, fastest) = faults.iter().fold((0, 0), |(slowest, fastest), fault| match fault {
