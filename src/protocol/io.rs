@@ -237,6 +237,9 @@ pub enum Space {
     Enough,
     /// Less than the reserve. The node stores only deletes, hints, and the repairs that reads need.
     Low,
-    /// Less than half of it. The node stores nothing for clients: the rest is for its engine.
+    /// Less than half of it. The node stores nothing for clients: the rest is for its engine,
+    /// and for removals, which make room.
     Critical,
+    /// Even a removal could make the engine read-only.
+    Exhausted,
 }

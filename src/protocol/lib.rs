@@ -252,7 +252,7 @@ impl Node {
             Input::ReadOnly => self.replica.read_only = true,
             Input::Space(space) => {
                 self.replica.space = space;
-                self.coordinator.handoff.lacks_space = space == Space::Critical;
+                self.coordinator.handoff.space = space;
             }
             Input::Removed(_) if self.settings.removed.contains(&self.settings.id) => {}
             Input::Removed(state) => self.told_topology(now, &state, out),

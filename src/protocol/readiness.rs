@@ -83,4 +83,17 @@ impl Node {
             && !self.routing.has_quorum(|id| self.health(id).is_alive());
         if is_alone { Some(HAS_LEFT) } else { self.outdated() }
     }
+
+    /// A stand-in may take the place of an owner that leaves. If both have acknowledged a write,
+    /// that makes one copy of two. So it hands its copies back first, if it can read them.
+    pub(super) fn may_count_twice(&self) -> bool {
+        let settings = &self.settings;
+        let members = || settings.topology.members.iter().map(|it| it.id);
+        settings.counts_stand_ins()
+            && !settings.lost.is_forced
+            && members().any(|id| settings.is_leaving(id))
+            && members().any(|id| id == settings.id)
+            && !self.coordinator.stand_ins.is_unreadable
+            && !self.has_handed_back()
+    }
 }

@@ -430,7 +430,7 @@ impl Node {
                 Health::Deaf => is_late,
                 health => health.is_down() && (is_forced || !settings.counts_stand_ins()),
             };
-            has_what_it_owns && members.filter(holds).all(is_lost)
+            has_what_it_owns && members.filter(holds).all(is_lost) && !self.may_count_twice()
         };
         if is_complete {
             self.membership.set_complete(epoch);

@@ -164,8 +164,7 @@ impl Identity {
             running_in: Some(stamps),
         };
         stored.write(folder)?;
-        // The node can run without it.
-        let _ = fs::write(folder.join(RESERVE), vec![1; RESERVE_BYTES]);
+        reserve(folder);
         let (stored, is_first) = (stored.into(), before.is_none());
         Ok(Identity { folder: folder.to_path_buf(), stored, is_first, stamp, _lock: lock })
     }
@@ -274,7 +273,9 @@ impl Identity {
         self.save(&stored).or_else(|error| {
             fs::remove_file(self.folder.join(RESERVE)).map_err(|_| error)?;
             self.save(&stored)
-        })
+        })?;
+        reserve(&self.folder);
+        Ok(())
     }
 }
 
@@ -378,6 +379,11 @@ impl Stored {
             None => Ok(()),
         }
     }
+}
+
+/// As far as it fits. The node can run without it.
+fn reserve(folder: &Path) {
+    let _ = fs::write(folder.join(RESERVE), vec![1; RESERVE_BYTES]);
 }
 
 /// Creates a folder and its parents, and synchronises them so that they survive a power failure.

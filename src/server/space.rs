@@ -27,7 +27,7 @@ pub fn problem(space: Space) -> Option<&'static str> {
             "has less free space than `cluster.limits.disk_reserve_mib` and an eighth more, and \
              takes only deletes",
         ),
-        Space::Critical => Some(
+        Space::Critical | Space::Exhausted => Some(
             "has less free space than about half of `cluster.limits.disk_reserve_mib`, and takes \
              no writes",
         ),
@@ -143,6 +143,8 @@ fn look(node: &NodeHandle, lock: Option<&LockFile>) -> (Stats, Room) {
 struct Room {
     /// Once all that the node has taken is in tables.
     free: u64,
+    /// At this moment.
+    free_now: u64,
     /// What running compactions hold, and give back when they end.
     unfinished: u64,
     reserve: u64,
@@ -150,13 +152,15 @@ struct Room {
 
 impl Room {
     /// A save that is `waiting` goes to the log, and then to a table.
-    fn of(free: u64, engine: &Stats, waiting: u64, reserve: u64) -> Room {
-        let free = free.saturating_sub(engine.memtable_bytes + 2 * waiting);
-        Room { free, unfinished: engine.unfinished_bytes, reserve }
+    fn of(free_now: u64, engine: &Stats, waiting: u64, reserve: u64) -> Room {
+        let free = free_now.saturating_sub(engine.memtable_bytes + 2 * waiting);
+        Room { free, free_now, unfinished: engine.unfinished_bytes, reserve }
     }
 
     fn space(&self) -> Space {
-        if self.free < self.reserve / 2 {
+        if self.free_now < self.reserve / 32 {
+            Space::Exhausted
+        } else if self.free < self.reserve / 2 {
             Space::Critical
         } else if self.free.saturating_add(self.unfinished) < self.reserve {
             Space::Low
@@ -174,7 +178,7 @@ impl Room {
     /// Before the quickest clients can have used half of what is left.
     fn next_look(&self) -> Duration {
         let ms = (self.free / 2 / MOST_BYTES_PER_MS).clamp(10, LONGEST_MS);
-        Duration::from_millis(if self.space() == Space::Critical { LONGEST_MS } else { ms })
+        Duration::from_millis(if self.space() >= Space::Critical { LONGEST_MS } else { ms })
     }
 }
 
@@ -195,6 +199,8 @@ mod tests {
         assert_eq!(room(400, 192, 64, 0).space(), Space::Critical);
         assert_eq!(room(200, 0, 0, 300).space(), Space::Enough);
         assert_eq!(room(100, 0, 0, 400).space(), Space::Critical);
+        assert_eq!(room(100, 192, 0, 0).space(), Space::Critical);
+        assert_eq!(room(7, 0, 0, 0).space(), Space::Exhausted);
     }
 
     #[test]

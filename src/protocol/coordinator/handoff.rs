@@ -24,7 +24,7 @@
 //! * A write to a linearizable key leaves no hint. Anti-entropy finds what an owner has missed.
 
 use crate::step_context::StepContext;
-use crate::{Effect, Ticket, storage};
+use crate::{Effect, Space, Ticket, storage};
 use bytes::Bytes;
 use quorate_strategies::NodeId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -71,8 +71,7 @@ pub(crate) struct Handoff {
     now_us: u64,
     /// Whether no node is repaired, because somebody has asked for that.
     pub is_paused: bool,
-    /// The disk has no space even for hints.
-    pub lacks_space: bool,
+    pub space: Space,
     /// The node of the latest pass. Others come first, so that one that cannot be repaired delays
     /// none of them.
     latest: NodeId,
@@ -136,7 +135,7 @@ impl Handoff {
             seed,
             now_us,
             is_paused: false,
-            lacks_space: false,
+            space: Space::Enough,
             latest: NodeId(0),
             present: None,
             turn_ends_us: 0,
@@ -193,7 +192,7 @@ impl Handoff {
 
     /// A node may lack the record of a key.
     pub fn note(&mut self, ctx: &mut StepContext, node: NodeId, key: &[u8]) {
-        if self.lacks_space || self.unsaved_bytes >= UNSAVED_BYTES {
+        if self.space >= Space::Critical || self.unsaved_bytes >= UNSAVED_BYTES {
             ctx.counters.hints_dropped += 1;
             return;
         }
@@ -231,7 +230,7 @@ impl Handoff {
         self.now_us = ctx.now.mono_us;
         let is_full = self.unsaved_bytes >= UNSAVED_BYTES;
         // A hint that is delivered must be removed, which is a write.
-        let is_paused = self.is_paused || self.lacks_space;
+        let is_paused = self.is_paused || self.space == Space::Exhausted;
         if is_paused || is_full || self.is_surveying || !self.repairing.is_empty() {
             return;
         }

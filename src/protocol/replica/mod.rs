@@ -239,7 +239,8 @@ impl Replica {
         let lacks_space = match self.space {
             Space::Enough => false,
             Space::Low => !for_read && job.as_ref().is_some_and(Job::adds_data),
-            Space::Critical => job.is_some() || syncs,
+            Space::Critical => !matches!(job, None | Some(Job::Collect { .. })),
+            Space::Exhausted => job.is_some() || syncs,
         };
         if lacks_space && !key.starts_with(SYSTEM_PREFIX) {
             return refuse(ctx, from, id, Refused::DiskFull);

@@ -213,8 +213,11 @@ impl World {
 
     pub fn set_disk_full(&mut self, id: NodeId, full: bool) -> Result<(), InvalidAction> {
         self.log.note(self.now_us, format_args!("{id} disk full {full}"));
-        self.machine_mut(id)?.disk.set_full(full);
-        Ok(())
+        let machine = self.machine_mut(id)?;
+        machine.disk.set_full(full);
+        // Only a disk that fills slowly is noticed in time.
+        let is_noticed = full && machine.space == Space::Critical;
+        if is_noticed { self.set_space(id, Space::Exhausted) } else { Ok(()) }
     }
 
     /// What the node is told of its free space, now and after each start.

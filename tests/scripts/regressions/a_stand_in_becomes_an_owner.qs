@@ -49,18 +49,18 @@ a belongs to n4, n2, n3
  10500.800 ms  n1 has read its data from the other owners
  10500.800 ms  n2 has read its data from the other owners
  10500.800 ms  n3 has read its data from the other owners
- 10801.100 ms  n1 lives in epoch 3
- 10801.300 ms  n2 lives in epoch 3
- 10801.300 ms  n3 lives in epoch 3
- 10900.400 ms  n4 lives in epoch 3
- 12900.000 ms  n4 suspects n1, score 2.10
- 12900.000 ms  n4 suspects n2, score 2.10
- 12900.000 ms  n4 suspects n3, score 2.10
- 13900.000 ms  n4 marks n1 down
- 13900.000 ms  n4 marks n2 down
- 13900.000 ms  n4 marks n3 down
+ 36601.100 ms  n1 lives in epoch 3
+ 36601.300 ms  n2 lives in epoch 3
+ 36601.300 ms  n3 lives in epoch 3
+ 36700.400 ms  n4 lives in epoch 3
+ 38700.000 ms  n4 suspects n1, score 2.10
+ 38700.000 ms  n4 suspects n2, score 2.10
+ 38700.000 ms  n4 suspects n3, score 2.10
+ 39700.000 ms  n4 marks n1 down
+ 39700.000 ms  n4 marks n2 down
+ 39700.000 ms  n4 marks n3 down
 n1 runs, ready, epoch 3; sees n2 up, n3 up
-n1 counts read repairs 5, repair merges 11, writes saved for owners that were down 1, copies handed back 1, late answers 2, unchanged 3
+n1 counts read repairs 4, repair merges 9, writes saved for owners that were down 1, copies handed back 1, late answers 2, unchanged 3
 148001.500 ms  n1 lives in epoch 3
 148001.500 ms  n1 hears n2 n3
 148001.700 ms  n2 hears n1, n3 hears n1
