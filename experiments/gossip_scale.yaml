@@ -7,7 +7,7 @@
 # for down tells five random nodes at once, each of which tells five more. Once a second, each node also
 # compares what it knows of 16 members with a random peer.
 #
-# Expected: messages and bytes per node grow little with the cluster. With heartbeats to everybody, 1,000
+# Expected: messages and bytes per node less than double up to 1,000. With heartbeats to everybody, 1,000
 # nodes would send a million messages a second. The detector needs 3 s. Then the news reaches everybody in
 # a number of steps that grows with the logarithm of the cluster (Karp et al. 2000).
 #

@@ -1724,7 +1724,12 @@ fn a_power_cut_that_met_no_unsynchronised_write_proves_nothing() {
 cluster: {engine: {lsm: {sync: interval, sync_interval_ms: 1}}}\nexpect: durability
 matrix: {workload: [{field_count: 1, proportions: {insert: 1}}]}
 faults: [kill: {node: dc1, at_s: 8, loses_power: true}]";
-    ends(1, "which is luck", &[setup]);
+    ends(0, "may have survived by luck", &[setup]);
+    let asked = setup.replace("expect: durability", "answer: {lowest: failed, where: durability}");
+    ends(3, "that may be luck", &[&asked]);
+    let cut = |node| format!("kill: {{node: {node}, at_s: 1, jitter_s: 7, restart_after_s: 0.01");
+    let in_turn = [1, 2, 3].map(cut).join(", loses_power: true}, ");
+    ends(0, "had no lost writes", &[&asked.replace("kill: {node: dc1, at_s: 8", &in_turn)]);
     let always = setup.replace("sync: interval, ", "");
     ends(0, "All nodes ran with `sync: always`", &[&always]);
     ends(0, "`sync_interval_ms: 1` changes nothing", &[&always]);

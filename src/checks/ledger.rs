@@ -278,7 +278,7 @@ impl<'a> Key<'a> {
         self.contents.found[answer.clone()].contains(&content)
     }
 
-    /// Of an acknowledged write. A delete has one only if it is lost.
+    /// Of an acknowledged write.
     pub fn fate(&self, place: usize) -> Option<Fate> {
         let write = Some(&self.operations[place]).filter(|it| it.outcome == Outcome::Done)?;
         match write.action {

@@ -150,7 +150,7 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
         let mut cells = vec![names.line(group.cell), names.load(group.cell), label.clone()];
         // The last answers before an outage say nothing of it.
         let served = |it: Stage| {
-            Some(it).filter(|it| it.acknowledged >= it.lost.clamp(1, 10).max(it.lost / 50))
+            Some(it).filter(|it| it.acknowledged >= it.lost.clamp(1, 10).max(it.lost / 10))
         };
         for us in [|it: Stage| it.response_p50_us, |it: Stage| it.response_p99_us] {
             cells.extend(

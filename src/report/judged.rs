@@ -12,9 +12,9 @@ pub struct Judged {
     pub share: Option<f64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ledger: Option<Ledger>,
-    /// If kills took what was not synchronised, the nodes that the largest of them spared.
+    /// If kills took what was not synchronised, the most nodes that were dead at once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub spared: Option<usize>,
+    pub dead_at_once: Option<usize>,
     /// Kinds of operation that the workload has, and that did not occur.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub absent: Vec<String>,

@@ -106,7 +106,7 @@ pub fn judge(
             history.keys().map(|it| concurrent_updates(it, &measured.phase_us, &stale_us));
         judgement.judged.concurrent_updates = Some(chances.sum());
         judgement.judged.operations = Some(work);
-        judgement.judged.spared = hidden::spared(planned);
+        judgement.judged.dead_at_once = hidden::dead_at_once(planned, faults);
         judgement.measures.retain(|it| has_served || it.value > 0.0);
         // Writing to memory cannot fail.
         judgement.judged.history = pack(history.operations()).unwrap_or_default();

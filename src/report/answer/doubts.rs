@@ -5,6 +5,7 @@ use super::conditions::hidden_losses;
 use super::decide::{Failure, RATE_PRECISION, Row, is_of_rates};
 use super::figure::{Figure, STALL_US};
 use super::implied::{MOST_FAILED, MOST_OUTAGE, rewards_failures};
+use super::samples::lucky;
 use super::unended::{ended_too_soon, never_ended, was_too_quick};
 use super::wanted::{Condition, Goal, Limit, Order, Relation, figures};
 use crate::group::distinct;
@@ -15,7 +16,7 @@ use crate::verdict::is_kind;
 
 const MOSTLY: f64 = 0.8;
 
-const SAY_HOW_MUCH: &str = "Say in `where` how much may fail: `failed < 1%`.";
+const SAY_HOW_MUCH: &str = "Say in `where` how much may fail, such as `failed < 10%`.";
 
 const OFFER_A_RATE: &str = "Clients that wait send nothing. Offer a `rate` instead; promises to \
     clients then need a run of their own.";
@@ -424,6 +425,7 @@ pub(super) fn untested(
             let waited = || cells.iter().find_map(|it| Some((figure.waited(it)?, WAIT_LESS)));
             let fails = all.iter().any(|it| Figure::FailedOfKind.of(it) > Some(MOSTLY));
             let found = untested.or_else(waited).or(few.map(|had| (had, RUN_LONGER)));
+            let found = found.or_else(|| compared.and(lucky(figure, &limits, &all)));
             found.map(|(had, next)| (had, if fails { SEE_ERRORS } else { next }))
         };
         let (figure, (had, next)) = asked.iter().find_map(|it| Some((it, lacks(it)?)))?;
@@ -475,7 +477,7 @@ fn all_fail(asked: &Goal, table: &Table<'_>, limits: &[Limit], trials: &[Trial])
     let others: Vec<Limit> =
         limits.iter().filter(|it| !it.figure.is_of_failures()).cloned().collect();
     let is_implied = asked.allowed_failures().is_none() && rewards_failures(asked, trials);
-    let sentence = "No verdict: each choice fails more than another one at some load.";
+    let sentence = "No verdict: at some load, each choice that is left misses a limit on failures.";
     let is_any_in = table.choices.iter().any(|it| table.meets(it, &others));
     (is_implied && is_any_in).then(|| (sentence.to_string(), SAY_HOW_MUCH))
 }

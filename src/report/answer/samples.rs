@@ -170,15 +170,6 @@ impl Limit {
     /// Says so if these trials have too few operations for a ceiling. Without any failure, one
     /// on a share is shown only if there was room for three (the rule of three).
     pub(super) fn too_few(&self, trials: &[&Trial]) -> Option<String> {
-        let is_lucky = |it: &&Trial| {
-            let writes = it.operations.iter().any(|it| verdict::is_kind(&it.kind, "write"));
-            writes && it.judged.spared == Some(0) && self.figure.of(it) == Some(0.0)
-        };
-        let is_durability = self.figure == Figure::Measure(LOST_WRITES) && !self.allows(1.0);
-        if is_durability && trials.iter().all(is_lucky) {
-            let why = "no write between its last sync and the death of all nodes, which is luck";
-            return trials.first().map(|_| why.to_string());
-        }
         let is_ceiling = matches!(self.relation, Relation::Below | Relation::AtMost);
         if is_ceiling && matches!(self.figure, Figure::Latency { .. }) {
             return self.figure.by_kind(trials).iter().find_map(|it| it.too_few(trials));
@@ -191,6 +182,25 @@ impl Limit {
         };
         (found > 0 && (found as f64) < needed).then(|| lacks(found, what, needed))
     }
+}
+
+/// A choice must not win as durable because a cut of all copies has met no write. With advice.
+pub(super) fn lucky(
+    figure: &Figure,
+    limits: &[Limit],
+    trials: &[&Trial],
+) -> Option<(String, &'static str)> {
+    let is_at_risk = |it: &&Trial| {
+        let writes = it.operations.iter().any(|it| verdict::is_kind(&it.kind, "write"));
+        writes && it.judged.dead_at_once >= Some(it.cell.n as usize)
+    };
+    let is_lucky = *figure == Figure::Measure(LOST_WRITES)
+        && limits.iter().any(|it| it.figure == *figure && !it.allows(1.0))
+        && trials.iter().any(is_at_risk)
+        && trials.iter().all(|it| figure.of(it) == Some(0.0));
+    let had = "none, but that may be luck: its `sync` promises nothing if N nodes die together";
+    let next = "Offer more writes or more `repeats`. `expect` goes only by what was seen.";
+    is_lucky.then(|| (had.to_string(), next))
 }
 
 fn too_few_flushes(trials: &[&Trial]) -> Option<String> {

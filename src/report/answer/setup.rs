@@ -212,7 +212,7 @@ pub(super) fn never_at_risk(info: &RunInfo, trials: &[Trial]) -> Option<String> 
     let too_few = "Writes that were not synchronised may have survived by luck: that takes few of \
                    them, or fewer than W nodes that lose them at the same time.";
     let may_forget = is_in_memory || is_lax && faults().any(is_cut);
-    let is_lucky = |it: &&Trial| it.judged.spared.is_some() && !has_lost_writes(it);
+    let is_lucky = |it: &&Trial| it.judged.dead_at_once.is_some() && !has_lost_writes(it);
     let is_lucky = crate::group::groups(trials).iter().any(|it| it.all.iter().all(is_lucky));
     if !is_lax && !is_in_memory && faults().any(is_cut) {
         return Some("All nodes ran with `sync: always`.".to_string());

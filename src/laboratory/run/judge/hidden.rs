@@ -73,14 +73,16 @@ pub(super) fn hidden(
     (!restarts().all(is_read)).then_some(Hidden::Unread)
 }
 
-/// The fewest nodes that live on at a kill which takes what was not synchronised.
-pub(super) fn spared(planned: &Planned) -> Option<usize> {
+/// The most nodes that were dead together, of kills that take what was not synchronised.
+pub(super) fn dead_at_once(planned: &Planned, windows: &[FaultWindow]) -> Option<usize> {
     let faults = cast(&planned.faults, planned);
-    let kills =
-        || faults.iter().filter_map(|it| if let Fault::Kill(it) = it { Some(it) } else { None });
-    let at_once = |at_s| kills().filter(move |it| it.at_s == at_s).flat_map(|it| it.node.numbers());
-    let most = kills().map(|it| at_once(it.at_s).count()).max()?;
-    planned.kills_lose_writes().then(|| usize::from(planned.cluster.nodes).saturating_sub(most))
+    let nodes = |window: &FaultWindow| {
+        let name = window.node.split(" #").next()?;
+        Some(faults.iter().filter_map(Fault::process).find(|it| it.to_string() == name)?.numbers())
+    };
+    let kills = || windows.iter().filter(|it| it.is_kill() && planned.kills_lose_writes());
+    let dead = |at_s| kills().filter(move |it| (it.from_s..=it.to_s).contains(&at_s));
+    kills().map(|it| dead(it.from_s).filter_map(nodes).flatten().count()).max()
 }
 
 /// Whether two clocks may differ in speed by more than replicas allow for.
