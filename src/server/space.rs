@@ -143,8 +143,6 @@ fn look(node: &NodeHandle, lock: Option<&LockFile>) -> (Stats, Room) {
 struct Room {
     /// Once all that the node has taken is in tables.
     free: u64,
-    /// At this moment.
-    free_now: u64,
     /// What running compactions hold, and give back when they end.
     unfinished: u64,
     reserve: u64,
@@ -154,11 +152,11 @@ impl Room {
     /// A save that is `waiting` goes to the log, and then to a table.
     fn of(free_now: u64, engine: &Stats, waiting: u64, reserve: u64) -> Room {
         let free = free_now.saturating_sub(engine.memtable_bytes + 2 * waiting);
-        Room { free, free_now, unfinished: engine.unfinished_bytes, reserve }
+        Room { free, unfinished: engine.unfinished_bytes, reserve }
     }
 
     fn space(&self) -> Space {
-        if self.free_now < self.reserve / 32 {
+        if self.free < self.reserve / 8 {
             Space::Exhausted
         } else if self.free < self.reserve / 2 {
             Space::Critical
@@ -178,7 +176,7 @@ impl Room {
     /// Before the quickest clients can have used half of what is left.
     fn next_look(&self) -> Duration {
         let ms = (self.free / 2 / MOST_BYTES_PER_MS).clamp(10, LONGEST_MS);
-        Duration::from_millis(if self.space() >= Space::Critical { LONGEST_MS } else { ms })
+        Duration::from_millis(if self.space() == Space::Exhausted { LONGEST_MS } else { ms })
     }
 }
 
@@ -199,8 +197,8 @@ mod tests {
         assert_eq!(room(400, 192, 64, 0).space(), Space::Critical);
         assert_eq!(room(200, 0, 0, 300).space(), Space::Enough);
         assert_eq!(room(100, 0, 0, 400).space(), Space::Critical);
-        assert_eq!(room(100, 192, 0, 0).space(), Space::Critical);
-        assert_eq!(room(7, 0, 0, 0).space(), Space::Exhausted);
+        assert_eq!(room(100, 192, 0, 0).space(), Space::Exhausted);
+        assert_eq!(room(31, 0, 0, 0).space(), Space::Exhausted);
     }
 
     #[test]
@@ -225,6 +223,6 @@ mod tests {
     #[test]
     fn a_disk_is_watched_more_closely_as_it_fills() {
         let ms = |free_mib| room(free_mib, 0, 0, 0).next_look().as_millis();
-        assert_eq!([100_000, 400, 130, 100].map(ms), [250, 50, 16, 250]);
+        assert_eq!([100_000, 400, 130, 40, 20].map(ms), [250, 50, 16, 10, 250]);
     }
 }

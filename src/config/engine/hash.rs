@@ -26,6 +26,7 @@ pub struct HashConfig {
     #[schemars(range(min = 1, max = 1_024))]
     pub file_mib: u64,
     /// A file is merged when this share of it is dead. A lower one takes less disk and copies more.
+    /// On a nearly full disk, 10 applies.
     #[schemars(range(min = 10, max = 90))]
     pub merge_dead_percent: u64,
 }

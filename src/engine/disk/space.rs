@@ -30,6 +30,11 @@ impl FreeSpace {
         self.reserve.store(bytes, Relaxed);
     }
 
+    /// Whether a node with so much free space may refuse values.
+    pub fn is_short(&self, free: u64) -> bool {
+        free / 9 < self.reserve.load(Relaxed) / 8
+    }
+
     /// What a job leaves free that found `at_start` bytes: most of the reserve, and `least`. With
     /// less space than that a small job may still run, since it may be the one that makes room.
     pub fn floor(&self, at_start: u64, least: u64) -> u64 {

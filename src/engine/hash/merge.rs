@@ -27,6 +27,9 @@ use std::thread::JoinHandle;
 /// If there are more small files than this, one is merged even if all of its entries are live.
 const SMALL_FILES: usize = 4;
 
+/// On a nearly full disk no writes come that would make more of a file dead.
+const SHORT_DEAD_PERCENT: u64 = 10;
+
 /// Starts the background threads. They end when the engine closes or fails.
 pub fn start_threads(store: &Arc<Store>) -> Result<Vec<JoinHandle<()>>, EngineError> {
     let mut work: Vec<(&str, Work<Store>)> = vec![("hash-merge", |store| {
@@ -103,7 +106,9 @@ impl Store {
         let (space, dir) = (&self.options.space, self.folder.path());
         let at_start = (space.bytes)(dir);
         let room = || (space.bytes)(dir).saturating_sub(space.floor(at_start, 0));
-        let Some((sealed, file, is_oldest)) = self.pick(room()) else { return Ok(false) };
+        let eager = || space.is_short(at_start).then(|| self.pick(room(), SHORT_DEAD_PERCENT))?;
+        let picked = self.pick(room(), self.options.merge_dead_percent).or_else(eager);
+        let Some((sealed, file, is_oldest)) = picked else { return Ok(false) };
         let copied = self.copy_live(&file, sealed.bytes, is_oldest, || room() > 0);
         if matches!(copied, Ok(false)) {
             return Ok(false);
@@ -129,7 +134,7 @@ impl Store {
     }
 
     /// Chooses a file whose live entries fit into `room`. Also returns whether it is the oldest.
-    fn pick(&self, room: u64) -> Option<(Sealed, Arc<DataFile>, bool)> {
+    fn pick(&self, room: u64, dead_percent: u64) -> Option<(Sealed, Arc<DataFile>, bool)> {
         let sealed = self.manifest.lock().sealed.clone();
         let is_small = |file: &Sealed| u64::from(file.bytes) < self.options.file_bytes / 4;
         let many_are_small = sealed.iter().filter(|file| is_small(file)).count() > SMALL_FILES;
@@ -141,7 +146,7 @@ impl Store {
             let tombstone_bytes = if position == 0 { 0 } else { file.tombstone_bytes };
             let bytes = u64::from(sealed.bytes);
             let dead = bytes - file.live_bytes - tombstone_bytes;
-            let is_due = is_forced || dead * 100 >= bytes * self.options.merge_dead_percent;
+            let is_due = is_forced || dead * 100 >= bytes * dead_percent;
             ((is_due || (many_are_small && is_small(sealed))) && bytes - dead <= room)
                 .then(|| (*sealed, Arc::clone(&file.file), position == 0))
         };
@@ -149,7 +154,7 @@ impl Store {
             // Tombstones go only with the oldest file, so one that stays alive must make way.
             let sizes = sealed.iter().filter_map(|it| Some((it.bytes, sound(it)?.live_bytes)));
             let (all, live) = sizes.fold((0, 0), |sum, it| (sum.0 + u64::from(it.0), sum.1 + it.1));
-            due(0, (all - live) * 100 > all * self.options.merge_dead_percent)
+            due(0, (all - live) * 100 > all * dead_percent)
         })
     }
 

@@ -257,3 +257,16 @@ fn a_scan_reads_no_value_after_it_has_been_ended() {
     assert_eq!(scan(std::ops::ControlFlow::Break(())).unwrap(), 1);
     assert!(scan(std::ops::ControlFlow::Continue(())).is_err());
 }
+
+#[test]
+fn a_nearly_full_disk_is_merged_sooner() {
+    let space = crate::disk::FreeSpace::new(|_| 1 << 20);
+    let engine = open_with(&Simulated::new(1), Options { space, ..options() }).unwrap();
+    engine.commit(filler("a").collect()).unwrap();
+    engine.commit((0..5).map(|n| remove(format!("a{n}"))).collect()).unwrap();
+    for (reserve, merges) in [(1 << 19, 0), (1 << 20, 1)] {
+        engine.set_reserve(reserve);
+        engine.settle().unwrap();
+        assert_eq!((engine.stats().compactions, everything(&engine).len()), (merges, 15));
+    }
+}
