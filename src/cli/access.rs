@@ -87,7 +87,7 @@ pub(super) fn node_id(text: &str) -> Result<NodeId, String> {
 impl ClusterArgs {
     /// Looks the names up. A node that is down may have none.
     pub fn seeds(&self) -> impl Iterator<Item = SocketAddr> {
-        self.cluster.iter().filter_map(|it| it.to_socket_addrs().ok()?.next())
+        self.cluster.iter().flat_map(|it| it.to_socket_addrs().into_iter().flatten())
     }
 
     /// Connects and runs `ask`, on the current thread.

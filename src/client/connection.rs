@@ -10,12 +10,13 @@
 //! `submit` and the task share one lock, which is never held while a callback runs.
 
 use super::pending::{Entry, Pending};
-use super::socket::{connect, receive};
+use super::socket::receive;
 use super::{ClientError, Options};
 use parking_lot::Mutex;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_strategies::NodeId;
 use quorate_wire::Malformed;
+use quorate_wire::connect::connect;
 use quorate_wire::frame::{Batch, Frame, Frames, Kind, single};
 use std::collections::VecDeque;
 use std::io;
@@ -445,11 +446,9 @@ pub(super) async fn run(
     let (mut backoff, mut left) = (FIRST_BACKOFF, Duration::ZERO);
     let mut was_silent = false;
     loop {
-        let opening = open(&connection, context.fingerprint);
-        let opened = tokio::time::timeout(context.connect_timeout, opening).await;
-        let (opened, refusal) = match opened {
-            Ok(Err(error)) => (None, error.downcast().ok()),
-            opened => (opened.ok().and_then(Result::ok), None),
+        let (opened, refusal) = match open(&connection, &context).await {
+            Ok(opened) => (Some(opened), None),
+            Err(error) => (None, error.downcast().ok()),
         };
         if opened.is_some() {
             if was_silent {
@@ -478,16 +477,17 @@ pub(super) async fn run(
 }
 
 /// Connects, and waits until the node takes requests.
-async fn open(connection: &Connection, fingerprint: u64) -> io::Result<Exchange<'_>> {
-    let mut stream = connect(&connection.address).await?;
+async fn open<'a>(connection: &'a Connection, of: &SessionContext) -> io::Result<Exchange<'a>> {
+    let mut stream = connect(&connection.address, of.connect_timeout).await?;
     stream.write_all(&single(Kind::Ping, &())).await?;
     let mut frames = Frames::default();
-    let pong = receive(&mut stream, &mut frames).await?;
+    let pong =
+        tokio::time::timeout(of.connect_timeout, receive(&mut stream, &mut frames)).await??;
     if pong.kind == Kind::End {
         let (node, why) = (connection.node, pong.open()?.0);
         return Err(io::Error::other(ClientError::Refused { node, why }));
     }
-    if pong.kind != Kind::Pong || (connection.node, fingerprint) != pong.open()?.0 {
+    if pong.kind != Kind::Pong || (connection.node, of.fingerprint) != pong.open()?.0 {
         return Err(io::ErrorKind::ConnectionRefused.into());
     }
     Ok(Exchange::new(connection, stream, frames))
@@ -600,7 +600,7 @@ mod tests {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap().to_string();
         let connection = connection();
-        let stream = connect(&address).await.unwrap();
+        let stream = connect(&address, Duration::from_secs(10)).await.unwrap();
         let mut exchange = Exchange::new(&connection, stream, Frames::default());
         let mut context = Context::from_waker(Waker::noop());
         let mut sweeps = |count| {

@@ -96,6 +96,7 @@ pub struct Options {
     /// timeout ends, and the reply needs some time to arrive.
     pub grace_ms: u32,
     /// The timeout of each attempt to connect, and of each request for a node's status.
+    /// The look-up of a name comes on top.
     pub connect_timeout_ms: u32,
     /// The pause between attempts to connect doubles up to this, and a second at most.
     pub reconnect_ms: u32,

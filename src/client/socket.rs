@@ -5,12 +5,6 @@ use std::io;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 
-pub(super) async fn connect(address: &str) -> io::Result<TcpStream> {
-    let stream = TcpStream::connect(address).await?;
-    stream.set_nodelay(true)?;
-    Ok(stream)
-}
-
 /// Waits for the next frame.
 pub(super) async fn receive(stream: &mut TcpStream, frames: &mut Frames) -> io::Result<Frame> {
     loop {

@@ -6,6 +6,7 @@ use super::routing::{ClusterLayout, Node, Routing};
 use super::{ClientError, Options, Shared, socket};
 use quorate_api::Reply;
 use quorate_strategies::NodeId;
+use quorate_wire::connect::connect;
 use quorate_wire::frame::{Frames, Kind, single};
 use quorate_wire::{Ask, MembersChange, StatusReply, Told};
 use std::cmp::Reverse;
@@ -235,8 +236,8 @@ async fn status_after(
 
 /// Asks a node over a connection of its own.
 async fn ask(address: &str, question: &Ask, timeout: Duration) -> Result<Told, String> {
+    let mut stream = connect(address, timeout).await.map_err(|error| error.to_string())?;
     let answer = async {
-        let mut stream = socket::connect(address).await?;
         stream.write_all(&single(Kind::Ask, question)).await?;
         let frame = socket::receive(&mut stream, &mut Frames::default()).await?;
         match frame.kind {

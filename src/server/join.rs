@@ -299,11 +299,13 @@ async fn call_back(new: NodeId, address: &str, turn: OwnedSemaphorePermit) -> Re
         // A look-up cannot be cancelled, so it keeps the turn.
         let look_up = move || (name.to_socket_addrs(), turn);
         let (addresses, _turn) = tokio::task::spawn_blocking(look_up).await?;
-        TcpStream::connect(addresses?.as_slice()).await?.read_exact(&mut found).await
+        let mut stream =
+            quorate_wire::connect::connect(addresses?.as_slice(), CONNECT_LIMIT).await?;
+        std::io::Result::Ok(timeout(CONNECT_LIMIT, stream.read_exact(&mut found)).await)
     };
-    let error = match timeout(CONNECT_LIMIT, greeted).await {
-        Ok(Ok(_)) if found == expected[..] => return Ok(()),
-        Ok(Err(error)) => error.to_string(),
+    let error = match greeted.await {
+        Ok(Ok(Ok(_))) if found == expected[..] => return Ok(()),
+        Err(error) | Ok(Ok(Err(error))) => error.to_string(),
         _ => "something else listens there, or nothing answers".to_string(),
     };
     Err(Status::failed_precondition(format!(

@@ -27,6 +27,7 @@ use quorate_api::room::{has_room, size_class};
 use quorate_api::{Header, Message, Refused};
 use quorate_protocol::{Node, Now};
 use quorate_strategies::NodeId;
+use quorate_wire::connect::connect;
 use quorate_wire::frame::{Batch, Frame, Frames, Kind};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -35,7 +36,6 @@ use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::net::TcpStream;
 use tokio::sync::{Notify, oneshot};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -421,8 +421,7 @@ impl Connector {
 
     /// Keeps one connection until it is lost, and returns why.
     async fn connect_once(&self) -> io::Result<String> {
-        let connecting = TcpStream::connect(&self.address);
-        let stream = tokio::time::timeout(CONNECT_LIMIT, connecting).await??;
+        let stream = connect(&self.address, CONNECT_LIMIT).await?;
         tune(&stream);
         let stream = Stream::Tcp(mio::net::TcpStream::from_std(stream.into_std()?));
         tracing::debug!(peer = %self.to, "link is up");

@@ -25,6 +25,7 @@
 
 mod bounded;
 mod codec;
+pub mod connect;
 mod convert;
 pub mod frame;
 #[allow(clippy::all, missing_docs)]
