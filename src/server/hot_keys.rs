@@ -5,12 +5,14 @@
 //! and a key that is asked for often is never missed.
 
 use bytes::Bytes;
+use xxhash_rust::xxh3::xxh3_64;
 
 /// Keys that are counted.
 const COUNTERS: usize = 64;
 
-/// One request in so many is counted.
-const ONE_IN: u32 = 13;
+/// One request in so many is counted, in the mean. A fixed gap would always meet the same key of
+/// some cycles.
+const ONE_IN: u64 = 13;
 
 /// After so many samples the old ones count half.
 const PERIOD: u64 = 10_000;
@@ -25,7 +27,8 @@ const TOLD: usize = 5;
 pub struct HotKeys {
     counters: Vec<Counter>,
     samples: u64,
-    skipped: u32,
+    /// Requests until the next sample.
+    gap: u64,
 }
 
 struct Counter {
@@ -37,11 +40,11 @@ struct Counter {
 
 impl HotKeys {
     pub fn note(&mut self, key: &[u8]) {
-        self.skipped += 1;
-        if self.skipped < ONE_IN {
+        if self.gap > 0 {
+            self.gap -= 1;
             return;
         }
-        self.skipped = 0;
+        self.gap = xxh3_64(&self.samples.to_le_bytes()) % (2 * ONE_IN - 1);
         self.samples += 1;
         if self.samples > PERIOD {
             self.samples /= 2;
@@ -97,8 +100,15 @@ mod tests {
         assert!(ask(100, b"a").is_empty(), "too few to tell");
         let found = ask(1_000_000, b"a");
         assert_eq!(found.len(), 1);
-        assert!(found[0].0 == "a" && (0.2..0.26).contains(&found[0].1), "{found:?}");
+        assert!(found[0].0 == "a" && (0.23..0.27).contains(&found[0].1), "{found:?}");
         let found = ask(3_000_000, b"b");
         assert!(found.len() == 1 && found[0].0 == "b", "{found:?}");
+    }
+
+    #[test]
+    fn keys_that_are_asked_in_turn_have_equal_shares() {
+        let mut hot_keys = HotKeys::default();
+        (0..100_000).for_each(|turn| hot_keys.note(&[(turn % ONE_IN) as u8]));
+        assert!(hot_keys.top()[0].1 < 0.1, "{:?}", hot_keys.top());
     }
 }
