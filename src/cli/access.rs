@@ -111,7 +111,7 @@ impl ClusterArgs {
         }
         let (seeds, names) = (Vec::from_iter(self.seeds()), self.cluster.join(", "));
         anyhow::ensure!(!seeds.is_empty(), "`--cluster`: found no address for {names}");
-        runtime.block_on(async {
+        let answer = runtime.block_on(async {
             let client = Client::connect(&seeds, options).await;
             let client = client.map_err(|error| match error {
                 ClientError::NoSeed { .. } if seeds.len() < self.cluster.len() => {
@@ -121,7 +121,10 @@ impl ClusterArgs {
                 _ => error.into(),
             })?;
             Ok(ask(&client).await)
-        })
+        });
+        // The look-up of a name cannot be cancelled.
+        runtime.shutdown_background();
+        answer
     }
 
     /// Waits for something that takes long, but not for longer than `--timeout-ms`.

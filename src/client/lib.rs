@@ -96,7 +96,7 @@ pub struct Options {
     /// timeout ends, and the reply needs some time to arrive.
     pub grace_ms: u32,
     /// The timeout of each attempt to connect, and of each request for a node's status.
-    /// The look-up of a name comes on top.
+    /// The look-up of a name may take longer, unless other members are reached and this one is not.
     pub connect_timeout_ms: u32,
     /// The pause between attempts to connect doubles up to this, and a second at most.
     pub reconnect_ms: u32,
@@ -222,11 +222,8 @@ impl Client {
             fingerprint,
         };
         let (nodes, tried) = tasks::open_nodes(&layout, &[], &options, &context, &stop);
-        let mut refusal = None;
-        for first_attempt in tried.into_iter().filter(|_| options.awaits_sessions) {
-            // An error means that the task has ended. Then its first attempt has ended, too.
-            refusal = refusal.or(first_attempt.await.ok().flatten());
-        }
+        let tried = if options.awaits_sessions { tried } else { Vec::new() };
+        let refusal = tasks::first_attempts(tried, &nodes, timeout).await;
         let needs_one = options.awaits_sessions && (options.needs_room || refusal.is_none());
         if needs_one && !nodes.iter().any(|node| node.is_up()) {
             let addresses: Vec<_> = layout.addresses.iter().map(|(_, at)| at.as_str()).collect();

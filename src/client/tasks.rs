@@ -62,6 +62,25 @@ pub(super) fn open_nodes(
     (nodes.collect(), tried)
 }
 
+/// Waits for them, and returns the first refusal. The look-up of a dead node's name may hang, so
+/// the rest has one more `timeout` once a member is up.
+pub(super) async fn first_attempts(
+    tried: Vec<oneshot::Receiver<Option<ClientError>>>,
+    nodes: &[Node],
+    timeout: Duration,
+) -> Option<ClientError> {
+    let late = async {
+        while !nodes.iter().any(Node::is_up) {
+            tokio::time::sleep(TICK).await;
+        }
+        tokio::time::sleep(timeout).await;
+    };
+    tokio::select! {
+        all = futures_util::future::join_all(tried) => all.into_iter().find_map(|it| it.ok()?),
+        () = late => None,
+    }
+}
+
 /// Fails requests that have timed out or could not be queued, until the client is dropped.
 pub(super) async fn tick(shared: Arc<Shared>) {
     let mut ticks = tokio::time::interval(TICK);
@@ -182,7 +201,24 @@ pub(super) async fn status_of(
     address: &str,
 ) -> Result<StatusReply, ClientError> {
     let timeout = Duration::from_millis(shared.options.connect_timeout_ms.into());
-    let (answer, address) = (status_at(address, timeout).await, address.to_string());
+    let routing = shared.routing.load_full();
+    let late = async {
+        let up = || routing.nodes.iter().filter(|it| it.is_up());
+        let is_known = routing.nodes.iter().any(|it| it.id == node);
+        let is_missing = || is_known && up().count() > 0 && up().all(|it| it.id != node);
+        loop {
+            let was_missing = is_missing();
+            tokio::time::sleep(2 * timeout).await;
+            if was_missing && is_missing() {
+                break;
+            }
+        }
+    };
+    let answer = tokio::select! {
+        answer = status_at(address, timeout) => answer,
+        () = late => Err("no name server has answered".to_string()),
+    };
+    let address = address.to_string();
     let what = match answer {
         Err(cause) => return Err(ClientError::Unreachable { node, address, cause }),
         Ok(it) if it.fingerprint != shared.fingerprint => {
