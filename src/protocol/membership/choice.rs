@@ -1,9 +1,18 @@
 //! Which members are slow, and whom to ask first.
 
 use super::{Membership, SLOW_US};
-use crate::Health;
 use crate::routing::{Owners, Set};
+use crate::{Health, Settings};
 use quorate_strategies::NodeId;
+
+/// The members in other data centres than this node, ascending.
+pub(super) fn remote(settings: &Settings) -> Vec<NodeId> {
+    let all = settings.next.iter().chain([&settings.topology]).flat_map(|it| &it.members);
+    let own = all.clone().find(|it| it.id == settings.id).map(|it| &it.data_center);
+    let mut ids: Vec<_> = all.filter(|it| Some(&it.data_center) != own).map(|it| it.id).collect();
+    ids.sort_unstable();
+    ids
+}
 
 impl Membership {
     /// A member did not answer a request in time.
@@ -62,12 +71,14 @@ impl Membership {
         })
     }
 
-    fn rank(&self, id: NodeId, now_us: u64) -> (bool, bool, bool) {
-        (self.is_slow(id, now_us), id != self.id, self.health(id) != Health::Up)
+    fn rank(&self, id: NodeId, now_us: u64) -> (bool, bool, bool, bool) {
+        let is_remote = self.remote.binary_search(&id).is_ok();
+        (self.is_slow(id, now_us), id != self.id, self.health(id) != Health::Up, is_remote)
     }
 
     /// Chooses the owner to ask first. Owners that were not slow recently come first. Among equals,
-    /// this node itself comes first, and then nodes that are up.
+    /// this node itself comes first, then nodes that are up, and of these the ones in its
+    /// data centre.
     pub fn first_choice(&self, owners: &Owners, among: Set, now_us: u64) -> Option<usize> {
         among.positions().min_by_key(|position| self.rank(owners.at(*position), now_us))
     }

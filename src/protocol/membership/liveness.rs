@@ -102,6 +102,11 @@ impl Liveness {
         if self.verdict.is_alive() { self.incarnation } else { 0 }
     }
 
+    /// Whether heartbeats of a later incarnation arrive here now.
+    pub fn hears_later_than(&self, incarnation: u64) -> bool {
+        self.detector.is_some() && self.hears() > incarnation
+    }
+
     /// Whether the detector takes the peer for down.
     pub fn is_silent(&self) -> bool {
         self.verdict == Health::Down

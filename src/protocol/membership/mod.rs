@@ -82,6 +82,8 @@ pub(super) struct Membership {
     incarnation: u64,
     /// Ascending by id, this node included.
     members: Vec<Member>,
+    /// See [`choice::remote`].
+    remote: Vec<NodeId>,
     /// When those were last found slow that have stored no write since.
     unproven: BTreeMap<NodeId, u64>,
     detection: Choice<Detection>,
@@ -207,6 +209,7 @@ impl Membership {
             incarnation: boot.incarnation,
             unproven: BTreeMap::new(),
             members: Vec::new(),
+            remote: Vec::new(),
             detection: settings.detection.clone(),
             heartbeat_interval_us,
             gossip_interval_us: u64::from(timing.gossip_interval_ms) * 1_000,
@@ -259,6 +262,7 @@ impl Membership {
             let liveness = Liveness::unheard(now.mono_us, self.heartbeat_interval_us);
             self.members.insert(index, Member::new(state, liveness));
         }
+        self.remote = choice::remote(settings);
         self.choose_watchers(now.mono_us);
     }
 
@@ -470,7 +474,7 @@ impl Membership {
         let described = |id| members.iter().find(|member| member.id == id).copied().cloned();
         let status = |member: &Member| MemberStatus {
             id: member.state.id,
-            incarnation: member.state.incarnation.max(member.liveness.incarnation()),
+            incarnation: member.incarnation(),
             grpc: member.state.grpc.clone(),
             http: member.state.http.clone(),
             epoch: member.state.epoch,

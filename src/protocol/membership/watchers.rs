@@ -84,9 +84,7 @@ impl Membership {
                 && (member.liveness.is_silent() || is_new && reports.contains_key(place))
         };
         let silent = self.members.iter().enumerate().filter(is_silent).map(|(_, member)| member);
-        // This node may never have heard the member itself.
-        let incarnation = |it: &Member| it.liveness.incarnation().max(it.state.incarnation);
-        let down: Vec<_> = silent.map(|it| (it.state.id, incarnation(it))).collect();
+        let down: Vec<_> = silent.map(|it| (it.state.id, it.incarnation())).collect();
         if let Some(own) = self.index(self.id).filter(|own| self.members[*own].state.down != down) {
             self.members[own].state.down = down;
             self.has_changed(own);
@@ -188,7 +186,10 @@ impl Membership {
         let mut reports = BTreeMap::new();
         for member in self.members.iter().filter(|it| !it.liveness.health().is_out_of_reach()) {
             for (id, incarnation) in &member.state.down {
-                let is_current = |it: &usize| *incarnation >= self.members[*it].state.incarnation;
+                let is_current = |it: &usize| {
+                    let Member { state, liveness, .. } = &self.members[*it];
+                    *incarnation >= state.incarnation && !liveness.hears_later_than(*incarnation)
+                };
                 if let Some(index) = self.index(*id).filter(is_current) {
                     *reports.entry(index).or_default() += 1;
                 }
@@ -199,6 +200,11 @@ impl Membership {
 }
 
 impl Member {
+    /// The latest that gossip or its own heartbeats have told. Either may come first.
+    pub(super) fn incarnation(&self) -> u64 {
+        self.liveness.incarnation().max(self.state.incarnation)
+    }
+
     /// Sends it heartbeats for a while, although this node does not watch it.
     pub(super) fn probe(&mut self, now_us: u64, detection: &Choice<Detection>) {
         if !self.is_judged_here(now_us) && self.liveness.health().is_alive() {
