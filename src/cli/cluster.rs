@@ -294,7 +294,12 @@ async fn wait(
             });
             let deaf = running().flat_map(|it| &it.members).find(|it| it.verdict == "deaf");
             let deaf = deaf.map(|it| format!("; {} does not hear all others", NodeId(it.id)));
-            let troubles: String = troubles.chain(deaf).collect();
+            let runs = |id| running().any(|it| it.id == id);
+            let cut = running().find_map(|at| {
+                let peer = at.members.iter().find(|it| it.verdict != "up" && runs(it.id))?;
+                Some(format!("; {} is {} to {}", NodeId(peer.id), peer.verdict, NodeId(at.id)))
+            });
+            let troubles: String = troubles.chain(deaf.or(cut)).collect();
             let advice = ". If that lasts, see `--force` and `quorate cluster cancel`";
             say(format!(
                 "still moving{troubles}{}",

@@ -85,15 +85,14 @@ impl Node {
     }
 
     /// A stand-in may take the place of an owner that leaves. If both have acknowledged a write,
-    /// that makes one copy of two. So it hands its copies back first, if it can read them.
+    /// that makes one copy of two. So it hands its copies back first. Any request may be sloppy.
     pub(super) fn may_count_twice(&self) -> bool {
         let settings = &self.settings;
         let members = || settings.topology.members.iter().map(|it| it.id);
-        settings.counts_stand_ins()
+        members().count() > settings.replication.n
             && !settings.lost.is_forced
             && members().any(|id| settings.is_leaving(id))
             && members().any(|id| id == settings.id)
-            && !self.coordinator.stand_ins.is_unreadable
             && !self.has_handed_back()
     }
 }

@@ -27,7 +27,11 @@ pub fn problem(space: Space) -> Option<&'static str> {
             "has less free space than `cluster.limits.disk_reserve_mib` and an eighth more, and \
              takes only deletes",
         ),
-        Space::Critical | Space::Exhausted => Some(
+        Space::Exhausted => Some(
+            "has less free space than about an eighth of `cluster.limits.disk_reserve_mib`, beside \
+             what its memtables will take, and takes no writes, nor removes anything",
+        ),
+        Space::Critical => Some(
             "has less free space than about half of `cluster.limits.disk_reserve_mib`, and takes \
              no writes",
         ),

@@ -76,8 +76,6 @@ pub(crate) struct StandIns {
     /// The last copy that this pass has looked at.
     after: Option<Bytes>,
     is_scanning: bool,
-    /// Whether the last scan has failed.
-    pub is_unreadable: bool,
     /// Whether it still looks whether earlier incarnations have left copies. No pass begins before.
     pub is_surveying: bool,
     /// The keys whose copies are being handed back, with the hashes of these and their [`receipt`].
@@ -223,7 +221,7 @@ impl StandIns {
         ctx: &mut StepContext,
         copies: Result<Vec<(Bytes, Bytes)>, String>,
     ) -> Vec<(Bytes, Record)> {
-        (self.is_scanning, self.is_unreadable) = (false, copies.is_err());
+        self.is_scanning = false;
         if copies.is_err() {
             self.has_failed = true;
             self.served.clear();
