@@ -982,7 +982,8 @@ fn trials_share_a_cluster_only_if_asked_and_never_its_shortened_records() {
     let takes = |settings: &[&str]| expected(&planned(&with("repeats: 3"), settings, &[]).unwrap());
     let shared = "cluster.fresh=when_needed";
     assert!(takes(&["workload=c", shared]) < takes(&["workload=c"]));
-    assert_eq!(takes(&[shared]), takes(&[]));
+    let shortens = "workload={base: a, update: field}";
+    assert_eq!(takes(&[shortens, shared]), takes(&[shortens]));
 }
 
 #[test]

@@ -975,7 +975,7 @@ fn a_rival_that_is_far_slower_loses_whether_or_not_it_missed_a_limit() {
 #[test]
 fn updates_that_are_too_short_to_be_judged_are_refused() {
     let folder = tempfile::tempdir().unwrap();
-    let base = BASE.replace("field_count: 1", "field_count: 10");
+    let base = BASE.replace("field_count: 1", "field_count: 10, update: field");
     let yaml =
         format!("{base}{OPEN}\nmeasure: [promises]\nmatrix: {{workload.field_length: [99, 20]}}");
     let output = experiment(folder.path(), &yaml).output().unwrap();
@@ -1733,4 +1733,46 @@ faults: [kill: {node: dc1, at_s: 8, loses_power: true}]";
     let always = setup.replace("sync: interval, ", "");
     ends(0, "All nodes ran with `sync: always`", &[&always]);
     ends(0, "`sync_interval_ms: 1` changes nothing", &[&always]);
+}
+
+#[test]
+fn the_best_choice_meets_the_limit_that_it_sets() {
+    let setup = "load: {rate: 20}\nphases: {warm_up_s: 1, measure_s: 5}\nrepeats: 3\nseed: 2
+measure: [promises]\nanswer: {lowest: insert.p50, where: durability}
+matrix: {workload: [{base: d, field_count: 1}], engine.lsm.sync: [always, never]}
+faults: [kill: {node: dc1, at_s: 3, restart_after_s: 1, loses_power: true}]";
+    ends(0, "sync always is the only", &[setup]);
+}
+
+#[test]
+fn a_read_asks_its_own_data_centre_first() {
+    let setup = "cluster: {nodes: 6, data_centers: 2}\nexpect: read.p50 < 10ms
+faults: [link: {node: dc2, delay: constant(20ms), at_s: 0}]";
+    ends(0, "Passed", &[OPEN, setup]);
+}
+
+#[test]
+fn updates_do_not_shrink_the_records() {
+    let setup = "measure: [messages]\nexpect: bytes_per_operation > 1200";
+    ends(0, "Passed", &[OPEN, setup, "matrix: {workload.field_count: [10]}"]);
+}
+
+#[test]
+fn old_news_of_a_death_does_not_count_against_a_new_incarnation() {
+    let setup = "cluster: {nodes: 30, strategies: {partitioning: {vnodes: {per_node: 4}}}, \
+timing: {heartbeat_peers: 10}}\nnetwork: {delay: exponential(20ms)}\nload: {mode: none}
+phases: {warm_up_s: 5, measure_s: 60}\nmeasure: [detection]\nexpect: mistakes_per_peer_hour = 0
+faults: [kill: {node: 1, at_s: 1, restart_after_s: 6, every_s: 10}]";
+    ends(0, "Passed", &[setup]);
+}
+
+#[test]
+fn the_percentile_that_was_asked_for_has_a_column() {
+    ends(0, "p50 p90 p99 ", &[OPEN, "answer: {lowest: read.p90}"]);
+}
+
+#[test]
+fn each_rate_of_inserts_has_its_own_skew() {
+    let axes = "matrix: {workload: [{base: d, field_count: 1}], rate: [50, 100]}";
+    ends(0, "ycsb_d, 50/s offered: top key", &[OPEN, axes]);
 }

@@ -38,7 +38,7 @@ const MOST: u64 = 1 << 53;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Overrides {
-    /// The built-in workload to start from; without one, YCSB's defaults.
+    /// The built-in workload to start from; without one, YCSB's defaults but for `update`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub base: Option<String>,
     /// For reports. A built-in workload is called `ycsb_a` to `ycsb_f`.
@@ -49,6 +49,7 @@ pub struct Overrides {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record_count: Option<u64>,
     /// Expected number of operations (`operationcount`). An experiment computes it from the rate.
+    /// Set it for a closed loop: `zipfian` asks only for twice the inserts that it implies.
     #[schemars(range(min = 1, max = MOST))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub operation_count: Option<u64>,
@@ -67,8 +68,8 @@ pub struct Overrides {
     /// How the lengths are spread (`fieldlengthdistribution`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub field_length_distribution: Option<FieldLengths>,
-    /// What an update writes: the whole record, or one field (`writeallfields`). A value has no
-    /// fields, so that one is all that is left of the record.
+    /// What an update writes (`writeallfields`): by default the whole record, unlike in YCSB. A
+    /// value has no fields, so `field` is all that is left of it, and a busier cell reads less.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub update: Option<Update>,
     /// Only `true` is possible, because a read returns the whole value (`readallfields`).

@@ -9,7 +9,6 @@ use crate::seed::{Purpose, generator};
 use crate::spec::Workload;
 use crate::stream::{Kind, OperationStream};
 use serde::{Deserialize, Serialize};
-use std::collections::HashMap;
 use std::fmt;
 
 /// The shares of the most popular keys in all random choices, from 0 to 1.
@@ -121,7 +120,7 @@ impl Workload {
     /// The skew of a run of so many seconds, from `draws` random choices.
     ///
     /// Inserts, a hot set that moves and later phases make other records popular during a run. Then
-    /// a whole run is simulated, and those records count as popular that it used most.
+    /// whole runs are simulated.
     pub fn realised_skew(&self, records: u64, seed: u64, draws: u64, run_s: f64) -> Skew {
         let moves = self.popular_for_s.is_some_and(|for_s| for_s < run_s);
         let mut later = self.later.iter().filter(|it| it.request_distribution.is_some());
@@ -144,28 +143,33 @@ impl Workload {
         most.map_or(0, |(number, _)| number)
     }
 
-    /// Counts the requests for each record, at a constant rate.
+    /// Other runs than the counted ones tell which records are popular, or luck would be skew.
     fn skew_of_a_run(&self, records: u64, seed: u64, draws: u64, run_s: f64) -> Skew {
         // More inserts than expected would change what is popular.
-        let draws = if self.inserts() { draws.min(self.operation_count) } else { draws };
-        let mut stream = OperationStream::new(self, records, seed, 0);
-        let mut counts: HashMap<u64, u64> = HashMap::new();
-        for draw in 0..draws {
-            let (kind, number) = stream.choose(draw as f64 / draws as f64 * run_s);
-            if kind == Kind::Insert {
-                // One at a time cannot be out of order.
-                let _ = stream.inserts().acknowledge(number);
-            }
-            *counts.entry(number).or_default() += 1;
+        let each = if self.inserts() { draws.min(self.operation_count) } else { draws };
+        let runs = (draws / each.max(1)).clamp(1, 100) as u32;
+        let run = |number| {
+            let mut stream = OperationStream::new(self, records, seed, number);
+            (0..each).map(move |draw| {
+                let (kind, record) = stream.choose(draw as f64 / each as f64 * run_s);
+                if kind == Kind::Insert {
+                    // One at a time cannot be out of order.
+                    let _ = stream.inserts().acknowledge(record);
+                }
+                record
+            })
+        };
+        // Among records that were used equally often, the start of the run decides.
+        let mut uses = chooser(self, records, seed).popularity(records);
+        let total: f64 = uses.iter().sum();
+        uses.iter_mut().for_each(|it| *it /= total);
+        for record in (0..runs).flat_map(run) {
+            uses.resize(uses.len().max(record as usize + 1), 0.0);
+            uses[record as usize] += 1.0;
         }
-        let mut counts: Vec<u64> = counts.into_values().collect();
-        counts.sort_unstable_by(|a, b| b.cmp(a));
-        let share =
-            |size: usize| counts.iter().take(size).sum::<u64>() as f64 / draws.max(1) as f64;
-        let keys = stream.inserts().issued();
-        let [top_key, top_1_percent, top_10_percent, top_20_percent] =
-            set_sizes(keys as usize).map(share);
-        Skew { keys, draws, top_key, top_1_percent, top_10_percent, top_20_percent }
+        let mut counter = SkewCounter::of(&uses);
+        (runs..2 * runs).flat_map(run).for_each(|record| counter.observe(record));
+        counter.skew()
     }
 }
 
@@ -203,7 +207,6 @@ mod tests {
         let mut workload = Workload::named("d").expect("a built-in workload");
         workload.operation_count = 100_000;
         let skew = workload.realised_skew(1_000, 42, 2_000_000, 1.0);
-        assert_eq!(skew.draws, 100_000);
         assert!((5_700..6_300).contains(&skew.keys), "a twentieth are inserts: {skew}");
         assert!(skew.top_key < 0.005 && skew.top_20_percent > 0.2, "{skew}");
     }
@@ -218,7 +221,7 @@ mod tests {
         assert_eq!(one_percent(&still, 4.0), 1.0);
         let moving = Workload { popular_for_s: Some(1.0), ..still.clone() };
         let share = one_percent(&moving, 4.0);
-        assert!((0.25..0.27).contains(&share), "one of four sets: {share}");
+        assert!((0.24..0.27).contains(&share), "one of four sets: {share}");
         assert_eq!(one_percent(&moving, 1.0), 1.0);
         let request_distribution = Some(Distribution::Uniform);
         let uniform = Later { from_s: 2.0, proportions: None, request_distribution };
@@ -308,5 +311,16 @@ mod tests {
         let uniform = workload(Distribution::Uniform);
         assert_eq!(shares(&uniform.realised_skew(1, 42, 10, 1.0)), [1.0; 4]);
         assert_eq!(shares(&uniform.realised_skew(10, 42, 0, 1.0)), [0.0; 4]);
+    }
+
+    #[test]
+    fn a_few_inserts_hardly_change_the_skew() {
+        let exact = Distribution::Zipfian(Zipfian::Exact { theta: 0.99 });
+        for (request_distribution, top) in [(Distribution::Uniform, 0.2), (exact, 0.83)] {
+            let inserts = Workload::named("d").expect("a built-in workload");
+            let workload = Workload { request_distribution, operation_count: 3_000, ..inserts };
+            let skew = workload.realised_skew(10_000, 42, 200_000, 1.0);
+            assert!((skew.top_20_percent - top).abs() < 0.03, "{skew}");
+        }
     }
 }

@@ -100,8 +100,9 @@ pub enum FieldLengths {
 #[serde(rename_all = "snake_case")]
 pub enum Update {
     /// YCSB's default (`writeallfields=false`).
-    #[default]
     Field,
+    /// Ours: otherwise a choice that does more updates would get smaller records to read.
+    #[default]
     Record,
 }
 
@@ -216,7 +217,8 @@ pub enum ScanLengthDistribution {
     Zipfian,
 }
 
-/// The defaults of `CoreWorkload` and, for the two counts, of YCSB's workload files.
+/// The defaults of `CoreWorkload` and, for the two counts, of YCSB's workload files. But see
+/// [`Update`].
 impl Default for Workload {
     fn default() -> Self {
         Workload {
@@ -373,8 +375,8 @@ mod tests {
     }
 
     #[test]
-    fn the_defaults_are_ycsbs() {
-        let workload = Workload::default();
+    fn the_defaults_are_ycsbs_but_for_the_update() {
+        let workload = Workload { update: Update::Field, ..Workload::default() };
         workload.validate().unwrap();
         assert_eq!((workload.record_bytes(), workload.update_bytes()), (1_000, 100));
         assert_eq!(workload.request_distribution, Distribution::Uniform);
@@ -387,7 +389,7 @@ mod tests {
 
     #[test]
     fn an_update_writes_a_field_or_the_record() {
-        let mut workload = Workload { update: Update::Record, ..Workload::default() };
+        let mut workload = Workload::default();
         assert_eq!(workload.update_bytes(), 1_000);
         workload.field_count = 1;
         assert_eq!((workload.record_bytes(), workload.update_bytes()), (100, 100));

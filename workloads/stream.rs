@@ -351,6 +351,7 @@ mod tests {
             read_modify_write: part,
             delete: part,
         };
+        workload.update = crate::spec::Update::Field;
         workload.validate().unwrap();
         let mut seen = BTreeSet::new();
         for operation in OperationStream::new(&workload, 50, 1, 9).take(600) {

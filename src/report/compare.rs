@@ -372,6 +372,11 @@ fn notes(before: &Run, after: &Run) -> Vec<String> {
     let differ = pairs.into_iter().filter(|(_, old, new)| old != new);
     let mut notes: Vec<String> =
         differ.map(|(name, old, new)| format!("{name}: {old} before, {new} after")).collect();
+    // Another build may have other defaults.
+    let (was, is) = (&before.info.setup, &after.info.setup);
+    if old.commit != new.commit && was != is {
+        notes.extend([format!("another setup. Before: {was}"), format!("After: {is}")]);
+    }
     let mut trials = before.trials.iter().chain(&after.trials);
     for figure in crate::measure::LEFT_OUT.map(|it| Figure::Measure(it.0)) {
         let count = trials.clone().find_map(|it| figure.left_out(it));

@@ -152,7 +152,7 @@ impl Summary {
         let mut by_workload: BTreeMap<String, [f64; 4]> = BTreeMap::new();
         for trial in &self.run.trials {
             if let Some(skew) = trial.realised_skew {
-                by_workload.entry(group::keys_name(&trial.cell)).or_insert(skew);
+                by_workload.entry(group::keys_name(trial)).or_insert(skew);
             }
         }
         let line = |(workload, skew): (String, [f64; 4])| {
@@ -317,6 +317,11 @@ fn latency_table(groups: &[Group<'_>], names: &Names, info: &RunInfo) -> TextTab
     let is_all_done = operations.all(|it| it.outcomes.failed + it.outcomes.unknown == 0);
     let has_closed = groups.iter().any(|it| it.cell.mode.is_closed());
     let is_one_workload = group::workloads(groups).len() == 1;
+    let shown = info.percentiles();
+    let [low, middle, high] = shown.map(|it| {
+        let is_spare = it == 99.9 && info.asked_percentile() != Some(it);
+        Column::new(&number::percentile(it), "ms", Align::Right, 5 * u8::from(is_spare))
+    });
     let mut table = TextTable::new(vec![
         Column::new("", "R,W", Align::Left, 0),
         Column::new("", "with", Align::Left, 0),
@@ -324,9 +329,9 @@ fn latency_table(groups: &[Group<'_>], names: &Names, info: &RunInfo) -> TextTab
         Column::new("offered", "1/s", Align::Right, 0),
         Column::new("achieved", "1/s", Align::Right, u8::from(!has_closed)),
         Column::new("", "operation", Align::Left, 0),
-        Column::new("p50", "ms", Align::Right, 0),
-        Column::new("p99", "ms", Align::Right, 0),
-        Column::new("p99.9", "ms", Align::Right, 5),
+        low,
+        middle,
+        high,
         Column::new("service", "p99 ms", Align::Right, 7),
         Column::new("", "targets", Align::Left, 0),
         Column::new("", "failed", Align::Right, 2 * u8::from(is_all_done)),
@@ -341,11 +346,11 @@ fn latency_table(groups: &[Group<'_>], names: &Names, info: &RunInfo) -> TextTab
         }
         for (row, kind) in group.kinds().into_iter().enumerate() {
             let mut cells = coordinates(group, names, row == 0);
-            cells.extend(measures(group, kind, &info.targets));
+            cells.extend(measures(group, kind, &info.targets, shown));
             cells.push(saturation(group, info, row == 0));
             table.row(cells);
             if group.trials.len() > 1 {
-                table.row(spreads(group, kind, row == 0));
+                table.row(spreads(group, kind, row == 0, shown));
             }
         }
     }
@@ -378,7 +383,7 @@ pub(super) fn coordinates(group: &Group<'_>, names: &Names, first: bool) -> Vec<
     ]
 }
 
-fn measures(group: &Group<'_>, kind: &str, targets: &[Target]) -> Vec<String> {
+fn measures(group: &Group<'_>, kind: &str, targets: &[Target], shown: [f64; 3]) -> Vec<String> {
     let operations = group.operations(kind);
     let at = |values: Vec<f64>| number::median(&values).map_or(NONE.into(), number::ms);
     let sum = |count: fn(&OperationResult) -> u64| {
@@ -386,9 +391,9 @@ fn measures(group: &Group<'_>, kind: &str, targets: &[Target]) -> Vec<String> {
     };
     vec![
         kind.to_string(),
-        at(group::each_at(&operations, |operation| &operation.response, 50.0)),
-        at(group::each_at(&operations, |operation| &operation.response, 99.0)),
-        at(group::each_at(&operations, |operation| &operation.response, 99.9)),
+        at(group::each_at(&operations, |operation| &operation.response, shown[0])),
+        at(group::each_at(&operations, |operation| &operation.response, shown[1])),
+        at(group::each_at(&operations, |operation| &operation.response, shown[2])),
         at(group::each_at(&operations, |operation| &operation.service, 99.0)),
         verdict_words(&operations, targets),
         sum(|operation| operation.outcomes.failed),
@@ -401,7 +406,7 @@ fn measures(group: &Group<'_>, kind: &str, targets: &[Target]) -> Vec<String> {
 }
 
 /// The line beneath a median: from the smallest to the largest repeat.
-fn spreads(group: &Group<'_>, kind: &str, first: bool) -> Vec<String> {
+fn spreads(group: &Group<'_>, kind: &str, first: bool, shown: [f64; 3]) -> Vec<String> {
     let operations = group.operations(kind);
     let range = |values: Vec<f64>, show: fn(f64) -> String| {
         number::spread(&values)
@@ -412,7 +417,7 @@ fn spreads(group: &Group<'_>, kind: &str, first: bool) -> Vec<String> {
         cells[4] = range(group.each(group::achieved), number::count);
     }
     cells[5] = format!("  {} repeats", operations.len());
-    for (column, percentile) in [(6, 50.0), (7, 99.0), (8, 99.9)] {
+    for (column, percentile) in (6..).zip(shown) {
         let values = group::each_at(&operations, |operation| &operation.response, percentile);
         cells[column] = range(values, number::ms);
     }

@@ -17,6 +17,7 @@
 //! The formula assumes learned intervals without a cap or a floor, so `max_interval_ms` must not
 //! apply. It leaves out the time until the detector next runs, half of its interval on average.
 
+use crate::faults::kinds::Fault;
 use crate::matrix::Planned;
 use crate::spec::Backend;
 use quorate_simulator::Link;
@@ -25,6 +26,9 @@ use std::f64::consts::LN_10;
 /// The mean detection time in seconds, and where it comes from. None where no form is known.
 /// Between real processes on one machine nothing is lost and the way is short beside an interval.
 pub fn detection_s(planned: &Planned) -> Option<(f64, &'static str)> {
+    if planned.faults.iter().any(|it| matches!(it, Fault::Link(_) | Fault::Clock(_))) {
+        return None;
+    }
     let (loss, delay_s) = match planned.backend {
         Backend::Processes => (0.0, 0.0),
         Backend::Simulation => loss_and_delay_s(&planned.network)?,
@@ -47,7 +51,9 @@ pub fn detection_s(planned: &Planned) -> Option<(f64, &'static str)> {
         _ => return None,
     };
     if let Some((least_ms, most_ms)) = number("min_interval_ms").zip(number("max_interval_ms")) {
-        (least_ms / 1e3..=most_ms / 1e3).contains(&interval_s).then_some(())?;
+        // This share of the gaps is longer than the cap.
+        let capped = loss.powf((most_ms / 1e3 / interval_s).floor());
+        (least_ms / 1e3 <= interval_s && capped < 0.02).then_some(())?;
     }
     let unheard_s = interval_s / 2.0 + interval_s * loss / kept;
     Some((silence_s - unheard_s + delay_s, source))

@@ -23,7 +23,7 @@ const OFFER_A_RATE: &str = "Clients that wait send nothing. Offer a `rate` inste
 
 const WAIT_LESS: &str = "Offer a `rate`, unless you test promises to clients. Or let the fault \
     last ten times as long as `read_timeout_ms` and `write_timeout_ms` of `cluster.timing`.";
-const RUN_LONGER: &str = "Run longer, or with more of them.";
+const RUN_LONGER: &str = "Run longer, or offer more such operations.";
 
 const SEE_ERRORS: &str = "Most operations of one kind failed: see the errors in summary.txt.";
 

@@ -279,8 +279,11 @@ impl Limit {
         if self.relation != Relation::NearBest {
             return self.clone();
         }
-        let middle =
-            |it: &Choice<'_>| self.figure.middle(&table.values(&self.figure, &it.at[load]));
+        // The mean, too, is held against the limit, and the best choice must meet it.
+        let middle = |it: &Choice<'_>| {
+            let values = table.values(&self.figure, &it.at[load]);
+            Some(self.figure.middle(&values)?.max(values.iter().sum::<f64>() / values.len() as f64))
+        };
         let mut contenders: Vec<_> = table.choices.iter().filter(|it| it.contends).collect();
         // Who is out for what else he fails sets no standard for the tail.
         if let Figure::FailedOf(_) = self.figure {

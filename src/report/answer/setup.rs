@@ -3,7 +3,7 @@
 use super::choices::Table;
 use super::figure::has_lost_writes;
 use super::{Answer, Figure, Outcome};
-use crate::group::distinct;
+use crate::group::{distinct, load_name};
 use crate::measure::{DETECTION_TIME_S, DIVERGED_KEYS, LOST_WRITES};
 use crate::trial::{FaultWindow, RunInfo, Trial};
 
@@ -12,6 +12,22 @@ pub(super) fn idle(trials: &[Trial]) -> Option<String> {
     without_compactions(trials)
         .or_else(|| without_anti_entropy(trials))
         .or_else(|| without_filters(trials))
+        .or_else(|| without_tables(trials))
+}
+
+fn without_tables(trials: &[Trial]) -> Option<String> {
+    let labels = || trials.iter().flat_map(|trial| &trial.cell.labels);
+    let settings = ["cache_mib", "compression", "block_", "pin_index", "monkey"];
+    let is_of_tables = |it: &_| is_about(*it, "lsm") && settings.iter().any(|of| is_about(*it, of));
+    let has = |name: &str| {
+        let counter = format!("quorate_engine_{name}_total");
+        trials.iter().any(|it| it.counters.get(&counter).is_some_and(|n| *n > 0.0))
+    };
+    let is_idle = (has("reads") || has("writes"))
+        && !["flushes", "compactions", "cache_hits", "cache_misses"].into_iter().any(has);
+    let note = "No table was read or written, so their settings made no difference: load more \
+                `records`, or lower `cluster.engine.lsm.memtable_mib`.";
+    (distinct(labels().filter(is_of_tables)).len() > 1 && is_idle).then(|| note.to_string())
 }
 
 /// An axis may name the setting, or have it among its values.
@@ -59,15 +75,18 @@ pub(super) fn diluted_outage(answer: &Answer, trials: &[Trial]) -> Option<String
             .any(|own| own.name == it.name && own.failures.is_empty() && !own.is_behind()),
         outcome => outcome == Outcome::Passed,
     });
-    let all = choices.iter().flat_map(|choice| {
-        let own = choice.at.iter().flatten();
-        let impacts = own.flat_map(|it| &it.faults).filter_map(|it| it.impact.as_ref());
+    let own = choices.iter().flat_map(|it| it.at.iter().flatten().map(|trial| (&it.name, trial)));
+    let all = own.flat_map(|(name, trial)| {
+        let impacts = trial.faults.iter().filter_map(|it| it.impact.as_ref());
         let shares = impacts.flat_map(|it| it.failed_shares.into_iter().zip(["reads", "writes"]));
-        shares.map(|(share, kind)| (share, kind, &choice.name))
+        shares.map(move |(share, kind)| (share, kind, name, trial.cell.mode))
     });
-    let (most, kind, name) = all.max_by(|a, b| a.0.total_cmp(&b.0)).filter(|it| it.0 > 0.1)?;
+    let (most, kind, name, mode) =
+        all.max_by(|a, b| a.0.total_cmp(&b.0)).filter(|it| it.0 > 0.1)?;
     let shown = Figure::Failed.show(most);
-    Some(format!("Mind that during a fault up to {shown} of the {kind} failed with {name}."))
+    let differ = trials.iter().any(|it| it.cell.mode != mode);
+    let load = if differ { format!(" ({})", load_name(mode)) } else { String::new() };
+    Some(format!("Mind that during a fault up to {shown} of the {kind} failed with {name}{load}."))
 }
 
 pub(super) fn no_time_to_converge(answer: &Answer, trials: &[Trial]) -> Option<String> {
@@ -229,13 +248,8 @@ fn covers(fault: &FaultWindow, other: &FaultWindow) -> bool {
 
 /// A write is lost only if no copy was synchronised, so the phases of the timers matter.
 pub(super) fn syncs_in_step(info: &RunInfo, trials: &[Trial]) -> Option<String> {
-    let hits_several = |it: &Trial| {
-        let kills = it.faults.iter().filter(|it| it.ends_a_node());
-        kills.map(|it| if it.node.starts_with("dc") { 2 } else { 1 }).sum::<u32>() > 1
-    };
-    let loses = trials
-        .iter()
-        .any(|it| it.cell.n > 1 && hits_several(it) && super::figure::has_lost_writes(it));
+    let hits_several = |it: &Trial| it.cell.n > 1 && it.judged.dead_at_once > Some(1);
+    let loses = trials.iter().any(|it| hits_several(it) && super::figure::has_lost_writes(it));
     let note = "The nodes start together, so under `sync: interval` they synchronise in step; \
                 otherwise, several that die at once would lose less in the mean.";
     (loses && info.provenance.durability.contains("interval")).then(|| note.to_string())

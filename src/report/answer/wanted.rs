@@ -56,6 +56,28 @@ pub enum Value {
 }
 
 impl crate::trial::RunInfo {
+    pub(crate) fn asked_percentile(&self) -> Option<f64> {
+        match self.answer.as_ref()?.goal().ok()?.figure {
+            Figure::Latency { percentile, .. } => Some(percentile),
+            _ => None,
+        }
+    }
+
+    /// Those that a summary shows.
+    pub(crate) fn percentiles(&self) -> [f64; 3] {
+        let asked = self.asked_percentile().filter(|it| ![50.0, 99.0].contains(it));
+        let mut all = [50.0, 99.0, asked.unwrap_or(99.9)];
+        all.sort_by(f64::total_cmp);
+        all
+    }
+
+    /// Whether the choice of this trial is no answer, whatever is measured.
+    pub fn rules_out(&self, trial: &crate::trial::Trial) -> bool {
+        let goal = self.answer.as_ref().and_then(|it| it.goal().ok());
+        let mut conditions = goal.iter().flat_map(|it| &it.conditions);
+        !trial.overlaps() && conditions.any(|it| matches!(it, Condition::Fresh))
+    }
+
     /// Whether the experiment has asked anything of a choice.
     pub fn has_limits(&self) -> bool {
         let conditions = self.answer.iter().map(|it| &it.conditions).chain(&self.expect);

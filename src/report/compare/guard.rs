@@ -1,4 +1,5 @@
-//! A guard fails if a figure has surely changed by some ratio, and passes if it surely has not.
+//! A guard fails if a figure has changed and was measured beyond some ratio. It passes if the
+//! change is surely within that.
 
 use super::sides::{Change, Flattered, parted};
 use super::{Difference, Line, NOT_SIMULATED, ratio};

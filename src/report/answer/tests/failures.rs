@@ -207,3 +207,15 @@ fn none_against_some_blames_a_busy_machine_if_too_few_trials_were_calm() {
     let found = asked("{lowest: failed, where: []}", &trials);
     assert!(found.sure.contains("Too few trials of R=1 W=1 were calm"), "{found:?}");
 }
+
+#[test]
+fn a_cache_that_no_read_has_used_is_said_to_be_idle() {
+    let mut trials = trials(3, [1.0; 3]);
+    for trial in &mut trials {
+        trial.cell.labels.insert("engine.lsm.cache_mib".into(), trial.cell.r.to_string());
+        trial.counters.insert("quorate_engine_reads_total".into(), 9.0);
+    }
+    assert!(asked("{where: []}", &trials).sure.contains("No table was read"));
+    trials[0].counters.insert("quorate_engine_cache_hits_total".into(), 1.0);
+    assert!(!asked("{where: []}", &trials).sure.contains("No table was read"));
+}
