@@ -96,7 +96,7 @@ pub struct Options {
     /// timeout ends, and the reply needs some time to arrive.
     pub grace_ms: u32,
     /// The timeout of each attempt to connect, and of each request for a node's status.
-    /// The look-up of a name may take longer, unless other members are reached and this one is not.
+    /// The look-up of a name may take longer, unless the seed takes that member for down.
     pub connect_timeout_ms: u32,
     /// The pause between attempts to connect doubles up to this, and a second at most.
     pub reconnect_ms: u32,
@@ -179,6 +179,8 @@ struct Refusal {
 
 /// State that the clones of a client and its tasks share.
 struct Shared {
+    /// The members that the seed took for down. The look-up of such a name may hang.
+    down: Vec<NodeId>,
     /// That of the seed.
     fingerprint: u64,
     options: Options,
@@ -223,7 +225,9 @@ impl Client {
         };
         let (nodes, tried) = tasks::open_nodes(&layout, &[], &options, &context, &stop);
         let tried = if options.awaits_sessions { tried } else { Vec::new() };
-        let refusal = tasks::first_attempts(tried, &nodes, timeout).await;
+        let down = status.members.iter().filter(|it| ["down", "failed"].contains(&&it.verdict[..]));
+        let down: Vec<_> = down.map(|it| NodeId(it.id)).collect();
+        let refusal = tasks::first_attempts(tried, &nodes, &down, timeout).await;
         let needs_one = options.awaits_sessions && (options.needs_room || refusal.is_none());
         if needs_one && !nodes.iter().any(|node| node.is_up()) {
             let addresses: Vec<_> = layout.addresses.iter().map(|(_, at)| at.as_str()).collect();
@@ -231,6 +235,7 @@ impl Client {
         }
         let seed = options.seed.unwrap_or_else(process_seed);
         let shared = Arc::new(Shared {
+            down,
             fingerprint,
             budget: Budget::new(options.retry_share, seed),
             clock: Clock(Instant::now()),

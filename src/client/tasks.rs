@@ -62,15 +62,16 @@ pub(super) fn open_nodes(
     (nodes.collect(), tried)
 }
 
-/// Waits for them, and returns the first refusal. The look-up of a dead node's name may hang, so
-/// the rest has one more `timeout` once a member is up.
+/// Waits for them, and returns the first refusal. Members that are `down` have one more `timeout`
+/// once the others are up.
 pub(super) async fn first_attempts(
     tried: Vec<oneshot::Receiver<Option<ClientError>>>,
     nodes: &[Node],
+    down: &[NodeId],
     timeout: Duration,
 ) -> Option<ClientError> {
     let late = async {
-        while !nodes.iter().any(Node::is_up) {
+        while !nodes.iter().all(|it| it.is_up() || down.contains(&it.id)) {
             tokio::time::sleep(TICK).await;
         }
         tokio::time::sleep(timeout).await;
@@ -201,22 +202,11 @@ pub(super) async fn status_of(
     address: &str,
 ) -> Result<StatusReply, ClientError> {
     let timeout = Duration::from_millis(shared.options.connect_timeout_ms.into());
-    let routing = shared.routing.load_full();
-    let late = async {
-        let up = || routing.nodes.iter().filter(|it| it.is_up());
-        let is_known = routing.nodes.iter().any(|it| it.id == node);
-        let is_missing = || is_known && up().count() > 0 && up().all(|it| it.id != node);
-        loop {
-            let was_missing = is_missing();
-            tokio::time::sleep(2 * timeout).await;
-            if was_missing && is_missing() {
-                break;
-            }
-        }
-    };
+    let is_back = shared.routing.load().nodes.iter().any(|it| it.id == node && it.is_up());
+    let may_hang = shared.down.contains(&node) && !is_back;
     let answer = tokio::select! {
         answer = status_at(address, timeout) => answer,
-        () = late => Err("no name server has answered".to_string()),
+        () = tokio::time::sleep(2 * timeout), if may_hang => Err("no address in time".to_string()),
     };
     let address = address.to_string();
     let what = match answer {

@@ -77,7 +77,7 @@ pub struct Spec {
     pub order: Option<Order>,
     /// How often a trial is measured again that other programs, other machines or a late load
     /// disturbed. It stays in the record, and counts only if too few were calm. Each makes a run at
-    /// most a sixth longer, or one trial. A choice that `fresh` rules out gets none.
+    /// most a sixth longer, or one trial.
     #[serde(default = "two")]
     #[schemars(range(max = 10))]
     pub retry_disturbed: u32,

@@ -289,7 +289,7 @@ impl<'a> Runner<'a> {
     fn follow(&mut self, trial: &Trial, planned: &Planned) {
         if self.plan.spec.searches_rate() {
             self.search(trial, planned);
-        } else if planned.backend == Backend::Processes && !self.info.rules_out(trial) {
+        } else if planned.backend == Backend::Processes {
             self.repeat_disturbed(trial, planned);
         }
     }

@@ -314,8 +314,8 @@ pub fn fairness(run: &Run) -> Vec<Fact> {
     let times = if repeats == 1 { "once".into() } else { format!("{repeats} repeats in turn") };
     let text = format!("{} s a trial, {times}", number::count(length_s));
     facts.push(fact("Length", text, mind));
-    for name in distinct(run.trials.iter().map(group::keys_name)) {
-        let mut trials = run.trials.iter().filter(|trial| group::keys_name(trial) == name);
+    for name in distinct(run.trials.iter().map(|trial| group::keys_name(&trial.cell))) {
+        let mut trials = run.trials.iter().filter(|trial| group::keys_name(&trial.cell) == name);
         let Some(skew) = trials.find_map(|trial| trial.realised_skew) else { continue };
         let [top, one, _, twenty] = skew.map(|share| format!("{:.1} %", share * 100.0));
         let text =
