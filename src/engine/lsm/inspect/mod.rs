@@ -86,6 +86,8 @@ impl Inspection {
                 format!("the copy wants an empty folder; found `{name}`. Move the folder away");
             return Err(EngineError::refused(dir, what));
         }
+        // Until the end it names no manifest, so that a part does not pass for a new store.
+        target.replace(files::CURRENT, &[])?;
         let bytes = |name: &str| self.folder.open(name, Mode::Read)?.read_all();
         for (name, kind) in &self.files {
             match kind {
