@@ -1772,7 +1772,6 @@ fn the_percentile_that_was_asked_for_has_a_column() {
 }
 
 #[test]
-fn each_rate_of_inserts_has_its_own_skew() {
-    let axes = "matrix: {workload: [{base: d, field_count: 1}], rate: [50, 100]}";
-    ends(0, "ycsb_d, 50/s offered: top key", &[OPEN, axes]);
+fn each_pace_of_a_hot_set_has_its_own_skew() {
+    ends(0, "popular_for_s 1: top key", &[OPEN, "matrix: {workload.popular_for_s: [1, 9]}"]);
 }

@@ -7,7 +7,7 @@
 use crate::distribution::KeyChooser;
 use crate::seed::{Purpose, generator};
 use crate::spec::Workload;
-use crate::stream::{Kind, OperationStream};
+use crate::stream::OperationStream;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -119,12 +119,12 @@ fn chooser(workload: &Workload, records: u64, seed: u64) -> KeyChooser {
 impl Workload {
     /// The skew of a run of so many seconds, from `draws` random choices.
     ///
-    /// Inserts, a hot set that moves and later phases make other records popular during a run. Then
-    /// whole runs are simulated.
+    /// A hot set that moves and later phases make other records popular during a run. Then whole
+    /// runs are simulated. It is not meant for a workload that inserts.
     pub fn realised_skew(&self, records: u64, seed: u64, draws: u64, run_s: f64) -> Skew {
         let moves = self.popular_for_s.is_some_and(|for_s| for_s < run_s);
         let mut later = self.later.iter().filter(|it| it.request_distribution.is_some());
-        if self.inserts() || moves || later.any(|it| it.from_s < run_s) {
+        if moves || later.any(|it| it.from_s < run_s) {
             return self.skew_of_a_run(records, seed, draws, run_s);
         }
         let mut chooser = chooser(self, records, seed);
@@ -143,32 +143,16 @@ impl Workload {
         most.map_or(0, |(number, _)| number)
     }
 
-    /// Other runs than the counted ones tell which records are popular, or luck would be skew.
+    /// Another run than the counted one tells which records are popular, or luck would be skew.
     fn skew_of_a_run(&self, records: u64, seed: u64, draws: u64, run_s: f64) -> Skew {
-        // More inserts than expected would change what is popular.
-        let each = if self.inserts() { draws.min(self.operation_count) } else { draws };
-        let runs = (draws / each.max(1)).clamp(1, 100) as u32;
         let run = |number| {
             let mut stream = OperationStream::new(self, records, seed, number);
-            (0..each).map(move |draw| {
-                let (kind, record) = stream.choose(draw as f64 / each as f64 * run_s);
-                if kind == Kind::Insert {
-                    // One at a time cannot be out of order.
-                    let _ = stream.inserts().acknowledge(record);
-                }
-                record
-            })
+            (0..draws).map(move |draw| stream.choose(draw as f64 / draws as f64 * run_s).1)
         };
-        // Among records that were used equally often, the start of the run decides.
-        let mut uses = chooser(self, records, seed).popularity(records);
-        let total: f64 = uses.iter().sum();
-        uses.iter_mut().for_each(|it| *it /= total);
-        for record in (0..runs).flat_map(run) {
-            uses.resize(uses.len().max(record as usize + 1), 0.0);
-            uses[record as usize] += 1.0;
-        }
+        let mut uses = vec![0.0; records as usize];
+        run(0).filter(|it| *it < records).for_each(|record| uses[record as usize] += 1.0);
         let mut counter = SkewCounter::of(&uses);
-        (runs..2 * runs).flat_map(run).for_each(|record| counter.observe(record));
+        run(1).for_each(|record| counter.observe(record));
         counter.skew()
     }
 }
@@ -200,15 +184,6 @@ mod tests {
         weights.sort_unstable_by(|a, b| b.total_cmp(a));
         let total: f64 = weights.iter().sum();
         set_sizes(weights.len()).map(|size| weights[..size].iter().sum::<f64>() / total)
-    }
-
-    #[test]
-    fn the_latest_record_of_a_growing_set_is_popular_only_for_a_moment() {
-        let mut workload = Workload::named("d").expect("a built-in workload");
-        workload.operation_count = 100_000;
-        let skew = workload.realised_skew(1_000, 42, 2_000_000, 1.0);
-        assert!((5_700..6_300).contains(&skew.keys), "a twentieth are inserts: {skew}");
-        assert!(skew.top_key < 0.005 && skew.top_20_percent > 0.2, "{skew}");
     }
 
     #[test]
@@ -314,13 +289,9 @@ mod tests {
     }
 
     #[test]
-    fn a_few_inserts_hardly_change_the_skew() {
-        let exact = Distribution::Zipfian(Zipfian::Exact { theta: 0.99 });
-        for (request_distribution, top) in [(Distribution::Uniform, 0.2), (exact, 0.83)] {
-            let inserts = Workload::named("d").expect("a built-in workload");
-            let workload = Workload { request_distribution, operation_count: 3_000, ..inserts };
-            let skew = workload.realised_skew(10_000, 42, 200_000, 1.0);
-            assert!((skew.top_20_percent - top).abs() < 0.03, "{skew}");
-        }
+    fn a_uniform_load_that_moves_is_not_skewed_by_luck() {
+        let moving = Workload { popular_for_s: Some(1.0), ..workload(Distribution::Uniform) };
+        let skew = moving.realised_skew(100_000, 42, 100_000, 4.0);
+        assert_percents("uniform", &skew, [0.0, 1.0, 10.0, 20.0], 0.6);
     }
 }

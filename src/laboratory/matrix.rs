@@ -478,7 +478,7 @@ fn workload(source: &Source, spec: &Spec, axes: &Matrix) -> Result<Workload, Spe
         WorkloadRef::Inline(map) => inline(map).map_err(refused)?,
     };
     workload.record_count = spec.records;
-    if let Some(rate) = spec.load.rate {
+    if let Mode::Open { rate } = spec.load.offered(spec.phases.measure_s) {
         let seconds = spec.phases.warm_up_s + spec.phases.measure_s;
         workload.operation_count = ((rate * seconds) as u64).max(1);
     }

@@ -241,16 +241,13 @@ pub(super) fn labelled(label: &str, value: &str) -> String {
     if is_bare { format!("{name} {value}") } else { value.to_string() }
 }
 
-/// The workload of a trial, with all that may change which keys it asks for.
-pub(super) fn keys_name(Trial { cell, operations, .. }: &Trial) -> String {
-    let inserts = operations.iter().any(|it| it.kind == "insert");
+/// The workload of a cell, with all that may change which keys it asks for.
+pub(super) fn keys_name(cell: &Cell) -> String {
     let labels = cell.labels.iter().filter(|(name, _)| {
         let parts = ["distribution", "record_count", "popular_for_s", "later", "proportions"];
         *name == "records" || parts.iter().any(|part| name.contains(part))
     });
-    let parts = labels.map(|(name, it)| labelled(name, it));
-    let parts = parts.chain(inserts.then(|| load_name(cell.mode)));
-    parts.fold(cell.workload.clone(), |all, part| format!("{all}, {part}"))
+    labels.fold(cell.workload.clone(), |all, (name, it)| format!("{all}, {}", labelled(name, it)))
 }
 
 /// The offered load: `2,000/s offered` or `closed, 64 outstanding`.

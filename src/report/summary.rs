@@ -152,7 +152,7 @@ impl Summary {
         let mut by_workload: BTreeMap<String, [f64; 4]> = BTreeMap::new();
         for trial in &self.run.trials {
             if let Some(skew) = trial.realised_skew {
-                by_workload.entry(group::keys_name(trial)).or_insert(skew);
+                by_workload.entry(group::keys_name(&trial.cell)).or_insert(skew);
             }
         }
         let line = |(workload, skew): (String, [f64; 4])| {
@@ -221,9 +221,10 @@ impl Summary {
             notes.push(("faults".into(), super::fault_table::HOW.into()));
             notes.push((
                 "as before".into(),
-                "from the beginning of a fault until, for a second, nothing is lost and nine of \
+                "from the beginning of a fault until, for a second, nothing fails and nine of \
                  ten operations are answered within the p99 of the time before it; an operation \
-                 that times out counts until it does"
+                 that times out counts until it does. It says nothing of the data: `not found` is \
+                 an answer, too"
                     .into(),
             ));
         }

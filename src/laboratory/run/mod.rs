@@ -308,6 +308,9 @@ impl<'a> Runner<'a> {
             search::after(&self.info, &own, spec.repeats as usize, spec.retry_disturbed as usize);
         let Some((rate, repeat)) = next else { return };
         let mut next = planned.clone();
+        let times = rate / planned.load.rate.unwrap_or(rate);
+        let count = &mut next.workload.operation_count;
+        *count = ((*count as f64 * times).round() as u64).max(1);
         (next.cell.repeat, next.load.rate) = (repeat, Some(rate));
         next.cell.mode = next.load.offered(spec.phases.measure_s);
         self.work.push(self.plan.afresh(next, self.work.len()));

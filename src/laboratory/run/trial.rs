@@ -399,10 +399,9 @@ pub fn parameters(planned: &Planned, phases: Phases, nodes: Vec<NodeId>) -> Para
 }
 
 /// The share of requests that go to the most popular keys while it measures. None without load,
-/// and for a closed loop that inserts: nobody knows beforehand how many keys it will have.
+/// and with inserts: what is popular then depends on how many are done.
 pub fn realised_skew(planned: &Planned, measure_s: f64) -> Option<[f64; 4]> {
-    let mode = planned.cell.mode;
-    if mode == Mode::Idle || mode.is_closed() && planned.workload.share(|it| it.insert) > 0.0 {
+    if planned.cell.mode == Mode::Idle || planned.workload.share(|it| it.insert) > 0.0 {
         return None;
     }
     let draws = (20 * planned.records).clamp(20_000, SKEW_DRAWS);

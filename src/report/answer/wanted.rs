@@ -71,13 +71,6 @@ impl crate::trial::RunInfo {
         all
     }
 
-    /// Whether the choice of this trial is no answer, whatever is measured.
-    pub fn rules_out(&self, trial: &crate::trial::Trial) -> bool {
-        let goal = self.answer.as_ref().and_then(|it| it.goal().ok());
-        let mut conditions = goal.iter().flat_map(|it| &it.conditions);
-        !trial.overlaps() && conditions.any(|it| matches!(it, Condition::Fresh))
-    }
-
     /// Whether the experiment has asked anything of a choice.
     pub fn has_limits(&self) -> bool {
         let conditions = self.answer.iter().map(|it| &it.conditions).chain(&self.expect);
