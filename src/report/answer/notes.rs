@@ -287,8 +287,8 @@ fn implied_limit(answer: &Answer, info: &RunInfo) -> Option<String> {
         return Some("The limit on `not_found` is a default; one in `where` replaces it.".into());
     }
     let is_asked = names(Figure::Failed);
-    let is_out = answer.ruled_out().iter().any(|why| why.contains("failed operations"))
-        || answer.sentence.contains("by chance. Its failed") && !names(Figure::FailedOfKind);
+    let is_out = answer.ruled_out().iter().any(|why| why.contains("failed operations"));
+    let is_near = answer.sentence.contains("by chance. Its failed") && !names(Figure::FailedOfKind);
     let note = "The limit on failures is a default; `where: failed < 50%` would replace it.";
     let (first, others) = answer.choices.split_first()?;
     let sum = |it: &Judged| it.values.iter().sum::<f64>();
@@ -306,7 +306,7 @@ fn implied_limit(answer: &Answer, info: &RunInfo) -> Option<String> {
             goal.figure.with_value(&most)
         )
     });
-    (is_out && !is_asked && goal.figure.is_of_promises()).then(|| better + note)
+    (!is_asked && (is_near || is_out && goal.figure.is_of_promises())).then(|| better + note)
 }
 
 fn sizes_are_loads(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Option<String> {
