@@ -1773,5 +1773,5 @@ fn the_percentile_that_was_asked_for_has_a_column() {
 
 #[test]
 fn each_pace_of_a_hot_set_has_its_own_skew() {
-    ends(0, "popular_for_s 1: top key", &[OPEN, "matrix: {workload.popular_for_s: [1, 9]}"]);
+    ends(0, "popular_for_s 1: top key", &[OPEN, "matrix: {workload.popular_for_s: [1, 3]}"]);
 }
