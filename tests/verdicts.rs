@@ -1775,3 +1775,29 @@ fn the_percentile_that_was_asked_for_has_a_column() {
 fn each_pace_of_a_hot_set_has_its_own_skew() {
     ends(0, "popular_for_s 1: top key", &[OPEN, "matrix: {workload.popular_for_s: [1, 3]}"]);
 }
+
+#[test]
+fn a_test_whose_fault_no_request_has_met_says_so_in_its_answer() {
+    let lines = [
+        "load: {rate: 200, shape: [line: [[0, 1], [2, 1], [2.1, 0]]]}",
+        "phases: {warm_up_s: 0, measure_s: 4}",
+        "faults: [kill: {node: 1, at_s: 3}]\nexpect: failed = 0",
+    ];
+    ends(0, "failed no operation, but no request met a fault", &lines);
+}
+
+#[test]
+fn each_percentile_with_a_limit_has_a_column() {
+    let asked = "answer: {lowest: read.p90, where: read.p75 < 9ms}\nexpect: update.p95 < 9ms";
+    ends(0, "p50 p75 p90 p95 p99", &[OPEN, asked]);
+}
+
+#[test]
+fn a_default_limit_that_holds_a_verdict_back_is_named() {
+    let lines = [
+        "load: {rate: 100}\nphases: {warm_up_s: 1, measure_s: 8}\nrepeats: 4\nseed: 3",
+        "network: {delay: exponential(2ms), loss: 0.03}",
+        "matrix: {timing.hedge_ms: [5, 50]}\nanswer: {lowest: read.p99}",
+    ];
+    ends(3, "The limit on failures is a default", &lines);
+}

@@ -77,7 +77,7 @@ fn in_simulation(old: &[Trial], new: &[Trial]) -> (u8, String) {
     };
     match old.len() == new.len() && old.iter().zip(new).all(is_same) {
         true => (0, format!("Reproduced: each of {} trials gave the same figures", new.len())),
-        false => (FAILED, "Not reproduced: one build repeats a simulation exactly".to_string()),
+        false => (FAILED, "Not reproduced: it takes the same build to repeat a simulation".into()),
     }
 }
 

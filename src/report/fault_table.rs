@@ -32,7 +32,7 @@ const HEADINGS: [(&str, &str); 17] = [
     ("lost writes", "in all"),
     ("longest", "outage, s"),
     ("noticed", "after, s"),
-    ("as before", "after, s"),
+    ("fast again", "after, s"),
 ];
 
 /// For the page, where what belongs together shares a cell.
@@ -48,7 +48,7 @@ pub(super) fn sheet(groups: &[Group<'_>], names: &Names) -> (Vec<String>, Vec<Ve
         "lost writes in all trials",
         "longest outage of any range, s",
         "noticed after, s",
-        "as before after, s",
+        "fast again after, s",
     ];
     let row = |cells: Vec<String>| {
         let ends = [1, 2, 3, 6, 9, 11, 13, 14, 15, 16, 17];

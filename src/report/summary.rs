@@ -220,11 +220,11 @@ impl Summary {
         if self.run.trials.iter().any(|trial| trial.faults.iter().any(|it| it.impact.is_some())) {
             notes.push(("faults".into(), super::fault_table::HOW.into()));
             notes.push((
-                "as before".into(),
+                "fast again".into(),
                 "from the beginning of a fault until, for a second, nothing fails and nine of \
                  ten operations are answered within the p99 of the time before it; an operation \
                  that times out counts until it does. It says nothing of the data: `not found` is \
-                 an answer, too"
+                 an answer, too. A dash: not in time, or no time before it to compare with"
                     .into(),
             ));
         }
@@ -318,28 +318,30 @@ fn latency_table(groups: &[Group<'_>], names: &Names, info: &RunInfo) -> TextTab
     let is_all_done = operations.all(|it| it.outcomes.failed + it.outcomes.unknown == 0);
     let has_closed = groups.iter().any(|it| it.cell.mode.is_closed());
     let is_one_workload = group::workloads(groups).len() == 1;
-    let shown = info.percentiles();
-    let [low, middle, high] = shown.map(|it| {
-        let is_spare = it == 99.9 && info.asked_percentile() != Some(it);
-        Column::new(&number::percentile(it), "ms", Align::Right, 5 * u8::from(is_spare))
+    let named = info.percentiles();
+    let mut shown = group::distinct([50.0, 99.0, 99.9].into_iter().chain(named.iter().copied()));
+    shown.sort_by(f64::total_cmp);
+    let percentiles = shown.iter().map(|it| {
+        let is_spare = *it == 99.9 && !named.contains(it);
+        Column::new(&number::percentile(*it), "ms", Align::Right, 5 * u8::from(is_spare))
     });
-    let mut table = TextTable::new(vec![
+    let left = [
         Column::new("", "R,W", Align::Left, 0),
         Column::new("", "with", Align::Left, 0),
         Column::new("", "workload", Align::Left, if is_one_workload { 8 } else { 0 }),
         Column::new("offered", "1/s", Align::Right, 0),
         Column::new("achieved", "1/s", Align::Right, u8::from(!has_closed)),
         Column::new("", "operation", Align::Left, 0),
-        low,
-        middle,
-        high,
+    ];
+    let right = [
         Column::new("service", "p99 ms", Align::Right, 7),
         Column::new("", "targets", Align::Left, 0),
         Column::new("", "failed", Align::Right, 2 * u8::from(is_all_done)),
         Column::new("", "unknown", Align::Right, 2 * u8::from(is_all_done)),
         Column::new("not", "found", Align::Right, 0),
         Column::new("", "load", Align::Left, 0),
-    ]);
+    ];
+    let mut table = TextTable::new(left.into_iter().chain(percentiles).chain(right).collect());
     for (index, group) in groups.iter().enumerate() {
         let before = index.checked_sub(1).map(|before| groups[before].cell);
         if before.is_some_and(|cell| new_block(cell, group.cell)) {
@@ -347,11 +349,11 @@ fn latency_table(groups: &[Group<'_>], names: &Names, info: &RunInfo) -> TextTab
         }
         for (row, kind) in group.kinds().into_iter().enumerate() {
             let mut cells = coordinates(group, names, row == 0);
-            cells.extend(measures(group, kind, &info.targets, shown));
+            cells.extend(measures(group, kind, &info.targets, &shown));
             cells.push(saturation(group, info, row == 0));
             table.row(cells);
             if group.trials.len() > 1 {
-                table.row(spreads(group, kind, row == 0, shown));
+                table.row(spreads(group, kind, row == 0, &shown));
             }
         }
     }
@@ -384,17 +386,15 @@ pub(super) fn coordinates(group: &Group<'_>, names: &Names, first: bool) -> Vec<
     ]
 }
 
-fn measures(group: &Group<'_>, kind: &str, targets: &[Target], shown: [f64; 3]) -> Vec<String> {
+fn measures(group: &Group<'_>, kind: &str, targets: &[Target], shown: &[f64]) -> Vec<String> {
     let operations = group.operations(kind);
     let at = |values: Vec<f64>| number::median(&values).map_or(NONE.into(), number::ms);
     let sum = |count: fn(&OperationResult) -> u64| {
         number::grouped(operations.iter().map(|operation| count(operation)).sum::<u64>() as f64)
     };
-    vec![
-        kind.to_string(),
-        at(group::each_at(&operations, |operation| &operation.response, shown[0])),
-        at(group::each_at(&operations, |operation| &operation.response, shown[1])),
-        at(group::each_at(&operations, |operation| &operation.response, shown[2])),
+    let mut cells = vec![kind.to_string()];
+    cells.extend(shown.iter().map(|it| at(group::each_at(&operations, |of| &of.response, *it))));
+    cells.extend([
         at(group::each_at(&operations, |operation| &operation.service, 99.0)),
         verdict_words(&operations, targets),
         sum(|operation| operation.outcomes.failed),
@@ -403,26 +403,27 @@ fn measures(group: &Group<'_>, kind: &str, targets: &[Target], shown: [f64; 3]) 
         Some(sum(|operation| operation.outcomes.not_found))
             .filter(|it| it != "0")
             .unwrap_or_default(),
-    ]
+    ]);
+    cells
 }
 
 /// The line beneath a median: from the smallest to the largest repeat.
-fn spreads(group: &Group<'_>, kind: &str, first: bool, shown: [f64; 3]) -> Vec<String> {
+fn spreads(group: &Group<'_>, kind: &str, first: bool, shown: &[f64]) -> Vec<String> {
     let operations = group.operations(kind);
     let range = |values: Vec<f64>, show: fn(f64) -> String| {
         number::spread(&values)
             .map_or(NONE.into(), |(low, high)| format!("{}–{}", show(low), show(high)))
     };
-    let mut cells = vec![String::new(); 15];
+    let mut cells = vec![String::new(); 12 + shown.len()];
     if first {
         cells[4] = range(group.each(group::achieved), number::count);
     }
     cells[5] = format!("  {} repeats", operations.len());
     for (column, percentile) in (6..).zip(shown) {
-        let values = group::each_at(&operations, |operation| &operation.response, percentile);
+        let values = group::each_at(&operations, |operation| &operation.response, *percentile);
         cells[column] = range(values, number::ms);
     }
-    cells[9] = range(group::each_at(&operations, |operation| &operation.service, 99.0), number::ms);
+    cells[6 + shown.len()] = range(group::each_at(&operations, |of| &of.service, 99.0), number::ms);
     cells
 }
 

@@ -17,6 +17,7 @@ impl Answer {
     pub(super) fn expected_sentence(&self, info: &RunInfo, trials: &[Trial]) -> Option<String> {
         let is_kept = info.expect.is_some() && self.unmet.is_empty() && !info.interrupted;
         let outage = notes::outage_in_a_closed_loop(self, trials);
+        let are_faults_idle = super::setup::faults_without_load(trials).is_some();
         let trials = trials.iter().filter(|trial| !info.searched || info.is_met_by(trial));
         let trials: Vec<_> = trials.collect();
         let (limits, all) = (limits(info), trials.len());
@@ -26,6 +27,8 @@ impl Answer {
         let mut promises = limits.iter().filter(|it| it.is_promise() || it.figure.is_of_promises());
         let reservation = if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) {
             Some("a join or leave had not ended; raise `phases.measure_s`".to_string())
+        } else if are_faults_idle {
+            Some("no request met a fault".to_string())
         } else if failed > 0.1 {
             Some(format!("up to {} of the operations failed", percent(failed)))
         } else if trials.iter().any(|trial| no_write_succeeded(trial)) {

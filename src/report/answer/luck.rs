@@ -84,7 +84,7 @@ pub(super) fn lucky(
         let show = |value| limit.figure.show(value);
         let (name, figure) = (&first.name, limit.figure.words());
         let sentence = format!(
-            "No verdict: {name} leads, but may have kept a limit by chance. Its {figure} was {} to \
+            "No verdict: {name} leads, but may have kept a limit by chance: {figure} from {} to \
              {}, and the limit is {}.",
             show(least),
             show(most),

@@ -56,19 +56,17 @@ pub enum Value {
 }
 
 impl crate::trial::RunInfo {
-    pub(crate) fn asked_percentile(&self) -> Option<f64> {
-        match self.answer.as_ref()?.goal().ok()?.figure {
+    /// The percentiles of latencies that the experiment compares or limits.
+    pub(crate) fn percentiles(&self) -> Vec<f64> {
+        let compared = self.answer.iter().filter_map(|it| Some(it.goal().ok()?.figure));
+        let conditions = self.answer.iter().map(|it| &it.conditions).chain(&self.expect);
+        let conditions = conditions.flat_map(Conditions::parse).flatten();
+        let limits = conditions.chain([Condition::Targets]).flat_map(|it| it.limits(&self.targets));
+        let percentile = |figure| match figure {
             Figure::Latency { percentile, .. } => Some(percentile),
             _ => None,
-        }
-    }
-
-    /// Those that a summary shows.
-    pub(crate) fn percentiles(&self) -> [f64; 3] {
-        let asked = self.asked_percentile().filter(|it| ![50.0, 99.0].contains(it));
-        let mut all = [50.0, 99.0, asked.unwrap_or(99.9)];
-        all.sort_by(f64::total_cmp);
-        all
+        };
+        compared.chain(limits.map(|it| it.figure)).filter_map(percentile).collect()
     }
 
     /// Whether the experiment has asked anything of a choice.

@@ -164,10 +164,10 @@ fn rate_panel(trial: &Trial, kinds: &[String]) -> Panel {
     Panel { show_x: false, ..panel }
 }
 
-/// When a fault was noticed, and when clients were served as before.
+/// When a fault was noticed, and when clients were served as fast as before.
 fn moments(fault: &FaultWindow) -> Vec<Moment> {
     let Some(impact) = &fault.impact else { return Vec::new() };
-    let told = [("noticed", impact.noticed_s), ("as before", impact.recovered_s)];
+    let told = [("noticed", impact.noticed_s), ("fast again", impact.recovered_s)];
     let since_s = told.into_iter().filter_map(|(label, since_s)| Some((label, since_s?)));
     let moments = since_s.filter(|(_, since_s)| *since_s > 0.0);
     moments.map(|(label, since_s)| Moment { x: fault.from_s + since_s, label }).collect()

@@ -334,3 +334,12 @@ fn a_log_that_is_missing_is_damage_and_can_be_begun_anew() {
     lsm.close().unwrap();
     assert_eq!(damage(&verify(dir.path())), [""; 0]);
 }
+
+#[test]
+fn a_copy_that_failed_in_its_first_file_does_not_start_empty() {
+    let ((dir, _), target) = (written(), folder());
+    let source = Inspection::open(dir.path()).unwrap();
+    contents(dir.path()).keys().for_each(|name| fs::remove_file(dir.path().join(name)).unwrap());
+    source.copy_to(target.path()).unwrap_err();
+    assert!(open_with(options(), target.path(), Box::new(Idle)).is_err());
+}
