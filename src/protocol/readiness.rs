@@ -84,15 +84,16 @@ impl Node {
         if is_alone { Some(HAS_LEFT) } else { self.outdated() }
     }
 
-    /// A stand-in may take the place of an owner that leaves. If both have acknowledged a write,
-    /// that makes one copy of two. So it hands its copies back first. Any request may be sloppy.
+    /// A stand-in may take the place of an owner: when one leaves, or when a join moves ranges
+    /// between members. If both have acknowledged a write, that makes one copy of two. So it hands
+    /// its copies back first. Any request may be sloppy.
     pub(super) fn may_count_twice(&self) -> bool {
         let settings = &self.settings;
         let members = || settings.topology.members.iter().map(|it| it.id);
         members().count() > settings.replication.n
             && !settings.lost.is_forced
-            && members().any(|id| settings.is_leaving(id))
             && members().any(|id| id == settings.id)
             && !self.has_handed_back()
+            && (members().any(|id| settings.is_leaving(id)) || self.routing.gains(settings.id))
     }
 }

@@ -299,6 +299,11 @@ impl Routing {
         self.groups.iter().map(|group| &group.before)
     }
 
+    /// Whether any range moves to a node.
+    pub(super) fn gains(&self, id: NodeId) -> bool {
+        self.groups.iter().any(|it| it.after.contains(&id) && !it.before.contains(&id))
+    }
+
     /// The owners of all ranges that move to a node.
     pub(super) fn gained(&self, id: NodeId) -> BTreeSet<Group> {
         let gains = |it: &&Group| it.after.contains(&id) && !it.before.contains(&id);
