@@ -3,6 +3,7 @@
 use super::{Client, Route, Shared, Sink};
 use bytes::Bytes;
 use parking_lot::Mutex;
+use quorate_api::Failure::{Overloaded, Refused, TooFewReplicas};
 use quorate_api::{Failure, Level, Operation, Reply, Request};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Answer;
@@ -128,6 +129,9 @@ impl Client {
         loop {
             let (node, reply) = shared.once(request.clone(), route, avoid).await;
             let Reply::Failed(failure) = reply else { return Ok(reply) };
+            if matches!(failure, TooFewReplicas { .. } | Refused { .. } | Overloaded { .. }) {
+                shared.routing.load().node(node).inspect(|it| it.avoid());
+            }
             let left = deadline.saturating_duration_since(Instant::now());
             let Some(pause) = shared.budget.pause(&failure, attempt, left) else {
                 return Err(failure);

@@ -32,7 +32,10 @@
 //! * There is no TLS and no authentication.
 //! * If a node is suspended, the client avoids it after 0.2 s, and fails its open requests after
 //!   0.75 s.
-//! * Nodes do not send a new topology to clients. A client asks for it when it loses a connection.
+//! * A node that is cut off from its peers still answers clients. Once it has refused a `call`,
+//!   the client avoids it for 5 s. Failures of `submit` do not count for that.
+//! * Nodes do not send a new topology to clients. A client asks for it every 5 s, and when it loses
+//!   a connection.
 
 mod calls;
 mod connection;
@@ -104,6 +107,8 @@ pub struct Options {
     pub awaits_sessions: bool,
     /// Whether it fails if the nodes have no room for a session. Orders of operators need none.
     pub needs_room: bool,
+    /// Whether another node is asked if no replica is connected. It may have a sloppy quorum.
+    pub asks_non_replicas: bool,
     /// The most requests that may wait for a reply on one connection. Further requests fail as
     /// `Overloaded`.
     pub in_flight: usize,
@@ -123,6 +128,7 @@ impl Default for Options {
             reconnect_ms: 1_000,
             awaits_sessions: true,
             needs_room: true,
+            asks_non_replicas: true,
             in_flight: 16_384,
             retry_share: 0.1,
             seed: None,
@@ -311,7 +317,7 @@ impl Client {
         self.change(MembersChange { cancel: true, ..MembersChange::default() }).await
     }
 
-    /// Asks a member that is up, and that stays. One with an empty disk may know no present member.
+    /// Asks the fittest member that stays. One with an empty disk may know no present member.
     async fn change(&self, change: MembersChange) -> Result<(), ClientError> {
         let routing = self.shared.routing.load_full();
         let staying = routing.nodes.iter().filter(|node| !change.leave.contains(&node.id.0));
@@ -320,8 +326,9 @@ impl Client {
         let asked = staying.filter(|node| asks_all || node.is_up());
         let asked = asked.map(async |node| (self.status(node.id).await.ok(), node));
         let all = futures_util::future::join_all(asked).await;
-        let epochs = all.iter().filter_map(|(status, node)| Some((status.as_ref()?.epoch, node)));
-        let latest = epochs.rev().max_by_key(|(epoch, _)| *epoch);
+        let answers = all.iter().filter_map(|(status, node)| Some((status.as_ref()?, node)));
+        let heard = |of: &StatusReply| of.members.iter().filter(|it| it.verdict == "up").count();
+        let latest = answers.rev().max_by_key(|(it, _)| (it.epoch, it.ready, heard(it)));
         let node = latest.map(|(_, node)| node).ok_or_else(|| ClientError::NoMember {
             tried: self.members().iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
         })?;
@@ -392,7 +399,12 @@ impl Shared {
         sink: &Arc<dyn Sink>,
     ) {
         let routing = self.routing.load();
-        let connection = match routing.pick(&request.key, route, avoid) {
+        let pick = |route| routing.pick(&request.key, route, avoid);
+        let other = |down| match route == Route::Replica && self.options.asks_non_replicas {
+            true => pick(Route::NonReplica).map_err(|_| down),
+            false => Err(down),
+        };
+        let connection = match pick(route).or_else(other) {
             Ok(connection) => connection,
             Err(NoRoute::Down(node)) => {
                 let failure = Failure::Disconnected { maybe_done: false };

@@ -6,8 +6,11 @@ use quorate_strategies::partitioning::{Partitioner, Placement};
 use quorate_strategies::{Choice, Member, NodeId, Partitioning, Topology};
 use quorate_wire::StatusReply;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 use tokio_util::sync::CancellationToken;
+
+/// Five seconds.
+const AVOIDED_TICKS: u32 = 1_000;
 
 /// A member and the connections to it.
 #[derive(Clone)]
@@ -17,9 +20,25 @@ pub(super) struct Node {
     pub connections: Vec<Arc<Connection>>,
     /// Ends the connections' tasks.
     pub stop: CancellationToken,
+    /// For so many more ticks other nodes are preferred, since this one has refused a call.
+    pub avoided: Arc<AtomicU32>,
 }
 
 impl Node {
+    pub fn avoid(&self) {
+        self.avoided.store(AVOIDED_TICKS, Ordering::Relaxed);
+    }
+
+    pub fn tick(&self) {
+        if self.is_avoided() {
+            self.avoided.fetch_sub(1, Ordering::Relaxed);
+        }
+    }
+
+    fn is_avoided(&self) -> bool {
+        self.avoided.load(Ordering::Relaxed) > 0
+    }
+
     /// The first connection, counted from number `turn`, that is connected.
     fn connection(&self, turn: usize) -> Option<&Arc<Connection>> {
         let count = self.connections.len();
@@ -147,7 +166,7 @@ impl Routing {
     }
 
     /// Adds to a batch that waits for one of the owners, like Kafka's sticky partitioner. New
-    /// batches take turns among the owners that reply in time, or else among all that are
+    /// batches take turns among the owners that serve, or else reply in time, or else are
     /// connected.
     fn replica(
         &self,
@@ -155,6 +174,7 @@ impl Routing {
         avoid: Option<NodeId>,
     ) -> Result<&Arc<Connection>, NoRoute> {
         let nodes = owners.iter().filter(|id| Some(**id) != avoid).filter_map(|id| self.node(*id));
+        let nodes = nodes.filter(|node| !node.is_avoided());
         if let Some(open) = nodes.flat_map(|node| &node.connections).find(|it| it.has_open_batch())
         {
             return Ok(open);
@@ -162,7 +182,9 @@ impl Routing {
         let turn = self.next_turn();
         let is_preferred =
             |id| Some(id) != avoid && self.has_connection(id, Connection::is_responsive);
-        self.in_turn(owners, turn, is_preferred)
+        let serves = |id| is_preferred(id) && self.node(id).is_some_and(|it| !it.is_avoided());
+        self.in_turn(owners, turn, serves)
+            .or_else(|| self.in_turn(owners, turn, is_preferred))
             .or_else(|| self.in_turn(owners, turn, |id| self.has_connection(id, Connection::is_up)))
             .ok_or_else(|| NoRoute::Down(owners.first().copied().unwrap_or(NodeId(0))))
     }

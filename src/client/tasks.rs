@@ -57,7 +57,7 @@ pub(super) fn open_nodes(
             connection
         };
         let connections = (0..options.connections_per_node.max(1)).map(open).collect();
-        Node { id: *id, connections, stop }
+        Node { id: *id, connections, stop, avoided: Arc::default() }
     });
     (nodes.collect(), tried)
 }
@@ -93,6 +93,7 @@ pub(super) async fn tick(shared: Arc<Shared>) {
             report_refusals(&shared);
             let now_us = shared.clock.now_us();
             let routing = shared.routing.load_full();
+            routing.nodes.iter().for_each(Node::tick);
             for connection in routing.nodes.iter().flat_map(|node| &node.connections) {
                 connection.sweep(now_us, &mut overdue);
             }
@@ -124,15 +125,19 @@ pub(super) async fn refresh(shared: Arc<Shared>, context: SessionContext) {
     shared.stop.run_until_cancelled(refreshing).await;
 }
 
+/// A node that is not ready may be cut off, or even removed. So others may know a later epoch.
 async fn update_layout(shared: &Shared, context: &SessionContext) {
     let routing = shared.routing.load_full();
+    let mut least = routing.layout.epoch();
     for node in routing.nodes.iter().filter(|node| node.is_up()) {
         let Ok(status) = status_of(shared, node.id, node.address()).await else { continue };
         let Ok(layout) = ClusterLayout::of(&status) else { continue };
-        if layout.epoch() >= routing.layout.epoch() && layout != routing.layout {
-            install(shared, &routing, layout, context).await;
+        if layout.epoch() >= least && layout != routing.layout {
+            return install(shared, &routing, layout, context).await;
+        } else if status.ready && layout.epoch() >= routing.layout.epoch() {
+            return;
         }
-        return;
+        least = least.max(layout.epoch() + 1);
     }
 }
 

@@ -18,6 +18,8 @@ pub enum Behaviour {
     Answers,
     NoReply,
     Overloaded,
+    /// From its peers.
+    CutOff,
     /// Ends the session as soon as a request comes.
     Disconnects,
 }
@@ -36,10 +38,10 @@ pub struct Fake {
 
 /// Starts `count` nodes that know each other, with ids from 1.
 pub async fn start(count: u64) -> Vec<Fake> {
-    start_with(count, "\"vnodes\"").await
+    start_with(count, |_| {}).await
 }
 
-pub async fn start_with(count: u64, partitioning: &str) -> Vec<Fake> {
+pub async fn start_with(count: u64, change: impl Fn(&mut StatusReply)) -> Vec<Fake> {
     let mut listeners = Vec::new();
     for _ in 0..count {
         listeners.push(TcpListener::bind("127.0.0.1:0").await.unwrap());
@@ -49,9 +51,10 @@ pub async fn start_with(count: u64, partitioning: &str) -> Vec<Fake> {
     for (listener, id) in listeners.into_iter().zip(1..) {
         let node = Fake {
             address: addresses[id as usize - 1],
-            status: status(id, &addresses, partitioning),
+            status: status(id, &addresses),
             state: Arc::new(Mutex::new(State { behaviour: Behaviour::Answers, seen: Vec::new() })),
         };
+        let node = node.with_status(&change);
         listen(node.clone(), listener);
         nodes.push(node);
     }
@@ -74,7 +77,7 @@ pub async fn serve(node: Fake) -> SocketAddr {
     address
 }
 
-fn status(id: u64, addresses: &[SocketAddr], partitioning: &str) -> StatusReply {
+fn status(id: u64, addresses: &[SocketAddr]) -> StatusReply {
     let members = addresses.iter().zip(1..).map(|(address, id)| MemberStatus {
         id,
         grpc: address.to_string(),
@@ -85,7 +88,7 @@ fn status(id: u64, addresses: &[SocketAddr], partitioning: &str) -> StatusReply 
         id,
         epoch: 1,
         members: members.collect(),
-        partitioning: partitioning.to_string(),
+        partitioning: "\"vnodes\"".to_string(),
         replicas: addresses.len().min(3) as u32,
         ..StatusReply::default()
     }
@@ -113,10 +116,10 @@ impl Fake {
             let frame = crate::socket::receive(&mut stream, &mut frames).await?;
             let answer = match frame.kind {
                 Kind::Ping => single(Kind::Pong, &(self.status.id, self.status.fingerprint)),
-                Kind::Ask => {
-                    assert_eq!(frame.open::<Ask>().unwrap().0, Ask::Status);
-                    single(Kind::Told, &Told::Status(self.status.clone()))
-                }
+                Kind::Ask => match frame.open::<Ask>()?.0 {
+                    Ask::Status => single(Kind::Told, &Told::Status(self.status.clone())),
+                    _ => single(Kind::Told, &Told::Refused("a fake".to_string())),
+                },
                 _ => self.replies(frame)?,
             };
             stream.write_all(&answer).await?;
@@ -144,6 +147,9 @@ impl Fake {
             (Behaviour::Disconnects, _) => return Err(io::ErrorKind::ConnectionReset.into()),
             (Behaviour::Overloaded, _) => {
                 Reply::Failed(Failure::Overloaded { what: "the fake".to_string() })
+            }
+            (Behaviour::CutOff, _) => {
+                Reply::Failed(Failure::TooFewReplicas { needed: 2, alive: 1 })
             }
             (Behaviour::Answers, Operation::Get) => Reply::Read(echo(request.key)),
             (Behaviour::Answers, _) => {

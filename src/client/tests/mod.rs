@@ -287,7 +287,7 @@ async fn a_member_that_is_down_is_told_apart_from_one_that_is_no_member() {
 
 #[tokio::test]
 async fn a_cluster_that_cannot_be_read_or_reached_is_one_clear_error() {
-    let nodes = fake::start_with(1, "\"vnode\"").await;
+    let nodes = fake::start_with(1, |it| it.partitioning = "\"vnode\"".into()).await;
     let error = Client::connect(&[nodes[0].address], quick()).await.err().unwrap().to_string();
     assert!(error.contains("n1") && error.contains("did you mean `vnodes`"), "{error}");
     let unused = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -311,4 +311,52 @@ async fn requests_that_are_submitted_together_share_a_node_and_batches_take_turn
         seen.sort_unstable();
         assert_eq!(seen, expected);
     }
+}
+
+#[tokio::test]
+async fn calls_avoid_a_node_that_is_cut_off_until_it_is_tried_again() {
+    let nodes = fake::start(3).await;
+    let client = client(&nodes, Options::default()).await;
+    for behaviour in [Behaviour::CutOff, Behaviour::Answers] {
+        nodes[0].set(behaviour);
+        for _ in 0..90 {
+            client.call(put("k"), Route::Replica).await.unwrap();
+        }
+        (0..1_000).for_each(|_| client.shared.routing.load().nodes[0].tick());
+    }
+    assert!(nodes[0].seen() > 30);
+}
+
+#[tokio::test]
+async fn a_removed_node_does_not_hide_the_new_members() {
+    let nodes = fake::start_with(3, |status| {
+        if status.id > 1 {
+            (status.epoch, status.members) = (3, status.members[1..].to_vec());
+        }
+    })
+    .await;
+    let client = client(&nodes, Options::default()).await;
+    client.shared.lost.notify_one();
+    let follows = async {
+        while client.members() != [NodeId(2), NodeId(3)] {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(60), follows).await.unwrap();
+}
+
+#[tokio::test]
+async fn a_change_of_the_members_goes_to_a_node_that_is_ready() {
+    let nodes = fake::start_with(3, |status| status.ready = status.id > 1).await;
+    let refused = client(&nodes, Options::default()).await.cancel_change().await.unwrap_err();
+    assert_eq!(refused.to_string(), "n2 says: a fake");
+}
+
+#[tokio::test]
+async fn a_key_whose_owners_are_down_goes_to_another_node() {
+    let dead = |it: &mut StatusReply| (it.replicas, it.members[1].grpc) = (1, "127.0.0.1:1".into());
+    let client = client(&fake::start_with(2, dead).await, Options::default()).await;
+    let mut keys = (0..99).map(|number| number.to_string());
+    let key = keys.find(|key| client.owners(key.as_bytes()) == [NodeId(2)]).unwrap();
+    client.call(put(&key), Route::Replica).await.unwrap();
 }

@@ -58,6 +58,8 @@ struct PendingRequest {
 pub struct Client {
     outbox: Arc<Outbox>,
     timeout_us: u64,
+    /// Whether another node is asked if no replica runs.
+    is_sloppy: bool,
     /// Ordered by time, because all messages take equally long.
     in_transit: VecDeque<(u64, InTransit)>,
     /// By the tag in the simulated cluster.
@@ -78,10 +80,11 @@ pub struct Client {
 
 impl Client {
     /// `timeout_ms`: the longest deadline of a request that names none.
-    pub fn new(timeout_ms: u32) -> Client {
+    pub fn new(timeout_ms: u32, is_sloppy: bool) -> Client {
         Client {
             outbox: Arc::default(),
             timeout_us: u64::from(timeout_ms) * 1_000,
+            is_sloppy,
             in_transit: VecDeque::new(),
             pending: BTreeMap::new(),
             expiries: BTreeSet::new(),
@@ -196,16 +199,18 @@ impl Client {
         // A node that has died gets a new connection.
         self.unresponsive.retain(|id| world.node(*id).is_some());
         let replicas = world.owners(key);
+        let runs = |id: &NodeId| world.node(*id).is_some() && !self.is_draining(*id);
         let others: Vec<NodeId> = match route {
             Route::Node(id) => return id,
             Route::Owner(place) => {
                 return replicas.get(usize::from(place)).copied().unwrap_or(NodeId(1));
             }
-            Route::Replica => Vec::new(),
-            Route::NonReplica => world.ids().filter(|id| !replicas.contains(id)).collect(),
+            Route::Replica if !self.is_sloppy || replicas.iter().any(runs) => Vec::new(),
+            Route::Replica | Route::NonReplica => {
+                world.ids().filter(|id| !replicas.contains(id)).collect()
+            }
         };
         let owners = if others.is_empty() { replicas } else { &others };
-        let runs = |id: &NodeId| world.node(*id).is_some() && !self.is_draining(*id);
         let running: Vec<NodeId> = owners.iter().copied().filter(runs).collect();
         let is_quiet = |it: &(usize, u64)| it.0 > 0 && world.now_us() > it.1 + QUIET_US;
         let answers = |id: &NodeId| {

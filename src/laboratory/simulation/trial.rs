@@ -155,7 +155,8 @@ impl<'a> Bench<'a> {
             world.count_bytes();
         }
         let timing = &planned.cluster.timing;
-        let client = Client::new(timing.read_timeout_ms.max(timing.write_timeout_ms));
+        let timeout_ms = timing.read_timeout_ms.max(timing.write_timeout_ms);
+        let client = Client::new(timeout_ms, planned.cluster.replication.sloppy);
         Ok(Harness::new(world, client, self.interrupt))
     }
 

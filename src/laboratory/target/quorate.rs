@@ -56,6 +56,7 @@ impl Target for Quorate {
             retry_share: 0.0,
             // A longer pause would count as an outage of the store.
             reconnect_ms: 20,
+            asks_non_replicas: servers.cluster.replication.sloppy,
             ..Options::default()
         };
         Box::pin(async move {
