@@ -867,7 +867,7 @@ fn an_axis_drops_no_setting_in_silence() {
         ),
         ("matrix: {replication.r: [1, 3], quorum: [[2, 2]]}", "sets what `quorum` sets"),
         ("matrix: {quorum: [[1, 1], [1, 3]], replication.r: [1, 2]}", "sets what `quorum` sets"),
-        ("matrix: {workload.record_count: [10, 99]}", "would run the same"),
+        ("records: 5\nmatrix: {workload.record_count: [10, 99]}", "would run the same"),
         ("matrix: {engine.lsm.sync_interval_ms: [10, 99]}", "with `sync: interval`"),
         ("matrix: {workload.field_count: [1, 2], workload: [a, b]}", "allowed: before it"),
         ("matrix: {engine: [lsm, hash], engine.lsm.sync: [never]}", "is no setting of `hash`"),
@@ -1103,4 +1103,13 @@ fn the_keys_of_each_store_fall_into_its_own_ranges() {
         (0..100).map(|record| ranges.number(record) + 1).max().unwrap()
     };
     assert_eq!(plan.unwrap().trials.iter().map(count).collect::<Vec<_>>(), [3, 3, 3, 1, 1]);
+}
+
+#[test]
+fn a_workload_has_its_own_records_unless_the_experiment_names_them() {
+    let sizes = "matrix: {workload: [a, {name: large, record_count: 5000}]}";
+    for (more, expected) in [("", [1_000, 5_000]), ("records: 7", [7, 7])] {
+        let plan = planned(&with(&format!("{sizes}\n{more}")), &[], &[]).unwrap();
+        assert_eq!(Vec::from_iter(plan.trials.iter().map(|it| it.records)), expected);
+    }
 }

@@ -1727,6 +1727,9 @@ faults: [kill: {node: dc1, at_s: 8, loses_power: true}]";
     ends(0, "may have survived by luck", &[setup]);
     let asked = setup.replace("expect: durability", "answer: {lowest: failed, where: durability}");
     ends(3, "that may be luck", &[&asked]);
+    let two =
+        "stop: {node: 3, at_s: 1}, kill: {node: 1, at_s: 8, loses_power: true}, kill: {node: 2";
+    ends(3, "that may be luck", &[&asked.replace("kill: {node: dc1", two)]);
     let cut = |node| format!("kill: {{node: {node}, at_s: 1, jitter_s: 7, restart_after_s: 0.01");
     let in_turn = [1, 2, 3].map(cut).join(", loses_power: true}, ");
     ends(0, "had no lost writes", &[&asked.replace("kill: {node: dc1, at_s: 8", &in_turn)]);
@@ -1800,4 +1803,26 @@ fn a_default_limit_that_holds_a_verdict_back_is_named() {
         "matrix: {timing.hedge_ms: [5, 50]}\nanswer: {lowest: read.p99}",
     ];
     ends(3, "The limit on failures is a default", &lines);
+}
+
+#[test]
+fn another_mix_is_not_called_a_workload_of_ycsb() {
+    let mix = "{base: a, field_count: 1, proportions: {read: 0.1, update: 0.9}}";
+    ends(0, "skew read10_update90:", &[OPEN, &format!("matrix: {{workload: [{mix}]}}")]);
+}
+
+#[test]
+fn choices_that_cannot_be_ranked_have_their_values() {
+    let asked = "matrix: {quorum: [[2, 2], [2, 3]]}\nanswer: {lowest: read.p50}";
+    ends(3, "Measured: read p50 0.50 ms with R=2 W=2; read p50", &[OPEN, asked]);
+}
+
+#[test]
+fn sloppy_quorums_serve_keys_whose_owners_are_all_dead() {
+    let lines = [
+        "cluster: {nodes: 3, replication: {n: 1, r: 1, w: 1, sloppy: true}}",
+        "load: {rate: 50}\nphases: {warm_up_s: 0, measure_s: 40}",
+        "faults: [kill: {node: owner, at_s: 0}]\nexpect: failed < 10%",
+    ];
+    ends(0, "Passed", &lines);
 }

@@ -41,10 +41,11 @@ pub struct Overrides {
     /// The built-in workload to start from; without one, YCSB's defaults but for `update`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub base: Option<String>,
-    /// For reports. A built-in workload is called `ycsb_a` to `ycsb_f`.
+    /// For reports. A built-in workload is called `ycsb_a` to `ycsb_f`; with other `proportions`,
+    /// an experiment names it after these, as `read10_update90`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// Records that the loading phase writes (`recordcount`). An experiment says `records` instead.
+    /// Records that the loading phase writes (`recordcount`). An experiment's `records` wins.
     #[schemars(range(min = 1, max = MOST))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record_count: Option<u64>,

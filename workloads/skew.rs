@@ -122,9 +122,7 @@ impl Workload {
     /// A hot set that moves and later phases make other records popular during a run. Then whole
     /// runs are simulated. It is not meant for a workload that inserts.
     pub fn realised_skew(&self, records: u64, seed: u64, draws: u64, run_s: f64) -> Skew {
-        let moves = self.popular_for_s.is_some_and(|for_s| for_s < run_s);
-        let mut later = self.later.iter().filter(|it| it.request_distribution.is_some());
-        if moves || later.any(|it| it.from_s < run_s) {
+        if self.popularity_changes(run_s) {
             return self.skew_of_a_run(records, seed, draws, run_s);
         }
         let mut chooser = chooser(self, records, seed);
@@ -134,6 +132,12 @@ impl Workload {
             counter.observe(chooser.draw(records, &mut random));
         }
         counter.skew()
+    }
+
+    /// Whether other records become popular in a run of so many seconds.
+    pub fn popularity_changes(&self, run_s: f64) -> bool {
+        let mut later = self.later.iter().filter(|it| it.request_distribution.is_some());
+        self.popular_for_s.is_some_and(|for_s| for_s < run_s) || later.any(|it| it.from_s < run_s)
     }
 
     /// The number of the record that most operations choose at the start of a run.

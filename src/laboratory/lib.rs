@@ -43,6 +43,7 @@ mod only;
 pub mod parse;
 pub mod spec;
 mod validate;
+mod workload;
 
 // A trial.
 pub mod cluster;

@@ -4,8 +4,8 @@ use super::axes::{Matrix, check_nothing_is_lost, coordinates, known_axis, path, 
 use super::error::SpecError;
 use super::only::{keep, parts};
 use super::parse::{Source, set};
-use super::spec::{Backend, ClusterSpec, Fault, Load, MeasureKind, Order, Spec, WorkloadRef};
-use super::validate;
+use super::spec::{Backend, ClusterSpec, Fault, Load, MeasureKind, Order, Spec};
+use super::{validate, workload};
 use crate::faults;
 use crate::load::records::TIMEOUT_MS;
 use crate::run::other_build::{self, OtherBuild};
@@ -16,7 +16,6 @@ use quorate_config::{Replication, SyncPolicy};
 use quorate_report::answer::same_choice;
 use quorate_report::search;
 use quorate_report::trial::{Cell, Mode, TWIN_LABEL};
-use quorate_schema::yaml::{self, Malformed};
 use quorate_simulator::{DiskSpeed, Link};
 use quorate_workloads::{Kind, Workload};
 use rand::SeedableRng;
@@ -121,10 +120,12 @@ pub struct Plan {
 /// workloads that were files, and `only`.
 pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, SpecError> {
     validate::whole(source, &spec)?;
-    hold_workloads(source, &mut spec)?;
+    workload::hold(source, &mut spec)?;
     other_build::hold(source, &mut spec)?;
     let drawn = faults::random::draw(source, &mut spec)?;
     let cells = Planned::share_interval(cells(source, &spec)?);
+    let records = cells.first().map(|it| it.records);
+    spec.records = spec.records.or(records.filter(|it| cells.iter().all(|of| of.records == *it)));
     validate::kinds(source, &spec, &cells)?;
     validate::choices(source, &spec, &cells)?;
     faults::target::check_roles(source, &cells)?;
@@ -364,7 +365,7 @@ fn resolve(
     labels: BTreeMap<String, String>,
 ) -> Result<Planned, SpecError> {
     validate::fields(source, &spec, axes)?;
-    let workload = workload(source, &spec, axes)?;
+    let workload = workload::resolve(source, &spec, axes)?;
     validate::cell(source, &spec, &workload, axes)?;
     let copies = spec.target.build().copies(spec.cluster.nodes);
     let (n, r, w) = copies.unwrap_or_else(|| waits(&spec, &workload));
@@ -381,8 +382,9 @@ fn resolve(
         repeat: 1,
         labels,
     };
-    let other_build = OtherBuild::of(&spec);
-    let Spec { backend, target, cluster, network, disk, records, load, measure, seed, .. } = spec;
+    let other_build =
+        OtherBuild::of(&Spec { records: Some(workload.record_count), ..spec.clone() });
+    let Spec { backend, target, cluster, network, disk, load, measure, seed, .. } = spec;
     let (network, disk) = (network.unwrap_or_default(), disk.unwrap_or_default());
     let mut planned = Planned {
         cell,
@@ -392,8 +394,8 @@ fn resolve(
         cluster,
         network,
         disk,
+        records: workload.record_count,
         workload,
-        records,
         load,
         faults: spec.faults,
         measure,
@@ -438,59 +440,4 @@ fn without_equals(source: &Source, all: Vec<Planned>) -> Result<Vec<Planned>, Sp
         return Err(source.error("matrix", message));
     }
     Ok(cells)
-}
-
-/// Puts the contents of workloads that are files in the place of their paths.
-fn hold_workloads(source: &Source, spec: &mut Spec) -> Result<(), SpecError> {
-    let held = |name: &str, field: &str| -> Result<Option<Value>, SpecError> {
-        if Workload::named(name).is_ok() && !source.folder().join(name).is_file() {
-            return Ok(None);
-        }
-        let workload = Workload::load_from(source.folder(), name)
-            .map_err(|error| source.error(field, error.to_string()))?;
-        Ok(Some(serde_json::to_value(&workload).expect("a workload has only string keys")))
-    };
-    if let WorkloadRef::Named(name) = &spec.workload
-        && spec.matrix.place("workload") == "workload"
-        && let Some(Value::Object(map)) = held(name, "workload")?
-    {
-        spec.workload = WorkloadRef::Inline(map);
-    }
-    let axes = spec.matrix.0.iter_mut().filter(|(axis, _)| axis == "workload");
-    for value in axes.flat_map(|(_, values)| values) {
-        if let Value::String(name) = value
-            && let Some(workload) = held(name, "matrix.workload")?
-        {
-            *value = workload;
-        }
-    }
-    Ok(())
-}
-
-/// The workload, sized for this experiment's records and its expected number of operations.
-fn workload(source: &Source, spec: &Spec, axes: &Matrix) -> Result<Workload, SpecError> {
-    let path = axes.place("workload");
-    let refused = |message: String| source.error(&path, message);
-    let mut workload = match &spec.workload {
-        WorkloadRef::Named(name) => {
-            Workload::load_from(source.folder(), name).map_err(|e| refused(e.to_string()))?
-        }
-        WorkloadRef::Inline(map) => inline(map).map_err(refused)?,
-    };
-    workload.record_count = spec.records;
-    if let Mode::Open { rate } = spec.load.offered(spec.phases.measure_s) {
-        let seconds = spec.phases.warm_up_s + spec.phases.measure_s;
-        workload.operation_count = ((rate * seconds) as u64).max(1);
-    }
-    workload.validate().map_err(|invalid| refused(invalid.to_string()))?;
-    Ok(workload)
-}
-
-/// Through YAML, so that a misspelt field is met with the near one, as elsewhere in the file.
-fn inline(map: &serde_json::Map<String, Value>) -> Result<Workload, String> {
-    let text = serde_yaml::to_string(map).expect("a map of values is always YAML");
-    yaml::read(&text).map_err(|error| {
-        let Malformed { field, message, .. } = Malformed::new(&text, &error);
-        if field.is_empty() { message } else { format!("{field}: {message}") }
-    })
 }

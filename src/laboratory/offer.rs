@@ -217,7 +217,7 @@ pub enum Arrivals {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum RouteSpec {
-    /// A live replica of its key, in turn.
+    /// A live replica of its key, in turn. With `sloppy`, another node if none is alive.
     Replica,
     /// Every node in turn, whatever it owns.
     Any,

@@ -56,10 +56,11 @@ pub struct Spec {
     pub disk: Option<DiskSpeed>,
     #[serde(default)]
     pub workload: WorkloadRef,
-    /// Records in the store before the first operation.
-    #[serde(default = "default_records")]
-    #[schemars(range(min = 1, max = 1_000_000_000))]
-    pub records: u64,
+    /// Records in the store before the first operation. By default the workload's `record_count`,
+    /// which is 1,000 unless it says otherwise.
+    #[serde(default)]
+    #[schemars(range(min = 1, max = MOST_RECORDS))]
+    pub records: Option<u64>,
     #[serde(default)]
     pub load: Load,
     #[serde(default)]
@@ -129,9 +130,7 @@ fn one_seed() -> u64 {
     1
 }
 
-fn default_records() -> u64 {
-    1_000
-}
+pub(crate) const MOST_RECORDS: u64 = 1_000_000_000;
 
 fn one() -> u32 {
     1

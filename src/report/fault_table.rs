@@ -11,17 +11,14 @@ pub(super) const HOW: &str = "lost writes are summed, other counts are of the me
     the fault, also one of the warm-up. The outage is \
     that of the worst range in the worst trial, and lasts until the range next acknowledges a \
     request: with few requests, one timeout makes it long. Small ranges get few, so it cannot \
-    rank partitionings. The p50 may jump by chance between that of reads and that of writes. A \
+    rank partitionings. The timelines have the p50 and p99 of each kind. A \
     lost write counts by when it was made, whichever fault lost it";
 
 /// Of the summary, two lines each.
-const HEADINGS: [(&str, &str); 17] = [
+const HEADINGS: [(&str, &str); 14] = [
     ("", "choice"),
     ("", "load"),
     ("", "fault"),
-    ("p50, ms", "before"),
-    ("p50, ms", "during"),
-    ("p50, ms", "after"),
     ("p99, ms", "before"),
     ("p99, ms", "during"),
     ("p99, ms", "after"),
@@ -41,8 +38,7 @@ pub(super) fn sheet(groups: &[Group<'_>], names: &Names) -> (Vec<String>, Vec<Ve
         "choice",
         "load",
         "fault",
-        "p50 before → during → after, ms",
-        "p99, ms",
+        "p99 before → during → after, ms",
         "errors during → after",
         "stale reads during → after",
         "lost writes in all trials",
@@ -51,7 +47,7 @@ pub(super) fn sheet(groups: &[Group<'_>], names: &Names) -> (Vec<String>, Vec<Ve
         "fast again after, s",
     ];
     let row = |cells: Vec<String>| {
-        let ends = [1, 2, 3, 6, 9, 11, 13, 14, 15, 16, 17];
+        let ends = [1, 2, 3, 6, 8, 10, 11, 12, 13, 14];
         let mut cells = cells.into_iter();
         let mut from = 0;
         let together = ends.map(|end| {
@@ -76,7 +72,7 @@ pub(super) fn sheet(groups: &[Group<'_>], names: &Names) -> (Vec<String>, Vec<Ve
 pub(super) fn table(groups: &[Group<'_>], names: &Names) -> Option<TextTable> {
     let mut rows: Vec<_> = groups.iter().flat_map(|group| rows(group, names)).collect();
     // What is left out first says least. A count of harm stays.
-    let dispensable = [0, 0, 0, 3, 3, 7, 1, 0, 6, 0, 1, 1, 1, 0, 0, 2, 0];
+    let dispensable = [0, 0, 0, 1, 0, 6, 0, 1, 1, 1, 0, 0, 2, 0];
     let column = |(index, (upper, lower)): (usize, &(&str, &str))| {
         let align = if index < 3 { Align::Left } else { Align::Right };
         let is_harm = ["errors", "stale reads"].contains(upper)
@@ -152,11 +148,8 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
         let served = |it: Stage| {
             Some(it).filter(|it| it.acknowledged >= it.lost.clamp(1, 10).max(it.lost / 10))
         };
-        for us in [|it: Stage| it.response_p50_us, |it: Stage| it.response_p99_us] {
-            cells.extend(
-                stages.map(|at| middle(&|it| Some(us(served(at(it))?) as f64), number::ms)),
-            );
-        }
+        let p99 = |it: Stage| Some(served(it)?.response_p99_us as f64);
+        cells.extend(stages.map(|at| middle(&|it| p99(at(it)), number::ms)));
         let lost = [stages[1], stages[2]];
         // Nothing is known of the time after a fault that lasts to the end.
         let known = |it: Stage| Some(it).filter(|it| it.acknowledged + it.lost > 0);

@@ -155,7 +155,7 @@ quantities! {
          the moving time leaves them out, so it wins nothing";
     MISTAKES_PER_PEER_HOUR: "mistakes_per_peer_hour", "1/h",
         "how often a node marked a live peer as down, per hour and pair of running nodes; with \
-         fewer `heartbeat_peers` than nodes, most pairs err only by gossip, so the rate falls";
+         fewer `heartbeat_peers` than nodes, most pairs err only by gossip, which may be rarer";
     MISTAKE_DURATION_S: "mistake_duration_s", "s",
         "from the moment when a node marks a live peer as down until it hears from it again";
     UNENDED_MISTAKES: "unended_mistakes", "mistakes",

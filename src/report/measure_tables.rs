@@ -31,10 +31,11 @@ pub(super) fn notes(trials: &[Trial]) -> Vec<(String, String)> {
     let mut notes = Vec::new();
     for kind in measured::kinds(trials) {
         let all = trials.iter().flat_map(|trial| &trial.measures);
-        let source = all
-            .filter(|measure| measure.name == kind.name)
-            .find_map(|measure| measure.expected.as_ref())
-            .map_or(String::new(), |expected| format!("; expected: {}", expected.source));
+        let own = all.filter(|measure| measure.name == kind.name);
+        let sources =
+            crate::group::distinct(own.filter_map(|it| Some(&it.expected.as_ref()?.source[..])));
+        let lead = if sources.is_empty() { "" } else { "; expected: " };
+        let source = format!("{lead}{}", sources.join("; or "));
         notes.push(("measure".to_string(), format!("{}: {}{source}", kind.name, kind.about)));
     }
     notes.extend(forgotten(trials).map(|text| ("history".to_string(), text)));

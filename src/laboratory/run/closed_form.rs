@@ -26,7 +26,7 @@ use std::f64::consts::LN_10;
 /// The mean detection time in seconds, and where it comes from. None where no form is known.
 /// Between real processes on one machine nothing is lost and the way is short beside an interval.
 pub fn detection_s(planned: &Planned) -> Option<(f64, &'static str)> {
-    if planned.faults.iter().any(|it| matches!(it, Fault::Link(_) | Fault::Clock(_))) {
+    if !planned.faults.iter().all(|it| matches!(it, Fault::Kill(_) | Fault::Stop(_))) {
         return None;
     }
     let (loss, delay_s) = match planned.backend {
@@ -56,11 +56,35 @@ pub fn detection_s(planned: &Planned) -> Option<(f64, &'static str)> {
         (least_ms / 1e3 <= interval_s && capped < 0.02).then_some(())?;
     }
     let unheard_s = interval_s / 2.0 + interval_s * loss / kept;
-    Some((silence_s - unheard_s + delay_s, source))
+    // So many observers take the node for dead before it is. The measure leaves them out.
+    let mistaken = loss.powf((silence_s / interval_s).floor());
+    (mistaken < 0.03).then_some((silence_s - unheard_s + delay_s, source))
 }
 
 /// None of a link on which heartbeats do not travel alone.
 fn loss_and_delay_s(link: &Link) -> Option<(f64, f64)> {
     let plain = link.duplicate == 0.0 && link.bytes_per_s.is_none() && link.loss < 1.0;
     Some((link.loss, link.delay.mean_us().filter(|_| plain)? / 1e6))
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use crate::parse::Source;
+
+    #[test]
+    fn there_is_no_closed_form_where_observers_err_or_pause() {
+        let has_form = |more: &str| {
+            let text = format!(
+                "{{name: x, question: y, backend: simulation, load: {{rate: 9}}, \
+                 cluster: {{strategies: {{detection: heartbeat}}}}, {more}}}"
+            );
+            let source = Source { file: "x.yaml".to_string(), text };
+            let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+            super::detection_s(&plan.trials[0]).is_some()
+        };
+        let pause = "faults: [pause: {node: 1, every_s: 2, for_s: 1}]";
+        let all = ["network: {loss: 0.1}", "network: {loss: 0.7}", pause];
+        assert_eq!(all.map(has_form), [true, false, false]);
+    }
 }

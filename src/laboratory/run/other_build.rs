@@ -298,7 +298,7 @@ mod tests {
 
     #[test]
     fn another_build_is_told_only_what_differs_from_the_defaults() {
-        let text = "{name: x, question: y, load: {mode: closed, outstanding: 4}, records: 1000, \
+        let text = "{name: x, question: y, load: {mode: closed, outstanding: 4}, repeats: 1, \
                     cluster: {nodes: 5, engine: {lsm: {cache_mib: 7}}}, \
                     workload: {base: a, field_count: 1}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };

@@ -11,6 +11,7 @@ use quorate_report::answer::simulates;
 use quorate_report::number;
 use quorate_report::trial::{Mode, Target};
 use quorate_simulator::{DiskSpeed, Link};
+use quorate_workloads::Workload;
 use serde_json::{Value, json};
 
 /// What the tables say, or the line in words.
@@ -91,6 +92,12 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
         });
         if planned.workload.shrinks_records() && !planned.counts() {
             facts.push("which an update replaces by one field".to_string());
+        }
+        let keys = planned.workload.request_distribution;
+        let built_in = Workload::named(&planned.workload.name);
+        if !built_in.is_ok_and(|it| it.request_distribution == keys) {
+            let all = leaves("request_distribution", &json!(keys));
+            facts.extend(all.iter().map(|(name, value)| format!("{name} {value}")));
         }
     }
     if planned.cell.mode == Mode::Idle {

@@ -399,9 +399,12 @@ pub fn parameters(planned: &Planned, phases: Phases, nodes: Vec<NodeId>) -> Para
 }
 
 /// The share of requests that go to the most popular keys while it measures. None without load,
-/// and with inserts: what is popular then depends on how many are done.
+/// and where that depends on the rate: with inserts, or if popularity changes under an uneven load.
 pub fn realised_skew(planned: &Planned, measure_s: f64) -> Option<[f64; 4]> {
-    if planned.cell.mode == Mode::Idle || planned.workload.share(|it| it.insert) > 0.0 {
+    let Planned { cell, load, workload, .. } = planned;
+    let is_uneven = cell.mode.is_closed() || !load.shape.is_empty();
+    let is_unknown = is_uneven && workload.popularity_changes(measure_s);
+    if cell.mode == Mode::Idle || workload.share(|it| it.insert) > 0.0 || is_unknown {
         return None;
     }
     let draws = (20 * planned.records).clamp(20_000, SKEW_DRAWS);

@@ -4,7 +4,7 @@ use super::conditions::clauses;
 use super::decide::{Findings, Judged, Outcome, Row, is_of_rates};
 use super::statistics::{ALPHA, compare, permutation};
 use super::wanted::Order;
-use super::words::{Said, list};
+use super::words::{Said, list, value};
 use crate::number;
 
 /// A difference of this size at one load is not averaged away.
@@ -116,4 +116,23 @@ pub(super) fn by_load(first: &Judged, others: &[&Judged]) -> String {
         let range = if least == most { most } else { format!("{least} to {most}") };
         format!(" That is the average; by load, they differ by {range}.")
     })
+}
+
+/// What stands before a difference.
+pub(super) fn on_average(found: &Findings<'_>) -> &'static str {
+    match found.loads {
+        ..=1 => "",
+        _ if found.goal.figure.adds_up() => "on average ",
+        _ => "in the geometric mean ",
+    }
+}
+
+/// The values of a few choices that cannot be ranked. More of them are a table.
+pub(super) fn measured(found: &Findings<'_>, names: &[&str]) -> String {
+    let rows = found.rows.iter().filter(|row| names.contains(&&row.judged.name[..]));
+    if names.len() > 3 || !rows.clone().flat_map(|row| &row.judged.values).any(|it| *it > 0.0) {
+        return String::new();
+    }
+    let each = rows.map(|it| format!("{} with {}", value(&found.goal.figure, it), it.judged.name));
+    format!(" Measured: {}.", each.collect::<Vec<_>>().join("; "))
 }

@@ -98,7 +98,8 @@ pub(super) fn next(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Option<
     let is_idle = answer.outcome == Outcome::Undecided && idle(trials).is_some();
     let next = answer.next.as_deref().filter(|_| !is_idle)?;
     let repeats = "Many more repeats would help, since each draws one ring.";
-    let needs_rings = info.draws_rings == Some(true) && next.starts_with("Longer trials would");
+    let is_vague = ["Longer trials would", "Many more"].iter().any(|it| next.starts_with(it));
+    let needs_rings = info.draws_rings == Some(true) && is_vague;
     let has_no_load = trials.iter().all(|it| it.operations.is_empty());
     let next = if needs_rings { repeats } else { next };
     Some(next.replacen(" offer a lower rate,", "", usize::from(has_no_load)))
@@ -288,7 +289,7 @@ fn implied_limit(answer: &Answer, info: &RunInfo) -> Option<String> {
     }
     let is_asked = names(Figure::Failed);
     let is_out = answer.ruled_out().iter().any(|why| why.contains("failed operations"));
-    let is_near = answer.sentence.contains("by chance. Its failed") && !names(Figure::FailedOfKind);
+    let is_near = answer.sentence.contains("by chance: failed") && !names(Figure::FailedOfKind);
     let note = "The limit on failures is a default; `where: failed < 50%` would replace it.";
     let (first, others) = answer.choices.split_first()?;
     let sum = |it: &Judged| it.values.iter().sum::<f64>();

@@ -184,7 +184,7 @@ impl Limit {
     }
 }
 
-/// A choice must not win as durable because a cut of all copies has met no write. With advice.
+/// A choice must not win as durable because a cut of W copies has met no write. With advice.
 pub(super) fn lucky(
     figure: &Figure,
     limits: &[Limit],
@@ -192,13 +192,13 @@ pub(super) fn lucky(
 ) -> Option<(String, &'static str)> {
     let is_at_risk = |it: &&Trial| {
         let writes = it.operations.iter().any(|it| verdict::is_kind(&it.kind, "write"));
-        writes && it.judged.dead_at_once >= Some(it.cell.n as usize)
+        writes && it.judged.dead_at_once >= Some(it.cell.w as usize)
     };
     let is_lucky = *figure == Figure::Measure(LOST_WRITES)
         && limits.iter().any(|it| it.figure == *figure && !it.allows(1.0))
         && trials.iter().any(is_at_risk)
         && trials.iter().all(|it| figure.of(it) == Some(0.0));
-    let had = "none, but that may be luck: its `sync` promises nothing if N nodes die together";
+    let had = "none, but that may be luck: its `sync` promises nothing if W nodes die together";
     let next = "Offer more writes or more `repeats`. `expect` goes only by what was seen.";
     is_lucky.then(|| (had.to_string(), next))
 }

@@ -4,11 +4,11 @@ use super::conditions::{UNTESTED, clauses};
 use super::decide::{Answer, Findings, Judged, Outcome, Ratio, Row};
 use super::doubts::Doubt;
 use super::figure::Figure;
-use super::loads::{ONE_LOAD, at_each_load, by_load, depends_on_load, differences};
+use super::loads::{self, ONE_LOAD, at_each_load, by_load, depends_on_load, differences};
 use super::luck::behind;
 use super::statistics::ALPHA;
 use super::wanted::Order;
-use super::zero::{alone_at_zero, is_far_behind};
+use super::zero::{self, alone_at_zero, is_far_behind};
 use crate::number;
 use crate::trial::{RunInfo, Trial};
 
@@ -156,7 +156,7 @@ fn best(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Said {
                 (false, false) => format!("of the {passing} choices that {did}"),
             };
             let less = difference(found.goal.order, ratio);
-            let less = if found.loads > 1 { format!("on average {less}") } else { less };
+            let less = format!("{}{less}", loads::on_average(found));
             let other = match found.offers_rates {
                 true => format!("; {next} kept {}", self::value(&found.goal.figure, &rivals[0])),
                 false => format!(", {less} than {next}"),
@@ -231,11 +231,8 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             format!("If they differ at all, then by at most {most}{trials}.{by_load}")
         }
         None if !missing.is_empty() => {
-            format!(
-                "No trial of {} could measure any {}.",
-                list(&missing),
-                found.goal.figure.title()
-            )
+            let figure = found.goal.figure.title();
+            format!("No trial of {} could measure any {figure}.", list(&missing))
         }
         None if is_too_busy(found) => {
             let rows = found.rows[..found.passing].iter();
@@ -265,7 +262,8 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
         }
         None => "With a single trial of a choice, chance is unknown.".to_string(),
     };
-    (Outcome::Undecided, sentence, sure + &behind(found, &names), Some(advice(found, tied)))
+    let sure = sure + &behind(found, &names) + &loads::measured(found, &names);
+    (Outcome::Undecided, sentence, sure, Some(advice(found, tied)))
 }
 
 /// Of a mean of events, trials that had none do not count.
@@ -321,9 +319,7 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
     match most {
         None if is_too_busy(found) => CALMER.to_string(),
         None if lacks_events(found) => "Longer trials would have more of them.".to_string(),
-        None if found.repeats > 1 && !has_too_few(found) => {
-            "Try longer trials, or limit it in `where` and compare by another figure.".to_string()
-        }
+        None if found.repeats > 1 && !has_too_few(found) => zero::advice(found),
         None if tied.iter().any(|judged| judged.values.iter().all(|value| value.is_nan())) => {
             "Longer trials may show it: see what `measures.csv` has.".to_string()
         }

@@ -64,3 +64,9 @@ pub(super) fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -
     let sure = sure.replace("all others", others);
     Some((Outcome::Best, sentence, format!("Each trial of {name} {sure}."), None))
 }
+
+/// What may bring a verdict where there is no ratio.
+pub(super) fn advice(found: &Findings<'_>) -> String {
+    let loads = if found.loads > 1 { "one load at a time, or " } else { "" };
+    format!("Try {loads}longer trials, or limit it in `where` and compare by another figure.")
+}

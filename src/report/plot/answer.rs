@@ -44,7 +44,8 @@ pub(super) fn figure(run: &Run, answer: &Answer) -> Option<Figure> {
             let marks: String = marks.map(|mark| format!(" ({mark})")).collect();
             labels.push(format!("{}{marks}: {shown}", name.trim_start_matches(", ")));
             let colour = if is_out { MISSES } else { MEETS };
-            let colour = if rank == 0 && answer.outcome == Outcome::Best { BEST } else { colour };
+            let has_won = rank == 0 && answer.outcome == Outcome::Best && answer.choices.len() > 1;
+            let colour = if has_won { BEST } else { colour };
             let y = (row - THICKNESS / 2.0, row + THICKNESS / 2.0);
             bars.extend(middle.map(|to| Bar { x: (0.0, to), y, colour }));
             for value in values {
