@@ -197,6 +197,8 @@ fn owners_that_do_not_hear_each_other_are_not_called_equal() {
     let faults = serde_json::json!({"lease_ms": 60_000, "conditions": {"links": [cut(1), cut(2)]}});
     let set = cluster.request(3, "PUT", "/v1/faults", &[], faults.to_string().as_bytes());
     assert!(set.status < 300, "{}", set.text());
+    // Its hint cannot be delivered.
+    assert!(cluster.request(1, "PUT", "/v1/kv/k", &[], b"new").status < 300);
     let output = quorate(&["cluster", "repair", "--cluster", &cluster.grpc(1).to_string()]);
     let said = String::from_utf8_lossy(&output.stderr);
     assert!(!output.status.success() && said.contains("could not compare its records"), "{said}");

@@ -241,6 +241,7 @@ fn not_compared(status: &StatusReply, running: &[StatusReply]) -> Option<String>
 /// Waits until all nodes have compared their records and repaired what differed. Returns those that
 /// run.
 async fn settled(client: &Client, began: Instant) -> Vec<StatusReply> {
+    let mut cut_polls = 0;
     for poll in 1.. {
         tokio::time::sleep(POLL).await;
         let waited_ms = began.elapsed().as_millis() as u64;
@@ -252,7 +253,14 @@ async fn settled(client: &Client, began: Instant) -> Vec<StatusReply> {
         };
         let is_unsure = poll < POLLS_UNTIL_DOWN && unreached(running.iter()).is_some();
         let is_settled = !is_unsure && !running.iter().any(is_busy);
-        if is_settled || running.iter().any(|it| !it.problem.is_empty()) {
+        // Hints do not cross a cut.
+        let mut peers = running.iter().flat_map(|it| it.members.iter().filter(|of| of.id != it.id));
+        cut_polls =
+            if peers.any(|it| is_up(it.id) && it.verdict != "up") { cut_polls + 1 } else { 0 };
+        if is_settled
+            || cut_polls == POLLS_UNTIL_DOWN
+            || running.iter().any(|it| !it.problem.is_empty())
+        {
             return running;
         }
         if poll == POLLS_UNTIL_WORD {

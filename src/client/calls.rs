@@ -3,7 +3,6 @@
 use super::{Client, Route, Shared, Sink};
 use bytes::Bytes;
 use parking_lot::Mutex;
-use quorate_api::Failure::{Overloaded, Refused, TooFewReplicas};
 use quorate_api::{Failure, Level, Operation, Reply, Request};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Answer;
@@ -129,9 +128,7 @@ impl Client {
         loop {
             let (node, reply) = shared.once(request.clone(), route, avoid).await;
             let Reply::Failed(failure) = reply else { return Ok(reply) };
-            if matches!(failure, TooFewReplicas { .. } | Refused { .. } | Overloaded { .. }) {
-                shared.routing.load().node(node).inspect(|it| it.avoid());
-            }
+            shared.routing.load().has_failed(node, &failure);
             let left = deadline.saturating_duration_since(Instant::now());
             let Some(pause) = shared.budget.pause(&failure, attempt, left) else {
                 return Err(failure);

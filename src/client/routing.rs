@@ -2,6 +2,7 @@
 
 use super::connection::Connection;
 use super::{ClientError, Route};
+use quorate_api::Failure;
 use quorate_strategies::partitioning::{Partitioner, Placement};
 use quorate_strategies::{Choice, Member, NodeId, Partitioning, Topology};
 use quorate_wire::StatusReply;
@@ -25,10 +26,6 @@ pub(super) struct Node {
 }
 
 impl Node {
-    pub fn avoid(&self) {
-        self.avoided.store(AVOIDED_TICKS, Ordering::Relaxed);
-    }
-
     pub fn tick(&self) {
         if self.is_avoided() {
             self.avoided.fetch_sub(1, Ordering::Relaxed);
@@ -130,6 +127,20 @@ impl Routing {
     pub fn node(&self, id: NodeId) -> Option<&Node> {
         let index = self.nodes.binary_search_by_key(&id, |node| node.id).ok()?;
         Some(&self.nodes[index])
+    }
+
+    /// Avoids the coordinator of a call, unless it has reached a majority.
+    pub fn has_failed(&self, id: NodeId, failure: &Failure) {
+        let reached = match failure {
+            Failure::TooFewReplicas { alive: count, .. } | Failure::Refused { acks: count, .. } => {
+                *count
+            }
+            Failure::Overloaded { .. } => 0,
+            _ => return,
+        };
+        if let Some(node) = self.node(id).filter(|_| 2 * reached as usize <= self.layout.replicas) {
+            node.avoided.store(AVOIDED_TICKS, Ordering::Relaxed);
+        }
     }
 
     /// Chooses the connection for a request. Uses the node `avoid` only if no other replica is

@@ -115,29 +115,33 @@ fn report_refusals(shared: &Shared) {
 /// Asks a live node for the topology: after each lost connection, and now and then.
 pub(super) async fn refresh(shared: Arc<Shared>, context: SessionContext) {
     let refreshing = async {
-        loop {
+        for turn in 1.. {
             // The end of the timeout is as good a reason.
             let _ = tokio::time::timeout(REFRESH_MOST, shared.lost.notified()).await;
             tokio::time::sleep(REFRESH_SPACING).await;
-            update_layout(&shared, &context).await;
+            update_layout(&shared, &context, turn).await;
         }
     };
     shared.stop.run_until_cancelled(refreshing).await;
 }
 
-/// A node that is not ready may be cut off, or even removed. So others may know a later epoch.
-async fn update_layout(shared: &Shared, context: &SessionContext) {
+/// Addresses are those that the first node knows. But it may be cut off, or even removed, so the
+/// others are asked in turn for a later epoch.
+async fn update_layout(shared: &Shared, context: &SessionContext, turn: usize) {
     let routing = shared.routing.load_full();
-    let mut least = routing.layout.epoch();
-    for node in routing.nodes.iter().filter(|node| node.is_up()) {
+    let mut up = Vec::from_iter(routing.nodes.iter().filter(|node| node.is_up()));
+    let others = up.get_mut(1..).unwrap_or_default();
+    others.rotate_left(turn.checked_rem(others.len()).unwrap_or_default());
+    let mut is_first = true;
+    for node in up {
         let Ok(status) = status_of(shared, node.id, node.address()).await else { continue };
         let Ok(layout) = ClusterLayout::of(&status) else { continue };
+        let least = routing.layout.epoch() + u64::from(!is_first);
         if layout.epoch() >= least && layout != routing.layout {
             return install(shared, &routing, layout, context).await;
-        } else if status.ready && layout.epoch() >= routing.layout.epoch() {
+        } else if !std::mem::take(&mut is_first) {
             return;
         }
-        least = least.max(layout.epoch() + 1);
     }
 }
 

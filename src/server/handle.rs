@@ -205,7 +205,7 @@ fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
          hear. If {down} runs, the logs of both say why. If its data is lost, too, start {down} \
          with an empty folder; after a change of the members, with \
          `quorate cluster join {down}`. If enough nodes have their data, it can \
-         also leave: `quorate cluster leave --force {down}`"
+         also leave, once no node joins: `quorate cluster leave --force {down}`"
     ))
 }
 

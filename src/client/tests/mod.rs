@@ -321,6 +321,8 @@ async fn calls_avoid_a_node_that_is_cut_off_until_it_is_tried_again() {
         nodes[0].set(behaviour);
         for _ in 0..90 {
             client.call(put("k"), Route::Replica).await.unwrap();
+            let at_all = Failure::TooFewReplicas { needed: 3, alive: 2 };
+            (2..=3).for_each(|id| client.shared.routing.load().has_failed(NodeId(id), &at_all));
         }
         (0..1_000).for_each(|_| client.shared.routing.load().nodes[0].tick());
     }
@@ -330,6 +332,7 @@ async fn calls_avoid_a_node_that_is_cut_off_until_it_is_tried_again() {
 #[tokio::test]
 async fn a_removed_node_does_not_hide_the_new_members() {
     let nodes = fake::start_with(3, |status| {
+        status.ready = true;
         if status.id > 1 {
             (status.epoch, status.members) = (3, status.members[1..].to_vec());
         }
