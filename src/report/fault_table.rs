@@ -7,11 +7,11 @@ use super::trial::{FaultWindow, Impact, Stage, Trial};
 
 pub(super) const HOW: &str = "lost writes are summed, other counts are of the median trial, \
     and latencies of the median \
-    occurrence, of all kinds together; `during` has each operation that was open at some time of \
+    occurrence, of reads/of writes; `during` has each operation that was open at some time of \
     the fault, also one of the warm-up. The outage is \
     that of the worst range in the worst trial, and lasts until the range next acknowledges a \
     request: with few requests, one timeout makes it long. Small ranges get few, so it cannot \
-    rank partitionings. The timelines have the p50 and p99 of each kind. A \
+    rank partitionings. A \
     lost write counts by when it was made, whichever fault lost it";
 
 /// Of the summary, two lines each.
@@ -148,8 +148,15 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
         let served = |it: Stage| {
             Some(it).filter(|it| it.acknowledged >= it.lost.clamp(1, 10).max(it.lost / 10))
         };
-        let p99 = |it: Stage| Some(served(it)?.response_p99_us as f64);
-        cells.extend(stages.map(|at| middle(&|it| p99(at(it)), number::ms)));
+        cells.extend(stages.map(|at| {
+            let p99 = |us: &dyn Fn(Stage) -> u64| {
+                middle(&|it| Some(us(served(at(it))?) as f64).filter(|us| *us > 0.0), number::ms)
+            };
+            match p99(&|it| it.response_p99_us) {
+                all if all == NONE || !has_both_kinds(&seen) => all,
+                _ => [0, 1].map(|kind| p99(&|it| it.p99_by_kind_us[kind])).join("/"),
+            }
+        }));
         let lost = [stages[1], stages[2]];
         // Nothing is known of the time after a fault that lasts to the end.
         let known = |it: Stage| Some(it).filter(|it| it.acknowledged + it.lost > 0);
@@ -168,6 +175,11 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
     };
     let seen = faults().filter(|fault| fault.impact.is_some());
     distinct(seen.map(name)).into_iter().map(row).collect()
+}
+
+fn has_both_kinds(seen: &[&Impact]) -> bool {
+    let stages = || seen.iter().flat_map(|it| [it.before, it.during, it.after]);
+    (0..2).all(|kind| stages().any(|it| it.p99_by_kind_us[kind] > 0))
 }
 
 fn seconds(s: f64) -> String {

@@ -222,7 +222,7 @@ impl Summary {
             notes.push((
                 "fast again".into(),
                 "from the beginning of a fault until, for a second, nothing fails and nine of \
-                 ten operations are answered within the p99 of the time before it; an operation \
+                 ten operations are answered within the earlier p99 of their kind; an operation \
                  that times out counts until it does. It says nothing of the data: `not found` is \
                  an answer, too. A dash: not in time, or no time before it to compare with"
                     .into(),

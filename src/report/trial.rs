@@ -201,6 +201,9 @@ pub struct Stage {
     pub lost: u64,
     pub response_p50_us: u64,
     pub response_p99_us: u64,
+    /// That of reads, and that of writes. 0 without any, and in older results.
+    #[serde(default)]
+    pub p99_by_kind_us: [u64; 2],
     /// Reads that began then. None: not judged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stale_reads: Option<u64>,

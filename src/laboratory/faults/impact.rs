@@ -95,7 +95,7 @@ pub fn judge(
         }
         let baseline = Baseline {
             per_s: before.acknowledged as f64 / (from_s - since_s),
-            p99_us: before.response_p99_us,
+            p99_us: usual_us(&before, between(&ended, since_s, from_s)),
             own_s,
         };
         let (longest_outage_s, outage_goes_on) =
@@ -171,16 +171,18 @@ fn between(ended: &[Completed], from_s: f64, to_s: f64) -> &[Completed] {
 
 fn stage<'a>(ended: impl Iterator<Item = &'a Completed>) -> Stage {
     let served = ended.filter(|one| one.acknowledged);
-    let mut all: Vec<u32> = served.map(|one| one.response_us).collect();
+    let mut all: Vec<(u32, bool)> = served.map(|one| (one.response_us, one.writes)).collect();
     all.sort_unstable();
-    let at = |share: f64| {
-        let rank = (share * all.len() as f64).ceil() as usize;
-        all.get(rank.saturating_sub(1)).copied().unwrap_or_default().into()
+    let at = |share: f64, writes: Option<bool>| {
+        let mut own = all.iter().filter(|it| writes.is_none_or(|writes| it.1 == writes));
+        let rank = (share * own.clone().count() as f64).ceil() as usize;
+        own.nth(rank.saturating_sub(1)).map_or(0, |it| it.0.into())
     };
     Stage {
         acknowledged: all.len() as u64,
-        response_p50_us: at(0.5),
-        response_p99_us: at(0.99),
+        response_p50_us: at(0.5, None),
+        response_p99_us: at(0.99, None),
+        p99_by_kind_us: [false, true].map(|writes| at(0.99, Some(writes))),
         ..Stage::default()
     }
 }
@@ -191,11 +193,21 @@ fn count(moments_s: &Option<Vec<f64>>, from_s: f64, to_s: f64) -> Option<u64> {
     Some(all.filter(|at_s| (from_s..to_s).contains(at_s)).count() as u64)
 }
 
+/// The p99 of reads and of writes. Few of a kind tell little of its tail, so it may be that of all.
+fn usual_us(before: &Stage, ended: &[Completed]) -> [u64; 2] {
+    [false, true].map(|writes| {
+        let own_us = before.p99_by_kind_us[usize::from(writes)];
+        let count = ended.iter().filter(|it| it.acknowledged && it.writes == writes).count();
+        if count < 100 || own_us == 0 { own_us.max(before.response_p99_us) } else { own_us }
+    })
+}
+
 /// How clients were served before a fault.
 struct Baseline {
     /// Acknowledged operations.
     per_s: f64,
-    p99_us: u64,
+    /// Of reads and of writes.
+    p99_us: [u64; 2],
     /// What was asked before this time was hit by an earlier fault.
     own_s: f64,
 }
@@ -209,7 +221,7 @@ impl Baseline {
         (from_s, to_s): (f64, f64),
         measured_s: f64,
     ) -> Option<f64> {
-        if self.p99_us == 0 {
+        if self.p99_us == [0; 2] {
             return None;
         }
         // An operation that fails at its deadline was lost all the time before it.
@@ -233,29 +245,34 @@ impl Baseline {
             if calm == needed {
                 recovered_s.get_or_insert((interval + 1 - calm) as f64 * interval_s);
             }
-            let median_us = || stage(between(ended, begin_s, end_s).iter()).response_p50_us;
+            let within = between(ended, begin_s, end_s);
             if recovered_s.is_some() && begin_s >= to_s {
                 break;
-            } else if lost_until_s >= begin_s || median_us() > RELAPSE * self.p99_us {
+            } else if lost_until_s >= begin_s || 2 * self.late(within, RELAPSE) > within.len() {
                 recovered_s = None;
             }
         }
         recovered_s
     }
 
+    /// How many took longer than so many times the earlier p99 of their kind.
+    fn late<'a>(&self, all: impl IntoIterator<Item = &'a Completed>, times: u64) -> usize {
+        let most_us = |it: &Completed| times * self.p99_us[usize::from(it.writes)];
+        all.into_iter()
+            .filter(|it| it.acknowledged && u64::from(it.response_us) > most_us(it))
+            .count()
+    }
+
     /// Whether at least half as many operations as usual ended in an interval, and at most a tenth
     /// took longer than the earlier p99. One slow answer is always allowed. But a rare kind must
     /// not be mostly far slower.
     fn is_kept(&self, ended: &[Completed], interval_s: f64) -> bool {
-        let late = |all: &mut dyn Iterator<Item = &Completed>, us: u64| {
-            all.filter(|one| one.acknowledged && u64::from(one.response_us) > us).count()
-        };
         let is_served = |writes: bool| {
             let own = || ended.iter().filter(|one| one.writes == writes);
-            2 * late(&mut own(), RELAPSE * self.p99_us) <= own().count()
+            2 * self.late(own(), RELAPSE) <= own().count()
         };
         ended.len() as f64 >= self.per_s * interval_s / 2.0
-            && late(&mut ended.iter(), self.p99_us) <= (ended.len() / 10).max(1)
+            && self.late(ended, 1) <= (ended.len() / 10).max(1)
             && is_served(false)
             && is_served(true)
     }
@@ -551,5 +568,19 @@ mod tests {
         let impact = faults[0].impact.clone().unwrap();
         assert_eq!((impact.recovered_s, impact.during.acknowledged), (None, 0));
         assert!((impact.longest_outage_s - 5.001).abs() < 2e-3, "{}", impact.longest_outage_s);
+    }
+
+    #[test]
+    fn slow_writes_do_not_hide_what_a_fault_does_to_reads() {
+        let mut all =
+            ended(20, |at_s, _| Some((if (5.0..9.0).contains(&at_s) { 5_000 } else { 500 }, true)));
+        all.iter_mut().step_by(20).for_each(|it| (it.writes, it.response_us) = (true, 15_000));
+        let mut faults = [window(5.0, 9.0)];
+        judge_all(&mut faults, all, 20.0);
+        let Impact { recovered_s, during, .. } = faults[0].impact.clone().unwrap();
+        assert_eq!(
+            (recovered_s.map(f64::round), during.p99_by_kind_us),
+            (Some(4.0), [5_000, 15_000])
+        );
     }
 }
