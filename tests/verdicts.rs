@@ -1733,6 +1733,10 @@ faults: [kill: {node: dc1, at_s: 8, loses_power: true}]";
     let cut = |node| format!("kill: {{node: {node}, at_s: 1, jitter_s: 7, restart_after_s: 0.01");
     let in_turn = [1, 2, 3].map(cut).join(", loses_power: true}, ");
     ends(0, "had no lost writes", &[&asked.replace("kill: {node: dc1, at_s: 8", &in_turn)]);
+    let cut = |node| format!("kill: {{node: {node}, at_s: 8.1{node}, restart_after_s: 0.005");
+    let soon =
+        asked.replace("kill: {node: dc1, at_s: 8", &[1, 2].map(cut).join(", loses_power: true}, "));
+    ends(3, "that may be luck", &[&soon.replace("interval_ms: 1", "interval_ms: 20")]);
     let always = setup.replace("sync: interval, ", "");
     ends(0, "All nodes ran with `sync: always`", &[&always]);
     ends(0, "`sync_interval_ms: 1` changes nothing", &[&always]);
@@ -1825,4 +1829,10 @@ fn sloppy_quorums_serve_keys_whose_owners_are_all_dead() {
         "faults: [kill: {node: owner, at_s: 0}]\nexpect: failed < 10%",
     ];
     ends(0, "Passed", &lines);
+}
+
+#[test]
+fn what_differs_between_workloads_is_told() {
+    let both = "matrix: {workload: [{base: a, field_count: 1}, {base: b, field_count: 2}]}";
+    ends(0, "ycsb_a: values of up to 100 bytes; ycsb_b: values of up to 200", &[OPEN, both]);
 }

@@ -20,7 +20,8 @@ pub fn add(sum: &mut Latencies, other: &Latencies) -> Result<(), AdditionError> 
 }
 
 pub fn quantile(of: &Latencies, quantile: f64) -> u64 {
-    of.value_at_quantile(quantile)
+    // 99.9 / 100 is a little more than 0.999, and ranks are rounded up.
+    of.value_at_quantile(quantile * (1.0 - 1e-14))
 }
 
 /// Returns the median, the 99th percentile and the maximum, and empties the histogram.
@@ -28,4 +29,14 @@ pub fn drain(of: &mut Latencies) -> [u64; 3] {
     let found = [quantile(of, 0.5), quantile(of, 0.99), of.max()];
     of.reset();
     found
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn p999_of_a_thousand_is_not_their_maximum() {
+        let mut all = super::latencies();
+        (1..=1_000).for_each(|us| all += us);
+        assert_eq!([99.9, 100.0].map(|it| super::quantile(&all, it / 100.0)), [999, 1_000]);
+    }
 }

@@ -12,7 +12,8 @@ pub struct Judged {
     pub share: Option<f64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ledger: Option<Ledger>,
-    /// If kills took what was not synchronised, the most nodes that were dead at once.
+    /// If kills took what was not synchronised, the most nodes that were dead at once, or died
+    /// between two syncs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dead_at_once: Option<usize>,
     /// Kinds of operation that the workload has, and that did not occur.

@@ -57,7 +57,7 @@ pub(super) fn of<'a>(group: &Group<'a>, name: &str) -> Option<Measured<'a>> {
     let all: Vec<&Measure> = all.filter(|measure| measure.name == name).collect();
     let values: Vec<f64> = all.iter().map(|measure| measure.value).collect();
     let spread = match all.as_slice() {
-        [only] => only.spread.map(|it| (it.p25, it.p75)),
+        [only] => only.spread.filter(|_| group.all.len() == 1).map(|it| (it.p25, it.p75)),
         _ => number::spread(&values),
     };
     let expected = all.iter().find_map(|measure| measure.expected.as_ref());

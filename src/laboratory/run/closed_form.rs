@@ -83,7 +83,7 @@ mod tests {
             let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
             super::detection_s(&plan.trials[0]).is_some()
         };
-        let pause = "faults: [pause: {node: 1, every_s: 2, for_s: 1}]";
+        let pause = "faults: [pause: {node: 1, every_s: 2, for_s: 1, jitter_s: 0.2}]";
         let all = ["network: {loss: 0.1}", "network: {loss: 0.7}", pause];
         assert_eq!(all.map(has_form), [true, false, false]);
     }

@@ -13,6 +13,7 @@ use quorate_report::trial::{Mode, Target};
 use quorate_simulator::{DiskSpeed, Link};
 use quorate_workloads::Workload;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 /// What the tables say, or the line in words.
 const SAID: [&str; 7] = [
@@ -32,16 +33,27 @@ pub(super) fn targets(plan: &Plan) -> Vec<Target> {
     if left.is_empty() { plan.spec.targets.clone() } else { left }
 }
 
-/// `5 nodes, N=3, 1,000 records, …`, and then each setting that is not the default.
+/// `5 nodes, N=3, 1,000 records, …`, and then each setting that is not the default. What
+/// only some workloads have follows under their names.
 pub(super) fn describe(trials: &[Planned]) -> String {
     let some_sync = trials.iter().any(Planned::syncs_always);
-    let mut each = trials.iter().map(|it| facts(it, some_sync));
-    let mut shared = each.next().unwrap_or_default();
-    each.for_each(|other| shared.retain(|fact| other.contains(fact)));
+    let of = |workload: Option<&String>| {
+        let own = trials.iter().filter(|it| workload.is_none_or(|name| it.cell.workload == *name));
+        let mut each = own.map(|it| facts(it, some_sync));
+        let mut shared = each.next().unwrap_or_default();
+        each.for_each(|other| shared.retain(|fact| other.contains(fact)));
+        shared
+    };
+    let mut shared = of(None);
     shared.extend(
         trials.iter().find_map(unnamed_type).filter(|_| !shared.concat().contains(".type")),
     );
-    shared.join(", ")
+    let mut text = shared.join(", ");
+    for name in BTreeSet::from_iter(trials.iter().map(|it| &it.cell.workload)) {
+        let own = Vec::from_iter(of(Some(name)).into_iter().filter(|it| !shared.contains(it)));
+        text.extend((!own.is_empty()).then(|| format!("; {name}: {}", own.join(", "))));
+    }
+    text
 }
 
 /// The settings of choices that their names do not tell.
@@ -93,8 +105,10 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
         if planned.workload.shrinks_records() && !planned.counts() {
             facts.push("which an update replaces by one field".to_string());
         }
+        let later = planned.workload.later.iter();
+        facts.extend(later.map(|it| format!("the workload changes at {} s", it.from_s)));
         let keys = planned.workload.request_distribution;
-        let built_in = Workload::named(&planned.workload.name);
+        let built_in = Workload::named(&planned.workload.name).or_else(|_| Workload::named("a"));
         if !built_in.is_ok_and(|it| it.request_distribution == keys) {
             let all = leaves("request_distribution", &json!(keys));
             facts.extend(all.iter().map(|(name, value)| format!("{name} {value}")));
@@ -216,8 +230,7 @@ mod tests {
             let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
             assert_eq!(plan.draws_rings, Some(are_drawn));
             let rings = plan.trials.iter().map(|it| &it.cluster.strategies.partitioning);
-            let rings: std::collections::BTreeSet<_> =
-                rings.map(|it| json!(it).to_string()).collect();
+            let rings: BTreeSet<_> = rings.map(|it| json!(it).to_string()).collect();
             assert_eq!(rings.len(), if are_drawn { 4 } else { 2 });
         }
     }
@@ -241,7 +254,7 @@ mod tests {
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
         let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
         let rings = plan.trials.iter().map(|it| json!(it.cluster.strategies).to_string());
-        assert_eq!(rings.collect::<std::collections::BTreeSet<_>>().len(), 8);
+        assert_eq!(rings.collect::<BTreeSet<_>>().len(), 8);
     }
 
     #[test]

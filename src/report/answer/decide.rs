@@ -145,7 +145,7 @@ pub(super) struct Row {
     pub crowds: Vec<Crowd>,
     /// At some load, most of all its trials missed a condition.
     pub needs_calm: bool,
-    score: f64,
+    pub score: f64,
     /// The highest share of failed operations at those loads.
     pub failed: f64,
     /// Whether it kept up with all of them.
@@ -487,7 +487,8 @@ fn compare_to_first(
             // A choice that has missed a rate that the first one kept is not above it.
             let most = if is_real && row.headroom > 1.0 { 1.0 } else { f64::MAX };
             let (low, high) = (low / first.headroom, (high * row.headroom).min(most));
-            Ratio { ratio: it.ratio(), low, high, is_real }
+            let ratio = fairness::calm_ratio(figure, row, first).unwrap_or(it.ratio());
+            Ratio { ratio, low: low.min(ratio), high: high.max(ratio), is_real }
         };
         row.judged.ratio = it.as_ref().filter(|_| row.judged.late_at.is_none()).map(ratio);
     }

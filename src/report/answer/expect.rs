@@ -27,14 +27,14 @@ impl Answer {
         let mut promises = limits.iter().filter(|it| it.is_promise() || it.figure.is_of_promises());
         let reservation = if faults.any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)) {
             Some("a join or leave had not ended; raise `phases.measure_s`".to_string())
-        } else if are_faults_idle {
-            Some("no request met a fault".to_string())
         } else if failed > 0.1 {
             Some(format!("up to {} of the operations failed", percent(failed)))
         } else if trials.iter().any(|trial| no_write_succeeded(trial)) {
             Some("in some trial no write succeeded".to_string())
         } else if let Some(why) = promises.find_map(|limit| limit.figure.by_luck(&trials)) {
             Some(format!("by luck: {why}"))
+        } else if are_faults_idle {
+            Some("no request met a fault".to_string())
         } else {
             outage
         };

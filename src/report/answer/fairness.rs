@@ -80,6 +80,14 @@ pub(super) fn with_disturbed(figure: &Figure, rival: &Row, first: &Row) -> Optio
     (gaps?.powf(1.0 / more.cells.len() as f64) >= least).then_some(all)
 }
 
+/// Disturbed trials may tell chance, but the size of a difference is that of the trials that
+/// decide. None if these are all.
+pub(super) fn calm_ratio(figure: &Figure, rival: &Row, first: &Row) -> Option<f64> {
+    let has_others = [rival, first].iter().any(|row| row.cells != row.all_cells);
+    let ratio = ((rival.score - first.score) / first.cells.len() as f64).exp();
+    (has_others && !figure.adds_up() && ratio.is_normal()).then_some(ratio)
+}
+
 /// Whether each repeat of a choice ran its loads one after the other, on a real machine. Then a
 /// slow minute hits all of them, and no other choice.
 pub(super) fn ran_in_a_row(choice: &Choice<'_>) -> bool {

@@ -50,7 +50,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         best.and_then(|it| targets(&it.name, info, trials)),
         kept_by_luck(answer, info, trials),
         setup::never_at_risk(info, trials),
-        setup::clients_are_not_cut_off(trials).or_else(|| simulated::near_clients(trials)),
+        setup::clients_are_not_cut_off(trials).or_else(|| simulated::near_clients(answer, trials)),
         info.shaped.then(|| "The load has a shape, so a rate is a mean over time.".to_string()),
         outage_in_a_closed_loop(answer, trials)
             .filter(|what| !answer.expected.as_ref().is_some_and(|it| it.contains(what)))

@@ -131,7 +131,7 @@ pub(super) fn faults_without_load(trials: &[Trial]) -> Option<String> {
     let loaded = trials.iter().filter(|trial| !trial.operations.is_empty());
     let impacts = loaded.flat_map(|trial| &trial.faults).filter_map(|it| it.impact.as_ref());
     let most = impacts.map(|it| it.during.acknowledged + it.during.lost + it.after.lost).max()?;
-    (most == 0).then(|| "Mind that no request met a fault, so they tested nothing.".to_string())
+    (most == 0).then(|| "Mind that no request met a fault, so none could fail by it.".to_string())
 }
 
 /// Short stalls that no fault explains look like slow requests, and are counted too seldom.

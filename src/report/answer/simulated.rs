@@ -13,11 +13,12 @@ pub(super) fn rate(answer: &Answer, trials: &[Trial]) -> Option<String> {
     (is_of_rates && trials.iter().all(is_simulated)).then(|| note.to_string())
 }
 
-pub(super) fn near_clients(trials: &[Trial]) -> Option<String> {
+pub(super) fn near_clients(answer: &Answer, trials: &[Trial]) -> Option<String> {
     let note = "Mind that `network` lies between the nodes: clients are next to each of them, so \
                 one copy can answer without that delay.";
     let is_spared = |it: &Trial| it.cell.r.min(it.cell.w) == 1 && !it.operations.is_empty();
-    trials.iter().any(|it| is_simulated(it) && is_spared(it)).then(|| note.to_string())
+    let matters = answer.figure != Figure::Failed.words();
+    (matters && trials.iter().any(|it| is_simulated(it) && is_spared(it))).then(|| note.to_string())
 }
 
 pub(super) fn disk(trials: &[Trial]) -> Option<String> {

@@ -437,7 +437,8 @@ fn trials(found: &Findings<'_>) -> String {
     let sure = (1.0 - ALPHA) * 100.0;
     let rows = &found.rows[..found.passing];
     let is_of_all = rows.get(1).is_some_and(|row| found.needs_disturbed(row));
-    let cells = rows.iter().flat_map(|row| if is_of_all { &row.all_cells } else { &row.cells });
+    let rows = rows.iter().enumerate().filter(|(at, row)| *at < 2 || !row.judged.is_behind());
+    let cells = rows.flat_map(|(_, row)| if is_of_all { &row.all_cells } else { &row.cells });
     let counts = cells.map(Vec::len);
     let (repeats, most) = (counts.clone().min().unwrap_or_default(), counts.max());
     let most = most.filter(|it| *it > repeats).map_or(String::new(), |it| format!(" to {it}"));

@@ -2,6 +2,7 @@
 
 use super::decide::{Findings, Outcome, Row};
 use super::figure::Figure;
+use super::statistics::{ALPHA, permutation};
 use super::wanted::Order;
 use super::words::{Said, is_the_best, value};
 use crate::number;
@@ -37,17 +38,28 @@ pub(super) fn is_far_behind(found: &Findings<'_>, first: &Row, row: &Row) -> boo
     // The cells of such a mean lack the trials without events.
     let is_seldom = found.goal.figure.is_of_events()
         && high.all_cells.iter().flatten().any(|value| *value == 0.0);
+    // Where one never had any, the other need not have some in each trial.
+    let is_no_chance = || {
+        found.goal.figure.adds_up()
+            && low.all_cells.iter().flatten().all(|value| *value == 0.0)
+            && low.cells.iter().chain(&high.cells).all(|cell| !cell.is_empty())
+            && found.goal.order == Order::Lowest
+            && permutation(&high.cells, &low.cells) <= ALPHA / (found.passing - 1) as f64
+    };
     has_zero
         && !is_seldom
         && has_three(low)
         && has_three(high)
-        && low.cells.iter().zip(&high.cells).all(is_below)
+        && (low.cells.iter().zip(&high.cells).all(is_below) || is_no_chance())
 }
 
 pub(super) fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
     let next = rivals.first().filter(|row| row.judged.ratio.is_none())?;
     let (name, other, figure) = (&first.judged.name, &next.judged.name, &found.goal.figure);
     let (own, sure) = match first.cells.iter().flatten().all(|value| *value == 0.0) {
+        true if rivals.iter().flat_map(|it| &it.cells).flatten().any(|value| *value == 0.0) => {
+            (value(figure, first), "had none, and all others had some too often for chance")
+        }
         true if first.judged.seldom.is_none() => {
             ("none".to_string(), "had none, and each of all others had some")
         }

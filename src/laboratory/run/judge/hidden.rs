@@ -11,7 +11,7 @@ use crate::matrix::Planned;
 use crate::spec::Fault;
 use quorate_checks::staleness::{Reads, Stale};
 use quorate_checks::{Action, History, LOADER, Operation, Outcome};
-use quorate_config::EngineConfig;
+use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_report::trial::{FaultWindow, Hidden};
 use rayon::iter::ParallelIterator;
 use std::collections::BTreeSet;
@@ -73,7 +73,8 @@ pub(super) fn hidden(
     (!restarts().all(is_read)).then_some(Hidden::Unread)
 }
 
-/// The most nodes that were dead together, of kills that take what was not synchronised.
+/// The most nodes that were dead together, or died between two syncs, of kills that take what was
+/// not synchronised.
 pub(super) fn dead_at_once(planned: &Planned, windows: &[FaultWindow]) -> Option<usize> {
     let faults = cast(&planned.faults, planned);
     let nodes = |window: &FaultWindow| {
@@ -81,8 +82,13 @@ pub(super) fn dead_at_once(planned: &Planned, windows: &[FaultWindow]) -> Option
         Some(faults.iter().filter_map(Fault::process).find(|it| it.to_string() == name)?.numbers())
     };
     let kills = || windows.iter().filter(|it| it.is_kill() && planned.kills_lose_writes());
-    let dead = |at_s| kills().filter(move |it| (it.from_s..=it.to_s).contains(&at_s));
-    kills().map(|it| dead(it.from_s).filter_map(nodes).flatten().count()).max()
+    let unsynced_s = match planned.cluster.engine.sync()? {
+        (SyncPolicy::Interval, ms) => ms as f64 / 1e3,
+        _ => f64::INFINITY,
+    };
+    let counts = |it: &FaultWindow| it.from_s..=it.to_s.max(it.from_s + unsynced_s);
+    let dead = |at_s| kills().filter(move |it| counts(it).contains(&at_s));
+    kills().map(|it| BTreeSet::from_iter(dead(it.from_s).filter_map(nodes).flatten()).len()).max()
 }
 
 /// Whether two clocks may differ in speed by more than replicas allow for.

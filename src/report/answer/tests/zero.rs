@@ -30,3 +30,15 @@ fn no_answer_says_0_of_what_some_trial_had() {
     assert!(said(&two).sentence.contains("in 2 of 5 trials (b)"), "{:?}", said(&two));
     assert!(said(&broken([0.0; 5])).sentence.contains("linearizability: none."));
 }
+
+#[test]
+fn who_never_had_any_beats_who_often_had_some() {
+    for (bad_repeats, outcome) in [(9, Outcome::Best), (3, Outcome::Undecided)] {
+        let mut trials = trials(12, [1.0; 3]);
+        for trial in &mut trials {
+            let is_bad = trial.cell.r > 1 && trial.cell.repeat <= bad_repeats;
+            trial.measures = vec![BROKEN_LINEARIZABILITY.of(f64::from(u8::from(is_bad)), 100)];
+        }
+        assert_eq!(asked("{lowest: broken_linearizability, where: []}", &trials).outcome, outcome);
+    }
+}
