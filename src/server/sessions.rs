@@ -32,6 +32,9 @@ const DRIFT_ONE_IN: u64 = 2_000;
 /// still, which looks the same; the next session takes that clock as it is.
 const LATE_US: u64 = 3_000_000;
 
+/// How often a client hears that its frame is still arriving.
+const ARRIVING_US: u64 = 200_000;
+
 struct Session {
     _permit: Permit,
     socket: Socket,
@@ -48,6 +51,8 @@ struct Session {
     quickest: Option<(i64, u64)>,
     /// Since when each batch was older than a request allowed, and that age.
     late: Option<(u64, u64)>,
+    /// Since when a frame is arriving, or when the client was last told so.
+    arriving_us: Option<u64>,
 }
 
 impl Session {
@@ -97,6 +102,7 @@ impl Sessions {
             paused,
             quickest,
             late,
+            arriving_us: None,
         };
         self.open.insert(session);
     }
@@ -187,6 +193,17 @@ impl Sessions {
     pub fn pong(&mut self, id: SessionId) {
         if self.open.get(id).is_some_and(|session| session.outbox.frames() < UNREAD_FRAMES) {
             self.send_frame(id, Batch::single(Kind::Pong, &()));
+        }
+    }
+
+    /// All whole frames were taken. On a narrow link, a ping may wait behind the rest of one.
+    pub fn note_rest(&mut self, id: SessionId, now_us: u64) {
+        let Some(session) = self.open.get_mut(id) else { return };
+        if session.socket.frames.bytes() == 0 {
+            session.arriving_us = None;
+        } else if now_us > *session.arriving_us.get_or_insert(now_us) + ARRIVING_US {
+            session.arriving_us = Some(now_us);
+            self.pong(id);
         }
     }
 
@@ -449,5 +466,17 @@ mod tests {
             (!frame.body.is_unique(), sessions.open[id].bytes() > 0)
         });
         assert_eq!(keeps, [(true, true), (false, false)]);
+    }
+
+    #[test]
+    fn a_client_hears_of_the_node_while_its_frame_arrives() {
+        let mut sessions = Sessions::default();
+        let _client = open(&mut sessions);
+        sessions.open[0].socket.frames.room().extend_from_slice(b"q");
+        let pongs = [0, 1, 2 * ARRIVING_US, 2 * ARRIVING_US + 1].map(|now_us| {
+            sessions.note_rest(0, now_us);
+            sessions.open[0].outbox.frames()
+        });
+        assert_eq!(pongs, [0, 0, 1, 1]);
     }
 }

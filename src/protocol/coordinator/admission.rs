@@ -167,7 +167,7 @@ impl Queue {
         let has_part = self.bytes[..=class].iter().sum::<u64>() > LEAST_BYTES / 4;
         if stands && has_part && all > self.limit_bytes(ctx) && now_us < self.admitted_us + PROBE_US
         {
-            let what = "the replicas get more writes than they can store".to_string();
+            let what = "too many writes wait for slow or silent replicas".to_string();
             return Err(Failure::Overloaded { what });
         }
         self.bytes[class] += bytes;

@@ -254,6 +254,7 @@ impl Driver {
                 self.state.sessions.stop(session, &error.to_string());
             }
         }
+        self.state.sessions.note_rest(session, self.now.mono_us);
     }
 
     fn take_batch(&mut self, session: SessionId, frame: Frame) -> Result<(), Malformed> {
