@@ -16,6 +16,7 @@ pub struct Sample {
     pub tables: usize,
     /// Levels that are not empty.
     pub levels: usize,
+    /// The mean since the last sample: samples may keep step with the merges.
     pub reads: Reads,
 }
 
@@ -37,7 +38,7 @@ pub struct Reads {
 const FALSE_POSITIVES: f64 = 0.008_194;
 
 /// How many keys are looked up for each sample.
-const PROBES: usize = 64;
+const PROBES: u64 = 64;
 
 /// How many keys are live.
 pub(super) struct Live<'a> {
@@ -100,6 +101,9 @@ pub(super) struct Sampler<'a> {
     samples: Vec<Sample>,
     since: Mean,
     all: Mean,
+    /// Keys that were looked up, and what [`Sampler::lookup`] gave since the last sample.
+    probes: u64,
+    lookups: [Mean; 3],
     pub worst_space: f64,
 }
 
@@ -124,8 +128,8 @@ impl Mean {
 impl<'a> Sampler<'a> {
     pub fn new(load: &'a Workload, classes: &'a [Class], samples: usize) -> Self {
         let every = load.flushes().div_ceil(samples.max(1) as u64).max(1);
-        let (since, all) = (Mean::default(), Mean::default());
-        Sampler { load, classes, every, samples: Vec::new(), since, all, worst_space: 0.0 }
+        let (samples, since, all, probes, lookups) = Default::default();
+        Sampler { load, classes, every, samples, since, all, probes, lookups, worst_space: 0.0 }
     }
 
     /// After each flush, with the most bytes on the disk since the last one. What the fill leaves
@@ -133,6 +137,7 @@ impl<'a> Sampler<'a> {
     pub fn flushed(&mut self, store: &Store<'_>, peak_bytes: f64, live: &Live<'_>, counts: bool) {
         let (space, worst) = (live.over(store.bytes), live.over(peak_bytes));
         self.since.add(space, worst);
+        self.probe(store);
         if counts {
             self.all.add(space, worst);
             self.worst_space = self.all.worst;
@@ -150,6 +155,7 @@ impl<'a> Sampler<'a> {
     pub fn finish(mut self, store: &Store<'_>, live: &Live<'_>) -> Vec<Sample> {
         let space = live.over(store.bytes);
         self.since.add(space, space);
+        self.probe(store);
         self.sample(store);
         self.samples
     }
@@ -159,31 +165,35 @@ impl<'a> Sampler<'a> {
         levels.sort_unstable();
         levels.dedup();
         let since = std::mem::take(&mut self.since);
+        let reads = self.reads();
         self.samples.push(Sample {
             counters: store.counters,
             space: since.mean(),
             worst_space: since.worst,
             tables: store.metas().len(),
             levels: levels.len(),
-            reads: self.reads(store),
+            reads,
         });
     }
 
-    fn reads(&self, store: &Store<'_>) -> Reads {
+    fn probe(&mut self, store: &Store<'_>) {
         let keys = self.load.records as f64;
-        let mut order: Vec<usize> = (0..store.metas().len()).collect();
-        order.sort_by_key(|place| {
-            let meta = &store.metas()[*place];
-            (meta.level, Reverse(meta.max_sequence))
-        });
-        let (mut runs, mut found, mut asked) = (0.0, 0.0, 0.0);
-        for probe in 0..PROBES {
-            let key = (probe as f64 + 0.5) / PROBES as f64 * keys;
-            let met = order.iter().filter_map(|place| store.content(*place).at(key));
-            let (met, hits, filters) = self.lookup(met, keys);
-            (runs, found, asked) = (runs + met, found + hits, asked + filters);
+        for _ in 0..PROBES.div_ceil(self.every) {
+            self.probes += 1;
+            // Multiples of an irrational number spread evenly.
+            let key = (self.probes as f64 * std::f64::consts::SQRT_2).fract() * keys;
+            let tables = store.metas().iter().enumerate();
+            let mut met = Vec::from_iter(
+                tables.filter_map(|(at, it)| Some((it, store.content(at).at(key)?))),
+            );
+            met.sort_by_key(|(meta, _)| (meta.level, Reverse(meta.max_sequence)));
+            let found: [f64; 3] = self.lookup(met.into_iter().map(|it| it.1), keys).into();
+            self.lookups.iter_mut().zip(found).for_each(|(mean, it)| mean.add(it, it));
         }
-        let runs = runs / PROBES as f64;
+    }
+
+    fn reads(&mut self) -> Reads {
+        let [runs, found, asked] = std::mem::take(&mut self.lookups).map(|it| it.mean());
         let hit_runs = if found > 0.0 { asked / found } else { 0.0 };
         Reads {
             runs,

@@ -113,3 +113,14 @@ fn time_windows_drop_what_the_others_carry_along() {
     assert!(2.0 * windows.writes < leveled.writes, "{windows:?} {leveled:?}");
     assert!(2.0 * windows.space < tiered.space, "{windows:?} {tiered:?}");
 }
+
+#[test]
+fn the_cost_of_reads_does_not_depend_on_when_samples_are_taken() {
+    let (load, leveled) = (workload(), choice("leveled", json!({})).build());
+    let [often, in_step] = [1, 4].map(|every| {
+        let count = load.flushes().div_ceil(every) as usize;
+        let samples = run(&load, MACHINE, &*leveled, count, 1).unwrap().samples;
+        samples.iter().map(|it| it.reads.runs).sum::<f64>() / samples.len() as f64
+    });
+    assert!((in_step / often - 1.0).abs() < 0.05, "{in_step} against {often}");
+}
