@@ -113,3 +113,11 @@ fn a_scenario_that_asks_the_impossible_is_no_violation() {
     assert!(play(&impossible).is_err());
     assert!(play(&[]).is_err());
 }
+
+#[test]
+fn a_refused_increment_between_two_deletes_is_no_violation() {
+    let script = "cluster conflict=crdt conflict.type=pn_counter grace=5s max_clock_drift=500ms \
+                  write_timeout=2s read_timeout=2s\ntick 1s\nadd n1 k 1\ndelete n1 k\ntick 1s\n\
+                  add n1 k 1 level=9\ntick 8s\ndelete n1 k\ntick 3s\nget n1 k\n";
+    assert_eq!(play(&statements(script)).unwrap().violation, None);
+}

@@ -90,7 +90,8 @@ impl VersionOrder {
                 VersionOrder::Counter => history
                     .writes
                     .iter()
-                    .filter(|it| it.amount() != 0 && it.sent_us <= bound.since_us)
+                    .filter(|it| it.amount() != 0 && it.maybe_done())
+                    .filter(|it| it.sent_us <= bound.since_us)
                     .all(|it| it.ended_us.is_some_and(|us| us <= earlier.sent_us)),
                 _ => false,
             };
