@@ -1738,6 +1738,12 @@ faults: [kill: {node: dc1, at_s: 8, loses_power: true}]";
         asked.replace("kill: {node: dc1, at_s: 8", &[1, 2].map(cut).join(", loses_power: true}, "));
     ends(3, "that may be luck", &[&soon.replace("interval_ms: 1", "interval_ms: 20")]);
     let always = setup.replace("sync: interval, ", "");
+    let lying = "faults: [disk: {node: dc1, ignores_syncs: true, at_s: 7.999}, ";
+    ends(
+        3,
+        "that may be luck",
+        &[&asked.replace("sync: interval, ", "").replace("faults: [", lying)],
+    );
     ends(0, "All nodes ran with `sync: always`", &[&always]);
     ends(0, "`sync_interval_ms: 1` changes nothing", &[&always]);
 }
@@ -1835,4 +1841,15 @@ fn sloppy_quorums_serve_keys_whose_owners_are_all_dead() {
 fn what_differs_between_workloads_is_told() {
     let both = "matrix: {workload: [{base: a, field_count: 1}, {base: b, field_count: 2}]}";
     ends(0, "ycsb_a: values of up to 100 bytes; ycsb_b: values of up to 200", &[OPEN, both]);
+}
+
+#[test]
+fn a_kind_that_fails_during_a_fault_has_no_latency_there_and_the_fault_has_its_size() {
+    let lines = [
+        "cluster: {replication: {r: 1, w: 3}}\nexpect: failed < 90%",
+        "load: {rate: 100}\nphases: {warm_up_s: 0, measure_s: 4}\ndisk: {commit: constant(90ms)}",
+        "faults: [link: {to: 1, loss: 1, at_s: 2}]",
+    ];
+    ends(0, "0.10/– ", &lines);
+    ends(0, "link.loss 1", &lines);
 }

@@ -148,13 +148,14 @@ fn rows(group: &Group<'_>, names: &Names) -> Vec<Vec<String>> {
         let served = |it: Stage| {
             Some(it).filter(|it| it.acknowledged >= it.lost.clamp(1, 10).max(it.lost / 10))
         };
-        cells.extend(stages.map(|at| {
-            let p99 = |us: &dyn Fn(Stage) -> u64| {
-                middle(&|it| Some(us(served(at(it))?) as f64).filter(|us| *us > 0.0), number::ms)
+        cells.extend(stages.iter().zip([false, true, false]).map(|(at, is_during)| {
+            let of_kind = |it: &Impact, kind: usize| {
+                let us = served(at(it))?.p99_by_kind_us[kind];
+                (us > 0 && !(is_during && it.failed_shares[kind] > 0.9)).then_some(us as f64)
             };
-            match p99(&|it| it.response_p99_us) {
+            match middle(&|it| Some(served(at(it))?.response_p99_us as f64), number::ms) {
                 all if all == NONE || !has_both_kinds(&seen) => all,
-                _ => [0, 1].map(|kind| p99(&|it| it.p99_by_kind_us[kind])).join("/"),
+                _ => [0, 1].map(|kind| middle(&|it| of_kind(it, kind), number::ms)).join("/"),
             }
         }));
         let lost = [stages[1], stages[2]];

@@ -269,7 +269,8 @@ impl Baseline {
     fn is_kept(&self, ended: &[Completed], interval_s: f64) -> bool {
         let is_served = |writes: bool| {
             let own = || ended.iter().filter(|one| one.writes == writes);
-            2 * self.late(own(), RELAPSE) <= own().count()
+            let times = if own().count() < 3 { RELAPSE } else { 2 };
+            2 * self.late(own(), times) <= own().count()
         };
         ended.len() as f64 >= self.per_s * interval_s / 2.0
             && self.late(ended, 1) <= (ended.len() / 10).max(1)
@@ -485,7 +486,7 @@ mod tests {
         let mut all = ended(20, |_, _| WELL);
         for one in all.iter_mut().step_by(20) {
             let is_slow = (5.0..9.0).contains(&one.end_s());
-            (one.writes, one.response_us) = (true, if is_slow { 50_000 } else { 1_000 });
+            (one.writes, one.response_us) = (true, if is_slow { 5_000 } else { 1_000 });
         }
         let mut faults = [window(5.0, 9.0)];
         judge_all(&mut faults, all, 20.0);

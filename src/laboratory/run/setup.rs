@@ -3,7 +3,7 @@
 use crate::axes;
 use crate::matrix::{Plan, Planned};
 use crate::simulation::ONE_WAY_US;
-use crate::spec::{Backend, ClusterSpec, Load};
+use crate::spec::{Backend, ClusterSpec, Fault, Load};
 use crate::validate::has_kind;
 use quorate_config::SyncPolicy;
 use quorate_faults::Delay;
@@ -105,6 +105,8 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
         if planned.workload.shrinks_records() && !planned.counts() {
             facts.push("which an update replaces by one field".to_string());
         }
+        facts.extend(planned.workload.ttl_s.map(|it| format!("ttl_s {it}")));
+        facts.extend(planned.workload.popular_for_s.map(|it| format!("popular_for_s {it}")));
         let later = planned.workload.later.iter();
         facts.extend(later.map(|it| format!("the workload changes at {} s", it.from_s)));
         let keys = planned.workload.request_distribution;
@@ -114,12 +116,7 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
             facts.extend(all.iter().map(|(name, value)| format!("{name} {value}")));
         }
     }
-    if planned.cell.mode == Mode::Idle {
-        // No table tells what clients saw of them.
-        let all = planned.faults.iter().flat_map(|fault| leaves("", &json!(fault)));
-        let said = all.filter(|(_, value)| !["null", "false"].contains(&&value[..]));
-        facts.extend(said.map(|(name, value)| format!("{name} {value}")));
-    }
+    facts.extend(of_faults(planned));
     let is_virtual = planned.backend == Backend::Simulation;
     if ["quorate", "http"].contains(&planned.target.name()) {
         let engine = cluster.engine.name();
@@ -148,6 +145,21 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
         _ => format!("{name} {value}"),
     }));
     facts
+}
+
+/// Under load, a table names the faults. But it does not say how large they were.
+fn of_faults(planned: &Planned) -> Vec<String> {
+    let is_idle = planned.cell.mode == Mode::Idle;
+    let has_size = |it: &&Fault| matches!(it, Fault::Link(_) | Fault::Disk(_) | Fault::Clock(_));
+    let faults = planned.faults.iter().filter(|it| is_idle || has_size(it));
+    if !is_idle && faults.clone().count() > 3 {
+        return vec!["faults as spec.yaml has them".to_string()];
+    }
+    let is_set = |it: &str| {
+        !["null", "false"].contains(&it) && (is_idle || !["0", "0.0", "[]"].contains(&it))
+    };
+    let said = faults.flat_map(|fault| leaves("", &json!(fault))).filter(|it| is_set(&it.1));
+    said.map(|(name, value)| format!("{name} {value}")).collect()
 }
 
 /// The settings that the backend of a trial takes.

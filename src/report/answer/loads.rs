@@ -130,7 +130,12 @@ pub(super) fn on_average(found: &Findings<'_>) -> &'static str {
 /// The values of a few choices that cannot be ranked. More of them are a table.
 pub(super) fn measured(found: &Findings<'_>, names: &[&str]) -> String {
     let rows = found.rows.iter().filter(|row| names.contains(&&row.judged.name[..]));
-    if names.len() > 3 || !rows.clone().flat_map(|row| &row.judged.values).any(|it| *it > 0.0) {
+    // The worst trial of one must not stand beside the median of another.
+    let is_seldom = rows.clone().any(|row| row.judged.seldom.is_some());
+    if names.len() > 3
+        || is_seldom
+        || !rows.clone().flat_map(|row| &row.judged.values).any(|it| *it > 0.0)
+    {
         return String::new();
     }
     let each = rows.map(|it| format!("{} with {}", value(&found.goal.figure, it), it.judged.name));

@@ -198,7 +198,7 @@ pub(super) fn lucky(
         && limits.iter().any(|it| it.figure == *figure && !it.allows(1.0))
         && trials.iter().any(is_at_risk)
         && trials.iter().all(|it| figure.of(it) == Some(0.0));
-    let had = "none, but that may be luck: its `sync` promises nothing if W nodes die unsynced";
+    let had = "none, but that may be luck: nothing is promised if W nodes die unsynced";
     let next = "Offer more writes or more `repeats`. `expect` goes only by what was seen.";
     is_lucky.then(|| (had.to_string(), next))
 }

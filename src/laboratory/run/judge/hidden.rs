@@ -6,7 +6,7 @@
 //! witnesses.
 
 use super::seconds;
-use crate::faults::target::cast;
+use crate::faults::target::{Node, cast};
 use crate::matrix::Planned;
 use crate::spec::Fault;
 use quorate_checks::staleness::{Reads, Stale};
@@ -77,18 +77,30 @@ pub(super) fn hidden(
 /// not synchronised.
 pub(super) fn dead_at_once(planned: &Planned, windows: &[FaultWindow]) -> Option<usize> {
     let faults = cast(&planned.faults, planned);
-    let nodes = |window: &FaultWindow| {
-        let name = window.node.split(" #").next()?;
-        Some(faults.iter().filter_map(Fault::process).find(|it| it.to_string() == name)?.numbers())
+    let is_of = |window: &FaultWindow, node: &Node| {
+        window.node.split(" #").next() == Some(&node.to_string())
     };
-    let kills = || windows.iter().filter(|it| it.is_kill() && planned.kills_lose_writes());
+    let lies = |node: u16, at_s: f64| {
+        let all = windows.iter().filter(|it| it.what.contains("lying"));
+        all.filter(|it| (it.from_s..=it.to_s + 0.05).contains(&at_s)).any(|window| {
+            let is_meant = |of: &Node| of.contains(node) && is_of(window, of);
+            faults.iter().any(|fault| matches!(fault, Fault::Disk(it) if is_meant(&it.node)))
+        })
+    };
+    let nodes = |window: &FaultWindow| {
+        let killed = faults.iter().filter_map(Fault::process).find(|it| is_of(window, it));
+        let all = killed.into_iter().flat_map(Node::numbers);
+        Vec::from_iter(all.filter(|it| planned.kills_lose_writes() || lies(*it, window.from_s)))
+    };
+    let kills = || windows.iter().filter(|it| it.is_kill() && !nodes(it).is_empty());
+    let is_honest = !windows.iter().any(|it| it.what.contains("lying"));
     let unsynced_s = match planned.cluster.engine.sync()? {
-        (SyncPolicy::Interval, ms) => ms as f64 / 1e3,
+        (SyncPolicy::Interval, ms) if is_honest => ms as f64 / 1e3,
         _ => f64::INFINITY,
     };
     let counts = |it: &FaultWindow| it.from_s..=it.to_s.max(it.from_s + unsynced_s);
     let dead = |at_s| kills().filter(move |it| counts(it).contains(&at_s));
-    kills().map(|it| BTreeSet::from_iter(dead(it.from_s).filter_map(nodes).flatten()).len()).max()
+    kills().map(|it| BTreeSet::from_iter(dead(it.from_s).flat_map(nodes)).len()).max()
 }
 
 /// Whether two clocks may differ in speed by more than replicas allow for.
