@@ -251,7 +251,8 @@ pub struct Timing {
     /// then listens for one heartbeat interval before it suspects anyone.
     #[schemars(range(min = 1, max = 1_000))]
     pub pause_guard_intervals: u32,
-    /// Between two rounds of gossip with one peer.
+    /// Between two rounds of gossip with one peer. A node looks for hints to deliver as often;
+    /// above a second, also at each heartbeat.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub gossip_interval_ms: u32,
     /// A node ignores a peer whose clock is further ahead than this.

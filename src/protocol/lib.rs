@@ -455,6 +455,11 @@ impl Node {
                 let (membership, mut ctx) = self.membership_context(now, out);
                 membership.beat(&mut ctx);
                 self.end_change(now, out);
+                let (coordinator, _, mut ctx) = self.split(now, out);
+                // Hints go with each round of gossip, but must not wait for a rare one.
+                if ctx.settings.timing.gossip_interval_ms > 1_000 {
+                    coordinator.hand_off(&mut ctx);
+                }
             }
             Timer::Gossip => {
                 let (membership, mut ctx) = self.membership_context(now, out);

@@ -401,10 +401,7 @@ impl Proposal {
             return self.conclude(ctx, reply);
         }
         let record = changed.or_else(|| self.current.latest.clone()).unwrap_or_default();
-        // The second round takes as long as the first one.
-        let took_us = ctx.now.mono_us - self.current.began_us;
-        self.next_attempt_us =
-            self.next_attempt_us.max(self.ends_us.min(ctx.now.mono_us + 2 * took_us));
+        self.expect_votes(ctx, record.bytes().len());
         let ballot = self.current.ballot;
         (self.current.phase, self.current.reply) = (Phase::Accepting, Some(reply));
         self.ask(ctx, id, |request| Message::Accept { request, ballot, record: record.clone() });

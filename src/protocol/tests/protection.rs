@@ -346,3 +346,17 @@ fn a_hung_disk_does_not_have_the_same_hints_removed_for_ever() {
     let done = cluster.counters(1).hints_done;
     assert!((100..1_200).contains(&done), "{done}");
 }
+
+#[test]
+fn large_linearizable_writes_are_not_refused_for_their_own_second_attempts() {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec!["lock".into()];
+    let mut cluster = limited(settings, Limits::default());
+    let large: &str = "x".repeat(1 << 20).leak();
+    let tags =
+        Vec::from_iter((0..30).map(|it| cluster.send(1, put(format!("lock{it}").leak(), large))));
+    // Promises are small, and quickly stored.
+    cluster.run(NETWORK_US + DISK_US + 250);
+    (1..=3).for_each(|node| cluster.process(node).save_gap_us = 10 * MS);
+    tags.into_iter().for_each(|tag| drop(token(cluster.wait(tag))));
+}

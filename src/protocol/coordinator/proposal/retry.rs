@@ -10,6 +10,9 @@ const NO_TURN: &str = "it has waited too long for other operations on this linea
 
 const OVERTAKEN: &str = "other nodes have overtaken it at this linearizable key until its timeout";
 
+/// What one of many writes may get of a busy disk.
+const SLOW_BYTES_PER_US: u64 = 1;
+
 impl Proposal {
     /// Whether it would propose in its next attempt, and may not yet.
     pub fn wants_turn(&self) -> bool {
@@ -50,6 +53,15 @@ impl Proposal {
         let backoff_us = std::mem::take(&mut ctx.membership.backoff_us);
         self.inherited |= backoff_us > 0;
         self.patience_us = self.patience_us.max(2 * ctx.membership.majority_us[1]).max(backoff_us);
+    }
+
+    /// The second round takes as long as the first one, and longer for a large value: each further
+    /// attempt would make the owners store it again.
+    pub(super) fn expect_votes(&mut self, ctx: &StepContext, bytes: usize) {
+        let took_us = ctx.now.mono_us - self.current.began_us;
+        let storing_us = (bytes as u64 / SLOW_BYTES_PER_US).min(ctx.attempt_us() / 2);
+        let due_us = ctx.now.mono_us + storing_us.max(2 * took_us);
+        self.next_attempt_us = self.next_attempt_us.max(self.ends_us.min(due_us));
     }
 
     /// The next operations need not find out again how long a majority takes.
