@@ -230,7 +230,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
     let offers_rates = is_of_rates(&goal) && rows.iter().all(|it| table.are_open(&it.loads));
     let precision = if offers_rates { RATE_PRECISION } else { 1.0 };
     let comparisons = compare_to_first(&mut rows, passing, &goal.figure, floor, precision);
-    luck::mark_trailing(&mut rows[..passing], &goal);
+    luck::settle_by_ranks(&mut rows[..passing], &goal, floor);
     doubts::mark_unshown(&asked, &table, &limits, &mut rows[..passing], info, trials);
     let compared = rows[..passing].iter().flat_map(|row| &row.cells);
     let unlucky = luck::unlucky(&asked, &table, &limits, &rows);

@@ -6,7 +6,7 @@
 
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
-use super::decide::{Findings, Judged, RATE_PRECISION, Row, is_of_rates};
+use super::decide::{Findings, Judged, RATE_PRECISION, Ratio, Row, is_of_rates};
 use super::doubts::{Doubt, choice};
 use super::fairness::{Crowd, differs, is_fair};
 use super::figure::Figure;
@@ -15,7 +15,8 @@ use super::loads::differences;
 use super::rates::is_offered;
 use super::statistics::{ALPHA, fisher};
 use super::wanted::{Goal, Limit, Order, Relation};
-use super::words::{LONGER, list};
+use super::words::{LONGER, WORTH_SEEING, list};
+use super::zero;
 use crate::group::deciding;
 use crate::number;
 use crate::trial::{Mode, RunInfo, Trial};
@@ -142,10 +143,46 @@ pub(super) fn lead_in_every_trial(found: &Findings<'_>) -> Option<String> {
     })
 }
 
+/// Looks again at the ratios that are open, although all trials of the two choices lie apart.
+/// `floor` is the logarithm of how far two equal clusters were apart.
+pub(super) fn settle_by_ranks(rows: &mut [Row], goal: &Goal, floor: Option<f64>) {
+    let least = floor.map_or(1.0, f64::exp).max(WORTH_SEEING);
+    let Some((first, rivals)) = rows.split_first_mut() else { return };
+    let level = ALPHA / rivals.len() as f64;
+    for row in rivals.iter_mut().filter(|_| !is_of_rates(goal)) {
+        let Some(Ratio { ratio, is_real: false, .. }) = row.judged.ratio else { continue };
+        if zero::has_next_to_none(goal, first, row) {
+            row.judged.ratio = None;
+        } else if let Some((low, high)) = by_ranks(&goal.figure, row, first, level)
+            && (low > least || high < 1.0 / least)
+        {
+            row.judged.ratio = Some(Ratio { ratio, low, high, is_real: true });
+        }
+    }
+    mark_trailing(rows, goal);
+}
+
+/// The lowest and the highest ratio of a rival's trial to one of the first choice, if the trials
+/// are enough to make that an interval at this level, whatever their distribution (Mann and
+/// Whitney, 1947). Ranks say nothing of a sum.
+fn by_ranks(figure: &Figure, rival: &Row, first: &Row, level: f64) -> Option<(f64, f64)> {
+    let is_busy = rival.is_disturbed || first.is_disturbed;
+    let [own, best] = [rival, first].map(|it| if is_busy { &it.all_cells } else { &it.cells });
+    let (mut low, mut high) = (1.0, 1.0);
+    for (own, best) in own.iter().zip(best) {
+        let chance = 2.0 * fisher((own.len(), own.len()), (0, best.len()));
+        let are_enough = chance <= level && own.len().min(best.len()) >= 4;
+        let (own, best) = number::spread(own).zip(number::spread(best)).filter(|_| are_enough)?;
+        (low, high) = (low * own.0 / best.1, high * own.1 / best.0);
+    }
+    let mean = |product: f64| product.powf(1.0 / own.len() as f64);
+    (!figure.adds_up()).then(|| (mean(low), mean(high)))
+}
+
 /// One very bad trial widens the interval of a ratio, but it makes no choice a candidate. A choice
 /// is behind, too, if at each load all its trials, three at least, are worse than all of the first
 /// choice and of one that is clearly behind that.
-pub(super) fn mark_trailing(rows: &mut [Row], goal: &Goal) {
+fn mark_trailing(rows: &mut [Row], goal: &Goal) {
     let sign = if goal.order == Order::Highest { -1.0 } else { 1.0 };
     let is_worse = |own: &Row, other: &Row| {
         let is_apart = |(own, other): (&Vec<f64>, &Vec<f64>)| {

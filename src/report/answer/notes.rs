@@ -162,7 +162,10 @@ fn kept_by_luck(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Option<Str
             && !info.setup.contains("poisson")
             && !own[0].cell.labels.contains_key("load.arrival");
         let even = if is_even { " Requests meet more often with `arrival: poisson`." } else { "" };
-        Some(format!("But {why}, so {name} may have been lucky in its {count} {which}.{even}"))
+        Some(match &count[..] {
+            "0" => format!("But {why}, and {name} met no {which}.{even}"),
+            _ => format!("But {why}, so {name} may have been lucky in its {count} {which}.{even}"),
+        })
     })
 }
 

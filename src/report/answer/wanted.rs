@@ -269,6 +269,10 @@ impl Condition {
         if text == FRESH {
             return Ok(Condition::Fresh);
         }
+        // So `quorate check` calls it.
+        if text == "fresh_reads" {
+            return Condition::parse("stale_reads = 0");
+        }
         if let Some((_, broken)) = PROMISES.iter().find(|(name, _)| *name == text) {
             let (figure, relation) = (Figure::Measure(*broken), Relation::Equal);
             return Ok(Condition::Limit(Limit { figure, relation, value: 0.0 }));

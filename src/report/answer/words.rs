@@ -478,8 +478,8 @@ fn difference(order: Order, ratio: Ratio) -> String {
 
 pub(super) fn percent(share: f64) -> String {
     let percent = share * 100.0;
-    if percent < 9.95 || (99.5..99.95).contains(&percent) {
-        format!("{percent:.1} %")
+    if percent < 9.95 || (99.5..100.0 - 1e-9).contains(&percent) {
+        format!("{:.1} %", percent.min(99.9))
     } else {
         format!("{} %", number::grouped(percent))
     }

@@ -3,7 +3,7 @@
 use super::decide::{Findings, Outcome, Row};
 use super::figure::Figure;
 use super::statistics::{ALPHA, permutation};
-use super::wanted::Order;
+use super::wanted::{Goal, Order};
 use super::words::{Said, is_the_best, value};
 use crate::number;
 use crate::trial::Trial;
@@ -25,14 +25,23 @@ impl Figure {
     }
 }
 
+/// Whether at each load all trials of one row are so many times below all of another.
+fn is_below(low: &Row, high: &Row, times: f64) -> bool {
+    low.cells.iter().zip(&high.cells).all(|(low, high)| {
+        let ends = number::spread(low).zip(number::spread(high));
+        ends.is_some_and(|((_, most), (least, _))| times * most < least)
+    })
+}
+
+/// A ratio to a few stray events says no more than one to 0.
+pub(super) fn has_next_to_none(goal: &Goal, first: &Row, row: &Row) -> bool {
+    goal.order == Order::Lowest && first.cells.concat().contains(&0.0) && is_below(first, row, 10.0)
+}
+
 /// There is no ratio to 0. But chance puts three trials below three others only once in 20 runs,
 /// and more seldom below half of them.
 pub(super) fn is_far_behind(found: &Findings<'_>, first: &Row, row: &Row) -> bool {
     let (low, high) = if found.goal.order == Order::Highest { (row, first) } else { (first, row) };
-    let is_below = |(low, high): (&Vec<f64>, &Vec<f64>)| {
-        let ends = number::spread(low).zip(number::spread(high));
-        ends.is_some_and(|((_, most), (least, _))| 2.0 * most < least)
-    };
     let has_three = |row: &Row| row.cells.iter().flatten().count() >= 3;
     let has_zero = low.cells.iter().flatten().any(|value| *value == 0.0);
     // The cells of such a mean lack the trials without events.
@@ -50,12 +59,14 @@ pub(super) fn is_far_behind(found: &Findings<'_>, first: &Row, row: &Row) -> boo
         && !is_seldom
         && has_three(low)
         && has_three(high)
-        && (low.cells.iter().zip(&high.cells).all(is_below) || is_no_chance())
+        && (is_below(low, high, 2.0) || is_no_chance())
 }
 
 pub(super) fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -> Option<Said> {
     let next = rivals.first().filter(|row| row.judged.ratio.is_none())?;
     let (name, other, figure) = (&first.judged.name, &next.judged.name, &found.goal.figure);
+    let is_far = |row| is_below(first, row, 2.0) || is_below(row, first, 2.0);
+    let beat_next = format!("beat each of {other} by more than a factor of 2");
     let (own, sure) = match first.cells.iter().flatten().all(|value| *value == 0.0) {
         true if rivals.iter().flat_map(|it| &it.cells).flatten().any(|value| *value == 0.0) => {
             (value(figure, first), "had none, and all others had some too often for chance")
@@ -64,6 +75,7 @@ pub(super) fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -
             ("none".to_string(), "had none, and each of all others had some")
         }
         true => (value(figure, first), "that counts had none, and each of all others had some"),
+        false if !rivals.iter().all(is_far) => (value(figure, first), &beat_next[..]),
         false => (value(figure, first), "beat all others by more than a factor of 2"),
     };
     let sentence =

@@ -280,3 +280,17 @@ fn a_tie_names_a_choice_that_is_last_in_every_trial() {
     let found = asked(FRESH, &trials);
     assert!(found.sure.contains("R=3 W=3 was worse than each of R="), "{found:?}");
 }
+
+#[test]
+fn trials_that_lie_apart_decide_despite_an_outlier_of_the_loser() {
+    let with = |repeats, cpu| {
+        let mut trials = trials(repeats, [1.0, cpu, 1.0]);
+        trials.retain(|it| it.cell.r < 3);
+        trials.iter_mut().find(|it| it.cell.r == 2).unwrap().processes[0].cpu_user_s *= 400.0;
+        asked("{where: []}", &trials)
+    };
+    let found = with(5, 1.5);
+    assert_eq!(found.outcome, Outcome::Best, "{found:?}");
+    assert!(found.choices[1].ratio.is_some_and(|it| it.low < 1.5 && it.high > 100.0));
+    assert_eq!([with(3, 1.5).outcome, with(5, 1.02).outcome], [Outcome::Undecided; 2]);
+}

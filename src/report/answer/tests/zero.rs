@@ -42,3 +42,16 @@ fn who_never_had_any_beats_who_often_had_some() {
         assert_eq!(asked("{lowest: broken_linearizability, where: []}", &trials).outcome, outcome);
     }
 }
+
+#[test]
+fn one_stray_failure_withholds_no_verdict() {
+    for (failed, outcome) in [(50, Outcome::Best), (3, Outcome::Undecided)] {
+        let mut trials = trials(3, [1.0; 3]);
+        for trial in trials.iter_mut().filter(|it| it.cell.r > 1) {
+            trial.operations[0].outcomes.failed = failed + u64::from(trial.cell.repeat);
+        }
+        trials[0].operations[0].outcomes.failed = 1;
+        let found = asked("{lowest: failed, where: []}", &trials);
+        assert_eq!(found.outcome, outcome, "{found:?}");
+    }
+}
