@@ -24,4 +24,4 @@ matrix:
     - {mode: open, rate: 1000}
     - {mode: closed, outstanding: 32}
 faults:
-  - pause: {node: 1, first_at_s: 2, every_s: 5, for_s: 0.5}
+  - pause: {node: 1, at_s: 2, every_s: 5, for_s: 0.5}

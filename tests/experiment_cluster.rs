@@ -351,7 +351,7 @@ fn a_node_that_dies_during_a_trial_ends_the_run_with_its_log() {
 
 #[test]
 fn faults_are_done_to_the_nodes_and_written_down() {
-    let faults = "faults:\n- pause: {node: 2, first_at_s: 0.2, every_s: 5, for_s: 0.3}\n\
+    let faults = "faults:\n- pause: {node: 2, at_s: 0.2, every_s: 5, for_s: 0.3}\n\
                   - partition: {shape: node, at_s: 0.1, for_s: 0.3}\n\
                   - kill: {node: 3, at_s: 0.6}\n";
     let bench = Bench::new(&format!("{SHORT}{faults}"));
@@ -383,7 +383,7 @@ fn a_node_that_is_slow_to_stop_holds_up_no_other_fault() {
     let yaml = "name: short\nquestion: y\nrecords: 20\nretry_disturbed: 0\nload: {rate: 100}
 phases: {settle_s: 0, warm_up_s: 0, measure_s: 3}\nfaults:
 - partition: {shape: node, node: 1, at_s: 0}\n- stop: {node: 1, at_s: 0.5, restart_after_s: 0.1}
-- pause: {node: 2, first_at_s: 0.8, for_s: 0.1, every_s: 9}";
+- pause: {node: 2, at_s: 0.8, for_s: 0.1, every_s: 9}";
     let bench = Bench::new(yaml);
     let output = bench.run(&[]);
     let faults = fs::read_to_string(bench.run_folder().join("faults.csv")).unwrap();
@@ -403,7 +403,7 @@ fn the_owner_of_the_popular_key_is_slow_and_then_dies() {
         .replace("measure_s: 1", "measure_s: 2");
     let bench = Bench::new(&format!(
         "{text}faults:\n- cpu: {{node: owner, share: 0.1, at_s: 0, for_s: 0.9}}\n\
-         - pause: {{node: coordinator, first_at_s: 1, every_s: 5, for_s: 0.1}}\n\
+         - pause: {{node: coordinator, at_s: 1, every_s: 5, for_s: 0.1}}\n\
          - kill: {{node: owner, at_s: 1.4}}\n"
     ));
     let output = bench.run(&[]);

@@ -103,7 +103,7 @@ fn a_closed_loop_asks_as_fast_as_answers_travel() {
 #[test]
 fn an_open_loop_sees_what_a_pause_costs() {
     let text = QUORUM.replace("nodes: 3", "nodes: 1, replication: {n: 1}")
-        + "faults: [{pause: {node: 1, first_at_s: 0.5, every_s: 5, for_s: 1}}]\n";
+        + "faults: [{pause: {node: 1, at_s: 0.5, every_s: 5, for_s: 1}}]\n";
     let trial = &trials(&text.replace("[[1, 1], [2, 2], [3, 3]]", "[[1, 1]]"))[0];
     // Half of all requests arrive in the pause and wait for 0.5 s on average.
     let response = &operation(trial, "read").response;

@@ -35,7 +35,7 @@ fn cannot_guard(guard: &str, words: &str, lines: &[&str], each: [&str; 2]) {
 }
 
 #[track_caller]
-fn guard_ends(code: i32, guard: &str, words: &str, lines: &[&str], each: [&str; 2]) {
+fn guard_ends(code: i32, guard: &str, words: &str, lines: &[&str], each: [&str; 2]) -> String {
     let folders = each.map(|line| {
         let folder = tempfile::tempdir().unwrap();
         let yaml = format!("{BASE}{}\n{line}", lines.join("\n"));
@@ -50,6 +50,7 @@ fn guard_ends(code: i32, guard: &str, words: &str, lines: &[&str], each: [&str; 
         .output()
         .unwrap();
     assert!(output.status.code() == Some(code) && stderr(&output).contains(words), "{output:?}");
+    String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
 #[test]
@@ -347,7 +348,7 @@ fn a_slow_choice_does_not_win_by_breaking_fewer_promises() {
 fn a_node_that_was_paused_gets_requests_again() {
     let lines = [
         "load: {rate: 50}\nphases: {warm_up_s: 0, measure_s: 16}\nexpect: read.p90 < 50ms",
-        "faults:\n- pause: {node: 1, first_at_s: 0.5, every_s: 100, for_s: 6}",
+        "faults:\n- pause: {node: 1, at_s: 0.5, for_s: 6}",
         "- link: {node: 1, delay: constant(50ms), at_s: 8}",
     ];
     ends(1, "wanted below 50.0 ms", &lines);
@@ -1249,7 +1250,7 @@ measure: [promises]\nexpect: durability\nfaults: [kill: {node: 1, at_s: 1, resta
 #[test]
 fn a_paused_observer_must_detect_a_death_too() {
     let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 30}
-faults: [pause: {node: 2, first_at_s: 4.9, every_s: 99, for_s: 6}, kill: {node: 1, at_s: 5}]";
+faults: [pause: {node: 2, at_s: 4.9, for_s: 6}, kill: {node: 1, at_s: 5}]";
     ends(1, "wanted below 4 s", &[setup, "expect: [detected_by_all_s < 4]"]);
     // Its own pause was taken for a death.
     ends(1, "wanted below 1 s", &[setup, "expect: [mistake_duration_s < 1]"]);
@@ -1389,7 +1390,7 @@ faults: [kill: {node: 1, at_s: 100, restart_after_s: 40, every_s: 400},
 fn a_young_mistake_refutes_no_long_limit_on_its_duration() {
     let setup = "load: {mode: none}\nmeasure: [detection]\nphases: {measure_s: 105}\nrepeats: 5
 faults: [kill: {node: 1, at_s: 5, restart_after_s: 30},
-  pause: {node: 3, first_at_s: 100, every_s: 1000, for_s: 5}]
+  pause: {node: 3, at_s: 100, for_s: 5}]
 matrix: {strategies.detection.heartbeat.down_after_ms: [3000, 9000]}
 answer: {lowest: detection_time_s, where: mistake_duration_s < 20}";
     ends(3, "duration was not watched as long as", &[setup]);
@@ -1422,7 +1423,7 @@ matrix: {strategies.detection.heartbeat.down_after_ms: [3200]}\nexpect: mistakes
     ends(2, "5 faults at one moment", &[setup, "faults:", &pauses]);
     let delays = cuts.join("\n").replace("loss: 1", "delay: constant(5ms)");
     ends(0, "Passed", &[setup, "expect: mistakes_per_peer_hour < 5\nfaults:", &delays]);
-    let short = "faults: [pause: {node: 1, first_at_s: 0.001, for_s: 0.005, every_s: 0.1}]";
+    let short = "faults: [pause: {node: 1, at_s: 0.001, for_s: 0.005, every_s: 0.1}]";
     ends(2, "may meet each pause", &[OPEN, short]);
     ends(2, "may meet each pause", &[OPEN, &short.replace("0.005", "0.01")]);
 }
@@ -1512,13 +1513,13 @@ faults: [link: {delay: constant(400ms), at_s: 0}, partition: {shape: halves, at_
 fn a_fault_is_not_cut_short_in_silence() {
     let fault = "faults: [link: {bytes_per_s: 10000, at_s: 8, for_s: 30}]";
     ends(2, "the 2 s that are left, or `phases.measure_s: 38`", &["load: {rate: 9}", fault]);
-    let pause = "faults: [pause: {node: 1, first_at_s: 8, for_s: 30, every_s: 99}]";
+    let pause = "faults: [pause: {node: 1, at_s: 8, for_s: 30}]";
     ends(2, "the 2 s that are left", &["load: {rate: 9}", pause]);
     let kill = "faults: [kill: {node: 1, at_s: 2, restart_after_s: 10}]";
     ends(2, "a restart before the end", &["load: {rate: 9}", kill]);
     let kill = "faults: [kill: {node: 1, at_s: 2, jitter_s: 6, restart_after_s: 4}]";
     ends(2, "a restart before the end", &["load: {rate: 9}", kill]);
-    let pause = "faults: [pause: {node: 1, first_at_s: 2, jitter_s: 6, for_s: 4, every_s: 99}]";
+    let pause = "faults: [pause: {node: 1, at_s: 2, jitter_s: 6, for_s: 4}]";
     ends(2, "the 2 s that are left", &["load: {rate: 9}", pause]);
     let burst = "load: {rate: 9, shape: [burst: {every_s: 9, for_s: 5, factor: 3}]}";
     ends(2, "the end of the first burst at 14 s", &[burst]);
@@ -1531,7 +1532,7 @@ fn timeouts_are_no_backlog() {
     let setup = "answer: {highest: rate, where: failed < 20%}\nmatrix: {rate: [50, 200]}";
     let lossy = "network: {loss: 0.02}\ncluster: {replication: {r: 3, w: 3}}";
     ends(0, "kept the most that was offered", &[setup, lossy]);
-    let pause = "faults: [pause: {node: 1, first_at_s: 2, for_s: 0.15, every_s: 99}]";
+    let pause = "faults: [pause: {node: 1, at_s: 2, for_s: 0.15}]";
     ends(0, "kept the most that was offered", &[setup, lossy, pause]);
     let short = lossy.replace("w: 3}", "w: 3}, timing: {write_timeout_ms: 250}");
     ends(0, "kept the most that was offered", &[setup, &short, pause]);
@@ -1851,5 +1852,30 @@ fn a_kind_that_fails_during_a_fault_has_no_latency_there_and_the_fault_has_its_s
         "faults: [link: {to: 1, loss: 1, at_s: 2}]",
     ];
     ends(0, "0.10/– ", &lines);
-    ends(0, "link.loss 1", &lines);
+    ends(0, "link (to 1, loss 1.0, at_s 2.0)", &lines);
+}
+
+#[test]
+fn each_list_of_faults_is_told_by_itself() {
+    let lists = "expect: failed < 50%\nmatrix:\n  faults:
+  - a: [disk: {node: n1, slow: 9ms, at_s: 1}, disk: {node: 2, slow: 1ms, at_s: 1}]
+  - b: [disk: {node: n1, slow: 1ms, at_s: 1}, disk: {node: 2, slow: 9ms, at_s: 1}]";
+    ends(0, "faults b: disk (node 1, slow constant(1ms), at_s 1.0), disk (node 2", &[OPEN, lists]);
+}
+
+#[test]
+fn slow_writes_do_not_make_a_few_slow_reads_recover() {
+    let setup = "load: {rate: 40}\nphases: {measure_s: 12}\ndisk: {commit: 15ms}
+faults: [link: {messages: read, ordered: false, delay: 10ms, at_s: 3, for_s: 4.5}]";
+    ends(0, " 4.4", &[setup]);
+}
+
+#[test]
+fn compare_tells_the_values_of_a_cell_and_the_field_of_a_fault() {
+    let lines = [OPEN, "repeats: 3\nmatrix: {quorum: [[1, 3], [3, 1]]}"];
+    let each = ["faults: [link: {delay: 1ms, at_s: 0}]", "faults: [link: {delay: 9ms, at_s: 0}]"];
+    let text = guard_ends(1, "read.p50 > 1.1x", "", &lines, each);
+    for words in ["read p50 went from 2.50 ms to 18.5 ms at R=3", "faults[0].link.delay: "] {
+        assert!(text.contains(words), "{text}");
+    }
 }

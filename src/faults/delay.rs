@@ -224,7 +224,9 @@ fn parse(text: &str) -> Option<Delay> {
         let times = times.trim().parse::<f64>().ok()?;
         return (0.001..=1_000.0).contains(&times).then_some(Delay::Model { model: *model, times });
     }
-    let (name, rest) = text.split_once('(')?;
+    let Some((name, rest)) = text.split_once('(') else {
+        return Some(Delay::constant_us(parse_duration(text)?));
+    };
     let arguments: Vec<&str> = rest.strip_suffix(')')?.split(',').map(str::trim).collect();
     let us = |text: &&str| parse_duration(text).map(|us| us as f64);
     match (name.trim(), arguments.as_slice()) {

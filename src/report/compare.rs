@@ -101,8 +101,8 @@ pub struct Line {
     flattered: Option<sides::Flattered>,
     /// The lowest and the highest ratio that is sure for one cell, of three trials at least.
     pub by_cell: [f64; 2],
-    /// The names of these two cells, where they are known.
-    pub cell_names: [Option<String>; 2],
+    /// How these two cells changed, where they are known.
+    pub cell_words: [Option<String>; 2],
     /// Of the highest rates. Its interval reaches from rates that were kept to some that were not.
     pub is_capacity: bool,
     #[serde(skip)]
@@ -155,7 +155,7 @@ fn of_calm_trials(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         let (low, high) = it.as_ref().map_or((f64::NAN, f64::NAN), |it| it.interval(level));
         let [before, after] = sides.middles(figure);
         let shown = [before, after].map(|value| figure.show(value));
-        let (by_cell, cell_names) = sides.by_cell(figure);
+        let (by_cell, cell_words) = sides.by_cell(figure);
         Line {
             figure: figure.title(),
             before,
@@ -173,7 +173,7 @@ fn of_calm_trials(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             too_few: sides.too_few.clone(),
             flattered: sides.flattered.clone(),
             by_cell,
-            cell_names,
+            cell_words,
             is_capacity: false,
             shown,
         }
@@ -247,7 +247,7 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
             .then(|| format!("{} is unsure: {}", Figure::Rate.title(), sides::DILUTED)),
         flattered: None,
         by_cell: extremes(each()),
-        cell_names: [None, None],
+        cell_words: [None, None],
         shown: [before, after].map(|rate| Figure::Rate.show(rate)),
     })
 }
@@ -353,6 +353,9 @@ fn flatten(value: &Value, path: &str, into: &mut BTreeMap<String, String>) {
             "" => flatten(value, name, into),
             _ => flatten(value, &format!("{path}.{name}"), into),
         }),
+        Value::Array(all) if path == "faults" => {
+            (0..).zip(all).for_each(|(at, it)| flatten(it, &format!("{path}[{at}]"), into));
+        }
         value => drop(into.insert(path.to_string(), value.to_string())),
     }
 }
@@ -449,12 +452,10 @@ impl Difference {
             } else if let Some(cell) = line.worst_cell().filter(|_| !apart[1].1) {
                 cells.push(format!("{} {}; {}", line.figure, cell.words, self.advice()));
             }
-            for ((ratio, _), name) in apart.iter().zip(&line.cell_names).filter(|it| it.0.1) {
+            for ((ratio, _), words) in apart.iter().zip(&line.cell_words).filter(|it| it.0.1) {
                 let by = number::difference(ratio - 1.0);
                 verdict += &format!("; at least {by} in one cell");
-                cells.extend(
-                    name.as_ref().map(|name| format!("{} at least {by}: {name}", line.figure)),
-                );
+                cells.extend(words.as_ref().map(|it| format!("{} {it}", line.figure)));
             }
             let verdict =
                 if line.is_cut { "cannot tell: times are missing".into() } else { verdict };

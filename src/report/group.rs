@@ -207,9 +207,9 @@ impl Names {
         if self.several_workloads { format!("{} {load}", cell.workload) } else { load }
     }
 
-    /// `1,3` or `3: 1,3` for the table's narrow column.
+    /// `1,3` or `N=3 1,3` for the table's narrow column.
     pub fn levels(&self, cell: &Cell) -> String {
-        let n = if self.several_n { format!("{}: ", cell.n) } else { String::new() };
+        let n = if self.several_n { format!("N={} ", cell.n) } else { String::new() };
         format!("{n}{},{}", cell.r, cell.w)
     }
 

@@ -418,7 +418,7 @@ fn spreads(group: &Group<'_>, kind: &str, first: bool, shown: &[f64]) -> Vec<Str
     if first {
         cells[4] = range(group.each(group::achieved), number::count);
     }
-    cells[5] = format!("  {} repeats", operations.len());
+    cells[5] = format!("  {} repeats", operations.len()).replace(" 1 repeats", " 1 repeat");
     for (column, percentile) in (6..).zip(shown) {
         let values = group::each_at(&operations, |operation| &operation.response, *percentile);
         cells[column] = range(values, number::ms);

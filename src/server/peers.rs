@@ -404,7 +404,11 @@ impl Connector {
             let end = self.connect_once().await.unwrap_or_else(|error| error.to_string());
             // Every attempt ends with an error. The same one is logged only once.
             if end != last_error {
-                tracing::info!(peer = %self.to, address = %self.address, "no link: {end}");
+                let (peer, address) = (self.to, &self.address);
+                match end.contains(DIFFERENT) {
+                    true => tracing::warn!(%peer, %address, "no link: {end}"),
+                    false => tracing::info!(%peer, %address, "no link: {end}"),
+                }
                 last_error = end;
             }
             pause = match self.context.clocks.true_us() - begun_us > 1_000_000 {

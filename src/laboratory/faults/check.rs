@@ -185,7 +185,7 @@ fn ends(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> 
 
 fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecError> {
     let (field, at_s) = match fault {
-        Fault::Pause(pause) => ("first_at_s", pause.first_at_s),
+        Fault::Pause(pause) => ("at_s", pause.at_s),
         Fault::Kill(kill) | Fault::Stop(kill) => ("at_s", kill.at_s),
         Fault::Partition(partition) => ("at_s", partition.at_s),
         Fault::Link(link) => ("at_s", link.at_s),
@@ -209,6 +209,7 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
     };
     match *fault {
         Fault::Pause(Pause { every_s, for_s, jitter_s, .. }) => {
+            let every_s = every_s.unwrap_or(f64::INFINITY);
             let allowed = format!("more seconds than one pause lasts, {for_s}");
             place.require("every_s", every_s, every_s > for_s, &allowed)?;
             let allowed = format!("more seconds than {jitter_s} of jitter and {for_s} of pause");
@@ -234,10 +235,10 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
 
 /// Regular pauses would all count as one sample of how a detector or the load takes them.
 fn pauses_vary(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
-    let Fault::Pause(Pause { every_s, first_at_s, jitter_s, for_s, .. }) = *fault else {
+    let Fault::Pause(Pause { every_s, at_s, jitter_s, for_s, .. }) = *fault else {
         return Ok(());
     };
-    if first_at_s + every_s >= spec.phases.measure_s {
+    if every_s.is_none_or(|every_s| at_s + every_s >= spec.phases.measure_s) {
         return Ok(());
     }
     if let (Some(rate), Arrivals::Constant) = (spec.load.rate, spec.load.arrival) {
@@ -266,7 +267,7 @@ fn cuts_vary(place: &Place<'_>, spec: &Spec) -> Result<(), SpecError> {
         Fault::Pause(pause) if pause.jitter_s * 1e3 >= interval_ms as f64 => None,
         Fault::Partition(Partition { at_s, .. })
         | Fault::Link(LinkTrouble { at_s, .. })
-        | Fault::Pause(Pause { first_at_s: at_s, .. }) => Some((at_s * 1e3).round() as u64),
+        | Fault::Pause(Pause { at_s, .. }) => Some((at_s * 1e3).round() as u64),
         _ => None,
     };
     let Some(own_ms) = start_ms(&spec.faults[place.index]) else { return Ok(()) };

@@ -195,7 +195,7 @@ mod tests {
         assert_eq!(lost("partition: {shape: one_way, node: 3, at_s: 0}"), one_way);
         assert_eq!(lost("link: {node: 1, loss: 1, at_s: 0}"), halves);
         assert_eq!(lost("link: {node: 1, loss: 0.5, at_s: 0}"), halves);
-        let paused = lost("pause: {node: 3, first_at_s: 0, every_s: 9, for_s: 5}");
+        let paused = lost("pause: {node: 3, at_s: 0, every_s: 9, for_s: 5}");
         assert_eq!(paused, one_way);
     }
 

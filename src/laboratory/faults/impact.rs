@@ -193,12 +193,17 @@ fn count(moments_s: &Option<Vec<f64>>, from_s: f64, to_s: f64) -> Option<u64> {
     Some(all.filter(|at_s| (from_s..to_s).contains(at_s)).count() as u64)
 }
 
-/// The p99 of reads and of writes. Few of a kind tell little of its tail, so it may be that of all.
+/// The p99 of reads and of writes. Few of a kind tell little of its tail, so it may be that of all,
+/// up to twice what they have shown.
 fn usual_us(before: &Stage, ended: &[Completed]) -> [u64; 2] {
     [false, true].map(|writes| {
         let own_us = before.p99_by_kind_us[usize::from(writes)];
         let count = ended.iter().filter(|it| it.acknowledged && it.writes == writes).count();
-        if count < 100 || own_us == 0 { own_us.max(before.response_p99_us) } else { own_us }
+        match own_us {
+            0 => before.response_p99_us,
+            _ if count < 100 => before.response_p99_us.clamp(own_us, 2 * own_us),
+            _ => own_us,
+        }
     })
 }
 

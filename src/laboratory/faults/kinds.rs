@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Fault {
-    /// The node's process is stopped (SIGSTOP) and goes on (SIGCONT), again and again.
+    /// The node's process is stopped (SIGSTOP) and goes on (SIGCONT), once or again and again.
     Pause(Pause),
     /// The node's process is killed (SIGKILL), and stays dead unless a restart is asked for.
     Kill(Kill),
@@ -44,15 +44,16 @@ pub enum Fault {
 pub struct Pause {
     /// 1 to the number of nodes, `owner`, `coordinator`, or a data centre such as `dc1`.
     pub node: Node,
-    /// From the start of one pause to the start of the next.
-    #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
-    pub every_s: f64,
+    /// Of the first pause.
+    #[serde(default, alias = "first_at_s")]
+    #[schemars(range(min = 0))]
+    pub at_s: f64,
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub for_s: f64,
-    /// Start of the first pause.
-    #[serde(default)]
-    #[schemars(range(min = 0))]
-    pub first_at_s: f64,
+    /// From the start of one pause to the start of the next. None: it pauses once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
+    pub every_s: Option<f64>,
     /// Each pause comes later than that by up to so much. Without it, all may come at one moment
     /// between two heartbeats, so `measure: [detection]` needs a heartbeat interval here.
     #[serde(default, skip_serializing_if = "is_zero")]
@@ -100,8 +101,8 @@ const EVENLY: f64 = 0.618_033_988_749_894_9;
 impl Pause {
     /// A kill that has the same times.
     pub fn as_kill(&self) -> Kill {
-        let Pause { node, every_s, for_s, first_at_s: at_s, jitter_s } = *self;
-        let (restart_after_s, every_s) = (Some(for_s), Some(every_s));
+        let Pause { node, every_s, for_s, at_s, jitter_s } = *self;
+        let restart_after_s = Some(for_s);
         Kill {
             node,
             at_s,

@@ -308,7 +308,7 @@ mod tests {
     fn a_fault_that_hits_no_process_is_not_recorded() {
         let faults: Vec<Fault> = serde_json::from_value(serde_json::json!([
             {"kill": {"node": 1, "at_s": 1}},
-            {"pause": {"node": 2, "first_at_s": 1, "every_s": 9, "for_s": 1}},
+            {"pause": {"node": 2, "at_s": 1, "every_s": 9, "for_s": 1}},
             {"cpu": {"node": 3, "at_s": 1, "share": 0.5}},
         ]))
         .unwrap();

@@ -151,9 +151,7 @@ fn one(kind: Kind, at_s: f64, for_s: f64, spec: &Spec, random: &mut Xoshiro256Pl
         Kind::Kill => Fault::Kill(kill),
         Kind::Stop => Fault::Stop(kill),
         Kind::Pause => {
-            // Once: the next one would come after the end.
-            let every_s = spec.phases.measure_s + 1.0;
-            Fault::Pause(Pause { node, every_s, for_s: length_s, first_at_s: at_s, jitter_s: 0.0 })
+            Fault::Pause(Pause { node, at_s, for_s: length_s, every_s: None, jitter_s: 0.0 })
         }
         Kind::Partition => {
             let shapes = [Shape::Halves, Shape::Node, Shape::OneWay, Shape::Bridge];

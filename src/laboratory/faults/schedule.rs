@@ -171,7 +171,7 @@ mod tests {
 
     #[test]
     fn pauses_repeat_until_the_phase_ends() {
-        let pause = Pause { node: ONE, every_s: 10.0, for_s: 1.0, first_at_s: 5.0, jitter_s: 0.0 };
+        let pause = Pause { node: ONE, every_s: Some(10.0), for_s: 1.0, at_s: 5.0, jitter_s: 0.0 };
         let expected = [
             (5.0, 0, true),
             (6.0, 0, false),
@@ -185,7 +185,7 @@ mod tests {
 
     #[test]
     fn faults_of_several_kinds_are_taken_in_the_order_of_time() {
-        let pause = Pause { node: ONE, every_s: 4.0, for_s: 2.0, first_at_s: 2.0, jitter_s: 0.0 };
+        let pause = Pause { node: ONE, every_s: Some(4.0), for_s: 2.0, at_s: 2.0, jitter_s: 0.0 };
         let clock = ClockTrouble { node: ONE, ahead_ms: 1, drift_ppm: 0, at_s: 1.0, for_s: None };
         let faults = [Fault::Kill(kill(2, 3.0)), Fault::Pause(pause), Fault::Clock(clock)];
         let expected =

@@ -20,7 +20,7 @@ use std::ops::RangeInclusive;
                  such as `dc1`"
 )]
 pub enum Node {
-    Number(u16),
+    Number(#[serde(deserialize_with = "number")] u16),
     Role(Role),
     /// The same, once [`cast`] knows its number.
     #[serde(skip)]
@@ -34,6 +34,13 @@ pub enum Node {
         first: u16,
         last: u16,
     },
+}
+
+/// `1`, or `n1` as reports write it.
+fn number<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<u16, D::Error> {
+    let found = serde_json::Value::deserialize(deserializer)?;
+    let digits = found.as_str().and_then(|name| name.strip_prefix('n'));
+    digits.unwrap_or(&found.to_string()).parse().map_err(serde::de::Error::custom)
 }
 
 /// `dc1`, `dc2` …

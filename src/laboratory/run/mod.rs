@@ -341,7 +341,7 @@ impl<'a> Runner<'a> {
         let bench = simulation::Bench::new(&plan.spec, interrupt);
         let trials: Vec<(String, &Planned)> =
             places.map(|index| (id(index), &plan.trials[index])).collect();
-        self.progress.step(&format!("simulating {} trials", trials.len()));
+        self.progress.step("simulating");
         simulation::run(&bench, &trials, |place, trial| {
             let index = first + place;
             let title = title(index + 1, all, &plan.trials[index]);

@@ -34,15 +34,12 @@ pub(super) fn targets(plan: &Plan) -> Vec<Target> {
 }
 
 /// `5 nodes, N=3, 1,000 records, …`, and then each setting that is not the default. What
-/// only some workloads have follows under their names.
+/// only some workloads or lists of faults have follows under their names.
 pub(super) fn describe(trials: &[Planned]) -> String {
     let some_sync = trials.iter().any(Planned::syncs_always);
     let of = |workload: Option<&String>| {
         let own = trials.iter().filter(|it| workload.is_none_or(|name| it.cell.workload == *name));
-        let mut each = own.map(|it| facts(it, some_sync));
-        let mut shared = each.next().unwrap_or_default();
-        each.for_each(|other| shared.retain(|fact| other.contains(fact)));
-        shared
+        common(own.map(|it| facts(it, some_sync)))
     };
     let mut shared = of(None);
     shared.extend(
@@ -53,7 +50,20 @@ pub(super) fn describe(trials: &[Planned]) -> String {
         let own = Vec::from_iter(of(Some(name)).into_iter().filter(|it| !shared.contains(it)));
         text.extend((!own.is_empty()).then(|| format!("; {name}: {}", own.join(", "))));
     }
+    let lists = trials.iter().filter_map(|it| Some((it.cell.labels.get("faults")?, it)));
+    for name in BTreeSet::from_iter(lists.clone().map(|it| it.0)) {
+        let mut own = common(lists.clone().filter(|it| it.0 == name).map(|it| of_faults(it.1)));
+        own.retain(|it| !shared.contains(it));
+        text.extend((!own.is_empty()).then(|| format!("; faults {name}: {}", own.join(", "))));
+    }
     text
+}
+
+/// What all lists have.
+fn common(mut each: impl Iterator<Item = Vec<String>>) -> Vec<String> {
+    let mut shared = each.next().unwrap_or_default();
+    each.for_each(|other| shared.retain(|fact| other.contains(fact)));
+    shared
 }
 
 /// The settings of choices that their names do not tell.
@@ -155,11 +165,17 @@ fn of_faults(planned: &Planned) -> Vec<String> {
     if !is_idle && faults.clone().count() > 3 {
         return vec!["faults as spec.yaml has them".to_string()];
     }
-    let is_set = |it: &str| {
-        !["null", "false"].contains(&it) && (is_idle || !["0", "0.0", "[]"].contains(&it))
+    let is_set = |(name, value): &(String, String)| match &name[..] {
+        "ordered" => value == "false",
+        "at_s" => true,
+        _ => !["null", "false", "0", "0.0", "[]", "constant(0ms)"].contains(&&value[..]),
     };
-    let said = faults.flat_map(|fault| leaves("", &json!(fault))).filter(|it| is_set(&it.1));
-    said.map(|(name, value)| format!("{name} {value}")).collect()
+    let said = |fault: &Fault| {
+        let fields = leaves("", &json!(fault)[fault.kind()]).into_iter().filter(is_set);
+        let fields = Vec::from_iter(fields.map(|(name, value)| format!("{name} {value}")));
+        format!("{} ({})", fault.kind(), fields.join(", "))
+    };
+    faults.map(said).collect()
 }
 
 /// The settings that the backend of a trial takes.

@@ -201,26 +201,26 @@ impl Sides {
             .map(|middle| if is_plain { middle } else { middle.exp() })
     }
 
-    /// The lowest and the highest ratio that is sure for one cell, and the names of these cells.
+    /// The lowest and the highest ratio that is sure for one cell, and how these cells changed.
     pub fn by_cell(&self, figure: &Figure) -> ([f64; 2], [Option<String>; 2]) {
         // Every cell is one more chance to be wrong.
         let alpha = CELL_ALPHA / self.before.len() as f64;
-        let cells = self.before.chunks(1).zip(self.after.chunks(1)).zip(&self.names);
+        let changes = self.cells(figure);
+        let cells = self.before.chunks(1).zip(self.after.chunks(1)).zip(&changes);
         let cells = cells.filter(|((old, new), _)| old[0].len().min(new[0].len()) >= 3);
         let intervals: Vec<_> = cells
-            .filter_map(|((old, new), name)| {
-                Some((figure.compare(new, old)?.interval(alpha), name))
+            .filter_map(|((old, new), change)| {
+                Some((figure.compare(new, old)?.interval(alpha), &change.words))
             })
             .collect();
         let [mut low, mut high] = extremes(intervals.iter().map(|(interval, _)| *interval));
         if matches!(figure, Figure::Latency { percentile: 95.0.., .. }) {
-            let cells = self.cells(figure);
-            low = parted(&cells, |it| it.extremes[1] < 1.0).map_or(1.0, |_| low);
-            high = parted(&cells, |it| it.extremes[0] > 1.0).map_or(1.0, |_| high);
+            low = parted(&changes, |it| it.extremes[1] < 1.0).map_or(1.0, |_| low);
+            high = parted(&changes, |it| it.extremes[0] > 1.0).map_or(1.0, |_| high);
         }
         let lowest = intervals.iter().find(|(interval, _)| interval.1 == low);
         let highest = intervals.iter().find(|(interval, _)| interval.0 == high);
-        ([low, high], [lowest, highest].map(|found| found.map(|(_, name)| name.to_string())))
+        ([low, high], [lowest, highest].map(|found| found.map(|(_, words)| words.to_string())))
     }
 }
 

@@ -189,7 +189,8 @@ async fn status(State(node): State<Arc<NodeHandle>>) -> Response {
 }
 
 async fn unknown_path(uri: axum::http::Uri) -> Problem {
-    let why = "no such path; keys live under /v1/kv/{key}, with %2F for a slash in a key";
+    let why = "no such path; keys live under /v1/kv/{key}, with %2F for a slash in a key; \
+               there are also /health/live, /health/ready and /metrics";
     // With 404, a client would take its key for absent.
     if uri.path().contains("/v1/kv/") { Problem::bad_request(why) } else { Problem::not_found(why) }
 }
