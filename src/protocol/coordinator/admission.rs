@@ -15,7 +15,8 @@
 //!
 //! * If every write takes more than a third of `write_timeout_ms` even without load, only
 //!   [`LEAST_BYTES`] may wait. Such a network needs a longer timeout.
-//! * Writes to linearizable keys are bounded by `limits.in_flight`, and by their wait for a turn.
+//! * A write to a linearizable key counts with its new value, although its promises store the old
+//!   one again.
 
 use crate::step_context::StepContext;
 use quorate_api::room::{SIZE_CLASSES, change_bytes, has_room, size_class};

@@ -165,7 +165,8 @@ impl Coordinator {
         }
         let pending = match change {
             _ if ctx.is_linearizable(&asked.key) => {
-                Pending::Proposal(Proposal::new(ctx, asked, change, context)?)
+                let proposal = Proposal::new(ctx, asked, change, context)?;
+                Pending::Proposal(proposal.admit(ctx, &mut self.admission)?)
             }
             None => Pending::Read(Read::new(ctx, asked, Purpose::Reply)?),
             // A delete without a context deletes the versions that a read finds. A single owner
@@ -326,6 +327,7 @@ impl Coordinator {
                 self.admission.release(id);
             }
             if let Pending::Proposal(it) = pending {
+                it.admitted.inspect(|write| self.admission.ended(ctx, *write, it.is_written));
                 (ended, repair) = (it.has_turn.then(|| it.key().clone()), it.repair.take());
             }
         }

@@ -158,7 +158,7 @@ impl Pending {
         match self {
             Pending::Read(read) => read.sweep(ctx, id),
             Pending::Write(write) => write.sweep(ctx),
-            Pending::Proposal(proposal) => proposal.sweep(ctx),
+            Pending::Proposal(proposal) => proposal.sweep(ctx, id),
         }
     }
 

@@ -47,16 +47,17 @@
 
 mod retry;
 
+use super::admission::{Admission, Admitted};
 use super::register::{add, answer, new_version};
-use super::{ClientRequest, FollowUp, conclude, describe};
+use super::{ClientRequest, FollowUp, conclude};
 use crate::Branch;
 use crate::quorum::Quorum;
 use crate::replica::acceptor::{self, VERSION_BYTES, ballots};
 use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
-use crate::topology::SYSTEM_PREFIX;
+use crate::topology::{OWN_TAG, SYSTEM_PREFIX};
 use bytes::Bytes;
-use quorate_api::{Ballot, Failure, KeyRequest, Level, Message, Refused, Reply, RequestId};
+use quorate_api::{Ballot, Failure, KeyRequest, Level, Message, Reply, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Change, Payload, Record, Sibling};
 
@@ -101,6 +102,9 @@ pub(super) struct Proposal {
     highest: Ballot,
     current: CurrentAttempt,
     is_waiting: bool,
+    /// Of a client's write.
+    pub admitted: Option<Admitted>,
+    pub is_written: bool,
     pub follow_up: Option<FollowUp>,
 }
 
@@ -130,6 +134,8 @@ struct CurrentAttempt {
     is_contended: bool,
     /// The reply to the client, once a quorum has accepted the value.
     reply: Option<Reply>,
+    /// What the owners are to accept, and from when on it may be sent again.
+    proposed: Option<(Record, u64)>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -192,8 +198,17 @@ impl Proposal {
             highest: Ballot::default(),
             current: CurrentAttempt::default(),
             is_waiting: true,
+            admitted: None,
+            is_written: false,
             follow_up: None,
         })
+    }
+
+    /// Two rounds take longer than one, so these writes have a queue of their own.
+    pub fn admit(self, ctx: &StepContext, admission: &mut Admission) -> Result<Proposal, Failure> {
+        let change = self.change.as_ref().filter(|_| self.client.tag != OWN_TAG);
+        let admitted = change.map(|it| admission.admit(ctx, it, None, 0)).transpose()?;
+        Ok(Proposal { admitted, ..self })
     }
 
     pub fn repairing(self, ctx: &StepContext, to: NodeId) -> Proposal {
@@ -401,7 +416,7 @@ impl Proposal {
             return self.conclude(ctx, reply);
         }
         let record = changed.or_else(|| self.current.latest.clone()).unwrap_or_default();
-        self.expect_votes(ctx, record.bytes().len());
+        self.expect_votes(ctx, record.clone());
         let ballot = self.current.ballot;
         (self.current.phase, self.current.reply) = (Phase::Accepting, Some(reply));
         self.ask(ctx, id, |request| Message::Accept { request, ballot, record: record.clone() });
@@ -454,38 +469,9 @@ impl Proposal {
         }
     }
 
-    pub fn refused(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, reason: Refused) {
-        let Some(position) = self.owners.position(from) else { return };
-        if !self.is_waiting || !self.current.refused.insert(position) {
-            return;
-        }
-        if let Refused::OtherBallot { promised } = reason {
-            self.highest = self.highest.max(promised);
-            self.current.is_contended = true;
-        }
-        let is_needed =
-            self.repair.as_ref().is_some_and(|it| [it.to, ctx.settings.id].contains(&from));
-        if !is_needed && self.quorum.is_met(self.current.asked.minus(self.current.refused)) {
-            return;
-        }
-        if self.current.is_contended {
-            ctx.reached(Branch::ContendedKey);
-            return self.try_later(ctx, id);
-        }
-        if matches!(reason, Refused::OtherEpoch { .. } | Refused::EarlierIncarnation) {
-            return self.try_later(ctx, id);
-        }
-        let (acks, needed) = self.quorum.progress(self.current.answered);
-        let (what, maybe_done) = (describe(from, &reason), self.versions_before.is_some());
-        let failure = match reason {
-            Refused::Overloaded if !maybe_done => Failure::Overloaded { what },
-            _ => Failure::Refused { acks, needed, reason: what, maybe_done },
-        };
-        self.conclude(ctx, Reply::Failed(failure));
-    }
-
     fn conclude(&mut self, ctx: &mut StepContext, reply: Reply) {
         self.is_waiting = false;
+        self.is_written = matches!(reply, Reply::Written { .. });
         let Some(repair) = &mut self.repair else {
             return conclude(ctx, self.client.tag, self.client.kind, reply);
         };

@@ -360,3 +360,26 @@ fn large_linearizable_writes_are_not_refused_for_their_own_second_attempts() {
     (1..=3).for_each(|node| cluster.process(node).save_gap_us = 10 * MS);
     tags.into_iter().for_each(|tag| drop(token(cluster.wait(tag))));
 }
+
+#[test]
+fn an_overload_of_linearizable_writes_is_shed_too() {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec!["0".into()];
+    let mut cluster = limited(settings, Limits::default());
+    (1..=3).for_each(|node| cluster.process(node).save_gap_us = 5 * MS);
+    let (done, shed) = offer(&mut cluster, 6);
+    assert!(done > 450 && shed > 1_000, "{done} done, {shed} shed");
+}
+
+#[test]
+fn a_large_write_that_is_overtaken_does_not_wait_for_a_slow_owner() {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec!["lock".into()];
+    let mut cluster = limited(settings, Limits::default());
+    cluster.process(3).save_us = 5_000 * MS;
+    let tag = cluster.send(1, put("lock", "x".repeat(1 << 20).leak()));
+    cluster.run(NETWORK_US + DISK_US + 100);
+    cluster.send(2, put("lock", "rival"));
+    cluster.run(200 * MS);
+    assert!(matches!(cluster.replies.get(&tag), Some(Reply::Written { .. })));
+}

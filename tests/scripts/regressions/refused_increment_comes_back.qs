@@ -1,5 +1,6 @@
 # The same with a number: "not done", and yet it counts.
-cluster nodes=5 n=3 seed=1 linearizable=lock/
+# Attempts are short, so n3 begins anew and does not send its Accept again.
+cluster nodes=5 n=3 seed=1 linearizable=lock/ write_timeout=50ms
 tick 10ms
 owners lock/a
 put n1 lock/a word
@@ -11,7 +12,7 @@ cut n1 -> n5
 cut n1 -> n2
 tick 300us
 crash n1
-add n3 lock/a 1 &
+add n3 lock/a 1 timeout=2s &
 tick 300us
 cut n3 -> n5
 cut n3 -> n2

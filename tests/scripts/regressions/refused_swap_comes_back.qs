@@ -1,5 +1,6 @@
 # A compare-and-set that was certainly not done must not take effect later.
-cluster nodes=5 n=3 seed=1 linearizable=lock/
+# Attempts are short, so n3 begins anew and does not send its Accept again.
+cluster nodes=5 n=3 seed=1 linearizable=lock/ write_timeout=50ms
 tick 10ms
 owners lock/a
 get n1 lock/a as=free
@@ -15,7 +16,7 @@ crash n1
 tick 500us
 # Its reads find no majority, so it proposes.
 cut n3 -> n2
-put n3 lock/a eve context=free &
+put n3 lock/a eve context=free timeout=2s &
 tick 162400us
 cut n3 -> n5
 tick 700us

@@ -1,9 +1,13 @@
 //! When an operation on a linearizable key tries again, and when it gives up.
 
 use super::{CurrentAttempt, FollowUp, Phase, Proposal, QUICK_READS, usual_ms};
+use crate::Branch;
+use crate::coordinator::describe;
 use crate::step_context::StepContext;
 use crate::topology::OWN_TAG;
-use quorate_api::{Ballot, Failure, Reply, RequestId};
+use quorate_api::{Ballot, Failure, Message, Refused, Reply, RequestId};
+use quorate_strategies::NodeId;
+use quorate_strategies::conflict::Record;
 use xxhash_rust::xxh3::xxh3_64;
 
 const NO_TURN: &str = "it has waited too long for other operations on this linearizable key";
@@ -55,13 +59,32 @@ impl Proposal {
         self.patience_us = self.patience_us.max(2 * ctx.membership.majority_us[1]).max(backoff_us);
     }
 
-    /// The second round takes as long as the first one, and longer for a large value: each further
-    /// attempt would make the owners store it again.
-    pub(super) fn expect_votes(&mut self, ctx: &StepContext, bytes: usize) {
-        let took_us = ctx.now.mono_us - self.current.began_us;
-        let storing_us = (bytes as u64 / SLOW_BYTES_PER_US).min(ctx.attempt_us() / 2);
-        let due_us = ctx.now.mono_us + storing_us.max(2 * took_us);
+    /// The second round takes as long as the first one, and longer for a large value.
+    pub(super) fn expect_votes(&mut self, ctx: &StepContext, record: Record) {
+        let now_us = ctx.now.mono_us;
+        let due_us = now_us + 2 * (now_us - self.current.began_us);
         self.next_attempt_us = self.next_attempt_us.max(self.ends_us.min(due_us));
+        let storing_us = record.bytes().len() as u64 / SLOW_BYTES_PER_US;
+        self.current.proposed = Some((record, now_us + storing_us.min(ctx.attempt_us() / 4)));
+    }
+
+    /// Sends an Accept again that no rival has overtaken. A new attempt would make busy owners
+    /// store the value again, and ignore their votes. Returns whether this attempt goes on.
+    fn insist(&mut self, ctx: &mut StepContext, id: RequestId) -> bool {
+        let (now_us, ballot) = (ctx.now.mono_us, self.current.ballot);
+        let is_open = self.current.refused.is_empty()
+            && self.current.asked == ctx.membership.alive(&self.owners)
+            && self.epoch == ctx.routing.epoch()
+            && now_us < self.ends_us;
+        let Some((record, due_us)) = self.current.proposed.as_ref().filter(|_| is_open) else {
+            return false;
+        };
+        if now_us >= *due_us {
+            let accept = |request| Message::Accept { request, ballot, record: record.clone() };
+            self.send(ctx, id, self.current.asked.minus(self.current.answered), accept);
+        }
+        self.next_attempt_us = self.ends_us.min(now_us + self.patience_us);
+        true
     }
 
     /// The next operations need not find out again how long a majority takes.
@@ -72,6 +95,36 @@ impl Proposal {
         for usual_us in &mut ctx.membership.majority_us[..=usize::from(self.has_turn)] {
             *usual_us = took_us.max(*usual_us - *usual_us / 8);
         }
+    }
+
+    pub fn refused(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, reason: Refused) {
+        let Some(position) = self.owners.position(from) else { return };
+        if !self.is_waiting || !self.current.refused.insert(position) {
+            return;
+        }
+        if let Refused::OtherBallot { promised } = reason {
+            self.highest = self.highest.max(promised);
+            self.current.is_contended = true;
+        }
+        let is_needed =
+            self.repair.as_ref().is_some_and(|it| [it.to, ctx.settings.id].contains(&from));
+        if !is_needed && self.quorum.is_met(self.current.asked.minus(self.current.refused)) {
+            return;
+        }
+        if self.current.is_contended {
+            ctx.reached(Branch::ContendedKey);
+            return self.try_later(ctx, id);
+        }
+        if matches!(reason, Refused::OtherEpoch { .. } | Refused::EarlierIncarnation) {
+            return self.try_later(ctx, id);
+        }
+        let (acks, needed) = self.quorum.progress(self.current.answered);
+        let (what, maybe_done) = (describe(from, &reason), self.versions_before.is_some());
+        let failure = match reason {
+            Refused::Overloaded if !maybe_done => Failure::Overloaded { what },
+            _ => Failure::Refused { acks, needed, reason: what, maybe_done },
+        };
+        self.conclude(ctx, Reply::Failed(failure));
     }
 
     /// Tries again, from the second time on after a random pause. So if two coordinators propose
@@ -92,7 +145,7 @@ impl Proposal {
     }
 
     /// Does what is due now. Returns when to call this again, or None if the request has ended.
-    pub fn sweep(&mut self, ctx: &mut StepContext) -> Option<u64> {
+    pub fn sweep(&mut self, ctx: &mut StepContext, id: RequestId) -> Option<u64> {
         let now_us = ctx.now.mono_us;
         if !self.is_waiting {
             return None;
@@ -128,8 +181,10 @@ impl Proposal {
             } else if is_reading && !has_majority {
                 self.unanswered += 1;
             }
-            self.next_attempt_us = u64::MAX;
-            self.follow_up = Some(FollowUp::AttemptAgain);
+            if !self.insist(ctx, id) {
+                self.next_attempt_us = u64::MAX;
+                self.follow_up = Some(FollowUp::AttemptAgain);
+            }
         }
         Some(self.next_attempt_us.min(self.due_us()))
     }
