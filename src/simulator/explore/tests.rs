@@ -115,6 +115,14 @@ fn a_scenario_that_asks_the_impossible_is_no_violation() {
 }
 
 #[test]
+fn an_increment_beside_the_first_of_two_deletes_is_no_violation() {
+    let script = "cluster conflict=crdt conflict.type=pn_counter grace=100ms max_clock_drift=500ms \
+                  write_timeout=300ms read_timeout=300ms\ntick 1s\nadd n1 k 1 &\ntick 200us\n\
+                  delete n1 k\ntick 1700ms\ndelete n1 k\ntick 500ms\nget n1 k\n";
+    assert_eq!(play(&statements(script)).unwrap().violation, None);
+}
+
+#[test]
 fn a_refused_increment_between_two_deletes_is_no_violation() {
     let script = "cluster conflict=crdt conflict.type=pn_counter grace=5s max_clock_drift=500ms \
                   write_timeout=2s read_timeout=2s\ntick 1s\nadd n1 k 1\ndelete n1 k\ntick 1s\n\

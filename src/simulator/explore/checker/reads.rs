@@ -92,7 +92,7 @@ impl VersionOrder {
                     .iter()
                     .filter(|it| it.amount() != 0 && it.maybe_done())
                     .filter(|it| it.sent_us <= bound.since_us)
-                    .all(|it| it.ended_us.is_some_and(|us| us <= earlier.sent_us)),
+                    .all(|it| earlier.ended_us.is_none_or(|us| it.sent_us <= us)),
                 _ => false,
             };
             let is_covered = self.covers(&read.answer.context, &bound.token)
