@@ -18,7 +18,6 @@
 
 use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
-use rand_distr::StudentT;
 use rand_xoshiro::Xoshiro256PlusPlus;
 
 /// Fixed, so that a report that is made again says the same.
@@ -120,12 +119,27 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
     };
     let mut chance: Vec<f64> = (0..RESAMPLES).filter_map(|_| resample()).collect();
     chance.sort_by(f64::total_cmp);
-    if let Some(student) = freedom(&cells).and_then(|freedom| StudentT::new(freedom).ok()) {
-        let mut least: Vec<f64> = chance.iter().map(|_| random.sample(student).abs()).collect();
-        least.sort_by(f64::total_cmp);
+    if let Some(freedom) = freedom(&cells) {
+        let least = student(freedom, chance.len());
         chance.iter_mut().zip(least).for_each(|(off, least)| *off = off.clamp(least, 2.0 * least));
     }
     Some(Comparison { difference, error, chance })
+}
+
+/// So many evenly spaced quantiles of the size of Student's t, ascending. With t = √ν tan θ, the
+/// density of θ is a power of its cosine.
+fn student(freedom: f64, count: usize) -> impl Iterator<Item = f64> {
+    let step = std::f64::consts::FRAC_PI_2 / 2_000.0;
+    let mut sums = vec![0.0];
+    for at in 0..2_000 {
+        sums.push(sums[at] + ((at as f64 + 0.5) * step).cos().powf(freedom - 1.0));
+    }
+    (0..count).map(move |place| {
+        let wanted = sums[2_000] * (place as f64 + 0.5) / count as f64;
+        let at = sums.partition_point(|sum| *sum < wanted).clamp(1, 2_000);
+        let steps = at as f64 - (sums[at] - wanted) / (sums[at] - sums[at - 1]);
+        freedom.sqrt() * (steps * step).tan()
+    })
 }
 
 /// Values whose geometric mean is the arithmetic one of these, and has its standard error. A
@@ -554,5 +568,13 @@ mod tests {
         let many = [vec![1.0, 0.0, 2.0, 1.0, 1.0], vec![99.0, 97.0, 105.0, 101.0, 93.0]];
         let found = compare_sums(&few, &many).unwrap();
         assert!(found.p() < ALPHA && (found.ratio() - 0.1).abs() < 1e-9);
+    }
+
+    #[test]
+    fn quantiles_of_students_t_are_those_of_the_tables() {
+        for (freedom, known) in [(1.0, 12.706), (2.0, 4.303), (6.0, 2.447), (1e3, 1.962)] {
+            let found = student(freedom, 10).last().unwrap();
+            assert!((found - known).abs() < 0.001, "{found} with {freedom}");
+        }
     }
 }

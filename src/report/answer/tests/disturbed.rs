@@ -92,7 +92,7 @@ fn all_trials_confirm_what_too_few_calm_ones_show() {
 
 #[test]
 fn a_calm_trial_that_contradicts_withholds_the_verdict() {
-    for (calm, outcome) in [(0.9, Outcome::Undecided), (3.0, Outcome::Best)] {
+    for (calm, outcome) in [(0.9, Outcome::Undecided), (3.1, Outcome::Best)] {
         let mut trials = trials(8, [1.0, 3.0, 9.0]);
         for trial in trials.iter_mut().filter(|trial| trial.cell.r == 2) {
             match trial.cell.repeat {
