@@ -1879,3 +1879,24 @@ fn compare_tells_the_values_of_a_cell_and_the_field_of_a_fault() {
         assert!(text.contains(words), "{text}");
     }
 }
+
+#[test]
+fn a_stale_read_in_the_warm_up_breaks_the_promise() {
+    let setup = "load: {rate: 200}\nphases: {warm_up_s: 20, measure_s: 0.3}\nmeasure: [staleness]
+cluster: {replication: {r: 1, w: 1}}\nnetwork: {delay: exponential(2ms)}\nexpect: fresh_reads";
+    ends(1, "stale reads in the warm-up, wanted none", &[setup, "seed: 2"]);
+}
+
+#[test]
+fn a_guard_names_the_cell_that_has_grown_most_from_nothing() {
+    let lines = [OPEN, "repeats: 5\nmatrix: {quorum: [[1, 3], [2, 2]]}"];
+    guard_ends(1, "failed > 1.1x", "at R=1 W=3", &lines, ["", "network: {loss: 0.05}"]);
+}
+
+#[test]
+fn the_runs_of_one_experiment_are_listed() {
+    let folder = tempfile::tempdir().unwrap();
+    experiment(folder.path(), &format!("{BASE}{OPEN}")).output().unwrap();
+    let listed = Command::new(PROGRAM).arg("results").arg(folder.path().join("results/x")).output();
+    assert!(String::from_utf8_lossy(&listed.unwrap().stdout).contains("R=2 W=2"));
+}

@@ -57,7 +57,7 @@ pub(super) struct KeyArgs {
 pub(super) struct ContextArgs {
     /// The context of an earlier answer: what this write has seen. Under vector_clock the write
     /// replaces exactly that; under lww it is only ordered after it. For a linearizable key it is a
-    /// condition: the write fails if the key has another version
+    /// condition: the write fails if the key has another version, and with '' if it has a value
     #[arg(long, value_name = "TOKEN", value_parser = token::decode, allow_hyphen_values = true)]
     pub context: Option<Bytes>,
 }

@@ -295,7 +295,7 @@ const EXPLANATION: &str = "Writes: bytes flushed and compacted over bytes that c
      running jobs. Runs: sorted runs that a short scan merges (the filters that a miss asks), and \
      filters asked until a read finds its key. Tables of a miss: read because of a false positive \
      of a Bloom filter with 10 bits per key. Space and reads are means over the time after the \
-     fill.";
+     fill. Within one window, time_window merges as size_tiered does.";
 
 fn text(
     about: &str,

@@ -1,6 +1,6 @@
 //! `quorate results`: the runs that there are, with what they were asked and what they said.
 
-use super::{print_result, text};
+use super::{print_result, say, text};
 use quorate_report::listing::{Listed, list};
 use quorate_report::text::wrap;
 use std::path::PathBuf;
@@ -9,7 +9,7 @@ use std::process::ExitCode;
 /// List the runs, newest first, with question and answer
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Folder of all results
+    /// Folder of all results, or of one experiment
     #[arg(default_value = "results", value_name = "DIR")]
     results: PathBuf,
     /// Print JSON
@@ -23,6 +23,9 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         anyhow::bail!("no runs yet: there is no folder {}", results.display());
     }
     let runs = list(results)?;
+    if runs.is_empty() {
+        say(format!("no runs in {}", results.display()));
+    }
     let width = text::terminal_width().unwrap_or(120).max(60);
     let document = || serde_json::to_value(&runs).unwrap_or_default();
     let all = || runs.iter().map(|run| entry(run, width)).collect::<Vec<_>>().join("\n");

@@ -228,7 +228,9 @@ pub struct Timing {
     /// After this time without enough answers, a read asks the replicas that it had left out, and a
     /// write asks another replica to issue its version. Where that usually takes longer, a write
     /// waits twice as long as the slowest of the last few dozen took. An operation on a
-    /// linearizable key begins again after this time, or twice what a majority has lately taken.
+    /// linearizable key asks again after this time, or twice what a majority has lately taken.
+    /// A replica that was late is asked last for 5 s. If healthy ones are often late, too, that no
+    /// longer keeps reads from a silent one: stay above the p99.9 of a round trip.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub hedge_ms: u32,
     /// Between two heartbeats to a peer. The timeouts under `strategies.detection` do not follow

@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 pub struct Link {
     /// How long a packet travels.
     pub delay: Delay,
-    /// Probability that a packet is lost.
+    /// Probability that messages that travel together are lost for good. This is loss above TCP,
+    /// which would make a delay of a lost packet: model that with `delay`.
     #[schemars(range(min = 0, max = 1))]
     pub loss: f64,
     /// Probability that a packet arrives twice, the copy with a delay of its own. A copy of answers

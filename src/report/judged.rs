@@ -22,6 +22,9 @@ pub struct Judged {
     /// Reads that followed an acknowledged write of a client to their key. Only they can be stale.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reads_after_writes: Option<u64>,
+    /// The share of stale reads in the warm-up, if only that had some. They break a promise, too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stale_in_warm_up: Option<f64>,
     /// Read-modify-writes that began before another one of their key had ended, or whose read was
     /// stale; of counters, all increments.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -17,18 +17,19 @@ pub struct Listed {
     pub answer: Option<Answer>,
 }
 
-/// All runs in the folders of all experiments, newest first. What is no run is passed over.
+/// All runs of all experiments or of one, newest first. What is no run is passed over.
 pub fn list(results: &Path) -> Result<Vec<Listed>, ReportError> {
     if !results.is_dir() {
         return Err(ReportError::NoSuchFolder { path: results.to_path_buf() });
     }
     let mut found = Vec::new();
-    for experiment in folders(results)? {
-        for dir in folders(&experiment)? {
-            if let Some(info) = read::<RunInfo>(&dir.join(files::RUN)) {
-                let answer = read(&dir.join(files::ANSWER));
-                found.push(Listed { dir, info, answer });
-            }
+    let mut open = vec![(results.to_path_buf(), 0)];
+    while let Some((dir, depth)) = open.pop() {
+        if let Some(info) = read::<RunInfo>(&dir.join(files::RUN)) {
+            let answer = read(&dir.join(files::ANSWER));
+            found.push(Listed { dir, info, answer });
+        } else if depth < 2 {
+            open.extend(folders(&dir)?.into_iter().map(|it| (it, depth + 1)));
         }
     }
     // Runs of one second are numbered.

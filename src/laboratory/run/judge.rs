@@ -83,6 +83,8 @@ pub fn judge(
         let reads = staleness::measure(&history, measured.phase_us.clone());
         stale_us.extend(reads.stale.iter().map(|read| read.at_us));
         judgement.measures.extend(stale_reads(&reads));
+        let early = || stale_share(&history, 0..measured.phase_us.start);
+        judgement.judged.stale_in_warm_up = reads.stale.is_empty().then(early).flatten();
         let chances = history.keys().map(|it| reads_after_writes(it, &measured.phase_us));
         judgement.judged.reads_after_writes = Some(chances.sum());
         let hidden = || hidden(planned, &history, &reads, faults, measured.phase_us.start);
@@ -225,6 +227,12 @@ fn concurrent_updates(
 
 fn seconds(at_us: u64, began_us: u64) -> f64 {
     (at_us as f64 - began_us as f64) / 1e6
+}
+
+/// None if no read of that time was stale.
+fn stale_share(history: &History, within_us: Range<u64>) -> Option<f64> {
+    let Reads { stale, fresh, .. } = staleness::measure(history, within_us);
+    (!stale.is_empty()).then(|| stale.len() as f64 / (fresh as f64 + stale.len() as f64))
 }
 
 /// The share of stale reads, and by how much they were stale. Nothing where no read was judged.

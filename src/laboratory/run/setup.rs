@@ -152,17 +152,15 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
     let own = effective(planned).into_iter().filter(tells);
     facts.extend(own.map(|(name, value)| match (&name[..], &value[..]) {
         ("network.ordered", "true") => "a slow packet holds up those behind it".to_string(),
+        ("network.loss", _) => format!("{name} {value} (messages lost for good, above TCP)"),
         _ => format!("{name} {value}"),
     }));
     facts
 }
 
-/// Under load, a table names the faults. But it does not say how large they were.
+/// One fact for each fault, unless there are many.
 fn of_faults(planned: &Planned) -> Vec<String> {
-    let is_idle = planned.cell.mode == Mode::Idle;
-    let has_size = |it: &&Fault| matches!(it, Fault::Link(_) | Fault::Disk(_) | Fault::Clock(_));
-    let faults = planned.faults.iter().filter(|it| is_idle || has_size(it));
-    if !is_idle && faults.clone().count() > 3 {
+    if planned.faults.len() > 4 {
         return vec!["faults as spec.yaml has them".to_string()];
     }
     let is_set = |(name, value): &(String, String)| match &name[..] {
@@ -172,10 +170,12 @@ fn of_faults(planned: &Planned) -> Vec<String> {
     };
     let said = |fault: &Fault| {
         let fields = leaves("", &json!(fault)[fault.kind()]).into_iter().filter(is_set);
+        let has_node = !["halves", "ring"].contains(&&fault.target()[..]);
+        let fields = fields.filter(|it| has_node || it.0 != "node");
         let fields = Vec::from_iter(fields.map(|(name, value)| format!("{name} {value}")));
         format!("{} ({})", fault.kind(), fields.join(", "))
     };
-    faults.map(said).collect()
+    planned.faults.iter().map(said).collect()
 }
 
 /// The settings that the backend of a trial takes.

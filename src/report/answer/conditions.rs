@@ -235,7 +235,7 @@ pub(super) fn failures_at(
             && !limit.allows(values.iter().sum::<f64>() / values.len() as f64)
             && limit.is_within_chance(&values) == Some(false);
         let failure = || Failure {
-            what: self::failure(limit, &trials),
+            what: in_warm_up(limit, &trials).unwrap_or_else(|| self::failure(limit, &trials)),
             load: table.load_name(&table.loads[load]),
             missed,
             trials: trials.len(),
@@ -265,6 +265,15 @@ pub(super) fn worst_of_each(failures: Vec<(usize, Failure)>) -> Vec<Failure> {
         }
     }
     worst.into_values().collect()
+}
+
+/// The tables show no stale reads if only the warm-up had some.
+fn in_warm_up(limit: &Limit, trials: &[&Trial]) -> Option<String> {
+    let is_asked = limit.figure == Figure::Measure(STALE_READS_SHARE) && limit.is_promise()
+        || limit.figure == Figure::Overlap && trials.iter().all(|it| it.overlaps());
+    let is_early = trials.iter().any(|it| it.judged.stale_in_warm_up.is_some())
+        && trials.iter().all(|it| figure::stale_reads(it) == 0.0);
+    (is_asked && is_early).then(|| "stale reads in the warm-up, wanted none".to_string())
 }
 
 /// What was seen and what was wanted: `stale reads 0.12 %, wanted 0 %`.

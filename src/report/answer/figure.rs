@@ -185,6 +185,7 @@ impl Figure {
             }
             Figure::Outage => hidden_outages(trial).0 / trial.measured_s,
             Figure::Overlap if stale_reads(trial) > 0.0 || !trial.overlaps() => 0.0,
+            Figure::Overlap if trial.judged.stale_in_warm_up.is_some() => 0.0,
             Figure::Overlap if no_write_succeeded(trial) || none_succeeded(trial, "read") => {
                 return None;
             }

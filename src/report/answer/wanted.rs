@@ -3,8 +3,8 @@
 
 use super::figure::{Figure, did_you_mean};
 use crate::measure::{
-    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES, PROMISES, READ_P99_MS, UNDETECTED_DEATHS,
-    WRITE_P99_MS,
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES, PROMISES, READ_P99_MS, STALE_READS_SHARE,
+    UNDETECTED_DEATHS, WRITE_P99_MS,
 };
 use crate::trial::{Target, Trial};
 use crate::verdict;
@@ -369,6 +369,9 @@ impl Limit {
             // More may be lost, so it can only break a limit.
             Figure::Measure(LOST_WRITES) if trial.judged.hidden.is_some() => {
                 self.figure.of(trial).filter(|lost| !self.allows(*lost))
+            }
+            Figure::Measure(STALE_READS_SHARE) if self.is_promise() => {
+                trial.judged.stale_in_warm_up.or_else(|| self.figure.of(trial))
             }
             figure => figure.of(trial),
         }

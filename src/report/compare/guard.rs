@@ -47,7 +47,10 @@ impl Guard {
         let (all, times) = (cells.clone().count(), |it: &Change| it.means[1] / it.means[0]);
         let beyond: Vec<_> = cells.filter(|it| self.is_beyond(times(it))).collect();
         let far = |it: &Change| if self.is_more { times(it) } else { -times(it) };
-        match beyond.iter().max_by(|a, b| far(a).total_cmp(&far(b))) {
+        // All ratios to 0 are alike.
+        let size = |it: &Change| (it.means[1] - it.means[0]).abs();
+        let order = |a, b| far(a).total_cmp(&far(b)).then(size(a).total_cmp(&size(b)));
+        match beyond.iter().max_by(|a, b| order(a, b)) {
             Some(only) if all == 1 => format!("{failed}: it {}", only.words),
             Some(worst) => {
                 format!("{failed} in {} of {all} cells: it {}", beyond.len(), worst.words)
