@@ -36,11 +36,13 @@ const PROBE_US: u64 = 100_000;
 /// What replicas have answered to unfinished requests is bounded, if it is large.
 const HELD_BYTES: usize = 256 << 20;
 const LARGE_BYTES: usize = 2 << 10;
-const LEVELS: usize = 8;
+const LEVELS: usize = 16;
+/// The queue of writes to linearizable keys.
+const PAXOS: usize = 0;
 
 pub(super) struct Admission {
     /// One for each number of replicas that writes wait for. A slow replica fills only that of ALL.
-    queues: [Queue; LEVELS],
+    queues: [Queue; 1 + LEVELS],
     /// The present second, and its requests by the hash of their key.
     second: u64,
     requests: HashMap<u64, u32, KeyHash>,
@@ -54,6 +56,8 @@ pub(super) struct Admission {
 
 #[derive(Default)]
 struct Queue {
+    /// Its writes take two rounds, so they may take longer.
+    is_of_paxos: bool,
     /// Of the writes whose clients wait, by their size class.
     bytes: [u64; SIZE_CLASSES],
     /// The recent throughput: bytes that were done, and for how long writes waited meanwhile.
@@ -77,7 +81,8 @@ pub(super) struct Admitted {
 impl Admission {
     pub fn new(seed: u64) -> Self {
         let requests = HashMap::with_hasher(KeyHash::seeded(seed));
-        let (queues, held) = Default::default();
+        let (mut queues, held): ([Queue; 1 + LEVELS], _) = Default::default();
+        queues[PAXOS].is_of_paxos = true;
         Admission { queues, second: 0, requests, held, held_bytes: 0, was_short: false, told_us: 0 }
     }
 
@@ -103,9 +108,25 @@ impl Admission {
         context: Option<&[u8]>,
         needed: u32,
     ) -> Result<Admitted, Failure> {
-        let level = needed as usize % LEVELS;
-        let bytes = self.queues[level].admit(ctx, change_bytes(change, context))?;
-        Ok(Admitted { at_us: ctx.now.mono_us, level, bytes })
+        let (level, bytes) = ((needed as usize).min(LEVELS), cost(change, context));
+        self.queues[level].allow(ctx, bytes)?;
+        Ok(self.enter(ctx, level, bytes))
+    }
+
+    /// A write to a linearizable key may be refused when it comes, but it counts only from
+    /// [`Self::proposes`] on: while it reads, or waits for its turn, it costs no disk anything.
+    pub fn allow_proposal(&mut self, ctx: &StepContext, change: &Change) -> Result<(), Failure> {
+        self.queues[PAXOS].allow(ctx, cost(change, None))
+    }
+
+    /// [`Self::ended`] must follow.
+    pub fn proposes(&mut self, ctx: &StepContext, change: &Change) -> Admitted {
+        self.enter(ctx, PAXOS, cost(change, None))
+    }
+
+    fn enter(&mut self, ctx: &StepContext, level: usize, bytes: u64) -> Admitted {
+        self.queues[level].bytes[size_class(bytes as usize)] += bytes;
+        Admitted { at_us: ctx.now.mono_us, level, bytes }
     }
 
     /// The client of a write has its reply.
@@ -155,10 +176,13 @@ impl Admission {
     }
 }
 
+fn cost(change: &Change, context: Option<&[u8]>) -> u64 {
+    OVERHEAD_BYTES + change_bytes(change, context) as u64
+}
+
 impl Queue {
-    fn admit(&mut self, ctx: &StepContext, bytes: usize) -> Result<u64, Failure> {
+    fn allow(&mut self, ctx: &StepContext, bytes: u64) -> Result<(), Failure> {
         let now_us = ctx.now.mono_us;
-        let bytes = OVERHEAD_BYTES + bytes as u64;
         let (class, all) = (size_class(bytes as usize), self.bytes.iter().sum::<u64>());
         if all == 0 {
             self.quick_us = now_us;
@@ -171,16 +195,15 @@ impl Queue {
             let what = "too many writes wait for slow or silent replicas".to_string();
             return Err(Failure::Overloaded { what });
         }
-        self.bytes[class] += bytes;
         self.admitted_us = now_us;
-        Ok(bytes)
+        Ok(())
     }
 
     fn ended(&mut self, ctx: &StepContext, write: Admitted, is_done: bool) {
         self.bytes[size_class(write.bytes as usize)] -= write.bytes;
         let now_us = ctx.now.mono_us;
         let busy_us = now_us - std::mem::replace(&mut self.ended_us, now_us).max(write.at_us);
-        if busy_us > 0 && self.busy_us > target_us(ctx) {
+        if busy_us > 0 && self.busy_us > self.target_us(ctx) {
             (self.done_bytes, self.busy_us) = (self.done_bytes / 2, self.busy_us / 2);
         }
         self.busy_us += busy_us;
@@ -193,17 +216,18 @@ impl Queue {
     }
 
     fn limit_bytes(&self, ctx: &StepContext) -> u64 {
-        let bearable = self.done_bytes.saturating_mul(target_us(ctx)).checked_div(self.busy_us);
+        let bearable =
+            self.done_bytes.saturating_mul(self.target_us(ctx)).checked_div(self.busy_us);
         bearable.unwrap_or(u64::MAX).max(LEAST_BYTES)
     }
-}
 
-/// How long a write shall take under overload.
-fn target_us(ctx: &StepContext) -> u64 {
-    ctx.attempt_us() / 3
+    /// How long a write shall take under overload.
+    fn target_us(&self, ctx: &StepContext) -> u64 {
+        ctx.attempt_us() / if self.is_of_paxos { 2 } else { 3 }
+    }
 }
 
 /// A write is quick if it takes less.
 fn quick_us(ctx: &StepContext) -> u64 {
-    target_us(ctx) / 6
+    ctx.attempt_us() / 18
 }

@@ -206,6 +206,9 @@ impl Coordinator {
     }
 
     fn start(&mut self, ctx: &mut StepContext, id: RequestId) {
+        if let Some(Pending::Proposal(proposal)) = self.pending.get_mut(id) {
+            proposal.count(ctx, &mut self.admission);
+        }
         let mut look_at_us = 0;
         self.touch(ctx, id, |pending, ctx| look_at_us = pending.begin(ctx, id));
         self.wheel.insert(id, look_at_us);
@@ -327,7 +330,7 @@ impl Coordinator {
                 self.admission.release(id);
             }
             if let Pending::Proposal(it) = pending {
-                it.admitted.inspect(|write| self.admission.ended(ctx, *write, it.is_written));
+                it.admitted.inspect(|write| self.admission.ended(ctx, *write, it.is_decided));
                 (ended, repair) = (it.has_turn.then(|| it.key().clone()), it.repair.take());
             }
         }

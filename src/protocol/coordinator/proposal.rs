@@ -102,9 +102,9 @@ pub(super) struct Proposal {
     highest: Ballot,
     current: CurrentAttempt,
     is_waiting: bool,
-    /// Of a client's write.
+    /// Of a write that has the turn; and whether the owners have decided it.
     pub admitted: Option<Admitted>,
-    pub is_written: bool,
+    pub is_decided: bool,
     pub follow_up: Option<FollowUp>,
 }
 
@@ -199,16 +199,23 @@ impl Proposal {
             current: CurrentAttempt::default(),
             is_waiting: true,
             admitted: None,
-            is_written: false,
+            is_decided: false,
             follow_up: None,
         })
     }
 
-    /// Two rounds take longer than one, so these writes have a queue of their own.
+    /// Refuses a client's write under overload.
     pub fn admit(self, ctx: &StepContext, admission: &mut Admission) -> Result<Proposal, Failure> {
         let change = self.change.as_ref().filter(|_| self.client.tag != OWN_TAG);
-        let admitted = change.map(|it| admission.admit(ctx, it, None, 0)).transpose()?;
-        Ok(Proposal { admitted, ..self })
+        change.map_or(Ok(()), |it| admission.allow_proposal(ctx, it))?;
+        Ok(self)
+    }
+
+    /// A write counts as load once it has the turn.
+    pub fn count(&mut self, ctx: &StepContext, admission: &mut Admission) {
+        if self.has_turn && self.admitted.is_none() {
+            self.admitted = self.change.as_ref().map(|it| admission.proposes(ctx, it));
+        }
     }
 
     pub fn repairing(self, ctx: &StepContext, to: NodeId) -> Proposal {
@@ -471,7 +478,8 @@ impl Proposal {
 
     fn conclude(&mut self, ctx: &mut StepContext, reply: Reply) {
         self.is_waiting = false;
-        self.is_written = matches!(reply, Reply::Written { .. });
+        self.is_decided =
+            matches!(reply, Reply::Written { .. } | Reply::Failed(Failure::OtherVersion { .. }));
         let Some(repair) = &mut self.repair else {
             return conclude(ctx, self.client.tag, self.client.kind, reply);
         };

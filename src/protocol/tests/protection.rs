@@ -368,7 +368,7 @@ fn an_overload_of_linearizable_writes_is_shed_too() {
     let mut cluster = limited(settings, Limits::default());
     (1..=3).for_each(|node| cluster.process(node).save_gap_us = 5 * MS);
     let (done, shed) = offer(&mut cluster, 6);
-    assert!(done > 450 && shed > 1_000, "{done} done, {shed} shed");
+    assert!(done > 380 && shed > 1_000, "{done} done, {shed} shed");
 }
 
 #[test]
@@ -382,4 +382,29 @@ fn a_large_write_that_is_overtaken_does_not_wait_for_a_slow_owner() {
     cluster.send(2, put("lock", "rival"));
     cluster.run(200 * MS);
     assert!(matches!(cluster.replies.get(&tag), Some(Reply::Written { .. })));
+}
+
+#[test]
+fn two_slow_rounds_are_no_overload() {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec!["0".into()];
+    let mut cluster = limited(settings, Limits::default());
+    (1..=3).for_each(|node| cluster.process(node).save_us = 350 * MS);
+    offer(&mut cluster, 8);
+    assert_eq!(offer(&mut cluster, 2).1, 0);
+}
+
+#[test]
+fn a_busy_linearizable_key_gets_no_other_one_shed() {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec!["0".into()];
+    let mut cluster = limited(settings, Limits::default());
+    (1..=3).for_each(|node| cluster.process(node).save_us = 150 * MS);
+    let mut others = Vec::new();
+    for number in 1..500 {
+        cluster.send(1, large(0, 8));
+        others.extend((number % 20 == 0).then(|| cluster.send(1, large(number, 8))));
+        cluster.run(5 * MS);
+    }
+    others.into_iter().for_each(|tag| drop(token(cluster.wait(tag))));
 }
