@@ -52,7 +52,7 @@ const CATCH_UP: Duration = Duration::from_millis(300);
 /// If requests wait and no reply has come for this long, the client prefers other nodes.
 const QUIET_US: u64 = 200_000;
 /// A node that has sent nothing for so many sweeps is asked whether it is alive.
-const PING_SWEEPS: u32 = 50;
+const PING_SWEEPS: u32 = 20;
 /// If it has still sent nothing after so many, it is suspended or unreachable. The connection is
 /// closed, so that its requests fail now and not at their timeout. Sweeps are counted, not time: if
 /// this process stands still, that does not make the node silent.
@@ -87,6 +87,7 @@ struct State {
     unheard: u32,
     /// Whether it was asked since then if it is alive.
     pinged: bool,
+    avoids_slow: bool,
 }
 
 /// What the task of a connection needs from its client.
@@ -120,6 +121,7 @@ impl Connection {
             quiet_since_us: 0,
             unheard: 0,
             pinged: false,
+            avoids_slow: options.avoids_slow,
         };
         let (up, silent, has_open_batch) = Default::default();
         Connection { node, address, state: Mutex::new(state), up, silent, has_open_batch }
@@ -189,7 +191,7 @@ impl Connection {
     /// request that is still in the queue is removed from it, so it was certainly not done.
     /// `overdue` is empty before and after; the caller keeps it to save allocations.
     pub fn sweep(&self, now_us: u64, overdue: &mut Vec<Entry>) {
-        let (quiet, task) = {
+        let (quiet, is_excused, task) = {
             let mut guard = self.state.lock();
             let state = &mut *guard;
             state.pending.take_overdue(now_us, overdue);
@@ -199,13 +201,14 @@ impl Connection {
             }
             state.unheard += 1;
             let is_news = [PING_SWEEPS, DEAD_SWEEPS].contains(&state.unheard);
-            (state.is_quiet(now_us), state.task.take_if(|_| is_news))
+            let is_excused = !state.avoids_slow && state.unheard < 2 * PING_SWEEPS;
+            (state.is_quiet(now_us), is_excused, state.task.take_if(|_| is_news))
         };
         if let Some(task) = task {
             task.wake();
         }
-        if quiet || !overdue.is_empty() {
-            self.silent.store(true, Ordering::Relaxed);
+        if is_excused || quiet || !overdue.is_empty() {
+            self.silent.store(!is_excused, Ordering::Relaxed);
         }
         for entry in overdue.drain(..) {
             let maybe_done = entry.maybe_done();

@@ -109,6 +109,8 @@ pub struct Options {
     pub needs_room: bool,
     /// Whether another node is asked if no replica is connected. It may have a sloppy quorum.
     pub asks_non_replicas: bool,
+    /// Whether it avoids a node whose requests hang, although that node answers pings.
+    pub avoids_slow: bool,
     /// The most requests that may wait for a reply on one connection. Further requests fail as
     /// `Overloaded`.
     pub in_flight: usize,
@@ -122,6 +124,7 @@ impl Default for Options {
     fn default() -> Self {
         Options {
             connections_per_node: 1,
+            avoids_slow: true,
             timeout_ms: 5_000,
             grace_ms: 250,
             connect_timeout_ms: 1_000,

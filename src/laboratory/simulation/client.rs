@@ -1,7 +1,7 @@
 //! The load's client in virtual time.
 //!
 //! It does what [`quorate_client`] does for real nodes, with the settings of a load: it sends to
-//! the live replicas in turn, avoids one that is silent, never retries, and gives up a little after
+//! the live replicas in turn, avoids one that is paused, never retries, and gives up a little after
 //! the node's own deadline. It sends no pings, so it does not give up sooner on a paused node.
 
 use crate::load::Store;
@@ -18,7 +18,7 @@ use std::sync::Arc;
 pub const ONE_WAY_US: u64 = 50;
 /// The client waits this much longer than the node, as the real one does.
 const GRACE_US: u64 = 250_000;
-/// If requests wait and a node has not replied for this long, others are preferred.
+/// If requests wait and a paused node has not replied for this long, others are preferred.
 const QUIET_US: u64 = 200_000;
 
 /// Where the load puts its requests. They leave at the same instant.
@@ -214,7 +214,8 @@ impl Client {
         let running: Vec<NodeId> = owners.iter().copied().filter(runs).collect();
         let is_quiet = |it: &(usize, u64)| it.0 > 0 && world.now_us() > it.1 + QUIET_US;
         let answers = |id: &NodeId| {
-            !self.unresponsive.contains(id) && !self.waiting.get(id).is_some_and(is_quiet)
+            !world.is_paused(*id)
+                || !self.unresponsive.contains(id) && !self.waiting.get(id).is_some_and(is_quiet)
         };
         let answering: Vec<NodeId> = running.iter().copied().filter(answers).collect();
         let candidates = if answering.is_empty() { &running } else { &answering };

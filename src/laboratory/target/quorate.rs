@@ -54,6 +54,8 @@ impl Target for Quorate {
             in_flight: OPEN_LIMIT as usize,
             // What a retry would hide is what is measured.
             retry_share: 0.0,
+            // A node that hangs would get less of the load, and fail less, than one that refuses.
+            avoids_slow: false,
             // A longer pause would count as an outage of the store.
             reconnect_ms: 20,
             asks_non_replicas: servers.cluster.replication.sloppy,
