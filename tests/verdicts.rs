@@ -1885,6 +1885,9 @@ fn a_stale_read_in_the_warm_up_breaks_the_promise() {
     let setup = "load: {rate: 200}\nphases: {warm_up_s: 20, measure_s: 0.3}\nmeasure: [staleness]
 cluster: {replication: {r: 1, w: 1}}\nnetwork: {delay: exponential(2ms)}\nexpect: fresh_reads";
     ends(1, "stale reads in the warm-up, wanted none", &[setup, "seed: 2"]);
+    let setup = setup.replace("network: {delay: exponential(2ms)}", "seed: 2");
+    let each = ["", "network: {delay: exponential(2ms)}"];
+    cannot_guard("stale_reads > 1x", "in its warm-up", &[&setup], each);
 }
 
 #[test]
@@ -1899,4 +1902,16 @@ fn the_runs_of_one_experiment_are_listed() {
     experiment(folder.path(), &format!("{BASE}{OPEN}")).output().unwrap();
     let listed = Command::new(PROGRAM).arg("results").arg(folder.path().join("results/x")).output();
     assert!(String::from_utf8_lossy(&listed.unwrap().stdout).contains("R=2 W=2"));
+}
+
+#[test]
+fn a_node_that_hangs_behind_a_cut_keeps_its_share_of_the_load() {
+    let setup = "faults: [partition: {shape: node, node: 1, at_s: 1, for_s: 2}]
+matrix: {quorum: [[2, 2], [1, 2]]}\nrepeats: 5\nanswer: {lowest: failed}";
+    ends(0, "R=1 W=2 has the lowest", &[OPEN, setup]);
+}
+
+#[test]
+fn a_sweep_of_one_field_of_a_fault_is_told_its_form() {
+    ends(2, "lists of faults that have a name", &[OPEN, "matrix: {faults: {kill: {at_s: [1]}}}"]);
 }

@@ -177,7 +177,9 @@ impl Proportions {
     fn validate(&self) -> Result<(), OutOfRange> {
         let sum = self.sum();
         let found = format!("{} with the sum {sum}", self.parts());
-        require("proportions", found, (sum - 1.0).abs() <= 1e-6, "parts whose sum is 1")
+        let allowed = "parts whose sum is 1; a matrix takes whole mixes, as in \
+                       `workload.proportions: [{read: 1}, {read: 0.9, update: 0.1}]`";
+        require("proportions", found, (sum - 1.0).abs() <= 1e-6, allowed)
     }
 
     /// `read 0.5, update 0.5`: the parts that are not zero.
@@ -421,7 +423,7 @@ mod tests {
     fn proportions_are_fractions_with_the_sum_one() {
         let error = refused(|workload| workload.proportions.read = 0.9);
         assert!(error.contains("read 0.9, update 0.05 with the sum 0.95"), "{error}");
-        assert!(error.ends_with("allowed: parts whose sum is 1"), "{error}");
+        assert!(error.contains("allowed: parts whose sum is 1"), "{error}");
         for wrong in [-0.05, f64::NAN, f64::INFINITY, 1.5] {
             let error = refused(|workload| workload.proportions.update = wrong);
             assert!(error.starts_with(&format!("`proportions.update` is {wrong};")), "{error}");

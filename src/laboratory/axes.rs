@@ -419,6 +419,7 @@ impl<'de> Visitor<'de> for MatrixVisitor {
         while let Some((axis, values)) = map.next_entry::<String, Value>()? {
             let Value::Array(values) = values else {
                 let allowed = "a list of values, even of one, such as [2]";
+                let allowed = if axis == "faults" { NAMED_FAULTS } else { allowed };
                 let message = format!("axis `{axis}` is {values}; allowed: {allowed}");
                 return Err(serde::de::Error::custom(message));
             };

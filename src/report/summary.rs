@@ -114,6 +114,12 @@ impl Summary {
         if trials.iter().any(|trial| !trial.operations.is_empty()) {
             text.push('\n');
             text.push_str(&latency_table(groups, names, &self.run.info).render(width));
+            let mut kinds = trials.iter().flat_map(|it| &it.operations);
+            if text.contains("p99.9") && kinds.any(|it| it.outcomes.acknowledged < 1_000) {
+                text.push_str(
+                    "With fewer than 1,000 operations in a trial, p99.9 is its maximum.\n",
+                );
+            }
         }
         if trials.iter().any(|trial| !trial.processes.is_empty()) {
             text.push_str("\nWhat it cost, and how well the load kept its schedule\n");
@@ -257,7 +263,7 @@ impl Summary {
             self.run.trials.iter().filter(simulated).map(|trial| trial.measured_s).sum();
         match seconds {
             0.0 => String::new(),
-            seconds => format!(", {} s of virtual time measured", number::grouped(seconds)),
+            seconds => format!(", {} s of virtual time measured", number::count(seconds)),
         }
     }
 

@@ -61,7 +61,7 @@ pub fn judge(
         return;
     }
     ended.sort_unstable_by_key(|one| one.at_us);
-    let outages = outages(&ended, &mut range_of, measured_s);
+    let ranges = Vec::from_iter(ended.iter().map(|it| range_of(it.record)));
     let windows: Vec<(f64, f64)> = faults.iter().map(|fault| (fault.from_s, fault.to_s)).collect();
     let stalls_s = stalls_s(&warm_up, &ended, &windows, measured_s);
     for (fault, stalled_s) in faults.iter_mut().zip(stalls_s) {
@@ -74,9 +74,8 @@ pub fn judge(
         let later = windows.iter().map(|it| it.0).filter(|it| *it > from_s && *it >= to_s);
         let next_s = later.fold(measured_s, f64::min);
         let until_s = windows.iter().map(|it| it.1).filter(|it| *it > to_s).fold(next_s, f64::min);
-        let fails = |part: &dyn Fn(&Completed) -> bool| {
-            ended.iter().filter(|one| !one.acknowledged && part(one)).count() as u64
-        };
+        let failed = || ended.iter().filter(|it| !it.acknowledged);
+        let fails = |of: &dyn Fn(&Completed) -> bool| failed().filter(|it| of(it)).count() as u64;
         // What began during the fault and ended later has waited because of it.
         let is_hit = |it: &Completed| (own_s..to_s).contains(&it.begin_s()) && it.end_s() >= from_s;
         let meets_next = |it: &Completed| next_s < measured_s && it.end_s() >= next_s;
@@ -99,7 +98,7 @@ pub fn judge(
             own_s,
         };
         let (longest_outage_s, outage_goes_on) =
-            longest(&outages, [own_s, from_s, to_s, measured_s]);
+            own_outage(&ended, &ranges, [own_s, from_s, to_s, measured_s]);
         fault.impact = Some(Impact {
             recovered_s: baseline.recovery_time(&ended, (from_s, to_s), next_s),
             // What fails at its deadline was hit by the fault that was there before that.
@@ -287,10 +286,20 @@ impl Baseline {
 /// The shortest time that counts as an outage.
 const SHORTEST_OUTAGE_S: f64 = 0.001;
 
+/// The [`longest`] outage of a fault. A request that an earlier one has lost makes none longer.
+fn own_outage(ended: &[Completed], ranges: &[usize], times: [f64; 4]) -> (f64, bool) {
+    let [own_s, .., measured_s] = times;
+    let [all, own] = [f64::NEG_INFINITY, own_s].map(|since_s| {
+        let each = ended.iter().zip(ranges);
+        let each = each.filter(|(it, _)| it.acknowledged || it.begin_s() >= since_s);
+        longest(&outages(each, measured_s), times)
+    });
+    if own.0 < all.0 { own } else { all }
+}
+
 /// When some range had open or failed requests, and no acknowledgement: from, to.
-fn outages(
-    ended: &[Completed],
-    range_of: &mut impl FnMut(u32) -> usize,
+fn outages<'a>(
+    ended: impl DoubleEndedIterator<Item = (&'a Completed, &'a usize)>,
     measured_s: f64,
 ) -> Vec<(f64, f64)> {
     /// What is known of a range from some moment on.
@@ -307,9 +316,9 @@ fn outages(
             outages.push((from_s, to_s));
         }
     };
-    for one in ended.iter().rev() {
+    for (one, range) in ended.rev() {
         // Reads that go on do not end an outage of writes.
-        let range = 2 * range_of(one.record) + usize::from(one.writes);
+        let range = 2 * range + usize::from(one.writes);
         while ranges.len() <= range {
             ranges.push(Later {
                 begin_s: f64::INFINITY,
@@ -588,5 +597,17 @@ mod tests {
             (recovered_s.map(f64::round), during.p99_by_kind_us),
             (Some(4.0), [5_000, 15_000])
         );
+    }
+
+    #[test]
+    fn a_request_that_an_earlier_fault_has_lost_is_no_outage_of_a_later_one() {
+        let all = ended(9, |at_s, _| match at_s {
+            4.5..5.5 => None,
+            7.0 => Some((5_500_000, false)),
+            _ => WELL,
+        });
+        let mut faults = [window(1.0, 2.0), window(4.0, 6.0)];
+        judge_all(&mut faults, all, 9.0);
+        assert!(faults[1].impact.as_ref().unwrap().longest_outage_s < 0.01);
     }
 }

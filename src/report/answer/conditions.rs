@@ -271,8 +271,7 @@ pub(super) fn worst_of_each(failures: Vec<(usize, Failure)>) -> Vec<Failure> {
 fn in_warm_up(limit: &Limit, trials: &[&Trial]) -> Option<String> {
     let is_asked = limit.figure == Figure::Measure(STALE_READS_SHARE) && limit.is_promise()
         || limit.figure == Figure::Overlap && trials.iter().all(|it| it.overlaps());
-    let is_early = trials.iter().any(|it| it.judged.stale_in_warm_up.is_some())
-        && trials.iter().all(|it| figure::stale_reads(it) == 0.0);
+    let is_early = super::is_stale_only_in_warm_up(trials);
     (is_asked && is_early).then(|| "stale reads in the warm-up, wanted none".to_string())
 }
 

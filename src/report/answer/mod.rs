@@ -73,6 +73,7 @@ pub(super) use left_out::{counting, may_be_own};
 pub(super) use luck::is_sure_miss;
 use quorate_checks::statistics;
 pub use samples::LEAST_FLUSHES;
+pub(crate) use setup::is_stale_only_in_warm_up;
 pub use simulated::simulates;
 pub use statistics::{ALPHA, Comparison, compare, fisher, holm, zeros_agree};
 pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};

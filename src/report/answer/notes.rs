@@ -77,7 +77,7 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         rounds_of_two_lengths(answer, trials),
         (answer.figure == Figure::Measure(MOVING_TIME_S).words())
             .then(|| "Each time includes a wait of `write_timeout_ms`.".to_string()),
-        late_reads(trials),
+        setup::stale_warm_up(answer, trials).or_else(|| late_reads(trials)),
         unseen_losses(answer, trials),
         setup::syncs_in_step(info, trials),
         setup::cold_cache(trials),

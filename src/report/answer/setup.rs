@@ -254,3 +254,15 @@ pub(super) fn syncs_in_step(info: &RunInfo, trials: &[Trial]) -> Option<String> 
                 otherwise, several that die at once would lose less in the mean.";
     (loses && info.provenance.durability.contains("interval")).then(|| note.to_string())
 }
+
+pub(crate) fn is_stale_only_in_warm_up(trials: &[&Trial]) -> bool {
+    trials.iter().any(|it| it.judged.stale_in_warm_up.is_some())
+        && trials.iter().all(|it| super::figure::stale_reads(it) == 0.0)
+}
+
+pub(super) fn stale_warm_up(answer: &Answer, trials: &[Trial]) -> Option<String> {
+    let mut choices = Table::of(trials, false).choices.into_iter();
+    let name = choices.find(|it| is_stale_only_in_warm_up(&it.at.concat()))?.name;
+    let note = format!("Mind that {name} had stale reads in the warm-up, which no figure counts.");
+    answer.figure.contains("stale").then_some(note)
+}

@@ -2,10 +2,11 @@
 
 use super::{CELL_ALPHA, extremes};
 use crate::answer::{
-    ALPHA, Figure, MOST_OUTAGE, fisher, gains_by_failures, most_in_time, same_choice, zeros_agree,
+    ALPHA, Figure, MOST_OUTAGE, fisher, gains_by_failures, is_stale_only_in_warm_up, most_in_time,
+    same_choice, zeros_agree,
 };
 use crate::group::{Group, Names, achieved};
-use crate::measure::LOST_WRITES;
+use crate::measure::{LOST_WRITES, STALE_READS_SHARE};
 use crate::number;
 use crate::trial::{Cell, Trial};
 use std::slice::from_ref;
@@ -14,6 +15,7 @@ const HIDDEN: &str = "a closed loop hides what faults do to it; offer a `rate`";
 const NOT_BEFORE: &str = "some cell of the earlier run lacks it";
 const UNTIMED: &str = "one run left more mistaken observers out";
 const COVERED: &str = "later writes may hide losses; choose a workload that only inserts";
+const EARLY: &str = "a later cell had some only in its warm-up; raise `phases.measure_s`";
 const OTHER_WORK: &str = "less goes wrong in a run that does less; give both the same `rate`, \
     `phases` and `repeats`";
 
@@ -275,8 +277,8 @@ pub(super) fn sides(
         if is_diluted(figure, old, new) {
             sides.too_few = Some(format!("{} is unsure: {DILUTED}", figure.title()));
         }
-        if hides_losses(figure, new) {
-            sides.too_few = Some(format!("{} is unsure: {COVERED}", figure.title()));
+        if let Some(why) = hides_violations(figure, new) {
+            sides.too_few = Some(format!("{} is unsure: {why}", figure.title()));
         }
         let did_less = other_work(figure, old, new).is_some_and(|(least, _)| least < 0.9);
         if did_less || !has_some(old) && did_more(figure, old, new) {
@@ -308,8 +310,14 @@ fn untested(figure: &Figure, pairs: &[(&Group<'_>, &Group<'_>)], like: &Cell) ->
     figure.untested(&old.concat()).or_else(|| figure.untested(&new.concat()))
 }
 
-fn hides_losses(figure: &Figure, cell: &Group<'_>) -> bool {
-    *figure == Figure::Measure(LOST_WRITES) && cell.all.iter().any(|it| it.judged.hidden.is_some())
+fn hides_violations(figure: &Figure, cell: &Group<'_>) -> Option<&'static str> {
+    match *figure {
+        Figure::Measure(LOST_WRITES) => {
+            cell.all.iter().any(|it| it.judged.hidden.is_some()).then_some(COVERED)
+        }
+        Figure::Measure(STALE_READS_SHARE) => is_stale_only_in_warm_up(&cell.all).then_some(EARLY),
+        _ => None,
+    }
 }
 
 fn is_hidden(figure: &Figure, cell: &Group<'_>) -> bool {
