@@ -30,8 +30,10 @@ use std::hash::BuildHasher;
 const LEAST_BYTES: u64 = 256 << 10;
 /// What a write costs beside its value.
 const OVERHEAD_BYTES: u64 = 128;
-/// Only a write can show that the queue is gone. So one is admitted at least this often.
+/// Only a write can show that the queue is gone. So one is admitted at least this often, and one
+/// above [`PROBE_BYTES`] more seldom: probes alone must not fill the disks.
 const PROBE_US: u64 = 100_000;
+const PROBE_BYTES: u64 = 8 << 10;
 
 /// What replicas have answered to unfinished requests is bounded, if it is large.
 const HELD_BYTES: usize = 256 << 20;
@@ -190,7 +192,8 @@ impl Queue {
         let stands = now_us > self.quick_us + quick_us(ctx);
         // Small writes are not refused for a queue that larger ones have made.
         let has_part = self.bytes[..=class].iter().sum::<u64>() > LEAST_BYTES / 4;
-        if stands && has_part && all > self.limit_bytes(ctx) && now_us < self.admitted_us + PROBE_US
+        let pause_us = (PROBE_US * bytes / PROBE_BYTES).min(ctx.attempt_us()).max(PROBE_US);
+        if stands && has_part && all > self.limit_bytes(ctx) && now_us < self.admitted_us + pause_us
         {
             let what = "too many writes wait for slow or silent replicas".to_string();
             return Err(Failure::Overloaded { what });

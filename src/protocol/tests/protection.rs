@@ -408,3 +408,15 @@ fn a_busy_linearizable_key_gets_no_other_one_shed() {
     }
     others.into_iter().for_each(|tag| drop(token(cluster.wait(tag))));
 }
+
+#[test]
+fn large_probes_do_not_overload_the_disks() {
+    let mut cluster = limited(settings(3, 3), Limits::default());
+    (1..=3).for_each(|node| cluster.process(node).save_gap_us = 200 * MS);
+    let large: &str = "x".repeat(300_000).leak();
+    for number in 0..150 {
+        cluster.send(1, put(number.to_string().leak(), large));
+        cluster.run(50 * MS);
+    }
+    assert_eq!(cluster.counters(1).puts.timed_out, 0);
+}
