@@ -74,6 +74,8 @@ pub struct Client {
     stopping: BTreeMap<NodeId, u64>,
     /// Until when some of them run in any case.
     notices: BTreeMap<NodeId, u64>,
+    /// When each node was last paused. A short pause lets no ping go unanswered.
+    pub paused_us: BTreeMap<NodeId, u64>,
     last_tag: u64,
     turn: usize,
 }
@@ -92,6 +94,7 @@ impl Client {
             waiting: BTreeMap::new(),
             stopping: BTreeMap::new(),
             notices: BTreeMap::new(),
+            paused_us: BTreeMap::new(),
             last_tag: 0,
             turn: 0,
         }
@@ -215,6 +218,7 @@ impl Client {
         let is_quiet = |it: &(usize, u64)| it.0 > 0 && world.now_us() > it.1 + QUIET_US;
         let answers = |id: &NodeId| {
             !world.is_paused(*id)
+                || self.paused_us.get(id).is_none_or(|us| world.now_us() <= us + QUIET_US)
                 || !self.unresponsive.contains(id) && !self.waiting.get(id).is_some_and(is_quiet)
         };
         let answering: Vec<NodeId> = running.iter().copied().filter(answers).collect();

@@ -121,6 +121,7 @@ impl<'a> Harness<'a> {
     pub fn pause(&mut self, node: NodeId) {
         // A node that does not run cannot be paused.
         let _ = self.world.pause(node);
+        self.client.paused_us.insert(node, self.world.now_us());
     }
 
     pub fn resume(&mut self, node: NodeId) {
