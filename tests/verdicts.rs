@@ -1909,9 +1909,18 @@ fn a_node_that_hangs_behind_a_cut_keeps_its_share_of_the_load() {
     let setup = "faults: [partition: {shape: node, node: 1, at_s: 1, for_s: 2}]
 matrix: {quorum: [[2, 2], [1, 2]]}\nrepeats: 5\nanswer: {lowest: failed}";
     ends(0, "R=1 W=2 has the lowest", &[OPEN, setup]);
+    let slow = setup.replace("[partition", "[cpu: {node: 1, share: 0.2, at_s: 1}, partition");
+    ends(0, "R=1 W=2 has the lowest", &[OPEN, &slow]);
 }
 
 #[test]
 fn a_sweep_of_one_field_of_a_fault_is_told_its_form() {
     ends(2, "lists of faults that have a name", &[OPEN, "matrix: {faults: {kill: {at_s: [1]}}}"]);
+}
+
+#[test]
+fn a_percentile_that_leaves_its_tail_out_says_so() {
+    let setup = "faults: [partition: {shape: node, node: 1, at_s: 1, for_s: 2}]
+answer: {lowest: write.p99, where: failed < 50%}";
+    ends(0, "write p99 is only of what succeeded: R=2 W=2 had", &[OPEN, setup]);
 }

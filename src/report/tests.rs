@@ -324,8 +324,8 @@ fn every_figure_is_there_twice_and_names_its_axes() {
     write(folder.path(), &small(), false);
     let plots = folder.path().join("plots");
     let figures = [
-        ("latency-percentiles-ycsb_a-read", "percentile of operations (%)"),
-        ("latency-percentiles-ycsb_a-update", "percentile of operations (%)"),
+        ("latency-percentiles-ycsb_a-read", "percentile of acknowledged (%)"),
+        ("latency-percentiles-ycsb_a-update", "percentile of acknowledged (%)"),
         ("latency-by-rate-ycsb_a", "offered rate (operations/s)"),
         ("timeline-ycsb_a-r1-w1", "time (s)"),
     ];

@@ -131,6 +131,10 @@ impl Figure {
     /// # Errors
     /// A sentence that says what is allowed.
     pub fn parse(name: &str) -> Result<Figure, String> {
+        if name != "failed" && name.split(['.', '_']).any(|word| word == "failed") {
+            let own = "`workload: {base: a, proportions: {update: 1}}`";
+            return Err(format!("found `{name}`; allowed: `failed`; for one kind, with {own}"));
+        }
         if let Some((kind, percentile)) = name.split_once('.') {
             let number = percentile.strip_prefix('p').and_then(|digits| digits.parse().ok());
             return match number.filter(|it| (0.0..=100.0).contains(it)) {

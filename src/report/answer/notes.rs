@@ -12,9 +12,9 @@ use crate::group::{
     server_cpu_per_operation_us,
 };
 use crate::measure::{
-    DETECTED_BY_ALL_S, DETECTION_TIME_S, FRESH_AT_ONCE_SHARE, LOST_UPDATES, LOST_WRITES,
-    MISTAKES_PER_PEER_HOUR, MOVING_TIME_S, NOT_FOUND_SHARE, PREDICTION_ERROR_SHARE,
-    ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION,
+    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
+    MOVING_TIME_S, NOT_FOUND_SHARE, ROUNDS_TO_INFORM_ALL, SPACE_AMPLIFICATION, STALE_READS_SHARE,
+    WRITE_AMPLIFICATION,
 };
 use crate::trial::{RunInfo, Trial};
 use crate::{number, verdict};
@@ -45,6 +45,8 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
     let notes = [
         Some(answer.sure.clone()),
         answer.open_sentence(),
+        best.and_then(|it| setup::failed_tail(&it.name, info, trials)),
+        setup::clients_differ(info, trials),
         implied_limit(answer, info),
         (is_best && info.provenance.syncs_differ()).then(durability),
         best.and_then(|it| targets(&it.name, info, trials)),
@@ -77,7 +79,8 @@ pub(super) fn beside(answer: &Answer, info: &RunInfo, trials: &[Trial]) -> Strin
         rounds_of_two_lengths(answer, trials),
         (answer.figure == Figure::Measure(MOVING_TIME_S).words())
             .then(|| "Each time includes a wait of `write_timeout_ms`.".to_string()),
-        setup::stale_warm_up(answer, trials).or_else(|| late_reads(trials)),
+        setup::stale_warm_up(answer, trials),
+        setup::late_reads(trials),
         unseen_losses(answer, trials),
         setup::syncs_in_step(info, trials),
         setup::cold_cache(trials),
@@ -426,14 +429,6 @@ fn stale_reads(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
     let most = kept.map(|it| figure::stale_reads(it)).fold(0.0, f64::max);
     let share = words::percent(most);
     (most >= MANY_STALE).then(|| format!("Mind that up to {share} of its reads were stale."))
-}
-
-fn late_reads(trials: &[Trial]) -> Option<String> {
-    let has = |trial, quantity| Figure::Measure(quantity).of(trial).is_some();
-    let is_late = |it| has(it, PREDICTION_ERROR_SHARE) && !has(it, FRESH_AT_ONCE_SHARE);
-    let note = "Some trials read too long after their writes to tell how soon these are seen: \
-                raise `load.rate` or the share of updates, or lower `load.read_back`.";
-    trials.iter().any(is_late).then(|| note.to_string())
 }
 
 fn rounds_of_two_lengths(answer: &Answer, trials: &[Trial]) -> Option<String> {

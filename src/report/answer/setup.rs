@@ -3,8 +3,10 @@
 use super::choices::Table;
 use super::figure::has_lost_writes;
 use super::{Answer, Figure, Outcome};
-use crate::group::{distinct, load_name};
-use crate::measure::{DETECTION_TIME_S, DIVERGED_KEYS, LOST_WRITES};
+use crate::group::{deciding, distinct, load_name};
+use crate::measure::{
+    DETECTION_TIME_S, DIVERGED_KEYS, FRESH_AT_ONCE_SHARE, LOST_WRITES, PREDICTION_ERROR_SHARE,
+};
 use crate::trial::{FaultWindow, RunInfo, Trial};
 
 /// The strategies that are compared had nothing to do. More repeats would not change that.
@@ -265,4 +267,37 @@ pub(super) fn stale_warm_up(answer: &Answer, trials: &[Trial]) -> Option<String>
     let name = choices.find(|it| is_stale_only_in_warm_up(&it.at.concat()))?.name;
     let note = format!("Mind that {name} had stale reads in the warm-up, which no figure counts.");
     answer.figure.contains("stale").then_some(note)
+}
+
+/// The best choice has failed more than the tail of its percentile.
+pub(super) fn failed_tail(best: &str, info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let figure = info.answer.as_ref()?.goal().ok()?.figure;
+    let (Figure::Latency { percentile, .. }, failed) = (&figure, figure.failures()?) else {
+        return None;
+    };
+    let own = Table::of(trials, false).choices.into_iter().find(|it| it.name == best)?.at;
+    let most =
+        own.iter().flat_map(|it| deciding(it)).filter_map(|it| failed.of(it)).reduce(f64::max)?;
+    let (figure, had) = (figure.words(), format!("{} {}", failed.show(most), failed.words()));
+    (most > 1.0 - percentile / 100.0)
+        .then(|| format!("Mind that {figure} is only of what succeeded: {best} had up to {had}."))
+}
+
+/// Some clients leave a server that is cut off, and others do not.
+pub(super) fn clients_differ(info: &RunInfo, trials: &[Trial]) -> Option<String> {
+    let targets = distinct(trials.iter().filter_map(|it| it.cell.labels.get("target")));
+    let leaves = targets.iter().any(|it| it.contains("http") || it.contains("etcd"));
+    let mut faults = trials.iter().flat_map(|it| &it.faults);
+    let is_cut = faults.any(|it| ["partition", "link"].contains(&it.what.as_str()));
+    let note = "Mind that the clients of `http` and `etcd` leave a server that is cut off, and so \
+                fail less than that of `quorate`: `load.route: any` makes them alike.";
+    (leaves && is_cut && !info.setup.contains("route any")).then(|| note.to_string())
+}
+
+pub(super) fn late_reads(trials: &[Trial]) -> Option<String> {
+    let has = |trial, quantity| Figure::Measure(quantity).of(trial).is_some();
+    let is_late = |it| has(it, PREDICTION_ERROR_SHARE) && !has(it, FRESH_AT_ONCE_SHARE);
+    let note = "Some trials read too long after their writes to tell how soon these are seen: \
+                raise `load.rate` or the share of updates, or lower `load.read_back`.";
+    trials.iter().any(is_late).then(|| note.to_string())
 }

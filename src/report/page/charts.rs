@@ -307,7 +307,8 @@ fn by_percentile<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
     Some(Chart {
         title: title(columns, "The slow requests", workload),
         lead: format!(
-            "Response time by percentile, {load}. To the right are the rare, slow ones. Each thin \
+            "Response time of acknowledged requests by percentile, {load}. \
+             To the right are the rare, slow ones. Each thin \
              line is a trial: where they part, chance decides.{}",
             columns.legend()
         ),

@@ -42,7 +42,7 @@ fn figure(
         let shown: Vec<&&Group<'_>> = groups.iter().filter(|g| g.cell.mode == *mode).collect();
         let series = shown.iter().map(|group| line(group, lines.index(group.cell), kind));
         let heading = format!("{}{}", group::load_name(*mode), saturated(&shown));
-        let x = Axis::percentiles("percentile of operations (%)");
+        let x = Axis::percentiles("percentile of acknowledged (%)");
         panels.push(Panel {
             limits: limits.clone(),
             empty: "no acknowledged operation".into(),
@@ -53,7 +53,13 @@ fn figure(
     share_latency_axis(&mut panels);
     let name = format!("latency-percentiles-{}-{}", file_name(workload), file_name(kind));
     let title = format!("{} latency by percentile · workload {workload}", capital(kind));
-    let legend = legend(groups, lines, !limits.is_empty());
+    let mut legend = legend(groups, lines, !limits.is_empty());
+    let failed = crate::answer::Figure::FailedOf(kind.to_string());
+    for ((index, _), (name, _)) in lines.used_by(groups).into_iter().zip(&mut legend) {
+        let own = groups.iter().filter(|it| lines.index(it.cell) == index);
+        let most = own.flat_map(|it| &it.trials).filter_map(|it| failed.of(it)).fold(0.0, f64::max);
+        name.extend((most >= 0.001).then(|| format!(" (up to {} failed)", failed.show(most))));
+    }
     let figure = Figure::new(&run.info, name, &title, panels);
     Figure { columns, panel_height: 360.0, legend, ..figure }
 }
