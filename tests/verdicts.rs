@@ -1924,3 +1924,10 @@ fn a_percentile_that_leaves_its_tail_out_says_so() {
 answer: {lowest: write.p99, where: failed < 50%}";
     ends(0, "write p99 is only of what succeeded: R=2 W=2 had", &[OPEN, setup]);
 }
+
+#[test]
+fn a_winner_that_fails_more_than_those_ruled_out_says_so_in_the_headline() {
+    let setup = "repeats: 3\nanswer: {lowest: read.p50, where: read.p50 < 0.3ms}
+matrix: {quorum: [[1, 3], [2, 2]]}\nfaults: [kill: {node: 1, at_s: 0}]";
+    ends(0, "read p50 0.10 ms. But it failed up to 100 % of one kind", &[OPEN, setup]);
+}

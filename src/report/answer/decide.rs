@@ -259,6 +259,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         sure = open;
         next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
     }
+    sentence.extend(implied::price(&rows).filter(|_| outcome == Outcome::Best));
     late::tell(&rows, &mut sentence, &mut sure);
     sure = (sure + &remarks(&findings, outcome)).trim().to_string();
     findings.unlucky.into_iter().for_each(|place| rows[place].judged.leave_open());

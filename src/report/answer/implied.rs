@@ -106,6 +106,16 @@ fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition
     all
 }
 
+/// For the headline, if the first choice fails much more than a rival that a condition has put out.
+pub(super) fn price(rows: &[Row]) -> Option<String> {
+    let first = rows.first().filter(|it| it.failed >= MOST_FAILED)?;
+    let is_out = |it: &&Row| !it.judged.failures.is_empty() && !it.loads.is_empty();
+    let rival = rows.iter().filter(is_out).find(|it| 2.0 * it.failed < first.failed)?;
+    let [own, other] = [first, rival].map(|it| Figure::Failed.show(it.failed));
+    let name = &rival.judged.name;
+    Some(format!(" But it failed up to {own} of one kind of operation, and {name} {other}."))
+}
+
 /// A store that has lost its records is quick and cheap, and fails nothing.
 fn keeps_records(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Option<Condition> {
     let figure = Figure::Measure(NOT_FOUND_SHARE);

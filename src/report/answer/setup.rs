@@ -286,10 +286,10 @@ pub(super) fn failed_tail(best: &str, info: &RunInfo, trials: &[Trial]) -> Optio
 /// Some clients leave a server that is cut off, and others do not.
 pub(super) fn clients_differ(info: &RunInfo, trials: &[Trial]) -> Option<String> {
     let targets = distinct(trials.iter().filter_map(|it| it.cell.labels.get("target")));
-    let leaves = targets.iter().any(|it| it.contains("http") || it.contains("etcd"));
+    let leaves = targets.iter().any(|it| it.contains("http"));
     let mut faults = trials.iter().flat_map(|it| &it.faults);
     let is_cut = faults.any(|it| ["partition", "link"].contains(&it.what.as_str()));
-    let note = "Mind that the clients of `http` and `etcd` leave a server that is cut off, and so \
+    let note = "Mind that the client of `http` leaves a server that is cut off, and so may \
                 fail less than that of `quorate`: `load.route: any` makes them alike.";
     (leaves && is_cut && !info.setup.contains("route any")).then(|| note.to_string())
 }

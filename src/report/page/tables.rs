@@ -109,14 +109,19 @@ impl<'a> Columns<'a> {
 }
 
 /// Trials of different networks or sizes have no common median, so one of them is shown for each
-/// workload. Returns which loads that are, and their names.
+/// workload: where most trials fail. Returns which loads that are, and their names.
 fn worlds<'a>(table: &Table<'a>) -> (Vec<bool>, BTreeMap<&'a str, String>) {
     let (mut shown, mut names) = (Vec::new(), BTreeMap::new());
     for workload in distinct(table.loads.iter().map(|load| load.workload)) {
         let loads = table.loads.iter().filter(|load| load.workload == workload);
         let all = distinct(loads.map(|load| load.without_rate().1));
         let is_real = |it: &&&BTreeMap<_, _>| it.get(BACKEND_LABEL) != Some(&SIMULATION);
-        let Some(world) = all.iter().rfind(is_real).or(all.last()) else { continue };
+        let failing = |world: &&&BTreeMap<_, _>| {
+            let cells = table.choices.iter().flat_map(|it| it.at.iter().zip(&table.loads));
+            let own = cells.filter(|(_, load)| load.without_rate() == (workload, **world));
+            own.flat_map(|(trials, _)| trials).filter(|it| it.is_failing()).count()
+        };
+        let Some(world) = all.iter().max_by_key(|it| (is_real(it), failing(it))) else { continue };
         shown.push((workload, *world));
         if all.len() > 1 {
             let varying = world.iter().filter(|it| all.iter().any(|of| of.get(it.0) != Some(it.1)));
