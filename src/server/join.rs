@@ -243,7 +243,8 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
             staying.find(|it| it.health.is_down() && members.next.is_none() && !change.cancel)
         {
             let why = "is down, and the change could not end without it; start it (with an \
-                       empty folder, if its disk is lost), or take it out";
+                       empty folder, if its disk is lost), or take it out: \
+                       `quorate cluster replace` does that and adds a new node";
             return Err(Status::unavailable(format!("{} {why}", down.id)));
         }
         decide(node, change).await?;
