@@ -184,20 +184,20 @@ fn ends(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> 
 }
 
 fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecError> {
-    let (field, at_s) = match fault {
-        Fault::Pause(pause) => ("at_s", pause.at_s),
-        Fault::Kill(kill) | Fault::Stop(kill) => ("at_s", kill.at_s),
-        Fault::Partition(partition) => ("at_s", partition.at_s),
-        Fault::Link(link) => ("at_s", link.at_s),
-        Fault::Disk(disk) => ("at_s", disk.at_s),
-        Fault::Clock(clock) => ("at_s", clock.at_s),
-        Fault::Cpu(cpu) => ("at_s", cpu.at_s),
-        Fault::Join(join) => ("at_s", join.at_s),
-        Fault::Leave(leave) => ("at_s", leave.at_s),
+    let at_s = match fault {
+        Fault::Pause(pause) => pause.at_s,
+        Fault::Kill(kill) | Fault::Stop(kill) => kill.at_s,
+        Fault::Partition(partition) => partition.at_s,
+        Fault::Link(link) => link.at_s,
+        Fault::Disk(disk) => disk.at_s,
+        Fault::Clock(clock) => clock.at_s,
+        Fault::Cpu(cpu) => cpu.at_s,
+        Fault::Join(join) => join.at_s,
+        Fault::Leave(leave) => leave.at_s,
         Fault::Random(_) => return Ok(()),
     };
     let allowed = format!("a time within the measured phase: 0 to below {measure_s} s");
-    place.require(field, at_s, (0.0..measure_s).contains(&at_s), &allowed)?;
+    place.require("at_s", at_s, (0.0..measure_s).contains(&at_s), &allowed)?;
     let fits = |jitter_s: f64| {
         let allowed = format!("what is left of the measured phase, {} s", measure_s - at_s);
         place.require("jitter_s", jitter_s, at_s + jitter_s <= measure_s, &allowed)

@@ -16,7 +16,8 @@
 //! * If every write takes more than a third of `write_timeout_ms` even without load, only
 //!   [`LEAST_BYTES`] may wait. Such a network needs a longer timeout.
 //! * A write to a linearizable key counts with its new value, although its promises store the old
-//!   one again.
+//!   one again. It may take half of the timeout.
+//! * Large probes are rare. If they hit slow ranges, large writes to healthy ones are refused, too.
 
 use crate::step_context::StepContext;
 use quorate_api::room::{SIZE_CLASSES, change_bytes, has_room, size_class};

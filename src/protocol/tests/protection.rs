@@ -8,6 +8,13 @@ pub fn limited(settings: Settings, limits: Limits) -> Cluster {
     Cluster { logs: false, ..Cluster::start(Settings { limits, ..settings }) }
 }
 
+/// Three nodes, whose keys with this prefix are linearizable.
+fn linearizable(prefix: &str) -> Cluster {
+    let mut settings = settings(3, 3);
+    settings.replication.linearizable = vec![prefix.into()];
+    limited(settings, Limits::default())
+}
+
 /// A put of 10,000 bytes under a key of `key_bytes`.
 pub fn large(number: u64, key_bytes: usize) -> Request {
     let (value, content_type) = (Bytes::from_static(&[7; 10_000]), Bytes::new());
@@ -177,9 +184,7 @@ fn large_values_are_handed_off_a_few_at_a_time() {
 
 #[test]
 fn writes_to_a_linearizable_key_wait_for_their_turn_no_longer_than_the_cluster_allows() {
-    let mut settings = settings(3, 3);
-    settings.replication.linearizable = vec!["lock".into()];
-    let mut cluster = limited(settings, Limits::default());
+    let mut cluster = linearizable("lock");
     (1..=3).for_each(|node| cluster.process(node).save_gap_us = 10 * MS);
     let patient = || Request { timeout_ms: Some(3_600_000), ..put("lock", "mine") };
     let tags: Vec<ClientTag> = (0..1_000).map(|_| cluster.send(1, patient())).collect();
@@ -191,9 +196,7 @@ fn writes_to_a_linearizable_key_wait_for_their_turn_no_longer_than_the_cluster_a
 
 #[test]
 fn promises_for_large_keys_leave_room_for_the_writes_of_others() {
-    let mut settings = settings(3, 3);
-    settings.replication.linearizable = vec!["lock".into()];
-    let mut cluster = limited(settings, Limits::default());
+    let mut cluster = linearizable("lock");
     let large: &str = "x".repeat(1 << 20).leak();
     let keys: Vec<&str> = (0..140).map(|number| &*format!("lock{number}").leak()).collect();
     keys.iter().for_each(|key| drop(token(cluster.call(1, put(key, large)))));
@@ -229,9 +232,7 @@ fn the_repair_of_a_linearizable_key_keeps_the_reserve_and_spares_the_other_owner
 
 #[test]
 fn nearly_full_disks_promise_nothing_to_a_put_but_take_the_delete_of_a_linearizable_key() {
-    let mut settings = settings(3, 3);
-    settings.replication.linearizable = vec!["lock".into()];
-    let mut cluster = limited(settings, Limits::default());
+    let mut cluster = linearizable("lock");
     token(cluster.call(1, put("lock", "mine")));
     cluster.run(MS);
     let before = cluster.stored(3, "lock");
@@ -258,9 +259,7 @@ fn a_read_uses_the_reserve_of_a_disk_only_if_the_other_owners_do_not_suffice() {
 
 #[test]
 fn no_request_uses_the_second_half_of_the_reserve() {
-    let mut settings = settings(3, 3);
-    settings.replication.linearizable = vec!["lock".into()];
-    let mut cluster = limited(settings, Limits::default());
+    let mut cluster = linearizable("lock");
     for key in ["lock", "old"] {
         token(cluster.call(1, put(key, "1")));
     }
@@ -349,9 +348,7 @@ fn a_hung_disk_does_not_have_the_same_hints_removed_for_ever() {
 
 #[test]
 fn large_linearizable_writes_are_not_refused_for_their_own_second_attempts() {
-    let mut settings = settings(3, 3);
-    settings.replication.linearizable = vec!["lock".into()];
-    let mut cluster = limited(settings, Limits::default());
+    let mut cluster = linearizable("lock");
     let large: &str = "x".repeat(1 << 20).leak();
     let tags =
         Vec::from_iter((0..30).map(|it| cluster.send(1, put(format!("lock{it}").leak(), large))));
@@ -363,9 +360,7 @@ fn large_linearizable_writes_are_not_refused_for_their_own_second_attempts() {
 
 #[test]
 fn an_overload_of_linearizable_writes_is_shed_too() {
-    let mut settings = settings(3, 3);
-    settings.replication.linearizable = vec!["0".into()];
-    let mut cluster = limited(settings, Limits::default());
+    let mut cluster = linearizable("0");
     (1..=3).for_each(|node| cluster.process(node).save_gap_us = 5 * MS);
     let (done, shed) = offer(&mut cluster, 6);
     assert!(done > 380 && shed > 1_000, "{done} done, {shed} shed");
@@ -373,9 +368,7 @@ fn an_overload_of_linearizable_writes_is_shed_too() {
 
 #[test]
 fn a_large_write_that_is_overtaken_does_not_wait_for_a_slow_owner() {
-    let mut settings = settings(3, 3);
-    settings.replication.linearizable = vec!["lock".into()];
-    let mut cluster = limited(settings, Limits::default());
+    let mut cluster = linearizable("lock");
     cluster.process(3).save_us = 5_000 * MS;
     let tag = cluster.send(1, put("lock", "x".repeat(1 << 20).leak()));
     cluster.run(NETWORK_US + DISK_US + 100);
@@ -386,9 +379,7 @@ fn a_large_write_that_is_overtaken_does_not_wait_for_a_slow_owner() {
 
 #[test]
 fn two_slow_rounds_are_no_overload() {
-    let mut settings = settings(3, 3);
-    settings.replication.linearizable = vec!["0".into()];
-    let mut cluster = limited(settings, Limits::default());
+    let mut cluster = linearizable("0");
     (1..=3).for_each(|node| cluster.process(node).save_us = 350 * MS);
     offer(&mut cluster, 8);
     assert_eq!(offer(&mut cluster, 2).1, 0);
@@ -396,9 +387,7 @@ fn two_slow_rounds_are_no_overload() {
 
 #[test]
 fn a_busy_linearizable_key_gets_no_other_one_shed() {
-    let mut settings = settings(3, 3);
-    settings.replication.linearizable = vec!["0".into()];
-    let mut cluster = limited(settings, Limits::default());
+    let mut cluster = linearizable("0");
     (1..=3).for_each(|node| cluster.process(node).save_us = 150 * MS);
     let mut others = Vec::new();
     for number in 1..500 {

@@ -70,7 +70,7 @@ impl Proposal {
 
     /// Sends an Accept again that no rival has overtaken. A new attempt would make busy owners
     /// store the value again, and ignore their votes. Returns whether this attempt goes on.
-    fn insist(&mut self, ctx: &mut StepContext, id: RequestId) -> bool {
+    fn resend_accept(&mut self, ctx: &mut StepContext, id: RequestId) -> bool {
         let (now_us, ballot) = (ctx.now.mono_us, self.current.ballot);
         let is_open = self.current.refused.is_empty()
             && self.current.asked == ctx.membership.alive(&self.owners)
@@ -181,7 +181,7 @@ impl Proposal {
             } else if is_reading && !has_majority {
                 self.unanswered += 1;
             }
-            if !self.insist(ctx, id) {
+            if !self.resend_accept(ctx, id) {
                 self.next_attempt_us = u64::MAX;
                 self.follow_up = Some(FollowUp::AttemptAgain);
             }
