@@ -378,11 +378,12 @@ fn by_time<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
         title: title(columns, "What users saw while a fault lasted", workload),
         lead: format!(
             "The median trial {load}, by failed operations and then by p99. Seconds to the \
-             right; shaded: the fault. Above, acknowledged operations a second; below, their p99. \
-             A line that ends is a second without an answer."
+             right; shaded: the fault. Operations count when they end, and failed ones include the \
+             unknown. The p99 is of those served. A line that ends is a second without one."
         ),
         rows: vec![
             row("served", "1/s", |it| it.per_s(it.acknowledged), false),
+            row("failed", "1/s", |it| it.per_s(it.failed + it.unknown), false),
             row("p99", "ms", p99, true),
         ],
         x: [0.0, 0.5, 1.0]
