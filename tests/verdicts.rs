@@ -1927,7 +1927,15 @@ answer: {lowest: write.p99, where: failed < 50%}";
 
 #[test]
 fn a_winner_that_fails_more_than_those_ruled_out_says_so_in_the_headline() {
-    let setup = "repeats: 3\nanswer: {lowest: read.p50, where: read.p50 < 0.3ms}
-matrix: {quorum: [[1, 3], [2, 2]]}\nfaults: [kill: {node: 1, at_s: 0}]";
-    ends(0, "read p50 0.10 ms. But it failed up to 100 % of one kind", &[OPEN, setup]);
+    let answer = "answer: {lowest: read.p50, where: [read.p50 < 0.3ms, failed < 90%]}";
+    ends(0, "0.10 ms. But it failed up to 100 % of one kind", &[OPEN, ONE_IS_DEAD, answer]);
+}
+
+const ONE_IS_DEAD: &str =
+    "repeats: 3\nmatrix: {quorum: [[1, 3], [2, 2]]}\nfaults: [kill: {node: 1, at_s: 0}]";
+
+#[test]
+fn the_only_choice_within_a_limit_does_not_win_without_writes() {
+    let answer = "answer: {lowest: read.p50, where: read.p50 < 0.3ms}";
+    ends(3, "meets the conditions, but with 100 % failed updates", &[OPEN, ONE_IS_DEAD, answer]);
 }

@@ -213,8 +213,8 @@ impl Summary {
         {
             notes.push((
                 "SATURATED".into(),
-                "the load was not kept up with: response times measure the growing backlog, not \
-                 the store; offer less. A stall can also do that, to single short trials"
+                "the load was not kept up with: a queue grew or overflowed, and response times \
+                 include the wait in it; offer less. A stall can also do that, to short trials"
                     .into(),
             ));
         }

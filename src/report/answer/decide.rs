@@ -249,6 +249,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         unfair: doubts::unfair(&asked, &table, &limits, (&rows, passing), info, trials),
         second_thought: doubts::drops_more(&asked, &table, &rows[..passing])
             .or_else(|| implied::refuses_rightly(&asked, &table, &rows, info, trials))
+            .or_else(|| implied::serves_too_little(&asked, &table, &rows))
             .or_else(|| luck::lucky(&asked, &table, &limits, &rows)),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
         rows: &rows,

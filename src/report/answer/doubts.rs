@@ -14,9 +14,9 @@ use crate::number;
 use crate::trial::{Impact, Mode, RunInfo, Trial};
 use crate::verdict::is_kind;
 
-const MOSTLY: f64 = 0.8;
+pub(super) const MOSTLY: f64 = 0.8;
 
-const SAY_HOW_MUCH: &str = "Say in `where` how much may fail, such as `failed < 10%`.";
+pub(super) const SAY_HOW_MUCH: &str = "Say in `where` how much may fail, such as `failed < 10%`.";
 
 const OFFER_A_RATE: &str = "Clients that wait send nothing. Offer a `rate` instead; promises to \
     clients then need a run of their own.";
@@ -483,7 +483,7 @@ fn all_fail(asked: &Goal, table: &Table<'_>, limits: &[Limit], trials: &[Trial])
 }
 
 /// Of each load.
-fn medians(table: &Table<'_>, choice: &Choice<'_>, figure: &Figure) -> Vec<f64> {
+pub(super) fn medians(table: &Table<'_>, choice: &Choice<'_>, figure: &Figure) -> Vec<f64> {
     let median = |trials: &Vec<&Trial>| number::median(&table.values(figure, trials));
     choice.at.iter().map(|trials| median(trials).unwrap_or_default()).collect()
 }

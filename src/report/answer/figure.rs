@@ -418,17 +418,15 @@ impl Figure {
     /// How much one of the figure's units is of the unit that a condition names. None where it
     /// cannot have that unit.
     pub(super) fn scale(&self, unit: &str) -> Option<f64> {
-        let is_share = match self {
-            Figure::Failed => true,
-            Figure::Measure(quantity) => quantity.unit == "share",
-            _ => false,
-        };
         match (self, unit) {
             (_, "") | (Figure::Latency { .. }, "ms") | (Figure::Cpu, "us" | "µs") => Some(1.0),
-            (Figure::Latency { .. }, "s") => Some(1_000.0),
+            (Figure::Latency { .. } | Figure::Measure(Quantity { unit: "ms", .. }), "s") => {
+                Some(1_000.0)
+            }
+            (Figure::Measure(Quantity { unit: "s", .. }), "ms") => Some(0.001),
             (Figure::Latency { .. }, "us" | "µs") => Some(0.001),
             (Figure::Rate, "/s") | (Figure::Memory, "MiB") => Some(1.0),
-            (_, "%") if is_share => Some(0.01),
+            (_, "%") if self.is_share() => Some(0.01),
             (Figure::Measure(Quantity { unit: own, .. }), _)
                 if *own == unit || own.strip_prefix('1') == Some(unit) =>
             {

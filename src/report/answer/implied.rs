@@ -3,8 +3,8 @@
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
 use super::decide::Row;
-use super::doubts::{Doubt, choice, leads};
-use super::figure::Figure;
+use super::doubts::{Doubt, MOSTLY, SAY_HOW_MUCH, choice, leads, medians};
+use super::figure::{Figure, KINDS};
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::group::deciding;
 use crate::measure::{BROKEN_LINEARIZABILITY, LOST_UPDATES, MeasureKind, NOT_FOUND_SHARE};
@@ -114,6 +114,19 @@ pub(super) fn price(rows: &[Row]) -> Option<String> {
     let [own, other] = [first, rival].map(|it| Figure::Failed.show(it.failed));
     let name = &rival.judged.name;
     Some(format!(" But it failed up to {own} of one kind of operation, and {name} {other}."))
+}
+
+/// The first choice fails nearly all of one kind, and those that serve it are ruled out.
+pub(super) fn serves_too_little(asked: &Goal, table: &Table<'_>, rows: &[Row]) -> Option<Doubt> {
+    price(rows).filter(|_| asked.allowed_failures().is_none() && !asked.figure.is_of_failures())?;
+    let first = rows.first().filter(|it| it.judged.failures.is_empty())?;
+    KINDS.iter().map(|kind| Figure::FailedOf((*kind).to_string())).find_map(|failed| {
+        let shares = medians(table, choice(table, first)?, &failed);
+        let share = first.loads.iter().map(|load| shares[*load]).find(|it| *it > MOSTLY)?;
+        let (name, share, what) = (&first.judged.name, failed.show(share), failed.words());
+        let sentence = format!("No verdict: {name} meets the conditions, but with {share} {what}.");
+        Some((sentence, SAY_HOW_MUCH))
+    })
 }
 
 /// A store that has lost its records is quick and cheap, and fails nothing.

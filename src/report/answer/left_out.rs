@@ -43,11 +43,15 @@ pub(super) fn checked(trials: &[Trial], decide: impl Fn(&[Trial]) -> Answer) -> 
     let is_open = matches!(answer.outcome, Outcome::Undecided | Outcome::NoData);
     let differs = answer.outcome != other.outcome || best(&answer) != best(&other);
     if differs && !(is_open && other.unmet.is_empty()) {
-        answer.sentence = match answer.sentence.split_once(": ") {
-            Some((end @ ("Passed" | "Failed"), why)) => format!("{end} in the calm trials: {why}"),
-            _ => format!("In the calm trials, {}", answer.going_on(&answer.sentence)),
+        let which = match groups(trials).iter().any(Group::is_disturbed) {
+            true => "the counted",
+            false => "the calm",
         };
-        let sure = answer.sure.replacen("Sure: the", "In calm trials, the", 1);
+        answer.sentence = match answer.sentence.split_once(": ") {
+            Some((end @ ("Passed" | "Failed"), why)) => format!("{end} in {which} trials: {why}"),
+            _ => format!("In {which} trials, {}", answer.going_on(&answer.sentence)),
+        };
+        let sure = answer.sure.replacen("Sure: the", "In those, the", 1);
         let with = "Mind that the answer rests on leaving disturbed trials out. With them:";
         answer.sure = format!("{sure} {with} {}", other.sentence);
         if other.sure.contains(UNEVEN) {

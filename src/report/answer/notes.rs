@@ -296,7 +296,7 @@ fn implied_limit(answer: &Answer, info: &RunInfo) -> Option<String> {
     let is_asked = names(Figure::Failed);
     let is_out = answer.ruled_out().iter().any(|why| why.contains("failed operations"));
     let is_near = answer.sentence.contains("by chance: failed") && !names(Figure::FailedOfKind);
-    let note = "The limit on failures is a default; `where: failed < 50%` would replace it.";
+    let note = "The limit on failures is a default; one on `failed` in `where` replaces it.";
     let (first, others) = answer.choices.split_first()?;
     let sum = |it: &Judged| it.values.iter().sum::<f64>();
     let is_better = |it: &&Judged| {

@@ -368,7 +368,8 @@ fn none_meets(found: &Findings<'_>, first: &Row) -> Said {
         );
         return (Outcome::Undecided, sentence, String::new(), Some(LONGER.to_string()));
     }
-    let (all, judged) = (found.rows.len(), &first.judged);
+    let may_do = |it: &&Row| !it.judged.failures.iter().any(|it| it.is_certain);
+    let (all, judged) = (found.rows.len(), &found.rows.iter().find(may_do).unwrap_or(first).judged);
     let sentence = match all {
         1 => format!("{} does not do what was asked: {}.", judged.name, judged.reasons()),
         _ => format!(

@@ -28,7 +28,7 @@ fn an_answer_says_if_it_rests_on_leaving_trials_out() {
     let mut trials = with_stalls(0.5);
     let found = asked("{where: []}", &trials);
     assert_eq!(found.outcome, Outcome::Best);
-    assert!(found.sure.starts_with("In calm trials, the"), "{found:?}");
+    assert!(found.sure.starts_with("In those, the"), "{found:?}");
     assert!(found.sentence.starts_with("In the calm trials, R=1 W=1 is the"), "{found:?}");
     let expect = Some(Conditions::One("memory_mib < 50".into()));
     let found = answer(&RunInfo { expect, ..sample::info() }, &with_stalls(0.0));
@@ -137,4 +137,13 @@ fn two_repeats_are_too_few_on_any_machine() {
     trials.push(retried);
     let found = asked("{lowest: read.p99, where: []}", &trials);
     assert!(found.next.as_ref().unwrap().contains("`repeats: 5`"), "{found:?}");
+}
+
+#[test]
+fn an_answer_does_not_call_trials_calm_if_a_choice_had_none() {
+    let mut trials = with_stalls(0.5);
+    trials.iter_mut().filter(|it| it.cell.r == 3).for_each(|it| it.disturbed = vec!["late".into()]);
+    let expect = Some(Conditions::One("memory_mib < 50".into()));
+    let found = answer(&RunInfo { expect, ..sample::info() }, &trials);
+    assert!(found.sentence.starts_with("Passed in the counted trials: "), "{found:?}");
 }

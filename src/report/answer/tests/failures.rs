@@ -18,7 +18,7 @@ fn a_percentile_that_lies_among_the_failures_ranks_nobody() {
 fn what_cannot_be_fresh_is_not_closer_than_what_fails() {
     let trials = with_failed_reads(|it| if it.r == 1 { 0 } else { 5_000 });
     let found = asked("{where: [fresh, 'failed < 1%']}", &trials);
-    assert!(found.sentence.contains("R=1 W=1, for one: reads can be stale"), "{found:?}");
+    assert!(found.sentence.contains("R=3 W=3, for one: failed operations 49 %"), "{found:?}");
 }
 
 #[test]
