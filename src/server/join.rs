@@ -187,6 +187,24 @@ fn are_members(members: &ClusterState, own: NodeId, leaving: &[NodeId]) -> Resul
     members.has(own).then_some(()).ok_or_else(why)
 }
 
+/// A change cannot end while a member that stays is down.
+fn are_up(
+    members: &[quorate_protocol::MemberStatus],
+    change: &TopologyChange,
+) -> Result<(), Status> {
+    let down = || members.iter().filter(|it| it.health.is_down()).map(|it| it.id);
+    let Some(staying) = down().find(|id| !change.leave.contains(id)) else { return Ok(()) };
+    let all = down().map(|id| id.to_string()).collect::<Vec<_>>().join(" ");
+    let or = match down().count() {
+        1 => "; without `sloppy`, `quorate cluster replace` also adds a new node in its place",
+        _ => "",
+    };
+    Err(Status::unavailable(format!(
+        "{staying} is down, and the change could not end without it; start it (with an empty \
+         folder, if its disk is lost), or run `quorate cluster leave {all}`{or}"
+    )))
+}
+
 /// Carries out a change, and answers with the members after it.
 pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersReply, Status> {
     let short = |it: Status| Status::new(it.code(), shortened(it.message().to_string()));
@@ -238,14 +256,8 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
     }
     if change != TopologyChange::default() {
         are_members(&members, node.shared.id(), &change.leave)?;
-        let mut staying = report.node.members.iter().filter(|it| !change.leave.contains(&it.id));
-        if let Some(down) =
-            staying.find(|it| it.health.is_down() && members.next.is_none() && !change.cancel)
-        {
-            let why = "is down, and the change could not end without it; start it (with an \
-                       empty folder, if its disk is lost), or take it out: \
-                       `quorate cluster replace` does that and adds a new node";
-            return Err(Status::unavailable(format!("{} {why}", down.id)));
+        if members.next.is_none() && !change.cancel {
+            are_up(&report.node.members, &change)?;
         }
         decide(node, change).await?;
     }
