@@ -70,6 +70,7 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
         join: others.map(|member| member.grpc).chain(like.join).collect(),
         replaces,
         listen: Listen { grpc: listen_grpc, http: listen_http },
+        moved_from: None,
         seed: None,
         ..like
     };

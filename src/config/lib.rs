@@ -63,6 +63,9 @@ pub struct NodeConfig {
     /// Clusters that began with the same file have the same one, and so has a restored copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster_id: Option<u64>,
+    /// After all members got other addresses: the former `grpc` address of one of them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moved_from: Option<Address>,
     /// The member whose place this node takes when it joins. It may be lost for ever.
     #[serde(default)]
     pub replaces: Option<NodeId>,

@@ -33,6 +33,9 @@ pub const STREAMED: Bytes = Bytes::from_static(b"nstreamed");
 /// A number that the identity of the node has, too, unless the engine has lost writes.
 pub const CHECKPOINT: Bytes = Bytes::from_static(b"ncheckpoint");
 
+/// The node and the cluster that have last started on this data.
+pub const ORIGIN: Bytes = Bytes::from_static(b"norigin");
+
 /// Saved only so that all before it is synchronised.
 pub(super) const SYNCED: Bytes = Bytes::from_static(b"nsynced");
 

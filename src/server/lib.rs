@@ -59,6 +59,7 @@ mod join;
 mod layout;
 mod listener;
 mod metrics;
+mod origin;
 mod outbox;
 mod peers;
 mod process;

@@ -23,6 +23,7 @@ use quorate_config::{Address, EngineConfig, NodeConfig};
 use quorate_engine::EngineError;
 use quorate_protocol::topology::ClusterState;
 use quorate_protocol::{BadSettings, Node, Settings};
+use quorate_strategies::NodeId;
 use quorate_wire::store_server::StoreServer;
 use std::future::Future;
 use std::io;
@@ -52,6 +53,17 @@ pub enum ServeError {
          set that engine again, or give the node another `data`"
     )]
     HasFiles { path: String },
+    #[error(
+        "{path}: `{ENGINE}` holds the data of {found}, not of {expected}; move the whole folder \
+         away to start this node empty"
+    )]
+    OtherEngine { path: String, found: NodeId, expected: NodeId },
+    #[error(
+        "{path}: this is the data of a cluster at {was}, and no member has such an address now. If \
+         it is the wrong backup or volume, move it away: it would overwrite the other replicas. If \
+         the whole cluster has moved, put one of those addresses into each file, as `moved_from`"
+    )]
+    OtherCluster { path: String, was: String },
     #[error("cannot join the cluster: {0}")]
     Join(String),
     #[error("engine: {0}{advice}", advice = way_out(.0))]
@@ -206,6 +218,7 @@ impl Running {
         let (clocks, disk, faults) = faults::start(test, config.id.0);
         let engine =
             quorate_engine::open_on(disk, engine_config, &config.data.join(ENGINE), picker)?;
+        super::origin::claim(&*engine, &config, &settings)?;
         let (poll, inbox, receiver) = inbox::channel().map_err(ServeError::Threads)?;
         let storage = Storage::start(engine, Commits::of(engine_config), clocks, &inbox);
         let storage = storage.map_err(ServeError::Threads)?;

@@ -2,6 +2,36 @@
 
 use super::*;
 
+fn relocate(old: &Cluster, new: &Cluster, node: usize) {
+    fs::rename(old.data_path(node), new.data_path(node)).unwrap();
+    change_file(new, node, |file| format!("moved_from: \"{}\"\n{file}", old.grpc(1)));
+}
+
+fn assert_refuses(cluster: &mut Cluster, node: usize, words: &str) {
+    cluster.spawn(node);
+    common::until("it refuses", || cluster.child(node).try_wait().unwrap().is_some());
+    assert!(cluster.log(node).contains(words), "{}", cluster.log(node));
+}
+
+#[test]
+fn the_data_of_another_cluster_or_node_is_refused() {
+    let (mut other, mut own) = (Cluster::start(3, QUICK), Cluster::prepare(3, QUICK));
+    write_all(&other, 1, "kept");
+    (1..=3).for_each(|node| other.kill(node));
+    fs::rename(other.data_path(2), own.data_path(2)).unwrap();
+    for _start in 0..2 {
+        assert_refuses(&mut own, 2, &format!("the data of a cluster at {}", other.grpc(1)));
+    }
+    fs::rename(own.data_path(2), other.data_path(2)).unwrap();
+
+    let [first, third] = [1, 3].map(|node| other.data_path(node).join("engine"));
+    fs::remove_dir_all(&third).and_then(|()| fs::rename(&first, &third)).unwrap();
+    assert_refuses(&mut other, 3, "holds the data of n1, not of n3");
+    fs::rename(&third, &first).unwrap();
+    other.start_all();
+    assert_all(&other, 2, "kept");
+}
+
 #[test]
 fn a_grown_cluster_moves_only_with_all_its_addresses() {
     let (mut old, mut new) = (three_and_one(), Cluster::prepare(4, QUICK));
@@ -13,11 +43,9 @@ fn a_grown_cluster_moves_only_with_all_its_addresses() {
     // With the addresses of only some, it would call the others at their old ones.
     let (was, is) = (old.grpc(1).to_string(), new.grpc(1).to_string());
     change_file(&old, 1, |file| file.replace(&was, &is));
-    old.spawn(1);
-    common::until("n1 refuses", || old.child(1).try_wait().unwrap().is_some());
-    assert!(old.log(1).contains("name all of n1, n2, n3, n4"), "{}", old.log(1));
+    assert_refuses(&mut old, 1, "name all of n1, n2, n3, n4");
 
-    (1..=4).for_each(|node| fs::rename(old.data_path(node), new.data_path(node)).unwrap());
+    (1..=4).for_each(|node| relocate(&old, &new, node));
     new.start_all();
     assert_all(&new, 4, "kept");
 }
@@ -36,7 +64,7 @@ fn a_member_that_has_joined_again_moves_with_the_others() {
     old.wait_ready(2);
     write_all(&old, 2, "kept");
     (1..=2).for_each(|node| old.kill(node));
-    (1..=2).for_each(|node| fs::rename(old.data_path(node), new.data_path(node)).unwrap());
+    (1..=2).for_each(|node| relocate(&old, &new, node));
     new.start_all();
     assert_all(&new, 2, "kept");
 }

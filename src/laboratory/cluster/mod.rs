@@ -128,6 +128,7 @@ impl Cluster {
                 members: configs.clone(),
                 replaces: None,
                 cluster_id: None,
+                moved_from: None,
                 join: Vec::new(),
                 listen: Listen::default(),
                 cluster: spec.config(),
