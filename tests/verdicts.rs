@@ -1926,9 +1926,11 @@ answer: {lowest: write.p99, where: failed < 50%}";
 }
 
 #[test]
-fn a_winner_that_fails_more_than_those_ruled_out_says_so_in_the_headline() {
+fn a_winner_that_fails_more_than_a_rival_says_so_in_the_headline() {
     let answer = "answer: {lowest: read.p50, where: [read.p50 < 0.3ms, failed < 90%]}";
-    ends(0, "0.10 ms. But it failed up to 100 % of one kind", &[OPEN, ONE_IS_DEAD, answer]);
+    let price = "; but it had 100 % failed updates, where R=2 W=2 had 0 %.";
+    ends(0, price, &[OPEN, ONE_IS_DEAD, answer]);
+    ends(0, price, &[OPEN, ONE_IS_DEAD, "answer: {lowest: read.p50, where: failed < 90%}"]);
 }
 
 const ONE_IS_DEAD: &str =
@@ -1937,5 +1939,7 @@ const ONE_IS_DEAD: &str =
 #[test]
 fn the_only_choice_within_a_limit_does_not_win_without_writes() {
     let answer = "answer: {lowest: read.p50, where: read.p50 < 0.3ms}";
-    ends(3, "meets the conditions, but with 100 % failed updates", &[OPEN, ONE_IS_DEAD, answer]);
+    ends(3, "comes first, but with 100 % failed updates", &[OPEN, ONE_IS_DEAD, answer]);
+    let both_fail = ONE_IS_DEAD.replace("[2, 2]", "[2, 3]");
+    ends(3, "comes first, but with 100 % failed updates", &[OPEN, &both_fail, answer]);
 }

@@ -138,8 +138,8 @@ impl<'a> Group<'a> {
 }
 
 impl Trial {
-    /// Whether more than one operation in ten was not acknowledged, unless a backlog alone explains
-    /// that.
+    /// Whether more than one operation in ten was not acknowledged, or nearly all of one kind,
+    /// unless a backlog alone explains that.
     pub fn is_failing(&self) -> bool {
         let outcomes = || self.operations.iter().map(|operation| &operation.outcomes);
         let errors: u64 = outcomes().map(|it| it.failed + it.unknown).sum();
@@ -150,7 +150,9 @@ impl Trial {
         if self.saturated && self.operations.iter().all(is_quick) {
             return 99 * errors > acknowledged(self);
         }
-        (!self.saturated || !self.faults.is_empty()) && 9 * errors > acknowledged(self)
+        let lacks_a_kind = outcomes().any(|it| it.failed + it.unknown > 4 * it.acknowledged + 4);
+        (!self.saturated || !self.faults.is_empty())
+            && (9 * errors > acknowledged(self) || lacks_a_kind)
     }
 
     /// The word for a trial that did not serve its load.

@@ -415,7 +415,7 @@ pub(super) fn clauses_of(conditions: &[Condition], has_targets: bool) -> String 
                     "found the records".into()
                 }
                 _ if limit.relation == Relation::NearBest => {
-                    "failed not much more often than any rival".into()
+                    "met the default limit on failures".into()
                 }
                 (Figure::Failed, true) => "failed no operation".to_string(),
                 (Figure::Measure(it), true) if *it == STALE_READS_SHARE => {

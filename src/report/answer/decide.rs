@@ -249,7 +249,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         unfair: doubts::unfair(&asked, &table, &limits, (&rows, passing), info, trials),
         second_thought: doubts::drops_more(&asked, &table, &rows[..passing])
             .or_else(|| implied::refuses_rightly(&asked, &table, &rows, info, trials))
-            .or_else(|| implied::serves_too_little(&asked, &table, &rows))
+            .or_else(|| implied::serves_too_little(&asked, &table, &rows, trials))
             .or_else(|| luck::lucky(&asked, &table, &limits, &rows)),
         disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
         rows: &rows,
@@ -260,7 +260,8 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         sure = open;
         next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
     }
-    sentence.extend(implied::price(&rows).filter(|_| outcome == Outcome::Best));
+    let priced = implied::with_price(&sentence, &table, &rows);
+    sentence = priced.filter(|_| outcome == Outcome::Best).unwrap_or(sentence);
     late::tell(&rows, &mut sentence, &mut sure);
     sure = (sure + &remarks(&findings, outcome)).trim().to_string();
     findings.unlucky.into_iter().for_each(|place| rows[place].judged.leave_open());

@@ -4,9 +4,9 @@ use super::choices::{Choice, Table};
 use super::conditions::failures_at;
 use super::decide::Row;
 use super::doubts::{Doubt, MOSTLY, SAY_HOW_MUCH, choice, leads, medians};
-use super::figure::{Figure, KINDS};
+use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
-use crate::group::deciding;
+use crate::group::{deciding, kinds_of};
 use crate::measure::{BROKEN_LINEARIZABILITY, LOST_UPDATES, MeasureKind, NOT_FOUND_SHARE};
 use crate::trial::{Mode, OperationResult, RunInfo, Trial};
 use std::cmp::Reverse;
@@ -106,27 +106,47 @@ fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition
     all
 }
 
-/// For the headline, if the first choice fails much more than a rival that a condition has put out.
-pub(super) fn price(rows: &[Row]) -> Option<String> {
-    let first = rows.first().filter(|it| it.failed >= MOST_FAILED)?;
-    let is_out = |it: &&Row| !it.judged.failures.is_empty() && !it.loads.is_empty();
-    let rival = rows.iter().filter(is_out).find(|it| 2.0 * it.failed < first.failed)?;
-    let [own, other] = [first, rival].map(|it| Figure::Failed.show(it.failed));
-    let name = &rival.judged.name;
-    Some(format!(" But it failed up to {own} of one kind of operation, and {name} {other}."))
+/// The share of each kind that the first choice fails at each of its loads, the largest first.
+fn failed_shares(table: &Table<'_>, first: &Row) -> Vec<(f64, Figure, usize)> {
+    let mut all = Vec::new();
+    let Some(own) = choice(table, first) else { return all };
+    for failed in kinds_of(&own.at.concat()).into_iter().map(Figure::FailedOf) {
+        let shares = medians(table, own, &failed);
+        all.extend(first.loads.iter().map(|load| (shares[*load], failed.clone(), *load)));
+    }
+    all.sort_by(|a, b| b.0.total_cmp(&a.0));
+    all
 }
 
-/// The first choice fails nearly all of one kind, and those that serve it are ruled out.
-pub(super) fn serves_too_little(asked: &Goal, table: &Table<'_>, rows: &[Row]) -> Option<Doubt> {
-    price(rows).filter(|_| asked.allowed_failures().is_none() && !asked.figure.is_of_failures())?;
-    let first = rows.first().filter(|it| it.judged.failures.is_empty())?;
-    KINDS.iter().map(|kind| Figure::FailedOf((*kind).to_string())).find_map(|failed| {
-        let shares = medians(table, choice(table, first)?, &failed);
-        let share = first.loads.iter().map(|load| shares[*load]).find(|it| *it > MOSTLY)?;
-        let (name, share, what) = (&first.judged.name, failed.show(share), failed.words());
-        let sentence = format!("No verdict: {name} meets the conditions, but with {share} {what}.");
-        Some((sentence, SAY_HOW_MUCH))
-    })
+/// The answer, with a word in its first sentence if the winner fails much more than some rival.
+pub(super) fn with_price(sentence: &str, table: &Table<'_>, rows: &[Row]) -> Option<String> {
+    let mut shares = failed_shares(table, rows.first()?).into_iter();
+    let price = shares.find_map(|(own, failed, load)| {
+        let rivals = table.choices.iter().filter(|it| !it.at[load].is_empty());
+        let each = rivals.map(|it| (medians(table, it, &failed)[load], &it.name));
+        let (least, rival) = each.min_by(|a, b| a.0.total_cmp(&b.0))?;
+        let is_more = own > MOSTLY && least < MOSTLY || own >= MOST_FAILED && own > 2.0 * least;
+        let (own, least, what) = (failed.show(own), failed.show(least), failed.words());
+        let at = if table.loads.len() > 1 { " at one load" } else { "" };
+        is_more.then(|| format!("; but it had {own} {what}{at}, where {rival} had {least}"))
+    })?;
+    let (first, rest) = sentence.split_at(sentence.find(". ").or(sentence.rfind('.'))?);
+    Some(format!("{first}{price}{rest}"))
+}
+
+/// The first of several choices fails nearly all of one kind at some load.
+pub(super) fn serves_too_little(
+    asked: &Goal,
+    table: &Table<'_>,
+    rows: &[Row],
+    trials: &[Trial],
+) -> Option<Doubt> {
+    let is_open = asked.allowed_failures().is_none() && rewards_failures(asked, trials);
+    let first = rows.first().filter(|_| is_open && rows.len() > 1)?;
+    let (share, failed, _) = failed_shares(table, first).into_iter().find(|it| it.0 > MOSTLY)?;
+    let (name, share, what) = (&first.judged.name, failed.show(share), failed.words());
+    let at = if table.loads.len() > 1 { " at one load" } else { "" };
+    Some((format!("No verdict: {name} comes first, but with {share} {what}{at}."), SAY_HOW_MUCH))
 }
 
 /// A store that has lost its records is quick and cheap, and fails nothing.

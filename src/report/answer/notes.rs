@@ -295,7 +295,8 @@ fn implied_limit(answer: &Answer, info: &RunInfo) -> Option<String> {
     }
     let is_asked = names(Figure::Failed);
     let is_out = answer.ruled_out().iter().any(|why| why.contains("failed operations"));
-    let is_near = answer.sentence.contains("by chance: failed") && !names(Figure::FailedOfKind);
+    let is_near = answer.sentence.contains("by chance: failed")
+        || answer.outcome == Outcome::NoneMeets && answer.sentence.contains("failed operations");
     let note = "The limit on failures is a default; one on `failed` in `where` replaces it.";
     let (first, others) = answer.choices.split_first()?;
     let sum = |it: &Judged| it.values.iter().sum::<f64>();
@@ -405,7 +406,7 @@ fn lost_updates(best: &str, answer: &Answer, trials: &[Trial]) -> Option<String>
     let figure = Figure::Measure(LOST_UPDATES);
     let choice = Table::whole(trials).choices.into_iter().find(|it| it.name == best)?;
     let lost: f64 = choice.at.iter().flatten().filter_map(|it| figure.of(it)).sum();
-    (lost > 0.0 && !answer.sentence.contains("updates")).then(|| {
+    (lost > 0.0 && !answer.sentence.replace("failed updates", "").contains("updates")).then(|| {
         let lost = number::grouped(lost);
         format!("Mind that {best} lost updates, {lost} in all: see `no_lost_updates`.")
     })

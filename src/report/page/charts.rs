@@ -7,6 +7,7 @@ use super::scale::{Scale, Tick, round};
 use super::tables::{Column, Columns};
 use crate::group::{deciding, distinct};
 use crate::number;
+use crate::plot::timeline::lost_later;
 use crate::trial::{Mode, Trial};
 use crate::verdict::{at, targets_of};
 use serde::Serialize;
@@ -370,6 +371,8 @@ fn by_time<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
         let panels = trials.iter().map(panel).collect();
         Row { label: label.to_string(), unit, height: 90.0, y: scale.ticks(), panels }
     };
+    let later = lost_later(&trials.iter().flatten().copied().collect::<Vec<_>>());
+    let later = later.unwrap_or_default();
     let p99: Of = |it| match it.acknowledged {
         0 => f64::NAN,
         _ => it.response_p99_us as f64 / 1_000.0,
@@ -379,7 +382,8 @@ fn by_time<'a>(columns: &Columns<'a>, workload: &str) -> Option<Chart> {
         lead: format!(
             "The median trial {load}, by failed operations and then by p99. Seconds to the \
              right; shaded: the fault. Operations count when they end, and failed ones include the \
-             unknown. The p99 is of those served. A line that ends is a second without one."
+             unknown. The p99 is of those served. A line that ends is a second without one. \
+             {later}"
         ),
         rows: vec![
             row("served", "1/s", |it| it.per_s(it.acknowledged), false),

@@ -159,7 +159,7 @@ mod tests {
                 trial.cell.labels.insert("network.delay".into(), delay.into());
             }
         });
-        assert!(text.contains("network.delay 9ms (1 of 2;"));
+        assert!(text.contains("network.delay 9ms (one of 2;"));
     }
 
     #[test]
@@ -206,6 +206,7 @@ mod tests {
         let shown = ["n1", "n2", "n3"].map(|node| text.contains(&format!("<title>kill {node}<")));
         assert_eq!(shown, [false, false, true]);
         assert!(text.contains("The median trial at 2,000 operations"));
+        assert!(text.contains("timed out after the end (5; 5; 5)"));
     }
 
     #[test]

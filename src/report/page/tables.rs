@@ -126,7 +126,7 @@ fn worlds<'a>(table: &Table<'a>) -> (Vec<bool>, BTreeMap<&'a str, String>) {
         if all.len() > 1 {
             let varying = world.iter().filter(|it| all.iter().any(|of| of.get(it.0) != Some(it.1)));
             let labels: String = varying.map(|(name, value)| format!(", {name} {value}")).collect();
-            names.insert(workload, format!("{labels} (1 of {}; the tables have all)", all.len()));
+            names.insert(workload, format!("{labels} (one of {}; the tables have all)", all.len()));
         }
     }
     (table.loads.iter().map(|load| shown.contains(&load.without_rate())).collect(), names)

@@ -45,7 +45,7 @@ mod style;
 mod sweep;
 #[cfg(test)]
 mod tests;
-mod timeline;
+pub(crate) mod timeline;
 mod visibility;
 mod wrap;
 

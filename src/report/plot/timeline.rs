@@ -77,7 +77,7 @@ fn figure(run: &Run, name: String, title: &str, trials: &[&Trial]) -> Figure {
 }
 
 /// Operations that were still waiting at the end are in no interval.
-fn lost_later(trials: &[&Trial]) -> Option<String> {
+pub(crate) fn lost_later(trials: &[&Trial]) -> Option<String> {
     let count = |trial: &&Trial| {
         let all = trial.operations.iter().map(|it| it.outcomes.failed + it.outcomes.unknown);
         let drawn = trial.operations.iter().flat_map(|it| intervals(trial, &it.kind));

@@ -111,7 +111,7 @@ fn a_load_that_all_fail_excuses_no_failures_at_another() {
     quick.for_each(|trial| trial.operations[1].outcomes.failed = 30);
     let found = asked("{where: []}", &[trials, overload].concat());
     assert_eq!(found.ruled_out().len(), 1, "{found:?}");
-    assert!(found.sentence.starts_with("R=2 W=2 is the cheapest"), "{found:?}");
+    assert!(found.sentence.contains("R=2 W=2 comes first, but with 97 %"), "{found:?}");
 }
 
 #[test]
