@@ -316,6 +316,11 @@ pub fn checkpoint_of(folder: &Path) -> Result<u64, IdentityError> {
     Ok(read(&folder.join(FILE), wall_s)?.map_or(0, |stored| stored.checkpoint))
 }
 
+/// What [`Identity::members`] would be, without a start.
+pub fn members_of(folder: &Path) -> Result<Option<ClusterState>, IdentityError> {
+    Ok(read(&folder.join(FILE), u64::MAX)?.and_then(|stored| stored.members))
+}
+
 /// Notes in a data folder that its engine is about to lose writes. Its node then reads its data
 /// from the others, however far that has got.
 ///

@@ -201,7 +201,8 @@ fn are_up(
     };
     Err(Status::unavailable(format!(
         "{staying} is down, and the change could not end without it; start it (with an empty \
-         folder, if its disk is lost), or run `quorate cluster leave {all}`{or}"
+         folder, if its disk is lost). If at least N nodes would remain, you may instead run \
+         `quorate cluster leave {all}`{or}"
     )))
 }
 

@@ -11,6 +11,7 @@ use super::inbox::{self, Inbound, Sender};
 use super::join::{greet, join, show_life};
 use super::layout::{Layout, fingerprint};
 use super::listener::{self, Listener};
+use super::origin;
 use super::peers::{LinkContext, Peers};
 use super::shared::Shared;
 use super::space::watch_space;
@@ -60,8 +61,9 @@ pub enum ServeError {
     OtherEngine { path: String, found: NodeId, expected: NodeId },
     #[error(
         "{path}: this is the data of a cluster at {was}, and no member has such an address now. If \
-         it is the wrong backup or volume, move it away: it would overwrite the other replicas. If \
-         the whole cluster has moved, put one of those addresses into each file, as `moved_from`"
+         it is the wrong backup or volume, move this whole folder away: it would overwrite the \
+         other replicas. If the cluster has moved, put one of those addresses into each file, as \
+         `moved_from`"
     )]
     OtherCluster { path: String, was: String },
     #[error("cannot join the cluster: {0}")]
@@ -210,6 +212,7 @@ impl Running {
         }
         let mut listeners = Listeners::bind(&config).await?;
         refuse_files(&config)?;
+        let kept = origin::check_identity(&config)?;
         let identity = claim(&config, &mut listeners).await?;
         let (engine_config, boot) = (&config.cluster.engine, identity.boot());
         let mut settings = Settings::from_config(&config, boot.actor ^ boot.incarnation);
@@ -218,7 +221,7 @@ impl Running {
         let (clocks, disk, faults) = faults::start(test, config.id.0);
         let engine =
             quorate_engine::open_on(disk, engine_config, &config.data.join(ENGINE), picker)?;
-        super::origin::claim(&*engine, &config, &settings)?;
+        origin::claim(&*engine, &config, &settings, &kept)?;
         let (poll, inbox, receiver) = inbox::channel().map_err(ServeError::Threads)?;
         let storage = Storage::start(engine, Commits::of(engine_config), clocks, &inbox);
         let storage = storage.map_err(ServeError::Threads)?;

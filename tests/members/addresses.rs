@@ -2,9 +2,11 @@
 
 use super::*;
 
-fn relocate(old: &Cluster, new: &Cluster, node: usize) {
-    fs::rename(old.data_path(node), new.data_path(node)).unwrap();
-    change_file(new, node, |file| format!("moved_from: \"{}\"\n{file}", old.grpc(1)));
+fn relocate(old: &Cluster, new: &Cluster, nodes: usize) {
+    for node in 1..=nodes {
+        fs::rename(old.data_path(node), new.data_path(node)).unwrap();
+        change_file(new, node, |file| format!("moved_from: \"{}\"\n{file}", old.grpc(nodes)));
+    }
 }
 
 fn assert_refuses(cluster: &mut Cluster, node: usize, words: &str) {
@@ -45,7 +47,14 @@ fn a_grown_cluster_moves_only_with_all_its_addresses() {
     change_file(&old, 1, |file| file.replace(&was, &is));
     assert_refuses(&mut old, 1, "name all of n1, n2, n3, n4");
 
-    (1..=4).for_each(|node| relocate(&old, &new, node));
+    // Its members alone would do harm in another cluster.
+    let [own, copy] = [&old, &new].map(|it| it.data_path(2).join("identity.json"));
+    fs::create_dir_all(new.data_path(2)).and_then(|()| fs::copy(&own, &copy)).unwrap();
+    assert_refuses(&mut new, 2, "the data of a cluster at");
+    assert_eq!(fs::read(own).unwrap(), fs::read(copy).unwrap());
+    fs::remove_dir_all(new.data_path(2)).unwrap();
+
+    relocate(&old, &new, 4);
     new.start_all();
     assert_all(&new, 4, "kept");
 }
@@ -64,7 +73,7 @@ fn a_member_that_has_joined_again_moves_with_the_others() {
     old.wait_ready(2);
     write_all(&old, 2, "kept");
     (1..=2).for_each(|node| old.kill(node));
-    (1..=2).for_each(|node| relocate(&old, &new, node));
+    relocate(&old, &new, 2);
     new.start_all();
     assert_all(&new, 2, "kept");
 }
