@@ -1942,4 +1942,26 @@ fn the_only_choice_within_a_limit_does_not_win_without_writes() {
     ends(3, "comes first, but with 100 % failed updates", &[OPEN, ONE_IS_DEAD, answer]);
     let both_fail = ONE_IS_DEAD.replace("[2, 2]", "[2, 3]");
     ends(3, "comes first, but with 100 % failed updates", &[OPEN, &both_fail, answer]);
+    let allowed = "answer: {lowest: read.p50, where: failed < 90%}";
+    ends(0, "; but it had 100 % failed updates.", &[OPEN, &both_fail, allowed]);
+}
+
+#[test]
+fn failures_count_at_a_load_that_the_comparison_leaves_out() {
+    let setup = "repeats: 3\nmeasure: [staleness]\nnetwork: {delay: constant(1us)}
+load: {rate: 300}\nphases: {warm_up_s: 1, measure_s: 4}
+matrix: {quorum: [[1, 3], [1, 1]], faults: [slow: [link: {delay: constant(20ms), at_s: 0}],
+  dead: [kill: {node: 1, at_s: 0.5}]]}";
+    let answer = "answer: {lowest: stale_reads, where: fresh}";
+    ends(3, "% failed updates at some load.", &[setup, answer]);
+    let all = [&setup.replace("0.5", "0"), "answer: {lowest: stale_reads, where: failed < 60%}"];
+    ends(3, "No trial of R=1 W=3 could measure any stale reads at some load.", &all);
+}
+
+#[test]
+fn a_winner_that_fails_in_a_few_trials_says_so_in_the_headline() {
+    let setup = "cluster: {nodes: 7}\ndraw_rings: true
+answer: {lowest: read.p50, where: read.p50 < 0.3ms}";
+    let five = ONE_IS_DEAD.replace("3\nmatrix: {", "5\nmatrix: {records: [1], ");
+    ends(0, "; but it had 40 % failed updates", &[OPEN, setup, &five]);
 }

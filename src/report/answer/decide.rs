@@ -260,7 +260,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         sure = open;
         next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
     }
-    let priced = implied::with_price(&sentence, &table, &rows);
+    let priced = implied::with_price(&sentence, &goal, &table, &rows);
     sentence = priced.filter(|_| outcome == Outcome::Best).unwrap_or(sentence);
     late::tell(&rows, &mut sentence, &mut sure);
     sure = (sure + &remarks(&findings, outcome)).trim().to_string();

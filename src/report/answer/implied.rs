@@ -2,8 +2,8 @@
 
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
-use super::decide::Row;
-use super::doubts::{Doubt, MOSTLY, SAY_HOW_MUCH, choice, leads, medians};
+use super::decide::{Row, is_of_rates};
+use super::doubts::{Doubt, MOSTLY, SAY_HOW_MUCH, choice, leads};
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
 use crate::group::{deciding, kinds_of};
@@ -54,7 +54,7 @@ impl Goal {
 
     /// A rate that is refused is not kept, unless a condition says how much may fail.
     fn is_refused(&self, trial: &Trial) -> bool {
-        super::decide::is_of_rates(self)
+        is_of_rates(self)
             && matches!(trial.cell.mode, Mode::Open { .. })
             && !self.figures().any(|it| *it.1 == Figure::FailedOfKind)
             && Figure::FailedOfKind.of(trial).is_some_and(|share| share >= self.most_refused())
@@ -106,29 +106,45 @@ fn conditions(goal: &Goal, table: &Table<'_>, trials: &[Trial]) -> Vec<Condition
     all
 }
 
-/// The share of each kind that the first choice fails at each of its loads, the largest first.
-fn failed_shares(table: &Table<'_>, first: &Row) -> Vec<(f64, Figure, usize)> {
+/// The median would hide trials in which all of a kind has failed.
+fn mean(table: &Table<'_>, failed: &Figure, trials: &[&Trial]) -> Option<f64> {
+    let each = table.values(failed, trials);
+    (!each.is_empty()).then(|| each.iter().sum::<f64>() / each.len() as f64)
+}
+
+/// The share of each kind that the first choice fails at each load, the largest first. Where the
+/// highest rate is sought, only those count that it has kept.
+fn failed_shares(goal: &Goal, table: &Table<'_>, first: &Row) -> Vec<(f64, Figure, usize)> {
     let mut all = Vec::new();
+    let counts = |load: &usize| !is_of_rates(goal) || first.loads.contains(load);
     let Some(own) = choice(table, first) else { return all };
-    for failed in kinds_of(&own.at.concat()).into_iter().map(Figure::FailedOf) {
-        let shares = medians(table, own, &failed);
-        all.extend(first.loads.iter().map(|load| (shares[*load], failed.clone(), *load)));
+    for load in (0..table.loads.len()).filter(counts) {
+        let kinds = kinds_of(&own.at[load]).into_iter().map(Figure::FailedOf);
+        all.extend(kinds.filter_map(|it| Some((mean(table, &it, &own.at[load])?, it, load))));
     }
     all.sort_by(|a, b| b.0.total_cmp(&a.0));
     all
 }
 
-/// The answer, with a word in its first sentence if the winner fails much more than some rival.
-pub(super) fn with_price(sentence: &str, table: &Table<'_>, rows: &[Row]) -> Option<String> {
-    let mut shares = failed_shares(table, rows.first()?).into_iter();
+/// The answer, with a word in its first sentence if the winner fails much more than some rival, or
+/// nearly all of one kind.
+pub(super) fn with_price(
+    sentence: &str,
+    goal: &Goal,
+    table: &Table<'_>,
+    rows: &[Row],
+) -> Option<String> {
+    let mut shares = failed_shares(goal, table, rows.first()?).into_iter();
     let price = shares.find_map(|(own, failed, load)| {
-        let rivals = table.choices.iter().filter(|it| !it.at[load].is_empty());
-        let each = rivals.map(|it| (medians(table, it, &failed)[load], &it.name));
+        let all = table.choices.iter();
+        let each = all.filter_map(|it| Some((mean(table, &failed, &it.at[load])?, &it.name)));
         let (least, rival) = each.min_by(|a, b| a.0.total_cmp(&b.0))?;
         let is_more = own > MOSTLY && least < MOSTLY || own >= MOST_FAILED && own > 2.0 * least;
+        let is_said = is_more || own > MOSTLY;
         let (own, least, what) = (failed.show(own), failed.show(least), failed.words());
-        let at = if table.loads.len() > 1 { " at one load" } else { "" };
-        is_more.then(|| format!("; but it had {own} {what}{at}, where {rival} had {least}"))
+        let at = if table.loads.len() > 1 { " at some load" } else { "" };
+        let rival = if is_more { format!(", where {rival} had {least}") } else { String::new() };
+        is_said.then(|| format!("; but it had {own} {what}{at}{rival}"))
     })?;
     let (first, rest) = sentence.split_at(sentence.find(". ").or(sentence.rfind('.'))?);
     Some(format!("{first}{price}{rest}"))
@@ -143,9 +159,10 @@ pub(super) fn serves_too_little(
 ) -> Option<Doubt> {
     let is_open = asked.allowed_failures().is_none() && rewards_failures(asked, trials);
     let first = rows.first().filter(|_| is_open && rows.len() > 1)?;
-    let (share, failed, _) = failed_shares(table, first).into_iter().find(|it| it.0 > MOSTLY)?;
+    let (share, failed, _) =
+        failed_shares(asked, table, first).into_iter().find(|it| it.0 > MOSTLY)?;
     let (name, share, what) = (&first.judged.name, failed.show(share), failed.words());
-    let at = if table.loads.len() > 1 { " at one load" } else { "" };
+    let at = if table.loads.len() > 1 { " at some load" } else { "" };
     Some((format!("No verdict: {name} comes first, but with {share} {what}{at}."), SAY_HOW_MUCH))
 }
 
@@ -263,7 +280,7 @@ pub(super) fn refuses_rightly(
         all.outcomes.failed -= refused;
         all.outcomes.acknowledged += refused;
     }
-    let mut table = Table::of(&trials, super::decide::is_of_rates(asked));
+    let mut table = Table::of(&trials, is_of_rates(asked));
     let limits = complete(&mut asked.clone(), &mut table, info, &trials);
     // The medians of rare counts are all 0.
     let mean = |cell: &Vec<f64>| cell.iter().sum::<f64>() / cell.len().max(1) as f64;

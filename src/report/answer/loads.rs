@@ -141,3 +141,14 @@ pub(super) fn measured(found: &Findings<'_>, names: &[&str]) -> String {
     let each = rows.map(|it| format!("{} with {}", value(&found.goal.figure, it), it.judged.name));
     format!(" Measured: {}.", each.collect::<Vec<_>>().join("; "))
 }
+
+/// Which choices that meet the conditions lack the figure at some load.
+pub(super) fn unmeasured(found: &Findings<'_>) -> Option<String> {
+    let lacking =
+        found.rows[..found.passing].iter().filter(|it| it.cells.iter().any(Vec::is_empty));
+    let names: Vec<&str> = lacking.map(|it| it.judged.name.as_str()).collect();
+    let at = if found.loads > 1 { " at some load" } else { "" };
+    let figure = found.goal.figure.title();
+    (!names.is_empty())
+        .then(|| format!("No trial of {} could measure any {figure}{at}.", list(&names)))
+}

@@ -212,8 +212,7 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
     };
     let sentence =
         format!("No verdict between {}: {did}this run cannot tell which {what}.", list(&names));
-    let is_missing = |judged: &&&Judged| judged.values.iter().all(|value| value.is_nan());
-    let missing: Vec<&str> = tied.iter().filter(is_missing).map(|it| it.name.as_str()).collect();
+    let missing = loads::unmeasured(found);
     let width = |it: &&Judged| it.ratio.map(|ratio| ratio.high.max(1.0 / ratio.low));
     let sure = match tied.iter().try_fold(1.0, |most, it| Some(width(it)?.max(most))) {
         Some(_) if found.offers_rates => {
@@ -230,10 +229,7 @@ fn undecided(found: &Findings<'_>, first: &Row, tied: &[&Judged]) -> Said {
             let by_load = by_load(&first.judged, tied);
             format!("If they differ at all, then by at most {most}{trials}.{by_load}")
         }
-        None if !missing.is_empty() => {
-            let figure = found.goal.figure.title();
-            format!("No trial of {} could measure any {figure}.", list(&missing))
-        }
+        None if missing.is_some() => missing.unwrap_or_default(),
         None if is_too_busy(found) => {
             let rows = found.rows[..found.passing].iter();
             let few =
@@ -320,8 +316,8 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
         None if is_too_busy(found) => CALMER.to_string(),
         None if lacks_events(found) => "Longer trials would have more of them.".to_string(),
         None if found.repeats > 1 && !has_too_few(found) => zero::advice(found),
-        None if tied.iter().any(|judged| judged.values.iter().all(|value| value.is_nan())) => {
-            "Longer trials may show it: see what `measures.csv` has.".to_string()
+        None if loads::unmeasured(found).is_some() => {
+            "See what `measures.csv` has: trials may be too short, or fail too much.".to_string()
         }
         None => "Measure each choice several times: `repeats: 5`.".to_string(),
         Some(_) if found.offers_rates && found.rows[0].is_disturbed => CALMER.to_string(),

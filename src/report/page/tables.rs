@@ -266,6 +266,9 @@ fn verdict(answer: &Answer, place: usize, judged: &Judged) -> String {
             format!("{} {change} on average over all loads ({low} to {high})", answer.figure)
         }
         true => format!("{} {change} ({low} to {high})", answer.figure),
+        false if ratio.high > 1.5 * ratio.low => {
+            format!("Cannot tell: {} {low} to {high}", answer.figure)
+        }
         false => format!("No difference seen: {} {low} to {high}", answer.figure),
     }
 }

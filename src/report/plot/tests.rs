@@ -121,7 +121,7 @@ fn a_timeline_counts_what_failed_after_its_end() {
     let notes = |run: &Run| timeline::figures(run)[0].notes.concat();
     assert!(!notes(&run).contains("after the end"));
     run.trials.iter_mut().for_each(|trial| trial.operations[0].outcomes.unknown += 1_234);
-    assert!(notes(&run).contains("after the end (1,234; "), "{}", notes(&run));
+    assert!(notes(&run).contains("after the end (at least 1,234; "), "{}", notes(&run));
 }
 
 #[test]

@@ -76,7 +76,8 @@ fn figure(run: &Run, name: String, title: &str, trials: &[&Trial]) -> Figure {
     }
 }
 
-/// Operations that were still waiting at the end are in no interval.
+/// Operations that were still waiting at the end are in no interval. Their count is a lower bound,
+/// since the intervals also have failures of what the warm-up has asked.
 pub(crate) fn lost_later(trials: &[&Trial]) -> Option<String> {
     let count = |trial: &&Trial| {
         let all = trial.operations.iter().map(|it| it.outcomes.failed + it.outcomes.unknown);
@@ -84,10 +85,11 @@ pub(crate) fn lost_later(trials: &[&Trial]) -> Option<String> {
         all.sum::<u64>().saturating_sub(drawn.map(|it| it.failed + it.unknown).sum())
     };
     let each: Vec<String> = trials.iter().map(|it| number::grouped(count(it) as f64)).collect();
-    trials.iter().any(|it| count(it) > 0).then(|| {
-        let each = each.join("; ");
-        format!("Not drawn: operations that failed or timed out after the end ({each}).")
-    })
+    let is_known = trials.iter().any(|it| count(it) > 0);
+    let each = if is_known { format!(" (at least {})", each.join("; ")) } else { String::new() };
+    let mut all = trials.iter().flat_map(|it| &it.operations);
+    all.any(|it| it.outcomes.failed + it.outcomes.unknown > 0)
+        .then(|| format!("Not drawn: any operation that failed or timed out after the end{each}."))
 }
 
 fn legend(kinds: &[String], trials: &[&Trial]) -> Vec<Entry> {
