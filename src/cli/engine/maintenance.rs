@@ -80,7 +80,8 @@ fn copy(
     let data = to.parent().filter(|_| to.ends_with(ENGINE)).unwrap_or(to);
     anyhow::ensure!(
         !data.join(ENGINE).read_dir().is_ok_and(|mut all| all.next().is_some()),
-        "{}: the copy wants an empty folder; found `{ENGINE}`. Move this whole folder away",
+        "{}: the copy wants an empty folder; found `{ENGINE}`. Name another one, or move this \
+         whole folder away",
         data.display()
     );
     let is_node = from.ends_with(ENGINE) && copy_identity(above(&from), data)?;
