@@ -1953,7 +1953,7 @@ load: {rate: 300}\nphases: {warm_up_s: 1, measure_s: 4}
 matrix: {quorum: [[1, 3], [1, 1]], faults: [slow: [link: {delay: constant(20ms), at_s: 0}],
   dead: [kill: {node: 1, at_s: 0.5}]]}";
     let answer = "answer: {lowest: stale_reads, where: fresh}";
-    ends(3, "% failed updates at some load.", &[setup, answer]);
+    ends(3, "% failed updates (faults dead).", &[setup, answer]);
     let all = [&setup.replace("0.5", "0"), "answer: {lowest: stale_reads, where: failed < 60%}"];
     ends(3, "No trial of R=1 W=3 could measure any stale reads at some load.", &all);
 }
@@ -1964,4 +1964,18 @@ fn a_winner_that_fails_in_a_few_trials_says_so_in_the_headline() {
 answer: {lowest: read.p50, where: read.p50 < 0.3ms}";
     let five = ONE_IS_DEAD.replace("3\nmatrix: {", "5\nmatrix: {records: [1], ");
     ends(0, "; but it had 40 % failed updates", &[OPEN, setup, &five]);
+}
+
+#[test]
+fn a_load_that_all_fail_does_not_hide_the_price_of_the_winner() {
+    let setup = "repeats: 3\nanswer: {lowest: read.p50, where: failed < 70%}
+matrix: {quorum: [[1, 3], [2, 2]], faults: [dead: [kill: {node: 1, at_s: 1}],
+  full: [disk: {node: dc1, full: true, at_s: 0}]]}";
+    ends(0, "failed updates (faults dead), where R=2 W=2 had 0 %.", &[OPEN, setup]);
+}
+
+#[test]
+fn an_outage_is_told_of_each_choice_that_had_it() {
+    let said = "of the reads failed with R=3 W=1, and up to 100 % of the writes with R=1 W=3.";
+    ends(3, said, &[OPEN, &ONE_IS_DEAD.replace("[2, 2]", "[3, 1]"), "answer: {lowest: failed}"]);
 }

@@ -18,7 +18,7 @@ const UNDECIDED: &str = "this load cannot show durability";
 const HIDDEN: &str = "this load cannot show durability: later writes may hide a loss";
 const ORDER: &str = "Write at a majority of honest disks without `sloppy`, with clocks within \
                      1,000 ppm of each other; or choose `vector_clock`";
-const INSERT: &str = "Choose a workload that only inserts, such as `d`";
+const INSERT: &str = "Only insert: `workload: {base: d, proportions: {insert: 1}}`";
 /// So many choices that are no answer are named.
 const OUT_SHOWN: usize = 3;
 

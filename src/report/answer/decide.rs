@@ -260,10 +260,10 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
         sure = open;
         next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
     }
-    let priced = implied::with_price(&sentence, &goal, &table, &rows);
+    let priced = implied::with_price(&sentence, &findings);
     sentence = priced.filter(|_| outcome == Outcome::Best).unwrap_or(sentence);
     late::tell(&rows, &mut sentence, &mut sure);
-    sure = (sure + &remarks(&findings, outcome)).trim().to_string();
+    sure = (sure + &remarks(&findings, outcome, &sentence)).trim().to_string();
     findings.unlucky.into_iter().for_each(|place| rows[place].judged.leave_open());
     let choices = rows.into_iter().map(|row| row.judged).collect();
     let (effects, figure) = (effects(&table, &goal.figure), goal.figure.words());
@@ -274,7 +274,7 @@ fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
 pub(super) const UNEVEN: &str = " At some load, other programs did much more beside one side.";
 
 /// What is said after how sure the answer is.
-fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
+fn remarks(found: &Findings<'_>, outcome: Outcome, sentence: &str) -> String {
     let table = found.table;
     let (goal, passing, mut text) = (found.goal, &found.rows[..found.passing], String::new());
     if outcome != Outcome::Best || loads::at_each_load(found).is_none() {
@@ -285,6 +285,7 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
         text += &luck::lead_in_every_trial(found).unwrap_or_default();
     }
     if goal.figure != Figure::Failed && found.unfair.is_none() {
+        text.extend(implied::untold_failures(sentence, found));
         text += &caveats(passing, goal);
     }
     text.extend(found.unfair.is_none().then(|| luck::trailing(passing)));
@@ -308,16 +309,6 @@ fn remarks(found: &Findings<'_>, outcome: Outcome) -> String {
 fn caveats(rows: &[Row], goal: &Goal) -> String {
     let Some((row, others)) = rows.split_first() else { return String::new() };
     let (mut text, name) = (String::new(), &row.judged.name);
-    if row.failed >= goal.figure.most_failed() {
-        let most = words::percent(row.failed);
-        let worse = others.iter().filter(|it| it.failed > row.failed);
-        let worst = worse.max_by(|a, b| a.failed.total_cmp(&b.failed));
-        let also =
-            |it: &Row| format!(", and {} with {}", words::percent(it.failed), it.judged.name);
-        let also = worst.map_or(String::new(), also);
-        text +=
-            &format!(" But up to {most} of the operations of one kind failed with {name}{also}.");
-    }
     if is_of_rates(goal) && !row.kept_up {
         text += &format!(" {name} served that only under overload: offer lower rates, too.");
     } else if !is_of_rates(goal) && row.saturated > 0 {

@@ -16,7 +16,7 @@ use crate::verdict::is_kind;
 
 pub(super) const MOSTLY: f64 = 0.8;
 
-pub(super) const SAY_HOW_MUCH: &str = "Say in `where` how much may fail, such as `failed < 10%`.";
+const SAY_HOW_MUCH: &str = "Say in `where` how much may fail, such as `failed < 10%`.";
 
 const OFFER_A_RATE: &str = "Clients that wait send nothing. Offer a `rate` instead; promises to \
     clients then need a run of their own.";

@@ -2,10 +2,11 @@
 
 use super::choices::{Choice, Table};
 use super::conditions::failures_at;
-use super::decide::{Row, is_of_rates};
-use super::doubts::{Doubt, MOSTLY, SAY_HOW_MUCH, choice, leads};
+use super::decide::{Findings, Row, is_of_rates};
+use super::doubts::{Doubt, MOSTLY, choice, leads};
 use super::figure::Figure;
 use super::wanted::{Condition, Goal, Limit, Relation};
+use super::words::percent;
 use crate::group::{deciding, kinds_of};
 use crate::measure::{BROKEN_LINEARIZABILITY, LOST_UPDATES, MeasureKind, NOT_FOUND_SHARE};
 use crate::trial::{Mode, OperationResult, RunInfo, Trial};
@@ -112,42 +113,64 @@ fn mean(table: &Table<'_>, failed: &Figure, trials: &[&Trial]) -> Option<f64> {
     (!each.is_empty()).then(|| each.iter().sum::<f64>() / each.len() as f64)
 }
 
-/// The share of each kind that the first choice fails at each load, the largest first. Where the
-/// highest rate is sought, only those count that it has kept.
-fn failed_shares(goal: &Goal, table: &Table<'_>, first: &Row) -> Vec<(f64, Figure, usize)> {
+/// What the first choice fails of one kind at one load.
+struct Failed {
+    share: f64,
+    /// `90 % failed updates (faults dead)`.
+    words: String,
+    /// The rival that fails least of it, if that is much less.
+    unlike: Option<String>,
+}
+
+/// The largest first. Where the highest rate is sought, only the loads count that were kept.
+fn failed_shares(goal: &Goal, table: &Table<'_>, first: &Row) -> Vec<Failed> {
+    let Some(own) = choice(table, first) else { return Vec::new() };
+    let failed = |figure: Figure, load: usize| {
+        let of = |it: &Choice<'_>| mean(table, &figure, &it.at[load]);
+        let each = table.choices.iter().filter_map(|it| Some((of(it)?, &it.name)));
+        let (share, (least, rival)) = (of(own)?, each.min_by(|a, b| a.0.total_cmp(&b.0))?);
+        let is_more = share >= MOST_FAILED && share > (2.0 * least).min(least + 0.2);
+        let unlike = is_more.then(|| format!(", where {rival} had {}", figure.show(least)));
+        let at = table.load_name(&table.loads[load]);
+        let at = if at.is_empty() { at } else { format!(" ({at})") };
+        Some(Failed {
+            share,
+            words: format!("{} {}{at}", figure.show(share), figure.words()),
+            unlike,
+        })
+    };
     let mut all = Vec::new();
-    let counts = |load: &usize| !is_of_rates(goal) || first.loads.contains(load);
-    let Some(own) = choice(table, first) else { return all };
-    for load in (0..table.loads.len()).filter(counts) {
-        let kinds = kinds_of(&own.at[load]).into_iter().map(Figure::FailedOf);
-        all.extend(kinds.filter_map(|it| Some((mean(table, &it, &own.at[load])?, it, load))));
+    for load in (0..table.loads.len()).filter(|it| !is_of_rates(goal) || first.loads.contains(it)) {
+        let kinds = kinds_of(&own.at[load]).into_iter();
+        all.extend(kinds.filter_map(|kind| failed(Figure::FailedOf(kind), load)));
     }
-    all.sort_by(|a, b| b.0.total_cmp(&a.0));
+    all.sort_by(|a, b| b.share.total_cmp(&a.share));
     all
 }
 
-/// The answer, with a word in its first sentence if the winner fails much more than some rival, or
-/// nearly all of one kind.
-pub(super) fn with_price(
-    sentence: &str,
-    goal: &Goal,
-    table: &Table<'_>,
-    rows: &[Row],
-) -> Option<String> {
-    let mut shares = failed_shares(goal, table, rows.first()?).into_iter();
-    let price = shares.find_map(|(own, failed, load)| {
-        let all = table.choices.iter();
-        let each = all.filter_map(|it| Some((mean(table, &failed, &it.at[load])?, &it.name)));
-        let (least, rival) = each.min_by(|a, b| a.0.total_cmp(&b.0))?;
-        let is_more = own > MOSTLY && least < MOSTLY || own >= MOST_FAILED && own > 2.0 * least;
-        let is_said = is_more || own > MOSTLY;
-        let (own, least, what) = (failed.show(own), failed.show(least), failed.words());
-        let at = if table.loads.len() > 1 { " at some load" } else { "" };
-        let rival = if is_more { format!(", where {rival} had {least}") } else { String::new() };
-        is_said.then(|| format!("; but it had {own} {what}{at}{rival}"))
-    })?;
+/// The answer, with a word in its first sentence if the winner fails nearly all of one kind, or
+/// much more than some rival.
+pub(super) fn with_price(sentence: &str, found: &Findings<'_>) -> Option<String> {
+    let all = failed_shares(found.goal, found.table, found.rows.first()?);
+    let most = all.first().filter(|it| it.share > MOSTLY && it.unlike.is_none());
+    let more = all.iter().find_map(|it| Some(format!("{}{}", it.words, it.unlike.as_ref()?)));
+    let price = Vec::from_iter(most.map(|it| it.words.clone()).into_iter().chain(more));
     let (first, rest) = sentence.split_at(sentence.find(". ").or(sentence.rfind('.'))?);
-    Some(format!("{first}{price}{rest}"))
+    (!price.is_empty()).then(|| format!("{first}; but it had {}{rest}", price.join(", and ")))
+}
+
+/// The worst failures of the first choice and of its rivals, unless the answer has told its own.
+pub(super) fn untold_failures(sentence: &str, found: &Findings<'_>) -> Option<String> {
+    let (row, others) = found.rows[..found.passing].split_first()?;
+    let all = failed_shares(found.goal, found.table, row);
+    let is_told = found.is_asked && all.first().is_some_and(|it| sentence.contains(&it.words));
+    let worse = others.iter().filter(|it| it.failed > row.failed);
+    let also = |it: &Row| format!(", and {} with {}", percent(it.failed), it.judged.name);
+    let also = worse.max_by(|a, b| a.failed.total_cmp(&b.failed)).map_or(String::new(), also);
+    let (most, name) = (percent(row.failed), &row.judged.name);
+    (row.failed >= found.goal.figure.most_failed() && !is_told).then(|| {
+        format!(" But up to {most} of the operations of one kind failed with {name}{also}.")
+    })
 }
 
 /// The first of several choices fails nearly all of one kind at some load.
@@ -159,11 +182,13 @@ pub(super) fn serves_too_little(
 ) -> Option<Doubt> {
     let is_open = asked.allowed_failures().is_none() && rewards_failures(asked, trials);
     let first = rows.first().filter(|_| is_open && rows.len() > 1)?;
-    let (share, failed, _) =
-        failed_shares(asked, table, first).into_iter().find(|it| it.0 > MOSTLY)?;
-    let (name, share, what) = (&first.judged.name, failed.show(share), failed.words());
-    let at = if table.loads.len() > 1 { " at some load" } else { "" };
-    Some((format!("No verdict: {name} comes first, but with {share} {what}{at}."), SAY_HOW_MUCH))
+    let failed = failed_shares(asked, table, first).into_iter().find(|it| it.share > MOSTLY)?;
+    let next = "Try other choices, or milder faults. If you accept such failures, put a limit on \
+                `failed` into `where`: it is of all kinds together.";
+    Some((
+        format!("No verdict: {} comes first, but with {}.", first.judged.name, failed.words),
+        next,
+    ))
 }
 
 /// A store that has lost its records is quick and cheap, and fails nothing.

@@ -397,7 +397,9 @@ fn lost_writes(answer: &Answer, trials: &[Trial]) -> Option<String> {
         Some((choice.name.as_str(), lost.sum::<f64>())).filter(|(_, lost)| *lost > 0.0)
     });
     let (names, lost): (Vec<&str>, Vec<f64>) = each.unzip();
-    let (all, lost) = (words::list(&names), number::grouped(lost.iter().sum()));
+    let lost: Vec<String> = lost.into_iter().map(number::grouped).collect();
+    let [all, lost] =
+        [&names, &lost.iter().map(String::as_str).collect()].map(|it| words::list(it));
     (!names.is_empty()).then(|| format!("{all} lost acknowledged writes, {lost} in all"))
 }
 

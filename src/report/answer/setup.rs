@@ -83,12 +83,28 @@ pub(super) fn diluted_outage(answer: &Answer, trials: &[Trial]) -> Option<String
         let shares = impacts.flat_map(|it| it.failed_shares.into_iter().zip(["reads", "writes"]));
         shares.map(move |(share, kind)| (share, kind, name, trial.cell.mode))
     });
-    let (most, kind, name, mode) =
-        all.max_by(|a, b| a.0.total_cmp(&b.0)).filter(|it| it.0 > 0.1)?;
-    let shown = Figure::Failed.show(most);
-    let differ = trials.iter().any(|it| it.cell.mode != mode);
-    let load = if differ { format!(" ({})", load_name(mode)) } else { String::new() };
-    Some(format!("Mind that during a fault up to {shown} of the {kind} failed with {name}{load}."))
+    let of_kind = |kind: &str| {
+        let own = || all.clone().filter(|it| it.1 == kind);
+        let (most, _, _, mode) =
+            own().max_by(|a, b| a.0.total_cmp(&b.0)).filter(|it| it.0 > 0.1)?;
+        let near = own().filter(|it| it.0 > 0.9 * most && it.3 == mode);
+        let names = super::words::list(&distinct(near.map(|it| it.2.as_str())));
+        let differ = trials.iter().any(|it| it.cell.mode != mode);
+        let load = if differ { format!(" ({})", load_name(mode)) } else { String::new() };
+        Some((format!("up to {} of the {kind}", Figure::Failed.show(most)), names + &load))
+    };
+    let said = match (of_kind("reads"), of_kind("writes")) {
+        (Some((reads, one)), Some((writes, other))) if one == other => {
+            format!("{reads} and {writes} failed with {one}")
+        }
+        (Some((reads, one)), Some((writes, other))) => {
+            format!("{reads} failed with {one}, and {writes} with {other}")
+        }
+        (reads, writes) => {
+            reads.or(writes).map(|(share, who)| format!("{share} failed with {who}"))?
+        }
+    };
+    Some(format!("Mind that during a fault {said}."))
 }
 
 pub(super) fn no_time_to_converge(answer: &Answer, trials: &[Trial]) -> Option<String> {

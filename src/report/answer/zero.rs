@@ -92,5 +92,9 @@ pub(super) fn alone_at_zero(found: &Findings<'_>, first: &Row, rivals: &[Row]) -
 /// What may bring a verdict where there is no ratio.
 pub(super) fn advice(found: &Findings<'_>) -> String {
     let loads = if found.loads > 1 { "one load at a time, or " } else { "" };
-    format!("Try {loads}longer trials, or limit it in `where` and compare by another figure.")
+    let more = match found.table.has_single_faults() {
+        true => "more `repeats` or more load",
+        false => "longer trials",
+    };
+    format!("Try {loads}{more}, or limit it in `where` and compare by another figure.")
 }

@@ -206,7 +206,7 @@ mod tests {
         let shown = ["n1", "n2", "n3"].map(|node| text.contains(&format!("<title>kill {node}<")));
         assert_eq!(shown, [false, false, true]);
         assert!(text.contains("The median trial at 2,000 operations"));
-        assert!(text.contains("timed out after the end (at least 5; 5; 5)"));
+        assert!(text.contains("timed out after the end (at least 5; 5; 5, in order)"));
     }
 
     #[test]

@@ -86,7 +86,8 @@ pub(crate) fn lost_later(trials: &[&Trial]) -> Option<String> {
     };
     let each: Vec<String> = trials.iter().map(|it| number::grouped(count(it) as f64)).collect();
     let is_known = trials.iter().any(|it| count(it) > 0);
-    let each = if is_known { format!(" (at least {})", each.join("; ")) } else { String::new() };
+    let each =
+        if is_known { format!(" (at least {}, in order)", each.join("; ")) } else { String::new() };
     let mut all = trials.iter().flat_map(|it| &it.operations);
     all.any(|it| it.outcomes.failed + it.outcomes.unknown > 0)
         .then(|| format!("Not drawn: any operation that failed or timed out after the end{each}."))

@@ -170,8 +170,11 @@ fn writes_that_all_fail_keep_no_promise_and_make_no_backlog() {
         (trial.measures, trial.saturated) = (vec![LOST_WRITES.of(0.0, 100)], true);
     }
     assert_eq!(asked("{where: durability}", &trials).outcome, Outcome::NoData);
-    let sure = asked("{lowest: read.p50, where: []}", &trials).sure;
-    assert!(sure.contains("up to 100 %") && !sure.contains("backlog"), "{sure}");
+    let found = asked("{lowest: read.p50, where: []}", &trials);
+    assert!(
+        found.sentence.contains("100 % failed") && !found.sure.contains("backlog"),
+        "{found:?}"
+    );
 }
 
 #[test]
@@ -442,7 +445,7 @@ fn lost_writes_are_named_and_are_not_linearizable() {
             let lost = if trial.cell.r == 3 { 0.0 } else { 2.0 };
             trial.measures.extend([LOST_WRITES.of(lost, 99), BROKEN_LINEARIZABILITY.of(0.0, 9)]);
         }
-        let said = "R=1 W=1 and R=2 W=2 lost acknowledged writes, 16 in all";
+        let said = "R=1 W=1 and R=2 W=2 lost acknowledged writes, 8 and 8 in all";
         assert!(asked(FRESH, &trials).sure.contains(said));
         let found = asked("{where: linearizable}", &trials);
         assert!(found.sentence.starts_with("R=3 W=3 is the only one"), "{found:?}");
