@@ -39,7 +39,8 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 fn no_reply(answers: &Answers, asked: Option<NodeId>) -> (u8, String) {
     let members = ids(answers);
     let Some(node) = asked else {
-        return (FAILED, format!("no node answers; members: {members}"));
+        let why = answers.iter().find_map(|(_, it)| Some(format!("; {}", it.as_ref().err()?)));
+        return (FAILED, format!("no node answers; members: {members}{}", why.unwrap_or_default()));
     };
     match answers.iter().find(|(id, _)| *id == node) {
         None => (COULD_NOT_RUN, format!("{node} is no member of the cluster; members: {members}")),
