@@ -1971,11 +1971,19 @@ fn a_load_that_all_fail_does_not_hide_the_price_of_the_winner() {
     let setup = "repeats: 3\nanswer: {lowest: read.p50, where: failed < 70%}
 matrix: {quorum: [[1, 3], [2, 2]], faults: [dead: [kill: {node: 1, at_s: 1}],
   full: [disk: {node: dc1, full: true, at_s: 0}]]}";
-    ends(0, "failed updates (faults dead), where R=2 W=2 had 0 %.", &[OPEN, setup]);
+    ends(0, "failed updates (faults dead), where R=2 W=2 had 0 %;", &[OPEN, setup]);
 }
 
 #[test]
 fn an_outage_is_told_of_each_choice_that_had_it() {
     let said = "of the reads failed with R=3 W=1, and up to 100 % of the writes with R=1 W=3.";
     ends(3, said, &[OPEN, &ONE_IS_DEAD.replace("[2, 2]", "[3, 1]"), "answer: {lowest: failed}"]);
+}
+
+#[test]
+fn a_trial_without_writes_does_not_lower_the_share_of_failed_ones() {
+    let rare = "9\nmatrix: {workload.proportions: [{read: 0.998, update: 0.002}], ";
+    let answer = "answer: {lowest: read.p50, where: read.p50 < 0.3ms}";
+    let setup = ONE_IS_DEAD.replace("3\nmatrix: {", rare);
+    ends(3, "comes first, but with 100 % failed updates", &[OPEN, &setup, answer]);
 }

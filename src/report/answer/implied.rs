@@ -154,9 +154,10 @@ pub(super) fn with_price(sentence: &str, found: &Findings<'_>) -> Option<String>
     let all = failed_shares(found.goal, found.table, found.rows.first()?);
     let most = all.first().filter(|it| it.share > MOSTLY && it.unlike.is_none());
     let more = all.iter().find_map(|it| Some(format!("{}{}", it.words, it.unlike.as_ref()?)));
-    let price = Vec::from_iter(most.map(|it| it.words.clone()).into_iter().chain(more));
+    let price = Vec::from_iter(more.into_iter().chain(most.map(|it| it.words.clone())));
     let (first, rest) = sentence.split_at(sentence.find(". ").or(sentence.rfind('.'))?);
-    (!price.is_empty()).then(|| format!("{first}; but it had {}{rest}", price.join(", and ")))
+    (!price.is_empty())
+        .then(|| format!("{first}; but it had {}{rest}", price.join("; it also had ")))
 }
 
 /// The worst failures of the first choice and of its rivals, unless the answer has told its own.
@@ -352,6 +353,12 @@ impl Table<'_> {
 }
 
 impl Figure {
+    /// A trial without operations of a kind says nothing of how many of them fail.
+    pub(crate) fn applies_to(&self, trial: &Trial) -> bool {
+        let Figure::FailedOf(kind) = self else { return true };
+        trial.operations.iter().any(|it| crate::verdict::is_kind(&it.kind, kind))
+    }
+
     pub(super) fn is_of_failures(&self) -> bool {
         matches!(self, Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_))
     }

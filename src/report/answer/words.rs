@@ -345,7 +345,10 @@ fn advice(found: &Findings<'_>, tied: &[&Judged]) -> String {
 /// A choice has broken nothing, but is not known to have kept it.
 fn untested(open: &Judged) -> Said {
     let sentence = format!("No verdict on {}: {}.", open.name, open.failures[0].sentence());
-    let next = "Run longer, with fewer records, or with the operations that it is about.";
+    let next = match sentence.contains("all writes failed") {
+        true => "Try other choices, or let the fault begin later or end sooner.",
+        false => "Run longer, with fewer records, or with the operations that it is about.",
+    };
     let next = open.failures[0].what.ends_with(UNTESTED).then(|| next.to_string());
     (Outcome::NoData, sentence, String::new(), next)
 }

@@ -231,6 +231,8 @@ pub(super) fn sides(
     names: &Names,
     figure: &Figure,
 ) -> Option<Sides> {
+    let has_it = |it: &Group<'_>| it.trials.iter().any(|trial| figure.applies_to(trial));
+    let pairs = &Vec::from_iter(pairs.iter().copied().filter(|it| has_it(it.0) || has_it(it.1)));
     let values = |group: &Group<'_>| -> Vec<f64> {
         // A busy machine changes how many reads are stale, but it excuses none.
         let is_hidden =
