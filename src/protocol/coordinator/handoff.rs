@@ -259,7 +259,9 @@ impl Handoff {
         let Some(pass) = self.present.as_mut().filter(|pass| !pass.is_scanning) else { return };
         pass.is_scanning = true;
         let (after, until) = (pass.after.clone(), pass.until.clone());
-        let limit = (AT_ONCE_BYTES / pass.largest_bytes.max(1)).clamp(1, AT_ONCE);
+        // Clients need places, too.
+        let most = ctx.settings.limits.in_flight.div_ceil(4).clamp(1, AT_ONCE);
+        let limit = (AT_ONCE_BYTES / pass.largest_bytes.max(1)).clamp(1, most);
         pass.largest_bytes /= 2;
         ctx.out.push(Effect::Scan { ticket: HINTS, after, until, limit, bytes: 1 << 20 });
     }

@@ -74,7 +74,9 @@ fn a_comparison_that_was_asked_for_lasts_until_the_peer_has_taken_part() {
 
 #[test]
 fn the_hints_of_a_slow_node_do_not_hold_up_those_of_a_healthy_one() {
-    let mut cluster = Cluster { logs: false, ..Cluster::start(settings(5, 5)) };
+    let mut settings = settings(5, 5);
+    settings.limits.in_flight = 256;
+    let mut cluster = Cluster { logs: false, ..Cluster::start(settings) };
     cluster.crash(NodeId(5));
     (0..2_000).for_each(|number| drop(token(cluster.call(1, large(number, 0)))));
     cluster.run(5_000 * MS);
