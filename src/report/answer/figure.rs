@@ -226,9 +226,7 @@ impl Figure {
 
     /// A mean of bad events is of the trials that had some, if any had.
     pub(super) fn telling<'a>(&self, mut trials: Vec<&'a Trial>) -> Vec<&'a Trial> {
-        if trials.iter().any(|it| self.applies_to(it)) {
-            trials.retain(|it| self.applies_to(it));
-        }
+        trials = self.with_kind(trials);
         let events = OF_EVENTS.iter().find(|(mean, _)| *self == Figure::Measure(*mean));
         let count = |trial: &Trial| Figure::Measure(events?.1).of(trial);
         if trials.iter().any(|it| count(it) > Some(0.0)) {

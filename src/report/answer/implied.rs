@@ -359,6 +359,14 @@ impl Figure {
         trial.operations.iter().any(|it| crate::verdict::is_kind(&it.kind, kind))
     }
 
+    /// Only those that it applies to, if there are any.
+    pub(crate) fn with_kind<'a>(&self, mut trials: Vec<&'a Trial>) -> Vec<&'a Trial> {
+        if trials.iter().any(|it| self.applies_to(it)) {
+            trials.retain(|it| self.applies_to(it));
+        }
+        trials
+    }
+
     pub(super) fn is_of_failures(&self) -> bool {
         matches!(self, Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_))
     }

@@ -239,7 +239,7 @@ pub(super) fn sides(
             figure.is_of_promises() && group.trials.iter().all(|it| figure.of(it) == Some(0.0));
         let trials =
             if figure.counts_violations() || is_hidden { &group.all } else { &group.trials };
-        trials.iter().filter_map(|trial| figure.of(trial)).collect()
+        figure.with_kind(trials.clone()).iter().filter_map(|trial| figure.of(trial)).collect()
     };
     // It may be the worst trials that lack a measure.
     let lacking = |group: &Group<'_>| {
