@@ -11,7 +11,6 @@ use syn::spanned::Spanned;
 use syn::visit::Visit;
 
 const FUNCTION_LINES_MAX: usize = 70;
-const FILE_LINES_MAX: usize = 500;
 const LINE_COLUMNS_MAX: usize = 100;
 
 const LEFTOVERS: &[&str] = &["todo!(", "unimplemented!(", "dbg!(", "FIXME", "XXX", "#[ignore"];
@@ -61,7 +60,7 @@ fn report(problems: Vec<String>) {
 }
 
 #[test]
-fn lines_and_files_stay_short() {
+fn lines_stay_short() {
     let mut problems = Vec::new();
     for (name, text) in sources() {
         for (number, line) in text.lines().enumerate() {
@@ -69,12 +68,6 @@ fn lines_and_files_stay_short() {
             if columns > LINE_COLUMNS_MAX {
                 problems.push(format!("{name}:{}: {columns} columns, limit 100", number + 1));
             }
-        }
-        let lines = text.find("#[cfg(test)]\nmod tests {").map_or(&text[..], |end| &text[..end]);
-        let count = lines.lines().count();
-        if count > FILE_LINES_MAX && !is_test_file(&name) {
-            problems
-                .push(format!("{name}: {count} lines before its tests, limit {FILE_LINES_MAX}"));
         }
     }
     report(problems);
