@@ -3,7 +3,7 @@
 use anyhow::Context;
 use quorate_config::NodeConfig;
 use quorate_server::UnderTest;
-use rustix::process::{Pid, Signal, getppid, set_parent_process_death_signal};
+use rustix::process::{Pid, getppid};
 use std::collections::BTreeMap;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -86,7 +86,7 @@ fn use_huge_pages(config: &Path) -> anyhow::Result<()> {
 /// the process id shows it.
 pub(super) fn die_with_parent(expected: Option<i32>) -> Result<(), anyhow::Error> {
     let before = getppid();
-    set_parent_process_death_signal(Some(Signal::KILL))?;
+    quorate_platform::die_with_parent()?;
     let expected = expected.map_or(before, Pid::from_raw);
     if getppid() != expected {
         anyhow::bail!("the process that started this node has ended");

@@ -324,11 +324,7 @@ struct Exchange<'a> {
 
 /// A clock that NTP does not slow down. Otherwise requests would seem older and older to the node.
 fn unslewed() -> Duration {
-    #[cfg(target_os = "linux")]
-    let clock = rustix::time::ClockId::MonotonicRaw;
-    #[cfg(not(target_os = "linux"))]
-    let clock = rustix::time::ClockId::Monotonic;
-    rustix::time::clock_gettime(clock).try_into().unwrap_or_default()
+    quorate_platform::unslewed()
 }
 
 impl<'a> Exchange<'a> {

@@ -47,9 +47,9 @@ pub fn start<S: Shared>(
 /// Lowers the priority of the calling thread and of those that it starts: with each step of `nice`,
 /// from 0 to 19, their share of the processor falls by about a fifth. Only Linux sets it by thread.
 pub fn lower_priority(nice: i32) {
-    if cfg!(target_os = "linux") && nice > 0 {
+    if nice > 0 {
         // The work is done either way, so an error is only logged.
-        if let Err(error) = rustix::process::setpriority_process(None, nice) {
+        if let Err(error) = quorate_platform::set_thread_nice(nice) {
             tracing::debug!(nice, %error, "cannot lower a thread's priority");
         }
     }

@@ -15,9 +15,11 @@ const DISK_MIB_PER_S: f64 = 2.0;
 pub struct MachineUse {
     /// Processor time of programs that are neither nodes nor the load.
     pub others: f64,
-    /// Time that the hypervisor gave to other machines.
+    /// Time that the hypervisor or a container's CPU quota withheld.
     pub stolen: f64,
     /// The share of the time in which some task was ready and had no processor, ours included.
+    /// NaN, and null in files, where the kernel does not report it.
+    #[serde(deserialize_with = "nan_if_null")]
     pub waiting: f64,
     /// What other programs read from disks and wrote to them, as far as this user may know.
     #[serde(default)]
@@ -25,6 +27,10 @@ pub struct MachineUse {
     /// Processor time of a round trip between two threads over a socket: how dear the kernel was.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub round_trip_us: Option<f64>,
+}
+
+fn nan_if_null<'de, D: serde::Deserializer<'de>>(from: D) -> Result<f64, D::Error> {
+    Ok(Option::deserialize(from)?.unwrap_or(f64::NAN))
 }
 
 impl MachineUse {
@@ -44,9 +50,8 @@ impl MachineUse {
             found.push(format!("other programs moved {disk:.0} MiB/s to or from disks"));
         }
         if stolen > STOLEN {
-            let what = "for other machines or for the disk of this one";
             found.push(format!(
-                "the hypervisor took {:.0} % of the processors, {what}",
+                "the hypervisor or a CPU quota withheld {:.0} % of the CPU time",
                 stolen * 100.0
             ));
         }

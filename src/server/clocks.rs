@@ -2,9 +2,10 @@
 
 use parking_lot::Mutex;
 use quorate_faults::{Clock, ClockFault};
+use quorate_platform::since_boot_us;
 use quorate_protocol::Now;
 use rustix::time::{ClockId, clock_gettime};
-use std::sync::atomic::{AtomicBool, AtomicI64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 /// Reads both clocks. Monotonic time counts from the start of the process.
@@ -75,33 +76,6 @@ impl Clocks {
     }
 }
 
-/// Unlike `Instant`, it goes on while the machine sleeps. Otherwise a write could wake up long
-/// after its client has given up, and still be within its deadline.
-///
-/// Nor does it follow NTP, which may slew the other clocks by a twelfth. Replicas tell earlier
-/// writes from concurrent ones by clocks that run equally fast.
-#[cfg(target_os = "linux")]
-fn since_boot_us() -> u64 {
-    static SLEPT_US: AtomicI64 = AtomicI64::new(i64::MIN);
-    let clocks = [ClockId::Boottime, ClockId::Monotonic, ClockId::MonotonicRaw];
-    unslewed_us(clocks.map(read_us), &SLEPT_US) as u64
-}
-
-#[cfg(not(target_os = "linux"))]
-fn since_boot_us() -> u64 {
-    read_us(ClockId::Monotonic) as u64
-}
-
-/// The first two clocks differ by the time of sleep, less that between their readings. So the most
-/// that was ever seen is nearest to it.
-#[cfg_attr(not(target_os = "linux"), allow(dead_code))]
-fn unslewed_us([boot_us, awake_us, raw_us]: [i64; 3], slept_us: &AtomicI64) -> i64 {
-    if boot_us - awake_us > slept_us.load(Relaxed) {
-        slept_us.fetch_max(boot_us - awake_us, Relaxed);
-    }
-    raw_us + slept_us.load(Relaxed)
-}
-
 fn read_us(clock: ClockId) -> i64 {
     let now = clock_gettime(clock);
     now.tv_sec * 1_000_000 + now.tv_nsec / 1_000
@@ -115,18 +89,4 @@ pub fn wall_us() -> u64 {
 /// The same in all processes of a machine, whatever faults they were ordered.
 pub fn machine_us() -> i64 {
     read_us(ClockId::Monotonic)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn monotonic_time_counts_sleep_but_not_slew() {
-        let slept_us = AtomicI64::new(i64::MIN);
-        let (slewed, preempted, woken) =
-            ([920, 920, 1_000], [921, 971, 1_051], [6_000, 1_000, 1_080]);
-        let shown = [[0; 3], slewed, preempted, woken].map(|it| unslewed_us(it, &slept_us));
-        assert_eq!(shown, [0, 1_000, 1_051, 6_080]);
-    }
 }

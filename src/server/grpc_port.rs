@@ -47,11 +47,9 @@ pub fn tune(stream: &TcpStream) {
     let socket = SockRef::from(stream);
     let probes = TcpKeepalive::new().with_time(Duration::from_secs(10));
     let probes = probes.with_interval(Duration::from_secs(5));
-    let mut set = socket.set_tcp_nodelay(true).and(socket.set_tcp_keepalive(&probes));
-    #[cfg(target_os = "linux")]
-    {
-        set = set.and(socket.set_tcp_user_timeout(Some(Duration::from_secs(20))));
-    }
+    let set = socket.set_tcp_nodelay(true).and(socket.set_tcp_keepalive(&probes));
+    let set =
+        set.and(quorate_platform::set_unacknowledged_timeout(&socket, Duration::from_secs(20)));
     if let Err(error) = set {
         tracing::debug!("options of a socket: {error}");
     }

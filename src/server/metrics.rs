@@ -345,8 +345,9 @@ fn engine(registry: &mut Registry, of: &Stats) {
 
 fn process(registry: &mut Registry, process: &Process) {
     registry.register("process_cpu_seconds", "CPU time used", ConstCounter::new(process.cpu_s));
-    let resident = process.resident_bytes as f64;
-    gauges(registry, [("process_resident_bytes", "Resident memory", resident)]);
+    if let Some(bytes) = process.resident_bytes {
+        gauges(registry, [("process_resident_bytes", "Resident memory", bytes as f64)]);
+    }
     if let Some(bytes) = process.allocated_bytes {
         gauges(registry, [("process_allocated_bytes", "Memory in use", bytes as f64)]);
     }

@@ -4,7 +4,7 @@
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Process {
     pub cpu_s: f64,
-    pub resident_bytes: u64,
+    pub resident_bytes: Option<u64>,
     /// Of the allocator; None where it is not jemalloc.
     pub allocated_bytes: Option<u64>,
 }
@@ -12,15 +12,9 @@ pub struct Process {
 impl Process {
     pub fn read() -> Self {
         let cpu = rustix::time::clock_gettime(rustix::time::ClockId::ProcessCPUTime);
-        let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-        let resident_kib = status
-            .lines()
-            .find_map(|line| line.strip_prefix("VmRSS:"))
-            .and_then(|rest| rest.split_whitespace().next()?.parse::<u64>().ok())
-            .unwrap_or(0);
         Process {
             cpu_s: cpu.tv_sec as f64 + cpu.tv_nsec as f64 / 1e9,
-            resident_bytes: resident_kib * 1024,
+            resident_bytes: quorate_platform::resident_bytes(),
             allocated_bytes: allocated(),
         }
     }

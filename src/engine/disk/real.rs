@@ -3,12 +3,10 @@
 use super::{Disk, File, Mode};
 use crate::lock::Lock;
 use rustix::buffer::spare_capacity;
-use rustix::fs::{Advice, FallocateFlags, fadvise, fallocate};
 use rustix::io::{pread, retry_on_intr};
 use std::any::Any;
 use std::fs::{self, OpenOptions};
 use std::io;
-use std::num::NonZeroU64;
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::Path;
 use std::sync::Arc;
@@ -120,12 +118,11 @@ impl File for fs::File {
     }
 
     fn allocate(&self, bytes: u64) {
-        // Not all file systems support this. Then the space is allocated by later writes.
-        let _ = fallocate(self, FallocateFlags::empty(), 0, bytes);
+        quorate_platform::preallocate(self, bytes);
     }
 
     fn read_ahead(&self, offset: u64, bytes: u64) {
-        let _ = fadvise(self, offset, NonZeroU64::new(bytes), Advice::WillNeed);
+        quorate_platform::read_ahead(self, offset, bytes);
     }
 
     fn names(&self) -> io::Result<u64> {

@@ -1,6 +1,6 @@
 //! Changes after which data moves between nodes: one joins, leaves, or has lost its disk.
 
-use super::{Cluster, Member, Node, PROGRAM, free_port, spawn};
+use super::{Cluster, Member, Node, free_port, spawn, this_program};
 use crate::error::Error;
 use quorate_config::NodeConfig;
 use quorate_strategies::NodeId;
@@ -79,7 +79,7 @@ impl Cluster {
         let log = leaving.folder().join("leave.log");
         let mut arguments: Vec<OsString> =
             vec!["tied".into(), std::process::id().to_string().into(), "--".into()];
-        arguments.extend([PROGRAM, "cluster", "leave"].map(OsString::from));
+        arguments.extend([this_program().into(), "cluster".into(), "leave".into()]);
         arguments.push(leaving.member.id.to_string().into());
         let others = self.members().filter(|member| member.id != leaving.member.id);
         arguments.extend(others.map(|member| format!("--cluster={}", member.grpc).into()));

@@ -21,9 +21,10 @@ use crate::target::Target;
 use http::{PROBE_LIMIT, metrics};
 use ports::{free_members, free_port};
 use quorate_config::{Listen, MemberConfig, NodeConfig};
+use quorate_platform::{MEASURES_USAGE, this_program};
 use quorate_strategies::NodeId;
 use rustix::fd::OwnedFd;
-use rustix::process::{Pid, PidfdFlags, Signal, kill_process, pidfd_open};
+use rustix::process::{Pid, Signal, kill_process};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -37,8 +38,6 @@ use std::time::{Duration, Instant};
 const START_LIMIT: Duration = Duration::from_secs(30);
 /// A node that was asked to stop is killed after this long.
 const STOP_LIMIT: Duration = Duration::from_secs(5);
-/// The running program, even if its file has been rebuilt since: all nodes run the same one.
-const PROGRAM: &str = "/proc/self/exe";
 const POLL: Duration = Duration::from_millis(20);
 /// Another process may take a port between our release of it and the node's bind.
 const ATTEMPTS: u32 = 3;
@@ -216,6 +215,9 @@ impl Cluster {
 
     /// What every node has used since its first start, also in processes that were killed.
     pub fn usage(&self) -> Usages {
+        if !MEASURES_USAGE {
+            return Usages::new();
+        }
         let of = |node: &Node| (node.member.id.to_string(), node.usage());
         let named = |&(id, pid): &(NodeId, Option<u32>)| {
             let name = other_program(pid?).map_or(id.to_string(), |it| format!("{id} ({it})"));
@@ -280,12 +282,16 @@ impl Cluster {
         node.ended.is_none()
     }
 
-    /// The process of a node, counted from 1. None if it has ended.
+    /// A pidfd of a node, counted from 1. None if it has ended, or if the platform has no pidfds.
     pub fn process(&mut self, node: u16) -> Option<OwnedFd> {
+        quorate_platform::process_descriptor(self.pid(node)?)
+    }
+
+    /// The process id of a node, counted from 1. None if it has ended.
+    pub(crate) fn pid(&mut self, node: u16) -> Option<Pid> {
         let node = self.nodes.get_mut(node as usize - 1)?;
         node.reap();
-        let pid = Pid::from_raw(node.child.id() as i32).filter(|_| node.ended.is_none())?;
-        pidfd_open(pid, PidfdFlags::empty()).ok()
+        node.ended.is_none().then(|| Pid::from_child(&node.child))
     }
 
     /// Starts a node that was ended, counted from 1, again on its data. No effect on one that runs.
@@ -465,10 +471,10 @@ impl Node {
 /// Starts this program with its output in `out`.
 fn spawn(arguments: &[OsString], log: &Path, out: File) -> Result<Child, Error> {
     let both = out.try_clone().map_err(Error::io("open", log))?;
-    Command::new(PROGRAM)
+    Command::new(this_program())
         .arg0("quorate")
         .args(arguments)
-        // `cargo run` hands on what is meant for the compiler, and Redis would heed it.
+        // It is meant for other programs, and would change the allocator of Redis.
         .env_remove("MALLOC_CONF")
         .envs(std::env::var("QUORATE_LOG").map(|it| ("QUORATE_LOG", it + DETECTIONS)))
         .stdin(Stdio::null())
@@ -476,7 +482,7 @@ fn spawn(arguments: &[OsString], log: &Path, out: File) -> Result<Child, Error> 
         .stderr(both)
         .process_group(0)
         .spawn()
-        .map_err(Error::io("start", Path::new(PROGRAM)))
+        .map_err(Error::io("start", &this_program()))
 }
 
 fn add(sums: &mut BTreeMap<String, f64>, counted: &BTreeMap<String, f64>) {

@@ -168,7 +168,7 @@ impl<'a> Timeline<'a> {
                 return Ok(hit.count() > 0);
             }
             (Fault::Cpu(cpu), true) => {
-                let processes = cpu.node.numbers().filter_map(|node| cluster.process(node));
+                let processes = cpu.node.numbers().filter_map(|node| cluster.pid(node));
                 let throttle = |process| (step.fault, Throttle::start(process, cpu.share));
                 self.throttles.extend(processes.map(throttle));
                 return Ok(self.throttles.iter().any(|(it, _)| *it == step.fault));

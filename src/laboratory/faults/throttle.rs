@@ -1,10 +1,8 @@
 //! A slow processor: a process is stopped for a part of each short period.
 //!
-//! The process is known by a descriptor and not by its id, which the system may give to another
-//! one. If this program is killed, the process dies with it, stopped or not.
+//! If this program is killed, the process dies with it, stopped or not.
 
-use rustix::fd::OwnedFd;
-use rustix::process::{Signal, pidfd_send_signal};
+use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, waitid};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
@@ -22,19 +20,26 @@ pub struct Throttle {
 
 impl Throttle {
     /// Lets a process run for this share of the time.
-    pub fn start(process: OwnedFd, share: f64) -> Throttle {
+    pub fn start(process: Pid, share: f64) -> Throttle {
         let ended = Arc::new(AtomicBool::new(false));
         let is_over = Arc::clone(&ended);
         let thread = std::thread::spawn(move || {
             while !is_over.load(Ordering::Relaxed) {
-                // A process that has ended takes no signals.
-                let _ = pidfd_send_signal(&process, Signal::STOP);
+                signal_child(process, Signal::STOP);
                 std::thread::sleep(PERIOD.mul_f64(1.0 - share));
-                let _ = pidfd_send_signal(&process, Signal::CONT);
+                signal_child(process, Signal::CONT);
                 std::thread::sleep(PERIOD.mul_f64(share));
             }
         });
         Throttle { ended, thread: Some(thread) }
+    }
+}
+
+/// Signals only a child of this process: the id of a reaped one may have been reused.
+fn signal_child(child: Pid, signal: Signal) {
+    let peek = WaitIdOptions::EXITED | WaitIdOptions::NOHANG | WaitIdOptions::NOWAIT;
+    if waitid(WaitId::Pid(child), peek).is_ok() {
+        let _ = kill_process(child, signal);
     }
 }
 
@@ -47,11 +52,10 @@ impl Drop for Throttle {
     }
 }
 
-#[cfg(test)]
+#[cfg(all(test, target_os = "linux"))]
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use rustix::process::{Pid, PidfdFlags, pidfd_open};
     use std::process::Command;
 
     #[test]
@@ -61,9 +65,7 @@ mod tests {
             let stat = std::fs::read_to_string(format!("/proc/{}/stat", sleeper.id())).unwrap();
             stat.rsplit(") ").next().unwrap().chars().next().unwrap()
         };
-        let pid = Pid::from_raw(sleeper.id() as i32).unwrap();
-        let process = pidfd_open(pid, PidfdFlags::empty()).unwrap();
-        let throttle = Throttle::start(process, 0.5);
+        let throttle = Throttle::start(Pid::from_child(&sleeper), 0.5);
         for wanted in ['T', 'S', 'T'] {
             while state() != wanted {
                 std::thread::sleep(Duration::from_millis(1));

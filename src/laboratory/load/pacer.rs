@@ -4,7 +4,6 @@ use super::in_flight::InFlight;
 use super::{CATCH_UP, PACE};
 use quorate_report::trial::{Latencies, latencies};
 use quorate_workloads::Schedule;
-use std::num::NonZeroU64;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -55,7 +54,7 @@ impl Pacer {
     pub fn run(mut self) -> PacerStats {
         // Without it a sleep is up to 50 µs longer; a kernel that refuses makes the lag so much
         // worse.
-        let _ = rustix::thread::set_current_timer_slack(NonZeroU64::new(SLACK_NS));
+        quorate_platform::set_timer_slack(SLACK_NS);
         let mut due_ns = self.schedule.next_ns();
         loop {
             let now_ns = self.in_flight.now_ns();

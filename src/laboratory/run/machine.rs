@@ -2,10 +2,10 @@
 //! took, their use of disks, and waiting for a processor.
 
 use crate::spec::Spec;
+use quorate_platform::{CpuCounters, cpu_counters, process_name, process_table};
 use quorate_report::answer::Condition;
 use quorate_report::trial::{MachineUse, Mode, ScheduleLag};
 use std::collections::BTreeMap;
-use std::fs;
 use std::time::Instant;
 
 /// The rest of the machine's time is not wrong by this share. So much must be of unseen processes.
@@ -18,16 +18,6 @@ const KERNEL: u32 = 2;
 const LATE: f64 = 0.1;
 /// The same where no limit says what matters, in milliseconds.
 const LATE_MS: f64 = 2.0;
-
-/// Processor time of the whole machine since it started, in ticks.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-struct Ticks {
-    busy: f64,
-    idle: f64,
-    stolen: f64,
-    /// No time: the processes and threads that were started.
-    forks: f64,
-}
 
 /// What processes have used, together with their children that have ended (proc(5), stat and io).
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -42,8 +32,7 @@ struct Used {
 #[derive(Clone, Debug)]
 pub struct Watch {
     begin: Instant,
-    ticks: Option<Ticks>,
-    waited_s: f64,
+    cpus: Option<CpuCounters>,
     /// The processes of this run, without their children.
     ours: Vec<u32>,
     others: Used,
@@ -54,26 +43,29 @@ impl Watch {
     pub fn begin(servers: impl Iterator<Item = u32>) -> Watch {
         let ours: Vec<u32> = servers.chain([std::process::id(), KERNEL]).collect();
         let others = used_by_others(&processes(), &ours);
-        Watch { begin: Instant::now(), ticks: ticks(&stat()), waited_s: waited_s(), ours, others }
+        Watch { begin: Instant::now(), cpus: cpu_counters(), ours, others }
     }
 
     /// `ours_s`: the processor time that the nodes and the load have used since. None where the
     /// kernel does not say.
     pub fn end(self, ours_s: f64, round_trip_us: Option<f64>) -> Option<MachineUse> {
-        let (begin, end) = (self.ticks?, ticks(&stat())?);
-        let per_second = rustix::param::clock_ticks_per_second() as f64;
+        let (begin, end) = (self.cpus?, cpu_counters()?);
         let (busy, stolen) = (end.busy - begin.busy, end.stolen - begin.stolen);
         let all = busy + stolen + end.idle - begin.idle;
-        let waited_s = waited_s() - self.waited_s;
+        let waited_s =
+            end.waited_s.zip(begin.waited_s).map_or(f64::NAN, |(end, begin)| end - begin);
         let lasted_s = self.begin.elapsed().as_secs_f64();
         let now = used_by_others(&processes(), &self.ours);
         let disk_bytes = (now.bytes - self.others.bytes).max(0);
         let seen = sees_all().then_some(now.ticks - self.others.ticks);
         let has_strangers = end.forks - begin.forks > OWN_THREADS * (1.0 + lasted_s / 4.0);
-        let others = others_ticks(seen, has_strangers, busy - ours_s * per_second, all);
+        let rest = busy - ours_s * end.ticks_per_second;
+        let others = others_ticks(seen, has_strangers, rest, all);
+        // The process table includes work on CPUs that this run may not use.
+        let others = if end.is_pinned { others.min(rest) } else { others };
         (all > 0.0).then(|| MachineUse {
             others: (others / all).clamp(0.0, 1.0),
-            stolen: (stolen / all).clamp(0.0, 1.0),
+            stolen: ((stolen + end.throttled - begin.throttled) / all).clamp(0.0, 1.0),
             waiting: (waited_s / lasted_s).clamp(0.0, 1.0),
             others_disk_mib_per_s: disk_bytes as f64 / f64::from(1 << 20) / lasted_s,
             round_trip_us,
@@ -92,33 +84,15 @@ fn others_ticks(seen: Option<i64>, has_strangers: bool, rest: f64, all: f64) -> 
 
 /// A container, or `hidepid`, hides the kernel's threads with the processes of others.
 fn sees_all() -> bool {
-    fs::read_to_string(format!("/proc/{KERNEL}/comm")).is_ok_and(|name| name == "kthreadd\n")
-}
-
-/// The parent of a process, and its ticks: fields 4, and 14 to 17 (proc(5), stat).
-fn parent_and_ticks(stat: &str) -> Option<(u32, i64)> {
-    let mut fields = stat.rsplit_once(')')?.1.split_whitespace();
-    let parent = fields.nth(1)?.parse().ok()?;
-    Some((parent, fields.skip(9).take(4).filter_map(|it| it.parse::<i64>().ok()).sum()))
+    process_name(KERNEL).is_some_and(|name| name == "kthreadd")
 }
 
 /// By its id, the parent of each process and what it has used.
 fn processes() -> BTreeMap<u32, (u32, Used)> {
-    let process = |entry: fs::DirEntry| {
-        let id = entry.file_name().to_str()?.parse().ok()?;
-        let stat = fs::read_to_string(entry.path().join("stat")).ok()?;
-        let (parent, ticks) = parent_and_ticks(&stat)?;
-        let io = fs::read_to_string(entry.path().join("io")).unwrap_or_default();
-        let bytes = |name: &str| {
-            let count =
-                |line: &str| line.strip_prefix(name)?.strip_prefix("_bytes: ")?.parse().ok();
-            io.lines().find_map(count).unwrap_or(0_i64)
-        };
-        // A file that is soon removed never gets there.
-        let bytes = bytes("read") + bytes("write") - bytes("cancelled_write");
-        Some((id, (parent, Used { ticks, bytes })))
-    };
-    fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(process).collect()
+    let table = process_table().into_iter();
+    table
+        .map(|it| (it.id, (it.parent, Used { ticks: it.cpu_ticks, bytes: it.disk_bytes })))
+        .collect()
 }
 
 /// Of all processes that are none of `ours` and descend from none.
@@ -132,35 +106,6 @@ fn used_by_others(processes: &BTreeMap<u32, (u32, Used)>, ours: &[u32]) -> Used 
         ticks: sum.ticks + it.ticks,
         bytes: sum.bytes + it.bytes,
     })
-}
-
-fn stat() -> String {
-    fs::read_to_string("/proc/stat").unwrap_or_default()
-}
-
-/// How long some task has been ready without a processor, in seconds (PSI in the kernel's
-/// documentation); 0 where the kernel does not say.
-fn waited_s() -> f64 {
-    let text = fs::read_to_string("/proc/pressure/cpu").unwrap_or_default();
-    total_us(&text) / 1e6
-}
-
-fn total_us(pressure: &str) -> f64 {
-    let some = pressure.lines().find(|line| line.starts_with("some "));
-    some.and_then(|line| line.rsplit_once("total=")?.1.parse().ok()).unwrap_or_default()
-}
-
-/// Of all processors: user, nice, system, idle, iowait, irq, softirq, steal (proc(5), stat).
-fn ticks(stat: &str) -> Option<Ticks> {
-    let numbers = stat.lines().find_map(|line| line.strip_prefix("cpu "))?;
-    let numbers = numbers.split_whitespace().filter_map(|number| number.parse().ok());
-    let all: Vec<f64> = numbers.take(8).collect();
-    let [user, nice, system, idle, wait, irq, softirq, stolen] = *all.as_slice() else {
-        return None;
-    };
-    let forks = stat.lines().find_map(|line| line.strip_prefix("processes ")?.parse().ok());
-    let busy = user + nice + system + irq + softirq;
-    Some(Ticks { busy, idle: idle + wait, stolen, forks: forks.unwrap_or_default() })
 }
 
 /// How late the load may be, in milliseconds. That follows from what the experiment asks, never
@@ -196,28 +141,15 @@ mod tests {
     use quorate_report::trial::latencies;
 
     #[test]
-    fn the_ticks_of_all_processors_are_read() {
-        let stat = "cpu  10 1 5 100 4 1 2 7 0 0\ncpu0 1 1 1 1 1 1 1 1 0 0\nprocesses 9\n";
-        assert_eq!(ticks(stat), Some(Ticks { busy: 19.0, idle: 104.0, stolen: 7.0, forks: 9.0 }));
-        assert_eq!(ticks("cpu 1 2"), None);
-        let pressure = "some avg10=35.81 avg60=66.66 avg300=69.53 total=2614251718\nfull total=0\n";
-        assert_eq!(total_us(pressure), 2_614_251_718.0);
-    }
-
-    #[test]
     fn the_use_of_others_is_that_of_all_who_do_not_descend_from_us() {
         let all =
             [(1, (0, 1)), (10, (1, 20)), (11, (10, 300)), (12, (11, 4_000)), (20, (1, 50_000))];
         let all = all.map(|(id, (parent, it))| (id, (parent, Used { ticks: 2 * it, bytes: it })));
         assert_eq!(used_by_others(&all.into(), &[10]), Used { ticks: 100_002, bytes: 50_001 });
-        let parent = std::os::unix::process::parent_id();
-        assert_eq!(processes()[&std::process::id()].0, parent);
     }
 
     #[test]
     fn the_time_of_others_is_that_of_their_processes_where_those_are_seen() {
-        let stat = "7 (a) b) S 5 7 7 0 -1 4194304 90 80 70 60 1 20 300 4000 20 0 1 0";
-        assert_eq!(parent_and_ticks(stat), Some((5, 4_321)));
         let found = [Some(12), Some(-900), None].map(|seen| others_ticks(seen, true, 64.0, 400.0));
         assert_eq!(found, [12.0, 64.0, 64.0]);
         assert_eq!(others_ticks(Some(12), true, 190.0, 400.0), 190.0, "nobody waited for them");

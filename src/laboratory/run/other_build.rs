@@ -25,8 +25,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-/// The running program: it starts the other one so that this one cannot be outlived.
-pub(super) const PROGRAM: &str = "/proc/self/exe";
 const POLL: Duration = Duration::from_millis(50);
 /// As many lines of what the other build said go into an error.
 const LINES: usize = 12;
@@ -209,7 +207,7 @@ impl OtherBuild {
         keep_data: bool,
     ) -> Result<Child, Error> {
         let out = File::create(log).map_err(Error::io("create", log))?;
-        Command::new(PROGRAM)
+        Command::new(quorate_platform::this_program())
             .arg0("quorate")
             .args(["tied", &std::process::id().to_string(), "--"])
             .arg(&self.program)

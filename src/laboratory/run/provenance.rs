@@ -1,9 +1,9 @@
 //! Where a result comes from: program, machine and settings, so that others can repeat it.
 
-use super::other_build::PROGRAM;
 use crate::matrix::Planned;
 use crate::spec::Backend;
 use quorate_config::SyncPolicy;
+use quorate_platform::{cpu_model, file_system, memory_bytes, this_program};
 use quorate_report::trial::Provenance;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -50,7 +50,7 @@ pub fn collect(
             uname.release().to_string_lossy(),
             uname.machine().to_string_lossy()
         ),
-        cpu: field("/proc/cpuinfo", "model name").unwrap_or_else(unknown),
+        cpu: cpu_model().unwrap_or_else(unknown),
         cores: std::thread::available_parallelism().map_or(1, |cores| cores.get() as u32),
         memory_gib: memory_gib().unwrap_or_default(),
         file_system: file_system(data).unwrap_or_else(unknown),
@@ -75,7 +75,7 @@ pub(super) fn made_with(own: &Provenance, trials: &[Planned]) -> BTreeMap<String
     let mut build = format!("quorate {version} commit {commit} ({profile}, {compiler})");
     // Such a commit does not tell two builds apart.
     if commit.ends_with("-dirty") || *commit == unknown() {
-        build += &format!(", {}", stamp(Path::new(PROGRAM)));
+        build += &format!(", {}", stamp(&this_program()));
     }
     let mut all = BTreeMap::from([("the build".to_string(), build)]);
     let others = trials.iter().filter_map(|planned| planned.other_build.as_ref());
@@ -131,30 +131,8 @@ pub fn durability_of(planned: &Planned) -> String {
     syncs.unwrap_or_else(|| durability(&planned.cluster.engine))
 }
 
-/// The value of the first `name : value` line of a file of /proc.
-fn field(file: &str, name: &str) -> Option<String> {
-    let text = fs::read_to_string(file).ok()?;
-    let line = text.lines().find(|line| line.starts_with(name))?;
-    Some(line.split_once(':')?.1.trim().to_string())
-}
-
 fn memory_gib() -> Option<f64> {
-    let total = field("/proc/meminfo", "MemTotal")?;
-    let kib: f64 = total.trim_end_matches("kB").trim().parse().ok()?;
-    Some((kib / 1024.0 / 1024.0 * 10.0).round() / 10.0)
-}
-
-/// `ext4 on /dev/sda1`: of the mount that holds the path.
-fn file_system(path: &Path) -> Option<String> {
-    let path = path.canonicalize().ok()?;
-    let mounts = fs::read_to_string("/proc/self/mounts").ok()?;
-    let fields = |line: &str| {
-        let mut parts = line.split(' ').map(str::to_string);
-        Some((parts.next()?, parts.next()?, parts.next()?))
-    };
-    let holds = mounts.lines().filter_map(fields).filter(|(_, at, _)| path.starts_with(at));
-    let (device, _, kind) = holds.max_by_key(|(_, at, _)| at.len())?;
-    Some(format!("{kind} on {device}"))
+    Some((memory_bytes()? as f64 / f64::from(1 << 30) * 10.0).round() / 10.0)
 }
 
 /// `2026-01-31T23:59:59Z`.

@@ -83,8 +83,7 @@ impl Driver {
     pub fn run(mut self) -> Result<(), ServeError> {
         let (mut events, mut buffer) = (Events::with_capacity(ROUND), vec![0; READ_BYTES]);
         // Otherwise the kernel adds up to 50 µs to each delay of a link.
-        #[cfg(target_os = "linux")]
-        let _ = rustix::thread::set_current_timer_slack(std::num::NonZeroU64::new(1_000));
+        quorate_platform::set_timer_slack(1_000);
         if let Some(epoch) = self.identity.outdated_by() {
             self.step(Input::Stranger { epoch, is_foreign: false });
             self.node.outdated().inspect(|why| tracing::warn!("not ready: {why}"));

@@ -1,0 +1,44 @@
+//! The Linux implementation.
+
+mod cgroup;
+mod clock;
+mod machine;
+mod process;
+
+pub use clock::*;
+pub use machine::*;
+pub use process::*;
+
+use rustix::fs::{Advice, FallocateFlags, fadvise, fallocate};
+use std::fs::File;
+use std::io;
+use std::num::NonZeroU64;
+use std::time::Duration;
+
+/// Whether this platform reports the resource usage of processes and of the machine.
+pub const MEASURES_USAGE: bool = true;
+
+/// Reserves disk space. Where the file system cannot, later writes allocate it.
+pub fn preallocate(file: &File, bytes: u64) {
+    let _ = fallocate(file, FallocateFlags::empty(), 0, bytes);
+}
+
+/// Starts reading a range into the page cache.
+pub fn read_ahead(file: &File, offset: u64, bytes: u64) {
+    let _ = fadvise(file, offset, NonZeroU64::new(bytes), Advice::WillNeed);
+}
+
+/// Limits by how much the kernel may extend the calling thread's sleeps. The default is 50 µs.
+pub fn set_timer_slack(nanoseconds: u64) {
+    let _ = rustix::thread::set_current_timer_slack(NonZeroU64::new(nanoseconds));
+}
+
+/// Sets the nice value of the calling thread and of the threads that it starts.
+pub fn set_thread_nice(nice: i32) -> io::Result<()> {
+    Ok(rustix::process::setpriority_process(None, nice)?)
+}
+
+/// Closes a connection when sent data stays unacknowledged for this long.
+pub fn set_unacknowledged_timeout(socket: &socket2::Socket, limit: Duration) -> io::Result<()> {
+    socket.set_tcp_user_timeout(Some(limit))
+}
