@@ -51,13 +51,20 @@ pub fn commit(tree: &Path) -> String {
     let own = git(tree, &["ls-files", "--error-unmatch", "Cargo.toml"]);
     let head = git(tree, &["rev-parse", "--short=12", "HEAD"]);
     let (Some(_), Some(commit)) = (own, head) else {
-        return "unknown".to_string();
+        return packaged_commit(tree).unwrap_or_else(|| "unknown".to_string());
     };
     let status = [&["status", "--porcelain", "--"][..], &SOURCES].concat();
     match git(tree, &status).as_deref() {
         Some("") => commit,
         _ => format!("{commit}-dirty"),
     }
+}
+
+/// The commit that `cargo package` recorded.
+fn packaged_commit(tree: &Path) -> Option<String> {
+    let info = std::fs::read_to_string(tree.join(".cargo_vcs_info.json")).ok()?;
+    let commit = info.split('"').skip_while(|word| *word != "sha1").nth(2)?.get(..12)?;
+    Some(format!("{commit}{}", if info.contains("\"dirty\": true") { "-dirty" } else { "" }))
 }
 
 /// The files that change when HEAD moves. In a worktree they lie in two folders, and `.git` is a

@@ -83,3 +83,17 @@ fn an_unpacked_archive_has_no_commit_wherever_it_lies() {
         assert_eq!(build::commit(&archive), "unknown");
     }
 }
+
+#[test]
+fn a_package_has_the_commit_that_cargo_recorded() {
+    let folder = tempfile::tempdir().unwrap();
+    let sha1 = "0123456789abcdef0123456789abcdef01234567";
+    for (git, commit) in [
+        (serde_json::json!({"sha1": sha1}), "0123456789ab"),
+        (serde_json::json!({"sha1": sha1, "dirty": true}), "0123456789ab-dirty"),
+    ] {
+        let info = serde_json::json!({"git": git, "path_in_vcs": ""});
+        fs::write(folder.path().join(".cargo_vcs_info.json"), format!("{info:#}")).unwrap();
+        assert_eq!(build::commit(folder.path()), commit);
+    }
+}

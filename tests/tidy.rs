@@ -158,9 +158,10 @@ fn declared(folder: &Path, module: &str) -> bool {
         let beside = fs::read_dir(root().join(folder)).unwrap();
         speakers.extend(beside.map(|entry| folder.join(entry.unwrap().file_name())));
     }
-    let needle = format!("mod {module};");
+    let needles = [format!("mod {module};"), format!("#[path = \"{module}/mod.rs\"]")];
+    let declares = |line: &str| needles.iter().any(|it| line.trim_end().ends_with(it));
     let read = |path: &PathBuf| fs::read_to_string(root().join(path)).unwrap_or_default();
-    speakers.iter().any(|path| read(path).lines().any(|line| line.trim_end().ends_with(&needle)))
+    speakers.iter().any(|path| read(path).lines().any(declares))
 }
 
 #[test]

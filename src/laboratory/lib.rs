@@ -51,6 +51,8 @@ pub mod faults;
 pub mod load;
 mod prediction;
 pub mod simulation;
+// `cargo package` and other tools skip a folder that is named `target`.
+#[path = "stores/mod.rs"]
 pub mod target;
 
 // From the question to the answer.
