@@ -11,6 +11,7 @@ mod experiment_cluster;
 mod experiment_simulation;
 mod experiment_spec;
 mod experiment_stores;
+mod installed;
 mod large_records;
 mod linearizable;
 mod members;

@@ -3,7 +3,6 @@
 use super::{FAILED, print, say};
 use quorate_laboratory::error::Error;
 use quorate_laboratory::matrix::{Plan, plan};
-use quorate_laboratory::parse::Source;
 use quorate_laboratory::run;
 use quorate_laboratory::run::interrupt::{ENDED_BY_SIGINT, Interrupt};
 use quorate_laboratory::run::provenance::Build;
@@ -29,7 +28,7 @@ pub(super) const BUILD: Build = Build {
                   at once."
 )]
 pub struct Args {
-    /// The experiment, such as experiments/quorum.yaml
+    /// A YAML file, or the name of a shipped experiment such as `quorum`
     #[arg(required_unless_present_any = ["schema", "resume"])]
     file: Option<PathBuf>,
     /// Print the JSON schema of experiments, with which an editor completes and checks them
@@ -71,7 +70,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
         super::print_json(quorate_schema::of::<Spec>().as_value())?;
         return Ok(ExitCode::SUCCESS);
     };
-    let source = Source::read(&file)?;
+    let source = super::shipped::source(&file)?;
     let mut settings = args.settings;
     settings.extend(args.seed.map(|seed| format!("seed={seed}")));
     let plan = plan(&source, source.parse(&settings)?, &args.only)

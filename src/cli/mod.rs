@@ -37,6 +37,7 @@ mod explore;
 mod get;
 mod hints;
 mod increment;
+mod init;
 mod join;
 mod list;
 mod man;
@@ -46,6 +47,7 @@ mod replay;
 mod report;
 mod results;
 mod serve;
+mod shipped;
 mod sim;
 mod status;
 mod text;
@@ -75,6 +77,7 @@ pub struct Cli {
 #[derive(Debug, Subcommand)]
 enum Command {
     Experiment(experiment::Args),
+    Init(init::Args),
     Results(results::Args),
     Report(report::Args),
     Compare(compare::Args),
@@ -117,6 +120,7 @@ impl Cli {
             Command::Compare(args) => compare::run(args),
             Command::Replay(args) => replay::run(args),
             Command::Experiment(args) => experiment::run(args),
+            Command::Init(args) => init::run(args),
             Command::Sim(args) => sim::run(args),
             Command::Compaction(args) => compaction::run(args),
             Command::Check(args) => check::run(args),

@@ -1,0 +1,55 @@
+//! The experiments that are embedded in the binary, so that it needs no checkout.
+
+use quorate_laboratory::parse::Source;
+use std::path::Path;
+
+macro_rules! embed {
+    ($($name:literal),* $(,)?) => {
+        &[$(($name, include_str!(concat!("../../experiments/", $name, ".yaml")))),*]
+    };
+}
+
+/// The name and the text of each.
+pub(super) const EXPERIMENTS: &[(&str, &str)] = embed![
+    "anti_entropy",
+    "calibration",
+    "compaction",
+    "conflict",
+    "data_centers",
+    "detection",
+    "engines",
+    "gossip_scale",
+    "gray",
+    "handoff",
+    "kill",
+    "overload",
+    "partition",
+    "pbs",
+    "power_cut",
+    "quorum",
+    "rebalance",
+    "registers",
+    "replace",
+    "sessions",
+    "sloppy",
+    "smoke",
+    "stall",
+    "stores",
+    "throughput",
+];
+
+/// The experiment in a file or, for a bare name that is no file, the shipped one.
+pub(super) fn source(argument: &Path) -> anyhow::Result<Source> {
+    let is_file = argument.metadata().is_ok_and(|it| !it.is_dir());
+    let Some(name) = argument.to_str().filter(|it| !is_file && !it.contains(['/', '.'])) else {
+        return Ok(Source::read(argument)?);
+    };
+    match EXPERIMENTS.iter().find(|(shipped, _)| *shipped == name) {
+        Some((_, text)) => Ok(Source { file: name.to_string(), text: text.to_string() }),
+        None => {
+            let names: Vec<&str> = EXPERIMENTS.iter().map(|(name, _)| *name).collect();
+            let unknown = quorate_schema::unknown("experiment", name, &names);
+            anyhow::bail!("{unknown}, or the path of a YAML file")
+        }
+    }
+}
