@@ -1,16 +1,16 @@
-# Question: what does it cost to find the few keys that an owner lacks, among a million?
+# Question: what does it cost to find a few differing keys among a million?
 #
-# Two nodes have a copy of every key. One is dead for ten seconds, while clients write to 1, 100 or 10,000 of
-# the million keys. No hints are kept, and reads ask one copy and repair nothing. So only anti-entropy can
-# find what the node lacks: every ten seconds each node compares its records with those of the other one.
+# Two nodes hold every key. One is down for ten seconds while clients update about 1, 100 or 10,000
+# keys. Hints are disabled and reads contact one replica, so only anti-entropy, every ten seconds,
+# can repair it.
 #
-# A hash tree of depth 15, as in Cassandra, sends 1 KB, 54 KB and 1.35 MB to find so many differences among a
-# million keys, and then 31, 3,000 and 263,000 records (Yang et al., SIGCOMM 2024). Here the tree has depth 16,
-# and the owners exchange the hashes of the records in a part that differs, so only what differs is sent.
+# A Merkle tree of depth 15, as in Cassandra, sends 1 KB, 54 KB and 1.35 MB to locate these
+# differences, then 31, 3,000 and 263,000 records (Yang et al., SIGCOMM 2024). quorate uses depth 16
+# and exchanges per-record hashes for differing leaves, so it sends only the records that differ.
 #
-# Expected: bytes and records grow with what differs, and are no more than those of that tree.
+# Expected: bytes and records grow with the number of differences and do not exceed those figures.
 name: anti_entropy
-question: What does it cost to find the few keys that an owner lacks, among a million?
+question: What does it cost to find a few differing keys among a million?
 answer: {lowest: comparison_bytes}
 seed: 53
 cluster:

@@ -1,19 +1,14 @@
 # Question: how close are simulated results to measured ones?
 #
-# The same experiment runs on real processes and in the simulator. Compared are the measures that do
-# not depend on the speed of the machine.
+# The same trials run on real processes and in the simulator, comparing metrics that do not depend
+# on machine speed. Each trial kills and restarts one node eight times. Takes about four minutes.
 #
-# Expected: both backends agree, within what chance and the network explain.
-# * Messages per operation agree within a few percent. Reads and writes send the same messages.
-#   Heartbeats, gossip, hedged reads and repairs vary.
-# * No read is stale where R + W > N. At R = W = 1 the share of stale reads depends on the network
-#   delay: set `network.delay` to that of this machine's loopback.
-# * Detection time follows φ·2.3026·η − η/2, here 1.74 s.
-#
-# The node is killed and restarted eight times in a trial. A trial on real processes takes a minute,
-# all simulated ones together a few seconds: four minutes in all.
+# Expected: messages per operation agree within a few percent; heartbeats, gossip, hedged reads and
+# repairs vary. No read is stale when R + W > N. At R = W = 1 staleness depends on network delay, so
+# set `network.delay` to your loopback latency. Detection time follows φ·2.3026·η − η/2, here 1.74
+# s.
 name: calibration
-question: How far is a simulated figure from a measured one?
+question: How close are simulated results to measured ones?
 seed: 1
 cluster:
   nodes: 3

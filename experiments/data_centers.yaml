@@ -1,14 +1,14 @@
-# Question: what does it cost to wait for the other data centre, and what is left when it is cut off?
+# Question: how do quorums affect latency and availability across two data centres?
 #
-# Six nodes are in two data centres, 20 ms apart. Each key has three copies, with at least one copy in
-# each data centre. After six seconds nothing gets from one to the other for four seconds.
+# Six nodes run in two data centres 20 ms apart. Each key has three replicas, at least one in each.
+# After six seconds the data centres are partitioned for four seconds.
 #
-# Expected: R = W = 1 answers from one copy and goes on during the cut, but reads are stale. R = W = 2
-# waits for the other data centre where only one copy is near, and during the cut those requests fail.
-# W = 3 makes every write wait, and none succeeds during the cut. Since only one operation in twenty
-# writes, that fails least all the same, and reads are quick.
+# Expected: R = W = 1 stays available but returns stale reads. R = W = 2 pays the remote round trip
+# where only one replica is local, and those requests fail during the partition. With W = 3 all
+# writes pay it and fail during the partition; as only 5 % of operations are writes, it still has
+# the fewest failures of the choices with fresh reads.
 name: data_centers
-question: What does the other data centre cost, and what is left without it?
+question: How do quorums affect latency and availability across two data centres?
 answer: {lowest: failed, where: [durability, "stale_reads = 0"]}
 seed: 17
 cluster:

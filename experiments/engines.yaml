@@ -1,22 +1,18 @@
-# Question: how do an LSM tree, a B-tree and a hash index handle the same load?
+# Question: how do an LSM tree, a B-tree and a hash index perform under the same load?
 #
-# Three nodes hold every record. A write is acknowledged when it is on the disks of two. Each engine may
-# keep only a part of its data in memory: of 15 MiB per node, 1 MiB in the memtable and 8 MiB in the
-# cache. The hash index keeps all keys in memory and leaves values to the system's page cache, which
-# the others use as well. Keys are uniform, so no engine gains from neighbouring keys.
+# Three nodes hold every record, and writes wait for fsync on two. Each node has 15 MiB of data, a 1
+# MiB memtable and an 8 MiB cache. The hash index keeps all keys in memory. All engines use the page
+# cache. Keys are uniformly distributed.
 #
 # Expected: no engine is best at reads, updates and memory at once (Athanassoulis et al., "Designing
-# Access Methods: The RUM Conjecture", EDBT 2016).
-# * Updates are fastest with the hash index: it appends once and syncs one file. The LSM tree also
-#   appends, but compactions take disk and cores. The B-tree is slowest: for a record of 150 bytes it
-#   copies 4 KiB pages up to the root.
-# * Reads differ less, because the page cache has what an engine does not cache. The B-tree should not
-#   be slower than the LSM tree, which may have to look into several tables.
+# Access Methods: The RUM Conjecture", EDBT 2016). The hash index has the fastest updates: one
+# append and one fsync. The LSM tree also pays for compaction. The B-tree is slowest, copying 4 KiB
+# pages up to the root for a 150-byte record. Reads differ less because of the page cache; the LSM
+# tree may have to check several tables.
 #
-# Not measured: the memory for the keys of the hash index, and the bytes written. `measure: [storage]`
-# counts tables, which only the LSM tree has.
+# Not measured: the hash index's key memory, and bytes written (`measure: [storage]` needs `lsm`).
 name: engines
-question: What do an LSM tree, a B-tree and a hash index make of the same load?
+question: How do an LSM tree, a B-tree and a hash index perform under the same load?
 answer: {highest: rate}
 seed: 19
 cluster:

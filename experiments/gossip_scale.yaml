@@ -1,19 +1,17 @@
-# Question: what does membership cost a node, and how soon does everybody notice a death?
+# Question: how do membership traffic and detection time scale to 1,000 nodes?
 #
-# Simulated clusters of 10 to 1,000 nodes without load. One node is killed three times, and is back 15 s
-# later. "Detected by all" is the time until the last of the others has marked it as down.
+# There is no client load. One node is killed three times and restarts after 15 s.
+# `detected_by_all_s` is the time until every other node has marked it down.
 #
-# Each node exchanges heartbeats with up to ten others (`heartbeat_peers`). A node that takes one of them
-# for down tells five random nodes at once, each of which tells five more. Once a second, each node also
-# compares what it knows of 16 members with a random peer.
+# Each node exchanges heartbeats with up to ten peers. A node that detects a failure tells five
+# random nodes, which each tell five more. Every second, each node also compares the state of 16
+# members with a random peer. Few tokens per node keep startup short.
 #
-# Expected: messages and bytes per node less than double up to 1,000. With heartbeats to everybody, 1,000
-# nodes would send a million messages a second. The detector needs 3 s. Then the news reaches everybody in
-# a number of steps that grows with the logarithm of the cluster (Karp et al. 2000).
-#
-# Few tokens per node save time at the start; no key is read or written.
+# Expected: messages and bytes per node less than double up to 1,000 nodes; all-to-all heartbeats
+# would need a million messages a second. Detection takes 3 s, and dissemination a number of steps
+# logarithmic in the cluster size (Karp et al. 2000).
 name: gossip_scale
-question: What does membership cost a node, and how soon does everybody notice a death?
+question: How do membership traffic and detection time scale to 1,000 nodes?
 answer: {lowest: detected_by_all_s}
 seed: 4
 backend: simulation

@@ -1,14 +1,12 @@
-# Question: does a quorum hide a node that is slow, but not dead?
+# Question: does a quorum mask a node that is slow but still sends heartbeats?
 #
-# Nobody calls such a node down: its heartbeats arrive. First the disk of one of five nodes takes 30 ms
-# longer for each synchronisation, later its links take 30 ms longer. Every acknowledged write is on disk.
+# One of five nodes first gets 30 ms of extra fsync latency, then 30 ms of extra network delay.
 #
-# Expected: with W = 2 of three copies the slow disk hides behind the two others. With W = 3 three writes
-# in five wait for it, since so many keys have a copy there. Slow links are worse: requests that the slow
-# node coordinates wait whatever the quorum. Over all, nine writes in ten stay quick with W = 2, and do not
-# with W = 3.
+# Expected: W = 2 masks the slow disk. With W = 3, the 60 % of writes with a replica on that node
+# wait for it. Slow links also delay every request that the node coordinates, at any quorum. Write
+# p90 stays low with W = 2 but not with W = 3.
 name: gray
-question: Does a quorum hide a node that is slow, but not dead?
+question: Does a quorum mask a node that is slow but still sends heartbeats?
 answer: {lowest: write.p90}
 seed: 17
 cluster:

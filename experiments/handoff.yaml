@@ -1,15 +1,13 @@
-# Question: does a node that was away get what it missed, before somebody reads it?
+# Question: does hinted handoff bring a node up to date after an outage?
 #
-# One of five nodes is dead for 30 seconds, while clients mostly write. Each key has three copies, and
-# two must acknowledge a write. One second after the load every copy is read. The owners do not compare
-# their records meanwhile, so only hints can tell the node what it lacks.
+# One of five nodes is down under a write-heavy load, with N = 3 and W = 2. Anti-entropy is
+# disabled. Every replica is read one second after the load ends. `coordinator` stores the missed
+# keys; `neighbour` stores whole records on a fallback replica.
 #
-# The coordinator of a write can note the key for the dead owner, or another node keeps the whole record.
-#
-# Expected: with either of them all copies are equal, and the notes cost less. With `none` the node keeps
-# what it had, until a read repairs it. Nothing is lost either way, because two copies have every write.
+# Expected: replicas converge with both, and `coordinator` is cheaper. With `none` the node stays
+# stale until read repair. No strategy loses a write.
 name: handoff
-question: Does a node that was away get what it missed, before somebody reads it?
+question: Does hinted handoff bring a node up to date after an outage?
 answer: {cheapest: cpu_us_per_op, where: [durability, convergence]}
 seed: 23
 cluster:

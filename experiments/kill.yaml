@@ -1,14 +1,13 @@
-# Question: how soon is a dead node noticed, and what do clients see until then?
+# Question: how quickly is a crash detected, and how does it affect clients?
 #
-# One of five nodes is killed under load, and comes back four seconds later. Each key has three copies;
-# reads and writes wait for two of them, so two are left. The heartbeats are ten a second.
+# One of five nodes is killed under load and restarts four seconds later. N = 3, R = W = 2, and
+# heartbeats are sent every 100 ms.
 #
-# Expected: `heartbeat` notices after its fixed silence of 1 s. `phi_accrual` waits until the silence has
-# the probability 10^-8, which takes 18 of the intervals that it has seen: 1.8 s. Clients lose only what
-# the dead node was answering. Its connections close at once, so the others ask the third replica, and
-# latencies hardly rise.
+# Expected: `heartbeat` detects the crash after its 1 s timeout. `phi_accrual` at threshold 8 takes
+# 18 mean intervals, or 1.8 s. Only requests in flight on the killed node fail. Its connections
+# close immediately, so coordinators use the third replica and latency barely rises.
 name: kill
-question: How soon is a dead node noticed, and what do clients see until then?
+question: How quickly is a crash detected, and how does it affect clients?
 answer: {lowest: detection_time_s, where: "failed < 1%"}
 seed: 11
 cluster:

@@ -1,13 +1,13 @@
-# Question: what is left of the throughput at three times the load that the disks bear?
+# Question: what is the goodput at up to three times disk capacity?
 #
-# Each of three disks writes 2 MB a second, about 1,500 of these records. So the processors stay free.
-# Without protection the queues would grow until every write times out, and nothing would be done.
+# Each disk is limited to 2 MB/s, about 1,500 records a second, so CPU is not the bottleneck.
+# Without admission control, queues would grow until every write timed out.
 #
-# Expected: above the limit as many writes are done as at the limit. Coordinators refuse the rest at once
-# (`failed`, not `unknown`), and the others take about a third of their timeout. Memory stays bounded.
-# Only in the first seconds may some writes time out, until coordinators know how slow the disks are.
+# Expected: goodput stays at capacity and memory stays bounded. Excess writes are rejected
+# immediately (`failed`, not `unknown`); admitted writes take about a third of their timeout. Some
+# may time out in the first seconds, before coordinators have measured disk throughput.
 name: overload
-question: What is left of the throughput at three times the load that the disks bear?
+question: What is the goodput at up to three times disk capacity?
 answer: {lowest: rate}
 expect: ["rate > 1200", "memory_mib < 300"]
 seed: 59

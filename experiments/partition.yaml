@@ -1,14 +1,13 @@
-# Question: what does each quorum keep while the cluster is cut in two?
+# Question: which quorums stay available and consistent during a network partition?
 #
-# Two of five nodes do not reach the other three for four seconds. Each key has three copies. Clients
-# reach every node, and ask an owner of the key.
+# Two of five nodes are cut off from the other three for four seconds, with N = 3. Clients reach all
+# nodes and send each request to a replica of its key.
 #
-# Expected: with R = W = 1 both sides serve everything, and reads on one side miss the writes of the
-# other: they are stale. With R = W = 2 only an owner with another one on its side can serve, so some
-# requests fail until the cut is noticed, and some as long as it lasts; no read is stale. With W = 3 most
-# writes fail, but some copies keep them. A read of one copy then shows what the next read does not.
+# Expected: R = W = 1 stays available on both sides but returns stale reads. R = W = 2 has no stale
+# reads, but fails on the side with only one replica. With W = 3 most writes fail yet remain on some
+# replicas, so successive reads at R = 1 can disagree.
 name: partition
-question: What does each quorum keep while the cluster is cut in two?
+question: Which quorums stay available and consistent during a network partition?
 answer: {lowest: failed, where: [durability, linearizable]}
 seed: 13
 cluster:

@@ -1,19 +1,17 @@
-# Question: how soon after its acknowledgement is a write seen by a read, and does a model know it?
+# Question: how soon is a write visible, and does the PBS model predict it?
 #
-# Five nodes keep three copies of each key. R + W is too small to promise fresh reads, so a read may miss
-# the last write. Probabilistically Bounded Staleness (PBS, Bailis et al. 2012) predicts how often, from
-# nothing but the delays of the messages. Here they are those of LinkedIn's disks, as the paper has them,
-# times 30: then the delays of this machine hardly count. The load reads each record once, soon after it was
-# written, and asks only nodes that have no copy of it.
+# PBS is Probabilistically Bounded Staleness (Bailis et al. 2012).
+# With N = 3 and R + W <= N, a read can miss the latest write. PBS predicts how often from message
+# delays. The delays here are the paper's LinkedIn disk model, scaled by 30 to dominate local
+# latency. Each record is read once, soon after it is written, through a node that does not own it.
 #
-# Expected: 44 % of the reads at R = W = 1 see a write that was acknowledged just now, 71 % with W = 2, and
-# 76 % with R = 2. After 0.7, 0.6 and 0.2 s it is 99 %. The measured share is within one per cent of the
-# predicted one. With R = 2 reads take longer than the model says: where two replicas differ, the reader
-# waits until the old one is repaired.
+# Expected: immediately after the acknowledgement, 44 % of reads are fresh at R = W = 1, 71 % with W
+# = 2 and 76 % with R = 2. They reach 99 % after 0.7, 0.6 and 0.2 s. Measurements are within one per
+# cent of the prediction. R = 2 reads are slower than modelled because read repair blocks.
 #
-# `--set backend=simulation` does the same in virtual time.
+# Use `--set backend=simulation` to run in virtual time.
 name: pbs
-question: How soon after its acknowledgement is a write seen, and does the model of PBS know it?
+question: How soon is a write visible, and does the PBS model predict it?
 answer: {lowest: visibility_p99_ms}
 seed: 23
 cluster:

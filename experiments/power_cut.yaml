@@ -1,12 +1,12 @@
-# Question: a data centre loses power: what does each `sync` keep, and what do writes pay for that?
+# Question: which is the fastest fsync policy that loses no write in a power failure?
 #
-# All nodes die at once, and lose what they have not synchronised.
-# The load only inserts, so no later write hides a loss.
+# All nodes lose power at once, and with it their unsynced writes. The workload only inserts, so no
+# overwrite can hide a loss.
 #
-# Expected: only `always` keeps every acknowledged write. `interval` loses those since its last synchronisation,
-# and `never` all that it has not flushed. With each of them, all writes fail while the nodes are dead.
+# Expected: only `always` keeps every acknowledged write. `interval` loses writes since the last
+# fsync, and `never` everything not yet flushed. All writes fail while the nodes are down.
 name: power_cut
-question: All nodes lose power at once. Which sync policy writes soonest and keeps every acknowledged write?
+question: Which is the fastest fsync policy that loses no write in a power failure?
 answer: {lowest: insert.p50, where: durability}
 cluster: {nodes: 3}
 workload: {proportions: {insert: 1}, field_count: 1}

@@ -1,13 +1,13 @@
-# Question: what do clients see while nodes join and leave, and which partitioning moves the data sooner?
+# Question: how long do a join and a leave take, and how do they affect clients?
 #
-# A sixth node joins a cluster of five under load, and then the second one leaves. Meanwhile reads and
-# writes need a quorum of the old owners of a key, and one of the new owners. At the end every copy is read.
-# Streaming is throttled, so that data moves for more than a minute, as it would with much more of it.
+# A sixth node joins under load, then node 2 leaves. During a move, requests need a quorum of both
+# the old and the new owners. Streaming is throttled so that data moves for over a minute, as with a
+# larger data set. Every replica is read at the end.
 #
-# Expected: nothing fails and nothing is lost. `vnodes` spreads what moves over all nodes, and so does
-# `hash_slots`, which moves no more than it must.
+# Expected: no failed requests and no lost writes. Both strategies spread the transfer over all
+# nodes, and `hash_slots` moves the minimum amount.
 name: rebalance
-question: What do clients see while nodes join and leave, and which partitioning moves the data sooner?
+question: How long do a join and a leave take, and how do they affect clients?
 answer: {lowest: moving_time_s, where: ["failed < 0.1%", durability]}
 seed: 29
 cluster:

@@ -1,15 +1,14 @@
-# Question: do linearizable keys stay linearizable while nodes die and links are cut?
+# Question: do linearizable keys stay linearizable under crashes and partitions?
 #
-# All keys are linearizable: their owners agree on each change by Paxos. 16 clients read, change and write
-# back 100 records. Meanwhile one of five nodes is killed every seven seconds, and the cluster is cut twice.
+# Sixteen clients run read-modify-writes on 100 keys replicated with Paxos. One of five nodes is
+# killed every seven seconds, and the network is partitioned twice.
 #
-# Expected: one order explains every answer, and no update is lost. Clients pay with refusals: of two changes
-# at a time one is told that it came too late. To see what a quorum of plain copies makes of the same load,
-# run it again with `--set 'cluster.replication.linearizable=[]'`.
+# Expected: the history is linearizable and no update is lost. Of two concurrent updates, one is
+# rejected. To compare plain quorums, use `--set 'cluster.replication.linearizable=[]'`.
 #
-# `--set backend=simulation --set cluster.engine=memory` does the same in virtual time.
+# Use `--set backend=simulation --set cluster.engine=memory` to run in virtual time.
 name: registers
-question: Do linearizable keys stay linearizable while nodes die and links are cut?
+question: Do linearizable keys stay linearizable under crashes and partitions?
 answer: {lowest: read.p50, where: linearizable}
 expect: {linearizable: true, lost_writes: 0, lost_updates: 0}
 seed: 5

@@ -1,12 +1,12 @@
-# Question: a disk is lost: which quorum goes on, and how soon has every key all its copies again?
+# Question: which quorums stay available and durable when a disk is lost?
 #
-# One of five nodes is killed, and starts two seconds later with an empty disk. It reads its data from the
-# other owners, and takes part in no quorum until it has everything. At the end every copy is read.
+# One of five nodes is killed and restarts two seconds later with an empty disk. It joins no quorum
+# until it has streamed its data from the other replicas. Every replica is read at the end.
 #
-# Expected: with R = W = 2 the other two owners of each key serve it, and nothing is lost. With W = 3 no write
-# of such a key succeeds before the data is back. With W = 1 a write may have been on the lost disk alone.
+# Expected: R = W = 2 stays available and loses nothing. With W = 3, writes to the node's keys fail
+# until it has recovered. With W = 1, writes stored only on that disk are lost.
 name: replace
-question: A disk is lost, so which quorum goes on, and is anything lost?
+question: Which quorums stay available and durable when a disk is lost?
 answer: {cheapest: cpu_us_per_op, where: ["failed < 0.1%", durability]}
 seed: 31
 cluster:

@@ -1,15 +1,14 @@
-# Question: which quorums let a client always see its own writes?
+# Question: which quorums provide read-your-writes and monotonic reads?
 #
-# Each client has one operation in flight, and each goes to another copy than the last. Copies get writes
-# late: 2 ms on average, as if they lay in another building.
+# Each client has one operation in flight and rotates between replicas. Replication is delayed by 2
+# ms on average.
 #
-# Expected: where R + W is above N = 3, every read meets a copy that has the last write, so no client misses
-# its own. With R = 1, W = 3 some see an older value than before all the same: while a write is on its way, one
-# copy has it and the next one does not. With R = W = 1 many miss their writes, and with R = 1, W = 2 or R = 2,
-# W = 1 some do. With R = 3, W = 1 two writes need not meet at any copy, so clocks alone order them. On one
-# machine they agree.
+# Expected: R + W > N gives read-your-writes. R = 1, W = 3 still violates monotonic reads while a
+# write is in flight. R = W = 1 often violates read-your-writes; (1, 2) and (2, 1) sometimes do.
+# With R = 3, W = 1, write quorums need not overlap, so order depends on clocks, which agree on one
+# machine.
 name: sessions
-question: Which quorums let clients see their own writes, and never an older value than before?
+question: Which quorums provide read-your-writes and monotonic reads?
 answer: {highest: rate, where: [read_your_writes, monotonic_reads]}
 seed: 23
 cluster:

@@ -1,13 +1,13 @@
-# Question: two of five nodes die: does a sloppy quorum keep all keys writable, and what does it cost?
+# Question: does a sloppy quorum keep all keys writable with two of five nodes down?
 #
-# Three or four keys in ten have two of their three copies on the dead nodes. A strict quorum refuses them until a
-# node is back. A sloppy quorum lets other nodes take the place of the dead ones, and they hand back what
-# they took. At the end every copy is read.
+# For 30 to 40 % of keys, two of three replicas are down. A strict quorum rejects their requests. A
+# sloppy quorum writes to fallback replicas, which return the data later. Every replica is read at
+# the end.
 #
-# Expected: only the sloppy quorum goes on. Its reads may miss writes that the stand-ins of others took, since
-# R + W > N does not hold for them. Nothing is lost either way.
+# Expected: only the sloppy quorum stays available. Its reads can be stale, because read and write
+# quorums need not overlap. Neither loses a write.
 name: sloppy
-question: "Two of five nodes die: does a sloppy quorum keep all keys writable?"
+question: Does a sloppy quorum keep all keys writable with two of five nodes down?
 answer: {cheapest: cpu_us_per_op, where: ["failed < 5%", durability]}
 seed: 41
 cluster:

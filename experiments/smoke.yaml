@@ -1,10 +1,9 @@
-# Question: is every write kept, whether it waits for one copy or for two?
+# Question: is every acknowledged write durable, at W = 1 and at W = 2?
 #
-# The smallest experiment, and a test: whether cluster, load, recorder, judges and report work together.
-# It takes well under a minute; CI runs it.
+# End-to-end test of the cluster, load generator, checkers and report. Takes under a minute.
 #
-# Expected: both cells acknowledge every operation and keep it, no read finds nothing or an invalid value,
-# and neither is saturated. (1,1) is cheaper and answers a little sooner than (2,2).
+# Expected: both quorums acknowledge and keep every write, all reads return valid values, and
+# neither saturates. R = W = 1 is cheaper and slightly faster than R = W = 2.
 name: smoke
 question: Is every write kept, whether it waits for one copy or for two?
 expect: [durability]

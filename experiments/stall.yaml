@@ -1,14 +1,14 @@
-# Question: do the measured latencies show that a server was stalled?
+# Question: do measured latencies show that a server stalled?
 #
-# The only node is paused for 0.5 s in every 5 s. Requests that are due meanwhile wait for up to half a
-# second. With 1,000 requests a second of 1 ms each, the true latencies are p50 1 ms, p95 251 ms, p99
-# 451 ms and p99.9 496 ms. (After 0.75 s the client would give up on the node.)
+# The only node is paused for 0.5 s every 5 s, less than the client's silence timeout. At 1,000
+# requests a second with a 1 ms service time, true latency is 1 ms at p50, 251 ms at p95, 451 ms at
+# p99 and 496 ms at p99.9.
 #
-# Expected: the open loop measures from the intended start, and its p99 is within 10 % of 451 ms. The
-# closed loop sends nothing while the node is paused. Only 32 requests in 5 s are slow, so its p99 is
-# about a millisecond. This is coordinated omission.
+# Expected: the open loop measures from the scheduled send time and reports a p99 within 10 % of 451
+# ms. The closed loop sends nothing during a pause; only 32 requests are slow each time, so its p99
+# is about 1 ms.
 name: stall
-question: Does the load see that a server stood still?
+question: Do measured latencies show that a server stalled?
 answer: {lowest: read.p99}
 seed: 5
 cluster:

@@ -1,16 +1,15 @@
-# Question: what does an operation cost in quorate, Redis and etcd, if none may lose a write?
+# Question: what does a durable operation cost in quorate, Redis and etcd?
 #
-# One server each, with one copy of each key. All three answer a write only when it is on the disk and
-# synchronised, and all three return the last acknowledged write. The same load generator asks them, with
-# the same keys and values. The sheet of promises in the summary says what is left of differences: Redis
-# holds all data in memory, and etcd keeps old versions.
+# Each store runs one server, fsyncs before acknowledging, and receives the same keys and values
+# from the same load generator. The summary lists remaining differences: Redis keeps all data in
+# memory, and etcd keeps old versions.
 #
-# Expected: Redis is cheapest: one thread, no log of versions, a protocol of a few bytes. etcd is dearest:
-# each write goes through Raft even without other members, and each request is a gRPC call of its own.
-# quorate lies between: gRPC as well, but many requests share one stream.
+# Expected: Redis is cheapest, with one thread and a compact protocol. etcd is most expensive: every
+# write goes through Raft and every request is a separate gRPC call. quorate batches requests on one
+# connection and falls in between.
 #
-# For three copies: `--set cluster.nodes=3 --set cluster.replication.n=3 --only target=quorate`, and the
-# same with `target=etcd`. Redis has no such promise, for its replicas follow later.
+# For three replicas, use `--set cluster.nodes=3 --set cluster.replication.n=3 --only
+# target=quorate`, then `target=etcd`. Redis replicates asynchronously and is not comparable.
 name: stores
 question: What does a durable operation cost in quorate, Redis and etcd, with one copy of each key?
 answer: {cheapest: cpu_us_per_op, where: "failed < 0.1%"}

@@ -1,14 +1,12 @@
-# Question: how many durable operations a second do three nodes handle, and what is the latency at
-# 14,000 of them?
+# Question: what is the durable throughput of three nodes, and the latency at 14,000 op/s?
 #
-# Every write is on the disks of two nodes before it is acknowledged (`sync: always`). Values have 100
-# bytes; half of the operations write (YCSB A).
+# Writes wait for fsync on two nodes. The workload is YCSB A with 100-byte values.
 #
-# Expected: the closed loop shows what 64 operations in flight achieve. That is not the maximum: with
-# 512, batches are larger, and two cores do about twice as much. The open loop offers far less, and
-# then has a p99 below 10 ms. A busy machine misses that.
+# Expected: the closed loop shows throughput with 64 operations in flight. With 512, batches are
+# larger and two cores reach about twice as much. The open loop has a p99 below 10 ms on an
+# otherwise idle machine.
 name: throughput
-question: How many durable operations a second? (The table also has the latency at 14,000.)
+question: What is the durable throughput of three nodes, and the latency at 14,000 op/s?
 answer: {highest: rate, where: "failed < 0.1%"}
 seed: 3
 cluster:
