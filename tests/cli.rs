@@ -121,8 +121,8 @@ fn what_a_cluster_can_never_do_is_bad_input() {
         (&["put", "k", "--file", &large], "the value has 1048577 bytes; allowed: at most 1048576"),
         (&["put", "k", "--file", &huge], "bytes"),
         (&["put", "k", "v", "--level", "2"], "level 2 needs 2 replicas; allowed: 1 to 1"),
-        (&["get", "k", "--node", "9"], "n9 is no member of the cluster"),
-        (&["status", "--node", "9"], "n9 is no member of the cluster; members: n1"),
+        (&["get", "k", "--node", "9"], "n9 is not a member of the cluster"),
+        (&["status", "--node", "9"], "n9 is not a member of the cluster; members: n1"),
     ] {
         let (code, printed, said) = run(&[arguments, &[&at]].concat());
         assert_eq!((code, printed.as_str()), (Some(2), ""), "{:.60?}: {said}", arguments);
@@ -229,7 +229,7 @@ fn a_history_is_judged_and_the_exit_code_says_whether_all_promises_were_kept() {
     let half_known = "client,key,operation,value,invoked_us,ended_us,outcome\n\
                       0,1,write,5,0,1,done\n0,2,write,6,2,3,done\nend,1,read,5,8,9,done\n";
     let (code, _, said) = check(half_known, &["--promise", "durability"]);
-    assert!(code == Some(2) && said.contains("the end of some keys is not known"), "{said}");
+    assert!(code == Some(2) && said.contains("some final states are unknown"), "{said}");
     let stale = fresh.replace(":read 1", ":read nil");
     let (code, printed, _) = check(&stale, &["--promise", "linearizable"]);
     assert_eq!(code, Some(1));
@@ -239,7 +239,7 @@ fn a_history_is_judged_and_the_exit_code_says_whether_all_promises_were_kept() {
     assert_eq!(check(&stale, &["--promise", "read_your_writes"]).0, Some(2), "not tested");
     let (code, _, said) = check(&stale[..60], &[]);
     assert_eq!(code, Some(2));
-    assert!(said.contains("history.txt: line 4: the file ends within"), "{said}");
+    assert!(said.contains("history.txt: line 4: unexpected end of file"), "{said}");
     let (code, _, said) = check(fresh, &["--promise", "linearisable"]);
     assert_eq!(code, Some(2));
     assert!(said.contains("did you mean `linearizable`?"), "{said}");

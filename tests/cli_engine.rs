@@ -72,7 +72,7 @@ fn a_sound_engine_is_verified_shown_and_dumped() {
     let (code, printed, said) = run(&["verify", text(data.path())]);
     assert_eq!((code, said.as_str()), (Some(0), ""), "{printed}");
     assert!(printed.ends_with("no damage found\n") && printed.contains("sound"), "{printed}");
-    assert!(run(&["stats", text(data.path())]).1.contains("not looked at: the records"));
+    assert!(run(&["stats", text(data.path())]).1.contains("not checked: the records"));
     let (code, printed, _) = run(&["stats", text(&dir), "--json"]);
     let stats: serde_json::Value = serde_json::from_str(&printed).unwrap();
     assert_eq!((code, &stats["tables"][0]["entries"]), (Some(0), &3.into()));
@@ -156,7 +156,7 @@ fn a_snapshot_is_restored_where_nothing_is() {
     assert_eq!((code, after), (Some(0), before));
     let (code, _, said) = run(&["restore", text(&snapshot), text(&again)]);
     assert_eq!(code, Some(2));
-    assert!(said.contains("the copy wants an empty folder; found `"), "{said}");
+    assert!(said.contains("the destination must be empty; found `"), "{said}");
 }
 
 #[test]

@@ -332,7 +332,7 @@ fn a_node_that_dies_at_its_start_shows_its_log_and_leaves_nothing() {
     let output = shell.output().unwrap();
     assert_eq!(output.status.code(), Some(2));
     let text = stderr(&output);
-    assert!(text.contains("node n1 ended by itself"), "{text}");
+    assert!(text.contains("node n1 exited unexpectedly"), "{text}");
     assert!(text.contains("its last log lines:") && text.contains("/001/n1"), "{text}");
     assert!(!bench.results().exists());
     assert!(bench.nodes().is_empty());
@@ -345,7 +345,7 @@ fn a_node_that_dies_during_a_trial_ends_the_run_with_its_log() {
     kill_process(Pid::from_raw(bench.nodes()[0]).unwrap(), Signal::KILL).unwrap();
     let (code, said) = started.end();
     assert_eq!(code, Some(2));
-    assert!(said.contains("ended by itself (signal: 9"), "{said}");
+    assert!(said.contains("exited unexpectedly (signal: 9"), "{said}");
     assert!(bench.nodes().is_empty() && !bench.results().exists());
 }
 

@@ -151,7 +151,7 @@ fn quorums_and_loads_that_do_not_fit_are_refused() {
             "matrix: {quorum: [[1, 1], [2, 4]]}",
             "x.yaml:6: matrix.quorum: found w = 4; allowed: a level that needs 1 to 3 replicas",
         ),
-        ("matrix: {quorum: [[1]]}", "matrix.quorum: [1] is no quorum; allowed: [r, w]"),
+        ("matrix: {quorum: [[1]]}", "matrix.quorum: invalid quorum [1]; allowed: [r, w]"),
         ("matrix: {quorum: []}", "matrix.quorum: the list is empty"),
         ("matrix: {quorum: [[1, most]]}", "unknown consistency level `most`; allowed: strong"),
         ("load: {mode: open}", "load.rate: missing; an open loop needs a rate"),
@@ -200,7 +200,10 @@ fn workloads_are_checked() {
         ("workload: missing/w.yaml", "workload file missing/w.yaml: "),
         ("workload: {base: a, feild_count: 1}", "did you mean `field_count`?"),
         ("workload: {base: a, field_count: x}", "field_count: found"),
-        ("workload: [a]", "workload: no workload; allowed: a name, a path, or a map of fields"),
+        (
+            "workload: [a]",
+            "workload: invalid workload; allowed: a name, a path, or a map of fields",
+        ),
         (
             "workload: {base: a, proportions: {read: 2}}",
             "workload.proportions.read: found 2; allowed: 0 to 1",
@@ -230,7 +233,7 @@ fn faults_are_checked() {
         ("faults: [{kill: {node: 1}}]", "missing field `at_s`"),
         (
             "faults: [{kill: {node: leader, at_s: 1}}]",
-            "no node; allowed: its number from 1 on, `owner`, `coordinator`, or a data centre such \
+            "invalid node; allowed: a number from 1, `owner`, `coordinator`, or a data centre such \
              as `dc1`",
         ),
         (
@@ -256,11 +259,12 @@ fn faults_are_checked() {
         ),
         (
             "faults: [{random: {seed: 1, mean_gap_s: 86400}}]",
-            "faults[0].random: draws no fault within",
+            "faults[0].random: generates no fault within",
         ),
         (
             "faults: [{kill: {node: 1, at_s: 1, loses_disk: true}}]",
-            "faults[0].kill.loses_disk: a dead node needs no disk; allowed: with `restart_after_s`",
+            "faults[0].kill.loses_disk: has no effect without a restart; allowed: with \
+             `restart_after_s`",
         ),
         (
             "faults: [{leave: {node: 1, at_s: 1}}]",
@@ -276,7 +280,7 @@ fn faults_are_checked() {
         ),
         (
             "faults: [{kill: {node: 1, at_s: 1, every_s: 2}}]",
-            "faults[0].kill.every_s: a node is killed again only when it was started again",
+            "faults[0].kill.every_s: repeated kills need a restart",
         ),
         (
             "faults: [{kill: {node: 1, at_s: 1, restart_after_s: 2, every_s: 2}}]",
@@ -294,7 +298,8 @@ fn conditions_of_links_disks_and_clocks_are_checked() {
         ),
         (
             "faults: [{link: {node: 1, to: 2, loss: 1, at_s: 1}}]",
-            "faults[0].link.node: stands beside `from` or `to`; allowed: `node` for all links of a",
+            "faults[0].link.node: conflicts with `from` or `to`; allowed: `node` for all links \
+             of a",
         ),
         ("faults: [{link: {from: 2, to: 2, loss: 1, at_s: 1}}]", "a node has no link to itself"),
         ("faults: [{link: {from: owner, to: 2, loss: 1, at_s: 1}}]", "may be the node of `from`"),
@@ -312,7 +317,7 @@ fn conditions_of_links_disks_and_clocks_are_checked() {
             "faults: [{link: {from: 2, at_s: 1}}]",
             "faults[0].link: changes nothing; allowed: with `delay`, `loss`",
         ),
-        ("faults: [{link: {delay: 5, at_s: 1}}]", "`5` is no delay; allowed: constant(0.2ms)"),
+        ("faults: [{link: {delay: 5, at_s: 1}}]", "invalid delay `5`; allowed: constant(0.2ms)"),
         ("faults: [{link: {loss: 2, at_s: 1}}]", "faults[0].link.loss: found 2; allowed: 0 to 1"),
         (
             "faults: [{partition: {shape: halve, at_s: 1}}]",
@@ -320,7 +325,7 @@ fn conditions_of_links_disks_and_clocks_are_checked() {
         ),
         (
             "faults: [{partition: {shape: majority_ring, at_s: 1}}]",
-            "faults[0].partition.shape: needs a cluster of 4 nodes and more; there are 3",
+            "faults[0].partition.shape: needs at least 4 nodes; there are 3",
         ),
         (
             "cluster: {engine: memory}\nfaults: [{disk: {node: 1, full: true, at_s: 1}}]",
@@ -372,7 +377,7 @@ fn measures_are_checked_against_what_they_need() {
             "measure: [stalenes]",
             "unknown value `stalenes`, did you mean `staleness`? allowed: messages, staleness",
         ),
-        ("measure: [messages, messages]", "x.yaml:6: measure[1]: stands twice"),
+        ("measure: [messages, messages]", "x.yaml:6: measure[1]: is listed twice"),
         ("measure: [detection]", "measure[0]: nobody dies whom the others could notice"),
         (
             "matrix: {engine: [lsm, {btree: {cache_mib: 8}}]}\nmeasure: [storage]",
@@ -474,7 +479,7 @@ fn text_that_is_no_experiment_is_refused_with_its_line() {
         ("", "x.yaml"),
         ("name: [", "x.yaml:"),
         ("question: y", "missing field `name`"),
-        ("name: x\nname: y\nquestion: z", "x.yaml:2: `name` stands twice in one map\n"),
+        ("name: x\nname: y\nquestion: z", "x.yaml:2: duplicate key `name`\n"),
         ("- name: x", "x.yaml:1: "),
     ] {
         let message = refused(text);
@@ -669,7 +674,7 @@ fn what_only_a_simulation_has_is_refused_without_one() {
         ("cluster: {nodes: 65}", "found 65; allowed: 1 to 64; `backend: simulation` takes more"),
         (
             "measure: [gossip]\nfaults: [{kill: {node: 1, at_s: 1, restart_after_s: 1}}]",
-            "measure[0]: real nodes do not tell what they heard and when; allowed: with `backend:",
+            "measure[0]: real nodes do not report gossip arrival times; allowed: with `backend:",
         ),
     ]);
     let plan = planned(&with("backend: simulation\nnetwork: {loss: 0.1}"), &[], &[]).unwrap();
@@ -686,7 +691,7 @@ fn simulated_worlds_are_checked() {
     check_simulated(&[
         ("network: {loss: 2}", "network.loss: found 2; allowed: 0 to 1"),
         ("network: {duplicate: -1}", "network.duplicate: found -1; allowed: 0 to 1"),
-        ("network: {delay: fast}", "`fast` is no delay; allowed: constant(0.2ms), uniform("),
+        ("network: {delay: fast}", "invalid delay `fast`; allowed: constant(0.2ms), uniform("),
         ("network: {lose: 1}", "unknown field `lose`, did you mean `loss`?"),
         ("network: {bytes_per_s: 0}", "network.bytes_per_s: found 0; allowed: 1 or more"),
         ("disk: {comit: constant(1ms)}", "unknown field `comit`, did you mean `commit`?"),
@@ -694,11 +699,14 @@ fn simulated_worlds_are_checked() {
         ("matrix: {network.loss: [0, 1.5]}", "matrix.network.loss: found 1.5; allowed:"),
         ("matrix: {nodes: [3, 2000]}", "matrix.nodes: found 2000; allowed: 1 to 1000"),
         ("matrix: {backend: [simulation, real]}", "unknown value `real`; allowed: processes, sim"),
-        ("measure: [gossip]", "measure[0]: there is no news to tell; allowed: with a `kill`"),
+        (
+            "measure: [gossip]",
+            "measure[0]: there is no event to gossip about; allowed: with a `kill`",
+        ),
         ("faults: [{join: {at_s: 1}}]", "faults[0].join: members and disks change only on real"),
         (
             "faults: [{kill: {node: 1, at_s: 1, every_s: 5, restart_after_s: 4, jitter_s: 2}}]",
-            "every_s: found 5; allowed: more seconds than 2 of jitter and 4 of death",
+            "every_s: found 5; allowed: more seconds than 2 of jitter and 4 of downtime",
         ),
         (
             "faults: [{kill: {node: 1, at_s: 1, every_s: 5, restart_after_s: 4, jitter_s: -1}}]",
@@ -796,12 +804,13 @@ fn another_store_and_a_changing_load_have_their_limits() {
         ("target: radis", "unknown target `radis`, did you mean `redis`?"),
         ("target: {redis: {servers: [localhost]}}", "allowed: host:port, such as localhost:6379"),
         ("target: redis\nbackend: simulation", "target: found `redis`, but only `quorate` can be"),
-        ("target: etcd\nmeasure: [messages]", "measure[0]: `etcd` does not tell this"),
+        ("target: etcd\nmeasure: [messages]", "measure[0]: `etcd` does not report this"),
         (
             "target: etcd\nfaults: [{partition: {shape: halves, at_s: 1}}]",
-            "faults[0].partition: `etcd` takes no orders; allowed: `kill`, `stop`, `pause`",
+            "faults[0].partition: `etcd` does not support this fault; allowed: `kill`, `stop`, \
+             `pause`",
         ),
-        ("target: etcd\nworkload: {base: a, ttl_s: 5}", "`etcd` has no times to live"),
+        ("target: etcd\nworkload: {base: a, ttl_s: 5}", "`etcd` does not support TTLs"),
         (
             "load: {mode: open, rate: 1, shape: [{burst: {every_s: 1, for_s: 2, factor: 3}}]}",
             "load.shape[0].burst.for_s: found 2; allowed: less than burst.every_s, 1",
@@ -870,7 +879,7 @@ fn an_axis_drops_no_setting_in_silence() {
         ("records: 5\nmatrix: {workload.record_count: [10, 99]}", "would run the same"),
         ("matrix: {engine.lsm.sync_interval_ms: [10, 99]}", "with `sync: interval`"),
         ("matrix: {workload.field_count: [1, 2], workload: [a, b]}", "allowed: before it"),
-        ("matrix: {engine: [lsm, hash], engine.lsm.sync: [never]}", "is no setting of `hash`"),
+        ("matrix: {engine: [lsm, hash], engine.lsm.sync: [never]}", "is not a setting of `hash`"),
     ]);
     let defaults = "cluster: {engine: {lsm: {sync: always}}}\nmatrix: {engine: [lsm, hash]}";
     planned(&with(defaults), &[], &[]).unwrap();

@@ -92,7 +92,7 @@ fn a_node_joins_and_another_leaves_and_no_key_is_lost() {
     write_all(&cluster, 1, "before");
     assert_eq!(
         wait("n4", "900"),
-        (Some(1), "quorate: not ready after 900 ms: n4 is no member\n".into())
+        (Some(1), "quorate: not ready after 900 ms: n4 is not a member\n".into())
     );
 
     cluster.spawn(4);
@@ -105,7 +105,7 @@ fn a_node_joins_and_another_leaves_and_no_key_is_lost() {
     let left = quorate(&["cluster", "leave", "n1", "--cluster", &seeds]);
     let said = String::from_utf8(left.stdout).unwrap();
     assert!(left.status.success(), "{said}{}", String::from_utf8_lossy(&left.stderr));
-    assert_eq!(said, "n1: no member any more, and can be stopped\n");
+    assert_eq!(said, "n1: removed from the cluster; safe to stop\n");
     cluster.kill(1);
     for node in 2..=4 {
         wait_for_members(&cluster, node, &[2, 3, 4]);
@@ -248,8 +248,8 @@ fn owners_are_repaired_when_somebody_asks_and_a_plan_says_what_would_move() {
         String::from_utf8(output.stdout).unwrap()
     };
     // Nodes may have found some by themselves, before they were asked.
-    assert!(said(&["repair"]).contains("all owners that run are equal"));
-    assert_eq!(said(&["repair"]), "all owners that run are equal\n");
+    assert!(said(&["repair"]).contains("all running replicas agree"));
+    assert_eq!(said(&["repair"]), "all running replicas agree\n");
     let plan = said(&["plan", "--join", "n4"]);
     assert!(plan.starts_with("4 nodes and 3 replicas of each key after the change"), "{plan}");
     let joined = plan.lines().find(|line| line.starts_with("n4")).unwrap();
@@ -394,7 +394,7 @@ fn of_two_changes_at_once_one_wins_and_the_other_is_told_why_not() {
     });
     let (lost, stays) = if first.status.success() { (second, 2) } else { (first, 1) };
     let said = String::from_utf8(lost.stderr).unwrap();
-    let reasons = ["came first", "ranges still move", "2 nodes would remain"];
+    let reasons = ["came first", "still moving data", "2 nodes would remain"];
     assert!(reasons.iter().any(|reason| said.contains(reason)), "{said}");
     wait_for_members(&cluster, 3, &[stays, 3, 4]);
 }

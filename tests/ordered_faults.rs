@@ -83,7 +83,7 @@ fn a_lying_disk_loses_what_it_acknowledged_and_an_honest_one_nothing() {
     assert_eq!((get(&cluster, 1, "before"), get(&cluster, 1, "meanwhile")), (200, 404));
 
     order(&cluster, 1, 1, json!({"disk": {"ignores_syncs": true}}));
-    until("the disk is honest again", || cluster.log(1).contains("faults have ended"));
+    until("the disk is honest again", || cluster.log(1).contains("injected faults ended"));
     assert_eq!(put(&cluster, 1, "after").status, 200);
     cluster.restart(1);
     assert_eq!((get(&cluster, 1, "before"), get(&cluster, 1, "after")), (200, 200));
@@ -129,7 +129,7 @@ fn peers_ignore_a_node_whose_clock_is_far_ahead_until_it_is_right_again() {
     assert_eq!(dropped(), 0.0);
     order(&cluster, 1, SHORT_MS, json!({"clock": {"ahead_ms": 3_600_000}}));
     until("batches of the fast clock are dropped", || dropped() > 0.0);
-    until("the clock is right again", || cluster.log(1).contains("faults have ended"));
+    until("the clock is right again", || cluster.log(1).contains("injected faults ended"));
     cluster.wait_complete(2);
 }
 

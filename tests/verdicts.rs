@@ -759,7 +759,7 @@ matrix: {quorum: [[1, 3], [3, 1]]}";
 #[test]
 fn what_no_node_starts_with_is_not_simulated() {
     let matrix = "matrix: {timing.heartbeat_interval_ms: [500, 9000]}";
-    ends(2, "every node for down between two heartbeats", &[OPEN, matrix]);
+    ends(2, "down between two heartbeats", &[OPEN, matrix]);
 }
 
 #[test]
@@ -1453,7 +1453,7 @@ fn an_axis_replaces_no_strategy_that_was_named() {
   strategies.detection.phi_accrual.threshold: [8]";
     ends(2, "is `heartbeat`", &[OPEN, axis, two]);
     let whole = axis.replace("matrix:", "matrix:\n  strategies: [{conflict: lww}]");
-    ends(2, "is no setting of `lww`", &[OPEN, &whole]);
+    ends(2, "is not a setting of `lww`", &[OPEN, &whole]);
 }
 
 #[test]

@@ -38,14 +38,14 @@ const MOST: u64 = 1 << 53;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Overrides {
-    /// The built-in workload to start from; without one, YCSB's defaults but for `update`.
+    /// Built-in workload to extend. Default: YCSB's defaults, except for `update`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub base: Option<String>,
-    /// For reports. A built-in workload is called `ycsb_a` to `ycsb_f`; with other `proportions`,
-    /// an experiment names it after these, as `read10_update90`.
+    /// Name in reports. Default: `ycsb_a` to `ycsb_f`, or a name derived from custom `proportions`,
+    /// such as `read10_update90`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// Records that the loading phase writes (`recordcount`). An experiment's `records` wins.
+    /// Records to load (`recordcount`). An experiment's `records` overrides it.
     #[schemars(range(min = 1, max = MOST))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record_count: Option<u64>,
@@ -54,29 +54,29 @@ pub struct Overrides {
     #[schemars(range(min = 1, max = MOST))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub operation_count: Option<u64>,
-    /// Fields of a record (`fieldcount`).
+    /// Fields per record (`fieldcount`).
     #[schemars(range(min = 1))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub field_count: Option<u32>,
-    /// Bytes of a field (`fieldlength`). A record has at most 1 MiB.
+    /// Bytes per field (`fieldlength`). A record is limited to 1 MiB.
     #[schemars(range(min = 1))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub field_length: Option<u32>,
-    /// The shortest field where lengths differ (`minfieldlength`).
+    /// Minimum field length when lengths vary (`minfieldlength`).
     #[schemars(range(min = 1))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub min_field_length: Option<u32>,
-    /// How the lengths are spread (`fieldlengthdistribution`).
+    /// Distribution of field lengths (`fieldlengthdistribution`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub field_length_distribution: Option<FieldLengths>,
-    /// What an update writes (`writeallfields`): by default the whole record, unlike in YCSB. A
-    /// value has no fields, so `field` is all that is left of it, and a busier cell reads less.
+    /// What an update writes (`writeallfields`). Default: `record`, unlike YCSB. Values are opaque,
+    /// so `field` replaces the whole value with one field and later reads return less data.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub update: Option<Update>,
     /// Only `true` is possible, because a read returns the whole value (`readallfields`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub read_all_fields: Option<bool>,
-    /// The share of each kind of operation. They add up to 1; a kind that is not named has none.
+    /// Operation mix. The fractions must add up to 1; omitted types are 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub proportions: Option<Proportions>,
     /// Which records are read and updated (`requestdistribution`).
@@ -85,23 +85,21 @@ pub struct Overrides {
     /// Whether keys are hashed or in the order of their insertion (`insertorder`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub insert_order: Option<InsertOrder>,
-    /// How many records a scan asks for.
+    /// Records per scan.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scan_length: Option<ScanLength>,
-    /// What every key begins with.
+    /// Prefix of all keys.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key_prefix: Option<String>,
-    /// After so many seconds other records are the popular ones, and again after as many. None:
-    /// they stay.
+    /// Move the hot set at this interval. Default: never.
     #[schemars(range(min = 0.001, max = 86_400))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub popular_for_s: Option<f64>,
-    /// What an operation writes expires after so many seconds. Loaded records stay.
-    /// In a shorter trial nothing expires.
+    /// Time to live of values written by operations. Preloaded records do not expire.
     #[schemars(range(min = 0.001))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ttl_s: Option<f64>,
-    /// What changes during a run, in the order of time.
+    /// Workload changes during the trial, in chronological order.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub later: Option<Vec<Later>>,
 }

@@ -32,11 +32,11 @@ pub struct Sine {
     pub depth: f64,
 }
 
-/// Again and again a factor for a short time.
+/// Multiplies the rate by `factor` for `for_s` seconds, periodically.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Burst {
-    /// From the start of one burst to the start of the next. The first comes after as long.
+    /// Time until the first burst, and between the starts of bursts.
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub every_s: f64,
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]

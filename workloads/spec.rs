@@ -101,7 +101,7 @@ pub enum FieldLengths {
 pub enum Update {
     /// YCSB's default (`writeallfields=false`).
     Field,
-    /// Ours: otherwise a choice that does more updates would get smaller records to read.
+    /// The default; keeps the record size independent of the update rate.
     #[default]
     Record,
 }
@@ -128,8 +128,8 @@ pub struct Proportions {
     #[schemars(range(min = 0, max = 1))]
     #[serde(default)]
     pub read_modify_write: f64,
-    /// Not in YCSB. The key stays in the draw: a later read finds nothing, a later update brings it
-    /// back.
+    /// Not in YCSB. Deleted keys can still be selected: reads find nothing, and updates recreate
+    /// them.
     #[schemars(range(min = 0, max = 1))]
     #[serde(default)]
     pub delete: f64,
@@ -190,7 +190,7 @@ impl Proportions {
     }
 }
 
-/// How many records a scan asks for.
+/// Records per scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ScanLength {
@@ -309,7 +309,7 @@ impl Workload {
             let block = format!("later[{index}]");
             let Later { from_s, proportions, .. } = later;
             let in_order = *from_s >= before_s;
-            let allowed = format!("{before_s} or later: the order is that of time");
+            let allowed = format!("{before_s} or later: entries must be in time order");
             require("from_s", from_s, in_order, allowed).map_err(|it| it.within(&block))?;
             let mix = proportions.map_or(Ok(()), |mix| mix.finite().and_then(|()| mix.validate()));
             mix.map_err(|it| it.within(&block))?;

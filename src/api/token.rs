@@ -9,7 +9,7 @@ use bytes::Bytes;
 
 /// Text that is not a version token.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("`{0}` is no version token: expected what an earlier answer showed as its context")]
+#[error("invalid version token `{0}`: expected the context from an earlier response")]
 pub struct BadToken(pub String);
 
 pub fn encode(token: &[u8]) -> String {

@@ -14,7 +14,7 @@ use std::process::ExitCode;
 /// Where the cluster is.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct ClusterArgs {
-    /// gRPC addresses of some nodes, which tell about all the others
+    /// gRPC addresses of seed nodes; the other members are discovered from them
     #[arg(
         long,
         value_name = "ADDR[,ADDR]",
@@ -24,7 +24,7 @@ pub(super) struct ClusterArgs {
     )]
     #[arg(default_value = "127.0.0.1:7101", value_parser = host_and_port)]
     pub cluster: Vec<String>,
-    /// Give up after this many milliseconds
+    /// Timeout in milliseconds
     #[arg(long, value_name = "MS", value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout_ms: Option<u32>,
     /// Print one JSON document instead of text
@@ -35,17 +35,17 @@ pub(super) struct ClusterArgs {
 /// A key, and the options of a request.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct KeyArgs {
-    /// The key, 1 byte at least and as many as the cluster allows at most
+    /// The key; its maximum length is `cluster.limits.key_bytes`
     #[arg(value_parser = nonempty)]
     pub key: String,
-    /// Replicas that must take part: one, two, quorum, all, or a number
-    /// (`own` reads the copy of `--node`)
+    /// Consistency level: one, two, quorum, all, or a number of replicas (`own` reads only the copy
+    /// on `--node`)
     #[arg(long, ignore_case = true)]
     pub level: Option<Level>,
-    /// Whether other nodes may count for owners that are down; if not given, as the cluster says
+    /// Count fallback replicas in place of owners that are down [default: the cluster's setting]
     #[arg(long, value_name = "BOOL")]
     pub sloppy: Option<bool>,
-    /// Let this node coordinate instead of a replica of the key
+    /// Coordinator for this request [default: a replica of the key]
     #[arg(long, value_name = "ID", value_parser = node_id, required_if_eq("level", "own"))]
     pub node: Option<NodeId>,
     #[command(flatten)]
@@ -55,16 +55,16 @@ pub(super) struct KeyArgs {
 /// The context token of a write.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct ContextArgs {
-    /// The context of an earlier answer: what this write has seen. Under vector_clock the write
-    /// replaces exactly that; under lww it is only ordered after it. For a linearizable key it is a
-    /// condition: the write fails if the key has another version, and with '' if it has a value
+    /// Context token from an earlier response. With vector_clock the write replaces the versions it
+    /// covers; with lww it is ordered after them. On a linearizable key the write fails unless the
+    /// version matches ('' requires that the key has no value)
     #[arg(long, value_name = "TOKEN", value_parser = token::decode, allow_hyphen_values = true)]
     pub context: Option<Bytes>,
 }
 
 fn nonempty(text: &str) -> Result<String, String> {
     if text.is_empty() {
-        return Err("a key has at least 1 byte".to_string());
+        return Err("the key must not be empty".to_string());
     }
     Ok(text.to_string())
 }
@@ -131,7 +131,8 @@ impl ClusterArgs {
     pub async fn within<T>(&self, end: impl Future<Output = T>) -> Result<T, String> {
         let Some(ms) = self.timeout_ms else { return Ok(end.await) };
         let ended = tokio::time::timeout(std::time::Duration::from_millis(ms.into()), end).await;
-        ended.map_err(|_| format!("not done after {ms} ms; the cluster goes on with it"))
+        ended
+            .map_err(|_| format!("timed out after {ms} ms; the operation continues in the cluster"))
     }
 }
 

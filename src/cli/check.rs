@@ -17,28 +17,26 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// Judge a history of an experiment, of Jepsen or of Porcupine: which promises were kept?
+/// Check a history from an experiment, Jepsen or Porcupine for consistency violations
 #[derive(Debug, clap::Args)]
-#[command(
-    after_help = "Exit codes: 0 no promise was broken; 1 one was; 2 the file is no history, \
-                        tests nothing or is too hard for the budget, or a promise that was named \
-                        is undecided."
-)]
+#[command(after_help = "Exit codes: 0 no violation; 1 a guarantee was violated; 2 the history is \
+                        invalid, tests nothing or exceeds the budget, or a requested guarantee is \
+                        undecided.")]
 pub struct Args {
     /// The history, such as trials/001/history.csv.gz of a run, or Jepsen's history.edn; `-` is
     /// standard input
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Judge only these promises, such as linearizable,monotonic_reads
+    /// Check only these guarantees, e.g. linearizable,monotonic_reads
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = check)]
     promise: Vec<&'static Check>,
-    /// What each key of a history of Jepsen holds at first, such as 0; otherwise nothing
+    /// Initial value of every key in a Jepsen history, e.g. 0 [default: empty]
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     initial: Option<String>,
-    /// The store keeps concurrent writes side by side, even if no read shows that
+    /// Assume that the store keeps concurrent writes as siblings, even if no read returned any
     #[arg(long)]
     siblings: bool,
-    /// Configurations that the search for an order may visit, for each key
+    /// Maximum number of states that the linearizability search visits per key
     #[arg(long, value_name = "NUMBER", default_value_t = Settings::default().budget)]
     budget: usize,
     /// Print one JSON document instead of text
@@ -67,8 +65,8 @@ impl Judged {
         }
         let mut broken = self.promises.iter().filter(|(_, finding)| finding.broken > 0);
         (history.settled_us() == 0 && broken.any(|(check, _)| check.is_of_end)).then_some(
-            "the last reads are taken for the end; if the store had not settled by then, they may \
-             only be stale",
+            "the last reads are treated as final; if the store had not converged, they may only \
+             be stale",
         )
     }
 }
@@ -83,10 +81,10 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
          `measure: [promises]`"
     );
     let text = history::text(read_bytes(&args.file)?);
-    let text = text.with_context(|| format!("cannot judge {shown}"))?;
+    let text = text.with_context(|| format!("cannot check {shown}"))?;
     // Spreadsheets begin their files with a byte order mark.
     let text = text.trim_start_matches('\u{feff}');
-    let mut imported = import(text).with_context(|| format!("cannot judge {shown}"))?;
+    let mut imported = import(text).with_context(|| format!("cannot check {shown}"))?;
     if let Some(value) = &args.initial {
         anyhow::ensure!(!imported.is_table(), "{shown} is a table: {OWN_START}");
         imported.start_with(value);
@@ -116,7 +114,8 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         promises.find(|(check, it)| check.counts == "keys" && !check.is_of_end && it.undecided > 0)
     {
         say(format!(
-            "quorate: {shown}: {} keys are too hard for `{}`; try a larger --budget than {}",
+            "quorate: {shown}: {} keys exceed the search budget for `{}`; try a larger --budget \
+             than {}",
             it.undecided, check.name, settings.budget
         ));
         return Ok(ExitCode::from(COULD_NOT_RUN));
@@ -129,24 +128,23 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     }
     let mut named = judged.promises.iter().filter(|_| !args.promise.is_empty());
     if let Some((check, _)) = named.clone().find(|(_, it)| it.undecided > 0) {
-        let why =
-            if check.is_of_end { "the end of some keys is not known" } else { "values repeat" };
+        let why = if check.is_of_end { "some final states are unknown" } else { "values repeat" };
         say(format!("quorate: {shown}: {why}, so `{}` is undecided", check.name));
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }
     if let Some((check, _)) = named.find(|(_, finding)| finding.kept == 0) {
-        say(format!("quorate: {shown}: no operation puts `{}` to the test", check.name));
+        say(format!("quorate: {shown}: no operation tests `{}`", check.name));
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }
     if judged.promises.iter().all(|(_, finding)| finding.kept == 0) {
-        say(format!("quorate: {shown}: no operation puts a promise to the test"));
+        say(format!("quorate: {shown}: no operation tests any guarantee"));
         return Ok(ExitCode::from(COULD_NOT_RUN));
     }
     Ok(ExitCode::SUCCESS)
 }
 
-const NO_REGISTERS: &str = "Counters and appends are not judged by `fresh_reads` and the promises \
-                            to clients,\nbut by `linearizable`.\n";
+const NO_REGISTERS: &str = "Counters and appends are checked by `linearizable`,\nnot by \
+                            `fresh_reads` or the session guarantees.\n";
 
 fn as_text(imported: &Imported, history: &History, judged: &Judged) -> String {
     let operations = history.operations();

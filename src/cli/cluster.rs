@@ -10,7 +10,7 @@ use serde_json::json;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-/// Plan and make changes of the members, and repair their data
+/// Add, remove and replace nodes, and repair their data
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(subcommand)]
@@ -20,11 +20,11 @@ pub struct Args {
 #[derive(Debug, clap::Subcommand)]
 enum Command {
     Plan(plan::Args),
-    /// Add a node: writes its file, and runs it here until it is stopped
+    /// Add a node: write its configuration file and run it in the foreground
     Join(join::Args),
-    /// Add a node in the place of a lost one: writes its file, and runs it here
+    /// Replace a lost node: write the new node's configuration file and run it in the foreground
     Replace {
-        /// The node that is lost, such as n3
+        /// The lost node, e.g. n3
         #[arg(value_parser = node_id)]
         lost: NodeId,
         #[command(flatten)]
@@ -38,42 +38,40 @@ enum Command {
     Wait(super::wait::Args),
 }
 
-/// Take back the change of the members that is going on
+/// Cancel the membership change in progress
 ///
-/// Use it if a node is lost that must still receive data: without it the change cannot end. The
-/// members from before the change have everything. Nodes that were joining need another id to try
-/// again.
+/// Use this when a node that must still receive data is lost. The previous members still hold all
+/// data. A node that was joining needs a new id to try again.
 #[derive(Debug, clap::Args)]
 struct Cancel {
     #[command(flatten)]
     access: ClusterArgs,
 }
 
-/// Compare the records of all owners now, and repair what differs
+/// Run anti-entropy now and wait until all replicas agree
 ///
-/// Nodes do this by themselves from time to time, as their `repair` strategy says. Returns when a
-/// comparison of everything finds nothing that differs. Each node also reads all its records once,
-/// and the command fails if one meets damage.
+/// Nodes also do this periodically, as set by their `repair` strategy. Each node additionally reads
+/// all its records once; the command fails if any are corrupt.
 #[derive(Debug, clap::Args)]
 struct Repair {
     #[command(flatten)]
     access: ClusterArgs,
 }
 
-/// Take nodes out of the cluster: first their data moves to the others
+/// Remove nodes from the cluster after moving their data to the others
 ///
-/// Nodes that run must go on until that has ended. Lost ones can leave, too.
+/// Keep the leaving nodes running until the command returns. Lost nodes can also be removed.
 #[derive(Debug, clap::Args)]
 struct Leave {
-    /// The nodes that leave, such as n3
+    /// The nodes to remove, e.g. n3
     #[arg(required = true, value_name = "ID", value_parser = node_id)]
     nodes: Vec<NodeId>,
     /// Return as soon as the members have agreed, before the data has moved
     #[arg(long)]
     no_wait: bool,
-    /// Accept that acknowledged writes are lost with nodes that are down, or send no data for the
-    /// write timeout and 30 s. If a change waits for such nodes, it goes on. Stop them first, and
-    /// never start them again. One that runs and may be a stand-in is still waited for
+    /// Do not wait for leaving nodes that are down or send no data for the write timeout plus 30 s.
+    /// Acknowledged writes may be lost. Stop these nodes first and never restart them. A running
+    /// node that may hold fallback copies is still waited for
     #[arg(long)]
     force: bool,
     #[command(flatten)]
@@ -104,7 +102,7 @@ fn run_leave(Leave { nodes, no_wait, force, access }: Leave) -> anyhow::Result<E
         let epoch = client.epoch();
         client.leave(&nodes, force).await.map_err(|error| error.to_string())?;
         if !no_wait {
-            say("the members have agreed; now the data moves");
+            say("membership change accepted; moving data");
             access.within(wait(client, epoch, &nodes, force)).await??;
         }
         Ok::<(), String>(())
@@ -117,9 +115,9 @@ fn run_leave(Leave { nodes, no_wait, force, access }: Leave) -> anyhow::Result<E
     let state = if no_wait { "leaving" } else { "left" };
     let text = match no_wait {
         true => {
-            format!("{}: leaving; `quorate cluster wait` waits for the end\n", names.join(", "))
+            format!("{}: leaving; run `quorate cluster wait` to wait for it\n", names.join(", "))
         }
-        false => format!("{}: no member any more, and can be stopped\n", names.join(", ")),
+        false => format!("{}: removed from the cluster; safe to stop\n", names.join(", ")),
     };
     print_result(access.json, || json!({ "nodes": names, "state": state }), || text)?;
     Ok(ExitCode::SUCCESS)
@@ -130,8 +128,7 @@ fn cancel(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
         say(format!("quorate: {error}"));
         return Ok(ExitCode::from(FAILED));
     }
-    let what = "the members are those from before the change; a node that was joining needs \
-                another id to try again";
+    let what = "membership change cancelled; a node that was joining needs a new id to try again";
     let text = || format!("{what}\n");
     print_result(access.json, || json!({ "state": "cancelled" }), text)?;
     Ok(ExitCode::SUCCESS)
@@ -144,7 +141,7 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
         loop {
             round += 1;
             if round == ROUNDS_UNTIL_WORD {
-                say("keys still differ; while clients write, that may last until they pause");
+                say("keys still differ; this may continue until clients stop writing");
             }
             // Those that are down get what they miss when they are back.
             let asked = of_members(client.compare_records().await);
@@ -180,7 +177,7 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
             // short counts as a difference, so an unchanged sum is that of complete ones.
             if before.replace(sum) == Some(sum) && is_same {
                 let down = asked.iter().filter(|(id, _)| running.iter().all(|it| it.id != id.0));
-                down.for_each(|(id, _)| say(format!("{id} does not run, and was not compared")));
+                down.for_each(|(id, _)| say(format!("{id} is down and was not compared")));
                 return Ok(Ok(sum.saturating_sub(first)));
             }
         }
@@ -192,8 +189,8 @@ fn repair(access: &ClusterArgs) -> anyhow::Result<ExitCode> {
         Ok(Ok(differences)) => {
             // Each pair of owners counts a key.
             let text = || match differences {
-                0 => "all owners that run are equal\n",
-                _ => "some keys differed and are repaired; all owners that run are equal now\n",
+                0 => "all running replicas agree\n",
+                _ => "repaired differing keys; all running replicas agree\n",
             };
             let document = || json!({ "differences": differences });
             print_result(access.json, document, || text().to_string())?;
@@ -225,7 +222,7 @@ fn not_compared(status: &StatusReply, running: &[StatusReply]) -> Option<String>
         repair.pointer("/merkle/depth").cloned()
     };
     if let Some(other) = running.iter().find(|it| depth(it) != depth(status)) {
-        return Some(format!("{id} and {} have another `depth` of `merkle`", NodeId(other.id)));
+        return Some(format!("{id} and {} differ in `merkle.depth`", NodeId(other.id)));
     }
     if status.members.iter().any(|member| !member.change.is_empty()) {
         return Some("records are not compared while nodes join or leave; try again later".into());

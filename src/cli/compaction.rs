@@ -15,22 +15,22 @@ use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// Compare compaction strategies on table metadata alone: write, read and space amplification
+/// Estimate write, read and space amplification of compaction strategies with a model
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Every record is inserted once, then operations overwrite or delete them. \
                         Nothing is written to disk, except what --csv and --out name.")]
 pub struct Args {
-    /// A strategy by name, or with settings as YAML: '{leveled: {level_ratio: 8}}'; may be
-    /// repeated. Without it: every strategy with its defaults
+    /// Strategy name, or YAML with settings: '{leveled: {level_ratio: 8}}'; repeatable [default:
+    /// all strategies]
     #[arg(long = "strategy", value_name = "YAML", value_parser = strategy)]
     strategies: Vec<Choice<Compaction>>,
-    /// Keys that the fill inserts
+    /// Number of keys in the initial fill
     #[arg(long, value_name = "NUMBER", default_value_t = 50_000_000, value_parser = count(1, MOST))]
     records: u64,
     /// Overwrites and deletes after the fill [default: ten for each record]
     #[arg(long, value_name = "NUMBER", value_parser = count(0, MOST * 1_000))]
     operations: Option<u64>,
-    /// The same, in full memtables
+    /// Length of the run after the fill, in memtable flushes instead of operations
     #[arg(long, value_name = "NUMBER", conflicts_with = "operations",
           value_parser = count(0, 1_000_000_000))]
     flushes: Option<u64>,
@@ -38,28 +38,27 @@ pub struct Args {
     key_bytes: u64,
     #[arg(long, value_name = "NUMBER", default_value_t = 100, value_parser = count(0, 1 << 30))]
     value_bytes: u64,
-    /// Which keys the operations write: uniform, zipfian (0.99), or sequential, which the fill is
-    /// then, too
+    /// Key distribution: uniform, zipfian (0.99) or sequential (also makes the fill sequential)
     #[arg(long, value_name = "NAME", default_value = "uniform", value_parser = distribution)]
     distribution: Distribution,
-    /// Share of the operations that delete, from 0 to 1
+    /// Fraction of operations that are deletes, from 0 to 1
     #[arg(long, value_name = "SHARE", default_value_t = 0.0, value_parser = share)]
     deletes: f64,
-    /// Every record expires so long after it was written; 0: never
+    /// Time to live of each record in seconds; 0 disables expiry
     #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = count(0, 1 << 32))]
     ttl_s: u64,
     #[arg(long, value_name = "NUMBER", default_value_t = 64, value_parser = count(1, 1 << 20))]
     memtable_mib: u64,
-    /// What the clients write. It drives the clock, on which time windows and expiry depend
+    /// Client write rate. It advances the clock used for time windows and expiry
     #[arg(long, value_name = "NUMBER", default_value_t = 32, value_parser = count(1, 1 << 20))]
     ingest_mib_per_s: u64,
-    /// What all compactions together can write. Without it, each is done before the next flush
+    /// Total compaction write rate [default: unlimited]
     #[arg(long, value_name = "NUMBER", value_parser = count(1, 1 << 20))]
     compaction_mib_per_s: Option<u64>,
-    /// Compactions that run at a time, where they take time
+    /// Concurrent compactions when their rate is limited
     #[arg(long, value_name = "NUMBER", default_value_t = 2, value_parser = count(1, 64))]
     jobs: u64,
-    /// Seed of what is random: at which keys tables are cut
+    /// Random seed for table boundaries
     #[arg(long, value_name = "NUMBER", default_value_t = 1)]
     seed: u64,
     /// Print one JSON document, with all samples, instead of the table
@@ -324,7 +323,7 @@ fn other_memtable(load: &Workload, strategies: &[Choice<Compaction>]) -> Option<
     let mut told = unified.filter_map(|choice| choice.settings().get("base_mib")?.as_u64());
     told.find(|told| *told > 2 * mib).map(|told| {
         format!(
-            "Mind that `unified` is set for memtables of {told} MiB, and may write far more with \
+            "Note: `unified` is set for memtables of {told} MiB, and may write far more with \
              smaller ones: try --strategy '{{unified: {{base_mib: {mib}}}}}'."
         )
     })
@@ -338,8 +337,8 @@ fn too_small(load: &Workload) -> Option<String> {
     let bytes = load.records as f64 * load.entry_bytes();
     (bytes < FEW_MEMTABLES * load.memtable_bytes as f64).then(|| {
         format!(
-            "Mind that the records take only {:.0} MiB, less than {FEW_MEMTABLES} memtables. Few \
-             levels form, so a larger store may rank the strategies otherwise: raise --records.",
+            "Note: the records take only {:.0} MiB, less than {FEW_MEMTABLES} memtables. Few \
+             levels form, so a larger store may rank the strategies differently: raise --records.",
             (bytes / MIB).ceil()
         )
     })
@@ -486,8 +485,8 @@ mod tests {
         let said = |records| {
             text("", &parse(&["--records", records]).unwrap().workload().unwrap(), &[], &[])
         };
-        assert!(said("3000000").contains("Mind that"));
-        assert!(!said("10000000").contains("Mind that"));
+        assert!(said("3000000").contains("Note:"));
+        assert!(!said("10000000").contains("Note:"));
     }
 
     #[test]

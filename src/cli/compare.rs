@@ -7,19 +7,19 @@ use quorate_report::read;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// Compare two runs of the same experiment: what differs by more than chance?
+/// Compare two runs of an experiment and report significant differences
 #[derive(Debug, clap::Args)]
 #[command(
-    after_help = "Exit codes: 0 compared; 1 the ratio is beyond --fail-if, and the difference \
-                        more than chance; 2 the runs cannot be compared, or cannot tell."
+    after_help = "Exit codes: 0 compared; 1 a significant regression beyond --fail-if; 2 the runs \
+                        are not comparable, or the result is inconclusive."
 )]
 pub struct Args {
     /// The folder of the earlier run, such as results/quorum/20260301T120000Z-0123456789ab
     before: PathBuf,
     /// The folder of the later one
     after: PathBuf,
-    /// Such as `read.p99 > 1.1x` or `rate < 0.9x`; repeatable. Exit with 1 if it was measured and
-    /// the runs differ by more than chance; with 2 if they are too noisy to rule it out
+    /// Regression check, e.g. `read.p99 > 1.1x` or `rate < 0.9x`; repeatable. Exits with 1 on a
+    /// significant regression, and with 2 if the runs are too noisy to rule one out
     #[arg(long, value_name = "FIGURE > RATIOx", value_parser = Guard::parse)]
     fail_if: Vec<Guard>,
     /// Print JSON

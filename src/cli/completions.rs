@@ -4,7 +4,7 @@ use super::{Cli, print};
 use clap::CommandFactory;
 use std::process::ExitCode;
 
-/// Print a script that completes commands and options, for your shell to read at its start
+/// Print a shell completion script
 #[derive(Debug, clap::Args)]
 #[command(after_help = "For bash: quorate completions bash > \
                         ~/.local/share/bash-completion/completions/quorate")]

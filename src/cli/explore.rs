@@ -17,38 +17,38 @@ const SHRINK_PLAYS: usize = 10_000;
 #[group(skip)]
 #[command(next_help_heading = "Random exploration")]
 pub struct Args {
-    /// Draw so many scenarios of load and faults, and check the invariants all the way
+    /// Run this many random scenarios and check invariants at every step
     #[arg(long, value_name = "NUMBER", conflicts_with = "script",
           value_parser = clap::value_parser!(u64).range(1..))]
     pub seeds: Option<u64>,
-    /// Explore for so long, as `60s` or `10min`: go on from scenarios that reached something new,
-    /// and report what was never reached
+    /// Run a coverage-guided search for this long, e.g. `60s` or `10min`, and report unreached
+    /// cases
     #[arg(long, value_name = "DURATION", conflicts_with_all = ["script", "seed", "seeds"],
           value_parser = parse_duration)]
     pub explore: Option<Duration>,
-    /// The first of the seeds
+    /// First seed
     #[arg(long, value_name = "NUMBER", default_value_t = 1, conflicts_with_all = ["seed", "fresh"])]
     first_seed: u64,
-    /// Begin with a seed drawn from the clock, and print it; one seed unless --seeds says more
+    /// Derive the first seed from the clock and print it; runs one seed unless --seeds is given
     #[arg(long, conflicts_with_all = ["script", "seed"])]
     pub fresh: bool,
-    /// Nodes of each cluster
+    /// Nodes per cluster
     #[arg(long, value_name = "NUMBER", default_value_t = 5,
           value_parser = clap::value_parser!(u16).range(1..=1000))]
     nodes: u16,
-    /// Copies of each key; else each seed draws a number, mostly 3
+    /// Replication factor [default: random, usually 3]
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u8).range(1..=16))]
     n: Option<u8>,
-    /// Faults that may occur, each seed takes some of them: names with commas, `all` or `none`
+    /// Fault types to choose from: a comma-separated list, `all` or `none`
     #[arg(long, value_name = "NAMES", default_value_t = Faults::default())]
     faults: Faults,
-    /// One conflict resolver for all seeds; else each seed draws one
+    /// Conflict strategy [default: random per seed]
     #[arg(long, value_name = "NAME")]
     conflict: Option<String>,
-    /// Make all keys linearizable; else a seed in five has one such key
+    /// Make all keys linearizable [default: one key in every fifth scenario]
     #[arg(long)]
     linearizable: bool,
-    /// Go on after a seed that violated an invariant, and list all of them
+    /// Continue after a violation and list all failing seeds
     #[arg(long)]
     keep_going: bool,
 }
@@ -95,7 +95,7 @@ fn parse_duration(text: &str) -> Result<Duration, String> {
         "h" => 3600.0,
         _ => return Err("expected a duration such as 60s, 10min or 1h".to_string()),
     };
-    let number: f64 = text[..unit].parse().map_err(|_| format!("`{text}` is no duration"))?;
+    let number: f64 = text[..unit].parse().map_err(|_| format!("invalid duration `{text}`"))?;
     Duration::try_from_secs_f64(number * seconds).map_err(|error| error.to_string())
 }
 

@@ -10,9 +10,10 @@ use serde_json::{Value, json};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-/// Show, pause and resume the repair of nodes that have missed writes
+/// Show, pause and resume hinted handoff
 ///
-/// A node that coordinates a write notes which owners missed it, and repairs them when they are up.
+/// A coordinator stores a hint for each replica that misses a write, and repairs it when it
+/// returns.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(subcommand)]
@@ -21,14 +22,14 @@ pub struct Args {
 
 #[derive(Debug, clap::Subcommand)]
 enum Command {
-    /// Show which nodes have missed writes, who knows of it, and for how long
+    /// Show which nodes have missed writes, which nodes hold their hints, and for how long
     Status(ClusterArgs),
-    /// Deliver no hints until `resume`, or until a node restarts; what is missed is still noted,
-    /// and stand-ins still hand their copies back
+    /// Pause delivery until `resume` or a restart. Hints are still stored, and fallback replicas
+    /// still return their copies
     Pause(ClusterArgs),
-    /// Go on repairing
+    /// Resume hint delivery
     Resume(ClusterArgs),
-    /// Wait until the hints for all nodes that run are delivered
+    /// Wait until all hints for running nodes are delivered
     Wait(ClusterArgs),
 }
 
@@ -39,8 +40,7 @@ const POLLS_UNTIL_WORD: u32 = 25;
 /// By then its peers have noticed that a node has ended.
 pub(super) const POLLS_UNTIL_DOWN: u32 = 50;
 
-pub(super) const PAUSED: &str =
-    "hints are paused, so nobody is repaired: see `quorate hints resume`";
+pub(super) const PAUSED: &str = "hint delivery is paused: see `quorate hints resume`";
 
 type Answers = Vec<(NodeId, Result<StatusReply, ClientError>)>;
 
@@ -124,7 +124,7 @@ pub(super) fn unreached<'a>(
     let mut silent = members.filter(|member| running.clone().all(|it| it.id != member.id));
     let member = silent.find(|member| member.verdict == "up")?;
     let (id, at) = (NodeId(member.id), &member.grpc);
-    Some(format!("{id} is up to its peers, but does not answer this command at {at}"))
+    Some(format!("{id} is up according to its peers, but does not answer this command at {at}"))
 }
 
 /// Who knows of whom, and for how many milliseconds.
@@ -157,7 +157,7 @@ fn as_text(answers: &Answers) -> String {
     }
     if dropped > 0 {
         text.push_str(&format!(
-            "{dropped} hints were not kept since the nodes started, so owners may lack writes \
+            "{dropped} hints were dropped since the nodes started, so replicas may lack writes \
              unless `quorate cluster repair` has run since\n"
         ));
     }
@@ -208,7 +208,7 @@ mod tests {
     fn after_dropped_hints_nobody_is_called_complete() {
         let status = StatusReply { hints_dropped: 20, ..Default::default() };
         let text = as_text(&vec![(NodeId(1), Ok(status))]);
-        assert!(text.contains("\n20 hints were not kept"), "{text}");
+        assert!(text.contains("\n20 hints were dropped"), "{text}");
     }
 
     #[test]

@@ -15,7 +15,7 @@ use std::process::ExitCode;
 pub struct Args {
     #[command(flatten)]
     key: KeyArgs,
-    /// How much to add; negative only where the strategy can subtract
+    /// Amount to add; negative amounts need a counter type that supports them
     #[arg(default_value_t = 1, allow_negative_numbers = true)]
     by: i64,
 }

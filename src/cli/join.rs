@@ -11,26 +11,26 @@ use std::process::ExitCode;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The id of the new node, such as n4. Its file gets this name
+    /// Id of the new node, e.g. n4; also the name of its configuration file
     #[arg(value_name = "ID", value_parser = super::access::node_id)]
     id: NodeId,
-    /// The file of a member. The new node takes its `cluster` and `threads`, and asks the nodes
-    /// that it names
+    /// Configuration file of an existing member. Supplies `cluster`, `threads` and the seed
+    /// addresses
     #[arg(long, value_name = "FILE")]
     like: PathBuf,
-    /// Where other nodes and the client library reach the new node
+    /// Advertised address for peers and gRPC clients
     #[arg(long, value_name = "HOST:PORT", value_parser = address)]
     grpc: Address,
-    /// Where HTTP clients reach it
+    /// Advertised address for HTTP clients
     #[arg(long, value_name = "HOST:PORT", value_parser = address)]
     http: Address,
-    /// Its data folder [default: one with the name of the node, in the current folder]
+    /// Data folder [default: the node's name, in the current folder]
     #[arg(long, value_name = "FOLDER")]
     data: Option<PathBuf>,
-    /// Where it listens in place of `--grpc`, if its own machine has another address
+    /// Local bind address, if different from `--grpc`
     #[arg(long, value_name = "HOST:PORT", value_parser = address)]
     listen_grpc: Option<Address>,
-    /// The same for `--http`
+    /// Local bind address, if different from `--http`
     #[arg(long, value_name = "HOST:PORT", value_parser = address)]
     listen_http: Option<Address>,
     #[command(flatten)]
@@ -44,10 +44,10 @@ pub(super) struct Place {
     #[arg(long, default_value_t = 1)]
     #[arg(value_parser = clap::value_parser!(u32).range(1..=Member::MAX_WEIGHT.into()))]
     pub weight: u32,
-    /// The rack in which it stands
+    /// Rack of the new node
     #[arg(long, default_value = "", hide_default_value = true)]
     pub rack: String,
-    /// The data centre in which it stands
+    /// Data centre of the new node
     #[arg(long, default_value = "", hide_default_value = true)]
     pub data_center: String,
 }
@@ -95,7 +95,7 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
             fs::write(&file, text).with_context(|| format!("cannot write {file}"))?;
             let data = std::path::absolute(&config.data)?;
             say(format!("wrote {file}; the data of {id} goes to {} (`--data`)", data.display()));
-            say(format!("starting {id}, as {again} does from now on"));
+            say(format!("starting {id}; to restart it later, run {again}"));
         }
     }
     serve::run_node(file.as_ref(), false, Default::default()).inspect_err(|error| {

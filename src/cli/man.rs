@@ -8,7 +8,7 @@ use std::process::ExitCode;
 /// Print the manual page of a command, for `man -l -`
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Such as `experiment`; without one, the page of quorate itself
+    /// Subcommand, e.g. `experiment` [default: quorate itself]
     command: Option<String>,
 }
 

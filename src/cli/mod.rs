@@ -62,7 +62,7 @@ use std::process::ExitCode;
 
 const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("QUORATE_COMMIT"), ")");
 
-/// A wind tunnel for Dynamo-style key-value stores: the store and the laboratory in one binary.
+/// A Dynamo-style key-value store and a testbed for comparing its design choices.
 #[derive(Debug, Parser)]
 #[command(name = "quorate", version = VERSION, arg_required_else_help = true)]
 #[command(after_help = "To begin, in the folder of the sources: `quorate experiment \
@@ -251,7 +251,7 @@ mod tests {
             (&["put", "k", "v", "--ttl", "0"], "is `0`; allowed: seconds above 0 and up to"),
             (&["put", "k", "v", "--ttl", "-1"], "is `-1`; allowed: seconds above 0 and up to"),
             (&["put", "k"], "--file"),
-            (&["put", "k", "v", "--context", "?"], "no version token"),
+            (&["put", "k", "v", "--context", "?"], "invalid version token"),
             (&["increment", "k", "many"], "many"),
             (&["report"], "<DIR>"),
             (&["compare", "a", "b", "--fail-if", "read.p99 > 2"], "such as `read.p99 > 1.1x`"),

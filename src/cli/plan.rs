@@ -12,15 +12,15 @@ use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 
-/// Show what would move if nodes joined or left. Changes nothing
+/// Preview the data movement of a membership change without applying it
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Nodes that join, such as n4. What a node gets depends on its id
+    /// Nodes to add, e.g. n4. Placement depends on the id
     #[arg(long, value_name = "ID[,ID]", value_delimiter = ',', value_parser = node_id)]
     join: Vec<NodeId>,
     #[command(flatten)]
     place: Place,
-    /// Nodes that leave, such as n3
+    /// Nodes to remove, e.g. n3
     #[arg(long, value_name = "ID[,ID]", value_delimiter = ',', value_parser = node_id)]
     leave: Vec<NodeId>,
     #[command(flatten)]
@@ -83,7 +83,7 @@ impl Plan {
         let members: Vec<Member> = status.members.iter().map(member).collect();
         if let Some(stranger) = leave.iter().find(|id| !members.iter().any(|it| it.id == **id)) {
             let known = members.iter().map(|it| it.id.to_string()).collect::<Vec<_>>().join(", ");
-            return Err(format!("{stranger} is no member; allowed: {known}"));
+            return Err(format!("{stranger} is not a member; allowed: {known}"));
         }
         for new in join {
             if members.iter().any(|it| it.id == new.id) {
@@ -243,7 +243,7 @@ mod tests {
             let leave: Vec<NodeId> = leave.iter().copied().map(NodeId).collect();
             Plan::new(&running(3), &[], &leave).unwrap_err()
         };
-        assert_eq!(refused(&[9]), "n9 is no member; allowed: n1, n2, n3");
+        assert_eq!(refused(&[9]), "n9 is not a member; allowed: n1, n2, n3");
         assert_eq!(refused(&[1]), "2 nodes would remain; allowed: 3 or more");
         assert_eq!(Plan::new(&[], &[], &[]).unwrap_err(), "no node answers");
         let mut changing = running(4);

@@ -21,7 +21,7 @@ pub struct Args {
     #[arg(long = "ttl", value_name = "SECONDS")]
     #[arg(value_parser = ttl::parse, allow_negative_numbers = true)]
     ttl_ms: Option<u64>,
-    /// Kept with the value and shown to HTTP readers
+    /// Content type to store with the value and return over HTTP
     #[arg(long, value_name = "TYPE", default_value = "", hide_default_value = true)]
     content_type: String,
     #[command(flatten)]

@@ -15,18 +15,18 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// Run a finished experiment again, on this machine, and compare with what it found
+/// Rerun a finished experiment on this machine and compare the results
 #[derive(Debug, clap::Args)]
-#[command(after_help = "Exit codes: 0 it was reproduced, be it a test that fails; 1 it was not; \
-                        2 it could not run; 3 the runs cannot tell. A simulation must repeat \
-                        every figure. Processes must give the same answer, and no figure that is \
-                        surely a quarter apart. If one seems twice as large, they cannot tell. \
-                        Nor can runs that differ, if some cell has no calm trial.")]
+#[command(after_help = "Exit codes: 0 reproduced (including a test that fails again); 1 not \
+                        reproduced; 2 could not run; 3 inconclusive. A simulation must repeat \
+                        every metric exactly. Real processes must give the same answer, with no \
+                        significant difference of 25 % or more. An apparent factor of two is \
+                        inconclusive, as is any difference if a cell has only disturbed trials.")]
 pub struct Args {
     /// The run's folder, such as results/quorum/20260301T120000Z-0123456789ab
     #[arg(value_name = "DIR")]
     run: PathBuf,
-    /// Folder of all results
+    /// Root folder for results
     #[arg(long, value_name = "DIR", default_value = "results")]
     out: PathBuf,
 }
@@ -76,8 +76,8 @@ fn in_simulation(old: &[Trial], new: &[Trial]) -> (u8, String) {
         (&a.operations, &a.measures, &a.faults) == (&b.operations, &b.measures, &b.faults)
     };
     match old.len() == new.len() && old.iter().zip(new).all(is_same) {
-        true => (0, format!("Reproduced: each of {} trials gave the same figures", new.len())),
-        false => (FAILED, "Not reproduced: it takes the same build to repeat a simulation".into()),
+        true => (0, format!("Reproduced: each of {} trials gave the same metrics", new.len())),
+        false => (FAILED, "Not reproduced: repeating a simulation requires the same build".into()),
     }
 }
 
@@ -101,7 +101,7 @@ fn on_processes(found: &Difference, answers: [&Answer; 2]) -> (u8, String) {
     let (is_sure, what) = if !apart.is_empty() {
         (true, format!("a quarter apart or more: {apart}"))
     } else if before != after && !is_open {
-        (true, "the answer is another one".to_string())
+        (true, "the answers differ".to_string())
     } else if before != after {
         (false, "one of the runs has no verdict".to_string())
     } else if out_before != out_after {
@@ -111,7 +111,7 @@ fn on_processes(found: &Difference, answers: [&Answer; 2]) -> (u8, String) {
     } else {
         return (
             0,
-            "Reproduced: the same answer, and all figures within a factor of 2".to_string(),
+            "Reproduced: the same answer, and all metrics within a factor of 2".to_string(),
         );
     };
     match found.unfair() {

@@ -9,15 +9,15 @@ use quorate_report::{self as report, Summary, listing::Listed};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// Show a finished run again, and remake its tables and plots from its files
+/// Print a finished run's report and regenerate its tables and plots
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// The run's folder, such as results/quorum/20260301T120000Z-0123456789ab; results/quorum
     /// stands for the newest run in it
     #[arg(value_name = "DIR")]
     run: PathBuf,
-    /// Ask the same trials something else, such as '{lowest: read.p99}', and change no file.
-    /// It exits as `experiment` does. Mind that among many questions chance answers one
+    /// Evaluate another objective, e.g. '{lowest: read.p99}', without changing any file. Exit codes
+    /// are those of `experiment`. Trying many objectives raises the risk of a false positive
     #[arg(long, value_name = "YAML")]
     answer: Option<String>,
 }
@@ -34,7 +34,7 @@ fn ask(dir: &Path, answer: &str) -> anyhow::Result<ExitCode> {
     let mut run = report::read(dir)?;
     anyhow::ensure!(
         !run.info.searched,
-        "the rates of this run were searched for its own `answer`; another one takes a new run"
+        "this run searched rates for its own `answer`; a different objective needs a new run"
     );
     // What the trials cannot tell is refused as it would have been in the file.
     let source = Source::read(&dir.join("spec.yaml"))?;

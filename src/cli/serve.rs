@@ -17,28 +17,28 @@ use tracing_subscriber::prelude::*;
 /// Run one node of a cluster until SIGTERM or SIGINT
 #[derive(clap::Args, Debug)]
 pub struct Args {
-    /// The node's YAML file: who it is, where its data lies, and the members of the cluster
+    /// The node's YAML configuration file
     #[arg(long, value_name = "FILE", required_unless_present = "schema")]
     config: Option<PathBuf>,
-    /// Print the JSON schema of that file, with which an editor completes and checks it
+    /// Print the JSON Schema of the configuration file, for editor completion and validation
     #[arg(long)]
     schema: bool,
-    /// Log as JSON, one object per line. What is logged says QUORATE_LOG (such as `info` or
-    /// `quorate_server=debug`).
+    /// Log one JSON object per line. QUORATE_LOG sets the filter, e.g. `info` or
+    /// `quorate_server=debug`.
     #[arg(long)]
     log_json: bool,
-    /// Let whoever reaches the HTTP port spoil this node's links, disk and clocks, with
-    /// `PUT /v1/faults`. Experiments start their nodes so; never do it with data that you need.
+    /// Enable unauthenticated network, disk and clock fault injection through `PUT /v1/faults`. For
+    /// tests only.
     #[arg(long)]
     allow_faults: bool,
-    /// For experiments: the same, and a kill loses all that the engine has not synchronised.
+    /// For experiments: enable fault injection, and lose all unsynced writes when killed.
     #[arg(long = "allow-faults-and-power-cuts", hide = true)]
     power_cuts: bool,
     /// For experiments and tests: this node has never run, so it need not wait for open writes.
     #[arg(long, hide = true)]
     first_start: bool,
-    /// Be killed when the process that started this one ends, however it ends. With a process id:
-    /// do not even start if that process is not the parent any more.
+    /// Exit when the parent process exits. Given a process id, refuse to start unless it is still
+    /// the parent.
     #[arg(long, value_name = "PID", num_args = 0..=1, require_equals = true)]
     die_with_parent: Option<Option<i32>>,
 }
@@ -62,7 +62,7 @@ pub(super) fn run_node(file: &Path, log_json: bool, test: UnderTest) -> anyhow::
     if config.cluster.huge_pages
         && let Err(error) = use_huge_pages(file)
     {
-        tracing::warn!("goes on without huge pages: {error}");
+        tracing::warn!("continuing without huge pages: {error}");
     }
     quorate_server::run(config, test, Box::pin(stop_signal()))?;
     Ok(ExitCode::SUCCESS)
@@ -99,7 +99,8 @@ fn start_log(json: bool) -> anyhow::Result<()> {
     let wanted = env::var("QUORATE_LOG").unwrap_or_else(|_| "info".to_string());
     let filter: Targets = wanted.parse().with_context(|| {
         format!(
-            "QUORATE_LOG: found `{wanted}`; allowed is such as `warn` or `quorate_server=debug`"
+            "QUORATE_LOG: found `{wanted}`; expected a filter, e.g. `warn` or \
+             `quorate_server=debug`"
         )
     })?;
     let log = tracing_subscriber::registry().with(filter);

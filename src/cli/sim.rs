@@ -8,25 +8,25 @@ use quorate_simulator::scenario::{NoObserver, Observer, Player, ScenarioError, S
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// Play scenarios in virtual time: the same nodes, without processes, sockets or waiting
+/// Run scripted or random scenarios in the deterministic simulator
 #[derive(Debug, clap::Args)]
 #[command(group(clap::ArgGroup::new("what").required(true).multiple(true)
                 .args(["script", "seed", "seeds", "explore", "fresh"])))]
-#[command(after_help = "Exit codes: 0 it ran; 1 an `expect` or an invariant did not hold, it did \
-                        not settle, or it showed other output than its file has recorded; 2 the \
-                        scenario does not parse or asks the impossible.")]
+#[command(after_help = "Exit codes: 0 success; 1 an `expect` or invariant failed, the scenario \
+                        did not settle, or its output differs from the recorded output; 2 the \
+                        scenario is invalid.")]
 pub struct Args {
     /// The scenario, such as tests/scripts/quorum/write_and_read.qs; `-` is standard input
     #[arg(long, value_name = "FILE")]
     script: Option<PathBuf>,
-    /// Play it under the invariants of random exploration. They tell writes apart by their values,
-    /// so no two writes of a key may have the same
+    /// Also check the invariants used for random scenarios. Each write to a key must have a
+    /// distinct value
     #[arg(long, requires = "script")]
     check: bool,
     /// Print the trace of all inputs, effects and faults after the output
     #[arg(long, requires = "script")]
     trace: bool,
-    /// Another seed than the scenario's; without --script the one seed to explore
+    /// Override the scenario's seed; without --script, run the random scenario with this seed
     #[arg(long, value_name = "NUMBER", conflicts_with = "seeds")]
     seed: Option<u64>,
     #[command(flatten)]
@@ -102,7 +102,7 @@ fn other_output(text: &str, output: &str) -> Option<String> {
         let [was, is] = <[_; 2]>::from(lines(at)).map(|it| it.unwrap_or("nothing more"));
         let line = old[0].1 + at;
         Some(format!(
-            "line {line}: other output than was recorded\n  recorded: {was}\n  shown:    {is}"
+            "line {line}: output differs from the recording\n  recorded: {was}\n  shown:    {is}"
         ))
     })
 }

@@ -12,7 +12,7 @@ use std::process::ExitCode;
 /// Show the members, their states, and what each owns
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Whose view of the others to show; by default that of the first address in --cluster
+    /// Show this node's view of the cluster [default: the first address in --cluster]
     #[arg(long, value_name = "ID", value_parser = node_id)]
     node: Option<NodeId>,
     #[command(flatten)]
@@ -43,7 +43,9 @@ fn no_reply(answers: &Answers, asked: Option<NodeId>) -> (u8, String) {
         return (FAILED, format!("no node answers; members: {members}{}", why.unwrap_or_default()));
     };
     match answers.iter().find(|(id, _)| *id == node) {
-        None => (COULD_NOT_RUN, format!("{node} is no member of the cluster; members: {members}")),
+        None => {
+            (COULD_NOT_RUN, format!("{node} is not a member of the cluster; members: {members}"))
+        }
         Some((
             _,
             Err(error @ (ClientError::Unreachable { .. } | ClientError::Replaced { .. })),
@@ -285,7 +287,7 @@ mod tests {
         let (code, why) = no_reply(&answers, Some(NodeId(2)));
         assert_eq!((code, why.as_str()), (1, "n2 does not answer at 127.0.0.1:7102: refused"));
         let (code, why) = no_reply(&answers, Some(NodeId(9)));
-        assert_eq!((code, why.as_str()), (2, "n9 is no member of the cluster; members: n1, n2"));
+        assert_eq!((code, why.as_str()), (2, "n9 is not a member of the cluster; members: n1, n2"));
     }
 
     #[test]

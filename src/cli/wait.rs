@@ -9,12 +9,12 @@ use serde_json::json;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-/// Wait until all members are ready, and none joins or leaves
+/// Wait until all members are ready and no membership change is in progress
 ///
-/// For scripts: after the start of nodes, and between two changes of the members.
+/// Use it in scripts after starting nodes and between membership changes.
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Nodes that must be members, such as one that was just started to join
+    /// Also wait until these nodes are members
     #[arg(value_name = "ID", value_parser = node_id)]
     nodes: Vec<NodeId>,
     #[command(flatten)]
@@ -60,7 +60,7 @@ fn at_rest(
     let running = || answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
     let view = running().max_by_key(|view| view.epoch).ok_or("no node answers")?;
     if let Some(id) = wanted.iter().find(|id| view.members.iter().all(|it| it.id != id.0)) {
-        return Err(format!("{id} is no member"));
+        return Err(format!("{id} is not a member"));
     }
     let ready = view.members.iter().map(|member| {
         let id = NodeId(member.id);
@@ -78,7 +78,7 @@ fn at_rest(
             None => match own.members.iter().find(|it| own.epoch > 1 && it.epoch < own.epoch) {
                 Some(it) => {
                     let stuck = running().find(|own| own.id == it.id && !own.problem.is_empty());
-                    let why = stuck.map_or("still looks for what it gave away", |it| &it.problem);
+                    let why = stuck.map_or("is still cleaning up moved ranges", |it| &it.problem);
                     Err(format!("{} {why}", NodeId(it.id)))
                 }
                 None => Ok(id.to_string()),
@@ -106,7 +106,7 @@ mod tests {
             };
             at_rest(&[(NodeId(1), Ok(own))], &[])
         };
-        assert_eq!(at(2), Err("n1 still looks for what it gave away".to_string()));
+        assert_eq!(at(2), Err("n1 is still cleaning up moved ranges".to_string()));
         assert_eq!(at(3), Ok(vec!["n1".to_string()]));
     }
 }

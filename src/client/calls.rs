@@ -163,6 +163,6 @@ fn request(key: Bytes, operation: Operation, options: &CallOptions) -> Request {
 /// The failure if a reply does not fit its request. Only a node of another release sends such
 /// replies.
 fn unexpected_reply(asked: &str, maybe_done: bool) -> Failure {
-    let reason = format!("the coordinator's reply is no answer to {asked}");
+    let reason = format!("unexpected reply from the coordinator to {asked}");
     Failure::Refused { acks: 0, needed: 0, reason, maybe_done }
 }

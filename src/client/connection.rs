@@ -160,7 +160,7 @@ impl Connection {
             }
             let bytes = size(&request);
             if bytes > REQUEST_BYTES {
-                let why = format!("a request of {bytes} bytes is larger than any node takes");
+                let why = format!("a request of {bytes} bytes exceeds the maximum request size");
                 return Err((entry, Failure::Invalid(why)));
             }
             if state.queued_bytes + bytes > QUEUE_BYTES {

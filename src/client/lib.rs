@@ -155,7 +155,7 @@ pub enum ClientError {
     BadStatus { node: NodeId, what: String },
     #[error("none of the cluster's nodes takes requests: {tried}; `quorate status` says why")]
     NoMember { tried: String },
-    #[error("{node} is no member; members: {known}")]
+    #[error("{node} is not a member; members: {known}")]
     NotAMember { node: NodeId, known: String },
     #[error("{node} says: {why}")]
     Refused { node: NodeId, why: String },
@@ -414,7 +414,7 @@ impl Shared {
                 return self.refuse(Refusal { tag, sink: sink.clone(), node, failure });
             }
             Err(NoRoute::NotAMember(node)) => {
-                let failure = Failure::Invalid(format!("{node} is no member of the cluster"));
+                let failure = Failure::Invalid(format!("{node} is not a member of the cluster"));
                 return self.refuse(Refusal { tag, sink: sink.clone(), node, failure });
             }
         };

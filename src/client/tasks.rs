@@ -215,7 +215,7 @@ pub(super) async fn status_of(
     let may_hang = shared.down.contains(&node) && !is_back;
     let answer = tokio::select! {
         answer = status_at(address, timeout) => answer,
-        () = tokio::time::sleep(2 * timeout), if may_hang => Err("no address in time".to_string()),
+        () = tokio::time::sleep(2 * timeout), if may_hang => Err("DNS lookup timeout".to_string()),
     };
     let address = address.to_string();
     let what = match answer {
@@ -265,7 +265,7 @@ async fn status_after(
     match ask(address, question, timeout).await? {
         Told::Status(status) => Ok(status),
         Told::Refused(why) => Err(why),
-        other => Err(format!("no answer to a question for the status: {other:?}")),
+        other => Err(format!("unexpected reply to a status request: {other:?}")),
     }
 }
 

@@ -47,10 +47,9 @@ pub const IN_FLIGHT_MAX: usize = 1 << 20;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NodeConfig {
-    /// Which of `members` this node is.
+    /// This node's id in `members`.
     pub id: NodeId,
-    /// Folder of the engine's files and of the node's identity. Created if absent; one process at a
-    /// time.
+    /// Data folder, relative to this file. Created if missing, and locked while the node runs.
     pub data: PathBuf,
     /// Every node of a new cluster, this one included; the same list on every node. A node that
     /// joins a cluster lists itself alone.
@@ -66,19 +65,19 @@ pub struct NodeConfig {
     /// After all members got other addresses: the former `grpc` address of one of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub moved_from: Option<Address>,
-    /// The member whose place this node takes when it joins. It may be lost for ever.
+    /// Id of the lost member that this node replaces when it joins.
     #[serde(default)]
     pub replaces: Option<NodeId>,
-    /// Where this node listens, if not at its addresses in `members`: in a container, or behind
-    /// another machine.
+    /// Local bind addresses, if different from those in `members`, e.g. in a container or behind
+    /// NAT.
     #[serde(default)]
     pub listen: Listen,
     #[serde(default)]
     pub cluster: ClusterConfig,
-    /// Seeds the node's own random choices (gossip partners). None: drawn at start and logged.
+    /// Seed for random choices such as gossip partners. Default: random, and logged at startup.
     #[serde(default)]
     pub seed: Option<u64>,
-    /// Threads for HTTP and gRPC. The node itself has a thread of its own.
+    /// Threads for HTTP and gRPC, in addition to the protocol thread.
     #[serde(default = "one")]
     #[schemars(range(min = 1, max = 256))]
     pub threads: usize,
@@ -92,9 +91,9 @@ fn one() -> usize {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Listen {
-    /// In place of the member's `grpc`.
+    /// Bind address for gRPC and peers.
     pub grpc: Option<Address>,
-    /// In place of the member's `http`.
+    /// Bind address for HTTP.
     pub http: Option<Address>,
 }
 
@@ -103,9 +102,9 @@ pub struct Listen {
 #[serde(deny_unknown_fields)]
 pub struct MemberConfig {
     pub id: NodeId,
-    /// Peers and the SDK connect here.
+    /// Advertised address for peers, the command line and gRPC clients.
     pub grpc: Address,
-    /// HTTP clients, probes and metrics.
+    /// Advertised address for the HTTP API, health checks and metrics.
     pub http: Address,
     #[serde(default = "unit_weight")]
     #[schemars(range(min = 1, max = Member::MAX_WEIGHT))]
@@ -132,7 +131,7 @@ impl MemberConfig {
     }
 }
 
-/// What must be equal on every node of a cluster. An experiment's YAML has this block, too.
+/// Replication, strategies, engine, timing and limits. Experiments have the same block.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ClusterConfig {
@@ -141,34 +140,32 @@ pub struct ClusterConfig {
     pub engine: EngineConfig,
     pub timing: Timing,
     pub limits: Limits,
-    /// Whether nodes ask for transparent huge pages. That saves some processor time, and costs
-    /// each node about 20 MiB and a short pause whenever its memory grows.
+    /// Use transparent huge pages. Saves some CPU time, but costs about 20 MiB per node and a short
+    /// pause whenever memory grows.
     pub huge_pages: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Replication {
-    /// Copies of each key (N). A cluster of fewer nodes is refused.
+    /// Replication factor (N); at most the number of nodes.
     #[schemars(range(min = 1, max = REPLICAS_MAX))]
     pub n: usize,
-    /// Replicas that a read waits for where the request does not say: `one`, `two`, `quorum`, `all`
-    /// or a number.
+    /// Default read consistency level (R): `one`, `two`, `quorum`, `all` or a number of replicas.
     pub r: Level,
-    /// Replicas that a write waits for where the request does not say.
+    /// Default write consistency level (W).
     pub w: Level,
-    /// Whom a read asks at first: the `needed` R replicas, or `all` N of them.
+    /// Replicas that a read contacts first: the `needed` R, or `all` N.
     pub read_fanout: ReadFanout,
-    /// Whether other nodes count for owners that are down, where the request does not say. Requests
-    /// go on where too few owners are up, but R + W > N no longer makes reads fresh. With this the
-    /// nodes keep whole records, whatever the `handoff` strategy.
+    /// Use sloppy quorums by default: fallback replicas count in place of owners that are down.
+    /// This improves availability, but R + W > N no longer guarantees fresh reads. Fallback
+    /// replicas store whole records with any `handoff` strategy.
     pub sloppy: bool,
-    /// Whether the cluster removes nodes by itself that have failed, so that the others get copies
-    /// of what they had. It takes a `w` of 2 or more, no `sloppy`, and not `r: one` with `w: all`.
-    /// See `timing.failed_after_ms`.
+    /// Automatically remove nodes that are down for `timing.failed_after_ms`, and re-replicate
+    /// their data. Requires `w` of at least 2, no `sloppy`, and not `r: one` with `w: all`.
     pub remove_failed: bool,
-    /// Keys that begin with one of these are linearizable registers: their owners agree on each
-    /// write by Paxos, and `If-Match` is compare-and-set. `[""]`: all keys.
+    /// Prefixes of linearizable keys. Their writes use Paxos, and `If-Match` is compare-and-set.
+    /// `[""]` selects all keys.
     pub linearizable: Vec<String>,
 }
 
@@ -222,49 +219,44 @@ pub struct Strategies {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Timing {
-    /// Deadline of a read where the request does not say.
+    /// Default read timeout.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub read_timeout_ms: u32,
-    /// Deadline of a write where the request does not say.
+    /// Default write timeout.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub write_timeout_ms: u32,
-    /// After this time without enough answers, a read asks the replicas that it had left out, and a
-    /// write asks another replica to issue its version. Where that usually takes longer, a write
-    /// waits twice as long as the slowest of the last few dozen took. An operation on a
-    /// linearizable key asks again after this time, or twice what a majority has lately taken.
-    /// A replica that was late is asked last for 5 s. If healthy ones are often late, too, that no
-    /// longer keeps reads from a silent one: stay above the p99.9 of a round trip.
+    /// Delay before a read contacts the remaining replicas, a write asks another replica to issue
+    /// its version, or a Paxos round is retried. Writes and Paxos wait at least twice their recent
+    /// latency. A late replica is contacted last for 5 s. Keep this above the p99.9 round-trip
+    /// time.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub hedge_ms: u32,
-    /// Between two heartbeats to a peer. The timeouts under `strategies.detection` do not follow
-    /// it: change them, too.
+    /// Time between heartbeats to a peer. Adjust the timeouts in `strategies.detection` to match.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub heartbeat_interval_ms: u32,
-    /// With how many others a node exchanges heartbeats. Those tell the rest of a larger cluster
-    /// who is down.
+    /// Maximum number of peers that a node exchanges heartbeats with. It learns about the others by
+    /// gossip.
     #[schemars(range(min = 2, max = 1_000))]
     pub heartbeat_peers: usize,
-    /// A node has failed, and should be replaced, when it was down for this long in the eyes of
-    /// most of those that exchange heartbeats with it.
+    /// A node is marked `failed` once most of its heartbeat peers have seen it down for this long.
     #[schemars(range(min = 1, max = 2_000_000_000))]
     pub failed_after_ms: u32,
-    /// Between two checks of the failure detectors; at most `heartbeat_interval_ms`. A shorter one
-    /// notices a silent peer sooner.
+    /// Time between failure detector checks; at most `heartbeat_interval_ms`.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub judge_interval_ms: u32,
     /// If a check is late by more heartbeat intervals than this, the node itself was paused. It
     /// then listens for one heartbeat interval before it suspects anyone.
     #[schemars(range(min = 1, max = 1_000))]
     pub pause_guard_intervals: u32,
-    /// Between two rounds of gossip with one peer. A node looks for hints to deliver as often;
-    /// above a second, also at each heartbeat.
+    /// Time between gossip rounds and between checks for deliverable hints. Above one second, hints
+    /// are also checked at each heartbeat.
     #[schemars(range(min = 1, max = 3_600_000))]
     pub gossip_interval_ms: u32,
     /// A node ignores a peer whose clock is further ahead than this.
     #[schemars(range(min = 1, max = 86_400_000))]
     pub max_clock_drift_ms: u32,
-    /// How long a tombstone or an expired value stays at least. After that it is removed, once all
-    /// owners have it. No request may have a longer timeout.
+    /// Minimum retention of tombstones and expired values. They are removed only after all owners
+    /// confirm them. Also the maximum request timeout.
     #[schemars(range(min = 1, max = 2_000_000_000))]
     pub tombstone_grace_ms: u32,
 }
@@ -347,7 +339,7 @@ impl NodeConfig {
         }
         let members = &self.members;
         if members.is_empty() {
-            return Err(OutOfRange::new("members", "empty", "one node and more"));
+            return Err(OutOfRange::new("members", "empty", "at least one node"));
         }
         for (index, member) in members.iter().enumerate() {
             member.check(index, &members[..index])?;
@@ -446,7 +438,7 @@ impl ClusterConfig {
         let forgets = self.engine.sync().is_some_and(|(sync, _)| sync != SyncPolicy::Always);
         if let Some(prefix) = self.replication.linearizable.first().filter(|_| forgets) {
             let allowed =
-                "none, or `sync: always` of the engine: a promise must outlast a power cut";
+                "none, or `sync: always` on the engine: Paxos state must survive a power cut";
             return Err(OutOfRange::new("cluster.replication.linearizable", prefix, allowed));
         }
         let (mut detector, found) =
@@ -455,8 +447,8 @@ impl ClusterConfig {
         // More than the default window of `phi_accrual`, which begins with a made-up interval.
         (0..1_100).for_each(|beat| detector.heard(beat * interval_us));
         if nodes > 1 && detector.verdict(1_100 * interval_us - 1) == Verdict::Down {
-            let allowed = "less, or a `strategies.detection` that waits longer: it would take \
-                           every node for down between two heartbeats";
+            let allowed = "a shorter interval, or longer timeouts in `strategies.detection`: \
+                           nodes would be marked down between two heartbeats";
             return Err(OutOfRange::new("cluster.timing.heartbeat_interval_ms", found, allowed));
         }
         // A context takes the rest.

@@ -7,30 +7,29 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Limits {
-    /// Length of the longest key.
+    /// Maximum key length.
     #[schemars(range(min = 1, max = 65_000))]
     pub key_bytes: usize,
-    /// Size of the largest value. HTTP answers 413 above it. With siblings, `n` such values must
-    /// fit in a record of about 32 MiB.
+    /// Maximum value size; HTTP returns 413 above it. With siblings, `n` such values must fit in a
+    /// record of about 32 MiB.
     #[schemars(range(min = 1, max = 16_777_216))]
     pub value_bytes: usize,
-    /// Requests that one coordinator works on at once. It refuses more as "overloaded".
+    /// Maximum concurrent requests per coordinator. Further requests fail as "overloaded".
     #[schemars(range(min = 1, max = IN_FLIGHT_MAX / 2))]
     pub in_flight: usize,
-    /// Requests for one key that one coordinator takes in a second. It refuses more as "rate
-    /// limited", which clients must not retry. 0: no limit.
+    /// Request rate limit per key and coordinator. Further requests fail as "rate limited" and must
+    /// not be retried. 0 means unlimited.
     #[schemars(range(min = 0, max = 1_000_000_000))]
     pub key_requests_per_s: u32,
-    /// With less free space on its disk, a node takes deletes but no other writes; with less than
-    /// half of it, none. What waits for a flush counts as used. Nodes that share a
-    /// disk need this much for each of them, so multiply it.
+    /// Free space below which a node accepts only deletes; below half of it, no writes. Unflushed
+    /// data counts as used. Multiply it by the number of nodes that share the disk.
     #[schemars(range(min = 0, max = 1_000_000_000))]
     pub disk_reserve_mib: u64,
-    /// The most hints that a node keeps for another one, and the most records that it keeps for
-    /// all others. Anti-entropy repairs the rest.
+    /// Maximum size of the hints for one peer, and of all fallback copies together. Anti-entropy
+    /// repairs what does not fit.
     #[schemars(range(min = 1, max = 1_000_000_000))]
     pub hints_mib: u64,
-    /// How fast a node reads data from the others when it gains ranges or has lost its disk.
+    /// Rate limit for streaming data to a node that gains ranges or has lost its disk.
     #[schemars(range(min = 1, max = 100_000_000))]
     pub stream_kib_per_s: u64,
     /// [`RECORD_BYTES`]. Only scenarios lower it, so that their short values reach it.

@@ -205,7 +205,7 @@ impl fmt::Display for Delay {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("`{found}` is no delay; allowed: {}", Delay::ALLOWED)]
+#[error("invalid delay `{found}`; allowed: {}", Delay::ALLOWED)]
 pub struct InvalidDelay {
     pub found: String,
 }

@@ -68,19 +68,19 @@ pub struct LinkFault {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct DiskFault {
-    /// Each read and each synchronisation takes so much longer.
+    /// Delay added to each read and fsync.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub slow: Option<Delay>,
-    /// Each file is written at most so fast.
+    /// Write rate limit per file.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 10_000))]
     pub bytes_per_s: Option<u64>,
-    /// Every write fails, as without space.
+    /// Fail every write with "no space".
     pub full: bool,
     /// Probability that a read or a write fails.
     #[schemars(range(min = 0, max = 1))]
     pub errors: f64,
-    /// Synchronisations do nothing: what is written meanwhile is lost if the process is killed.
+    /// Ignore fsync, so that killing the node loses the writes made during the fault.
     pub ignores_syncs: bool,
 }
 
@@ -95,10 +95,10 @@ impl DiskFault {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ClockFault {
-    /// The wall clock is ahead by so much; negative: behind.
+    /// Wall clock offset; negative values set it behind.
     #[schemars(range(min = -86_400_000, max = 86_400_000))]
     pub ahead_ms: i64,
-    /// Both clocks gain so many parts per million; negative: they lose them.
+    /// Drift of both clocks in parts per million; negative values slow them.
     #[schemars(range(min = -500_000, max = 500_000))]
     pub drift_ppm: i32,
 }

@@ -11,23 +11,23 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Link {
-    /// How long a packet travels.
+    /// One-way delay.
     pub delay: Delay,
-    /// Probability that messages that travel together are lost for good. This is loss above TCP,
-    /// which would make a delay of a lost packet: model that with `delay`.
+    /// Probability that a message batch is lost permanently. To model packet loss that TCP
+    /// retransmits, use `delay`.
     #[schemars(range(min = 0, max = 1))]
     pub loss: f64,
     /// Probability that a packet arrives twice, the copy with a delay of its own. A copy of answers
     /// gets a new sequence number, as if the sender had sent them again.
     #[schemars(range(min = 0, max = 1))]
     pub duplicate: f64,
-    /// Packets keep their order, as in a TCP stream. A slow one holds up those behind it, so under
-    /// load a delay that varies acts as a longer one.
+    /// Deliver packets in order, as TCP does. Head-of-line blocking then raises the mean delay
+    /// under load.
     pub ordered: bool,
-    /// Probability that a packet has a second delay, in which others overtake it.
+    /// Probability that a packet is delayed again and can be overtaken.
     #[schemars(range(min = 0, max = 1))]
     pub reorder: f64,
-    /// Packets queue for this capacity. None: without limit.
+    /// Bandwidth per link. Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1))]
     pub bytes_per_s: Option<u64>,

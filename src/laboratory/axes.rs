@@ -259,7 +259,7 @@ pub fn check_nothing_is_lost(
 fn clash(mut value: &Value, path: &str) -> Option<String> {
     for step in path.split('.') {
         if let Some(found) = value.as_str().filter(|it| *it != step) {
-            return Some(format!("is no setting of `{found}`"));
+            return Some(format!("is not a setting of `{found}`"));
         }
         value = value.get(step)?;
     }

@@ -302,7 +302,7 @@ fn apply(source: &Source, spec: &mut Value, axis: &str, new: &Value) -> Result<(
     match axis {
         "quorum" => {
             let (r, w) = pair(&new).ok_or_else(|| {
-                let message = format!("{new} is no quorum; allowed: [r, w] or {{r: .., w: ..}}");
+                let message = format!("invalid quorum {new}; allowed: [r, w] or {{r: .., w: ..}}");
                 source.error("matrix.quorum", message)
             })?;
             set(spec, &["cluster", "replication", "r"], r);
@@ -311,7 +311,8 @@ fn apply(source: &Source, spec: &mut Value, axis: &str, new: &Value) -> Result<(
         "faults" => set_faults(source, spec, &new)?,
         "load" => {
             let Value::Object(fields) = new else {
-                let message = format!("{new} is no load; allowed: a map such as {{mode: closed}}");
+                let message =
+                    format!("invalid load {new}; allowed: a map such as {{mode: closed}}");
                 return Err(source.error("matrix.load", message));
             };
             fields.into_iter().for_each(|(name, value)| set(spec, &["load", &name], value));

@@ -11,14 +11,14 @@ use rand_xoshiro::SplitMix64;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// How requests are offered.
+/// Load generator settings.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Load {
     /// When a request is sent.
     pub mode: LoadMode,
-    /// Operations per second that an open loop offers, of all connections together. Without it,
-    /// `answer: {highest: rate}` searches for the highest.
+    /// Total operations per second in an open loop. If omitted, `answer: {highest: rate}` searches
+    /// for the maximum.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(range(max = 10_000_000), extend("exclusiveMinimum" = 0))]
     pub rate: Option<f64>,
@@ -31,17 +31,17 @@ pub struct Load {
     /// `[{line: [[0, 1], [9, 2]]}]`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub shape: Shape,
-    /// Streams to each node.
+    /// Connections per node.
     #[schemars(range(min = 1, max = 16))]
     pub connections: u16,
     pub route: RouteSpec,
     pub context: ContextUse,
-    /// Reads ask for one of the last so many records that were written and not read since, mostly
-    /// for new ones. So they show how soon a write is seen. Without it, the workload says which.
+    /// Direct reads at the most recently written unread records, out of a window of this size, to
+    /// measure visibility delay. Default: use the workload's distribution.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub read_back: Option<u32>,
-    /// Consistency levels of single kinds of operation. The others have those of the cluster.
+    /// Consistency level per operation type. Default: the cluster's levels.
     #[serde(skip_serializing_if = "Levels::is_empty")]
     pub levels: Levels,
 }
@@ -195,44 +195,44 @@ impl Levels {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum LoadMode {
-    /// A request is sent when it is due, whether or not earlier ones were answered.
+    /// Send on a fixed schedule, without waiting for responses.
     Open,
-    /// A request is sent when an earlier one was answered.
+    /// Send a request whenever a response arrives.
     Closed,
-    /// Nothing is loaded and nothing is asked: for what nodes do among themselves.
+    /// No records and no requests; measures background activity only.
     #[serde(rename = "none")]
     Idle,
 }
 
-/// The gaps between the requests of an open loop.
+/// Distribution of inter-arrival times in an open loop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Arrivals {
     Constant,
-    /// Exponential gaps: many independent users.
+    /// Exponential inter-arrival times, as from many independent users.
     Poisson,
 }
 
-/// Whom a request is sent to.
+/// How the coordinator of a request is chosen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum RouteSpec {
-    /// A live replica of its key, in turn. With `sloppy`, another node if none is alive.
+    /// Round-robin over the key's live replicas. With `sloppy`, another node if all are down.
     Replica,
-    /// Every node in turn, whatever it owns.
+    /// Round-robin over all nodes.
     Any,
-    /// A live node without a copy of its key, in turn. If every node has one, as `replica`.
+    /// Round-robin over live nodes that do not own the key; like `replica` if there are none.
     NonReplica,
 }
 
-/// Whether updates say what their writer had seen. The update of a read-modify-write always does.
+/// Whether updates send a context token. Read-modify-writes always do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ContextUse {
-    /// Blind, as in YCSB. Under `vector_clock` each such update leaves a sibling.
+    /// Blind writes, as in YCSB. With `vector_clock` each adds a sibling.
     None,
-    /// The token of the last answer for the key, or of its loading. Costs the load a map of all
-    /// keys. Deletes take none, and remove what their coordinator reads.
+    /// Send the last token seen for the key; the load generator stores one per key. Deletes send
+    /// none and remove what their coordinator reads.
     LastSeen,
 }
 

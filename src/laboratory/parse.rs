@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 use std::path::Path;
 
 pub(crate) const NOTHING_EXPECTED: &str =
-    "found no condition, so this test could not fail; allowed: such as `failed < 1%` or `targets`";
+    "found no condition, so this test could not fail; expected e.g. `failed < 1%` or `targets`";
 
 /// The text of an experiment's file, kept for the line numbers of later errors.
 #[derive(Clone, Debug)]
@@ -260,7 +260,7 @@ fn within_lists(mut value: &Value, steps: &[&str]) -> Result<(), String> {
         value = match (value.as_array(), step.parse::<usize>()) {
             (Some(list), Ok(place)) => list.get(place).ok_or_else(|| {
                 let items = list.len();
-                format!("found place {place}, but the list has {items} items; places count from 0")
+                format!("found index {place}, but the list has {items} items; indexes start at 0")
             })?,
             _ => &value[step],
         };
@@ -295,7 +295,7 @@ mod tests {
         let spec = json!({"faults": [{"at_s": 1}]});
         assert_eq!(within_lists(&spec, &["faults", "0", "for_s"]), Ok(()));
         let refused = within_lists(&spec, &["faults", "1", "at_s"]);
-        assert!(refused.is_err_and(|why| why.contains("found place 1, but the list has 1")));
+        assert!(refused.is_err_and(|why| why.contains("found index 1, but the list has 1")));
     }
 
     #[test]

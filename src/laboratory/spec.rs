@@ -19,45 +19,44 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// One question, the cluster that answers it, and the load that asks.
+/// An experiment: a question, a cluster and a load.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Spec {
-    /// Names the folder of the results: lower-case letters, digits, `-` and `_`.
+    /// Name of the results folder: lower-case letters, digits, `-` and `_`.
     pub name: String,
     /// The question in one sentence; printed above the answer.
     pub question: String,
-    /// Which choice is the best one. None: the cheapest that meets all targets.
+    /// The objective. Default: the cheapest choice that meets all targets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answer: Option<Wanted>,
-    /// What must hold for every choice, in the words of `answer.where`: with it an experiment is a
-    /// test, and its exit code is 1 if one condition does not hold.
+    /// Conditions that every choice must meet, in the syntax of `answer.where`. The run exits with
+    /// 1 if one is violated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expect: Option<Conditions>,
-    /// Every random choice of the load and of the order of trials follows from it.
+    /// Seed for the load and the order of trials.
     #[serde(default = "one_seed")]
     pub seed: u64,
     #[serde(default)]
     pub backend: Backend,
-    /// Another build of quorate that runs the trials, with its own nodes and its own load: its
-    /// path, or a name and its path. As an axis it compares builds.
+    /// Another quorate build to run the nodes and the load: a path, or a map from a name to a path.
+    /// Use it as a matrix axis to compare builds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub binary: Option<Binary>,
-    /// Which store is under load: the cluster of this experiment, or another one to compare with.
+    /// The store to measure. Default: `quorate`.
     #[serde(default, skip_serializing_if = "is_quorate")]
     pub target: TargetChoice,
     #[serde(default)]
     pub cluster: ClusterSpec,
-    /// Every link between two nodes; simulation only.
+    /// Network model; simulation only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network: Option<Link>,
-    /// Every node's disk; simulation only.
+    /// Disk model; simulation only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disk: Option<DiskSpeed>,
     #[serde(default)]
     pub workload: WorkloadRef,
-    /// Records in the store before the first operation. By default the workload's `record_count`,
-    /// which is 1,000 unless it says otherwise.
+    /// Records loaded before each trial. Default: the workload's `record_count`, or 1,000.
     #[serde(default)]
     #[schemars(range(min = 1, max = MOST_RECORDS))]
     pub records: Option<u64>,
@@ -65,45 +64,45 @@ pub struct Spec {
     pub load: Load,
     #[serde(default)]
     pub phases: Phases,
-    /// Lists of values: one trial for each element of their product.
+    /// Axes with lists of values. Each combination is one cell.
     #[serde(default, skip_serializing_if = "Matrix::is_empty")]
     pub matrix: Matrix,
-    /// How often each cell is measured. Repeats are interleaved: all cells once, then all cells
-    /// again.
+    /// Trials per cell. Repeats are interleaved: all cells run once before any runs again.
     #[serde(default = "one")]
     #[schemars(range(min = 1, max = 1_000))]
     pub repeats: u32,
-    /// Without a word: shuffled where there are repeats, so that no choice always comes first.
+    /// Order of trials within a repeat. Default: `shuffled` if there are repeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<Order>,
-    /// How often a trial is measured again that other programs, other machines or a late load
-    /// disturbed. It stays in the record, and counts only if too few were calm. Each makes a run at
-    /// most a sixth longer, or one trial.
+    /// Retries of a trial disturbed by other processes, CPU steal or a late load generator.
+    /// Disturbed trials stay in the results. Each retry extends the run by at most a sixth, or by
+    /// one trial.
     #[serde(default = "two")]
     #[schemars(range(max = 10))]
     pub retry_disturbed: u32,
-    /// Measure the first choice twice under two names. What chance makes of the pair is then the
-    /// smallest difference that the answer believes in.
+    /// Run an A/A test: measure the first choice under two names, and ignore differences smaller
+    /// than theirs.
     #[serde(default, skip_serializing_if = "is_false")]
     pub noise_floor: bool,
-    /// Give each trial another `seed` of the partitioning, so that no one ring decides the answer.
+    /// Vary the partitioning `seed` per trial, so that results do not depend on one token
+    /// placement.
     #[serde(default, skip_serializing_if = "is_false")]
     pub draw_rings: bool,
-    /// A matrix that makes more trials than this is refused. Without a word: 1,000.
+    /// Maximum number of trials. Default: 1,000.
     #[serde(default = "most_trials", skip_serializing_if = "is_most_trials")]
     #[schemars(range(min = 1))]
     pub max_trials: usize,
-    /// Response times that each trial is held against.
+    /// Latency targets, checked for each trial.
     #[serde(default)]
     pub targets: Vec<Target>,
-    /// What is done to the nodes during each measured phase.
+    /// Faults to inject during each measured phase.
     #[serde(default)]
     pub faults: Vec<Fault>,
-    /// Run only the trials that match each `name=value`, or one of several with the same name, as
-    /// with `--only`. Those of the command line are added to the copy of the file in the results.
+    /// Run only trials that match these `name=value` filters, as with `--only`. Filters with the
+    /// same name are alternatives.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub only: Vec<String>,
-    /// What is measured besides latencies.
+    /// Measurements to take in addition to latency.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub measure: Vec<MeasureKind>,
 }
@@ -156,7 +155,7 @@ fn is_most_trials(it: &usize) -> bool {
     *it == most_trials()
 }
 
-/// What the nodes are.
+/// How nodes are run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Backend {
@@ -187,29 +186,28 @@ impl Backend {
 
 /// A program, and the name that tables give it: without one its path.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(untagged, expecting = "no program; allowed: its path, or a name and its path")]
+#[serde(untagged, expecting = "invalid binary; allowed: a path, or a name and a path")]
 pub enum Binary {
     Path(String),
     Named(BTreeMap<String, String>),
 }
 
-/// How many nodes there are, and the settings that all of them have.
+/// Cluster size and node settings.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ClusterSpec {
-    /// At most 64 with `backend: processes`.
+    /// Number of nodes; at most 64 with `backend: processes`.
     #[schemars(range(min = 1, max = 1_000))]
     pub nodes: u16,
-    /// They are in so many data centres, `dc1`, `dc2` …, in blocks of equal size: of 5 nodes in 2,
-    /// `dc1` has nodes 1 to 3. The copies of a key are in different ones, as far as there are
-    /// enough. Faults can hit one as a whole, or its links to the others.
+    /// Number of data centres, named `dc1`, `dc2` and so on. Nodes are assigned in blocks: with 5
+    /// nodes in 2, `dc1` has nodes 1 to 3. Replicas are spread across data centres.
     #[schemars(range(min = 1, max = 100))]
     pub data_centers: u16,
     /// Worker threads of each node's process.
     #[schemars(range(min = 1, max = 64))]
     pub threads: usize,
     pub fresh: Fresh,
-    /// How many nodes store a key, and how many of them a request waits for.
+    /// Replication factor and default consistency levels.
     pub replication: Replication,
     pub strategies: Strategies,
     pub engine: quorate_config::EngineConfig,
@@ -217,8 +215,8 @@ pub struct ClusterSpec {
     pub timing: Timing,
     /// Sizes of keys and values, and requests in flight.
     pub limits: Limits,
-    /// Whether nodes ask for transparent huge pages. That saves some processor time, and costs
-    /// each node about 20 MiB and a short pause whenever its memory grows.
+    /// Use transparent huge pages. Saves some CPU time, but costs about 20 MiB per node and a short
+    /// pause whenever memory grows.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub huge_pages: bool,
 }
@@ -263,22 +261,21 @@ impl ClusterSpec {
     }
 }
 
-/// When a trial gets a cluster of its own.
+/// When to start a new cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Fresh {
-    /// When its settings or its records differ from the trial before, or when that trial added or
-    /// shortened records, or killed a node. Other trials share a cluster. That is quicker, but
-    /// each inherits the memory, the caches and the tables of those before it.
+    /// Only when settings or records differ, or the previous trial added or shortened records or
+    /// killed a node. Faster, but trials inherit memory, caches and tables.
     WhenNeeded,
-    /// Always, so that trials are independent. Costs a start and a loading phase each time.
+    /// For every trial, so that trials are independent.
     PerTrial,
 }
 
-/// A workload by name (`a` to `f`), by file, or as a map of changes to a named `base`. A file's
-/// path is relative to the experiment's folder, and to the current one where nothing is there.
+/// A built-in workload (`a` to `f`), a file, or a map of overrides to a `base`. Paths are resolved
+/// against the experiment's folder, then the current folder.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(untagged, expecting = "no workload; allowed: a name, a path, or a map of fields")]
+#[serde(untagged, expecting = "invalid workload; allowed: a name, a path, or a map of fields")]
 pub enum WorkloadRef {
     Named(String),
     Inline(#[schemars(with = "quorate_workloads::Overrides")] Map<String, Value>),
@@ -294,13 +291,13 @@ impl Default for WorkloadRef {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Phases {
-    /// Idle time before a trial, in which flushes and compactions of the one before can end.
+    /// Idle time before a trial, to let flushes and compactions finish.
     #[schemars(range(min = 0, max = 86_400))]
     pub settle_s: f64,
-    /// Load that is offered but not measured. A promise that it breaks is broken all the same.
+    /// Warm-up under load. Latency is not recorded, but consistency violations count.
     #[schemars(range(min = 0, max = 86_400))]
     pub warm_up_s: f64,
-    /// Load that is counted.
+    /// Length of the measured phase.
     #[schemars(range(min = 0.1, max = 86_400))]
     pub measure_s: f64,
 }

@@ -164,8 +164,9 @@ fn target(
     }
     if let (true, Some(at)) = (is_other, spec.faults.iter().position(Fault::needs_orders)) {
         let kind = spec.faults[at].kind();
-        let message =
-            format!("`{name}` takes no orders; allowed: `kill`, `stop`, `pause` and `cpu`");
+        let message = format!(
+            "`{name}` does not support this fault; allowed: `kill`, `stop`, `pause` and `cpu`"
+        );
         return refuse(&format!("faults[{at}].{kind}"), message);
     }
     if let (true, Some(at)) = (is_other, spec.faults.iter().position(Fault::moves_data)) {
@@ -178,7 +179,7 @@ fn target(
     };
     if let (true, Some(at)) = (is_other, spec.faults.iter().position(has_role)) {
         let kind = spec.faults[at].kind();
-        let message = format!("`{name}` does not tell who owns a key; allowed: a number");
+        let message = format!("`{name}` does not report key ownership; allowed: a number");
         return refuse(&format!("faults[{at}].{kind}"), message);
     }
     let moves = workload.popular_for_s.is_some()
@@ -190,13 +191,13 @@ fn target(
         return refuse(&format!("faults[{at}].{}", spec.faults[at].kind()), message.to_string());
     }
     if workload.ttl_s.is_some() && !target.expires() {
-        let message = format!("`{name}` has no times to live; allowed: workloads without `ttl_s`");
+        let message = format!("`{name}` does not support TTLs; allowed: workloads without `ttl_s`");
         return refuse(&axes.place("workload"), message);
     }
     let ours = |kind: &MeasureKind| !kind.judges_reads();
     match spec.measure.iter().position(ours) {
         Some(index) if is_other => {
-            let message = format!("`{name}` does not tell this; allowed: staleness and promises");
+            let message = format!("`{name}` does not report this; allowed: staleness and promises");
             refuse(&format!("measure[{index}]"), message)
         }
         _ => Ok(()),
@@ -330,7 +331,7 @@ fn check_measure(
     let field = format!("measure[{index}]");
     let wanted = spec.measure[index];
     if spec.measure[..index].contains(&wanted) {
-        return Err(source.error(&field, "stands twice; allowed: each measure once"));
+        return Err(source.error(&field, "is listed twice; allowed: each measure once"));
     }
     match wanted {
         MeasureKind::Messages | MeasureKind::Detection => Ok(()),
@@ -343,12 +344,12 @@ fn check_measure(
             let message = match (has_news, spec.backend) {
                 (true, Backend::Simulation) => return Ok(()),
                 (true, Backend::Processes) => {
-                    "real nodes do not tell what they heard and when; allowed: with `backend: \
+                    "real nodes do not report gossip arrival times; allowed: with `backend: \
                      simulation`"
                 }
                 (false, _) => {
-                    "there is no news to tell; allowed: with a `kill` with `restart_after_s` under \
-                     `faults`, in a cluster of 2 nodes and more"
+                    "there is no event to gossip about; allowed: with a `kill` with \
+                     `restart_after_s` under `faults`, in a cluster of at least 2 nodes"
                 }
             };
             Err(source.error(&field, message))

@@ -313,7 +313,7 @@ impl Node {
 
     fn client(&mut self, now: Now, tag: ClientTag, request: Request, out: &mut Vec<Effect>) {
         let failure = if request.key.starts_with(SYSTEM_PREFIX) {
-            let why = "keys that begin with a zero byte and `quorate/` are the cluster's own";
+            let why = "keys that begin with a zero byte and `quorate/` are reserved";
             Failure::Invalid(why.to_string())
         } else if let Some(why) = self.refusal() {
             Failure::Refused { acks: 0, needed: 0, reason: why.to_string(), maybe_done: false }

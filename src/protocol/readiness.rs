@@ -5,11 +5,11 @@ use quorate_api::READ_ONLY;
 
 /// Why a node that was removed is not ready.
 pub const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
-const SUPERSEDED: &str = "the others have heard a later start of this node, and ignore this one; \
-    stop any other process with its id, check its clock, and restart it";
+const SUPERSEDED: &str = "peers have seen a later start of this node and ignore this one; stop \
+    any other process with its id, check its clock, and restart it";
 pub const CLOCK_AHEAD: &str = "the wall clock of this node is more than \
-    `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes \
-    no writes; either side may be wrong, or this machine has slept";
+    `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on \
+    both sides, and whether this machine was suspended";
 const OUTDATED: &str = "nodes of a later epoch have called this one as their member, and it does \
     not know them; its log names them (`refused a link`). \
     If they are of another cluster, stop them, remove the file `outdated` from the data folder, \

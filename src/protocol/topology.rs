@@ -105,7 +105,7 @@ impl ClusterState {
     /// The state in which ranges begin to move.
     fn changed(&self, change: TopologyChange, n: usize) -> Result<ClusterState, Failure> {
         if change.cancel {
-            let nothing = || Failure::Invalid("no change of the members is going on".to_string());
+            let nothing = || Failure::Invalid("no membership change is in progress".to_string());
             return match self.next {
                 Some(_) => Ok(self.ended(self.members.clone())),
                 None => Err(nothing()),
@@ -116,9 +116,9 @@ impl ClusterState {
                 return Ok(ClusterState { epoch: self.epoch + 1, ..self.clone() });
             }
             let what =
-                "ranges still move since the last change of the members (`quorate cluster wait` \
-                 waits for that; if a node is down, start it, run `quorate cluster cancel`, or \
-                 name all that leave with `--force`)"
+                "a membership change is still moving data (run `quorate cluster wait`; if a node \
+                 is down, start it, run `quorate cluster cancel`, or name all leaving nodes with \
+                 `--force`)"
                     .to_string();
             return Err(Failure::Overloaded { what });
         }
@@ -218,7 +218,7 @@ impl Node {
         let changed = match self.proposed {
             None => self.allowed(change),
             Some(_) => {
-                let what = "another change of the members is being decided".to_string();
+                let what = "another membership change is being decided".to_string();
                 Err(Failure::Overloaded { what })
             }
         };
@@ -340,8 +340,8 @@ impl Node {
                     self.ask(now, key, Operation::Get, None, out);
                 }
                 // It may be an earlier attempt at the same one.
-                let what = "another change of the members came first; look at them and try again"
-                    .to_string();
+                let what =
+                    "another membership change came first; check the members and retry".to_string();
                 (None, Reply::Failed(Failure::Overloaded { what }))
             }
             Reply::Failed(_) => (None, reply),

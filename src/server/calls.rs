@@ -118,7 +118,7 @@ impl Calls {
                 && let in_all = self.evicted.fetch_add(1, Relaxed) + 1
                 && in_all.is_power_of_two()
             {
-                tracing::warn!(in_all, "closed a connection: its calls wait, and others lack room");
+                tracing::warn!(in_all, "closed a connection: its stalled calls block others");
             }
         }
     }

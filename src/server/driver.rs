@@ -230,7 +230,7 @@ impl Driver {
         if let Waiter::Session { session, .. } = waiter
             && !self.state.sessions.is_within_share(session, free)
         {
-            let what = "this connection has its share of `limits.in_flight`".to_string();
+            let what = "this connection has used its share of `limits.in_flight`".to_string();
             return self.answer(waiter, Reply::Failed(Failure::Overloaded { what }));
         }
         if age_ms > 0 {
@@ -240,7 +240,7 @@ impl Driver {
                     let allowed_us = u64::from(timeout_ms / SHED_PART) * 1_000;
                     self.state.sessions.note_late(session, allowed_us, self.now.mono_us);
                 }
-                let what = "requests wait too long before this node can take them".to_string();
+                let what = "requests are queued for too long on this node".to_string();
                 return self.answer(waiter, Reply::Failed(Failure::Overloaded { what }));
             }
             request.timeout_ms = Some(timeout_ms - age_ms);
@@ -401,7 +401,7 @@ impl Driver {
             }
             Event::PeerDown { peer } => tracing::warn!(%peer, monotonic_us = now(), "peer is down"),
             Event::PeerFailed { peer } => {
-                tracing::error!(%peer, "peer has failed: remove it or put a new node in its place");
+                tracing::error!(%peer, "peer has failed: remove or replace it");
             }
             Event::PeerDeaf { peer } => {
                 tracing::warn!(

@@ -79,7 +79,7 @@ impl Faults {
                     if let Err(error) = self.set(Conditions::default()).await {
                         tracing::error!("cannot end the faults of the disk: {error}");
                     }
-                    tracing::info!("faults have ended: nobody renewed them");
+                    tracing::info!("injected faults ended: their lease expired");
                 }
             }
         }
@@ -122,11 +122,11 @@ const ORDER_BYTES: usize = 256 << 10;
 /// `PUT /v1/faults`.
 pub async fn put(State(node): State<Arc<NodeHandle>>, body: Body) -> Result<StatusCode, Problem> {
     let Some(faults) = node.shared.faults() else {
-        let message = "this node takes no faults; allowed: on one started with `--allow-faults`";
+        let message = "fault injection is disabled; start the node with `--allow-faults`";
         return Err(Problem::forbidden(message));
     };
     let order = serde_json::from_slice(&read(&node, body, ORDER_BYTES, ORDER_BYTES).await?)
-        .map_err(|error| Problem::bad_request(format!("not an order of faults: {error}")))?;
+        .map_err(|error| Problem::bad_request(format!("invalid fault request: {error}")))?;
     faults.follow(order).await.map_err(Problem::internal)?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -183,7 +183,7 @@ fn are_members(members: &ClusterState, own: NodeId, leaving: &[NodeId]) -> Resul
     if let Some(stranger) = leaving.iter().find(|id| !members.has(**id)) {
         return Err(Status::invalid_argument(format!("{stranger} is not a member")));
     }
-    let why = || Status::unavailable(format!("{own} is no member, or has left; ask a member"));
+    let why = || Status::unavailable(format!("{own} is not a member, or has left; ask a member"));
     members.has(own).then_some(()).ok_or_else(why)
 }
 

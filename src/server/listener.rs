@@ -59,8 +59,8 @@ impl Quota {
         match self {
             Quota::Clients => (6, 8_192, "of gRPC and the client library"),
             Quota::Http => (4, 2_048, "of HTTP"),
-            Quota::Strangers => (1, 2_048, "that have not said what they are"),
-            Quota::Questions => (1, 2_048, "that ask a question"),
+            Quota::Strangers => (1, 2_048, "awaiting a handshake"),
+            Quota::Questions => (1, 2_048, "for admin requests"),
         }
     }
 }

@@ -96,7 +96,7 @@ impl Snapshot {
             &mut registry,
             [
                 ("ready", "1 while this node can serve every key", ready),
-                ("disk_nearly_full", "1 while this node stores no new values", full),
+                ("disk_nearly_full", "1 while low disk space blocks new values", full),
                 ("disk_damaged", "1 while this node cannot read all its records", damaged),
             ],
         );
@@ -154,26 +154,26 @@ fn requests(registry: &mut Registry, report: &Report) {
         })
     });
     let rows = rows.map(|(labels, count)| (labels, ConstCounter::new(count))).collect();
-    registry.register("requests", "Requests of clients by kind and outcome", Family(rows));
+    registry.register("requests", "Coordinated requests by kind and outcome", Family(rows));
     counters(
         registry,
-        [("reads_coalesced", "Reads that got the reply of an equal one", driver.coalesced)],
+        [("reads_coalesced", "Reads served by an identical concurrent read", driver.coalesced)],
     );
     let rows = Kind::ALL.map(|kind| (kind.name(), &driver.latencies[kind as usize]));
     registry.register(
         "request_duration_seconds",
-        "From the arrival of a request to its reply, of those that succeeded",
+        "Coordinator latency of successful requests, excluding socket queues",
         by("kind", Buckets::of_durations, rows),
     );
     gauges(
         registry,
         [
             ("requests_waiting", "Requests that have no reply yet", driver.waiting as f64),
-            ("sessions", "Open streams of clients", driver.sessions as f64),
-            ("saves_waiting_bytes", "Bytes that wait for the disk", driver.saves_bytes as f64),
+            ("sessions", "Open client sessions", driver.sessions as f64),
+            ("saves_waiting_bytes", "Bytes queued for the disk", driver.saves_bytes as f64),
             (
                 "hottest_key_share",
-                "Share of the latest requests that asked for the most popular key",
+                "Fraction of recent requests for the most popular key",
                 driver.hot_keys.first().map_or(0.0, |(_, share)| *share),
             ),
         ],
@@ -209,30 +209,30 @@ fn replication(registry: &mut Registry, report: &Report) {
     counters(
         registry,
         [
-            ("hedges", "Reads and writes that asked another replica", of.hedges),
-            ("read_repairs", "Reads whose answers differed", of.read_repairs),
+            ("hedges", "Hedged reads and writes", of.hedges),
+            ("read_repairs", "Reads that found differing replicas", of.read_repairs),
             ("repair_merges", "Records sent to stale replicas by reads", of.repair_merges),
             ("never_acknowledged", silent, of.never_acknowledged),
             ("hints", "Hints kept for replicas that missed a write", of.hints),
-            ("hints_done", "Hints whose replica has the write now", of.hints_done),
-            ("hints_dropped", "Hints and copies that were not kept", of.hints_dropped),
+            ("hints_done", "Hints delivered", of.hints_done),
+            ("hints_dropped", "Hints and fallback copies dropped", of.hints_dropped),
             ("copies_held", "Writes saved for owners that were down", of.copies_held),
-            ("copies_returned", "Copies that their owners have now", of.copies_returned),
-            ("comparisons", "Comparisons of records begun with other owners", of.comparisons),
+            ("copies_returned", "Fallback copies returned to owners", of.copies_returned),
+            ("comparisons", "Anti-entropy comparisons started", of.comparisons),
             ("comparison_bytes", "Bytes of hashes sent in comparisons", of.comparison_bytes),
             ("differing_keys", "Keys that differed in comparisons", of.differing_keys),
             ("tombstones_collected", "Tombstones and expired values removed", of.collected),
             ("cleaned_up", "Records removed because their range has moved away", of.cleaned_up),
             ("streamed_bytes", "Bytes read for new ranges or an empty disk", of.streamed_bytes),
-            ("late_answers", "Answers to requests no longer known", of.late_dropped),
+            ("late_answers", "Replies received after a request ended", of.late_dropped),
             ("unchanged", "Writes that changed nothing and were not saved", of.unchanged),
-            ("copies_dropped", "Batches that had been received before", of.copies_dropped),
-            ("clock_drift_dropped", "Batches of too fast clocks", of.clock_drift_dropped),
-            ("pauses", "Times that this node itself had paused", of.pauses),
+            ("copies_dropped", "Duplicate batches dropped", of.copies_dropped),
+            ("clock_drift_dropped", "Batches dropped for clock skew", of.clock_drift_dropped),
+            ("pauses", "Pauses detected in this process", of.pauses),
         ],
     );
     let behind = node.behind.iter().map(|(peer, for_us)| (peer, *for_us as f64 / 1e6));
-    let about = "For how long this node has known that a peer may lack writes";
+    let about = "Time since a replica was known to have missed writes, by `peer`";
     registry.register("behind_seconds", about, by("peer", ConstGauge::new, behind));
     let refusals = [
         ("other_epoch", of.refused_other_epoch),
@@ -249,7 +249,7 @@ fn replication(registry: &mut Registry, report: &Report) {
     registry.register("replica_lag_seconds", about, Buckets::of_durations(&of.lag));
     registry.register(
         "message_delay_seconds",
-        "How long messages of other nodes took to this one, by the wall clocks of both",
+        "One-way delay of peer messages, measured with both wall clocks",
         by("kind", Buckets::of_delays, of.delays.named()),
     );
     let in_flight = [
@@ -274,7 +274,7 @@ fn peers(registry: &mut Registry, report: &Report) {
     let dropped = driver.dropped.iter().map(|(peer, count)| (peer, *count));
     registry.register(
         "peer_messages_dropped",
-        "Messages dropped: the peer's queue was full, or they waited too long for a connection",
+        "Messages dropped because of a full queue or a missing connection, by `peer`",
         by("peer", ConstCounter::new, dropped),
     );
     let owed = node
@@ -284,15 +284,15 @@ fn peers(registry: &mut Registry, report: &Report) {
     let about = "Age of the oldest write that a replica has not acknowledged";
     registry.register("unacknowledged_seconds", about, by("peer", ConstGauge::new, owed));
     let parts = node.counters.differing_parts.iter().map(|(peer, count)| (peer, *count));
-    let about = "Leaves of the hash tree in which a peer lacked records";
+    let about = "Merkle tree leaves in which a replica lacked records, by `peer`";
     registry.register("differing_leaves", about, by("peer", ConstCounter::new, parts));
     let sent = &driver.sent;
     counters(
         registry,
         [
-            ("peer_requests_sent", "Messages sent that serve requests", sent.requests),
+            ("peer_requests_sent", "Request messages sent to peers", sent.requests),
             ("peer_heartbeats_sent", "Heartbeats sent", sent.heartbeats),
-            ("peer_gossip_sent", "Messages of gossip sent", sent.gossip),
+            ("peer_gossip_sent", "Gossip messages sent", sent.gossip),
             ("peer_bytes_sent", "Bytes of batches for peers, as encoded", sent.bytes),
             ("peer_messages_malformed", "Undecodable messages", driver.malformed),
         ],
@@ -307,13 +307,13 @@ fn engine(registry: &mut Registry, of: &Stats) {
             ("engine_writes", "Records written", of.writes),
             ("engine_reads", "Records read", of.reads),
             ("engine_wal_bytes", "Bytes appended to the log", of.wal_bytes),
-            ("engine_wal_syncs", "Disk synchronisations of the log", of.wal_syncs),
+            ("engine_wal_syncs", "Fsyncs of the log", of.wal_syncs),
             ("engine_flushes", "Memtables flushed", of.flushes),
             ("engine_flushed_bytes", "Bytes of flushed tables", of.flushed_bytes),
-            ("engine_flush_input_bytes", "Bytes committed to them", of.flush_input_bytes),
+            ("engine_flush_input_bytes", "User bytes flushed", of.flush_input_bytes),
             ("engine_compactions", "Compactions done", of.compactions),
-            ("engine_compaction_read_bytes", "Bytes they read", of.compaction_read_bytes),
-            ("engine_compaction_written_bytes", "Bytes they wrote", of.compaction_written_bytes),
+            ("engine_compaction_read_bytes", "Compaction input", of.compaction_read_bytes),
+            ("engine_compaction_written_bytes", "Compaction output", of.compaction_written_bytes),
             ("engine_moved_bytes", "Bytes moved to a level without a rewrite", of.moved_bytes),
             ("engine_cache_hits", "Blocks found in the cache", of.cache_hits),
             ("engine_cache_misses", "Blocks read from the disk", of.cache_misses),
@@ -330,7 +330,7 @@ fn engine(registry: &mut Registry, of: &Stats) {
             ("engine_memtable_bytes", "Bytes in memtables", of.memtable_bytes as f64),
             ("engine_table_bytes", "Bytes in sorted tables", of.table_bytes as f64),
             ("engine_value_bytes", "Bytes in files of large values", of.value_bytes as f64),
-            ("engine_dead_value_bytes", "Those that no table uses", of.dead_value_bytes as f64),
+            ("engine_dead_value_bytes", "Dead bytes in value files", of.dead_value_bytes as f64),
             ("engine_spare_bytes", "Files kept for new tables", of.spare_bytes as f64),
             ("engine_table_entries", "Entries in sorted tables", of.table_entries as f64),
             ("engine_table_memory_bytes", "Filters and indexes outside the cache", memory),
@@ -340,7 +340,7 @@ fn engine(registry: &mut Registry, of: &Stats) {
     );
     let tables = of.tables_per_level.iter().map(|count| *count as f64).enumerate();
     let tables = by("level", ConstGauge::new, tables);
-    registry.register("engine_tables", "Sorted tables by level", tables);
+    registry.register("engine_tables", "Sorted tables by `level`", tables);
 }
 
 fn process(registry: &mut Registry, process: &Process) {

@@ -103,7 +103,7 @@ const REPORTED_US: u64 = 60_000_000;
 
 const IF_DAMAGED: &str = "if a file is damaged, move the node's folder away and keep it. Started \
     empty, it reads its data from the others, unless one of them is damaged too: then see \
-    docs/operations.md, Backups";
+    docs/recovery.md";
 
 /// An error that comes again and again: the same one is logged once in [`REPORTED_US`], and
 /// different ones once in a second.
@@ -423,7 +423,7 @@ impl Storage {
         let is_new = self.clocks.true_us().saturating_sub(reported.seen_us) < 2 * REPORTED_US;
         let is_there = is_new && !reported.error.is_empty();
         is_there.then(|| {
-            let passing = "This is said for two minutes after the last error";
+            let passing = "This is reported for two minutes after the last error";
             format!("cannot read all its records: {}. {passing}; {IF_DAMAGED}", reported.error)
         })
     }

@@ -31,13 +31,13 @@ pub struct Config {
     pub seed: u64,
 }
 
-/// How long a healthy disk takes.
+/// Latency of a healthy disk.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct DiskSpeed {
-    /// A group commit with its synchronisation. In an experiment only `sync: always` waits for it.
+    /// Latency of a group commit and its fsync. In experiments only `sync: always` waits for it.
     pub commit: Delay,
-    /// A lookup. 0: within the node's own step, as from memory.
+    /// Latency of a read; 0 models a cache hit.
     pub read: Delay,
 }
 

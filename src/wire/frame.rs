@@ -100,7 +100,7 @@ pub enum BadFrame {
     OtherKind(u8),
     #[error("a frame of {0} bytes; allowed: {1}")]
     TooLong(usize, usize),
-    #[error("a frame was damaged on its way")]
+    #[error("a frame was corrupted in transit")]
     Damaged,
 }
 

@@ -39,7 +39,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const ENTRY: Entry<dyn Picker> = Entry {
     name: "lazy_leveled",
-    about: "runs pile up on all levels but the last: less rewriting at nearly the reads of leveled",
+    about: "tiered on all levels but the last: fewer rewrites than leveled at a similar read cost",
     paper: "Dostoevsky: Dayan and Idreos, SIGMOD 2018, section 4.1",
     schema: of::<LazyLeveled>,
     build: |settings| Ok(Box::new(read::<LazyLeveled>(settings)?)),
@@ -48,11 +48,11 @@ pub(super) const ENTRY: Entry<dyn Picker> = Entry {
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct LazyLeveled {
-    /// Runs of a level that become one of the next. Also the size of the last level over that of
-    /// all others together.
+    /// Number of runs merged into one run of the next level. Also the size ratio of the last level
+    /// to all others together.
     #[schemars(range(min = 2, max = 100))]
     size_ratio: u64,
-    /// A merged run is cut into tables of this size.
+    /// Target size of output tables.
     #[schemars(range(min = 1, max = 65_536))]
     table_mib: u64,
 }

@@ -62,7 +62,7 @@ use std::ops::Range;
 
 pub(super) const ENTRY: Entry<dyn Picker> = Entry {
     name: "leveled",
-    about: "sorted runs of growing size: cheap reads and little space for much rewriting",
+    about: "sorted runs of growing size: low read and space amplification, more rewriting",
     paper: "O'Neil et al., Acta Informatica 33, 1996; LevelDB; RocksDB, FAST 2021, section 3",
     schema: of::<Leveled>,
     build: |settings| Ok(Box::new(read::<Leveled>(settings)?)),
@@ -71,7 +71,7 @@ pub(super) const ENTRY: Entry<dyn Picker> = Entry {
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct Leveled {
-    /// Runs of level 0 that start a merge into the base level.
+    /// Number of level-0 runs that triggers a merge into the base level.
     #[schemars(range(min = 1, max = 1_000))]
     level0_tables: usize,
     /// Level 0 may grow to this many times `level0_tables` while a merge would rewrite too much; 1:
@@ -81,20 +81,19 @@ struct Leveled {
     /// Target size of the base level.
     #[schemars(range(min = 1, max = 1_048_576))]
     base_mib: u64,
-    /// Target size of each level over that of the level above.
+    /// Size ratio between adjacent levels.
     #[schemars(range(min = 2, max = 100))]
     level_ratio: u64,
-    /// A merged run is cut into tables of this size.
+    /// Target size of output tables.
     #[schemars(range(min = 1, max = 65_536))]
     table_mib: u64,
     /// Number of levels, level 0 included. The last one has no target size.
     #[schemars(range(min = 2, max = 16))]
     levels: u32,
-    /// A table with this share of tombstones is compacted; 0: never for that reason.
+    /// Fraction of tombstones that triggers compaction of a table; 0 disables this.
     #[schemars(range(min = 0, max = 1))]
     tombstone_share: f64,
-    /// A table of the last level with this share of expired entries is compacted; 0: never for that
-    /// reason.
+    /// Fraction of expired entries that triggers compaction of a last-level table; 0 disables this.
     #[schemars(range(min = 0, max = 1))]
     expired_share: f64,
 }

@@ -40,7 +40,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const ENTRY: Entry<dyn Picker> = Entry {
     name: "size_tiered",
-    about: "neighbours of similar size are merged: little rewriting for more reads and more space",
+    about: "merges runs of similar size: less rewriting, higher read and space amplification",
     paper: "Cassandra, SizeTieredCompactionStrategy; Bigtable, OSDI 2006, section 5.4",
     schema: of::<SizeTiered>,
     build,
@@ -55,22 +55,22 @@ fn build(settings: &Settings) -> Result<Box<dyn Picker>, Invalid> {
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct SizeTiered {
-    /// Runs of similar size that start a merge; at most `max_threshold`.
+    /// Number of similarly sized runs that triggers a merge; at most `max_threshold`.
     #[schemars(range(min = 2, max = 1_000))]
     pub min_threshold: usize,
-    /// Runs that one merge takes at most.
+    /// Maximum runs per merge.
     #[schemars(range(min = 2, max = 1_000))]
     pub max_threshold: usize,
-    /// A run is similar if it has at least this share of the mean size.
+    /// Minimum size of a run relative to its bucket's mean.
     #[schemars(range(min = 0, max = 1))]
     pub bucket_low: f64,
-    /// A run is similar if it has at most this multiple of the mean size.
+    /// Maximum size of a run relative to its bucket's mean.
     #[schemars(range(min = 1, max = 100))]
     pub bucket_high: f64,
-    /// Runs up to this size are all similar.
+    /// Runs up to this size share one bucket.
     #[schemars(range(min = 0, max = 1_048_576))]
     pub min_run_mib: u64,
-    /// A merged run is cut into tables of this size.
+    /// Target size of output tables.
     #[schemars(range(min = 1, max = 65_536))]
     pub table_mib: u64,
 }

@@ -50,7 +50,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const ENTRY: Entry<dyn Picker> = Entry {
     name: "time_window",
-    about: "one run for each past window of time, dropped when it has expired: for data that ages",
+    about: "one run per time window, dropped whole when it expires: for data with a TTL",
     paper: "Cassandra, TimeWindowCompactionStrategy (CASSANDRA-9666)",
     schema: of::<TimeWindow>,
     build,
@@ -71,10 +71,10 @@ struct TimeWindow {
     /// Runs of similar size in the current window that start a merge; at most `max_threshold`.
     #[schemars(range(min = 2, max = 1_000))]
     min_threshold: usize,
-    /// Runs that one merge within the current window takes at most.
+    /// Maximum runs per merge in the current window.
     #[schemars(range(min = 2, max = 1_000))]
     max_threshold: usize,
-    /// A merged run is cut into tables of this size.
+    /// Target size of output tables.
     #[schemars(range(min = 1, max = 65_536))]
     table_mib: u64,
 }

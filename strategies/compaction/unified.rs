@@ -53,7 +53,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const ENTRY: Entry<dyn Picker> = Entry {
     name: "unified",
-    about: "one number from tiered to leveled, for each level if wanted: the trade-off as a dial",
+    about: "tunable from tiered to leveled with one parameter, optionally per level",
     paper: "Cassandra 5, UnifiedCompactionStrategy (CEP-26)",
     schema: of::<Unified>,
     build,
@@ -82,10 +82,10 @@ struct Unified {
     /// paper, -998 to 998. A list of up to 16 gives one for each level; the last holds for all
     /// deeper levels.
     scaling: Scaling,
-    /// Size of a run of level 0: that of a flushed memtable.
+    /// Size of a level-0 run; set it to the memtable size.
     #[schemars(range(min = 1, max = 1_048_576))]
     base_mib: u64,
-    /// A merged run is cut into tables of this size.
+    /// Target size of output tables.
     #[schemars(range(min = 1, max = 65_536))]
     table_mib: u64,
 }

@@ -108,7 +108,7 @@ pub struct Answer {
 pub enum Refusal {
     #[error("the {strategy} resolver takes no {change}: {instead}")]
     WrongChange { strategy: &'static str, change: &'static str, instead: &'static str },
-    #[error("the context is no version token of the {strategy} resolver")]
+    #[error("the context is not a version token of the {strategy} resolver")]
     BadContext { strategy: &'static str },
     #[error(
         "{found} siblings of one key are at their limit of {limit}: read, reconcile and write back"
@@ -210,7 +210,7 @@ impl Family for Conflict {
     type Strategy = dyn Resolver;
     const NAME: &'static str = "conflict";
     const KIND: &'static str = "conflict strategy";
-    const ABOUT: &'static str = "What survives when writes meet?";
+    const ABOUT: &'static str = "How are concurrent writes resolved?";
     const DEFAULT: &'static str = "lww";
 
     fn entries() -> &'static [Entry<dyn Resolver>] {

@@ -94,11 +94,11 @@ pub(super) const ENTRY: Entry<dyn Resolver> = Entry {
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct VectorClock {
-    /// Live siblings and tombstones of one key. A write that would leave more is refused.
+    /// Maximum siblings per key, including tombstones. Writes that would exceed it are rejected.
     #[schemars(range(min = 1, max = 10_000))]
     max_siblings: usize,
-    /// A context with more entries that are older than all siblings is pruned, once all owners
-    /// have confirmed them.
+    /// Prune a context when more than this many entries predate all siblings and all owners have
+    /// confirmed them.
     #[schemars(range(min = 0, max = 1_000))]
     prune_above: usize,
 }

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const ENTRY: Entry<dyn Detector> = Entry {
     name: "heartbeat",
-    about: "fixed timeouts: predictable, but chosen for the worst network that they will meet",
+    about: "fixed timeouts: predictable, but must be set for the worst expected network delay",
     paper: "Chandra and Toueg, JACM 43(2), 1996; Chen, Toueg and Aguilera, IEEE ToC 51(5), 2002",
     schema: of::<Timeouts>,
     build,

@@ -36,7 +36,7 @@ use std::f64::consts::{LN_2, LN_10, LOG10_E, SQRT_2};
 
 pub(super) const ENTRY: Entry<dyn Detector> = Entry {
     name: "phi_accrual",
-    about: "learns how long silences usually are; suspicion grows with how unlikely this one is",
+    about: "adapts to observed heartbeat intervals; suspicion grows as a delay becomes less likely",
     paper: "Hayashibara et al., SRDS 2004, section 4; exponential form: Cassandra",
     schema: of::<Config>,
     build,
@@ -56,8 +56,8 @@ const LOWEST_PHI: f64 = 0.5;
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct Config {
-    /// Of the intervals between heartbeats: `exponential` needs their mean alone, `normal` also
-    /// their deviation.
+    /// Assumed distribution of heartbeat intervals: `exponential` uses their mean, `normal` also
+    /// their standard deviation.
     distribution: Distribution,
     /// A peer is down above this φ.
     #[schemars(range(min = LOWEST_PHI, max = 100))]
@@ -65,19 +65,19 @@ struct Config {
     /// A peer is suspect above this φ; at most `threshold`.
     #[schemars(range(min = LOWEST_PHI, max = 100))]
     suspect_threshold: f64,
-    /// Heartbeat intervals that are remembered.
+    /// Number of intervals in the sliding window.
     #[schemars(range(min = 1, max = 100_000))]
     window: usize,
-    /// Taken for the first interval, before any was seen; at most `max_interval_ms`.
+    /// Initial estimate of the interval; at most `max_interval_ms`.
     #[schemars(range(min = 1, max = 3_600_000))]
     first_interval_ms: u64,
-    /// The mean is never taken to be less; at most `max_interval_ms`.
+    /// Lower bound on the mean interval; at most `max_interval_ms`.
     #[schemars(range(min = 1, max = 3_600_000))]
     min_interval_ms: u64,
-    /// Longer intervals are recorded as this long.
+    /// Longer intervals are capped at this value.
     #[schemars(range(min = 1, max = 3_600_000))]
     max_interval_ms: u64,
-    /// The standard deviation is never taken to be less; `normal` only.
+    /// Lower bound on the standard deviation; `normal` only.
     #[schemars(range(min = 1, max = 3_600_000))]
     min_deviation_ms: u64,
 }

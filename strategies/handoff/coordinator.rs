@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const ENTRY: Entry<dyn HintKeeper> = Entry {
     name: "coordinator",
-    about: "the coordinator notes the keys that an owner missed, and repairs them",
+    about: "the coordinator stores the keys that a replica missed, and repairs them later",
     paper: "Cassandra, hinted handoff (there with the whole write)",
     schema: of::<Coordinator>,
     build: |settings| Ok(Box::new(read::<Coordinator>(settings)?)),
@@ -24,7 +24,7 @@ pub(super) const ENTRY: Entry<dyn HintKeeper> = Entry {
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct Coordinator {
-    /// Nothing is noted for an owner that has been down for longer. Anti-entropy repairs it.
+    /// Stop storing hints for a node that has been down this long. Anti-entropy repairs it.
     #[schemars(range(min = 0, max = 31_536_000_000_u64))]
     window_ms: u64,
 }

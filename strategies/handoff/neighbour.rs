@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const ENTRY: Entry<dyn HintKeeper> = Entry {
     name: "neighbour",
-    about: "another node keeps the whole record for an owner that is down, and hands it back",
+    about: "a fallback replica stores the whole record and returns it when the owner recovers",
     paper: "DeCandia et al. 2007 (Dynamo), section 4.6",
     schema: of::<Neighbour>,
     build: |settings| Ok(Box::new(read::<Neighbour>(settings)?)),

@@ -62,7 +62,7 @@ struct HashSlots {
     /// Number of slots: a power of two.
     #[schemars(range(min = 2, max = 65_536))]
     slots: u32,
-    /// Whether `{tag}` in a key stands for the whole key.
+    /// Hash only the `{tag}` part of keys that have one.
     hash_tags: bool,
     /// Each seed gives keys other slots, and slots other owners. 0: the slots of Redis Cluster.
     seed: u64,

@@ -50,11 +50,11 @@ const PENDING_MAX: usize = 256;
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct Merkle {
-    /// The token space has 2^depth parts, each with a hash of 8 bytes in memory. More parts find
-    /// differences more exactly.
+    /// Tree depth. Each of the 2^depth leaves takes 8 bytes of memory; deeper trees locate
+    /// differences more precisely. Must be equal on all nodes.
     #[schemars(range(min = 1, max = 22))]
     depth: u32,
-    /// The time between two comparisons that a node begins, each with another peer.
+    /// Time between the comparisons that a node starts, each with a different peer.
     #[schemars(range(min = 10, max = 604_800_000))]
     interval_ms: u64,
 }

@@ -14,10 +14,10 @@ const MODES: [&str; 2] = ["ycsb", "exact"];
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct HotspotSettings {
-    /// Share of the records that is hot.
+    /// Fraction of records in the hot set.
     #[schemars(range(min = 0, max = 1))]
     data_fraction: f64,
-    /// Share of the operations that goes there.
+    /// Fraction of operations on the hot set.
     #[schemars(range(min = 0, max = 1))]
     operation_fraction: f64,
 }
@@ -32,10 +32,10 @@ impl Default for HotspotSettings {
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct ExponentialSettings {
-    /// So many per cent of the operations ...
+    /// Percentage of operations that access the newest `fraction` of records.
     #[schemars(extend("exclusiveMinimum" = 0, "exclusiveMaximum" = 100))]
     percentile: f64,
-    /// ... go to this newest share of the records.
+    /// Fraction of records that receives `percentile` per cent of operations.
     #[schemars(range(max = 1), extend("exclusiveMinimum" = 0))]
     fraction: f64,
 }
@@ -51,7 +51,7 @@ impl Default for ExponentialSettings {
 #[derive(Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct ZipfianSettings {
-    /// `ycsb` draws what YCSB draws, `exact` Zipf's law.
+    /// `ycsb` is YCSB's scrambled distribution; `exact` follows Zipf's law.
     #[schemars(with = "String", extend("enum" = MODES))]
     mode: Option<String>,
     /// Skew, for `exact`: 0 is uniform.

@@ -74,7 +74,7 @@ impl<'a> Reader<'a> {
         if depth > DEPTH_MAX {
             return Err(Error::new(
                 line,
-                format!("more than {DEPTH_MAX} collections in each other"),
+                format!("collections are nested more than {DEPTH_MAX} deep"),
             ));
         }
         let parts = match first {

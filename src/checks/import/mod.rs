@@ -38,7 +38,7 @@ impl Error {
     }
 
     fn cut(line: usize) -> Error {
-        Error::new(line, "the file ends within what begins here: it was cut off".to_string())
+        Error::new(line, "unexpected end of file in the item that starts here".to_string())
     }
 
     fn unexpected(line: usize, found: &str, allowed: &str) -> Error {

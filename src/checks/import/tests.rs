@@ -96,9 +96,9 @@ fn bad_histories_are_refused_with_their_line() {
     let begun = "{:process 1, :type :invoke, :f :read, :time 9}\n";
     for (text, said) in [
         ("", "line 1: the file is empty"),
-        (&format!("[{begun}"), "line 1: the file ends within what begins here: it was cut off"),
-        (&format!("{begun}{{:process 1, :type :ok, :f :re"), "line 2: the file ends within"),
-        ("0\t:invoke\t:write\t1", "line 1: the file ends within"),
+        (&format!("[{begun}"), "line 1: unexpected end of file in the item that starts here"),
+        (&format!("{begun}{{:process 1, :type :ok, :f :re"), "line 2: unexpected end of file"),
+        ("0\t:invoke\t:write\t1", "line 1: unexpected end of file"),
         ("0\t:invoke\t:write\n", "line 1: found `0\t:invoke\t:write`; allowed: CLIENT :TYPE"),
         ("x :invoke :write 1\n", "line 1: found `x`; allowed: the number of a client"),
         ("0 :began :write 1\n", "line 1: found `:began`; allowed: :invoke, :ok, :fail or :info"),
@@ -126,7 +126,7 @@ fn bad_histories_are_refused_with_their_line() {
             "line 4: the operation ends at 2, before that of line 1 begins at 9",
         ),
         ("[1 2]", "line 1: found `1`; allowed: a map such as"),
-        (&"[".repeat(99), "line 1: more than 64 collections in each other"),
+        (&"[".repeat(99), "line 1: collections are nested more than 64 deep"),
     ] {
         let error = import(text).unwrap_err().to_string();
         assert!(error.starts_with(said), "{text}: {error}");
@@ -163,7 +163,7 @@ fn a_bad_table_is_refused_with_its_line_and_column() {
     let with = |line: &str| format!("{}\n3,17,read,1,1200,1630,done\n{line}", table::HEADER);
     for (text, said) in [
         ("client,key\n".to_string(), "line 1: found `client,key`; allowed: client,key,operation"),
-        (with("3,17,read,1,1700,17"), "line 3: the file ends within what begins here"),
+        (with("3,17,read,1,1700,17"), "line 3: unexpected end of file in the item"),
         (with("3,17,read,1,1700\n"), "line 3: found `3,17,read,1,1700`; allowed: client,key"),
         (with("3,17,read,1,1,2,done,4\n"), "line 3: found `3,17,read,1,1,2,done,4`; allowed"),
         (with("x,17,read,1,1,2,done\n"), "line 3: client: found `x`; allowed: the number of"),

@@ -13,28 +13,28 @@ use std::process::ExitCode;
 /// Size of the output buffer.
 const STEP_BYTES: usize = 64 << 10;
 
-/// Print live entries in the order of their keys, or all that one file holds
+/// Print live entries in key order, or the contents of one file
 ///
-/// Columns, with a tab between two: key, what it is, bytes of its value, value. Keys and values are
-/// ASCII with escapes such as \x00. A node puts a letter and the token before the key of a client.
+/// Tab-separated columns: key, entry type, value length, value. Non-ASCII bytes are escaped, e.g.
+/// \x00. Nodes prefix each client key with a type letter and its token.
 #[derive(Debug, clap::Args)]
 pub(super) struct Args {
     #[command(flatten)]
     place: Place,
-    /// Only what is stored under this key of a client. Reads all entries to find it
+    /// Print only entries for this client key (scans all entries)
     #[arg(long, value_name = "KEY", value_parser = key)]
     key: Option<Key>,
     /// From this key on, as the first column has it; bytes that are not ASCII as \xNN
     #[arg(long, value_name = "KEY", value_parser = key)]
     from: Option<Key>,
-    /// Up to this key, which is left out
+    /// End key, exclusive
     #[arg(long, value_name = "KEY", value_parser = key)]
     to: Option<Key>,
-    /// No more than so many entries
+    /// Maximum number of entries
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     limit: Option<u64>,
-    /// All that this one file of the folder holds, removed keys and pointers, too: a table
-    /// (*.table) or a segment of the log (*.wal), which is in the order of its changes
+    /// Print everything in one table (*.table) or log segment (*.wal), including tombstones and
+    /// value pointers. Log entries are in write order
     #[arg(long, value_name = "NAME")]
     file: Option<String>,
 }

@@ -12,14 +12,14 @@ use std::process::ExitCode;
 /// Keys are cut at so many characters in a table.
 const KEY_CHARACTERS: usize = 24;
 
-/// Read everything and list every damage, with file, offset, and what was expected and found
+/// Verify all checksums and report corruption with its file and offset
 #[derive(Debug, clap::Args)]
 pub(super) struct Verify {
     #[command(flatten)]
     place: Place,
 }
 
-/// Show the tables, the log, the files of large values, and what is left over
+/// Show tables, log segments, value files and unused files
 #[derive(Debug, clap::Args)]
 pub(super) struct Stats {
     #[command(flatten)]
@@ -176,7 +176,7 @@ fn log(log: Option<&LogFacts>) -> String {
     }
     if let Some(torn) = &log.torn {
         text.push_str(&format!(
-            "log: a write was cut short at {}, byte {}; {} bytes of it go\n",
+            "log: torn write at {}, byte {}; {} bytes will be discarded\n",
             torn.path.display(),
             torn.offset,
             log.dropped_bytes
@@ -185,7 +185,7 @@ fn log(log: Option<&LogFacts>) -> String {
     if !log.idle.is_empty() {
         let bytes: u64 = log.idle.iter().map(|file| file.bytes).sum();
         let files = count(log.idle.len(), "file");
-        text.push_str(&format!("log: {files} of {bytes} bytes without a record that counts\n"));
+        text.push_str(&format!("log: {files} of {bytes} bytes without live records\n"));
     }
     text
 }
@@ -196,7 +196,7 @@ fn spares(survey: &Survey) -> String {
     }
     let bytes: u64 = survey.spares.iter().map(|file| file.bytes).sum();
     let files = count(survey.spares.len(), "file");
-    format!("{files} of {bytes} bytes of former tables, to be written over by new ones\n")
+    format!("{files} of {bytes} bytes of obsolete tables, kept for reuse\n")
 }
 
 fn blobs(survey: &Survey) -> String {
@@ -212,7 +212,7 @@ fn rest(survey: &Survey) -> String {
         files.iter().map(|file| format!("{what}: {}, {} bytes\n", file.name, file.bytes)).collect()
     };
     let unchecked: String =
-        survey.unchecked.iter().map(|what| format!("not looked at: {what}\n")).collect();
+        survey.unchecked.iter().map(|what| format!("not checked: {what}\n")).collect();
     let verdict = match survey.damage.len() {
         0 if unchecked.is_empty() => "no damage found\n".to_string(),
         0 => "no damage found in the rest\n".to_string(),
@@ -221,7 +221,7 @@ fn rest(survey: &Survey) -> String {
     [
         spares(survey),
         file("orphan (removed at the next open)", &survey.orphans),
-        file("stranger (left alone)", &survey.strangers),
+        file("unknown file (ignored)", &survey.strangers),
         unchecked,
         damage_lines(survey),
         verdict,

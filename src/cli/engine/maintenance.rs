@@ -12,12 +12,12 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// Verify, and make a copy in an empty or new folder; on the same disk by hard links
+/// Verify the data and copy it to an empty folder (hard links on the same file system)
 #[derive(Debug, clap::Args)]
 pub(super) struct Snapshot {
     #[command(flatten)]
     place: Place,
-    /// Where the copy goes
+    /// Destination folder
     #[arg(value_name = "TARGET")]
     target: PathBuf,
 }
@@ -25,16 +25,16 @@ pub(super) struct Snapshot {
 /// Verify a snapshot, and link or copy it into a data folder that is new or has no engine
 #[derive(Debug, clap::Args)]
 pub(super) struct Restore {
-    /// The snapshot, which stays
+    /// The snapshot folder; it is not modified
     #[arg(value_name = "SNAPSHOT")]
     snapshot: PathBuf,
     #[command(flatten)]
     place: Place,
 }
 
-/// Keep what is before a hole in the log, and set aside what is behind it in files *.salvaged
+/// Truncate a corrupt log at the first gap, and move the rest to *.salvaged files
 ///
-/// What is set aside is lost to this engine: in a cluster the other replicas have it.
+/// This node loses the writes after the gap. In a cluster it fetches them from other replicas.
 #[derive(Debug, clap::Args)]
 pub(super) struct Salvage {
     #[command(flatten)]
@@ -80,7 +80,7 @@ fn copy(
     let data = to.parent().filter(|_| to.ends_with(ENGINE)).unwrap_or(to);
     anyhow::ensure!(
         !data.join(ENGINE).read_dir().is_ok_and(|mut all| all.next().is_some()),
-        "{}: the copy wants an empty folder; found `{ENGINE}`. Name another one, or move this \
+        "{}: the destination must be empty; found `{ENGINE}`. Choose another folder, or move this \
          whole folder away",
         data.display()
     );

@@ -29,11 +29,11 @@ use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// Look into the folder of an engine that is not open; verify, copy or salvage it
+/// Inspect, verify, back up or salvage the data of a stopped node
 #[derive(Debug, clap::Args)]
 #[command(
-    after_help = "Exit codes: 0 sound, or done; 1 damage was found; 2 the folder is missing, \
-                        in use, or none of an engine."
+    after_help = "Exit codes: 0 success; 1 corruption was found; 2 the folder is missing, in use, \
+                        or not an engine folder."
 )]
 pub struct Args {
     #[command(subcommand)]
@@ -64,7 +64,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 /// Which engine.
 #[derive(Debug, clap::Args)]
 struct Place {
-    /// The engine's folder, or the data folder of a node, whose `engine` it then is
+    /// A node's data folder, or the `engine` folder in it
     #[arg(value_name = "DIR")]
     dir: PathBuf,
     /// Print one JSON document instead of text

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const ENTRY: Entry<EngineConfig> = Entry {
     name: "btree",
-    about: "a B-tree whose pages are copied when written: quick reads, costly small writes",
+    about: "a copy-on-write B-tree: fast reads, expensive small writes",
     paper: "LMDB: Chu, LDAPCon 2011; the crate redb",
     schema: of::<BtreeConfig>,
     build: |settings| Ok(Box::new(EngineConfig::Btree(read(settings)?))),
@@ -17,13 +17,13 @@ pub(super) const ENTRY: Entry<EngineConfig> = Entry {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct BtreeConfig {
-    /// When an acknowledged write is on disk. Unlike with the other engines, a crash of the process
-    /// loses what is not: it is only in its memory.
+    /// When to fsync. Unlike the other engines, `btree` also loses unsynced writes when only the
+    /// process crashes.
     pub sync: SyncPolicy,
-    /// Between two synchronisations where `sync` is `interval`: what a power failure may take.
+    /// Time between fsyncs with `sync: interval`.
     #[schemars(range(min = 1, max = 60_000))]
     pub sync_interval_ms: u64,
-    /// Cache of pages, read and written.
+    /// Size of the page cache for reads and writes.
     #[schemars(range(min = 1, max = 1_048_576))]
     pub cache_mib: u64,
 }

@@ -17,16 +17,16 @@ pub(super) const ENTRY: Entry<EngineConfig> = Entry {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct HashConfig {
-    /// When an acknowledged write is on disk. A crash of the process alone loses nothing.
+    /// When to fsync. A process crash without a power failure loses nothing in any mode.
     pub sync: SyncPolicy,
-    /// Between two synchronisations where `sync` is `interval`: what a power failure may take.
+    /// Time between fsyncs with `sync: interval`.
     #[schemars(range(min = 1, max = 60_000))]
     pub sync_interval_ms: u64,
-    /// A file takes no more writes at this size.
+    /// Size at which a new data file is started.
     #[schemars(range(min = 1, max = 1_024))]
     pub file_mib: u64,
-    /// A file is merged when this share of it is dead. A lower one takes less disk and copies more.
-    /// On a nearly full disk, 10 applies.
+    /// Percentage of dead data at which a file is merged. Lower values use less space and write
+    /// more. A nearly full disk uses 10.
     #[schemars(range(min = 10, max = 90))]
     pub merge_dead_percent: u64,
 }

@@ -17,21 +17,21 @@ pub(super) const ENTRY: Entry<EngineConfig> = Entry {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct LsmConfig {
-    /// When an acknowledged write is on disk. A crash of the process alone loses nothing.
+    /// When to fsync. A process crash without a power failure loses nothing in any mode.
     pub sync: SyncPolicy,
-    /// Between two synchronisations where `sync` is `interval`: what a power failure may take.
+    /// Time between fsyncs with `sync: interval`.
     #[schemars(range(min = 1, max = 60_000))]
     pub sync_interval_ms: u64,
     /// A memtable is flushed at this size.
     #[schemars(range(min = 1, max = 4_096))]
     pub memtable_mib: u64,
-    /// Memtables at most: the one that takes the writes, and those that wait for their flush.
+    /// Maximum number of memtables, including those waiting to be flushed.
     #[schemars(range(min = 2, max = 64))]
     pub memtables: u64,
     /// Segments of the write-ahead log are preallocated at this size.
     #[schemars(range(min = 1, max = 1_024))]
     pub wal_segment_mib: u64,
-    /// Segments of the log that are kept to be used again.
+    /// Number of log segments kept for reuse.
     #[schemars(range(min = 0, max = 64))]
     pub wal_spares: u64,
     /// Uncompressed size of a data block, the unit of reading and of checksums.
@@ -42,33 +42,32 @@ pub struct LsmConfig {
     /// Bits per key of each table's Bloom filter; 0: no filter.
     #[schemars(range(min = 0, max = 32))]
     pub bloom_bits: u32,
-    /// Whether small levels get more of these bits and the largest fewer, for the same memory
+    /// Give small levels more Bloom filter bits and the largest level fewer, at equal total memory
     /// (Monkey, SIGMOD 2017).
     pub monkey: bool,
-    /// Block cache; 0: none.
+    /// Block cache size; 0 disables it.
     #[schemars(range(min = 0, max = 1_048_576))]
     pub cache_mib: u64,
-    /// Whether the index of every table stays in memory beside the cache.
+    /// Keep all table indexes in memory, outside the block cache.
     pub pin_index: bool,
-    /// Of data blocks: one for all levels, or a list from level 0 on. The last entry of a list
-    /// holds for all deeper levels.
+    /// Block compression: one algorithm, or a list starting at level 0. The last entry applies to
+    /// all deeper levels.
     pub compression: CompressionByLevel,
-    /// Nice value of the threads that flush and compact: how readily they leave the processor to
-    /// others.
+    /// Nice value of the flush and compaction threads.
     #[schemars(range(min = 0, max = 19))]
     pub background_nice: u64,
-    /// Threads that compact. A large job is divided among those that are idle.
+    /// Number of compaction threads. Large jobs are split among idle threads.
     #[schemars(range(min = 1, max = 64))]
     pub compaction_threads: u64,
-    /// What all of them together may write in a second; 0: no limit.
+    /// Total compaction write rate limit; 0 means unlimited.
     #[schemars(range(min = 0, max = 1_048_576))]
     pub compaction_mib_per_s: u64,
-    /// Files of deleted tables that are kept, so that new tables can be written over them: writing
-    /// into a new file costs more. 0: none.
+    /// Space for obsolete table files kept for reuse, which is cheaper than creating files; 0
+    /// disables reuse.
     #[schemars(range(min = 0, max = 1_048_576))]
     pub spare_tables_mib: u64,
-    /// Values from this size on are kept in files of their own, which compaction does not rewrite
-    /// (WiscKey, FAST 2016); 0: none.
+    /// Store values of at least this size in separate files that compaction does not rewrite
+    /// (WiscKey, FAST 2016); 0 disables this.
     #[schemars(range(min = 0, max = 1_048_576))]
     pub separate_values_kib: u64,
 }

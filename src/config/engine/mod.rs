@@ -136,11 +136,11 @@ impl CompressionByLevel {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SyncPolicy {
-    /// Before the acknowledgement; those who wait share one synchronisation.
+    /// Fsync before acknowledging. Concurrent writes share one fsync.
     Always,
-    /// After the interval. A power failure takes that much, and up to 2 s more of a slow disk.
+    /// Fsync periodically. A power failure loses one interval, or up to 2 s more on a slow disk.
     Interval,
-    /// When the operating system pleases.
+    /// Writes are acknowledged without fsync.
     Never,
 }
 

@@ -128,7 +128,7 @@ pub fn read_segment(
             (header.first_sequence..).zip(record::Changes::new(payload, header.changes))
         {
             let change = change.ok_or_else(|| {
-                let found = "malformed bytes under a right check";
+                let found = "malformed bytes with a valid checksum";
                 EngineError::corrupt(&path, at, "a list of changes", found)
             })?;
             if !each(sequence, change.key, change.item) {

@@ -261,7 +261,7 @@ impl<'a> Replay<'a> {
             }
             for (sequence, change) in (first..).zip(Changes::new(payload, header.changes)) {
                 let Some(change) = change else {
-                    return corrupt("a list of changes", "malformed bytes under a right check");
+                    return corrupt("a list of changes", "malformed bytes with a valid checksum");
                 };
                 if sequence > self.flushed_sequence {
                     apply(sequence, change.key, change.item)?;

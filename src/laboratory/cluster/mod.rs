@@ -202,7 +202,7 @@ impl Cluster {
         for node in &mut self.nodes {
             node.reap();
             if let (Some(status), false) = (node.ended, node.killed) {
-                return Err(node.error(format!("ended by itself ({status})")));
+                return Err(node.error(format!("exited unexpectedly ({status})")));
             }
         }
         Ok(())

@@ -150,8 +150,8 @@ fn ends(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> 
     };
     match fault {
         Fault::Link(link) if link.node.is_some() && (link.from.is_some() || link.to.is_some()) => {
-            let message = "stands beside `from` or `to`; allowed: `node` for all links of a node, \
-                           or `from` and `to` for one direction";
+            let message = "conflicts with `from` or `to`; allowed: `node` for all links of a \
+                           node, or `from` and `to` for one direction";
             Err(place.error("node", message))
         }
         Fault::Link(link) if link.from.is_some() && link.from == link.to => {
@@ -162,9 +162,7 @@ fn ends(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> 
                            numbers, two data centres, `owner` and `coordinator`, or one end only";
             Err(place.error("to", message))
         }
-        Fault::Link(_) if nodes == 1 => {
-            Err(place.error("", "needs a cluster of 2 nodes and more; there is 1"))
-        }
+        Fault::Link(_) if nodes == 1 => Err(place.error("", "needs at least 2 nodes; there is 1")),
         Fault::Partition(Partition {
             shape: Shape::Halves | Shape::MajorityRing, node, ..
         }) if *node != Node::Number(1) => {
@@ -176,7 +174,7 @@ fn ends(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> 
                 Shape::Bridge => 3,
                 Shape::MajorityRing => 4,
             };
-            let message = format!("needs a cluster of {least} nodes and more; there are {nodes}");
+            let message = format!("needs at least {least} nodes; there are {nodes}");
             if nodes >= least { Ok(()) } else { Err(place.error("shape", message)) }
         }
         _ => Ok(()),
@@ -291,8 +289,8 @@ pub(super) fn stops_blur_detection(spec: &Spec) -> bool {
 fn last_death(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> {
     let (Fault::Kill(kill) | Fault::Stop(kill)) = fault else { return Ok(()) };
     if matches!(fault, Fault::Stop(_)) && stops_blur_detection(spec) {
-        let message = "the node lives on until it has answered, which would count as detection \
-                       time; allowed: `kill`, or without load, or without `measure: [detection]`";
+        let message = "a graceful shutdown would count as detection time; allowed: `kill`, or \
+                       without load, or without `measure: [detection]`";
         return Err(place.error("", message));
     }
     let measure_s = spec.phases.measure_s;
@@ -301,7 +299,7 @@ fn last_death(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecE
     let is_watched = measure_s - last_s >= (dead_s + kill.jitter_s) / 2.0;
     let (last_s, end_s) = (last_s as f32, (last_s + dead_s + kill.jitter_s) as f32);
     let found =
-        format!("a last death at {last_s} s, too near the end to be watched like the others");
+        format!("a last kill at {last_s} s, too near the end to be observed like the others");
     let allowed = format!("with another `phases.measure_s`, such as {end_s}");
     let is_timed = spec.measure.contains(&MeasureKind::Detection);
     place.require("every_s", found, is_watched || !is_timed, &allowed)
@@ -312,14 +310,14 @@ fn power_cut(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecEr
     let is_plain = |it: &Fault| matches!(it, Fault::Kill(it) if !it.loses_power && !it.loses_disk);
     let message = match fault {
         Fault::Stop(stop) if stop.loses_power => {
-            "a node that stops synchronises first; allowed: with `kill`"
+            "a graceful stop syncs the disk first; allowed: with `kill`"
         }
         _ if !fault.cuts_power() => return Ok(()),
         _ if !["quorate", "http"].contains(&spec.target.name()) => {
             "other stores write to the real disk; allowed: with the target `quorate` or `http`"
         }
         _ if spec.faults.iter().any(is_plain) => {
-            "stands beside a plain `kill`; allowed: for all kills or none of a list"
+            "cannot be mixed with a plain `kill`; allowed: for all kills or none"
         }
         _ => return Ok(()),
     };
@@ -354,7 +352,7 @@ fn between_syncs(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), Sp
 
 fn restart(place: &Place<'_>, kill: &Kill) -> Result<(), SpecError> {
     if kill.loses_disk && kill.restart_after_s.is_none() {
-        let message = "a dead node needs no disk; allowed: with `restart_after_s`";
+        let message = "has no effect without a restart; allowed: with `restart_after_s`";
         return Err(place.error("loses_disk", message));
     }
     if kill.loses_disk && kill.every_s.is_some() {
@@ -364,15 +362,14 @@ fn restart(place: &Place<'_>, kill: &Kill) -> Result<(), SpecError> {
     match (kill.every_s, kill.restart_after_s) {
         (None, _) => Ok(()),
         (Some(_), None) => {
-            let message = "a node is killed again only when it was started again; allowed: with \
-                           `restart_after_s`";
+            let message = "repeated kills need a restart; allowed: with `restart_after_s`";
             Err(place.error("every_s", message))
         }
         (Some(every_s), Some(after_s)) => {
             let jitter_s = kill.jitter_s;
             let allowed = match jitter_s {
                 0.0 => format!("more seconds than the node stays dead, {after_s}"),
-                _ => format!("more seconds than {jitter_s} of jitter and {after_s} of death"),
+                _ => format!("more seconds than {jitter_s} of jitter and {after_s} of downtime"),
             };
             place.require("every_s", every_s, every_s > after_s + jitter_s, &allowed)
         }

@@ -9,33 +9,31 @@ use rand_xoshiro::SplitMix64;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Something that is done to nodes, links, disks or clocks. Times are seconds since the measured
-/// phase began.
+/// A fault to inject. Times are seconds from the start of the measured phase.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Fault {
-    /// The node's process is stopped (SIGSTOP) and goes on (SIGCONT), once or again and again.
+    /// Suspend the process with SIGSTOP and resume it with SIGCONT, once or periodically.
     Pause(Pause),
-    /// The node's process is killed (SIGKILL), and stays dead unless a restart is asked for.
+    /// Kill the process with SIGKILL, and optionally restart it.
     Kill(Kill),
-    /// The node is asked to stop (SIGTERM): it answers open requests first. A simulated one is
-    /// killed.
+    /// Stop the node gracefully with SIGTERM. A simulated node is killed.
     Stop(Kill),
-    /// Nodes do not reach each other. Clients reach all of them.
+    /// Partition the network between nodes. Clients still reach all nodes.
     Partition(Partition),
-    /// Links between nodes are slow or lose messages.
+    /// Delay, drop, duplicate or reorder messages between nodes.
     Link(LinkTrouble),
-    /// A node's disk is slow, full, failing or lying.
+    /// Make a disk slow, full or faulty, or make it ignore fsync.
     Disk(DiskTrouble),
-    /// A node's clocks are off.
+    /// Add clock offset or drift.
     Clock(ClockTrouble),
-    /// A node's processor is slow: its process is stopped for a part of every 20 ms.
+    /// Throttle a process by suspending it for part of every 20 ms.
     Cpu(CpuTrouble),
-    /// One more node joins the cluster. Lasts until it has all that it owns.
+    /// Add a node. The fault lasts until it has received its data.
     Join(Join),
-    /// A node leaves the cluster. Lasts until the others have its data.
+    /// Remove a node. The fault lasts until its data has moved.
     Leave(Leave),
-    /// A schedule that a seed draws. `--dry-run` prints it, and the run keeps it.
+    /// Generate a schedule from a seed. `--dry-run` prints it, and `spec.yaml` records it.
     Random(Random),
 }
 
@@ -44,18 +42,19 @@ pub enum Fault {
 pub struct Pause {
     /// 1 to the number of nodes, `owner`, `coordinator`, or a data centre such as `dc1`.
     pub node: Node,
-    /// Of the first pause.
+    /// Time of the first pause.
     #[serde(default, alias = "first_at_s")]
     #[schemars(range(min = 0))]
     pub at_s: f64,
+    /// Duration.
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub for_s: f64,
-    /// From the start of one pause to the start of the next. None: it pauses once.
+    /// Time between the starts of pauses. Default: one pause.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub every_s: Option<f64>,
-    /// Each pause comes later than that by up to so much. Without it, all may come at one moment
-    /// between two heartbeats, so `measure: [detection]` needs a heartbeat interval here.
+    /// Maximum random delay of each pause. `measure: [detection]` requires at least one heartbeat
+    /// interval, so that pauses are not in phase with heartbeats.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[schemars(range(min = 0, max = 86_400))]
     pub jitter_s: f64,
@@ -66,27 +65,25 @@ pub struct Pause {
 pub struct Kill {
     /// 1 to the number of nodes, `owner`, `coordinator`, or a data centre such as `dc1`.
     pub node: Node,
-    /// Of the first kill.
+    /// Time of the first kill.
     #[schemars(range(min = 0))]
     pub at_s: f64,
-    /// The node is started again on its data so long after each kill. None: it stays dead.
+    /// Time from each kill to the restart. Default: no restart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub restart_after_s: Option<f64>,
-    /// From one kill to the next. None: it is killed once.
+    /// Time between kills. Default: one kill.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub every_s: Option<f64>,
-    /// Each kill comes later than that by up to so much: evenly spread over the kills, from a place
-    /// that the seed draws.
+    /// Maximum delay of each kill. Delays are evenly spaced over this range from a random offset.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[schemars(range(min = 0, max = 86_400))]
     pub jitter_s: f64,
-    /// It starts again without its data, as on a new disk. Lasts until the others have given it all
-    /// that it owns.
+    /// Restart with an empty disk. The fault lasts until the node has recovered its data.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub loses_disk: bool,
-    /// Its machine loses power, and with it all that the engine has not synchronised.
+    /// Simulate a power failure: all unsynced writes are lost.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub loses_power: bool,
 }
@@ -133,12 +130,13 @@ impl Kill {
 #[serde(deny_unknown_fields)]
 pub struct Partition {
     pub shape: Shape,
-    /// The node that `node`, `one_way` and `bridge` are about.
+    /// The node used by the shapes `node`, `one_way` and `bridge`.
     #[serde(default = "first")]
     pub node: Node,
+    /// Start time.
     #[schemars(range(min = 0))]
     pub at_s: f64,
-    /// None: until the measured phase ends.
+    /// Duration. Default: until the measured phase ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub for_s: Option<f64>,
@@ -148,19 +146,19 @@ fn first() -> Node {
     Node::Number(1)
 }
 
-/// Who does not reach whom.
+/// Which links are cut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Shape {
-    /// The first half of the nodes, rounded down, and the other nodes.
+    /// Separate the first half of the nodes, rounded down, from the rest.
     Halves,
-    /// One node, or one data centre, and all others.
+    /// Isolate one node or data centre.
     Node,
-    /// Nobody hears one node, or one data centre, which hears everybody.
+    /// Drop the outgoing messages of one node or data centre.
     OneWay,
-    /// Two halves that only one node reaches.
+    /// Split the cluster in two, with one node connected to both halves.
     Bridge,
-    /// Nodes in a ring: each reaches its neighbours, a majority with itself, and no two the same.
+    /// Connect each node only to its ring neighbours, so that each sees a different majority.
     MajorityRing,
 }
 
@@ -168,7 +166,7 @@ pub enum Shape {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LinkTrouble {
-    /// All links of this node, in both directions. Of a data centre, those to other ones.
+    /// All links of this node, in both directions. For a data centre, its external links.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<Node>,
     /// Links that begin at this node.
@@ -177,34 +175,35 @@ pub struct LinkTrouble {
     /// Links that end at this node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<Node>,
-    /// Only messages of this kind. None: all, heartbeats included.
+    /// Affect only this message type. Default: all, including heartbeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub messages: Option<MessageKind>,
-    /// Added to what a message takes. A distribution is jitter.
+    /// Added one-way delay. Use a distribution for jitter.
     #[serde(default = "no_delay")]
     pub delay: Delay,
-    /// Probability that messages that travel together are lost.
+    /// Probability that a message batch is lost.
     #[serde(default)]
     #[schemars(range(min = 0, max = 1))]
     pub loss: f64,
-    /// Probability that they arrive twice.
+    /// Probability that a batch arrives twice.
     #[serde(default)]
     #[schemars(range(min = 0, max = 1))]
     pub duplicate: f64,
-    /// Probability that others overtake them.
+    /// Probability that a batch is reordered.
     #[serde(default)]
     #[schemars(range(min = 0, max = 1))]
     pub reorder: f64,
     /// A late message holds up those behind it, as in TCP.
     #[serde(default = "yes")]
     pub ordered: bool,
-    /// Of each link. None: without limit.
+    /// Bandwidth per link. Default: unlimited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1))]
     pub bytes_per_s: Option<u64>,
+    /// Start time.
     #[schemars(range(min = 0))]
     pub at_s: f64,
-    /// None: until the measured phase ends.
+    /// Duration. Default: until the measured phase ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub for_s: Option<f64>,
@@ -250,28 +249,28 @@ impl LinkTrouble {
 pub struct DiskTrouble {
     /// 1 to the number of nodes, `owner`, `coordinator`, or a data centre such as `dc1`.
     pub node: Node,
-    /// Each read from a file and each synchronisation takes so much longer. Only the engine's own
-    /// cache spares a read that; the page cache does not. Simulated nodes have no cache.
+    /// Delay added to each file read and fsync, including page cache hits. Only the engine's own
+    /// cache avoids it; simulated nodes have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slow: Option<Delay>,
-    /// Each file is written at most so fast.
+    /// Write rate limit per file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 10_000))]
     pub bytes_per_s: Option<u64>,
-    /// Every write fails, as without space. The node takes no more writes until it is restarted.
+    /// Fail every write with "no space". The node stays read-only until restarted.
     #[serde(default)]
     pub full: bool,
-    /// Probability that an access fails. After a failed write the node takes no more of them until
-    /// it is restarted.
+    /// Probability of an I/O error. After a failed write the node stays read-only until restarted.
     #[serde(default)]
     #[schemars(range(min = 0, max = 1))]
     pub errors: f64,
-    /// Synchronisations do nothing: what is written meanwhile is lost if the node is killed.
+    /// Ignore fsync, so that killing the node loses the writes made during the fault.
     #[serde(default)]
     pub ignores_syncs: bool,
+    /// Start time.
     #[schemars(range(min = 0))]
     pub at_s: f64,
-    /// None: until the measured phase ends.
+    /// Duration. Default: until the measured phase ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub for_s: Option<f64>,
@@ -289,18 +288,19 @@ impl DiskTrouble {
 pub struct ClockTrouble {
     /// 1 to the number of nodes, `owner`, `coordinator`, or a data centre such as `dc1`.
     pub node: Node,
-    /// The wall clock is ahead by so much; negative: behind.
+    /// Wall clock offset; negative values set it behind.
     #[serde(default)]
     #[schemars(range(min = -86_400_000, max = 86_400_000))]
     pub ahead_ms: i64,
-    /// Wall clock and timers gain so many parts per million; negative: they lose them. That is a
-    /// bad oscillator: NTP slews no timers of a node.
+    /// Drift of the wall clock and timers in parts per million; negative values slow them. Models a
+    /// faulty oscillator, not NTP slewing.
     #[serde(default)]
     #[schemars(range(min = -500_000, max = 500_000))]
     pub drift_ppm: i32,
+    /// Start time.
     #[schemars(range(min = 0))]
     pub at_s: f64,
-    /// None: until the measured phase ends.
+    /// Duration. Default: until the measured phase ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub for_s: Option<f64>,
@@ -315,6 +315,7 @@ impl ClockTrouble {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Join {
+    /// Start time.
     #[schemars(range(min = 0))]
     pub at_s: f64,
 }
@@ -324,7 +325,7 @@ pub struct Join {
 pub struct Leave {
     /// 1 to the number of nodes, `owner`, `coordinator`, or a data centre such as `dc1`.
     pub node: Node,
-    /// If another change of the members is still going on, it begins after that.
+    /// Start time; postponed until any earlier membership change has finished.
     #[schemars(range(min = 0))]
     pub at_s: f64,
 }
@@ -334,12 +335,13 @@ pub struct Leave {
 pub struct CpuTrouble {
     /// 1 to the number of nodes, `owner`, `coordinator`, or a data centre such as `dc1`.
     pub node: Node,
-    /// The share of the time in which the process may run.
+    /// Fraction of time that the process may run.
     #[schemars(range(min = 0.01, max = 0.99))]
     pub share: f64,
+    /// Start time.
     #[schemars(range(min = 0))]
     pub at_s: f64,
-    /// None: until the measured phase ends.
+    /// Duration. Default: until the measured phase ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub for_s: Option<f64>,

@@ -59,7 +59,7 @@ impl Orders {
         match state.refused.take() {
             None => Ok(()),
             Some((node, answer)) => {
-                let what = format!("did not follow an order of faults: {answer}");
+                let what = format!("rejected a fault injection request: {answer}");
                 Err(Error::Node { node, what, log: String::new() })
             }
         }

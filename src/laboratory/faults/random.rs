@@ -27,12 +27,12 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Random {
-    /// The same seed draws the same faults.
+    /// Seed of the schedule.
     pub seed: u64,
-    /// From the beginning of one fault to that of the next, on average.
+    /// Mean time between the starts of faults.
     #[schemars(range(min = 0.1, max = 86_400))]
     pub mean_gap_s: f64,
-    /// What may happen. None: all that this cluster can have.
+    /// Fault types to choose from. Default: all that the cluster supports.
     #[serde(default)]
     pub kinds: Vec<Kind>,
 }
@@ -82,7 +82,7 @@ pub fn draw(source: &Source, spec: &mut Spec) -> Result<String, SpecError> {
         let mut drawn = schedule(&random, spec).into_iter();
         let Some(first) = drawn.next() else {
             let message = format!(
-                "draws no fault within {} s; allowed: a shorter `mean_gap_s`, or another seed",
+                "generates no fault within {} s; allowed: a shorter `mean_gap_s`, or another seed",
                 spec.phases.measure_s
             );
             return Err(source.error(&format!("faults[{index}].random"), message));

@@ -16,7 +16,7 @@ use std::ops::RangeInclusive;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(
     untagged,
-    expecting = "no node; allowed: its number from 1 on, `owner`, `coordinator`, or a data centre \
+    expecting = "invalid node; allowed: a number from 1, `owner`, `coordinator`, or a data centre \
                  such as `dc1`"
 )]
 pub enum Node {

@@ -106,7 +106,7 @@ impl<R: Requests> Batch<R> {
             let (number, attempt) = (number(tag), (tag >> 56) as u32);
             if attempt == ATTEMPTS {
                 return Err(format!(
-                    "request {number} failed {ATTEMPTS} times; at last: {message}"
+                    "request {number} failed {ATTEMPTS} times; last error: {message}"
                 ));
             }
             self.send(number, attempt + 1);
@@ -190,7 +190,10 @@ mod tests {
     fn a_request_that_never_succeeds_ends_the_batch() {
         let (outcome, seen) = load(u64::MAX, 1);
         let message = outcome.unwrap_err();
-        assert_eq!(message, "request 0 failed 30 times; at last: overloaded: queue; retry later");
+        assert_eq!(
+            message,
+            "request 0 failed 30 times; last error: overloaded: queue; retry later"
+        );
         assert_eq!(seen, 0);
     }
 

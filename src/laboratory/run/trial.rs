@@ -169,7 +169,7 @@ impl TrialRunner<'_> {
                 return Ok(());
             }
         }
-        self.progress.say("stand-ins may still hold writes, so none is called lost");
+        self.progress.say("fallback replicas may still hold writes; durability is undecided");
         Ok(())
     }
 

@@ -26,7 +26,7 @@ use tonic_prost::ProstCodec;
 
 pub(super) const ENTRY: Entry<dyn Target> = Entry {
     name: "etcd",
-    about: "as many members of etcd as there are nodes; each holds all keys, and n1 leads",
+    about: "an etcd cluster with one member per node; each holds all keys, and n1 is the leader",
     paper: "etcd.io; Ongaro and Ousterhout, USENIX ATC 2014",
     schema: of::<Settings>,
     build: |settings| {
@@ -43,7 +43,7 @@ const POLL: Duration = Duration::from_millis(50);
 #[derive(Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct Settings {
-    /// `host:port` of members that run already. None: `etcd` is started.
+    /// `host:port` of existing members. Default: start `etcd`.
     servers: Vec<String>,
 }
 

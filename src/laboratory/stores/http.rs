@@ -38,7 +38,7 @@ pub(super) const ENTRY: Entry<dyn Target> = Entry {
 #[derive(Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct Settings {
-    /// `host:port` of nodes that run already. None: the experiment starts its own.
+    /// `host:port` of existing nodes. Default: start a cluster.
     servers: Vec<String>,
 }
 

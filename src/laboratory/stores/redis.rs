@@ -19,7 +19,7 @@ use std::path::Path;
 
 pub(super) const ENTRY: Entry<dyn Target> = Entry {
     name: "redis",
-    about: "one server of Redis, or of another store that speaks its protocol",
+    about: "a single Redis server, or another store that speaks its protocol",
     paper: "redis.io",
     schema: of::<Settings>,
     build: |settings| Redis::build(settings, false),
@@ -28,9 +28,9 @@ pub(super) const ENTRY: Entry<dyn Target> = Entry {
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct Settings {
-    /// `host:port` of servers that run already. None: `redis-server` is started.
+    /// `host:port` of existing servers. Default: start `redis-server`.
     pub servers: Vec<String>,
-    /// When an acknowledged write is on the disk of a server that is started (`appendfsync`).
+    /// Fsync policy (`appendfsync`) of the servers that the experiment starts.
     pub sync: SyncPolicy,
 }
 

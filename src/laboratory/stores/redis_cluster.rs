@@ -19,7 +19,7 @@ use std::time::Duration;
 
 pub(super) const ENTRY: Entry<dyn Target> = Entry {
     name: "redis_cluster",
-    about: "as many servers of Redis as there are nodes, 3 or more; each key has one copy",
+    about: "a Redis Cluster with one server per node (at least 3) and no replicas",
     paper: "redis.io, Redis cluster specification",
     schema: of::<Settings>,
     build: |settings| Redis::build(settings, true),

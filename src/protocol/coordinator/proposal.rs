@@ -166,7 +166,7 @@ impl Proposal {
             return Err(Failure::Invalid(why.to_string()));
         }
         if matches!(&change, Some(Change::Put(Payload { expires_at_ms: Some(_), .. }))) {
-            let why = "a linearizable key takes no time to live";
+            let why = "linearizable keys do not support a time to live";
             return Err(Failure::Invalid(why.to_string()));
         }
         let owners = ctx.routing.write_owners(&client.key);

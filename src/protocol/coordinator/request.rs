@@ -34,8 +34,8 @@ pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
         at_most("the context", token.len(), CONTEXT_BYTES)?;
         let latest = ctx.clock.peek(ctx.now.wall_us).saturating_add(CONTEXT_AHEAD);
         if ctx.resolver.latest(token) > latest {
-            let why = "the context is none that a read returned: it names a time that is more \
-                       than ten years ahead; is it the version of a sibling instead?";
+            let why = "invalid context: its timestamp is more than ten years ahead; is it the \
+                       version of a sibling instead?";
             return Err(Failure::Invalid(why.to_string()));
         }
     }
@@ -44,7 +44,7 @@ pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
         at_most("the content type", content_type.len(), CONTENT_TYPE_BYTES)?;
         if *ttl_ms == Some(0) {
             return Err(Failure::Invalid(
-                "the time to live is 0 ms; allowed: 1 and more".to_string(),
+                "the time to live is 0 ms; allowed: at least 1".to_string(),
             ));
         }
     }

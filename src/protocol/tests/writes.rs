@@ -63,7 +63,7 @@ fn requests_that_no_cluster_could_serve_are_invalid() {
         (get(""), "the key has 0 bytes; allowed: 1 to 256"),
         (Request { key: long, ..get("") }, "the key has 257 bytes; allowed: 1 to 256"),
         (with(large, None), "the value has 1048577 bytes; allowed: at most 1048576"),
-        (with(Bytes::new(), Some(0)), "the time to live is 0 ms; allowed: 1 and more"),
+        (with(Bytes::new(), Some(0)), "the time to live is 0 ms; allowed: at least 1"),
         (
             Request { timeout_ms: Some(0), ..get("apple") },
             "the timeout is 0 ms; allowed: 1 to 3600000",

@@ -79,7 +79,7 @@ fn message(error: &Yaml, found: &dyn Fn() -> String) -> String {
         Yaml::SerdeUnknownField { field, expected, .. } => unknown("field", field, expected),
         Yaml::SerdeUnknownVariant { variant, expected, .. } => unknown("value", variant, expected),
         Yaml::DuplicateMappingKey { key, .. } => {
-            format!("`{}` stands twice in one map", key.as_deref().unwrap_or("a key"))
+            format!("duplicate key `{}`", key.as_deref().unwrap_or("a key"))
         }
         Yaml::InvalidScalar { ty, .. } => instead(ty),
         Yaml::Unexpected { expected, .. } => instead(expected),
@@ -177,7 +177,7 @@ mod tests {
             ),
             ("cluster: 3", "cluster", "found `3`; allowed: a map of fields"),
             ("cluster: {nodes: 1, names: x}", "cluster.names", "found `x`; allowed: a list"),
-            ("cluster: {nodes: 1, nodes: 2}", "", "`nodes` stands twice in one map"),
+            ("cluster: {nodes: 1, nodes: 2}", "", "duplicate key `nodes`"),
             ("cluster: {nods: 1}", "", "unknown field `nods`, did you mean `nodes`? allowed:"),
             ("cluster: {nodes: [1]}", "cluster.nodes", "found a list; allowed: "),
         ] {

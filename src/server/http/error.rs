@@ -66,7 +66,7 @@ impl Problem {
     }
 
     pub fn wrong_method() -> Self {
-        Problem::new(StatusCode::METHOD_NOT_ALLOWED, "this path does not take this method")
+        Problem::new(StatusCode::METHOD_NOT_ALLOWED, "method not allowed for this path")
     }
 
     pub fn internal(error: impl Into<String>) -> Self {

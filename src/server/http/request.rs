@@ -251,7 +251,7 @@ fn parse<'a, T: Deserialize<'a>>(body: &'a [u8], expected: &str) -> Result<T, Pr
     };
     match body.trim_ascii_start().first() {
         Some(b'{') => serde_json::from_slice(body).map_err(|error| refused(&error.to_string())),
-        Some(_) => Err(refused("it is no object")),
+        Some(_) => Err(refused("it is not an object")),
         None => Err(refused("it is empty")),
     }
 }
@@ -318,7 +318,7 @@ fn key(uri: &Uri) -> Result<Bytes, Problem> {
     let after = path.find("/kv/").map_or("", |at| &path[at + "/kv/".len()..]);
     let segment = after.split('/').next().unwrap_or("");
     if segment.is_empty() {
-        return Err(Problem::bad_request("the key is empty; allowed: 1 byte and more"));
+        return Err(Problem::bad_request("the key is empty; allowed: at least 1 byte"));
     }
     percent_decode(segment)
 }
@@ -336,7 +336,8 @@ fn percent_decode(text: &str) -> Result<Bytes, Problem> {
             (Some(high), Some(low)) => bytes.push((high * 16 + low) as u8),
             _ => {
                 return Err(Problem::bad_request(
-                    "the key is not percent-encoded: after `%` come two hexadecimal digits",
+                    "the key is not percent-encoded: `%` must be followed by two hexadecimal \
+                     digits",
                 ));
             }
         }

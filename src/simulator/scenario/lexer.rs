@@ -102,7 +102,7 @@ impl Lexer {
         loop {
             let next = match self.next() {
                 None => {
-                    return Err(SyntaxError::new(open, "this quote has no end; allowed: \"…\""));
+                    return Err(SyntaxError::new(open, "unterminated quote; allowed: \"…\""));
                 }
                 Some('"') => break,
                 Some('\\') => match self.escaped()? {

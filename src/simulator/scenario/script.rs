@@ -197,9 +197,7 @@ fn check_place(statement: &Statement, nodes: Option<u16>) -> Result<u16, SyntaxE
             "found a second `cluster`; allowed: one, as the first statement",
         )),
         (_, Some(nodes)) => Ok(nodes),
-        (_, None) => {
-            Err(SyntaxError::new(1, "the first statement begins no world; allowed: `cluster`"))
-        }
+        (_, None) => Err(SyntaxError::new(1, "invalid first statement; allowed: `cluster`")),
     }
 }
 

@@ -236,7 +236,7 @@ fn refusals_say_where_what_and_what_is_allowed() {
         ),
         ("expect n1 had a", "column 11: found `had`; allowed: holds, sees"),
         ("restart n1 epoch=0", "column 12: found `epoch=0`; allowed: a number from 1"),
-        ("put n1 a \"b", "column 10: this quote has no end"),
+        ("put n1 a \"b", "column 10: unterminated quote"),
         ("cluster nodes=5", "column 1: found a second `cluster`"),
         ("---", "column 1: found `---`; allowed: a statement"),
     ] {
@@ -253,7 +253,7 @@ fn a_cluster_is_refused_at_the_pair_that_is_wrong() {
         ("cluster nodes=2 n=3", "line 1, column 17: "),
         ("# why\ncluster  conflict=lwww", "line 2, column 10: `conflict=lwww`: "),
         ("cluster five", "line 1, column 9: found `five`; allowed: NAME=VALUE"),
-        ("tick 5ms", "line 1, column 1: the first statement begins no world; allowed: `cluster`"),
+        ("tick 5ms", "line 1, column 1: invalid first statement; allowed: `cluster`"),
     ] {
         let refused = refusal(text);
         assert!(refused.contains(expected), "{text}: {refused}");
@@ -289,7 +289,7 @@ fn a_statement_may_take_several_lines() {
     assert_eq!(script.statements().next(), Some(&Statement::Cluster(Setup(owned.to_vec()))));
     let refused = refusal("# Why.\ncluster nodes=3 \\\n  lose=1\n");
     assert!(refused.starts_with("line 3, column 3: `lose=1`"), "{refused}");
-    assert!(refusal("cluster nodes=3 \\").contains("the file ends"), "no end");
+    assert!(refusal("cluster nodes=3 \\").contains("the file ends"), "unterminated");
 }
 
 #[test]

@@ -37,7 +37,7 @@ pub(super) const ENTRY: Entry<dyn Resolver> = Entry {
 #[derive(Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct Config {
-    /// What every key is.
+    /// Data type of all keys.
     r#type: Type,
 }
 

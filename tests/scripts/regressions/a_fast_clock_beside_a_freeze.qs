@@ -31,7 +31,7 @@ get n2 k level=all
   8100.000 ms  n3 marks n1 down
   8200.000 ms  n1 marks n2 down
   8200.000 ms  n1 marks n3 down
- 10000.550 ms  n1 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 10000.550 ms  n1 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  10100.200 ms  n3 ignores n1, whose clock is 29999 ms ahead
  12100.000 ms  n3 suspects n2, score 2.10
  13100.000 ms  n3 marks n2 down
@@ -40,7 +40,7 @@ get n2 k level=all
  50100.200 ms  n3 ignores n1, whose clock is 29999 ms ahead
  50100.200 ms  n3 hears n2
  50100.400 ms  n2 hears n3
- 60000.550 ms  n1 put k stale: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 60000.550 ms  n1 put k stale: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  60100.200 ms  n2 ignores n1, whose clock is 29999 ms ahead
  60100.200 ms  n3 ignores n1, whose clock is 29999 ms ahead
  65001.100 ms  n2 put k good: done (quorum, 2 of 3) after 0.550 ms

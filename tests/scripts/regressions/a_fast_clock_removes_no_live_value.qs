@@ -14,7 +14,7 @@ get n1 k
   2000.150 ms  n1 put k v: done (quorum, 1 of 1) after 0.150 ms
   2100.200 ms  n2 ignores n1, whose clock is 86399999 ms ahead
   2100.200 ms  n3 ignores n1, whose clock is 86399999 ms ahead
-  4000.150 ms  n1 put k x: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+  4000.150 ms  n1 put k x: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
   4000.200 ms  n2 ignores n1, whose clock is 86399999 ms ahead
   4000.200 ms  n3 ignores n1, whose clock is 86399999 ms ahead
   4100.000 ms  n2 suspects n1, score 2.10

@@ -46,21 +46,21 @@ get n5 k level=all
   9100.000 ms  n4 marks n2 down
   9100.000 ms  n4 marks n3 down
   9100.000 ms  n4 marks n5 down
- 15000.000 ms  n4 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 15000.000 ms  n4 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  15000.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
  15000.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead
  15000.200 ms  n5 ignores n1, whose clock is 3599999 ms ahead
  15000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead
  15000.200 ms  n3 ignores n4, whose clock is 3599999 ms ahead
  15000.200 ms  n5 ignores n4, whose clock is 3599999 ms ahead
-427370.000 ms  n4 put k old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+427370.000 ms  n4 put k old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
 428000.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
 428000.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead
 428000.200 ms  n5 ignores n1, whose clock is 3599999 ms ahead
 428000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead
 428000.200 ms  n3 ignores n4, whose clock is 3599999 ms ahead
 428000.200 ms  n5 ignores n4, whose clock is 3599999 ms ahead
-432370.000 ms  n4 put k refused2: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+432370.000 ms  n4 put k refused2: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
 432370.150 ms  n5 put k new: done (one, 1 of 3) after 0.150 ms
 434000.200 ms  n2 learns that n1 does not hear it
 434000.200 ms  n3 learns that n1 does not hear it

@@ -37,7 +37,7 @@ k belongs to n1, n2, n3
  16200.000 ms  n1 marks n2 down
  16200.000 ms  n1 marks n3 down
  43000.950 ms  n2 get k: v (quorum, 2 of 3) after 0.400 ms
- 43000.950 ms  n1 put z z: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 43000.950 ms  n1 put z z: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  43200.200 ms  n2 learns that n1 does not hear it
  43200.200 ms  n3 learns that n1 does not hear it
  43200.200 ms  n1 hears n2 n3

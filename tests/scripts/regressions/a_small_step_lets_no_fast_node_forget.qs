@@ -46,14 +46,14 @@ get n5 k level=all
   9100.000 ms  n4 marks n2 down
   9100.000 ms  n4 marks n3 down
   9100.000 ms  n4 marks n5 down
- 35000.000 ms  n4 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 35000.000 ms  n4 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  35000.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
  35000.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead
  35000.200 ms  n5 ignores n1, whose clock is 3599999 ms ahead
  35000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead
  35000.200 ms  n3 ignores n4, whose clock is 3599999 ms ahead
  35000.200 ms  n5 ignores n4, whose clock is 3599999 ms ahead
- 40000.000 ms  n4 put k OLD: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 40000.000 ms  n4 put k OLD: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  40000.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
  40000.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead
  40000.200 ms  n5 ignores n1, whose clock is 3599999 ms ahead

@@ -66,19 +66,19 @@ tick 500ms
  37100.000 ms  n4 suspects n5, score 2.10
  38100.000 ms  n4 marks n1 down
  38100.000 ms  n4 marks n5 down
- 65000.000 ms  n4 put k v0: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 65000.000 ms  n4 put k v0: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  65000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead
  65000.200 ms  n3 ignores n4, whose clock is 3599999 ms ahead
- 65500.000 ms  n4 put k v1: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
- 66000.000 ms  n4 put k v2: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 65500.000 ms  n4 put k v1: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
+ 66000.000 ms  n4 put k v2: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  66000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead
  66000.200 ms  n3 ignores n4, whose clock is 3599999 ms ahead
- 66500.000 ms  n4 put k v3: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
- 67000.000 ms  n4 put k v4: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 66500.000 ms  n4 put k v3: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
+ 67000.000 ms  n4 put k v4: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  67000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead
  67000.200 ms  n3 ignores n4, whose clock is 3599999 ms ahead
- 67500.000 ms  n4 put k v5: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
- 68000.000 ms  n4 put k v6: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 67500.000 ms  n4 put k v5: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
+ 68000.000 ms  n4 put k v6: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  68000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead
  68000.200 ms  n3 ignores n4, whose clock is 3599999 ms ahead
- 68500.000 ms  n4 put k v7: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 68500.000 ms  n4 put k v7: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later

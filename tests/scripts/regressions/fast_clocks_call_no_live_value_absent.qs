@@ -44,8 +44,8 @@ get n4 k level=all
   8200.000 ms  n4 marks n2 down
   8200.000 ms  n4 marks n3 down
   8200.000 ms  n4 marks n5 down
- 15000.550 ms  n4 put k w: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
- 15000.950 ms  n4 get k: not done after 0.400 ms: overloaded: a value may only seem expired: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 15000.550 ms  n4 put k w: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
+ 15000.950 ms  n4 get k: not done after 0.400 ms: overloaded: a value may only seem expired: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  15200.200 ms  n2 learns that n1 does not hear it
  15200.200 ms  n3 learns that n1 does not hear it
  15200.200 ms  n5 learns that n1 does not hear it

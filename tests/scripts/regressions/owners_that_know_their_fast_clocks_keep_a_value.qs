@@ -65,8 +65,8 @@ get n1 k level=all
  22200.000 ms  n7 suspects n3, score 2.10
  22200.000 ms  n7 suspects n5, score 2.10
  22200.000 ms  n7 suspects n6, score 2.10
- 23000.550 ms  n7 put z z: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
- 23000.550 ms  n1 put z z: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 23000.550 ms  n7 put z z: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
+ 23000.550 ms  n1 put z z: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  23100.000 ms  n2 marks n1 down
  23100.000 ms  n2 marks n4 down
  23100.000 ms  n2 marks n7 down
@@ -99,8 +99,8 @@ get n1 k level=all
  23200.000 ms  n7 marks n3 down
  23200.000 ms  n7 marks n5 down
  23200.000 ms  n7 marks n6 down
- 53000.550 ms  n7 put z z: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
- 53000.550 ms  n1 put z z: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 53000.550 ms  n7 put z z: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
+ 53000.550 ms  n1 put z z: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  53200.200 ms  n2 learns that n1 does not hear it
  53200.200 ms  n3 learns that n1 does not hear it
  53200.200 ms  n5 learns that n1 does not hear it

@@ -149,7 +149,7 @@ expect n2 holds k taken
  30000.000 ms  n1 marks n7 down
  30000.000 ms  n1 marks n8 down
  30000.000 ms  n1 marks n9 down
- 44000.000 ms  n2 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 44000.000 ms  n2 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  44001.100 ms  n1 lives in epoch 2
  44001.300 ms  n2 lives in epoch 2
  44001.300 ms  n3 lives in epoch 2

@@ -54,7 +54,7 @@ expect n2 holds k new
  18100.000 ms  n3 marks n1 down
  18200.000 ms  n1 marks n2 down
  18200.000 ms  n1 marks n3 down
- 30000.000 ms  n1 put k old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 30000.000 ms  n1 put k old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  30000.200 ms  n2 ignores n1, whose clock is 3599999 ms ahead
  30000.200 ms  n3 ignores n1, whose clock is 3599999 ms ahead
  30000.200 ms  n2 ignores n4, whose clock is 3599999 ms ahead

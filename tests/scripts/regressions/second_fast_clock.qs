@@ -50,7 +50,7 @@ expect n4 holds k6 new
  38000.200 ms  n2 learns that n1 does not hear it
  38000.200 ms  n1 hears n2
  38000.400 ms  n2 hears n1
- 38050.000 ms  n1 put k6 old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 38050.000 ms  n1 put k6 old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  38100.000 ms  n3 suspects n2, score 2.10
  38100.000 ms  n4 suspects n2, score 2.10
  38100.000 ms  n5 suspects n2, score 2.10

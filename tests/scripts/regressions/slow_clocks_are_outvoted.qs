@@ -52,7 +52,7 @@ expect n1 holds k taken
   4100.000 ms  n3 marks n1 down
   4100.000 ms  n3 marks n4 down
   4100.000 ms  n3 marks n5 down
- 16000.000 ms  n1 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+ 16000.000 ms  n1 put k refused: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
  16000.200 ms  n4 ignores n1, whose clock is 3599999 ms ahead
  16000.200 ms  n5 ignores n1, whose clock is 3599999 ms ahead
  16100.200 ms  n4 ignores n2, whose clock is 3599999 ms ahead

@@ -23,7 +23,7 @@ get n3 a level=all
    300.200 ms  n3 ignores n2, whose clock is 599999 ms ahead
    300.200 ms  n4 ignores n2, whose clock is 599999 ms ahead
 a belongs to n4, n2, n3
-   400.000 ms  n2 put a old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+   400.000 ms  n2 put a old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
    400.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
    400.200 ms  n4 ignores n1, whose clock is 599999 ms ahead
    400.200 ms  n3 ignores n2, whose clock is 599999 ms ahead

@@ -19,7 +19,7 @@ expect n1 holds k new2
      0.400 ms  all nodes hear each other
    300.200 ms  n2 ignores n1, whose clock is 599999 ms ahead
    300.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
-   400.000 ms  n1 put k old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of those of most others as it last heard them, so it takes no writes; either side may be wrong, or this machine has slept; retry later
+   400.000 ms  n1 put k old: not done after 0.000 ms: overloaded: the wall clock of this node is more than `timing.max_clock_drift_ms` ahead of most peers, so it rejects writes; check the clocks on both sides, and whether this machine was suspended; retry later
    400.200 ms  n2 ignores n1, whose clock is 599999 ms ahead
    400.200 ms  n3 ignores n1, whose clock is 599999 ms ahead
   2300.000 ms  n2 suspects n1, score 2.10

@@ -83,7 +83,7 @@ impl Inspection {
         target.create()?;
         if let Some(name) = target.list()?.first() {
             let what =
-                format!("the copy wants an empty folder; found `{name}`. Move the folder away");
+                format!("the destination must be empty; found `{name}`. Move the folder away");
             return Err(EngineError::refused(dir, what));
         }
         // Until the end it names no manifest, so that a part does not pass for a new store.

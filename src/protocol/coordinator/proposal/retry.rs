@@ -10,9 +10,9 @@ use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
 use xxhash_rust::xxh3::xxh3_64;
 
-const NO_TURN: &str = "it has waited too long for other operations on this linearizable key";
+const NO_TURN: &str = "timed out waiting for other operations on this linearizable key";
 
-const OVERTAKEN: &str = "other nodes have overtaken it at this linearizable key until its timeout";
+const OVERTAKEN: &str = "timed out because of contention with other nodes on this linearizable key";
 
 /// What one of many writes may get of a busy disk.
 const SLOW_BYTES_PER_US: u64 = 1;
