@@ -26,8 +26,10 @@ pub enum Part {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Sine {
+    /// Length of one cycle.
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub period_s: f64,
+    /// Amplitude, as a fraction of the rate.
     #[schemars(range(min = 0, max = 1))]
     pub depth: f64,
 }
@@ -39,8 +41,10 @@ pub struct Burst {
     /// Time until the first burst, and between the starts of bursts.
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub every_s: f64,
+    /// Length of a burst.
     #[schemars(range(max = 86_400), extend("exclusiveMinimum" = 0))]
     pub for_s: f64,
+    /// Rate multiplier during a burst.
     #[schemars(range(min = 0, max = 1_000))]
     pub factor: f64,
 }

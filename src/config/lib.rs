@@ -58,11 +58,10 @@ pub struct NodeConfig {
     /// them to let it join.
     #[serde(default)]
     pub join: Vec<Address>,
-    /// With `join`: this node passes over clusters of another id, as `quorate status` shows it.
-    /// Clusters that began with the same file have the same one, and so has a restored copy.
+    /// With `join`: only join the cluster with this id, as `quorate status` shows it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster_id: Option<u64>,
-    /// After all members got other addresses: the former `grpc` address of one of them.
+    /// Only for data without a cluster id, after all addresses changed: a former `grpc` address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub moved_from: Option<Address>,
     /// Id of the lost member that this node replaces when it joins.
@@ -106,11 +105,14 @@ pub struct MemberConfig {
     pub grpc: Address,
     /// Advertised address for the HTTP API, health checks and metrics.
     pub http: Address,
+    /// Share of the data relative to other members.
     #[serde(default = "unit_weight")]
     #[schemars(range(min = 1, max = Member::MAX_WEIGHT))]
     pub weight: u32,
+    /// Replicas are spread over the racks of a data centre.
     #[serde(default)]
     pub rack: String,
+    /// Replicas are spread evenly over data centres.
     #[serde(default)]
     pub data_center: String,
 }
