@@ -118,6 +118,12 @@ impl<F: Family> Choice<F> {
             let fraction = value.as_f64().filter(|_| settings[&name].is_f64());
             settings.insert(name, fraction.map_or(value, Value::from));
         }
+        // Settings are fingerprinted and sent to clients, so a setting that was added after a
+        // release is marked `x-omit-default`, and left out while it has its default value.
+        settings.retain(|name, value| {
+            let field = &schema.as_value()["properties"][name];
+            field["x-omit-default"] != true || field["default"] != *value
+        });
         (entry.build)(&settings)?;
         Ok(Choice { entry, settings })
     }

@@ -6,9 +6,9 @@ use super::{Settings, storage};
 use bytes::Bytes;
 use quorate_config::REPLICAS_MAX;
 use quorate_strategies::partitioning::{Partitioner, Placement, Share, TokenRange};
-use quorate_strategies::{NodeId, Topology};
+use quorate_strategies::{KeyHash, NodeId, Topology};
 use smallvec::SmallVec;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::{Arc, OnceLock};
 
 /// The most owners of one key. While a key moves, it has its old owners and its new ones.
@@ -216,14 +216,7 @@ impl Routing {
             known.map_or_else(new, |(_, placement)| Arc::clone(placement))
         };
         let (placement, next) = (place(topology), settings.next.as_ref().map(place));
-        let set = |owners: &[NodeId]| owners.iter().copied().collect::<BTreeSet<NodeId>>();
-        let after = next.as_ref().unwrap_or(&placement);
-        let ends = placement.ranges().chain(next.iter().flat_map(|next| next.ranges()));
-        // Thousands of ranges have few different owners.
-        let lists: BTreeSet<_> =
-            ends.map(|(range, _)| (placement.owners(range.end), after.owners(range.end))).collect();
-        let group = |(before, after)| Group { before: set(before), after: set(after) };
-        let groups = lists.into_iter().map(group).collect();
+        let groups = groups(&placement, next.as_ref().unwrap_or(&placement));
         let committee = topology.members.iter().map(|member| member.id).take(COMMITTEE).collect();
         let is_full = placement.width() == topology.members.len();
         let everywhere = topology.members.iter().filter(|_| is_full).map(|it| it.id).collect();
@@ -324,6 +317,27 @@ impl Routing {
     }
 }
 
+/// The distinct pairs of old and new owners. Requests wait while this runs. Thousands of hash slots
+/// have few distinct owners, so duplicates are dropped before anything is allocated or sorted.
+fn groups(old: &Placement, new: &Placement) -> BTreeSet<Group> {
+    let mut lists = HashSet::with_hasher(KeyHash::seeded(0));
+    let (mut old, mut new) = (old.ranges().peekable(), new.ranges().peekable());
+    while let (Some(&(one, before)), Some(&(other, after))) = (old.peek(), new.peek()) {
+        lists.insert((before, after));
+        old.next_if(|_| one.end <= other.end);
+        new.next_if(|_| other.end <= one.end);
+    }
+    let sorted = |owners: &[NodeId]| {
+        let mut ids = SmallVec::<[NodeId; 5]>::from_slice(owners);
+        ids.sort_unstable();
+        ids
+    };
+    let mut sets = HashSet::with_hasher(KeyHash::seeded(0));
+    sets.extend(lists.into_iter().map(|(before, after)| [before, after].map(sorted)));
+    let sets = BTreeSet::from_iter(sets).into_iter().map(|pair| pair.map(BTreeSet::from_iter));
+    sets.map(|[before, after]| Group { before, after }).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -338,6 +352,19 @@ mod tests {
         assert_eq!(set.minus(Set::one(15)), Set::one(2));
         assert!(set.remove(2) && !set.remove(2));
         assert!(set.minus(Set::one(15)).is_empty());
+    }
+
+    #[test]
+    fn groups_pair_the_owners_of_overlapping_ranges() {
+        let place = |ranges: [(u64, u64); 3]| {
+            let ranges = ranges.map(|(end, id)| (end, [NodeId(id)]));
+            Placement::new(1, ranges.iter().map(|(end, owner)| (*end, &owner[..])))
+        };
+        let old = place([(5, 1), (9, 2), (u64::MAX, 1)]);
+        let new = place([(5, 3), (7, 4), (u64::MAX, 3)]);
+        let group =
+            |(from, to)| Group { before: [NodeId(from)].into(), after: [NodeId(to)].into() };
+        assert_eq!(groups(&old, &new), [(1, 3), (2, 3), (2, 4)].map(group).into());
     }
 
     #[test]

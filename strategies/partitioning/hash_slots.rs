@@ -23,6 +23,9 @@
 //!
 //! So when a node joins, only this node gets new slots.
 //!
+//! Random scores balance the further owners only if each node has many slots. `balance: all` deals
+//! every replica instead: see [`super::balanced_slots`].
+//!
 //! # Caveats
 //!
 //! * New nodes should get higher ids than all members. If a node joins with a lower id, or if a
@@ -33,11 +36,13 @@
 //! * Racks have no influence on the first owner.
 
 use super::racks::Racks;
-use super::{Partitioner, Placement};
+use super::{Partitioner, Placement, balanced_slots};
 use crate::{Entry, Invalid, Member, NodeId, Settings, Token, Topology, read};
 use quorate_schema::of;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BinaryHeap;
+use std::hint::select_unpredictable;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 pub(super) const ENTRY: Entry<dyn Partitioner> = Entry {
@@ -66,11 +71,22 @@ struct HashSlots {
     hash_tags: bool,
     /// Each seed gives keys other slots, and slots other owners. 0: the slots of Redis Cluster.
     seed: u64,
+    /// Which replicas of a slot are dealt evenly: the `first` one, or `all`. `all` balances better
+    /// with few slots per node. A cluster cannot change this later.
+    #[schemars(extend("x-omit-default" = true))]
+    balance: Balance,
+}
+
+#[derive(Clone, Copy, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+enum Balance {
+    First,
+    All,
 }
 
 impl Default for HashSlots {
     fn default() -> Self {
-        HashSlots { slots: 16_384, hash_tags: true, seed: 0 }
+        HashSlots { slots: 16_384, hash_tags: true, seed: 0, balance: Balance::First }
     }
 }
 
@@ -86,22 +102,55 @@ impl Partitioner for HashSlots {
         if width == 0 {
             return Placement::unowned();
         }
-        let firsts = self.deal(members);
         let racks = Racks::new(members);
-        let mut held = Vec::new();
-        let lists = (0..self.slots)
-            .map(|slot| {
-                let salt = self.seed.rotate_left(u16::BITS) ^ u64::from(slot);
-                let list = owners(&firsts[slot as usize], salt, members, &racks, width, &mut held);
-                list.into_iter().map(|member| members[member].id).collect()
-            })
-            .collect::<Vec<Vec<NodeId>>>();
-        let end = |slot: usize| ((slot as u64 + 1) << self.shift()).wrapping_sub(1);
-        Placement::new(width, lists.iter().enumerate().map(|(slot, list)| (end(slot), &list[..])))
+        let table = match self.balance {
+            Balance::All => balanced_slots::deal(self.slots, self.seed, members, &racks, width),
+            Balance::First if racks.is_single() => self.by_score(members, width),
+            Balance::First => self.by_rack_and_score(members, &racks, width),
+        };
+        let ids: Vec<NodeId> = table.into_iter().map(|member| members[member].id).collect();
+        let ends = (1..=u64::from(self.slots)).map(|next| (next << self.shift()).wrapping_sub(1));
+        Placement::new(width, ends.zip(ids.chunks_exact(width)))
     }
 }
 
 impl HashSlots {
+    /// The `width` owners of each slot in turn, as indices of members.
+    fn by_rack_and_score(&self, members: &[Member], racks: &Racks, width: usize) -> Vec<usize> {
+        let mut firsts = vec![vec![0]; self.slots as usize];
+        self.deal(members, |slot, joiner| firsts[slot].push(joiner as u32));
+        let mut held = Vec::new();
+        let slots = firsts.iter().enumerate();
+        slots
+            .flat_map(|(slot, it)| owners(it, self.salt(slot), members, racks, width, &mut held))
+            .collect()
+    }
+
+    /// The same table for a single rack, where the further owners do not depend on earlier joins.
+    /// A node serves no requests while this runs, so it does not allocate per slot.
+    fn by_score(&self, members: &[Member], width: usize) -> Vec<usize> {
+        let mut table = vec![0; self.slots as usize * width];
+        self.deal(members, |slot, joiner| table[slot * width] = joiner);
+        let mut scores = Vec::with_capacity(members.len());
+        for (slot, owners) in table.chunks_exact_mut(width).enumerate() {
+            scores.clear();
+            scores.extend(members.iter().map(|it| Score::new(it, self.salt(slot))).enumerate());
+            scores.remove(owners[0]);
+            for owner in &mut owners[1..] {
+                let better = |best: usize, at: usize| {
+                    select_unpredictable(scores[at].1.beats(scores[best].1), at, best)
+                };
+                let best = (1..scores.len()).fold(0, better);
+                *owner = scores.remove(best).0;
+            }
+        }
+        table
+    }
+
+    fn salt(&self, slot: usize) -> u64 {
+        self.seed.rotate_left(u16::BITS) ^ slot as u64
+    }
+
     /// The number of bits in a token below the slot number.
     fn shift(&self) -> u32 {
         u64::BITS - self.slots.trailing_zeros()
@@ -116,30 +165,32 @@ impl HashSlots {
         hash & (self.slots - 1)
     }
 
-    /// For each slot, the members that have been its first owner, in the order of the joins.
-    fn deal(&self, members: &[Member]) -> Vec<Vec<u32>> {
+    /// Replays the joins, and calls `takes(slot, member)` whenever a slot gets a new first owner.
+    /// Member 0 starts with all slots.
+    fn deal(&self, members: &[Member], mut takes: impl FnMut(usize, usize)) {
         let slots = i128::from(self.slots);
-        let mut history = vec![vec![0]; self.slots as usize];
         let mut held = vec![(0..self.slots).collect::<Vec<_>>()];
         let mut weights = weight(&members[0]);
         for (joiner, member) in members.iter().enumerate().skip(1) {
             weights += weight(member);
             let part = slots * weight(member) / weights;
             let mut taken = Vec::with_capacity(part as usize);
+            let excess = |giver: usize| {
+                held[giver].len() as i128 * weights - slots * weight(&members[giver])
+            };
+            let mut givers = BinaryHeap::from_iter((0..joiner).map(|it| (excess(it), it)));
             for _ in 0..part {
-                let excess = |giver: usize| {
-                    held[giver].len() as i128 * weights - slots * weight(&members[giver])
-                };
-                let giver = (0..joiner).max_by_key(|giver| (excess(*giver), *giver));
-                let slot = giver.and_then(|giver| held[giver].pop());
+                let slot = givers.peek_mut().and_then(|mut giver| {
+                    giver.0 -= weights;
+                    held[giver.1].pop()
+                });
                 let slot = slot.expect("members above their part hold slots");
-                history[slot as usize].push(joiner as u32);
+                takes(slot as usize, joiner);
                 taken.push(slot);
             }
             taken.sort_unstable();
             held.push(taken);
         }
-        history
     }
 }
 
@@ -156,33 +207,28 @@ fn owners(
     members: &[Member],
     racks: &Racks,
     width: usize,
-    held: &mut Vec<(f64, usize)>,
+    held: &mut Vec<(Score, usize)>,
 ) -> Vec<usize> {
     held.clear();
     let mut list = Vec::new();
     let mut coming = firsts.iter().map(|first| *first as usize).peekable();
     let mut first = 0;
     for (joiner, member) in members.iter().enumerate() {
-        let score = score(member, salt);
+        let score = Score::new(member, salt);
         if coming.next_if_eq(&joiner).is_some() {
             first = joiner;
         } else if held.len() == width
-            && held.last().is_some_and(|(last, _)| score >= *last)
-            && (racks.is_single() || !racks.improves(joiner, &list))
+            && held.last().is_some_and(|(last, _)| !score.beats(*last))
+            && !racks.improves(joiner, &list)
         {
             // This member has a worse score than all owners, and does not spread them better.
             continue;
         }
-        let place = held.partition_point(|(other, _)| *other <= score);
+        let place = held.partition_point(|(other, _)| !score.beats(*other));
         held.insert(place, (score, joiner));
         let others = held.iter().map(|(_, owner)| *owner).filter(|owner| *owner != first);
         let candidates = std::iter::once(first).chain(others);
-        if racks.is_single() {
-            list.clear();
-            list.extend(candidates.take(width));
-        } else {
-            list = racks.spread(candidates, width);
-        }
+        list = racks.spread(candidates, width);
         held.retain(|(_, owner)| list.contains(owner));
     }
     list
@@ -191,11 +237,49 @@ fn owners(
 /// The random score of a member for a slot. The lowest score is the best. The scores have an
 /// exponential distribution whose rate is the weight. So the chance to be the best is proportional
 /// to the weight.
-fn score(member: &Member, salt: u64) -> f64 {
-    let hash = xxh3_64_with_seed(&member.id.0.to_le_bytes(), salt);
-    // This uses the upper 53 bits. The result is between 0 and 1, but never equal to them.
-    let uniform = ((hash >> 11) as f64 + 0.5) / (1u64 << 53) as f64;
-    -logarithm(uniform) / f64::from(member.weight.max(1))
+#[derive(Clone, Copy)]
+struct Score {
+    hash: u64,
+    weight: u32,
+}
+
+impl Score {
+    /// Hashes this far apart have logarithms that differ by far more than their error.
+    const CLEARLY_APART: u64 = 1 << 40;
+
+    #[inline]
+    fn new(member: &Member, salt: u64) -> Score {
+        Score {
+            hash: xxh3_64_with_seed(&member.id.0.to_le_bytes(), salt),
+            weight: member.weight.max(1),
+        }
+    }
+
+    /// Whether its value is lower. Logarithms are slow, and rarely needed to tell.
+    #[inline]
+    fn beats(self, other: Score) -> bool {
+        if self.weight == other.weight && self.hash.abs_diff(other.hash) > Self::CLEARLY_APART {
+            return self.hash > other.hash;
+        }
+        let ((low, high), (other_low, other_high)) = (self.bounds(), other.bounds());
+        high < other_low || low <= other_high && self.value() < other.value()
+    }
+
+    /// From 1 - u ≤ -ln u ≤ (1 - u) / u, with a margin for the error of the logarithm.
+    fn bounds(self) -> (f64, f64) {
+        let (uniform, weight) = (self.uniform(), f64::from(self.weight));
+        ((1.0 - uniform - 1e-7) / weight, (1.0 - uniform + 1e-7) / (uniform * weight))
+    }
+
+    #[cold]
+    fn value(self) -> f64 {
+        -logarithm(self.uniform()) / f64::from(self.weight)
+    }
+
+    fn uniform(self) -> f64 {
+        // This uses the upper 53 bits. The result is between 0 and 1, but never equal to them.
+        ((self.hash >> 11) as f64 + 0.5) / (1u64 << 53) as f64
+    }
 }
 
 /// The natural logarithm. The one of the standard library may differ slightly between platforms,
@@ -303,13 +387,45 @@ mod tests {
         for count in [1, 2, 3, 5, 7, 10, 30, 100] {
             let members = (1..=count).map(|id| Member::new(NodeId(id))).collect::<Vec<_>>();
             let mut held = vec![0; count as usize];
-            slots
-                .deal(&members)
-                .iter()
-                .for_each(|firsts| held[firsts[firsts.len() - 1] as usize] += 1);
+            slots.by_score(&members, 1).into_iter().for_each(|first| held[first] += 1);
             let fair = 16_384 / count;
             assert!(held.iter().all(|slots| (fair..=fair + 1).contains(slots)), "{held:?}");
         }
+    }
+
+    /// Nodes of all releases must agree on the owners. The digest is that of release 0.1.0.
+    #[test]
+    fn the_default_placement_never_changes() {
+        let mut bytes = Vec::new();
+        for case in 0..120_u64 {
+            let member = |id: u64| Member {
+                weight: 1 + (id % (1 + case % 3)) as u32,
+                rack: (id % [1, 1, 2, 4][case as usize % 4]).to_string(),
+                ..Member::new(NodeId(3 * id + case % 2))
+            };
+            let topology = Topology::new(1, (1..=1 + case % 11).map(member).collect());
+            let slots = if case == 17 { 16_384 } else { 128 };
+            let partitioner = HashSlots { slots, seed: case / 60, ..HashSlots::default() };
+            for (range, owners) in partitioner.place(&topology, 1 + case as usize % 5).ranges() {
+                bytes.extend(range.end.0.to_le_bytes());
+                bytes.extend(owners.iter().flat_map(|id| id.0.to_le_bytes()));
+            }
+        }
+        assert_eq!(xxh3_64(&bytes), 0x1be9_c0e0_8411_3958);
+    }
+
+    /// The settings are part of the layout fingerprint, and are sent to older clients.
+    #[test]
+    fn balance_is_serialised_only_if_it_is_not_the_default() {
+        let written = |json: &str| {
+            let choice: crate::Choice<super::super::Partitioning> =
+                serde_json::from_str(json).expect("valid settings");
+            serde_json::json!(choice)["hash_slots"].to_string()
+        };
+        let released = serde_json::json!({"slots": 16_384, "hash_tags": true, "seed": 0});
+        assert_eq!(written(r#""hash_slots""#), released.to_string());
+        assert_eq!(written(r#"{"hash_slots": {"balance": "first"}}"#), released.to_string());
+        assert!(written(r#"{"hash_slots": {"balance": "all"}}"#).contains(r#""balance":"all""#));
     }
 
     #[test]

@@ -25,6 +25,7 @@
 //! * Under `hash_slots`, the last invariant holds only if each node that joins has a higher id than
 //!   all members.
 
+mod balanced_slots;
 mod hash_slots;
 #[cfg(test)]
 mod laws;

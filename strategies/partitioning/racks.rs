@@ -55,6 +55,13 @@ impl Racks {
         })
     }
 
+    /// Whether `owners` would be spread at least as well if `member` replaced `owner`.
+    pub(super) fn can_replace(&self, member: usize, owner: usize, owners: &[usize]) -> bool {
+        let others = || owners.iter().filter(|other| **other != owner);
+        let crowding = |of: usize| self.crowding(self.rack_of[of], others());
+        self.rack_of[member] == self.rack_of[owner] || crowding(member) <= crowding(owner)
+    }
+
     /// Chooses `width` members from `candidates`: each time the first of the least crowded ones.
     ///
     /// If a new candidate is added, the result may change only by this candidate. So when a node
