@@ -9,13 +9,13 @@ use quorate_report::trial::{OperationResult, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 
-fn planned(text: &str) -> Plan {
+pub fn planned(text: &str) -> Plan {
     let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
     plan(&source, source.parse(&[]).unwrap(), &[]).unwrap()
 }
 
 /// All trials of an experiment.
-fn trials(text: &str) -> Vec<Trial> {
+pub fn trials(text: &str) -> Vec<Trial> {
     let plan = planned(text);
     let interrupt = Interrupt::default();
     let named: Vec<_> =
@@ -35,7 +35,7 @@ fn operation<'a>(trial: &'a Trial, kind: &str) -> &'a OperationResult {
     trial.operations.iter().find(|operation| operation.kind == kind).unwrap()
 }
 
-fn measure(trial: &Trial, name: &str) -> f64 {
+pub fn measure(trial: &Trial, name: &str) -> f64 {
     trial.measures.iter().find(|measure| measure.name == name).unwrap().value
 }
 

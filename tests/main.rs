@@ -8,6 +8,7 @@ mod cli_engine;
 mod common;
 mod durability;
 mod experiment_cluster;
+mod experiment_metrics;
 mod experiment_simulation;
 mod experiment_spec;
 mod experiment_stores;

@@ -16,8 +16,21 @@ use std::path::Path;
 /// The workloads that need no file; each also answers to its last letter alone.
 pub const NAMES: [&str; 6] = ["ycsb_a", "ycsb_b", "ycsb_c", "ycsb_d", "ycsb_e", "ycsb_f"];
 
-const SHORT_AND_LONG: [&str; 12] =
-    ["a", "b", "c", "d", "e", "f", "ycsb_a", "ycsb_b", "ycsb_c", "ycsb_d", "ycsb_e", "ycsb_f"];
+const SHORT_AND_LONG: [&str; 13] = [
+    "a",
+    "b",
+    "c",
+    "d",
+    "e",
+    "f",
+    "ycsb_a",
+    "ycsb_b",
+    "ycsb_c",
+    "ycsb_d",
+    "ycsb_e",
+    "ycsb_f",
+    "shared_count",
+];
 
 const FILES: [&str; 6] = [
     include_str!("ycsb/a.yaml"),
@@ -136,8 +149,12 @@ impl Overrides {
 }
 
 impl Workload {
-    /// A built-in workload: `a` to `f`, `ycsb_a` to `ycsb_f`, or `workloada` to `workloadf`.
+    /// A built-in workload: `a` to `f`, `ycsb_a` to `ycsb_f`, `workloada` to `workloadf`, or
+    /// `shared_count`.
     pub fn named(name: &str) -> Result<Workload, WorkloadError> {
+        if name == "shared_count" {
+            return from_text(include_str!("shared_count.yaml"), "workloads/shared_count", None);
+        }
         let letter = name.strip_prefix("workload").unwrap_or(name);
         let full = |known: &str| known == name || known.strip_prefix("ycsb_") == Some(letter);
         match NAMES.iter().position(|known| full(known)) {
@@ -304,7 +321,7 @@ mod tests {
         let error = Workload::load("ycbs_a").unwrap_err().to_string();
         assert!(error.contains("unknown workload `ycbs_a`, did you mean `ycsb_a`?"), "{error}");
         assert!(error.contains("allowed: a, b, c, d, e, f, ycsb_a"), "{error}");
-        assert!(error.ends_with("ycsb_f, or a path to a file"), "{error}");
+        assert!(error.ends_with("ycsb_f, shared_count, or a path to a file"), "{error}");
     }
 
     #[test]

@@ -46,7 +46,8 @@ pub enum Model {
     LnkdSsd,
     LnkdDisk,
     Ymmr,
-    /// LNKD-DISK and 75 ms each way between any two nodes.
+    /// LNKD-DISK and 75 ms each way between any two nodes. The paper keeps one replica local to
+    /// the coordinator, which is `load.route: replica`.
     Wan,
 }
 

@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 /// Axes with a word of their own; every other axis is a path inside `cluster`, `network` or `disk`.
-const AXES: [&str; 21] = [
+const AXES: [&str; 22] = [
     BACKEND_LABEL,
     "binary",
     TARGET_LABEL,
@@ -25,6 +25,7 @@ const AXES: [&str; 21] = [
     "outstanding",
     "load",
     "records",
+    "operations",
     "nodes",
     "data_centers",
     "threads",
@@ -60,7 +61,7 @@ impl Matrix {
             let names = values.iter().filter_map(Value::as_object).flat_map(|map| map.keys());
             let names = names.filter(|name| !["n", "r", "w"].contains(&name.as_str()));
             match axis {
-                "quorum" => {}
+                "quorum" | "operations" => {}
                 "load" | "replication" | "timing" => {
                     all.extend(names.map(|name| (axis, format!("{path}.{name}"))));
                 }
@@ -291,7 +292,7 @@ pub fn path(axis: &str) -> String {
         "quorum" => "cluster.replication.".to_string(),
         "rate" | "outstanding" => format!("load.{axis}"),
         "backend" | "binary" | "target" | "workload" | "records" | "load" | "network" | "disk"
-        | "faults" => axis.to_string(),
+        | "operations" | "faults" => axis.to_string(),
         _ => format!("cluster.{}", axis.strip_prefix("cluster.").unwrap_or(axis)),
     }
 }
@@ -310,7 +311,7 @@ pub fn coordinates(axis: &str, value: &Value, values: &[Value]) -> BTreeMap<Stri
             .filter(|(name, _)| !every_cell_has(name))
             .map(|(name, value)| (name.clone(), short(value)))
             .collect(),
-        ("binary" | "faults", Value::Object(named)) => {
+        ("backend" | "binary" | "faults", Value::Object(named)) => {
             named.keys().map(|name| (axis.to_string(), name.clone())).collect()
         }
         _ => {

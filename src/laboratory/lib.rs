@@ -37,9 +37,11 @@
 
 // The question.
 pub mod axes;
+mod backends;
 pub mod matrix;
 pub mod offer;
 mod only;
+mod operations;
 pub mod parse;
 pub mod spec;
 mod validate;

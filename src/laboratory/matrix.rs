@@ -5,9 +5,10 @@ use super::error::SpecError;
 use super::only::{keep, parts};
 use super::parse::{Source, set};
 use super::spec::{Backend, ClusterSpec, Fault, Load, MeasureKind, Order, Spec};
-use super::{validate, workload};
+use super::{backends, operations, validate, workload};
 use crate::faults;
 use crate::load::records::TIMEOUT_MS;
+use crate::load::shared_count;
 use crate::run::other_build::{self, OtherBuild};
 use crate::run::setup;
 use crate::target::TargetChoice;
@@ -57,7 +58,7 @@ pub fn counts(strategies: &quorate_config::Strategies) -> bool {
 impl Planned {
     /// Whether all keys are counters.
     pub fn counts(&self) -> bool {
-        counts(&self.cluster.strategies)
+        counts(&self.cluster.strategies) || shared_count::is_used_by(&self.workload)
     }
 
     /// Whether writes wait for the disk.
@@ -75,6 +76,7 @@ impl Planned {
         (self.backend, &self.target) == (other.backend, &other.target)
             && (&self.workload, self.records) == (&other.workload, other.records)
             && self.faults == other.faults
+            && self.operations() == other.operations()
             && self.other_build.is_none()
     }
 
@@ -132,6 +134,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     validate::commits(source, &cells, &spec.matrix)?;
     validate::prefixes(source, &cells, &spec.matrix)?;
     let draws_rings = crate::rings::decide(source, &spec, &cells)?;
+    let cells = backends::select(source, &spec, crate::rings::mix_swept_seeds(cells))?;
     let cells = keep(source, cells, &spec.only, "only:")?;
     let cells = keep(source, cells, only, "--only")?;
     // A filter may leave a target without work, but not a condition.
@@ -139,9 +142,11 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     let name = |filter: &String| parts(filter).map(|it| it.0);
     spec.only.retain(|filter| only.iter().all(|it| name(it) != name(filter)));
     spec.only.extend_from_slice(only);
-    let repeats = if spec.searches_rate() { 1 } else { spec.repeats };
+    let repeats_of =
+        |it: &Planned| if spec.searches_rate() { 1 } else { spec.repeats_on(it.backend) };
+    let repeats = cells.iter().map(repeats_of).max().unwrap_or(1);
     let cells = if spec.noise_floor { with_twins(cells) } else { cells };
-    let count = cells.len() * repeats as usize;
+    let count: usize = cells.iter().map(|it| repeats_of(it) as usize).sum();
     if count > spec.max_trials {
         let most = spec.max_trials;
         let message = format!(
@@ -155,7 +160,8 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
     let is_shuffled = spec.order.unwrap_or(by_default) == Order::Shuffled;
     let mut trials = Vec::new();
     for repeat in 1..=repeats {
-        let mut round = group(cells.clone(), is_shuffled);
+        let due = cells.iter().filter(|it| repeat <= repeats_of(it));
+        let mut round = group(due.cloned().collect(), is_shuffled);
         if is_shuffled {
             let mut random = Xoshiro256PlusPlus::seed_from_u64(mix(spec.seed, repeat.into()));
             round.iter_mut().for_each(|shared| shared.shuffle(&mut random));
@@ -308,6 +314,9 @@ fn apply(source: &Source, spec: &mut Value, axis: &str, new: &Value) -> Result<(
             set(spec, &["cluster", "replication", "r"], r);
             set(spec, &["cluster", "replication", "w"], w);
         }
+        "backend" => backends::apply(source, spec, new)?,
+        // It sets no field: the trial has it as a coordinate.
+        operations::AXIS => {}
         "faults" => set_faults(source, spec, &new)?,
         "load" => {
             let Value::Object(fields) = new else {
@@ -403,6 +412,7 @@ fn resolve(
         seed,
         longest_interval_s: 0.0,
     };
+    operations::apply(source, &mut planned)?;
     if copies.is_none() && planned.is_by_paxos() {
         let majority = planned.cell.n / 2 + 1;
         (planned.cell.r, planned.cell.w) = (majority, majority);

@@ -124,7 +124,7 @@ impl crate::matrix::Planned {
 
     /// Whether timestamps decide between concurrent writes.
     pub fn is_by_clocks(&self) -> bool {
-        !self.keeps_siblings() && !self.counts()
+        !self.keeps_siblings() && !crate::matrix::counts(&self.cluster.strategies)
     }
 
     pub fn keeps_siblings(&self) -> bool {

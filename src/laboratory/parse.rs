@@ -182,7 +182,8 @@ fn misplaced(error: &serde_yaml::Error) -> Option<String> {
 pub fn path_of(field: &str) -> Option<String> {
     let load = Load { rate: Some(1.0), outstanding: Some(1), ..Load::default() };
     let blocks = json!({
-        "cluster": ClusterSpec::default(), "load": load, "phases": Phases::default()
+        "cluster": ClusterSpec::default(), "load": load, "phases": Phases::default(),
+        "matrix": {"operations": []}
     });
     let mut queue = VecDeque::from([(String::new(), &blocks)]);
     while let Some((path, block)) = queue.pop_front() {

@@ -7,6 +7,8 @@ use super::parse::Source;
 use super::spec::Spec;
 use quorate_report::trial::Mode;
 use quorate_strategies::Choice;
+use quorate_strategies::partitioning::Partitioning;
+use std::collections::BTreeSet;
 
 const SEED: &str = "seed";
 
@@ -68,11 +70,32 @@ impl Plan {
 /// take trials as independent.
 pub fn draw(trials: &mut [Planned], are_drawn: Option<bool>) {
     for Planned { cluster, seed, .. } in trials.iter_mut().filter(|_| are_drawn == Some(true)) {
-        let choice = &mut cluster.strategies.partitioning;
-        let mut settings = choice.settings().clone();
-        settings.entry(SEED).and_modify(|it| *it = (*seed >> 32).into());
-        if let Ok(drawn) = Choice::new(choice.name(), settings) {
-            *choice = drawn;
+        set_seed(&mut cluster.strategies.partitioning, *seed >> 32);
+    }
+}
+
+/// Makes the rings of a sweep over `vnodes` seeds independent. Small seeds give nearly the same
+/// tokens to other nodes, which would understate the variance. Seed 0 keeps the default ring, and
+/// an experiment with a single seed keeps the ring that a cluster with this seed has.
+pub fn mix_swept_seeds(mut cells: Vec<Planned>) -> Vec<Planned> {
+    let seed_of = |it: &Planned| {
+        let choice = &it.cluster.strategies.partitioning;
+        choice.settings().get(SEED)?.as_u64().filter(|_| choice.name() == "vnodes")
+    };
+    if BTreeSet::from_iter(cells.iter().filter_map(seed_of)).len() > 1 {
+        for cell in &mut cells {
+            if let Some(seed @ 1..) = seed_of(cell) {
+                set_seed(&mut cell.cluster.strategies.partitioning, mix(seed, 0) >> 32);
+            }
         }
+    }
+    cells
+}
+
+fn set_seed(choice: &mut Choice<Partitioning>, seed: u64) {
+    let mut settings = choice.settings().clone();
+    settings.entry(SEED).and_modify(|it| *it = seed.into());
+    if let Ok(seeded) = Choice::new(choice.name(), settings) {
+        *choice = seeded;
     }
 }

@@ -64,7 +64,9 @@ pub struct Spec {
     pub load: Load,
     #[serde(default)]
     pub phases: Phases,
-    /// Axes with lists of values. Each combination is one cell.
+    /// Axes with lists of values. Each combination is one cell. `operations: [100000]` ends a
+    /// closed loop at that count, or at `measure_s` if that comes first. A `backend` may have its
+    /// own settings, as in `[simulation, processes: {measure_s: 10, repeats: 1, only: [r=2]}]`.
     #[serde(default, skip_serializing_if = "Matrix::is_empty")]
     pub matrix: Matrix,
     /// Trials per cell. Repeats are interleaved: all cells run once before any runs again.
@@ -272,8 +274,8 @@ pub enum Fresh {
     PerTrial,
 }
 
-/// A built-in workload (`a` to `f`), a file, or a map of overrides to a `base`. Paths are resolved
-/// against the experiment's folder, then the current folder.
+/// A built-in workload (`a` to `f`, `shared_count`), a file, or a map of overrides to a `base`.
+/// Paths are resolved against the experiment's folder, then the current folder.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(untagged, expecting = "invalid workload; allowed: a name, a path, or a map of fields")]
 pub enum WorkloadRef {

@@ -60,7 +60,8 @@ pub fn resolve(source: &Source, spec: &Spec, axes: &Matrix) -> Result<Workload, 
         workload.operation_count = ((rate * seconds) as u64).max(1);
     }
     workload.validate().map_err(|invalid| refused(invalid.to_string()))?;
-    Ok(workload)
+    crate::load::shared_count::problem(spec, &workload)
+        .map_or(Ok(workload), |it| Err(refused(it.into())))
 }
 
 /// With another mix, a workload of YCSB is none any more. It is then called `read10_update90`.

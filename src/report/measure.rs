@@ -89,6 +89,15 @@ quantities! {
     LOST_UPDATES: "lost_updates", "updates",
         "acknowledged read-modify-writes that were replaced by one that had not seen their result, \
          or that are gone with all that had seen it";
+    LOST_UPDATES_SHARE: "lost_updates_share", "share",
+        "lost updates as a share of the acknowledged updates that could be checked";
+    SIBLINGS_PER_READ: "siblings_per_read", "values",
+        "mean number of values that a read of an existing key returned; 1 means no conflict";
+    METADATA_BYTES: "metadata_bytes", "B",
+        "mean size of the context token and the versions that a read of an existing key \
+         returned; a version that is the token itself counts once";
+    VALUE_BYTES: "value_bytes", "B",
+        "mean size of all values that a read of an existing key returned";
     DIVERGED_KEYS: "diverged_keys", "keys",
         "keys of which the copies differ at the end";
     BROKEN_LINEARIZABILITY: "broken_linearizability", "keys",
@@ -119,9 +128,13 @@ quantities! {
     WRITE_AMPLIFICATION: "write_amplification", "bytes by byte",
         "bytes that flushes and compactions wrote, per byte of keys and values that was committed \
          to the flushed memtables; the log is not in it";
+    READ_AMPLIFICATION: "read_amplification", "probes per read",
+        "1 for the table or memtable that has the key, plus the tables that the engine probed \
+         without finding it, whether or not their filter saved the block read";
     SPACE_AMPLIFICATION: "space_amplification", "copies by record",
         "how many times the tables and large values hold each record of a replica, counting old \
-         versions; it is no size, so compression leaves it as it is; sampled once a second; \
+         versions; independent of compression; sampled once a second, \
+         or ten times with `matrix.operations`; \
          missing below 1, and where the workload inserts, deletes or has a `ttl_s`";
     FALSE_POSITIVE_SHARE: "reads_in_vain_share", "share",
         "tables that were read because of a false positive of their filter, as a share of the \
@@ -140,37 +153,51 @@ quantities! {
         "from the death of a node until another one marks it as down; a sample is one \
          observer that had not done so before";
     MISTAKEN_OBSERVERS: "mistaken_observers", "observers",
-        "observers that held a node for dead before it died, and so give no detection time";
+        "observers that had marked a node down before it crashed, and so give no detection time";
     UNDETECTED_DEATHS: "undetected_deaths", "deaths",
-        "deaths that were not noticed when the node was back, the observer dead, or the trial \
-         over; each counts once for every observer; the detection time lacks them, so it is too \
-         low and wins nothing";
+        "crashes, counted per observer, that were not detected before the node restarted, the \
+         observer crashed or the trial ended; they make the detection time a lower bound";
     DETECTED_BY_ALL_S: "detected_by_all_s", "s",
         "from the death of a node until every other one has marked it as down, if all did";
     MOVING_TIME_S: "moving_time_s", "s",
         "from a change of the members, or the loss of a disk, until all data is where it belongs; \
          it begins with a wait for any earlier change, and of `write_timeout_ms`";
+    MOVING_P99_MS: "moving_p99_ms", "ms",
+        "99th percentile of the response times of requests that were in flight while data moved; \
+         a failed request counts with the time until it failed";
+    MOVING_MAX_MS: "moving_max_ms", "ms",
+        "longest response time of a request that was in flight while data moved";
+    STREAMED_MIB: "streamed_mib", "MiB",
+        "keys and records that nodes received for new ranges or an empty disk; a node reads each \
+         record from several replicas";
+    MOVED_SHARE: "moved_share", "share",
+        "replicas that joins and leaves assign to another node, as a share of all replicas; \
+         computed from the placement";
+    BALANCE: "balance", "mean/max",
+        "mean share of the token space that a node stores, counting all replicas, divided by the \
+         largest share; 1 is even; computed from the placement before any join or leave";
+    OPERATIONS_LEFT: "operations_left", "operations",
+        "operations of `matrix.operations` that had not been sent when `phases.measure_s` was over";
     UNENDED_MOVES: "unended_moves", "moves",
-        "changes of the members, or lost disks, for which data still moved when the trial ended; \
-         the moving time leaves them out, so it wins nothing";
+        "membership changes or disk recoveries still in progress when the trial ended; they make \
+         the moving time a lower bound";
     MISTAKES_PER_PEER_HOUR: "mistakes_per_peer_hour", "1/h",
-        "how often a node marked a live peer as down, per hour and pair of running nodes; with \
-         fewer `heartbeat_peers` than nodes, most pairs err only by gossip, which may be rarer";
+        "false positives (a live peer marked down) per hour and pair of running nodes; with fewer \
+         `heartbeat_peers` than nodes, most pairs are affected only through gossip";
     MISTAKE_DURATION_S: "mistake_duration_s", "s",
         "from the moment when a node marks a live peer as down until it hears from it again";
     UNENDED_MISTAKES: "unended_mistakes", "mistakes",
-        "mistakes that a death or the end of the trial cut off, after longer than any other had \
-         lasted, or long enough to raise the mean by 5 %; \
-         the mistake duration leaves them out, so it is too low and wins nothing";
+        "false positives cut off by a crash or the end of the trial that outlasted all others or \
+         would raise the mean by 5 %; they make the duration a lower bound";
     LASTING_MISTAKES: "lasting_mistakes", "mistakes",
-        "unended mistakes of more than ten heartbeats, and twice as long as any that ended; who \
-         stays wrong errs only once, so the rate of mistakes wins nothing";
+        "unended false positives longer than ten heartbeats and twice any that ended; a \
+         persistent false positive counts once, so the rate then cannot rank detectors";
     ROUNDS_TO_INFORM_ALL: "rounds_to_inform_all", "rounds",
         "gossip rounds until every node knows what one of them has announced";
     UNHEARD_ANNOUNCEMENTS: "unheard_announcements", "announcements",
-        "announcements that some node had not heard when their node died or the trial ended, after \
-         longer than any other had taken, or long enough to raise the mean by 5 %; \
-         the rounds leave them out, so they win nothing";
+        "announcements that had not reached every node when their source crashed or the trial \
+         ended, and that outlasted all others or would raise the mean by 5 %; they make the \
+         number of rounds a lower bound";
     BYTES_PER_NODE_S: "bytes_per_node_s", "B/s",
         "bytes of all messages that a node sends to others in a second, as they are encoded";
     MEMBERSHIP_MESSAGES_PER_NODE_S: "membership_messages_per_node_s", "1/s",
@@ -328,22 +355,20 @@ pub enum MeasureKind {
     /// The share of stale reads. Takes a fresh cluster for each trial, and values that name their
     /// writer.
     Staleness,
-    /// How often each promise of a store was broken: lost writes, answers that no order of the
-    /// operations explains, clients that went back in time. At the end all nodes run again, and
-    /// every copy of each key is read. Also measures staleness, and takes the same.
+    /// Violations of durability and consistency guarantees, and stale reads. At the end all nodes
+    /// are restarted and every replica is read.
     Promises,
     /// How soon after its acknowledgement a write is seen, beside what a model (PBS) predicts from
     /// the delays of the messages. Needs `read_fanout: all`, and `load.read_back`, so that reads
     /// come soon after writes.
     Prediction,
-    /// How long the others take to notice a killed node. Needs a `kill` among the faults. In a
-    /// simulation also how often they are mistaken, and for how long.
+    /// How long the others take to notice a killed node. Needs a `kill` among the faults. Also
+    /// how often they are mistaken, and for how long.
     Detection,
-    /// How far and at what cost news travels: rounds until all know that a node has started again,
-    /// bytes by node and second. Simulation only; needs a `kill` with `restart_after_s`.
+    /// Gossip rounds until all nodes learn of a restart, and membership traffic. Simulation only;
+    /// needs a `kill` with `restart_after_s`.
     Gossip,
-    /// What the engines write, read in vain and hold, by what they were given; and their longest
-    /// stall. Real nodes with the engine `lsm` only.
+    /// Write, read and space amplification, and write stalls. Real nodes with `lsm` only.
     Storage,
     /// What anti-entropy finds and what that costs: keys that differ between their owners, bytes to
     /// find them, records sent to repair them. Real nodes only.
@@ -369,6 +394,9 @@ impl MeasureKind {
         match *quantity {
             MESSAGES_PER_OPERATION | REQUEST_MESSAGES_PER_OPERATION | BYTES_PER_OPERATION => {
                 MeasureKind::Messages
+            }
+            LOST_UPDATES_SHARE | SIBLINGS_PER_READ | METADATA_BYTES | VALUE_BYTES => {
+                MeasureKind::Promises
             }
             STALE_READS_SHARE | STALE_READ_AGE_MS | STALE_READ_VERSIONS => MeasureKind::Staleness,
             FRESH_AT_ONCE_SHARE

@@ -31,11 +31,11 @@ pub struct Completed {
 }
 
 impl Completed {
-    fn begin_s(&self) -> f64 {
+    pub(crate) fn begin_s(&self) -> f64 {
         (self.at_us as f64 - f64::from(self.response_us)) / 1e6
     }
 
-    fn end_s(&self) -> f64 {
+    pub(crate) fn end_s(&self) -> f64 {
         self.at_us as f64 / 1e6
     }
 }

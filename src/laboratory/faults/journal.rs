@@ -24,6 +24,8 @@ pub struct Journal {
     entries: Vec<(u64, Entry)>,
     /// When the measured phase began, and when it ended.
     phase_us: (u64, u64),
+    /// See [`DetectionMonitor::grace_us`].
+    pub grace_us: u64,
 }
 
 /// The clock of `monotonic_us` in the logs. All processes of a machine share it.
@@ -53,6 +55,7 @@ impl Journal {
         }
         self.entries.sort_by_key(|it| it.0);
         let mut monitor = DetectionMonitor::new(logs.len());
+        monitor.grace_us = self.grace_us;
         let mut begin = Some(begin_us);
         for (at_us, entry) in self.entries.into_iter().filter(|it| it.0 <= end_us) {
             if let Some(begin_us) = begin.take_if(|it| *it <= at_us) {
@@ -95,7 +98,7 @@ mod tests {
         let entries = vec![(3_000_000, running), (3_000_000, died)];
         let down = |at_s| format!("… WARN peer is down peer=n1 monotonic_us={at_s}000000\n");
         let logs = [String::new(), down(5), down(1), down(10), String::new()];
-        let it = Journal { entries, phase_us: (2_000_000, 9_000_000) }.judge(&logs);
+        let it = Journal { entries, phase_us: (2_000_000, 9_000_000), grace_us: 0 }.judge(&logs);
         assert_eq!((it.detections_s, it.mistaken_observers, it.undetected), (vec![2.0], 1, 1));
     }
 }

@@ -14,6 +14,7 @@
 pub mod check;
 pub mod conditions;
 pub mod detection;
+pub(crate) mod detection_measures;
 pub mod impact;
 mod journal;
 pub mod kinds;
@@ -58,6 +59,8 @@ pub struct Timeline<'a> {
     moving: Vec<(usize, Moving)>,
     moved_s: Vec<f64>,
     moving_s: Vec<f64>,
+    /// When data moved, whether or not that has ended.
+    pub(crate) moves_s: Vec<std::ops::Range<f64>>,
     journal: Journal,
     /// Restarts that came before their stop had ended.
     forced: Vec<Step>,
@@ -90,9 +93,16 @@ impl<'a> Timeline<'a> {
             moving: Vec::new(),
             moved_s: Vec::new(),
             moving_s: Vec::new(),
+            moves_s: Vec::new(),
             journal: Journal::default(),
             forced: Vec::new(),
         }
+    }
+
+    /// Starts to count false positives among the running nodes.
+    pub(crate) fn watch(&mut self, cluster: &Cluster, grace_us: u64) {
+        self.journal.grace_us = grace_us;
+        self.note_running(cluster);
     }
 
     /// When the next step is due, in seconds since the measured phase began.
@@ -131,6 +141,7 @@ impl<'a> Timeline<'a> {
             if cluster.has_moved(&mut moving)? {
                 self.note_running(cluster);
                 self.record(Step { at_s: now_s, fault, begins: false }, now_s);
+                self.moves_s.extend(self.ended.last().map(|window| window.from_s..now_s));
                 self.moved_s.extend(self.ended.last().map(|window| now_s - window.from_s));
             } else {
                 self.moving.push((fault, moving));
@@ -256,6 +267,7 @@ impl<'a> Timeline<'a> {
         self.journal.end(now_s);
         for (fault, _) in self.moving.drain(..) {
             let window = self.active.iter().find(|it| it.0 == fault);
+            self.moves_s.extend(window.map(|it| it.1.from_s..now_s));
             self.moving_s.push(window.map_or(0.0, |it| now_s - it.1.from_s));
         }
         for (fault, mut window) in self.active.drain(..) {

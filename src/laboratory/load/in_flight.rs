@@ -3,14 +3,18 @@
 use super::history::{Asked, Recorded, Write};
 use super::pacer::PacerStats;
 use super::read_back::ReadBack;
+use super::read_sizes::ReadSizes;
 use super::recorder::{Done, LoadResult, Outcome, Recorder};
-use super::{Clock, OPEN_LIMIT, OfferedLoad, Parameters, Store, Tokens, level_for};
+use super::shared_count::Tallies;
+use super::{Behaviour, Clock, OPEN_LIMIT, OfferedLoad, Parameters, Store, Tokens, level_for};
+use crate::matrix::mix;
 use crate::spec::{Levels, RouteSpec};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_api::{Level, Operation as Ask, Reply, Request};
 use quorate_client::{Route, Sink};
 use quorate_config::Replication;
+use quorate_report::measure::{Measure, OPERATIONS_LEFT};
 use quorate_report::trial::Interval;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Answer;
@@ -37,6 +41,11 @@ pub struct InFlight {
     route: RouteSpec,
     nodes: Vec<NodeId>,
     turn: AtomicUsize,
+    seed: u64,
+    behaviour: Behaviour,
+    /// Operations of the measured phase so far, if their number is limited.
+    sent: AtomicU64,
+    read_sizes: Mutex<ReadSizes>,
     stream: Mutex<OperationStream>,
     slots: Box<[Mutex<Option<Pending>>]>,
     count: AtomicUsize,
@@ -71,7 +80,12 @@ struct Pending {
 }
 
 impl InFlight {
-    pub fn new(store: Arc<dyn Store>, parameters: &Parameters, clock: Clock) -> Arc<InFlight> {
+    pub fn new(
+        store: Arc<dyn Store>,
+        parameters: &Parameters,
+        behaviour: Behaviour,
+        clock: Clock,
+    ) -> Arc<InFlight> {
         let (closed, limit) = match parameters.offer {
             OfferedLoad::Closed { outstanding } => (true, outstanding),
             OfferedLoad::Open { .. } => (false, OPEN_LIMIT),
@@ -100,6 +114,10 @@ impl InFlight {
             route: parameters.route,
             nodes: parameters.nodes.clone(),
             turn: AtomicUsize::new(0),
+            seed: *seed,
+            behaviour,
+            sent: AtomicU64::new(0),
+            read_sizes: Mutex::default(),
             stream: Mutex::new(stream),
             slots: (0..limit).map(|_| Mutex::new(None)).collect(),
             count: AtomicUsize::new(0),
@@ -138,6 +156,29 @@ impl InFlight {
         self.end_ns.fetch_min(self.now_ns(), Ordering::Relaxed);
     }
 
+    /// How many operations the measured phase may still send. None: it ends only by time.
+    pub fn operations_left(&self) -> Option<u64> {
+        Some(self.behaviour.operations?.saturating_sub(self.sent.load(Ordering::Relaxed)))
+    }
+
+    /// Counts an operation towards the limit. The last one ends the measured phase.
+    fn count_sent(&self, sent_ns: u64) {
+        if let Some(limit) = self.behaviour.operations
+            && sent_ns >= self.warm_up_ns
+            && self.sent.fetch_add(1, Ordering::Relaxed) + 1 == limit
+        {
+            self.end_ns.fetch_min(sent_ns + 1, Ordering::Relaxed);
+        }
+    }
+
+    /// The metrics that the clients take themselves.
+    pub fn measures(&self) -> Vec<Measure> {
+        let mut all = self.read_sizes.lock().measures();
+        let left = self.operations_left().zip(self.behaviour.operations);
+        all.extend(left.map(|(left, limit)| OPERATIONS_LEFT.of(left as f64, limit)));
+        all
+    }
+
     /// Moves the free slots to `into`.
     pub fn take_free(&self, into: &mut Vec<u32>) {
         std::mem::swap(into, &mut self.results.lock().free);
@@ -172,6 +213,7 @@ impl InFlight {
             _ => (Ask::Get, None),
         };
         let sent_ns = self.now_ns();
+        self.count_sent(sent_ns);
         // A closed loop has no schedule.
         let intended_ns = if self.closed { sent_ns } else { intended_ns };
         let write = self.write_of(&key, &operation, false, sent_ns);
@@ -219,18 +261,25 @@ impl InFlight {
         let level = self.levels.of(kind).unwrap_or(silent);
         let level = level_for(&key, &self.replication, level);
         let request = Request { key, operation, level, context, timeout_ms: None, sloppy: None };
-        let route = match self.route {
-            RouteSpec::Replica => Route::Replica,
-            RouteSpec::NonReplica => Route::NonReplica,
-            RouteSpec::Any => {
-                let turn = self.turn.fetch_add(1, Ordering::Relaxed);
-                Route::Node(self.nodes[turn % self.nodes.len()])
-            }
-        };
+        let route = self.next_route();
         // None only while this is dropped, when nobody waits for the answer.
         if let Some(own) = self.own.upgrade() {
             let sink: Arc<dyn Sink> = own;
             self.store.submit(slot.into(), request, route, &sink);
+        }
+    }
+
+    fn next_route(&self) -> Route {
+        let (draws, n) = (self.behaviour.draws_coordinators, self.replication.n);
+        let pick = |among: usize| {
+            let turn = self.turn.fetch_add(1, Ordering::Relaxed);
+            (if draws { mix(self.seed, turn as u64) as usize } else { turn }) % among
+        };
+        match self.route {
+            RouteSpec::Any => Route::Node(self.nodes[pick(self.nodes.len())]),
+            RouteSpec::NonReplica if !draws || self.nodes.len() > n => Route::NonReplica,
+            _ if draws => Route::Owner(pick(n) as u8),
+            _ => Route::Replica,
         }
     }
 
@@ -270,7 +319,7 @@ impl InFlight {
                 results.free.push(slot);
             }
         }
-        if self.closed && now_ns < end_ns {
+        if self.closed && now_ns < end_ns && self.operations_left() != Some(0) {
             self.send_next(slot, now_ns);
         }
         // Last, so that none is in flight only when nothing will follow.
@@ -307,7 +356,7 @@ impl InFlight {
 }
 
 impl Sink for InFlight {
-    fn complete(&self, tag: u64, node: NodeId, reply: Reply) {
+    fn complete(&self, tag: u64, node: NodeId, mut reply: Reply) {
         let slot = tag as u32;
         let taken = self.slots.get(slot as usize).and_then(|slot| slot.lock().take());
         // The answer came after the end of the trial, and was counted as missing.
@@ -316,6 +365,13 @@ impl Sink for InFlight {
         if let (Some(read_back), Reply::Written { .. }) = (&self.read_back, &reply) {
             read_back.lock().wrote(pending.number, &pending.key);
         }
+        if let Reply::Read(answer) = &reply
+            && self.behaviour.sizes_reads
+            && pending.intended_ns >= self.warm_up_ns
+        {
+            self.read_sizes.lock().record(answer);
+        }
+        let tallies = self.behaviour.keeps_tallies.then(|| Tallies::take_from(&mut reply));
         self.keep(slot, &pending, &reply);
         if let (Kind::ReadModifyWrite, Reply::Read(answer)) = (pending.kind, &reply)
             && let Some((key, value)) = self.modify(&mut pending, answer)
@@ -324,6 +380,7 @@ impl Sink for InFlight {
             let kind = pending.kind;
             pending.write = self.write_of(&key, &operation, true, self.now_ns());
             *self.slots[slot as usize].lock() = Some(pending);
+            let operation = tallies.map_or(operation, |it| it.add_one(slot));
             self.send(slot, kind, key, operation, Some(answer.context.clone()));
             return;
         }

@@ -6,6 +6,7 @@
 
 use super::batch::Requests;
 use super::history::{Asked, Recorded};
+use super::shared_count::{Tallies, needs_tallies};
 use super::{Clock, LoadResult, level_for};
 use crate::matrix::Planned;
 use bytes::Bytes;
@@ -38,6 +39,7 @@ pub struct LastReads {
     /// Those among them that no operation has touched.
     cold: BTreeSet<u64>,
     copies: u8,
+    has_tallies: bool,
     level: Level,
     replication: Replication,
     clock: Clock,
@@ -68,6 +70,7 @@ impl LastReads {
             keys: keys.collect(),
             cold,
             copies: planned.cell.n as u8,
+            has_tallies: needs_tallies(planned),
             level: Level::Own,
             replication: planned.cluster.replication.clone(),
             clock,
@@ -121,7 +124,10 @@ impl Requests for LastReads {
         (request, Route::Owner(owner))
     }
 
-    fn answered(&self, number: u64, reply: Reply) {
+    fn answered(&self, number: u64, mut reply: Reply) {
+        if self.has_tallies {
+            Tallies::take_from(&mut reply);
+        }
         let Reply::Read(answer) = reply else { return };
         let ((record, key), _) = self.place(number);
         let span_ns = (self.began_ns, self.clock.now_ns().max(self.began_ns));

@@ -48,6 +48,7 @@
 
 mod backlog;
 pub mod batch;
+mod behaviour;
 mod clock;
 pub mod connection;
 pub mod history;
@@ -55,12 +56,15 @@ mod in_flight;
 pub mod last_reads;
 mod pacer;
 mod read_back;
+mod read_sizes;
 mod recorder;
 pub mod records;
+pub(crate) mod shared_count;
 #[cfg(test)]
 mod tests;
 mod tokens;
 
+pub(crate) use behaviour::Behaviour;
 pub(crate) use clock::Clock;
 pub(crate) use in_flight::InFlight;
 pub(crate) use pacer::PacerStats;
@@ -157,15 +161,23 @@ pub enum OfferedLoad {
 /// A load that is being offered.
 pub struct Running {
     origin: Instant,
-    in_flight: Arc<InFlight>,
+    pub(crate) in_flight: Arc<InFlight>,
     pacer: Option<JoinHandle<PacerStats>>,
 }
 
 impl Running {
     /// Starts to offer: the warm-up begins now.
     pub fn start(store: Arc<dyn Store>, parameters: Parameters) -> std::io::Result<Running> {
+        Running::start_with(store, &parameters, Behaviour::default())
+    }
+
+    pub(crate) fn start_with(
+        store: Arc<dyn Store>,
+        parameters: &Parameters,
+        behaviour: Behaviour,
+    ) -> std::io::Result<Running> {
         let origin = Instant::now();
-        let in_flight = InFlight::new(store, &parameters, Clock::Real(origin));
+        let in_flight = InFlight::new(store, parameters, behaviour, Clock::Real(origin));
         let pacer = match parameters.schedule().map_err(std::io::Error::other)? {
             // Nothing to start for an idle one, which has no slots.
             None => {

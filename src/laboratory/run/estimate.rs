@@ -10,6 +10,8 @@ use std::time::Duration;
 
 /// Records that are loaded in a second.
 const LOADED_PER_S: f64 = 20_000.0;
+/// Operations that a closed loop completes in a second.
+const SERVED_PER_S: f64 = 50_000.0;
 /// To start a cluster, and to end the one before.
 const START_S: f64 = 0.5;
 /// For each node of it.
@@ -30,7 +32,7 @@ pub fn expected(plan: &Plan) -> Duration {
 
 /// The same for a part of its trials, from the start of a cluster on.
 pub fn of(plan: &Plan, trials: &[Planned]) -> Duration {
-    let phases = &plan.spec.phases;
+    let phases = &plan.spec.phases_on(Backend::Simulation);
     let is_simulated = |planned: &&Planned| planned.backend == Backend::Simulation;
     let mut seconds = simulation::expected_s(phases, trials.iter().filter(is_simulated));
     let mut before: Option<&Planned> = None;
@@ -40,8 +42,10 @@ pub fn of(plan: &Plan, trials: &[Planned]) -> Duration {
             let is_loaded = planned.cell.mode != Mode::Idle;
             seconds += if is_loaded { planned.records as f64 / LOADED_PER_S } else { 0.0 };
         }
-        let phases = planned.phases(*phases);
-        seconds += phases.settle_s + phases.warm_up_s + phases.measure_s + TRIAL_S;
+        let phases = planned.phases(plan.spec.phases_on(planned.backend));
+        let counted_s = planned.operations().map(|count| count as f64 / SERVED_PER_S);
+        let measure_s = counted_s.map_or(phases.measure_s, |it| it.min(phases.measure_s));
+        seconds += phases.settle_s + phases.warm_up_s + measure_s + TRIAL_S;
         seconds += if planned.other_build.is_some() { OTHER_BUILD_S } else { 0.0 };
         before = Some(planned);
     }

@@ -18,8 +18,8 @@ use quorate_checks::{
 };
 use quorate_report::history::pack;
 use quorate_report::measure::{
-    DIVERGED_KEYS, LOST_WRITES, Measure, PROMISES, STALE_READ_AGE_MS, STALE_READ_VERSIONS,
-    STALE_READS_SHARE,
+    DIVERGED_KEYS, LOST_UPDATES, LOST_UPDATES_SHARE, LOST_WRITES, Measure, PROMISES,
+    STALE_READ_AGE_MS, STALE_READ_VERSIONS, STALE_READS_SHARE,
 };
 use quorate_report::trial::{Example, FaultWindow, Judged, Ledger, Violation, Visibility};
 use quorate_workloads::Kind;
@@ -163,6 +163,9 @@ impl Judgement {
             if found.broken > 0 || (found.kept > 0 && found.undecided == 0 && !may_hide) {
                 let judged = found.kept + found.broken;
                 self.measures.push(quantity.of(found.broken as f64, judged));
+                if *quantity == LOST_UPDATES {
+                    self.measures.extend(LOST_UPDATES_SHARE.ratio(found.broken as f64, judged));
+                }
             }
             self.violations.extend(found.example.map(|example| Violation {
                 promise: check.name.to_string(),

@@ -1,13 +1,16 @@
 //! The measures of a trial on real processes: messages, detection time, storage.
 
 use crate::faults::detection::DetectionResults;
+use crate::faults::detection_measures::detection;
 use crate::matrix::Planned;
 use crate::spec::MeasureKind;
 use quorate_report::measure::{
     BYTES_PER_OPERATION, FALSE_POSITIVE_SHARE, MESSAGES_PER_OPERATION, Measure,
     REQUEST_MESSAGES_PER_OPERATION, SPACE_AMPLIFICATION, WRITE_AMPLIFICATION, WRITE_STALLS_MS,
 };
-use quorate_report::measure::{COMPARISON_BYTES, DIFFERING_KEYS, REPAIRED_RECORDS};
+use quorate_report::measure::{
+    COMPARISON_BYTES, DIFFERING_KEYS, READ_AMPLIFICATION, REPAIRED_RECORDS,
+};
 use std::collections::BTreeMap;
 
 /// What was seen of a trial while it ran.
@@ -71,7 +74,7 @@ pub fn measures(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     for one in &planned.measure {
         match one {
             MeasureKind::Messages => all.extend(messages(seen)),
-            MeasureKind::Detection => all.extend(seen.noticed.of_deaths(planned)),
+            MeasureKind::Detection => all.extend(detection(seen.noticed, planned)),
             MeasureKind::Storage => all.extend(storage(planned, seen)),
             MeasureKind::Repair => all.extend(repair(seen)),
             // The judges do.
@@ -122,6 +125,7 @@ fn storage(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
     };
     let written = grown("flushed_bytes") + grown("compaction_written_bytes");
     let false_positives = grown("bloom_false_positives");
+    let probes = grown("reads") + grown("bloom_negatives") + false_positives;
     let copies = (planned.records * planned.cluster.replication.n as u64) as f64;
     let space: Vec<f64> = seen.table_entries.iter().map(|entries| entries / copies).collect();
     // Otherwise the number of records changes. Below 1, many are still in memtables.
@@ -134,6 +138,7 @@ fn storage(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
         FALSE_POSITIVE_SHARE
             .ratio(false_positives, (false_positives + grown("bloom_negatives")) as u64),
         WRITE_STALLS_MS.ratio(stalled_ms, planned.cluster.nodes.into()),
+        READ_AMPLIFICATION.ratio(probes, grown("reads") as u64),
     ]
     .into_iter()
     .flatten()

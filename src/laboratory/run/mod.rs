@@ -9,6 +9,7 @@ mod listing;
 pub mod machine;
 pub mod measures;
 pub mod other_build;
+pub(crate) mod placement;
 pub mod progress;
 pub mod provenance;
 pub mod reference;
@@ -24,6 +25,7 @@ use crate::faults;
 use crate::load::batch::Batch;
 use crate::load::connection::Connection;
 use crate::load::records::Records;
+use crate::load::shared_count::Loading;
 use crate::matrix::{self, Plan, Planned};
 use crate::run::interrupt::Interrupt;
 use crate::run::other_build::Left;
@@ -401,6 +403,7 @@ impl<'a> Runner<'a> {
         let (counts, timeout_ms) = (planned.counts(), planned.loading_timeout_ms());
         let tokens = connection.tokens.clone();
         let all = Records { workload, records, seed, replication, counts, timeout_ms, tokens };
+        let all = Loading::new(all, planned);
         let loaded = Batch::begin(Arc::clone(connection.store()), all).wait(&mut watch);
         died?;
         match loaded {
@@ -425,7 +428,7 @@ impl<'a> Runner<'a> {
             cluster: &mut running.cluster,
             store: running.connection.store(),
             tokens: &running.connection.tokens,
-            phases: planned.phases(self.plan.spec.phases),
+            phases: planned.phases(self.plan.spec.phases_on(planned.backend)),
             faults: &faults,
             bearable_lag_ms: machine::bearable_lag_ms(&self.plan.spec),
             progress: &self.progress,

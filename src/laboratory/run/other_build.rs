@@ -229,6 +229,9 @@ impl OtherBuild {
     fn spec_of(&self, planned: &Planned) -> Spec {
         let mut spec = Spec { seed: planned.seed, ..(*self.spec).clone() };
         spec.load.rate = planned.load.rate;
+        spec.matrix.0.extend(
+            planned.operations().map(|it| (crate::operations::AXIS.into(), vec![it.into()])),
+        );
         spec.cluster.strategies.partitioning = planned.cluster.strategies.partitioning.clone();
         spec
     }

@@ -3,24 +3,26 @@
 use crate::cluster::Cluster;
 use crate::cluster::resources::{Usage, Usages, forget_peak, used};
 use crate::error::Error;
+use crate::faults::detection_measures::grace_us;
 use crate::faults::ranges::KeyRanges;
 use crate::faults::schedule::fine_steps;
 use crate::faults::{InjectedFaults, Timeline, impact};
 use crate::load::batch::Batch;
 use crate::load::connection::Connection;
 use crate::load::last_reads::{LastReads, MOST_SETTLES, SETTLE, has_handed_back};
-use crate::load::{Clock, LoadResult, OfferedLoad, Parameters, Running, Store, Tokens};
+use crate::load::{Behaviour, Clock, LoadResult, OfferedLoad, Parameters, Running, Store, Tokens};
 use crate::matrix::Planned;
 use crate::prediction::Delays;
 use crate::run::interrupt::Interrupt;
 use crate::run::judge::judge;
 use crate::run::machine::{Watch, disturbances};
 use crate::run::measures::{GaugeSamples, Observed, measures};
+use crate::run::placement;
 use crate::run::progress::Progress;
 use crate::run::reference::Reference;
 use crate::spec::{Arrivals, Fault, MeasureKind, Phases};
 use quorate_checks::Operation;
-use quorate_report::measure::{MOVING_TIME_S, Measure, UNENDED_MOVES};
+use quorate_report::measure::{MOVING_TIME_S, Measure, STREAMED_MIB, UNENDED_MOVES};
 use quorate_report::trial::{Interval, MachineUse, Mode, ProcessUse, Trial};
 use quorate_strategies::NodeId;
 use quorate_workloads::Arrival;
@@ -61,6 +63,10 @@ struct Observations {
     /// Of messages between the nodes.
     delays: Delays,
     faults: InjectedFaults,
+    /// When data moved.
+    moves_s: Vec<std::ops::Range<f64>>,
+    /// What the clients measured besides latencies.
+    of_clients: Vec<Measure>,
 }
 
 impl TrialRunner<'_> {
@@ -82,7 +88,7 @@ impl TrialRunner<'_> {
         if is_closed && self.phases.warm_up_s < LEAD_S && timeline.begin_early(self.cluster)? {
             std::thread::sleep(Duration::from_secs_f64(LEAD_S));
         }
-        let load = Running::start(Arc::clone(self.store), parameters)
+        let load = Running::start_with(Arc::clone(self.store), &parameters, Behaviour::of(planned))
             .map_err(|error| Error::Client(error.to_string()))?;
         let clock = Clock::Real(load.origin());
         let seen = self.observe(&load, planned, timeline);
@@ -102,10 +108,10 @@ impl TrialRunner<'_> {
         }
         seen.delays.client_us = client_us(&measured, &seen.counters);
         let judgement = judge(planned, &mut measured, &seen.delays, &seen.faults.windows);
+        let mut measures = self.measures(planned, &measured, &seen);
         let (mut ranges, ended) = (KeyRanges::of(planned), std::mem::take(&mut measured.ended));
         let range_of = |record| ranges.number(record);
         impact::judge(&mut seen.faults.windows, ended, range_of, &judgement.broken, measured_s);
-        let mut measures = self.measures(planned, &measured, &seen);
         measures.extend(judgement.measures);
         let LoadResult { operations, by_node, series, schedule, .. } = measured;
         let mode = planned.cell.mode;
@@ -218,6 +224,12 @@ impl TrialRunner<'_> {
         let moves = (moving_s.len() + moved_s.len()) as u64;
         let unended = UNENDED_MOVES.of(moving_s.len() as f64, moves);
         measures.extend((moves > 0).then(|| unended.bounding(MOVING_TIME_S, moved_s, moving_s)));
+        let streamed = seen.counters.get("quorate_streamed_bytes_total").unwrap_or(&0.0);
+        let has_moved = moves > 0 && moving_s.is_empty();
+        measures.extend(has_moved.then(|| STREAMED_MIB.of(streamed / 1_048_576.0, moves)));
+        measures.extend(placement::latencies(&measured.ended.measured, &seen.moves_s));
+        measures.extend(placement::measures(planned, self.phases.measure_s));
+        measures.extend_from_slice(&seen.of_clients);
         measures
     }
 
@@ -251,6 +263,7 @@ impl TrialRunner<'_> {
         if !self.run_until(load, warm_up_s, &mut none, None)? {
             return Ok(None);
         }
+        timeline.watch(self.cluster, grace_us(planned));
         self.cluster.forget_peaks();
         forget_peak(std::process::id());
         let watch = Watch::begin(self.cluster.named_processes());
@@ -274,6 +287,10 @@ impl TrialRunner<'_> {
         }
         timeline.resume_all(load.origin().elapsed().as_secs_f64() - warm_up_s, self.cluster);
         let cut = !outcome?;
+        if let Some(left @ 1..) = load.in_flight.operations_left().filter(|_| !cut) {
+            self.progress
+                .say(&format!("`phases.measure_s` ended the trial {left} operations early"));
+        }
         let after = self.cluster.counters();
         let delta = |(name, end): (String, f64)| {
             let begin = before.get(&name).copied().unwrap_or_default();
@@ -287,6 +304,8 @@ impl TrialRunner<'_> {
             counters,
             table_entries: samples.table_entries(),
             delays: delays(self.cluster).since(&earlier),
+            moves_s: std::mem::take(&mut timeline.moves_s),
+            of_clients: load.in_flight.measures(),
             faults: timeline.finish(self.cluster)?,
         }))
     }
@@ -315,9 +334,11 @@ impl TrialRunner<'_> {
             }
             timeline.advance(now_s - warm_up_s, self.cluster)?;
             if let Some(samples) = &mut samples {
-                samples.sample(now_s - warm_up_s, self.cluster.gauges());
+                // A trial with an operation count may last only a few seconds.
+                let per_s = if load.in_flight.operations_left().is_some() { 10.0 } else { 1.0 };
+                samples.sample((now_s - warm_up_s) * per_s, self.cluster.gauges());
             }
-            if now_s >= end_s {
+            if now_s >= end_s || load.in_flight.operations_left() == Some(0) {
                 return Ok(true);
             }
             self.cluster.check()?;

@@ -7,19 +7,22 @@ use super::measures::{self, Observed};
 use super::pacer::Pacer;
 use crate::error::Error;
 use crate::faults::conditions::{conditions, is_silenced};
+use crate::faults::detection_measures::grace_us;
 use crate::faults::ranges::KeyRanges;
 use crate::faults::target::cast;
 use crate::faults::{impact, schedule};
 use crate::load::batch::{Batch, RETRY_POLLS, Requests};
 use crate::load::last_reads::{LastReads, MOST_SETTLES, SETTLE};
 use crate::load::records::Records;
-use crate::load::{Clock, InFlight, LoadResult, Parameters, Tokens};
+use crate::load::shared_count::Loading;
+use crate::load::{Behaviour, Clock, InFlight, LoadResult, Parameters, Tokens};
 use crate::matrix::Planned;
 use crate::prediction::Delays;
 use crate::run::interrupt::Interrupt;
 use crate::run::judge::judge;
+use crate::run::placement;
 use crate::run::trial::{parameters, realised_skew};
-use crate::spec::{Fault, MeasureKind, Phases, Spec};
+use crate::spec::{Backend, Fault, MeasureKind, Phases, Spec};
 use quorate_api::READ_ONLY;
 use quorate_faults::Delay;
 use quorate_report::trial::{Mode, Trial};
@@ -56,7 +59,7 @@ impl From<Interrupted> for TrialError {
 
 impl<'a> Bench<'a> {
     pub fn new(spec: &'a Spec, interrupt: &'a Interrupt) -> Bench<'a> {
-        Bench { phases: spec.phases, interrupt }
+        Bench { phases: spec.phases_on(Backend::Simulation), interrupt }
     }
 
     /// Runs a trial. None: it was interrupted.
@@ -95,6 +98,7 @@ impl<'a> Bench<'a> {
         impact::judge(&mut windows, ended, range_of, &judgement.broken, measured.measured_s);
         let mut measures = measures::measures(planned, &measured, &observed);
         measures.extend(judgement.measures);
+        measures.extend(placement::measures(planned, self.phases.measure_s));
         let served = Some(measured.served);
         let LoadResult { measured_s, operations, by_node, series, schedule, saturated, .. } =
             measured;
@@ -174,14 +178,18 @@ impl<'a> Bench<'a> {
         let limit_us = parameters.answer_limit.as_micros() as u64;
         let origin_us = harness.world.now_us();
         let clock = Clock::Virtual(harness.clock());
-        let in_flight = InFlight::new(harness.client.store(), &parameters, clock.clone());
+        let in_flight = InFlight::new(
+            harness.client.store(),
+            &parameters,
+            Behaviour::of(planned),
+            clock.clone(),
+        );
         let mut pacer = Pacer::new(&in_flight, &parameters, origin_us)
             .map_err(|bad| TrialError::Failed(Error::Client(bad.to_string())))?;
         let begin_us = origin_us + us(self.phases.warm_up_s);
         let end_us = begin_us + us(self.phases.measure_s);
         pacer.run_to(harness, begin_us)?;
-        harness.detection.grace_us =
-            10 * 1_000 * u64::from(planned.cluster.timing.heartbeat_interval_ms);
+        harness.detection.grace_us = grace_us(planned);
         harness.detection.begin(begin_us);
         let (began, delays) = (harness.world.stats().clone(), delays(&harness.world));
         let mut spread = GossipSpread::new(planned.cluster.timing.gossip_interval_ms);
@@ -211,6 +219,7 @@ impl<'a> Bench<'a> {
                 None => spoil(harness, active.iter().map(|place| &faults[*place])),
             }
         }
+        let end_us = send_counted(harness, &in_flight, end_us)?;
         run_to(harness, &mut pacer, &mut spread, end_us)?;
         in_flight.end_now();
         let ended = harness.world.stats().clone();
@@ -218,16 +227,43 @@ impl<'a> Bench<'a> {
         delays.client_us = 2.0 * ONE_WAY_US as f64;
         let (detection, spread) = (harness.detection.end(end_us), spread.end());
         pacer.catch_up(harness, end_us)?;
-        let given_up_us = harness.world.now_us() + limit_us;
-        while in_flight.count() > 0 && harness.world.now_us() < given_up_us {
-            harness.run_to((harness.world.now_us() + POLL_US).min(given_up_us))?;
-        }
+        await_answers(harness, &in_flight, limit_us)?;
         let mut measured = in_flight.measured(pacer.paced);
         if planned.measure.contains(&MeasureKind::Promises) {
             read_copies(harness, planned, &mut measured, clock)?;
         }
-        Ok((measured, Observed { began, ended, detection, spread, delays, forced }))
+        let of_clients = in_flight.measures();
+        Ok((measured, Observed { began, ended, detection, spread, delays, forced, of_clients }))
     }
+}
+
+/// Runs a load with an operation count until it has sent them all, at most until `end_us`. Returns
+/// the end of the measured phase.
+fn send_counted(
+    harness: &mut Harness,
+    in_flight: &InFlight,
+    end_us: u64,
+) -> Result<u64, Interrupted> {
+    while let Some(left) = in_flight.operations_left() {
+        let now_us = harness.world.now_us();
+        if left == 0 || now_us >= end_us {
+            return Ok(now_us);
+        }
+        harness.run_to((now_us + POLL_US).min(end_us))?;
+    }
+    Ok(end_us)
+}
+
+fn await_answers(
+    harness: &mut Harness,
+    in_flight: &InFlight,
+    limit_us: u64,
+) -> Result<(), Interrupted> {
+    let given_up_us = harness.world.now_us() + limit_us;
+    while in_flight.count() > 0 && harness.world.now_us() < given_up_us {
+        harness.run_to((harness.world.now_us() + POLL_US).min(given_up_us))?;
+    }
+    Ok(())
 }
 
 /// How long messages took so far, of all nodes that run.
@@ -351,7 +387,7 @@ fn load(harness: &mut Harness, planned: &Planned, tokens: Tokens) -> Result<(), 
     let replication = planned.cluster.replication.clone();
     let (counts, timeout_ms) = (planned.counts(), planned.loading_timeout_ms());
     let records = Records { workload, records, seed, replication, counts, timeout_ms, tokens };
-    let batch = Batch::begin(harness.client.store(), records);
+    let batch = Batch::begin(harness.client.store(), Loading::new(records, planned));
     answer_all(harness, &batch)?.map_err(|message| TrialError::Failed(Error::Loading(message)))
 }
 

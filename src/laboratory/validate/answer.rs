@@ -2,22 +2,29 @@
 
 use super::require;
 use crate::error::SpecError;
+use crate::load::shared_count;
 use crate::matrix::{Plan, Planned, counts};
 use crate::offer::has_linearizable;
 use crate::parse::Source;
+use crate::run::placement::{changes_members, reports_balance};
 use crate::spec::{Backend, Fault, Load, LoadMode, MeasureKind, RouteSpec, Spec};
 use quorate_config::EngineConfig;
 use quorate_report::answer::{
     Condition, Figure, LEAST_FLUSHES, figures, same_choice, share_a_load,
 };
 use quorate_report::measure::{
-    DETECTED_BY_ALL_S, DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
-    MOVING_TIME_S, NOT_FOUND_SHARE, Quantity, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE,
-    UNENDED_MOVES, WRITE_AMPLIFICATION,
+    BALANCE, DIVERGED_KEYS, LOST_UPDATES, LOST_UPDATES_SHARE, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
+    MOVED_SHARE, MOVING_MAX_MS, MOVING_P99_MS, MOVING_TIME_S, NOT_FOUND_SHARE, OPERATIONS_LEFT,
+    Quantity, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE, STREAMED_MIB, UNENDED_MOVES,
+    WRITE_AMPLIFICATION,
 };
 use quorate_report::trial::{Mode, Target};
 use quorate_workloads::shape::Part;
 use quorate_workloads::{Kind, Workload};
+
+/// The metrics that every trial has in which data moves.
+const OF_MOVES: [Quantity; 5] =
+    [MOVING_TIME_S, UNENDED_MOVES, MOVING_P99_MS, MOVING_MAX_MS, STREAMED_MIB];
 
 pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
     comes_in_time(source, spec, workload)?;
@@ -147,7 +154,15 @@ pub fn kinds(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), Spec
     // Mistakes need no death.
     let sought = spec.answer.as_ref().and_then(|it| it.goal().ok()).map(|it| it.figure);
     let all = goal.iter().chain(&expected).flat_map(|it| figures(it)).chain(&sought);
-    let of_detection = all.filter_map(|figure| match figure {
+    let all = Vec::from_iter(all);
+    for (metric, is_there, needs) in [
+        (BALANCE, cells.iter().all(reports_balance), "an axis `strategies.partitioning`"),
+        (OPERATIONS_LEFT, cells.iter().all(|it| it.operations().is_some()), "an axis `operations`"),
+    ] {
+        let holds = is_there || !all.contains(&&Figure::Measure(metric));
+        require(source, "matrix", &format!("no axis for `{}`", metric.name), holds, needs)?;
+    }
+    let of_detection = all.into_iter().filter_map(|figure| match figure {
         Figure::Measure(it) if MeasureKind::of(it) == MeasureKind::Detection => Some(it.name),
         _ => None,
     });
@@ -300,6 +315,7 @@ fn is_measured(
     (field, figure): (&str, &Figure),
 ) -> Result<(), SpecError> {
     let is_condition = matches!(field, "expect" | "answer.where");
+    let has_counts = counts(&spec.cluster.strategies) || shared_count::is_used_by(workload);
     let missing = match figure {
         // For a condition it is enough that some workload has them.
         Figure::Latency { kind, .. } if !is_condition && !has_kind(workload, &spec.load, kind) => {
@@ -314,16 +330,18 @@ fn is_measured(
              test; allowed: with `load: {mode: closed, outstanding: 8}`"
                 .to_string()
         }
-        Figure::Measure(it) if SESSIONS.contains(it) && counts(&spec.cluster.strategies) => {
+        Figure::Measure(it) if SESSIONS.contains(it) && has_counts => {
             "promises to a client are not judged of counters; allowed: with another `conflict`"
                 .to_string()
         }
         Figure::Measure(LOST_UPDATES | LOST_WRITES | STALE_READS_SHARE)
-            if counts(&spec.cluster.strategies) && has_kind(workload, &spec.load, "delete") =>
+            if has_counts && has_kind(workload, &spec.load, "delete") =>
         {
             "a counter that is deleted cannot be judged; allowed: workloads without deletes".into()
         }
-        Figure::Measure(LOST_UPDATES) if !has_kind(workload, &spec.load, "read_modify_write") => {
+        Figure::Measure(LOST_UPDATES | LOST_UPDATES_SHARE)
+            if !has_kind(workload, &spec.load, "read_modify_write") =>
+        {
             let name = &workload.name;
             format!("{name} has no read-modify-writes to lose; allowed: such as `workload: f`")
         }
@@ -346,15 +364,13 @@ fn is_measured(
         Figure::Cpu | Figure::Memory if spec.backend == Backend::Simulation => {
             "simulated nodes cost no processor time and no memory; allowed: other figures".into()
         }
-        Figure::Measure(it)
-            if (it.name.contains("mistake") && it.unit != "observers"
-                || *it == DETECTED_BY_ALL_S)
-                && spec.backend != Backend::Simulation =>
-        {
-            format!("processes do not measure `{}`; allowed: `backend: simulation`", it.name)
+        Figure::Measure(MOVED_SHARE) if !changes_members(&spec.faults) => {
+            "the members do not change; allowed: with `join` or `leave` under `faults`".into()
         }
-        Figure::Measure(NOT_FOUND_SHARE) => return Ok(()),
-        Figure::Measure(quantity) if [MOVING_TIME_S, UNENDED_MOVES].contains(quantity) => {
+        // These depend on the axes: see `kinds`.
+        Figure::Measure(BALANCE | OPERATIONS_LEFT) => return Ok(()),
+        Figure::Measure(NOT_FOUND_SHARE | MOVED_SHARE) => return Ok(()),
+        Figure::Measure(it) if OF_MOVES.contains(it) => {
             if spec.faults.iter().any(Fault::moves_data) {
                 return Ok(());
             }

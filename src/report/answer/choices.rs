@@ -9,8 +9,9 @@ use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Labels that say what the world is like, not what was decided. Also as `network.loss`.
-const WORLD: [&str; 11] = [
+const WORLD: [&str; 12] = [
     BACKEND_LABEL,
+    "operations",
     "workload",
     "load",
     "records",

@@ -1,0 +1,32 @@
+//! What the clients of a trial do beyond its [`super::Parameters`].
+
+use super::shared_count::needs_tallies;
+use crate::matrix::Planned;
+use crate::spec::MeasureKind;
+
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Behaviour {
+    /// The measured phase of a closed loop ends once it has sent this many operations.
+    pub operations: Option<u64>,
+    /// See [`super::shared_count`].
+    pub keeps_tallies: bool,
+    /// See [`super::read_sizes`].
+    pub sizes_reads: bool,
+    /// Each request draws its coordinator at random, as the PBS model assumes. With round robin, a
+    /// read right after a write avoids that write's coordinator, and is stale too often.
+    pub draws_coordinators: bool,
+}
+
+impl Behaviour {
+    pub fn of(planned: &Planned) -> Behaviour {
+        // Only the client's own routing avoids a node that is down.
+        let can_choose = planned.target.build().reaches_owners()
+            && planned.faults.iter().all(|it| it.process().is_none() && !it.moves_data());
+        Behaviour {
+            operations: planned.operations(),
+            keeps_tallies: needs_tallies(planned),
+            sizes_reads: planned.measure.contains(&MeasureKind::Promises),
+            draws_coordinators: planned.measure.contains(&MeasureKind::Prediction) && can_choose,
+        }
+    }
+}

@@ -1,0 +1,35 @@
+//! What reads return: siblings, and bytes of metadata and of values.
+
+use quorate_report::measure::{METADATA_BYTES, Measure, SIBLINGS_PER_READ, VALUE_BYTES};
+use quorate_strategies::conflict::Answer;
+
+/// Totals over the reads that found a value.
+#[derive(Debug, Default)]
+pub struct ReadSizes {
+    reads: u64,
+    values: usize,
+    metadata_bytes: usize,
+    value_bytes: usize,
+}
+
+impl ReadSizes {
+    pub fn record(&mut self, Answer { values, context }: &Answer) {
+        if values.is_empty() {
+            return;
+        }
+        let versions = values.iter().map(|it| &it.version.0).filter(|it| *it != context);
+        self.reads += 1;
+        self.values += values.len();
+        self.metadata_bytes += context.len() + versions.map(|it| it.len()).sum::<usize>();
+        self.value_bytes += values.iter().map(|it| it.payload.value.len()).sum::<usize>();
+    }
+
+    pub fn measures(&self) -> Vec<Measure> {
+        let totals = [
+            (SIBLINGS_PER_READ, self.values),
+            (METADATA_BYTES, self.metadata_bytes),
+            (VALUE_BYTES, self.value_bytes),
+        ];
+        totals.iter().filter_map(|(it, total)| it.ratio(*total as f64, self.reads)).collect()
+    }
+}

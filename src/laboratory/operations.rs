@@ -1,0 +1,36 @@
+//! The axis `operations`: trials that end at an operation count, so that all choices do equal work.
+//!
+//! `phases.measure_s` remains as a time limit.
+
+use crate::error::SpecError;
+use crate::matrix::Planned;
+use crate::parse::Source;
+use quorate_report::trial::Mode;
+
+pub const AXIS: &str = "operations";
+
+impl Planned {
+    /// The number of operations after which the measured phase ends.
+    pub(crate) fn operations(&self) -> Option<u64> {
+        self.cell.labels.get(AXIS)?.parse().ok()
+    }
+}
+
+/// Checks a trial's operation count, and sizes its workload for it.
+pub fn apply(source: &Source, planned: &mut Planned) -> Result<(), SpecError> {
+    let Some(found) = planned.cell.labels.get(AXIS) else { return Ok(()) };
+    let allowed = match (planned.cell.mode, planned.operations()) {
+        (Mode::Open { .. } | Mode::Idle, _) => {
+            "with `load.mode: closed`; an open loop sends `rate` times `measure_s` operations"
+        }
+        _ if !planned.faults.is_empty() => "without `faults`, which need a trial of known length",
+        (Mode::Closed { outstanding }, Some(count))
+            if (u64::from(outstanding) + 1..=1 << 53).contains(&count) =>
+        {
+            planned.workload.operation_count = count;
+            return Ok(());
+        }
+        _ => "a whole number above `load.outstanding`, up to 2^53",
+    };
+    Err(source.error("matrix.operations", format!("found {found}; allowed: {allowed}")))
+}

@@ -1,0 +1,195 @@
+//! The metrics and matrix features behind the five headline experiments.
+
+use crate::common::experiment::{experiment, stderr};
+use crate::experiment_simulation::{measure, planned, trials};
+use quorate_laboratory::matrix::plan;
+use quorate_laboratory::parse::Source;
+use quorate_laboratory::spec::Backend;
+use quorate_report::trial::Trial;
+use std::collections::BTreeSet;
+
+const HEAD: &str = "name: x\nquestion: Why?\nretry_disturbed: 0\n";
+
+fn simulated(yaml: &str) -> Vec<Trial> {
+    trials(&format!("{HEAD}backend: simulation\n{yaml}"))
+}
+
+fn on_processes(yaml: &str) -> Vec<Trial> {
+    let folder = tempfile::tempdir().unwrap();
+    let output =
+        experiment(folder.path(), &format!("{HEAD}{yaml}")).arg("--json").output().unwrap();
+    let printed: serde_json::Value =
+        serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{}", stderr(&output)));
+    quorate_report::read(printed["dir"].as_str().unwrap().as_ref()).unwrap().trials
+}
+
+fn acknowledged(trial: &Trial) -> u64 {
+    trial.operations.iter().map(|it| it.outcomes.acknowledged).sum()
+}
+
+#[test]
+fn a_shared_count_loses_updates_only_under_lww_with_concurrent_clients() {
+    let all = simulated(
+        "
+workload: shared_count
+records: 1
+network: {delay: exponential(1ms)}
+load: {mode: closed}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 0.3}
+measure: [promises]
+matrix:
+  outstanding: [1, 4]
+  strategies.conflict: [lww, vector_clock, crdt: {type: g_counter}]",
+    );
+    let of = |name| Vec::from_iter(all.iter().map(|trial| measure(trial, name)));
+    let (mut lost, mut siblings) = (of("lost_updates_share"), of("siblings_per_read"));
+    // Each strategy in turn, with one client and with four.
+    assert!((0.3..0.85).contains(&lost.remove(1)));
+    assert!((1.5..=4.0).contains(&siblings.remove(3)));
+    assert_eq!((lost, siblings), (vec![0.0; 5], vec![1.0; 5]));
+    let metadata = of("metadata_bytes");
+    assert!(metadata[0] == 16.0 && metadata[2] < metadata[3], "{metadata:?}");
+    assert_eq!(of("value_bytes")[0], 8.0, "one tally");
+}
+
+#[test]
+fn a_trial_ends_at_its_operation_count_or_says_how_many_were_left() {
+    let all = simulated(
+        "
+records: 20
+network: {delay: constant(3ms)}
+load: {mode: closed, outstanding: 4}
+phases: {settle_s: 0, warm_up_s: 0.1, measure_s: 1}
+matrix: {operations: [101, 5000]}",
+    );
+    assert_eq!((acknowledged(&all[0]), measure(&all[0], "operations_left")), (101, 0.0));
+    assert!(all[0].measured_s < 0.5 && all[1].measured_s == 1.0);
+    assert_eq!(acknowledged(&all[1]) as f64 + measure(&all[1], "operations_left"), 5_000.0);
+}
+
+#[test]
+fn read_amplification_counts_the_tables_probed() {
+    let all = on_processes(
+        "
+cluster:
+  nodes: 1
+  replication: {n: 1}
+  engine: {lsm: {sync: never, memtable_mib: 1}}
+  strategies: {compaction: {size_tiered: {min_threshold: 16}}}
+workload: {base: c, request_distribution: uniform}
+load: {mode: closed, outstanding: 4}
+phases: {settle_s: 0.2, warm_up_s: 0, measure_s: 600}
+measure: [storage]
+matrix: {operations: [500], records: [10, 5000]}",
+    );
+    assert_eq!((acknowledged(&all[0]), acknowledged(&all[1])), (500, 500));
+    assert_eq!(measure(&all[0], "read_amplification"), 1.0);
+    assert!((1.2..6.0).contains(&measure(&all[1], "read_amplification")));
+}
+
+#[test]
+fn a_join_reports_balance_data_moved_and_latency() {
+    let all = on_processes(
+        "
+cluster: {engine: memory, strategies: {partitioning: {hash_slots: {slots: 64, balance: all}}}}
+records: 100
+load: {rate: 100}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 1}
+faults: [join: {at_s: 0}]",
+    );
+    let of = |name| measure(&all[0], name);
+    assert_eq!((of("balance"), of("moved_share")), (1.0, 0.25));
+    assert!(0.0 < of("moving_p99_ms") && of("moving_p99_ms") <= of("moving_max_ms"));
+}
+
+#[test]
+fn processes_count_false_positives_without_any_crash() {
+    let all = on_processes(
+        "
+cluster:
+  engine: memory
+  timing: {heartbeat_interval_ms: 200}
+  strategies:
+    detection: {heartbeat: {interval_ms: 200, suspect_after_ms: 400, down_after_ms: 600}}
+load: {mode: none}
+phases: {settle_s: 0, warm_up_s: 0.5, measure_s: 4}
+measure: [detection]
+answer: {lowest: mistakes_per_peer_hour}
+faults: [pause: {node: 1, at_s: 0, for_s: 3}]",
+    );
+    let rate = all[0].measures.iter().find(|it| it.name == "mistakes_per_peer_hour").unwrap();
+    assert!(rate.samples >= 2, "both peers mark the paused node as down: {rate:?}");
+    // Six pairs of nodes were watched for the whole phase.
+    assert!(rate.samples as f64 / rate.value * 3_600.0 >= 6.0 * 3.99, "{rate:?}");
+}
+
+#[test]
+fn a_backend_has_its_own_length_repeats_and_cells() {
+    let yaml = "
+records: 10
+load: {rate: 10}
+repeats: 3
+matrix:
+  quorum: [[1, 1], [2, 2]]
+  backend: [processes, simulation: {measure_s: 2, repeats: 1, only: [r=2]}]
+";
+    let plan = planned(&format!("{HEAD}{yaml}"));
+    assert_eq!(plan.trials.iter().filter(|it| it.backend == Backend::Processes).count(), 6);
+    let all = trials(&format!("{HEAD}{yaml}only: [backend=simulation]"));
+    assert_eq!(Vec::from_iter(all.iter().map(|it| (it.cell.r, it.measured_s))), [(2, 2.0)]);
+}
+
+#[test]
+fn what_cannot_be_measured_is_refused() {
+    let (open, closed) = ("load: {rate: 100}", "load: {mode: closed, outstanding: 4}");
+    for (load, yaml, message) in [
+        (open, "matrix: {operations: [100]}", "with `load.mode: closed`"),
+        (closed, "matrix: {operations: [many]}", "found many; allowed: a whole number"),
+        (closed, "matrix: {operations: [0]}", "found 0; allowed: a whole number"),
+        (closed, "matrix: {operations: [9]}\nfaults: [join: {at_s: 1}]", "without `faults`"),
+        (closed, "operations: 100", "allowed: `matrix.operations`"),
+        (open, "workload: shared_count", "a shared count in an open loop"),
+        (closed, "workload: {base: shared_count, proportions: {update: 1}}", "other writes"),
+        (open, "matrix: {backend: [processes: {repeat: 1}]}", "allowed: `measure_s`"),
+        (open, "matrix: {backend: [processes: {measure_s: -1}]}", "measure_s"),
+        (open, "matrix: {backend: [processes: {only: [r=7]}]}", "no trial has it"),
+        (open, "answer: {highest: balance}", "an axis `strategies.partitioning`"),
+        (open, "answer: {lowest: moved_share}", "with `join` or `leave`"),
+    ] {
+        let source = Source { file: "x.yaml".into(), text: format!("{HEAD}{load}\n{yaml}") };
+        let error = source.parse(&[]).and_then(|spec| plan(&source, spec, &[])).unwrap_err();
+        assert!(error.to_string().contains(message), "{yaml}: {error}");
+    }
+}
+
+#[test]
+fn swept_ring_seeds_share_no_tokens_and_a_single_seed_is_kept() {
+    let with = |seeds: &str| {
+        let matrix = format!("matrix: {{strategies.partitioning.vnodes.seed: {seeds}}}");
+        planned(&format!("{HEAD}cluster: {{nodes: 30}}\nload: {{mode: none}}\n{matrix}")).trials
+    };
+    let mut tokens = BTreeSet::new();
+    for trial in with("[0, 1, 2, 3]") {
+        let cluster = trial.cluster;
+        let placement = cluster.strategies.partitioning.build().place(&cluster.topology(), 1);
+        assert!(placement.ranges().skip(1).all(|(range, _)| tokens.insert(range.start)));
+    }
+    assert_eq!(with("[5]")[0].cluster.strategies.partitioning.settings()["seed"], 5);
+}
+
+/// Over a WAN, a read right after a write is fresh only if it has the write's coordinator.
+#[test]
+fn one_read_in_three_is_fresh_at_once_in_the_wan_model_of_pbs() {
+    let all = simulated(
+        "
+cluster: {engine: memory, replication: {r: 1, w: 1, read_fanout: all}, timing: {hedge_ms: 1000}}
+network: {delay: wan, ordered: false}
+workload: {base: a, proportions: {read: 0.45, update: 0.55}, request_distribution: uniform}
+records: 3000
+load: {rate: 1500, arrival: poisson, read_back: 30}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 6}
+measure: [prediction]",
+    );
+    let fresh = measure(&all[0], "fresh_at_once_share");
+    assert!((0.26..0.41).contains(&fresh), "{fresh}");
+}
