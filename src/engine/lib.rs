@@ -52,6 +52,8 @@
 //!   a full disk. After a failed fsync it cannot know which data is on the disk.
 
 mod btree;
+#[doc(hidden)]
+pub mod bulk;
 mod codec;
 mod counter;
 #[cfg(test)]

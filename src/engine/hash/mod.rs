@@ -56,6 +56,7 @@
 //! * Values are cached only by the operating system. So `peek` always answers that the disk is
 //!   needed.
 
+pub mod bulk;
 mod file;
 mod hint;
 mod keydir;

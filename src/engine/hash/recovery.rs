@@ -66,7 +66,7 @@ fn create(folder: &Folder, names: &[String], store: u64) -> Result<Manifest, Eng
     Ok(manifest)
 }
 
-fn open_file(folder: &Folder, store: u64, number: u32) -> Result<DataFile, EngineError> {
+pub fn open_file(folder: &Folder, store: u64, number: u32) -> Result<DataFile, EngineError> {
     let file = DataFile::open(folder, &file::data_name(number), (store, number), Mode::Read);
     file.map_err(|error| match error {
         EngineError::Io { path, source } if source.kind() == ErrorKind::NotFound => {
@@ -79,7 +79,7 @@ fn open_file(folder: &Folder, store: u64, number: u32) -> Result<DataFile, Engin
 
 /// Closes the active file of an engine that has crashed. Its end is that of the last complete
 /// batch.
-fn seal_active(folder: &Folder, manifest: &mut Manifest) -> Result<(), EngineError> {
+pub fn seal_active(folder: &Folder, manifest: &mut Manifest) -> Result<(), EngineError> {
     let file = open_file(folder, manifest.store, manifest.active)?;
     let sealed = Sealed { number: manifest.active, bytes: file.find_end()? };
     // Readers will see these entries, so they must be durable first.

@@ -1,5 +1,6 @@
 //! Reads the entries of a folder, or of one of its files.
 
+use crate::bulk::Visit;
 use crate::disk::Folder;
 use crate::entry::{Cursor, Item, Kind as EntryKind};
 use crate::lsm::blob::Pointer;
@@ -53,12 +54,45 @@ pub fn live(
     if bounds::is_empty(from, to)? {
         return Ok(Box::new(std::iter::empty()));
     }
-    let contents = match manifest::load(folder)? {
-        Some((_, contents)) => contents,
-        None => recovery::fresh(folder, &files::list(folder)?)?,
-    };
-    let version = recovery::open_tables(folder, &contents, false)?;
-    let memtable = unflushed(folder, &contents)?;
+    let contents = contents(folder)?;
+    merged(folder, &contents, unflushed(folder, &contents)?, (from, to))
+}
+
+/// Visits the live entries of the tables, and then the changes in the log.
+pub fn changes(folder: &Folder, visit: &mut Visit<'_>) -> Result<(), EngineError> {
+    let (contents, empty) = (contents(folder)?, Arc::<Memtable>::default());
+    empty.mark_immutable(0);
+    for entry in merged(folder, &contents, empty, (Bound::Unbounded, Bound::Unbounded))? {
+        if let Entry { key, content: Content::Value(value), .. } = entry?
+            && visit(&key, Some(&value))?.is_break()
+        {
+            return Ok(());
+        }
+    }
+    let mut is_stopped = false;
+    let replayed = wal::replay(folder, contents.flushed_sequence, Salvage::No, |_, key, item| {
+        let value = (item.kind != EntryKind::Tombstone).then_some(item.value);
+        is_stopped = visit(key, value)?.is_break();
+        // Only an error ends a replay early.
+        if is_stopped { Err(EngineError::refused(folder.path(), "stopped")) } else { Ok(()) }
+    });
+    if is_stopped { Ok(()) } else { replayed.map(drop) }
+}
+
+fn contents(folder: &Folder) -> Result<Contents, EngineError> {
+    match manifest::load(folder)? {
+        Some((_, contents)) => Ok(contents),
+        None => recovery::fresh(folder, &files::list(folder)?),
+    }
+}
+
+fn merged(
+    folder: &Folder,
+    contents: &Contents,
+    memtable: Arc<Memtable>,
+    (from, to): Bounds<'_>,
+) -> Result<Entries<'static>, EngineError> {
+    let version = recovery::open_tables(folder, contents, false)?;
     let mut sources: Vec<Box<dyn Cursor>> = vec![Box::new(memtable.cursor(0))];
     for (level, run) in version.runs() {
         sources.push(Box::new(RunCursor::for_compaction(Arc::clone(&run.tables), level + 1)));

@@ -125,6 +125,11 @@ impl Inspection {
         entries::live(&self.folder, from, to)
     }
 
+    /// See [`crate::bulk::read`].
+    pub(crate) fn changes(&self, visit: &mut crate::bulk::Visit<'_>) -> Result<(), EngineError> {
+        entries::changes(&self.folder, visit)
+    }
+
     /// All that one table (`*.table`) holds in the order of its keys, or one segment of the log
     /// (`*.wal`) in the order of its changes: tombstones and pointers, too.
     pub fn entries_of_file(
