@@ -24,6 +24,7 @@ mod server_grpc;
 mod server_http;
 mod server_lifecycle;
 mod sim_determinism;
+mod stored_data;
 mod strategies_cluster;
 mod tidy;
 mod verdicts;

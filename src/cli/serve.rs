@@ -95,7 +95,7 @@ pub(super) fn die_with_parent(expected: Option<i32>) -> Result<(), anyhow::Error
 }
 
 /// Logs to standard error, as text or JSON.
-fn start_log(json: bool) -> anyhow::Result<()> {
+pub(super) fn start_log(json: bool) -> anyhow::Result<()> {
     let wanted = env::var("QUORATE_LOG").unwrap_or_else(|_| "info".to_string());
     let filter: Targets = wanted.parse().with_context(|| {
         format!(

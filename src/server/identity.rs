@@ -51,7 +51,7 @@ const STARTS: usize = 1_000;
 
 /// Of everything in the folder. It grows whenever an older version could misread the data. Files
 /// without a number are of format 1. Format 2 differs only in how it placed keys.
-const FORMAT: u32 = 3;
+pub const FORMAT: u32 = 3;
 
 /// A stored incarnation this far ahead of the clock is a mistake: peers ignore such a node.
 const YEAR_S: u64 = 366 * 24 * 3600;
@@ -350,6 +350,7 @@ impl Stored {
             file.write_all(&serde_json::to_vec(&fields)?)?;
             file.sync_all()?;
             fs::rename(&new, &path)?;
+            super::migration::keep_backup(folder);
             File::open(folder)?.sync_all()
         };
         write().map_err(io_error(&path))

@@ -59,6 +59,7 @@ mod join;
 mod layout;
 mod listener;
 mod metrics;
+mod migration;
 mod origin;
 mod outbox;
 mod peers;
@@ -75,6 +76,9 @@ mod waiting;
 
 pub use identity::{ENGINE, IdentityError, checkpoint_of, copy_identity, mark_incomplete};
 pub use join::{check_location, cluster_id};
+pub use migration::migrate;
+#[doc(hidden)]
+pub use migration::{holds_first_format, is_first_format, mark_restored};
 pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, STREAMED, client_key};
 pub use start::{ServeError, UnderTest, run};
 

@@ -70,6 +70,8 @@ pub enum ServeError {
     Join(String),
     #[error("engine: {0}{advice}", advice = way_out(.0))]
     Engine(#[from] EngineError),
+    #[error("{path}: cannot migrate, and the data is unchanged: {what}")]
+    Migration { path: String, what: String },
     #[error("cannot start: {0}")]
     Threads(io::Error),
     #[error("{what} ended: {reason}")]
@@ -212,6 +214,7 @@ impl Running {
         }
         let mut listeners = Listeners::bind(&config).await?;
         refuse_files(&config)?;
+        super::migration::at_start(&config, &mut listeners.http).await?;
         let kept = origin::check_identity(&config)?;
         let identity = claim(&config, &mut listeners).await?;
         let (engine_config, boot) = (&config.cluster.engine, identity.boot());

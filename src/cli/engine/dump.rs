@@ -3,11 +3,13 @@
 use super::Place;
 use super::escape::{bytes, shown};
 use crate::cli::{FAILED, print, say};
+use bytes::Bytes;
 use quorate_engine::EngineError;
-use quorate_engine::inspect::{Content, Entries, Entry};
-use quorate_server::client_key;
+use quorate_engine::bulk::Sorter;
+use quorate_engine::inspect::{Content, Entry, Inspection};
+use quorate_server::{CHECKPOINT, client_key};
 use serde_json::{Value, json};
-use std::ops::Bound;
+use std::ops::{Bound, RangeBounds};
 use std::process::ExitCode;
 
 /// Size of the output buffer.
@@ -24,12 +26,16 @@ pub(super) struct Args {
     /// Print only entries for this client key (scans all entries)
     #[arg(long, value_name = "KEY", value_parser = key)]
     key: Option<Key>,
-    /// From this key on, as the first column has it; bytes that are not ASCII as \xNN
+    /// From this key on, a client's or a stored one; bytes that are not ASCII as \xNN
     #[arg(long, value_name = "KEY", value_parser = key)]
     from: Option<Key>,
     /// End key, exclusive
     #[arg(long, value_name = "KEY", value_parser = key)]
     to: Option<Key>,
+    /// Which keys to select by and to print [default: `client` if the first bound is not of the
+    /// form of a stored key, otherwise `stored`]
+    #[arg(long, value_enum)]
+    keys: Option<Keys>,
     /// Maximum number of entries
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     limit: Option<u64>,
@@ -38,6 +44,16 @@ pub(super) struct Args {
     #[arg(long, value_name = "NAME")]
     file: Option<String>,
 }
+
+#[derive(Clone, Copy, Debug, PartialEq, clap::ValueEnum)]
+enum Keys {
+    /// Records only, under the keys that clients use. Reads all records
+    Client,
+    /// All entries, under their keys in the engine
+    Stored,
+}
+
+type Lines<'a> = Box<dyn Iterator<Item = Result<String, EngineError>> + 'a>;
 
 /// A key of any bytes.
 #[derive(Clone, Debug)]
@@ -49,14 +65,8 @@ fn key(text: &str) -> Result<Key, String> {
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let inspection = args.place.inspect()?;
-    let from = args.from.as_ref().map_or(Bound::Unbounded, |key| Bound::Included(&key.0[..]));
-    let to = args.to.as_ref().map_or(Bound::Unbounded, |key| Bound::Excluded(&key.0[..]));
-    let entries = match &args.file {
-        Some(name) => inspection.entries_of_file(name, from, to),
-        None => inspection.entries(from, to),
-    };
-    let failed = match entries {
-        Ok(entries) => write(entries, args)?,
+    let failed = match lines(&inspection, args) {
+        Ok(lines) => write(lines, args)?,
         Err(
             error @ (EngineError::Crossed { .. }
             | EngineError::Refused { .. }
@@ -69,16 +79,65 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::from(FAILED))
 }
 
+/// The selected entries as text or JSON.
+fn lines<'a>(inspection: &Inspection, args: &'a Args) -> Result<Lines<'a>, EngineError> {
+    let from = args.from.as_ref().map_or(Bound::Unbounded, |key| Bound::Included(&key.0[..]));
+    let to = args.to.as_ref().map_or(Bound::Unbounded, |key| Bound::Excluded(&key.0[..]));
+    let entries = |from, to| match &args.file {
+        Some(name) => inspection.entries_of_file(name, from, to),
+        None => inspection.entries(from, to),
+    };
+    let line = |it: &Entry| if args.place.json { as_json(it).to_string() } else { as_line(it) };
+    let is_asked = |stored: &Bytes| {
+        args.key.as_ref().is_none_or(|key| client_key(stored) == key.0 || *stored == key.0)
+    };
+    // This also refuses crossed bounds.
+    let stored = entries(from, to)?;
+    if !wants_client_keys(inspection, args) {
+        let asked = stored.filter(move |it| it.as_ref().map_or(true, |it| is_asked(&it.key)));
+        return Ok(Box::new(asked.map(move |entry| Ok(line(&entry?)))));
+    }
+    drop(stored);
+    // Records are stored in the order of their tokens.
+    let mut sorter = Sorter::new(&std::env::temp_dir());
+    for entry in entries(Bound::Included(b"r"), Bound::Excluded(b"s"))? {
+        let entry = entry?;
+        let key = client_key(&entry.key);
+        if is_asked(&entry.key) && RangeBounds::<[u8]>::contains(&(from, to), &key[..]) {
+            sorter.push(&key, line(&Entry { key: key.clone(), ..entry }).as_bytes())?;
+        }
+    }
+    Ok(Box::new(sorter.finish().map(|pair| Ok(String::from_utf8_lossy(&pair?.1).into_owned()))))
+}
+
+/// Whether stored keys must be translated. Without a node's checkpoint they have no prefix.
+fn wants_client_keys(inspection: &Inspection, args: &Args) -> bool {
+    let has = |key: &[u8]| {
+        let found = inspection.entries(Bound::Included(key), Bound::Included(key));
+        found.is_ok_and(|mut found| found.next().is_some())
+    };
+    let is_wanted = match (args.keys, args.from.as_ref().or(args.to.as_ref())) {
+        (Some(keys), _) => keys == Keys::Client,
+        (None, Some(Key(bound))) => !looks_stored(bound) && !has(bound),
+        (None, None) => false,
+    };
+    is_wanted && has(&CHECKPOINT)
+}
+
+/// Whether this is the letter of a stored key, alone or followed by binary data.
+fn looks_stored(bound: &[u8]) -> bool {
+    let [b'h' | b'n' | b'r' | b's' | b't', rest @ ..] = bound else { return false };
+    rest.is_empty() || str::from_utf8(rest).map_or(true, |it| it.contains(char::is_control))
+}
+
 /// Prints entries until the end or an error, which is returned.
-fn write(entries: Entries<'_>, args: &Args) -> anyhow::Result<Option<EngineError>> {
+fn write(lines: Lines<'_>, args: &Args) -> anyhow::Result<Option<EngineError>> {
     let limit = args.limit.map_or(usize::MAX, |limit| usize::try_from(limit).unwrap_or(usize::MAX));
     let mut out = String::from(if args.place.json { "[" } else { "" });
     let mut failed = None;
-    let is_asked = |it: &Entry| args.key.as_ref().is_none_or(|key| client_key(&it.key) == key.0);
-    let entries = entries.filter(|entry| entry.as_ref().map_or(true, is_asked));
-    for (index, entry) in entries.take(limit).enumerate() {
-        let entry = match entry {
-            Ok(entry) => entry,
+    for (index, line) in lines.take(limit).enumerate() {
+        let line = match line {
+            Ok(line) => line,
             Err(error) => {
                 failed = Some(error);
                 break;
@@ -86,10 +145,8 @@ fn write(entries: Entries<'_>, args: &Args) -> anyhow::Result<Option<EngineError
         };
         if args.place.json {
             out.push_str(if index == 0 { "\n  " } else { ",\n  " });
-            out.push_str(&as_json(&entry).to_string());
-        } else {
-            out.push_str(&as_line(&entry));
         }
+        out.push_str(&line);
         if out.len() >= STEP_BYTES {
             print(&out)?;
             out.clear();

@@ -1,12 +1,15 @@
 //! `quorate engine snapshot`, `restore` and `salvage`.
 
 use super::inspect::damage_lines;
-use super::{Place, above, engine_folder, surveyed};
+use super::{Place, above, engine_folder, open, surveyed};
 use crate::cli::{FAILED, print_result, say};
 use quorate_config::LsmConfig;
 use quorate_engine::inspect::{Inspection, Survey};
 use quorate_engine::{Engine, Lsm, Write};
-use quorate_server::{BOOTSTRAPPED, ENGINE, STREAMED, copy_identity, mark_incomplete};
+use quorate_server::{
+    BOOTSTRAPPED, ENGINE, STREAMED, copy_identity, holds_first_format, is_first_format,
+    mark_incomplete, mark_restored,
+};
 use quorate_strategies::compaction::{Job, Picker, View};
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -65,6 +68,7 @@ fn refuse(survey: &Survey, what: &str) -> ExitCode {
 }
 
 /// Verifies and copies an engine. That of a node becomes a data folder with its identity.
+/// Data of format 1 is copied as it is, so that the release that wrote it can still read the copy.
 fn copy(
     place: &Place,
     (done, not_done): (&str, &str),
@@ -72,7 +76,9 @@ fn copy(
     to: &Path,
 ) -> anyhow::Result<ExitCode> {
     let from = engine_folder(from);
-    let source = Inspection::open(&from)?;
+    // The survey reports damage.
+    let is_old = holds_first_format(&from).unwrap_or(false);
+    let source = open(&from)?;
     let survey = surveyed(&source, &from, Inspection::verify)?;
     if !survey.damage.is_empty() {
         return Ok(refuse(&survey, not_done));
@@ -84,10 +90,15 @@ fn copy(
          whole folder away",
         data.display()
     );
-    let is_node = from.ends_with(ENGINE) && copy_identity(above(&from), data)?;
+    let has_identity = from.ends_with(ENGINE) && !is_old && !is_first_format(above(&from))?;
+    let is_node = has_identity && copy_identity(above(&from), data)?;
+    let is_node = is_node || data.join("identity.json").exists();
     let to = if is_node { data.join(ENGINE) } else { engine_folder(to) };
+    mark_restored(data)?;
     source.copy_to(&to)?;
-    close_as_incomplete(Lsm::open(&LsmConfig::default(), &to, Box::new(NoCompaction))?)?;
+    if !is_old {
+        close_as_incomplete(Lsm::open(&LsmConfig::default(), &to, Box::new(NoCompaction))?)?;
+    }
     let (from, to) = (from.display().to_string(), to.display().to_string());
     let document = || json!({"done": done, "from": from, "to": to});
     print_result(place.json, document, || format!("{done}: {from} to {to}\n"))?;
@@ -103,7 +114,7 @@ fn close_as_incomplete(engine: Lsm) -> anyhow::Result<()> {
 
 pub(super) fn salvage(args: &Salvage) -> anyhow::Result<ExitCode> {
     let dir = engine_folder(&args.place.dir);
-    let survey = Inspection::open(&dir)?.stats();
+    let survey = open(&dir)?.stats();
     let has_hole = survey.log.as_ref().is_some_and(|log| log.has_hole);
     if survey.damage.len() > usize::from(has_hole) {
         let what = "nothing was salvaged: salvage repairs only the log, and there is other damage";
@@ -114,12 +125,19 @@ pub(super) fn salvage(args: &Salvage) -> anyhow::Result<ExitCode> {
         print_result(args.place.json, || json!({"salvaged": false}), text)?;
         return Ok(ExitCode::SUCCESS);
     }
-    if dir.ends_with(ENGINE) {
-        // Once the hole is gone, nothing else would show the loss if this is interrupted.
+    let is_old = dir.ends_with(ENGINE) && is_first_format(above(&dir))?;
+    // Once the hole is gone, nothing else would show the loss if this is interrupted.
+    if is_old {
+        mark_restored(above(&dir))?;
+    } else if dir.ends_with(ENGINE) {
         mark_incomplete(above(&dir))?;
     }
     let (engine, replayed) = Lsm::salvage(&LsmConfig::default(), &dir, Box::new(NoCompaction))?;
-    close_as_incomplete(engine)?;
+    if is_old {
+        engine.close()?
+    } else {
+        close_as_incomplete(engine)?
+    }
     let mut segments = Vec::new();
     let mut hole = None;
     if let Some(salvaged) = replayed.salvaged {

@@ -4,6 +4,7 @@
 //!   verify, stats, dump ─► read the files, and change nothing
 //!   snapshot, restore ───► make hard links to the files in another folder
 //!   salvage ─────────────► cuts a damaged log, and keeps what was behind the damage in files
+//!   migrate ─────────────► upgrades a data folder of an older format
 //! ```
 //!
 //! # Invariants
@@ -21,10 +22,11 @@ mod dump;
 mod escape;
 mod inspect;
 mod maintenance;
+mod migrate;
 
 use quorate_engine::EngineError;
 use quorate_engine::inspect::{Content, Inspection, Survey};
-use quorate_server::{BOOTSTRAPPED, CHECKPOINT, ENGINE, checkpoint_of};
+use quorate_server::{BOOTSTRAPPED, CHECKPOINT, ENGINE, checkpoint_of, is_first_format};
 use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -48,6 +50,7 @@ enum Command {
     Snapshot(maintenance::Snapshot),
     Restore(maintenance::Restore),
     Salvage(maintenance::Salvage),
+    Migrate(migrate::Args),
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
@@ -58,6 +61,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         Command::Snapshot(args) => maintenance::snapshot(&args),
         Command::Restore(args) => maintenance::restore(&args),
         Command::Salvage(args) => maintenance::salvage(&args),
+        Command::Migrate(args) => migrate::run(&args),
     }
 }
 
@@ -78,8 +82,14 @@ impl Place {
     }
 
     fn inspect(&self) -> anyhow::Result<Inspection> {
-        Ok(Inspection::open(&engine_folder(&self.dir))?)
+        open(&engine_folder(&self.dir))
     }
+}
+
+/// Locks an engine, unless its node is of a newer format or in the middle of a migration.
+fn open(engine: &Path) -> anyhow::Result<Inspection> {
+    is_first_format(if engine.ends_with(ENGINE) { above(engine) } else { engine })?;
+    Ok(Inspection::open(engine)?)
 }
 
 /// A node keeps its engine in a folder of its data folder.
@@ -103,7 +113,7 @@ fn surveyed(
     look: fn(&Inspection) -> Survey,
 ) -> anyhow::Result<Survey> {
     let mut survey = look(inspection);
-    if !survey.damage.is_empty() || !engine.ends_with(ENGINE) {
+    if !survey.damage.is_empty() || !engine.ends_with(ENGINE) || is_first_format(above(engine))? {
         return Ok(survey);
     }
     let value = |key: &[u8]| -> anyhow::Result<_> {
