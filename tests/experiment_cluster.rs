@@ -116,9 +116,8 @@ fn a_run_leaves_its_record_and_nothing_else() {
     let output = bench.run(&["--set", "matrix.quorum=[[1, 1], [2, 2]]"]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
-    assert!(said.contains("read_modify_write"));
-    let last = said.rsplit_once("\n\n").unwrap().1;
-    assert!(last.starts_with("question   Does it run?\nanswer     No verdict between"), "{last}");
+    assert!(said.starts_with("short: Does it run?\n") && said.contains("write p99"), "{said}");
+    assert!(said.contains("\nNo verdict between") && said.ends_with("/report.html\n"), "{said}");
     assert!(bench.nodes().is_empty());
     let run = bench.run_folder();
     for name in [
@@ -301,7 +300,7 @@ fn a_trial_is_cut_if_its_last_reads_are() {
     assert_eq!(code, Some(130), "{said}");
     let text = fs::read_to_string(bench.run_folder().join("summary.txt")).unwrap();
     assert!(text.contains("the last one was CUT"), "{text}");
-    assert!(text.contains("interrupted before every choice was judged"), "{text}");
+    assert!(text.contains("No verdict: the run was interrupted"), "{text}");
 }
 
 #[test]
@@ -363,7 +362,7 @@ fn faults_are_done_to_the_nodes_and_written_down() {
         assert!(faults.contains(fault), "{faults}");
     }
     let summary = fs::read_to_string(run.join("summary.txt")).unwrap();
-    assert!(summary.contains("What clients saw of each fault"), "{summary}");
+    assert!(summary.contains("Client impact of each fault"), "{summary}");
     assert!(run.join("data/001").is_dir(), "--keep-data");
 }
 

@@ -39,7 +39,8 @@ fn drives(target: &str, servers: usize) {
     let output = experiment(folder.path(), &yaml).output().unwrap();
     assert!(output.status.success(), "{}", stderr(&output));
     let run = fs::read_dir(folder.path().join("results/short")).unwrap().next().unwrap();
-    let trial = fs::read_to_string(run.unwrap().path().join("trials/001/trial.json")).unwrap();
+    let run = run.unwrap().path();
+    let trial = fs::read_to_string(run.join("trials/001/trial.json")).unwrap();
     let trial: serde_json::Value = serde_json::from_str(&trial).unwrap();
     let sum = |field: &str| -> u64 {
         let kinds = trial["operations"].as_array().unwrap().iter();
@@ -48,7 +49,7 @@ fn drives(target: &str, servers: usize) {
     assert_eq!(sum("acknowledged"), 200, "{trial}");
     assert_eq!((sum("not_found"), sum("invalid")), (0, 0), "what was written is read");
     assert_eq!(trial["processes"].as_array().unwrap().len(), servers + 1);
-    let said = String::from_utf8_lossy(&output.stdout).into_owned();
+    let said = fs::read_to_string(run.join("summary.txt")).unwrap();
     assert!(said.contains("What each store promises"), "{said}");
     assert!(processes_of(folder.path()).is_empty());
 }
@@ -143,7 +144,7 @@ fn a_program_that_is_missing_is_named_and_the_others_are_measured() {
         .unwrap();
     assert!(stderr(&output).contains("skipped: `etcd` is not on the PATH"), "{}", stderr(&output));
     let wanted = "skipped    etcd: `etcd` is not on the PATH: install it";
-    assert!(String::from_utf8_lossy(&output.stdout).contains(wanted));
+    assert!(String::from_utf8_lossy(&output.stdout).contains("Skipped etcd: `etcd` is not on"));
     let run = fs::read_dir(folder.path().join("results/short")).unwrap().next().unwrap().unwrap();
     for (file, wanted) in [
         ("summary.txt", wanted),

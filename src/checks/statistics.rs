@@ -3,22 +3,15 @@
 //! Trials vary by a factor, so everything here is in logarithms. Each choice has a list of trials
 //! for each load. The difference is the mean over the loads of the difference of their means.
 //!
-//! The interval is a symmetric studentised bootstrap (Hall, "On Symmetric Bootstrap Confidence
-//! Intervals", 1988) over two levels: the loads stay as they are, and within each load trials are
-//! drawn again. The draws come from the residuals of all loads together, because three trials alone
-//! have too few different samples: two groups of three equal trials do not even overlap in one case
-//! of ten.
-//!
-//! Where one load or choice is much noisier than the others, their residuals say little about it.
-//! So the interval is never narrower than Student's t allows, with the degrees of freedom that the
-//! cells really give (Welch, Biometrika 34, 1947). Nor is it more than twice as wide: among few
-//! residuals, draws that are nearly equal would make its far ends absurd.
+//! The test and the interval are Welch's (Biometrika 34, 1947): each cell has its own variance.
 //!
 //! Sums are an exception: where their trials lie far apart, a permutation test may narrow it.
 
+use rand::SeedableRng;
 use rand::seq::SliceRandom;
-use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
+use statrs::distribution::{ContinuousCDF, FisherSnedecor, StudentsT};
+use statrs::function::factorial::ln_binomial;
 
 /// Fixed, so that a report that is made again says the same.
 const SEED: u64 = 0x0A05_0E57;
@@ -38,20 +31,14 @@ pub struct Comparison {
     pub difference: f64,
     /// Its standard error.
     error: f64,
-    /// How many standard errors the resamples were off, in ascending order.
-    chance: Vec<f64>,
+    /// Its degrees of freedom.
+    freedom: f64,
 }
 
 impl Comparison {
     /// How often chance alone makes a difference as large as this one.
     pub fn p(&self) -> f64 {
-        let seen = self.difference.abs();
-        if self.error == 0.0 {
-            // Trials that repeat exactly, as simulated ones may.
-            return if seen > 0.0 { 0.0 } else { 1.0 };
-        }
-        let larger = self.chance.iter().filter(|off| **off * self.error >= seen).count();
-        (larger + 1) as f64 / (self.chance.len() + 1) as f64
+        two_sided(self.difference, self.error, self.freedom)
     }
 
     pub fn ratio(&self) -> f64 {
@@ -76,10 +63,32 @@ impl Comparison {
     }
 
     fn limit(&self, alpha: f64) -> f64 {
-        let last = self.chance.len().saturating_sub(1);
-        let at = ((1.0 - alpha) * self.chance.len() as f64) as usize;
-        self.chance.get(at.min(last)).copied().unwrap_or_default()
+        let t = StudentsT::new(0.0, 1.0, self.freedom);
+        t.map_or(f64::INFINITY, |it| it.inverse_cdf((1.0 - alpha / 2.0).clamp(0.5, 1.0 - 1e-12)))
     }
+}
+
+/// The p-value of Student's t.
+fn two_sided(difference: f64, error: f64, freedom: f64) -> f64 {
+    match difference.abs() / error {
+        // Simulated trials may repeat exactly, up to rounding.
+        t if difference.abs() < 1e-12 || t.is_nan() => 1.0,
+        f64::INFINITY => 0.0,
+        t => StudentsT::new(0.0, 1.0, freedom).map_or(1.0, |it| 2.0 * it.sf(t)),
+    }
+}
+
+/// The two-sided p-value of a one-sample t-test against `expected`. None of fewer than two values.
+pub fn against(values: &[f64], expected: f64) -> Option<f64> {
+    let cell = Some(values.to_vec()).filter(|it| it.len() > 1)?;
+    let (variance, freedom) = pooled([&cell]);
+    Some(two_sided(mean(&cell) - expected, (variance / cell.len() as f64).sqrt(), freedom))
+}
+
+/// The p-value of a ratio of variances with these degrees of freedom (the F-test).
+pub fn f_tail(ratio: f64, freedom: [usize; 2]) -> f64 {
+    let f = FisherSnedecor::new(freedom[0] as f64, freedom[1] as f64).ok();
+    f.filter(|_| ratio > 0.0).map_or(1.0, |it| it.sf(ratio))
 }
 
 /// The logarithms of one choice's trials at one load.
@@ -103,43 +112,11 @@ pub fn compare(a: &[Vec<f64>], b: &[Vec<f64>]) -> Option<Comparison> {
         cells.iter().map(|cell| cell.iter().map(|value| value.ln()).collect()).collect()
     };
     let cells = [logs(a), logs(b)].concat();
-    let residuals: Vec<f64> = cells.iter().flat_map(residuals).collect();
     let (difference, error) = estimate(&cells)?;
     if error == 0.0 && [a, b].iter().any(|cells| cells.concat().len() < 3) {
         return None;
     }
-    let mut random = Xoshiro256PlusPlus::seed_from_u64(SEED);
-    let mut resample = || {
-        let mut draw = |_: &f64| residuals[random.random_range(0..residuals.len())];
-        let drawn: Vec<Cell> =
-            cells.iter().map(|cell| cell.iter().map(&mut draw).collect()).collect();
-        let (difference, error) = estimate(&drawn)?;
-        // Draws that are all equal say nothing of chance.
-        (error > 0.0).then(|| difference.abs() / error)
-    };
-    let mut chance: Vec<f64> = (0..RESAMPLES).filter_map(|_| resample()).collect();
-    chance.sort_by(f64::total_cmp);
-    if let Some(freedom) = freedom(&cells) {
-        let least = student(freedom, chance.len());
-        chance.iter_mut().zip(least).for_each(|(off, least)| *off = off.clamp(least, 2.0 * least));
-    }
-    Some(Comparison { difference, error, chance })
-}
-
-/// So many evenly spaced quantiles of the size of Student's t, ascending. With t = √ν tan θ, the
-/// density of θ is a power of its cosine.
-fn student(freedom: f64, count: usize) -> impl Iterator<Item = f64> {
-    let step = std::f64::consts::FRAC_PI_2 / 2_000.0;
-    let mut sums = vec![0.0];
-    for at in 0..2_000 {
-        sums.push(sums[at] + ((at as f64 + 0.5) * step).cos().powf(freedom - 1.0));
-    }
-    (0..count).map(move |place| {
-        let wanted = sums[2_000] * (place as f64 + 0.5) / count as f64;
-        let at = sums.partition_point(|sum| *sum < wanted).clamp(1, 2_000);
-        let steps = at as f64 - (sums[at] - wanted) / (sums[at] - sums[at - 1]);
-        freedom.sqrt() * (steps * step).tan()
-    })
+    Some(Comparison { difference, error, freedom: freedom(&cells).unwrap_or(1.0) })
 }
 
 /// Values whose geometric mean is the arithmetic one of these, and has its standard error. A
@@ -253,16 +230,6 @@ fn freedom(cells: &[Cell]) -> Option<f64> {
     (squares > 0.0).then(|| sum * sum / squares - 2.0)
 }
 
-/// What is left of each value without its cell's mean. They are as wide as the trials themselves,
-/// which a mean of few values would otherwise draw together.
-fn residuals(cell: &Cell) -> Vec<f64> {
-    if cell.len() < 2 {
-        return Vec::new();
-    }
-    let (mean, n) = (mean(cell), cell.len() as f64);
-    cell.iter().map(|value| (value - mean) * (n / (n - 1.0)).sqrt()).collect()
-}
-
 /// The difference between the first half of the cells and the second, and its standard error.
 fn estimate(cells: &[Cell]) -> Option<(f64, f64)> {
     let (first, second) = cells.split_at(cells.len() / 2);
@@ -295,7 +262,7 @@ pub fn slope(cells: &[Vec<(f64, f64)>]) -> Option<f64> {
 
 /// The logarithm of a binomial coefficient.
 fn ways(of: usize, taken: usize) -> f64 {
-    (0..taken).map(|at| ((of - at) as f64 / (at + 1) as f64).ln()).sum()
+    ln_binomial(of as u64, taken as u64)
 }
 
 /// How often a fair coin shows so many heads, or more.
@@ -339,6 +306,7 @@ pub fn holm(ps: &[f64]) -> Vec<(bool, f64)> {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
+    use rand::RngExt;
     use std::collections::BTreeMap;
 
     /// Values as trials have them: normal in logarithms, with this deviation; with `stalls`, every
@@ -426,6 +394,15 @@ mod tests {
             // With one variance for both, it is about 160 and 90.
             assert!(called <= 44, "{called} of 400 with {sides:?}");
         }
+    }
+
+    /// The deviations from the mean, scaled to the variance of the trials themselves.
+    fn residuals(cell: &Cell) -> Vec<f64> {
+        if cell.len() < 2 {
+            return Vec::new();
+        }
+        let (mean, n) = (mean(cell), cell.len() as f64);
+        cell.iter().map(|value| (value - mean) * (n / (n - 1.0)).sqrt()).collect()
     }
 
     /// How far the calm trials of each cell of a run of `quorum.yaml` lie from their mean.
@@ -573,7 +550,7 @@ mod tests {
     #[test]
     fn quantiles_of_students_t_are_those_of_the_tables() {
         for (freedom, known) in [(1.0, 12.706), (2.0, 4.303), (6.0, 2.447), (1e3, 1.962)] {
-            let found = student(freedom, 10).last().unwrap();
+            let found = Comparison { difference: 0.0, error: 1.0, freedom }.limit(ALPHA);
             assert!((found - known).abs() < 0.001, "{found} with {freedom}");
         }
     }

@@ -57,6 +57,9 @@ pub struct Args {
     /// Print the answer as JSON in the place of the tables
     #[arg(long)]
     json: bool,
+    /// Print every table and warning, as in summary.txt
+    #[arg(long)]
+    verbose: bool,
     /// Another seed than the file's
     #[arg(long, value_name = "NUMBER")]
     seed: Option<u64>,
@@ -91,7 +94,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
             "question": plan.spec.question,
             "answer": summary.answer,
         }))?,
-        false => super::report::show(&summary)?,
+        false => super::report::show(&summary, args.verbose)?,
     }
     Ok(code)
 }

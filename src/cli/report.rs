@@ -20,13 +20,16 @@ pub struct Args {
     /// are those of `experiment`. Trying many objectives raises the risk of a false positive
     #[arg(long, value_name = "YAML")]
     answer: Option<String>,
+    /// Print every table and warning, as in summary.txt
+    #[arg(long)]
+    verbose: bool,
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let dir = newest(&args.run);
     match args.answer {
         Some(answer) => ask(&dir, &answer),
-        None => show(&report::render(&dir)?).map(|()| ExitCode::SUCCESS),
+        None => show(&report::render(&dir)?, args.verbose).map(|()| ExitCode::SUCCESS),
     }
 }
 
@@ -69,9 +72,8 @@ pub(super) fn newest(dir: &Path) -> PathBuf {
     name.map_or_else(|| dir.to_path_buf(), |name| dir.join(name))
 }
 
-/// Prints the evidence as wide as the terminal, where the files are, and last the answer.
-pub(super) fn show(summary: &Summary) -> anyhow::Result<()> {
-    let (text, answer) = (summary.text(width()), summary.answer_text(width()));
-    let dir = summary.dir.display();
-    print(format!("{text}{:<11}{dir}\n{:<11}{dir}/report.html\n\n{answer}", "files", "page"))
+/// Prints the result as wide as the terminal, and where the report is.
+pub(super) fn show(summary: &Summary, verbose: bool) -> anyhow::Result<()> {
+    let text = if verbose { summary.verbose(width()) } else { summary.brief(width()) };
+    print(format!("{text}report: {}/report.html\n", summary.dir.display()))
 }

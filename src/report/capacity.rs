@@ -1,16 +1,15 @@
-//! The highest rate of a choice. A run never sees it: near it, chance decides which of the offered
-//! rates are kept. So it is not below the next rate just because most trials missed that one.
+//! The highest rate that a choice sustains. A run only brackets it, between an offered rate that
+//! was sustained and one that was missed.
 
-use super::answer::is_sure_miss;
+use super::answer::{ALPHA, check, fisher, is_uneven, may_be_own};
 use super::group::{Group, deciding, distinct};
 use super::trial::{Cell, Mode, RunInfo, Trial};
 
-/// What one run has seen of it.
 pub(super) struct Capacity<'a> {
-    /// The highest rate that was kept, in operations per second, or 0.
+    /// The highest rate that was sustained, in operations per second, or 0.
     pub kept: f64,
     info: &'a RunInfo,
-    /// Those that decide, at all rates.
+    /// Those that count, at all rates.
     trials: Vec<&'a Trial>,
 }
 
@@ -21,13 +20,11 @@ pub(super) fn is_kept(trials: &[&Trial], is_good: impl Fn(&Trial) -> bool) -> bo
 }
 
 impl RunInfo {
-    /// Whether a choice kept a rate, by all its trials there: most of those that decide met
-    /// everything at once, and none broke a promise. Search, answer and comparison all ask it.
+    /// Whether a choice sustained a rate: its trials there miss no condition, and most of them met
+    /// all conditions and their schedule at once. The search, the answer and `compare` all use it.
     pub fn is_rate_kept(&self, trials: &[&Trial]) -> bool {
-        let Ok(goal) = self.answer.clone().unwrap_or_default().goal() else { return false };
         is_kept(trials, |trial| self.is_met_by(trial))
-            && !goal.is_missed_in_the_mean(&deciding(trials), &self.targets)
-            && !trials.iter().any(|trial| goal.is_broken_by(trial, &self.targets))
+            && !self.stated_limits().iter().any(|it| check(it, trials).is_missed())
     }
 }
 
@@ -38,53 +35,98 @@ impl Cell {
     }
 }
 
-fn offered(trial: &Trial) -> f64 {
+pub(super) fn offered(trial: &Trial) -> f64 {
     if let Mode::Open { rate } = trial.cell.mode { rate } else { 0.0 }
 }
 
-fn calm_above<'a>(rate: f64, trials: &[&'a Trial]) -> Vec<&'a Trial> {
-    let counts = |it: &&Trial| it.disturbed.is_empty() && !it.cut && offered(it) > rate;
-    trials.iter().copied().filter(counts).collect()
-}
-
-/// The next rate above `kept` that each of its calm trials missed, two at least. Or infinity.
-pub(super) fn always_missed(info: &RunInfo, kept: f64, trials: &[&Trial]) -> f64 {
-    let calm = calm_above(kept, trials);
-    let is_missed = |rate: &f64| {
-        let mut at = calm.iter().filter(|it| offered(it) == *rate);
-        at.clone().count() >= 2 && !at.any(|it| info.is_met_by(it))
-    };
-    calm.iter().map(|it| offered(it)).filter(is_missed).fold(f64::INFINITY, f64::min)
-}
-
 impl<'a> Capacity<'a> {
+    /// From the trials at each rate.
+    pub fn new<'b>(info: &'a RunInfo, cells: impl Iterator<Item = &'b [&'a Trial]>) -> Self
+    where
+        'a: 'b,
+    {
+        let (mut kept, mut trials) = (0.0, Vec::new());
+        for cell in cells {
+            if info.is_rate_kept(cell) {
+                kept = offered(cell[0]).max(kept);
+            }
+            trials.extend(deciding(cell));
+        }
+        Capacity { kept, info, trials }
+    }
+
     /// None if the run does not ask for the highest rate, lacks the choice, or has a closed loop.
     pub fn of(info: &'a RunInfo, groups: &[Group<'a>], choice: &Cell) -> Option<Self> {
         info.answer.as_ref()?.highest.as_ref().filter(|it| *it == "rate")?;
-        let (mut kept, mut trials) = (0.0, Vec::new());
-        for group in groups.iter().filter(|group| group.cell.at_any_rate() == *choice) {
-            let Mode::Open { rate } = group.cell.mode else { return None };
-            if info.is_rate_kept(&group.all) {
-                kept = rate.max(kept);
-            }
-            trials.extend(&group.trials);
-        }
-        (!trials.is_empty()).then_some(Capacity { kept, info, trials })
+        let own = groups.iter().filter(|group| group.cell.at_any_rate() == *choice);
+        let is_open = own.clone().map(|it| matches!(it.cell.mode, Mode::Open { .. })).min()?;
+        is_open.then(|| Capacity::new(info, own.map(|it| &it.all[..])))
     }
 
-    /// The most that it may be. That is less than another run kept only if the misses up to some
-    /// rate are more than chance, against the trials of the other run from that rate on.
-    fn ceiling(&self, other: &Capacity<'_>) -> f64 {
-        let calm = calm_above(self.kept, &self.trials);
-        let rates = distinct(calm.iter().map(|it| offered(it)));
-        let is_sure = |rate: &f64| {
-            let own: Vec<_> = calm.iter().copied().filter(|it| offered(it) <= *rate).collect();
-            let above = rate.min(other.kept)..=other.kept;
-            let others = other.trials.iter().copied().filter(|it| above.contains(&offered(it)));
-            is_sure_miss(self.info, [&own, &others.collect::<Vec<_>>()], rates.len())
+    /// Whether other programs or late sends may be why a trial missed its rate.
+    fn is_excused(&self, trial: &Trial) -> bool {
+        let punctual = || {
+            let mut trial = trial.clone();
+            trial.operations.iter_mut().for_each(|it| it.response = it.service.clone());
+            trial
         };
-        let unsure = always_missed(self.info, self.kept, &self.trials).max(other.kept);
-        rates.iter().copied().filter(is_sure).fold(unsure, f64::min)
+        !trial.disturbed.is_empty() && (!may_be_own(trial) || self.info.is_met_by(&punctual()))
+    }
+
+    /// The next rate above the sustained one, if the machine may have caused that miss.
+    pub fn doubtful_miss(&self) -> Option<f64> {
+        let next = self
+            .trials
+            .iter()
+            .map(|it| offered(it))
+            .filter(|it| *it > self.kept)
+            .reduce(f64::min)?;
+        let trials = Vec::from_iter(self.trials.iter().copied().filter(|it| offered(it) == next));
+        is_kept(&trials, |it| self.is_excused(it)).then_some(next)
+    }
+
+    /// The trials above the sustained rate that can bound it.
+    fn above(&self) -> Vec<&'a Trial> {
+        let counts = |it: &&Trial| !it.cut && offered(it) > self.kept && !self.is_excused(it);
+        self.trials.iter().copied().filter(counts).collect()
+    }
+
+    /// The lowest rate up to which it misses significantly more often than `other` does from that
+    /// rate on (Fisher's exact test), or infinity.
+    fn significant_miss(&self, other: &Capacity<'_>) -> f64 {
+        let above = self.above();
+        let rates = distinct(above.iter().map(|it| offered(it)));
+        let misses =
+            |all: &[&Trial]| (all.iter().filter(|it| !self.info.is_met_by(it)).count(), all.len());
+        let is_significant = |rate: &f64| {
+            let own = Vec::from_iter(above.iter().copied().filter(|it| offered(it) <= *rate));
+            let range = rate.min(other.kept)..=other.kept;
+            let others = Vec::from_iter(
+                other.trials.iter().copied().filter(|it| range.contains(&offered(it))),
+            );
+            let (a, b) = (misses(&own), misses(&others));
+            // Each rate is one more test, unless the trials separate completely.
+            let tests = if a.0 == a.1 && b.0 == 0 { 1 } else { rates.len() };
+            !is_uneven([&own, &others]) && fisher(a, b) * tests as f64 <= ALPHA * 1.001
+        };
+        rates.iter().copied().filter(is_significant).fold(f64::INFINITY, f64::min)
+    }
+
+    pub fn is_below(&self, other: &Capacity<'_>) -> bool {
+        self.significant_miss(other) <= other.kept
+    }
+
+    /// The top of the bracket: a rate that two or more trials all missed. It is below what `other`
+    /// sustained only if that is significant.
+    fn ceiling(&self, other: &Capacity<'_>) -> f64 {
+        let above = self.above();
+        let is_missed = |rate: &f64| {
+            let mut at = above.iter().filter(|it| offered(it) == *rate);
+            at.clone().count() >= 2 && !at.any(|it| self.info.is_met_by(it))
+        };
+        let missed =
+            above.iter().map(|it| offered(it)).filter(is_missed).fold(f64::INFINITY, f64::min);
+        missed.max(other.kept).min(self.significant_miss(other))
     }
 
     /// The lowest and the highest ratio to an earlier capacity that both runs allow.

@@ -11,19 +11,19 @@ mod trust;
 pub use guard::Guard;
 pub use trust::difference;
 
-use super::answer::{ALPHA, Comparison, Figure, MOST_OUTAGE, holm};
+use super::answer::{ALPHA, Comparison, Figure, Reason, holm};
 use super::capacity::Capacity;
 use super::group::{Group, Names, distinct, groups, kinds_of};
 use super::number;
 use super::reader::Run;
 use super::text::{Align, Column, TextTable, wrap};
-use super::trial::{Cell, Mode, Trial};
+use super::trial::{Cell, Trial};
 use super::{ReportError, files};
 use crate::answer::simulates;
 use crate::trial::SIMULATION;
 use serde::Serialize;
 use serde_json::Value;
-use sides::{Change, Sides, parted, sides};
+use sides::{Change, Pair, Sides};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use trust::asked;
@@ -61,9 +61,7 @@ const PLAIN_MEANS: &str = "the plain mean of shares, of broken promises, of time
 const THIS_RING: &str = "a run has only one ring, and another may give another difference: \
                          `draw_rings: true` in both tells";
 
-const STALLED: &str = "clients of a closed loop stalled and sent nothing meanwhile, so latencies \
-                       and failures look better than they are: offer a `rate`";
-
+const OTHER_ROUNDS: &str = "gossip rounds have different lengths in the two runs";
 /// The earlier run alone, the later one alone, and both.
 const SIDES: [(bool, bool); 3] = [(true, false), (false, true), (true, true)];
 
@@ -79,13 +77,19 @@ pub struct Line {
     pub ratio: Option<f64>,
     pub low: f64,
     pub high: f64,
-    /// The interval for one who asks for this figure alone, at 95 %.
     #[serde(skip)]
-    alone: [f64; 2],
+    metric: Figure,
     #[serde(skip)]
-    has_zeros: bool,
+    pairs: Vec<Pair>,
+    /// Of the measured values.
     #[serde(skip)]
-    cells: Vec<Change>,
+    sides: Sides,
+    /// The significance level after Holm's correction.
+    #[serde(skip)]
+    level: f64,
+    /// Of the highest rates: the widest ratios that any choice allows.
+    #[serde(skip)]
+    bracket: Option<Result<[f64; 2], Reason>>,
     /// More than chance.
     pub is_real: bool,
     /// Some cell had no violation at all before, and has one now.
@@ -94,11 +98,6 @@ pub struct Line {
     pub is_missing: bool,
     /// One of the runs lacks its longest times.
     pub is_cut: bool,
-    /// Says so if some cell has too few operations for this figure.
-    #[serde(skip)]
-    too_few: Option<String>,
-    #[serde(skip)]
-    flattered: Option<sides::Flattered>,
     /// The lowest and the highest ratio that is sure for one cell, of three trials at least.
     pub by_cell: [f64; 2],
     /// How these two cells changed, where they are known.
@@ -117,12 +116,6 @@ pub struct Difference {
     pub missing: usize,
     /// Cells that lack a calm trial in the earlier run alone, in the later one alone, and in both.
     pub disturbed: [usize; 3],
-    /// Disturbances left some cell with fewer than three calm trials.
-    #[serde(skip)]
-    lacks_calm: bool,
-    /// A closed loop deletes records or lets them expire, so a quicker run finds fewer.
-    #[serde(skip)]
-    removes: bool,
     pub lines: Vec<Line>,
     /// Circumstances that differ.
     pub notes: Vec<String>,
@@ -143,45 +136,27 @@ fn of_calm_trials(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     let guarded = guards.iter().flat_map(|it| [Some(it.figure.clone()), it.figure.failures()]);
     let guarded = guarded.flatten().filter(|figure| *figure != Figure::Rate || highest.is_none());
     let names = Names::of(&after.trials);
-    let compared: Vec<(Figure, Sides)> = distinct(figures.into_iter().chain(guarded))
-        .into_iter()
-        .filter_map(|figure| Some((figure.clone(), sides(&pairs, &names, &figure)?)))
-        .collect();
-    let comparisons: Vec<_> = compared.iter().map(|(it, sides)| sides.compare(it)).collect();
-    let ps: Vec<f64> =
-        comparisons.iter().map(|it| it.as_ref().map_or(1.0, Comparison::p)).collect();
-    let judged = compared.iter().zip(&comparisons).zip(holm(&ps));
-    let lines = judged.map(|(((figure, sides), it), (is_real, level))| {
-        let (low, high) = it.as_ref().map_or((f64::NAN, f64::NAN), |it| it.interval(level));
-        let [before, after] = sides.middles(figure);
-        let shown = [before, after].map(|value| figure.show(value));
-        let (by_cell, cell_words) = sides.by_cell(figure);
-        Line {
-            figure: figure.title(),
-            before,
-            after,
-            ratio: it.as_ref().map(Comparison::ratio),
-            low,
-            high,
-            alone: it.as_ref().map_or((low, high), |it| it.interval(ALPHA)).into(),
-            has_zeros: sides.has_zeros(),
-            cells: sides.cells(figure),
-            is_real,
-            is_new: sides.is_new,
-            is_missing: sides.is_missing,
-            is_cut: sides.is_cut,
-            too_few: sides.too_few.clone(),
-            flattered: sides.flattered.clone(),
-            by_cell,
-            cell_words,
-            is_capacity: false,
-            shown,
+    let line = |figure: Figure| Line::of(sides::pairs(&pairs, &names, &figure), figure);
+    let mut lines =
+        Vec::from_iter(distinct(figures.into_iter().chain(guarded)).into_iter().filter_map(line));
+    let ps =
+        Vec::from_iter(lines.iter().map(|it| it.sides.test.as_ref().map_or(1.0, Comparison::p)));
+    for (line, (is_real, level)) in lines.iter_mut().zip(holm(&ps)) {
+        (line.is_real, line.level) = (is_real, level);
+        if let Some(test) = &line.sides.test {
+            (line.low, line.high) = test.interval(level);
         }
-    });
+    }
     let each = || pairs.iter().map(|(old, new)| (old.is_disturbed(), new.is_disturbed()));
     let disturbed = SIDES.map(|which| each().filter(|it| *it == which).count());
     let mut notes = notes(before, after);
-    notes.extend(distinct(compared.iter().filter_map(|(_, sides)| sides.note())));
+    for reason in distinct(lines.iter().filter_map(Line::caveat)) {
+        let affected = lines.iter().filter(|it| it.caveat() == Some(reason));
+        notes.push(format!(
+            "{}: {reason}",
+            Vec::from_iter(affected.map(|it| &it.figure[..])).join(", ")
+        ));
+    }
     if pairs.len() > 1 {
         let mean = format!("the geometric mean over those of the {} cells", pairs.len());
         notes.insert(0, format!("a figure is {mean} that have it; {PLAIN_MEANS}"));
@@ -198,14 +173,7 @@ fn of_calm_trials(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
         notes.splice(0..0, (all > pairs.len()).then(|| lacks(all - pairs.len())));
     }
     let lines = highest.into_iter().chain(lines).collect();
-    let is_short = |it: &Group<'_>| it.is_disturbed() || it.disturbed > 0 && it.trials.len() < 3;
-    let lacks_calm = pairs.iter().any(|(old, new)| is_short(old) || is_short(new));
-    let removes = after.trials.iter().any(removes_at_its_own_rate);
-    Ok(Difference { cells, trust, missing, disturbed, lacks_calm, removes, lines, notes })
-}
-
-fn removes_at_its_own_rate(trial: &Trial) -> bool {
-    trial.removes && !matches!(trial.cell.mode, Mode::Open { .. })
+    Ok(Difference { cells, trust, missing, disturbed, lines, notes })
 }
 
 /// The highest rates that were kept, if both runs ask for that, and have the same choices.
@@ -227,6 +195,7 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
     let mut pairs = pairs.filter(|(old, new)| old.cell.at_any_rate() == new.cell.at_any_rate());
     // No choice is shown to be good by the others.
     let alone = each().fold([low, high], |[low, high], it| [low.min(it.0), high.max(it.1)]);
+    let is_diluted = pairs.any(|(old, new)| sides::is_diluted(&Figure::Rate, old, new));
     Some(Line {
         figure: Figure::Rate.title(),
         before,
@@ -234,18 +203,16 @@ fn highest_rate(runs: [(&Run, &[Group<'_>]); 2]) -> Option<Line> {
         ratio: (before > 0.0).then_some(after / before),
         low,
         high,
-        alone,
-        has_zeros: false,
-        cells: Vec::new(),
+        metric: Figure::Rate,
+        pairs: Vec::new(),
+        sides: Sides::default(),
+        level: ALPHA,
+        bracket: Some(if is_diluted { Err(Reason::UnequalWork) } else { Ok(alone) }),
         is_capacity: true,
         is_real: !(low..=high).contains(&1.0),
         is_new: false,
         is_missing: false,
         is_cut: false,
-        too_few: pairs
-            .any(|(old, new)| sides::is_diluted(&Figure::Rate, old, new))
-            .then(|| format!("{} is unsure: {}", Figure::Rate.title(), sides::DILUTED)),
-        flattered: None,
         by_cell: extremes(each()),
         cell_words: [None, None],
         shown: [before, after].map(|rate| Figure::Rate.show(rate)),
@@ -342,7 +309,14 @@ pub fn settings(before: &Path, after: &Path) -> Result<Vec<String>, ReportError>
     let rings = names.iter().filter(may_decide).find_map(line);
     let rings = rings.filter(|_| draw_rings != [Some(true); 2]).map(|_| ONE_RING);
     let rings = rings.or(has_one_ring.then_some(THIS_RING)).map(str::to_string);
-    Ok(warning.into_iter().chain(rings).chain(names.iter().filter_map(line)).collect())
+    let rounds = names.iter().filter(|it| it.ends_with("gossip_interval_ms")).find_map(line);
+    let rounds = rounds.map(|_| OTHER_ROUNDS.to_string());
+    Ok(warning
+        .into_iter()
+        .chain(rings)
+        .chain(rounds)
+        .chain(names.iter().filter_map(line))
+        .collect())
 }
 
 /// Every field by its whole path. Names and texts for people are left out.
@@ -380,15 +354,6 @@ fn notes(before: &Run, after: &Run) -> Vec<String> {
     if old.commit != new.commit && was != is {
         notes.extend([format!("another setup. Before: {was}"), format!("After: {is}")]);
     }
-    let mut trials = before.trials.iter().chain(&after.trials);
-    for figure in crate::measure::LEFT_OUT.map(|it| Figure::Measure(it.0)) {
-        let count = trials.clone().find_map(|it| figure.left_out(it));
-        notes
-            .extend(count.map(|it| format!("{} lacks trials with {}", figure.title(), it.title())));
-    }
-    if trials.any(|it| Figure::Outage.of(it) >= Some(MOST_OUTAGE)) {
-        notes.push(STALLED.to_string());
-    }
     if [before, after].iter().all(|it| it.info.backend == SIMULATION) {
         return notes;
     }
@@ -414,18 +379,10 @@ fn ratio(ratio: f64) -> String {
 }
 
 impl Difference {
-    /// What would tell where the runs cannot.
-    fn advice(&self) -> &'static str {
-        match self.lacks_calm {
-            true => "too few trials were calm: find a calmer machine, or raise `retry_disturbed`",
-            false => "measure longer, or with more `repeats`",
-        }
-    }
-
     /// As text for a terminal of `width` columns.
     pub fn text(&self, width: usize) -> String {
         let mut table = TextTable::new(vec![
-            Column::headed("figure", Align::Left),
+            Column::headed("metric", Align::Left),
             Column::headed("before", Align::Right),
             Column::headed("after", Align::Right),
             Column::headed("ratio", Align::Right),
@@ -444,13 +401,15 @@ impl Difference {
             let apart =
                 [(low, low * APART < line.low.min(1.0)), (high, high > line.high.max(1.0) * APART)];
             let mut verdict = line.verdict();
-            let more = parted(&line.cells, |it| it.extremes[0] > 1.0).map(|it| ("more", it));
-            let less = parted(&line.cells, |it| it.extremes[1] < 1.0).map(|it| ("less", it));
-            if let Some((word, cell)) = more.or(less).filter(|_| line.has_zeros && !line.is_new) {
-                verdict = format!("{word} in {} of a cell", cell.trials);
+            let more = line.sides.parted(|it| it.extremes[0] > 1.0).map(|it| ("more", it));
+            let less = line.sides.parted(|it| it.extremes[1] < 1.0).map(|it| ("less", it));
+            if let Some((word, cell)) =
+                more.or(less).filter(|_| line.sides.has_zeros && !line.is_new)
+            {
+                verdict = format!("significantly {word} in one cell");
                 cells.push(format!("{} {}", line.figure, cell.words));
             } else if let Some(cell) = line.worst_cell().filter(|_| !apart[1].1) {
-                cells.push(format!("{} {}; {}", line.figure, cell.words, self.advice()));
+                cells.push(format!("{} {}, which needs more `repeats`", line.figure, cell.words));
             }
             for ((ratio, _), words) in apart.iter().zip(&line.cell_words).filter(|it| it.0.1) {
                 let by = number::difference(ratio - 1.0);
@@ -471,10 +430,45 @@ impl Difference {
 }
 
 impl Line {
+    /// None unless some cell has the metric in both runs.
+    fn of(pairs: Vec<Pair>, metric: Figure) -> Option<Line> {
+        let sides = Sides::of(&metric, &pairs, [|it| it.value; 2]);
+        sides.cells.first()?;
+        let (by_cell, cell_words) = sides.by_cell(&metric);
+        let lacks = |it: &Pair, run: usize| it.samples[run].untested == Some(Reason::NotMeasured);
+        Some(Line {
+            figure: metric.title(),
+            before: sides.means[0],
+            after: sides.means[1],
+            ratio: sides.test.as_ref().map(Comparison::ratio),
+            low: f64::NAN,
+            high: f64::NAN,
+            level: ALPHA,
+            bracket: None,
+            is_real: false,
+            is_new: sides.is_new(&metric),
+            is_missing: pairs.iter().any(|it| it.is_cut(1) || lacks(it, 1) && !lacks(it, 0)),
+            is_cut: pairs.iter().any(|it| it.is_cut(0) || it.is_cut(1)),
+            by_cell,
+            cell_words,
+            is_capacity: false,
+            shown: sides.means.map(|value| metric.show(value)),
+            metric,
+            pairs,
+            sides,
+        })
+    }
+
+    /// Why the measured values may mislead.
+    fn caveat(&self) -> Option<Reason> {
+        let mut runs = self.pairs.iter().flat_map(|it| it.samples.iter().zip(it.biases));
+        runs.find_map(|(sample, bias)| bias.or(sample.untested).or(sample.censoring(|it| it.high)))
+    }
+
     /// One of several cells that has doubled in every trial, and is far from the mean of all.
     fn worst_cell(&self) -> Option<&Change> {
-        let least = (NEAR * self.ratio.filter(|_| self.cells.len() > 1)?).max(2.0);
-        let far = self.cells.iter().filter(|cell| cell.extremes[0] > least);
+        let least = (NEAR * self.ratio.filter(|_| self.sides.cells.len() > 1)?).max(2.0);
+        let far = self.sides.cells.iter().filter(|cell| cell.extremes[0] > least);
         far.max_by(|a, b| a.extremes[0].total_cmp(&b.extremes[0]))
     }
 
@@ -502,6 +496,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use crate::sample::{self, Matrix};
+    use crate::trial::Mode;
 
     fn run(rates: &[f64], cpu: f64) -> Run {
         let matrix =
@@ -538,7 +533,9 @@ mod tests {
         for reads in all.filter(|it| it.kind == "read") {
             reads.outcomes.not_found = reads.outcomes.acknowledged / 2;
         }
-        assert!(fails("cpu_us_per_op > 1.6x", &runs).unwrap_err().contains("not found"));
+        assert!(
+            fails("cpu_us_per_op > 1.6x", &runs).unwrap_err().contains(Reason::EmptyReads.advice())
+        );
         runs[1].trials.iter_mut().for_each(|trial| trial.removes = true);
         assert!(fails("cpu_us_per_op > 1.6x", &runs).is_err(), "both have deleted as much");
     }
@@ -632,10 +629,14 @@ mod tests {
         let mut runs = [run(&[500.0], 1.0), run(&[500.0], 2.0)];
         assert_eq!(fails("cpu_us_per_op > 1.1x", &runs), Ok(true));
         runs[1].trials.iter_mut().for_each(|it| it.disturbed = vec!["a busy core".into()]);
-        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("no calm trial"));
+        assert!(
+            fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains(Reason::Disturbed.advice())
+        );
         assert!(fails("cpu_us_per_op > 3x", &runs).is_err(), "it may cost less when it is busy");
         runs.reverse();
-        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("earlier run"));
+        assert!(
+            fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains(Reason::Disturbed.advice())
+        );
     }
 
     #[test]
@@ -645,7 +646,7 @@ mod tests {
             let trials = runs.iter_mut().flat_map(|run| &mut run.trials[1..]);
             trials.for_each(|it| it.disturbed = vec!["a busy core".into()]);
             let said = fails("cpu_us_per_op > 1.1x", &runs).unwrap_err();
-            assert!(said.contains("too few trials were calm"), "{said}");
+            assert!(said.contains(Reason::FewRepeats.advice()), "{said}");
         }
     }
 
@@ -655,7 +656,11 @@ mod tests {
             let mut runs = [run(&[500.0], 1.0), run(&[500.0], cpu)];
             let trials = runs.iter_mut().flat_map(|run| &mut run.trials);
             trials.for_each(|it| it.disturbed = vec!["a busy core".into()]);
-            assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("of each run"));
+            assert!(
+                fails("cpu_us_per_op > 1.1x", &runs)
+                    .unwrap_err()
+                    .contains(Reason::Disturbed.advice())
+            );
         }
     }
 
@@ -676,9 +681,9 @@ mod tests {
             trial.cell.mode = Mode::Closed { outstanding: 4 };
             trial.operations[0].response.record_n(400_000, 5).unwrap();
         }
-        assert!(fails("read.p50 > 1.1x", &runs).unwrap_err().contains("cannot be compared"));
+        assert!(fails("read.p50 > 1.1x", &runs).unwrap_err().contains(Reason::ClosedLoop.advice()));
         let notes = difference(&runs[0], &runs[1], &[]).unwrap().notes;
-        assert!(notes.iter().any(|it| it == STALLED), "{notes:?}");
+        assert!(notes.iter().any(|it| it.contains(&Reason::ClosedLoop.to_string())), "{notes:?}");
     }
 
     #[test]
@@ -690,7 +695,7 @@ mod tests {
                 trial.operations[1].outcomes.failed = 100;
             }
         }
-        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("failed reads went"));
+        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains(Reason::Failures.advice()));
     }
 
     #[test]
@@ -701,9 +706,7 @@ mod tests {
         }
         assert_eq!(fails("read.p99 > 1.1x", &runs), Ok(true));
         runs[0].trials.iter_mut().for_each(|it| it.operations[0].outcomes.failed = 100);
-        assert!(
-            fails("read.p99 > 1.1x", &runs).unwrap_err().contains("more failed in the earlier")
-        );
+        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains(Reason::Failures.advice()));
     }
 
     #[test]
@@ -731,7 +734,7 @@ mod tests {
     fn a_guard_may_name_any_latency() {
         let runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
         assert_eq!(fails("write.p99.5 > 2x", &runs), Ok(false));
-        assert!(fails("write.p99.9 > 2x", &runs).unwrap_err().contains("it takes 693"));
+        assert!(fails("write.p99.9 > 2x", &runs).unwrap_err().contains("needs 693"));
     }
 
     #[test]
@@ -745,16 +748,16 @@ mod tests {
         assert_eq!(fails("lost_writes > 1.1x", &runs), Ok(true));
         assert_eq!(fails("lost_updates > 1.1x", &runs), Ok(false));
         runs.iter_mut().for_each(|run| run.trials.truncate(1));
-        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("more `repeats`"));
+        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("Raise `repeats`"));
         runs[1].trials[0].operations[0].outcomes.failed = 500;
-        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("of one kind went"));
+        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains(Reason::Failures.advice()));
     }
 
     #[test]
     fn a_guard_does_not_pass_a_tail_that_fails_instead() {
         let mut runs = [run(&[500.0], 1.0), run(&[500.0], 1.0)];
         runs[1].trials.iter_mut().for_each(|it| it.operations[0].outcomes.failed = 1);
-        assert!(fails("read.p99.9 > 3x", &runs).unwrap_err().contains("of one kind went"));
+        assert!(fails("read.p99.9 > 3x", &runs).unwrap_err().contains(Reason::Failures.advice()));
         assert_eq!(fails("read.p50 > 3x", &runs), Ok(false));
     }
 
@@ -768,7 +771,7 @@ mod tests {
             trial.measures = vec![LOST_WRITES.of(lost, 900)];
         }
         runs[1].trials[0].processes[0].cpu_user_s *= 500.0;
-        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("more `repeats`"));
+        assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("Raise `repeats`"));
         runs[1].trials[0].measures[0].value = 1.0;
         runs[1].trials[0].disturbed = vec!["a busy core".into()];
         assert_eq!(fails("lost_writes > 1.1x", &runs), Ok(true));
@@ -787,7 +790,7 @@ mod tests {
             }
         }
         assert_eq!(fails("failed > 1.1x", &runs), Ok(true));
-        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains("of one kind went"));
+        assert!(fails("read.p99 > 1.1x", &runs).unwrap_err().contains(Reason::Failures.advice()));
         let found = difference(&runs[0], &runs[1], &[]).unwrap();
         assert!(found.lines.iter().all(|line| line.after >= line.before));
     }
@@ -842,7 +845,7 @@ mod tests {
                 }
             }
             let text = difference(&runs[0], &runs[1], &[]).unwrap().text(200);
-            (fails("failed > 1.5x", &runs).ok(), text.contains("more in every trial of a cell"))
+            (fails("failed > 1.5x", &runs).ok(), text.contains("significantly more in one cell"))
         };
         assert_eq!([1, 2].map(found), [(None, false), (Some(true), true)]);
     }
@@ -923,6 +926,10 @@ mod tests {
         }
         assert_eq!(fails("comparison_bytes > 1.1x", &runs), Ok(false));
         runs[1].trials.iter_mut().for_each(|it| it.measured_s /= 2.0);
-        assert!(fails("comparison_bytes > 1.1x", &runs).unwrap_err().contains("same `phases`"));
+        assert!(
+            fails("comparison_bytes > 1.1x", &runs)
+                .unwrap_err()
+                .contains(Reason::UnequalWork.advice())
+        );
     }
 }

@@ -5,14 +5,11 @@ use super::number::{self, NONE};
 use super::text::{Align, Column, TextTable};
 use super::trial::{FaultWindow, Impact, Stage, Trial};
 
-pub(super) const HOW: &str = "lost writes are summed, other counts are of the median trial, \
-    and latencies of the median \
-    occurrence, of reads/of writes; `during` has each operation that was open at some time of \
-    the fault, also one of the warm-up. The outage is \
-    that of the worst range in the worst trial, and lasts until the range next acknowledges a \
-    request: with few requests, one timeout makes it long. Small ranges get few, so it cannot \
-    rank partitionings. A \
-    lost write counts by when it was made, whichever fault lost it";
+pub(super) const HOW: &str = "counts are from the median trial, and latencies (reads/writes) \
+    from the median occurrence. Lost writes are totals, attributed to the time of the write. \
+    `during` covers every operation in flight during the fault, including the warm-up. The \
+    outage is the longest time that any key range went without an acknowledgement; it depends \
+    on how often the range is requested, so it cannot rank partitioning strategies";
 
 /// Of the summary, two lines each.
 const HEADINGS: [(&str, &str); 14] = [

@@ -53,6 +53,7 @@ mod measure_tables;
 mod measure_tests;
 mod measured;
 pub mod number;
+mod overview;
 mod page;
 mod plot;
 mod reader;

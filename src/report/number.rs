@@ -82,6 +82,11 @@ pub(super) fn median(values: &[f64]) -> Option<f64> {
     }
 }
 
+/// The arithmetic mean; 0 of nothing.
+pub(super) fn mean(values: &[f64]) -> f64 {
+    values.iter().fold(0.0, |sum, it| sum + it) / values.len().max(1) as f64
+}
+
 /// Smallest and largest. None of nothing.
 pub(super) fn spread(values: &[f64]) -> Option<(f64, f64)> {
     let mut values = values.iter().copied().filter(|value| value.is_finite());

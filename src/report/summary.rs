@@ -4,6 +4,7 @@ use super::answer::{self, Answer};
 use super::cost_table::cost_table;
 use super::fault_table;
 use super::group::{self, Group, Names};
+use super::overview::{self, Overview};
 use super::reader::Run;
 use super::stores;
 use super::text::{Align, Column, TextTable, wrap};
@@ -21,6 +22,8 @@ use std::fmt;
 /// Columns of `summary.txt` and of a terminal whose width is not known.
 const WIDTH: usize = 120;
 
+/// The short form shows this many warnings.
+const WARNINGS: usize = 3;
 /// Notes begin behind their names.
 const NOTE_INDENT: usize = 11;
 
@@ -28,6 +31,9 @@ const NOTE_INDENT: usize = 11;
 #[derive(Clone, Debug)]
 pub struct Summary {
     run: Run,
+    /// The experiment's `columns`.
+    columns: Vec<answer::Figure>,
+    warnings: Vec<String>,
     /// The folder the run was read from.
     pub dir: std::path::PathBuf,
     /// Rows (trial and kind of operation) that missed a target or had no data for it.
@@ -41,7 +47,8 @@ pub struct Summary {
 
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}\n{}", self.answer_text(WIDTH), self.text(WIDTH))
+        let table = self.overview().text(WIDTH, true);
+        write!(f, "{}\n{table}\n{}", self.answer_text(WIDTH), self.text(WIDTH))
     }
 }
 
@@ -52,13 +59,21 @@ impl Summary {
         let missed = verdict::count_missed(&run.trials, &run.info.targets);
         let operations = run.trials.iter().flat_map(|trial| &trial.operations);
         let invalid = operations.map(|operation| operation.outcomes.invalid).sum();
-        let mut answer = answer::answer(&run.info, &run.trials);
+        let (mut answer, warnings) = answer::explain(&run.info, &run.trials);
         if run.info.interrupted {
             let dir = dir.display().to_string();
             let dir = if dir.contains(' ') { format!("'{dir}'") } else { dir };
-            answer.next = Some(format!("To go on: `quorate experiment --resume {dir}`."));
+            answer.next = Some(format!("To continue: `quorate experiment --resume {dir}`."));
         }
-        Self { run, dir: dir.to_path_buf(), missed, invalid, answer }
+        Self {
+            run,
+            columns: overview::columns(dir),
+            warnings,
+            dir: dir.to_path_buf(),
+            missed,
+            invalid,
+            answer,
+        }
     }
 
     /// The run that it sums up.
@@ -66,18 +81,55 @@ impl Summary {
         &self.run
     }
 
+    pub(crate) fn overview(&self) -> Overview<'_> {
+        Overview::new(&self.run, &self.answer, &self.columns)
+    }
+
+    /// One screen: the question, the main table, the result and the most important warnings.
+    pub fn brief(&self, width: usize) -> String {
+        let (overview, Answer { sentence, next, .. }) = (self.overview(), &self.answer);
+        let expected = self.answer.expected.as_ref().filter(|_| self.run.info.answer.is_some());
+        let more = [
+            overview.legend(),
+            next.clone(),
+            self.answer.ruled_out_sentence().map(|it| format!("Ruled out: {it}.")),
+            expected.map(|it| format!("{it}.")),
+        ];
+        let mut text = format!("{}\n{}\n", self.heading(width), overview.text(width, false));
+        for sentence in [sentence].into_iter().chain(more.iter().flatten().take(2)) {
+            text += &wrap(sentence, 0, 0, width);
+        }
+        let skipped =
+            self.run.info.skipped.iter().map(|(store, why)| format!("Skipped {store}: {why}"));
+        let mut warnings = Vec::from_iter(skipped.chain(self.warnings.iter().cloned()));
+        if let more @ 1.. = warnings.len().saturating_sub(WARNINGS) {
+            warnings[WARNINGS - 1] += &format!(" ({more} more with --verbose)");
+        }
+        text.extend(
+            warnings.iter().take(WARNINGS).map(|it| wrap(&format!("warning: {it}"), 0, 2, width)),
+        );
+        text
+    }
+
+    /// Every table, and then the result with all its warnings.
+    pub fn verbose(&self, width: usize) -> String {
+        let table = self.overview().text(width, true);
+        format!("{}\n{table}\n{}", self.text(width), self.answer_text(width))
+    }
+
     /// The question and its answer, for the first lines of a file and the last ones of a terminal.
     pub fn answer_text(&self, width: usize) -> String {
         let Answer { outcome, sentence, sure, next, expected, .. } = &self.answer;
         let effects = self.answer.effects_sentence();
-        let out = self.answer.ruled_out_sentence();
+        let (out, targets) = (self.answer.ruled_out_sentence(), self.overview().legend());
         let lines = [
             ("question", Some(&self.run.info.question)),
             ("expected", expected.as_ref().filter(|_| *outcome != answer::Outcome::Passed)),
             ("answer", Some(sentence)),
-            ("how sure", Some(sure).filter(|text| !text.is_empty())),
+            ("targets", targets.as_ref()),
+            ("warnings", Some(sure).filter(|text| !text.is_empty())),
             ("ruled out", out.as_ref()),
-            ("why", effects.as_ref()),
+            ("effects", effects.as_ref()),
             ("next", next.as_ref()),
         ];
         let skipped = self.run.info.skipped.iter();
@@ -122,11 +174,11 @@ impl Summary {
             }
         }
         if trials.iter().any(|trial| !trial.processes.is_empty()) {
-            text.push_str("\nWhat it cost, and how well the load kept its schedule\n");
+            text.push_str("\nResource use and load generator lag\n");
             text.push_str(&cost_table(groups, names).render(width));
         }
         if let Some(table) = fault_table::table(groups, names) {
-            text.push_str("\nWhat clients saw of each fault\n");
+            text.push_str("\nClient impact of each fault\n");
             text.push_str(&table.render(width));
         }
         text.push_str(&measure_tables::text(trials, groups, names, width));
@@ -206,20 +258,21 @@ impl Summary {
                 .into(),
         ));
         if self.run.trials.iter().flat_map(|it| &it.operations).any(|it| it.outcomes.unknown > 0) {
-            let unknown = "perhaps done; conditions and the answer count these as failed, too";
+            let unknown =
+                "operations that may have been applied; the verdict counts them as failed";
             notes.push(("unknown".into(), unknown.into()));
         }
         if group::groups(&self.run.trials).iter().any(|it| it.saturated() > 0 && it.failing() == 0)
         {
             notes.push((
                 "SATURATED".into(),
-                "the load was not kept up with: a queue grew or overflowed, and response times \
-                 include the wait in it; offer less. A stall can also do that, to short trials"
+                "the store fell behind the offered rate, so response times include queueing; \
+                 lower the rate. In a short trial, one stall can cause this"
                     .into(),
             ));
         }
         if group::groups(&self.run.trials).iter().any(|it| is_missed(it, &self.run.info)) {
-            let missed = "the rate does not count as kept: see `where`, or else the targets";
+            let missed = "this rate was not sustained: it missed a target or a `where` condition";
             notes.push(("MISSED".into(), missed.into()));
         }
         notes.extend(group::disturbances(&self.run.trials).map(|it| ("disturbed".into(), it)));
@@ -227,10 +280,9 @@ impl Summary {
             notes.push(("faults".into(), super::fault_table::HOW.into()));
             notes.push((
                 "fast again".into(),
-                "from the beginning of a fault until, for a second, nothing fails and nine of \
-                 ten operations are answered within the earlier p99 of their kind; an operation \
-                 that times out counts until it does. It says nothing of the data: `not found` is \
-                 an answer, too. A dash: not in time, or no time before it to compare with"
+                "time from the start of a fault until one second passes with no failure and 90 % \
+                 of operations within their earlier p99. `not found` counts as a response. A dash \
+                 means no recovery during the trial, or no baseline before the fault"
                     .into(),
             ));
         }
@@ -238,11 +290,12 @@ impl Summary {
             .iter()
             .any(|it| it.trials.len() > 1 || it.all.iter().any(|it| it.cell.repeat > 1))
         {
-            let spread = "median of the repeats; beneath it their min–max; failures are summed";
+            let spread =
+                "values are medians of the repeats, with min–max below; failures are totals";
             let mut measures = self.run.trials.iter().flat_map(|it| &it.measures);
             let has_mean = measures.any(|it| it.is_averaged());
             let mean = if has_mean {
-                "; of rates and durations of mistakes, and of stale ages and lags, the mean"
+                "; detector mistakes and the age and lag of stale reads are means"
             } else {
                 ""
             };

@@ -249,7 +249,7 @@ fn repeats_show_their_median_and_spread() {
     });
     let text = write(folder.path(), &trials, false);
     let line = |start: &str| text.lines().position(|line| line.contains(start)).unwrap();
-    assert_eq!(line("  read "), line("3 repeats") - 1, "{text}");
+    assert_eq!(line("  read  "), line("3 repeats") - 1, "{text}");
     let mut p50: Vec<u64> =
         trials.iter().map(|t| t.operations[0].response.value_at_quantile(0.5)).collect();
     p50.sort_unstable();

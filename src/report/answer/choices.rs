@@ -65,11 +65,6 @@ pub struct Table<'a> {
 }
 
 impl<'a> Load<'a> {
-    /// The name of its faults, where they are an axis.
-    pub fn faults(&self) -> Option<&'a str> {
-        self.world.get("faults").copied()
-    }
-
     /// The load apart from how much of it is offered.
     pub fn without_rate(&self) -> (&'a str, &BTreeMap<&'a str, &'a str>) {
         (self.workload, &self.world)
@@ -121,29 +116,11 @@ pub fn share_a_load<'a>(cells: impl Iterator<Item = &'a Cell>) -> bool {
 }
 
 impl<'a> Table<'a> {
-    /// How many were run, calm or not.
-    pub fn repeats(&self) -> u32 {
-        let trials = self.choices.iter().flat_map(|choice| &choice.at).flatten();
-        trials.map(|it| it.cell.repeat).max().unwrap_or(0)
-    }
-
     /// The trials of a choice at a load, and those of its twin.
     pub fn with_twins(&self, trials: &[&'a Trial], load: usize) -> Vec<&'a Trial> {
         let twins = self.twin.iter().flat_map(|twin| &twin.at[load]);
         let twins = twins.filter(|twin| trials.iter().any(|it| same_choice(&it.cell, &twin.cell)));
         trials.iter().chain(twins).copied().collect()
-    }
-
-    /// Whether some fault comes once, and lasts only for a part of its trial.
-    pub fn has_single_faults(&self) -> bool {
-        let mut trials = self.choices.iter().flat_map(|choice| choice.at.iter().flatten());
-        trials.any(|trial| {
-            trial.faults.iter().any(|one| {
-                let alike =
-                    trial.faults.iter().filter(|it| it.what == one.what && it.node == one.node);
-                one.to_s - one.from_s < 0.9 * trial.measured_s && alike.count() == 1
-            })
-        })
     }
 
     /// The twin, and the choice that it is the same as.
@@ -215,12 +192,13 @@ impl<'a> Table<'a> {
         }
     }
 
-    pub fn is_open(&self) -> bool {
-        self.loads.iter().all(|load| matches!(load.mode, Mode::Open { .. }))
+    /// The metric in those trials of a cell that count.
+    pub fn values(&self, figure: &Figure, trials: &[&Trial]) -> Vec<f64> {
+        figure.counted(trials).iter().filter_map(|trial| self.value(figure, trial)).collect()
     }
 
-    pub fn is_closed(&self) -> bool {
-        self.loads.iter().all(|load| load.mode.is_closed())
+    pub fn is_open(&self) -> bool {
+        self.loads.iter().all(|load| matches!(load.mode, Mode::Open { .. }))
     }
 
     pub fn are_open(&self, loads: &[usize]) -> bool {

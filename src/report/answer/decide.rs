@@ -1,490 +1,508 @@
-//! Judges every choice and compares those that are left.
+//! Rules 4 and 5: from the conditions and contrasts of all choices to one typed decision.
 
-use super::choices::{Choice, Table};
-use super::conditions::worst_of_each;
-use super::doubts::{self, Doubt};
-use super::effects::{Effect, effects};
-use super::fairness::{self, Crowd};
+use super::RATE_PRECISION;
+use super::choices::{Choice, Load, Table};
+use super::conditions::{Check, ENOUGH, Status, check, exercised, worst};
+use super::contrast::{Contrast, is_uneven};
 use super::figure::Figure;
 use super::implied;
-use super::late;
-use super::left_out;
-use super::loads;
-use super::luck;
-use super::notes;
-use super::rates::{counted, is_offered, without_limit};
-use super::statistics::{Comparison, holm};
-use super::wanted::{Goal, Limit, Order};
-use super::words;
-use crate::group::{deciding, distinct, is_disturbed};
+use super::observe::{Sample, unexercised};
+use super::reason::Reason;
+use super::result::{Outcome, Ratio};
+use super::statistics::holm;
+use super::wanted::{Condition, Goal, Limit, Order};
+use crate::capacity::{Capacity, is_kept, offered};
+use crate::group::{Group, deciding, distinct, groups};
+use crate::number::mean;
 use crate::trial::{RunInfo, Trial};
-use serde::{Deserialize, Serialize};
 
-/// What a run says to its question.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Answer {
-    pub outcome: Outcome,
-    /// The answer in one sentence.
-    pub sentence: String,
-    /// How sure that is, and what it rests on.
-    pub sure: String,
-    /// What would bring a verdict, where there is none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub next: Option<String>,
-    /// Reads returned values that nobody wrote. Then nothing else here can be trusted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub invalid: Option<String>,
-    /// That what `expect` asks has held, and with which reservations.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub expected: Option<String>,
-    /// What `expect` asks and did not hold.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub unmet: Vec<String>,
-    /// What the choices are compared by, in words.
-    #[serde(default)]
-    pub figure: String,
-    /// Those that meet everything first, then by the figure that was asked for.
-    pub choices: Vec<Judged>,
-    /// Which decision makes how much of the figure, where several vary.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub effects: Vec<Effect>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Outcome {
-    /// One choice is better than all others.
-    Best,
-    /// Several choices do, and chance may have made the difference between them.
-    Undecided,
-    /// No choice meets the conditions.
+/// The result of ranking the choices. The leader is the first row.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Finding {
+    Winner,
+    /// The leader may or may not meet the conditions.
+    Unproven,
+    /// The leader meets the conditions, but does not beat the rival in this row.
+    Unbeaten(usize, Reason),
+    /// The metric cannot rank the choices at all.
+    Unranked(Reason),
     NoneMeets,
-    /// There is nothing to compare.
-    NoData,
-    /// What `expect` asks has held, and nothing else was asked.
-    Passed,
-    /// What `expect` asks did not hold.
-    NotAsExpected,
+    AllFailed,
+    NoCommonLoad,
+    NoMetric,
 }
 
-/// One choice, and why it is an answer or not.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Judged {
-    pub name: String,
-    /// What it did not meet; empty for an answer.
-    pub failures: Vec<Failure>,
-    /// Trials that missed a condition, and all.
-    pub missed: usize,
-    pub trials: usize,
-    /// The figure that was asked for, as the median of its trials at each load.
-    pub values: Vec<f64>,
-    /// What some trials had, where all those medians are 0.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub seldom: Option<String>,
-    /// Against the first choice of the list.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub ratio: Option<Ratio>,
-    /// The rate that only late sends made it miss. Then its values are lower bounds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub late_at: Option<f64>,
-    /// Its ratio is open, but each of its trials was worse than each of this clear loser's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub trails: Option<String>,
-    /// It missed nothing, but its trials could not show that it meets the conditions.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_unshown: bool,
-}
-
-/// A condition that a choice did not meet, at the load where most trials missed it.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Failure {
-    /// `read p99 12.3 ms, wanted below 10 ms`.
-    pub what: String,
-    pub load: String,
-    pub missed: usize,
-    pub trials: usize,
-    /// It follows from the choice itself, not from what was measured.
-    #[serde(default)]
-    pub is_certain: bool,
-    /// Some trials met the condition, or chance may be why none did. Never of a promise.
-    #[serde(default)]
-    pub varies: bool,
-    /// How far the median was from the limit, as a share of it; from a limit of 0, the value.
-    #[serde(default)]
-    pub distance: f64,
-}
-
-/// How many times as much, with the interval that chance allows.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Ratio {
-    pub ratio: f64,
-    pub low: f64,
-    pub high: f64,
-    /// Chance does not make a difference like this, nor do two equal clusters.
-    pub is_real: bool,
-}
-
-impl Ratio {
-    /// Whether the interval has two ends. That of a highest rate may be open.
-    pub fn is_bounded(&self) -> bool {
-        self.low > 0.0 && self.high < f64::MAX
-    }
-}
-
-/// A choice on its way to a verdict.
+/// One choice.
+#[derive(Clone, Default)]
 pub(super) struct Row {
-    pub judged: Judged,
-    /// The loads that count, and the figure's values for each of them.
+    pub name: String,
+    /// The loads of the table that count for it. Of several rates, that is the highest sustained.
     pub loads: Vec<usize>,
-    pub cells: Vec<Vec<f64>>,
-    /// The same of all trials, calm or not, and whether some load had no calm one.
-    pub all_cells: Vec<Vec<f64>>,
-    pub is_disturbed: bool,
-    pub ran_in_a_row: bool,
-    /// At each load that counts.
-    pub crowds: Vec<Crowd>,
-    /// At some load, most of all its trials missed a condition.
-    pub needs_calm: bool,
-    pub score: f64,
-    /// The highest share of failed operations at those loads.
-    pub failed: f64,
-    /// Whether it kept up with all of them.
-    kept_up: bool,
-    /// Its trials that did not.
-    saturated: usize,
-    /// The highest rate may be so many times the one that was kept. 1 for other figures.
-    pub headroom: f64,
+    /// The conditions that are not met, each at its worst load.
+    pub checks: Vec<Check>,
+    /// The ranked metric at each load.
+    pub values: Vec<f64>,
+    pub missed: usize,
+    pub trials: usize,
+    /// Against the leader.
+    pub ratio: Option<Ratio>,
+    /// The interval of `ratio` is a confidence interval, not a range.
+    pub has_interval: bool,
+    /// A rate that it may have missed only because of the machine.
+    pub late_at: Option<f64>,
 }
 
-/// Everything that the words are made of.
-pub(super) struct Findings<'a> {
-    pub goal: &'a Goal,
-    pub table: &'a Table<'a>,
-    /// The experiment has an `answer`.
-    pub is_asked: bool,
-    pub has_targets: bool,
-    /// The highest rate is sought among those that were offered.
-    pub offers_rates: bool,
-    /// In the order of [`Answer::choices`].
-    pub rows: &'a [Row],
-    /// How many of them meet all conditions.
-    pub passing: usize,
-    /// Against the first row; None where chance is unknown.
-    pub comparisons: &'a [Option<Comparison>],
-    pub repeats: usize,
-    pub loads: usize,
-    /// How far two equal clusters were apart, as a ratio above 1.
+pub(super) struct Decision {
+    pub outcome: Outcome,
+    pub finding: Finding,
+    pub goal: Option<Goal>,
+    pub rows: Vec<Row>,
+    /// What `expect` asks and the named choice does not show.
+    pub unmet: Vec<(String, Check)>,
+    /// The ratio between two identical clusters.
     pub floor: Option<f64>,
-    pub disturbed: usize,
-    /// Why no choices can be ranked, and why the first one is not the best.
-    pub unfair: Option<Doubt>,
-    pub second_thought: Option<Doubt>,
-    /// The rows that chance may have put out.
-    pub unlucky: Vec<usize>,
+    /// The outcome differs with and without disturbed trials.
+    pub is_sensitive: bool,
 }
 
-impl Findings<'_> {
-    /// Whether its comparison with the first row is of all trials, since too few were calm.
-    pub fn needs_disturbed(&self, row: &Row) -> bool {
-        fairness::with_disturbed(&self.goal.figure, row, &self.rows[0]).is_some()
+impl Row {
+    fn is_out(&self) -> bool {
+        self.checks.iter().any(|it| it.status == Status::Violated)
+    }
+
+    pub fn misses(&self) -> usize {
+        self.checks.iter().filter(|it| it.is_missed()).count()
+    }
+
+    pub fn cells<'a>(&self, table: &Table<'a>) -> Vec<Vec<&'a Trial>> {
+        let choice = table.choices.iter().chain(&table.twin).find(|it| it.name == self.name);
+        choice.iter().flat_map(|it| self.loads.iter().map(|load| it.at[*load].clone())).collect()
     }
 }
 
-/// The search for the highest rate ends when the next higher one that was missed is not this much
-/// higher. So nearer rates count as equal.
-pub const RATE_PRECISION: f64 = 1.1;
-
-/// Answers the question of a run from its trials alone.
-pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
-    let mut answer = left_out::checked(trials, |it| best_choice(info, it).held_against(info, it));
-    answer.expected = answer.expected_sentence(info, trials);
-    answer.sure = notes::beside(&answer, info, trials);
-    answer.next = notes::next(&answer, info, trials);
-    answer.invalid = notes::invalid_data(trials);
-    answer.effects.retain(|_| info.answer.is_some() || info.expect.is_none());
-    if info.interrupted { answer.so_far(trials) } else { answer.without_skipped(info) }
+pub(super) fn decide(info: &RunInfo, trials: &[Trial]) -> Decision {
+    let mut decision = decide_once(info, trials);
+    if let Some(all) = with_disturbed(trials) {
+        decision = reconcile(decision, decide_once(info, &all), &groups(trials));
+        decision.outcome = outcome(&decision, info, trials);
+    }
+    decision
 }
 
-fn best_choice(info: &RunInfo, trials: &[Trial]) -> Answer {
-    let goal = goal(info, trials);
-    let mut table = Table::of(trials, goal.as_ref().is_some_and(is_of_rates));
-    let mut goal = match goal {
-        Some(goal) if !table.loads.is_empty() => goal,
-        found => return words::nothing(info, trials, found.is_some()),
+/// Whether a trial was disturbed, but not by other programs. A store that takes all cores makes
+/// the load late, and its fsyncs cause steal time.
+pub(crate) fn may_be_own(trial: &Trial) -> bool {
+    !trial.disturbed.is_empty() && trial.machine.is_some_and(|it| it.crowd() <= 1.0)
+}
+
+/// The trials with the disturbed ones counted, except those that other programs disturbed in a
+/// cell with enough quiet ones. None if that changes nothing.
+pub(crate) fn with_disturbed(trials: &[Trial]) -> Option<Vec<Trial>> {
+    let groups = groups(trials);
+    let counts = |group: &Group<'_>, it: &Trial| {
+        !it.disturbed.is_empty()
+            && !group.is_disturbed()
+            && (may_be_own(it) || group.trials.len() < ENOUGH)
     };
-    let asked = goal.clone();
-    let limits = implied::complete(&mut goal, &mut table, info, trials);
-    let columns = columns(&table, &goal);
-    let judge = |choice| judge(info, &table, choice, &goal, &limits, &columns);
-    let mut rows: Vec<Row> = table.choices.iter().map(judge).collect();
-    skip_empty_loads(&mut rows, &goal.figure);
-    let sign = if goal.order == Order::Highest { -1.0 } else { 1.0 };
-    rows.sort_by(|a, b| {
-        let failures = |row: &Row| row.judged.failures.len();
-        let rank = |row: &Row| (failures(row), row.score.is_infinite());
-        let nearer = a.judged.rank().1.total_cmp(&b.judged.rank().1);
-        rank(a).cmp(&rank(b)).then(nearer).then((sign * a.score).total_cmp(&(sign * b.score)))
-    });
-    let passing = rows.iter().filter(|row| row.judged.failures.is_empty()).count();
-    let floor = table.twins().and_then(|both| apart(both.map(judge), &goal.figure));
-    let offers_rates = is_of_rates(&goal) && rows.iter().all(|it| table.are_open(&it.loads));
-    let precision = if offers_rates { RATE_PRECISION } else { 1.0 };
-    let comparisons = compare_to_first(&mut rows, passing, &goal.figure, floor, precision);
-    luck::settle_by_ranks(&mut rows[..passing], &goal, floor);
-    doubts::mark_unshown(&asked, &table, &limits, &mut rows[..passing], info, trials);
-    let compared = rows[..passing].iter().flat_map(|row| &row.cells);
-    let unlucky = luck::unlucky(&asked, &table, &limits, &rows);
-    let findings = Findings {
-        goal: &goal,
-        table: &table,
-        is_asked: info.answer.is_some(),
-        has_targets: !info.targets.is_empty(),
-        offers_rates,
-        passing,
-        comparisons: &comparisons,
-        repeats: compared.map(Vec::len).min().unwrap_or_default(),
-        loads: rows.first().map_or(0, |row| row.cells.len()),
-        floor: floor.map(f64::exp),
-        unlucky: late::with_those_out(unlucky, &rows, passing),
-        unfair: doubts::unfair(&asked, &table, &limits, (&rows, passing), info, trials),
-        second_thought: doubts::drops_more(&asked, &table, &rows[..passing])
-            .or_else(|| implied::refuses_rightly(&asked, &table, &rows, info, trials))
-            .or_else(|| implied::serves_too_little(&asked, &table, &rows, trials))
-            .or_else(|| luck::lucky(&asked, &table, &limits, &rows)),
-        disturbed: trials.iter().filter(|trial| !trial.disturbed.is_empty()).count(),
-        rows: &rows,
+    let all = groups.iter().flat_map(|group| group.all.iter().map(|it| (*it, counts(group, it))));
+    let copy = |(it, counts): (&Trial, bool)| Trial {
+        disturbed: if counts { Vec::new() } else { it.disturbed.clone() },
+        ..it.clone()
     };
-    let (outcome, mut sentence, mut sure, mut next) = words::say(&findings);
-    let first = rows[..passing].first().filter(|_| offers_rates && findings.unfair.is_none());
-    if let Some(open) = first.and_then(|row| without_limit(info, &table, &row.judged)) {
-        sure = open;
-        next = Some("Offer more; on processes, leave `rate` out to search for it.".to_string());
-    }
-    let priced = implied::with_price(&sentence, &findings);
-    sentence = priced.filter(|_| outcome == Outcome::Best).unwrap_or(sentence);
-    late::tell(&rows, &mut sentence, &mut sure);
-    sure = (sure + &remarks(&findings, outcome, &sentence)).trim().to_string();
-    findings.unlucky.into_iter().for_each(|place| rows[place].judged.leave_open());
-    let choices = rows.into_iter().map(|row| row.judged).collect();
-    let (effects, figure) = (effects(&table, &goal.figure), goal.figure.words());
-    let (invalid, expected, unmet) = Default::default();
-    Answer { outcome, sentence, sure, next, invalid, expected, unmet, figure, choices, effects }
+    all.clone().any(|it| it.1).then(|| all.map(copy).collect())
 }
 
-pub(super) const UNEVEN: &str = " At some load, other programs did much more beside one side.";
-
-/// What is said after how sure the answer is.
-fn remarks(found: &Findings<'_>, outcome: Outcome, sentence: &str) -> String {
-    let table = found.table;
-    let (goal, passing, mut text) = (found.goal, &found.rows[..found.passing], String::new());
-    if outcome != Outcome::Best || loads::at_each_load(found).is_none() {
-        let each = loads::of_only_choice(found);
-        text.extend(each.map(|each| format!(" One choice at several loads: {each}.")));
+/// Rule 5. Disturbed trials can confirm the leader of too few quiet ones, or contradict a winner.
+fn reconcile(mut quiet: Decision, all: Decision, groups: &[Group<'_>]) -> Decision {
+    let leader =
+        |it: &Decision| it.rows.first().filter(|it| it.misses() == 0).map(|it| it.name.clone());
+    let agree = leader(&quiet) == leader(&all);
+    let are_few = groups.iter().any(|it| it.disturbed > 0 && it.trials.len() < ENOUGH);
+    let are_outnumbered = groups.iter().any(Group::has_too_few_calm);
+    // The quiet trials must bear out the size of each difference, and not only its direction.
+    let bears_out = |row: &Row| {
+        let each = row.values.iter().zip(&quiet.rows[0].values).map(|(a, b)| (a / b).ln());
+        let seen = mean(&Vec::from_iter(each)).exp();
+        let ratio = all.rows.iter().find(|it| it.name == row.name).and_then(|it| it.ratio);
+        ratio.is_none_or(|it| if it.ratio > 1.0 { seen >= it.low } else { seen <= it.high })
+    };
+    let is_confirmed = agree && are_few && quiet.rows.iter().all(bears_out);
+    quiet.is_sensitive = quiet.outcome != all.outcome;
+    if are_outnumbered && quiet.unmet.is_empty() {
+        quiet.unmet = all.unmet;
     }
-    if matches!(outcome, Outcome::Undecided | Outcome::NoneMeets) && found.unfair.is_none() {
-        text += &luck::lead_in_every_trial(found).unwrap_or_default();
-    }
-    if goal.figure != Figure::Failed && found.unfair.is_none() {
-        text.extend(implied::untold_failures(sentence, found));
-        text += &caveats(passing, goal);
-    }
-    text.extend(found.unfair.is_none().then(|| luck::trailing(passing)));
-    if found.loads < table.loads.len() && !is_of_rates(goal) && found.unfair.is_none() {
-        text += " The comparison leaves out the loads at which no choice had any.";
-    }
-    if !passing.iter().all(|row| fairness::is_fair(&goal.figure, row, &passing[0])) {
-        text += UNEVEN;
-    }
-    if passing.iter().skip(1).any(|row| found.needs_disturbed(row)) {
-        text += " Mind that too few trials were calm to tell chance, so disturbed ones count for \
-                 that. The calm ones agree.";
-    }
-    if table.is_steadied(&goal.figure) {
-        text += " CPU is corrected for changes in the speed of the machine; the tables are not.";
-    }
-    text
-}
-
-/// Warnings about the first choice, and about those that it is compared with.
-fn caveats(rows: &[Row], goal: &Goal) -> String {
-    let Some((row, others)) = rows.split_first() else { return String::new() };
-    let (mut text, name) = (String::new(), &row.judged.name);
-    if is_of_rates(goal) && !row.kept_up {
-        text += &format!(" {name} served that only under overload: offer lower rates, too.");
-    } else if !is_of_rates(goal) && row.saturated > 0 {
-        let (some, all) = (row.saturated, row.judged.trials);
-        text += &format!(" But {name} did not reach the offered rate in {some} of {all} trials.");
-    }
-    let behind = others.iter().filter(|other| other.saturated > 0 && !is_of_rates(goal));
-    let some =
-        |it: &Row| format!("{} of {} trials of {}", it.saturated, it.judged.trials, it.judged.name);
-    let behind: Vec<String> = behind.map(some).collect();
-    if !behind.is_empty() && matches!(goal.figure, Figure::Latency { .. }) {
-        let trials = words::list(&behind.iter().map(String::as_str).collect::<Vec<_>>());
-        text += &format!(" In {trials}, latency is that of a backlog.");
-    }
-    text
-}
-
-/// A load at which no choice has the figure, or each has 0, says nothing about their order.
-fn skip_empty_loads(rows: &mut [Row], figure: &Figure) {
-    let loads = rows.iter().map(|row| row.cells.len()).min().unwrap_or_default();
-    for load in (0..loads).rev() {
-        let is_zero = |row: &Row| row.cells[load].iter().all(|value| *value == 0.0);
-        let is_alike = |row: &Row| row.cells[load].is_empty() == rows[0].cells[load].is_empty();
-        if rows.iter().all(|row| row.cells.len() > 1 && is_zero(row) && is_alike(row)) {
-            for row in rows.iter_mut() {
-                row.cells.remove(load);
-                row.all_cells.remove(load);
-                row.loads.remove(load);
-                row.score = score(&figure.to_mean(&row.cells));
+    match (quiet.finding, all.finding == Finding::Winner) {
+        (Finding::Winner, wins) if !agree || are_outnumbered && !wins => {
+            quiet.finding = Finding::Unranked(Reason::Disturbed);
+        }
+        (Finding::Unbeaten(_, Reason::FewRepeats | Reason::Noise), true) if is_confirmed => {
+            quiet.finding = Finding::Winner;
+            for row in &mut quiet.rows {
+                let confirmed = all.rows.iter().find(|it| it.name == row.name);
+                (row.ratio, row.has_interval) =
+                    confirmed.map_or((None, false), |it| (it.ratio, it.has_interval));
             }
         }
+        _ => {}
+    }
+    quiet
+}
+
+fn decide_once(info: &RunInfo, trials: &[Trial]) -> Decision {
+    let goal = goal(info, trials);
+    let mut table = Table::of(trials, goal.as_ref().is_some_and(Goal::seeks_rate));
+    let (mut rows, mut floor) = (Vec::new(), None);
+    let finding = match &goal {
+        Some(goal) if !table.loads.is_empty() => {
+            let ranking = Ranking::new(info, goal, &mut table);
+            (rows, floor) = (ranking.rows(), ranking.floor());
+            ranking.finding(&mut rows, floor)
+        }
+        Some(_) => Finding::NoCommonLoad,
+        None if trials.is_empty() => Finding::NoMetric,
+        None if trials.iter().all(|it| Figure::Failed.of(it) == Some(1.0)) => Finding::AllFailed,
+        None => Finding::NoMetric,
+    };
+    let unmet = unmet(info, trials);
+    let found = Decision {
+        outcome: Outcome::NoData,
+        finding,
+        goal,
+        rows,
+        unmet,
+        floor,
+        is_sensitive: false,
+    };
+    Decision { outcome: outcome(&found, info, trials), ..found }
+}
+
+fn outcome(decision: &Decision, info: &RunInfo, trials: &[Trial]) -> Outcome {
+    let is_test = info.expect.is_some() && info.answer.is_none();
+    let is_corrupt = trials.iter().flat_map(|it| &it.operations).any(|it| it.outcomes.invalid > 0);
+    let has_skipped = !info.skipped.is_empty();
+    if !decision.unmet.is_empty() || is_test && is_corrupt || has_skipped && info.expect.is_some() {
+        return Outcome::NotAsExpected;
+    }
+    let lacks_data =
+        |it: &Check| matches!(it.reason(), Some(Reason::NotMeasured | Reason::HiddenLoss(_)));
+    match decision.finding {
+        // The store that was skipped may have been the answer.
+        _ if has_skipped && info.answer.is_some() => Outcome::Undecided,
+        Finding::NoneMeets | Finding::AllFailed => Outcome::NoneMeets,
+        _ if is_test && !info.interrupted => Outcome::Passed,
+        Finding::NoMetric | Finding::NoCommonLoad => Outcome::NoData,
+        Finding::Unproven if decision.rows[0].checks.iter().all(lacks_data) => Outcome::NoData,
+        Finding::Winner if !info.interrupted && !has_skipped => Outcome::Best,
+        _ => Outcome::Undecided,
     }
 }
 
-/// What the experiment asks for. Without a word of it: the least CPU or, where that is not
-/// measured, the quickest median of the first kind of operation. None where it compares backends.
+/// What the experiment asks for. The default is the least CPU or, where that is not measured, the
+/// lowest median latency. None if no trial has the metric, or if the run compares backends.
 fn goal(info: &RunInfo, trials: &[Trial]) -> Option<Goal> {
     if info.answer.is_none() && info.has_both_backends() {
         return None;
     }
-    let wanted = info.answer.clone().unwrap_or_default();
-    let mut goal = wanted.goal().ok()?;
-    let is_measured = |figure: &Figure| {
-        trials.iter().any(|trial| figure.of(trial).is_some() || figure.left_out(trial).is_some())
-    };
+    let mut goal = info.answer.clone().unwrap_or_default().goal().ok()?;
+    let is_measured =
+        |of: &Figure| trials.iter().any(|it| of.of(it).is_some() || of.left_out(it).is_some());
     if !is_measured(&goal.figure) && info.answer.is_none() {
         let kind = trials.iter().flat_map(|trial| &trial.operations).next()?.kind.clone();
-        goal.figure = Figure::Latency { kind, percentile: 50.0 };
-        goal.order = Order::Lowest;
+        (goal.figure, goal.order) = (Figure::Latency { kind, percentile: 50.0 }, Order::Lowest);
     }
     is_measured(&goal.figure).then_some(goal)
 }
 
-/// Whether the rate is what is sought, and no condition of the world.
-pub(super) fn is_of_rates(goal: &Goal) -> bool {
-    goal.order == Order::Highest && goal.figure == Figure::Rate
-}
-
-/// The loads that count each by itself. For the highest rate, those that differ only in what is
-/// offered stand for one another.
-fn columns(table: &Table<'_>, goal: &Goal) -> Vec<Vec<usize>> {
-    let all = 0..table.loads.len();
-    if !is_of_rates(goal) {
-        return all.map(|load| vec![load]).collect();
+impl RunInfo {
+    /// The limits of `expect`. Without an `answer`, every choice must meet the targets as well.
+    pub(crate) fn expected_limits(&self) -> Vec<Limit> {
+        let Some(expected) = &self.expect else { return Vec::new() };
+        let targets = self.answer.is_none().then_some(Condition::Targets);
+        let conditions = expected.parse().into_iter().flatten().chain(targets);
+        distinct(conditions.flat_map(|it| it.limits(&self.targets)))
     }
-    let kinds = distinct(table.loads.iter().map(super::choices::Load::without_rate));
-    let same =
-        |kind| all.clone().filter(|load| table.loads[*load].without_rate() == kind).collect();
-    kinds.into_iter().map(same).collect()
+
+    /// The limits of `answer.where`.
+    pub(crate) fn stated_limits(&self) -> Vec<Limit> {
+        let conditions = self.answer.clone().unwrap_or_default().conditions.parse();
+        distinct(conditions.iter().flatten().flat_map(|it| it.limits(&self.targets)))
+    }
 }
 
-fn judge(
-    info: &RunInfo,
+fn tried(choice: &Choice<'_>) -> Vec<usize> {
+    (0..choice.at.len()).filter(|load| !choice.at[*load].is_empty()).collect()
+}
+
+/// A limit at the worst of `loads`. A counterexample to a guarantee counts at any load.
+fn check_choice(
+    limit: &Limit,
     table: &Table<'_>,
     choice: &Choice<'_>,
-    goal: &Goal,
-    limits: &[Limit],
-    columns: &[Vec<usize>],
-) -> Row {
-    let values = |load: usize| table.values(&goal.figure, &choice.at[load]);
-    let (counted, failures, headroom) = counted(info, table, choice, goal, limits, columns);
-    let missed = |load: usize, trials: &[&Trial]| {
-        let limits: Vec<Limit> = limits.iter().map(|limit| limit.at(table, load)).collect();
-        let is_behind = |it: &Trial| it.saturated && is_offered(goal, it.cell.mode);
-        trials.iter().filter(|it| is_behind(it) || !limits.iter().all(|of| of.holds(it))).count()
-    };
-    let is_mostly_missed = |it: &usize| 2 * missed(*it, &choice.at[*it]) > choice.at[*it].len();
-    let needs_calm = counted.iter().any(is_mostly_missed);
-    let cells: Vec<_> = counted.iter().map(|load| values(*load)).collect();
-    let trials = counted.iter().flat_map(|load| deciding(&choice.at[*load]));
-    let missed = counted.iter().map(|load| missed(*load, &deciding(&choice.at[*load]))).sum();
-    let failed = trials.clone().filter_map(|it| Figure::FailedOfKind.of(it)).fold(0.0, f64::max);
-    // Such a trial misses its rate without any backlog.
-    let is_failing = |trial: &Trial| trial.is_failing() || Figure::Failed.of(trial) > Some(0.1);
-    let saturated = trials.clone().filter(|it| it.saturated && !is_failing(it)).count();
-    let mut searched = columns.iter().filter(|_| is_of_rates(goal));
-    let values: Vec<f64> = cells.iter().filter_map(|values| goal.figure.middle(values)).collect();
-    let all = counted.iter().flat_map(|load| table.with_twins(&choice.at[*load], *load));
-    let judged = Judged {
-        name: choice.name.clone(),
-        failures: worst_of_each(failures),
-        missed,
-        trials: trials.count(),
-        seldom: goal.figure.seldom(&values, &all.collect::<Vec<_>>()),
-        values,
-        ratio: None,
-        trails: None,
-        is_unshown: false,
-        late_at: searched.find_map(|column| late::missed_rate(info, table, choice, limits, column)),
-    };
-    let all_cells = counted.iter().map(|load| all_values(table, goal, &choice.at[*load])).collect();
-    let is_disturbed = counted.iter().any(|load| is_disturbed(&choice.at[*load]));
-    Row {
-        score: score(&goal.figure.to_mean(&cells)),
-        kept_up: counted.iter().all(|load| choice.kept_up(*load)),
-        ran_in_a_row: fairness::ran_in_a_row(choice),
-        judged,
-        crowds: counted.iter().map(|load| Crowd::of(&choice.at[*load])).collect(),
-        loads: counted,
-        cells,
-        all_cells,
-        is_disturbed,
-        needs_calm,
-        failed,
-        saturated,
-        headroom,
+    loads: &[usize],
+) -> Option<Check> {
+    let each = tried(choice).into_iter().filter_map(|load| {
+        let own = &choice.at[load];
+        let trials = if limit.is_promise() { table.with_twins(own, load) } else { own.clone() };
+        let found = Check { load: table.load_name(&table.loads[load]), ..check(limit, &trials) };
+        (loads.contains(&load) || limit.is_guarantee() && found.is_missed()).then_some(found)
+    });
+    let all = Vec::from_iter(loads.iter().flat_map(|load| choice.at[*load].clone()));
+    worst([exercised(limit, &all)].into_iter().chain(each))
+}
+
+/// `expect` passes only what is met: an unknown condition fails a test.
+fn unmet(info: &RunInfo, trials: &[Trial]) -> Vec<(String, Check)> {
+    let (table, limits, mut unmet) = (Table::whole(trials), info.expected_limits(), Vec::new());
+    for choice in &table.choices {
+        // A search overloads the store on purpose.
+        let mut loads = tried(choice);
+        if info.searched && loads.iter().any(|it| info.is_rate_kept(&choice.at[*it])) {
+            loads.retain(|it| info.is_rate_kept(&choice.at[*it]));
+        }
+        let checks = limits.iter().filter_map(|it| check_choice(it, &table, choice, &loads));
+        unmet.extend(
+            checks.filter(|it| it.status != Status::Met).map(|it| (choice.name.clone(), it)),
+        );
     }
+    unmet
 }
 
-fn all_values(table: &Table<'_>, goal: &Goal, trials: &[&Trial]) -> Vec<f64> {
-    trials.iter().filter(|it| !it.cut).filter_map(|it| table.value(&goal.figure, it)).collect()
+struct Ranking<'a> {
+    info: &'a RunInfo,
+    goal: &'a Goal,
+    table: &'a Table<'a>,
+    stated: Vec<Limit>,
+    /// At each load.
+    implied: Vec<Vec<Limit>>,
 }
 
-/// The mean of the logarithms, all loads alike. Zeros come first.
-fn score(cells: &[Vec<f64>]) -> f64 {
-    let mean = |values: &Vec<f64>| {
-        values.iter().map(|it| it.max(f64::MIN_POSITIVE).ln()).sum::<f64>() / values.len() as f64
-    };
-    let total: f64 = cells.iter().map(mean).sum();
-    if total.is_nan() { f64::INFINITY } else { total }
-}
-
-/// How far a choice and its twin are apart, in logarithms.
-fn apart(mut twins: [Row; 2], figure: &Figure) -> Option<f64> {
-    skip_empty_loads(&mut twins, figure);
-    let [one, other] = &twins;
-    let has_ratio = twins.iter().flat_map(|it| &it.cells).flatten().all(|value| *value > 0.0);
-    let apart = (one.score - other.score).abs() / one.cells.len() as f64;
-    (has_ratio && one.cells.len() == other.cells.len() && apart.is_finite()).then_some(apart)
-}
-
-/// Compares all other choices that pass with the first one, and marks which differ.
-fn compare_to_first(
-    rows: &mut [Row],
-    passing: usize,
-    figure: &Figure,
-    floor: Option<f64>,
-    precision: f64,
-) -> Vec<Option<Comparison>> {
-    let Some((first, others)) = rows.split_first_mut() else { return Vec::new() };
-    let others = &mut others[..passing.saturating_sub(1)];
-    let fairly = |row: &Row| fairness::compare(figure, row, first);
-    let compared: Vec<Option<Comparison>> = others.iter().map(fairly).collect();
-    let ps: Vec<f64> = compared.iter().map(|it| it.as_ref().map_or(1.0, Comparison::p)).collect();
-    for ((row, it), (is_real, level)) in others.iter_mut().zip(&compared).zip(holm(&ps)) {
-        let ratio = |it: &Comparison| {
-            let (low, high) = it.interval(level);
-            let unseen = floor.unwrap_or_default().max(precision.ln());
-            let is_real = is_real && it.difference.abs() > unseen;
-            // A choice that has missed a rate that the first one kept is not above it.
-            let most = if is_real && row.headroom > 1.0 { 1.0 } else { f64::MAX };
-            let (low, high) = (low / first.headroom, (high * row.headroom).min(most));
-            let ratio = fairness::calm_ratio(figure, row, first).unwrap_or(it.ratio());
-            Ratio { ratio, low: low.min(ratio), high: high.max(ratio), is_real }
+impl<'a> Ranking<'a> {
+    fn new<'t: 'a>(info: &'a RunInfo, goal: &'a Goal, table: &'a mut Table<'t>) -> Self {
+        let stated = info.stated_limits();
+        // Only choices that meet the stated conditions set the standard for the implied ones.
+        let meets = |it: &Choice<'_>| {
+            let each = it.at.iter().flat_map(|cell| stated.iter().map(|it| check(it, cell)));
+            !each.chain(implied::overall(goal, &it.at, false)).any(|it| it.is_missed())
         };
-        row.judged.ratio = it.as_ref().filter(|_| row.judged.late_at.is_none()).map(ratio);
+        let meets = Vec::from_iter(table.choices.iter().map(meets));
+        for (choice, is_in) in table.choices.iter_mut().zip(&meets) {
+            choice.contends = *is_in || !meets.contains(&true);
+        }
+        let implied = (0..table.loads.len()).map(|it| implied::limits(goal, table, it)).collect();
+        Ranking { info, goal, table, stated, implied }
     }
-    compared
+
+    /// What a cell misses that `where` does not state.
+    fn unstated(&self, choice: &Choice<'_>, load: usize) -> Option<Check> {
+        let (trials, at) = (&choice.at[load], &self.table.loads[load]);
+        let refused = self.goal.refusal_limit(at.mode).map(|it| check(&it, trials));
+        let found = refused
+            .filter(Check::is_missed)
+            .or_else(|| implied::missed(self.goal, &self.implied[load], trials))?;
+        Some(Check { load: self.table.load_name(at), ..found })
+    }
+
+    /// All loads; for the highest rate, the best of those that differ only in what is offered.
+    fn loads(&self, choice: &Choice<'_>) -> Vec<usize> {
+        if !self.goal.seeks_rate() {
+            return (0..self.table.loads.len()).collect();
+        }
+        let merit = |load: usize| {
+            let trials = &choice.at[load];
+            let meets = self.unstated(choice, load).is_none()
+                && !self.stated.iter().any(|it| check(it, trials).is_missed());
+            let rank = (meets, self.info.is_rate_kept(trials), is_kept(trials, |it| !it.saturated));
+            (rank, if meets { Figure::Rate.mean(trials) } else { -offered(trials[0]) }, load)
+        };
+        let best = |kind| {
+            let alike =
+                tried(choice).into_iter().filter(|it| self.table.loads[*it].without_rate() == kind);
+            alike.map(merit).max_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1))).map(|it| it.2)
+        };
+        distinct(self.table.loads.iter().map(Load::without_rate))
+            .into_iter()
+            .filter_map(best)
+            .collect()
+    }
+
+    fn row(&self, choice: &Choice<'_>) -> Row {
+        let (figure, has_rivals) = (&self.goal.figure, self.table.choices.len() > 1);
+        let mut row =
+            Row { name: choice.name.clone(), loads: self.loads(choice), ..Row::default() };
+        let cells = row.cells(self.table);
+        for mut found in
+            self.stated.iter().filter_map(|it| check_choice(it, self.table, choice, &row.loads))
+        {
+            // The highest rate is close to its limits by construction.
+            let is_offered = self.goal.seeks_rate() && self.table.are_open(&row.loads);
+            if found.status == Status::Met && found.is_marginal && has_rivals && !is_offered {
+                found.status = Status::Unknown(Reason::NearLimit);
+            }
+            row.checks.extend((found.status != Status::Met).then_some(found));
+        }
+        row.checks.extend(worst(row.loads.iter().filter_map(|it| self.unstated(choice, *it))));
+        if !row.is_out() {
+            row.checks.extend(implied::overall(self.goal, &cells, has_rivals));
+        }
+        for trial in cells.iter().flat_map(|it| deciding(it)) {
+            let mut limits = self.stated.iter().chain(row.checks.iter().map(|it| &it.limit));
+            let is_behind = self.goal.seeks_rate() && trial.saturated;
+            row.missed += usize::from(is_behind || !limits.all(|it| it.holds(trial)));
+            row.trials += 1;
+        }
+        row.values =
+            cells.iter().filter_map(|it| figure.middle(&self.table.values(figure, it))).collect();
+        row.late_at = self.capacities(&row).iter().flatten().find_map(Capacity::doubtful_miss);
+        row
+    }
+
+    /// The logarithm of the geometric or arithmetic mean over all loads.
+    fn score(&self, row: &Row) -> Option<f64> {
+        let figure = &self.goal.figure;
+        let values = |cell: &Vec<&Trial>| match self.table.is_steadied(figure) {
+            true => self.table.values(figure, cell),
+            false => Sample::of(figure, &figure.counted(cell), 0.0).each(|it| it.value),
+        };
+        let log = |value: f64| value.max(f64::MIN_POSITIVE).ln();
+        let scaled = |value| if figure.adds_up() { value } else { log(value) };
+        let cells = row.cells(self.table);
+        let cells = cells.iter().map(values).filter(|it| !it.is_empty());
+        let means =
+            Vec::from_iter(cells.map(|it| mean(&Vec::from_iter(it.into_iter().map(scaled)))));
+        (!means.is_empty()).then(|| if figure.adds_up() { log(mean(&means)) } else { mean(&means) })
+    }
+
+    /// The choices whose measurements meet the conditions, best first; then the closest misses.
+    fn rows(&self) -> Vec<Row> {
+        let sign = if self.goal.order == Order::Highest { -1.0 } else { 1.0 };
+        let ranked = |row: Row| {
+            let distance = row.checks.iter().map(Check::distance).fold(0.0, f64::max);
+            let score = self.score(&row).map_or(f64::MAX, |it| sign * it);
+            let is_broken = row.checks.iter().any(|it| it.is_missed() && it.limit.is_guarantee());
+            ((is_broken, row.is_out(), row.misses(), distance, score), row)
+        };
+        let mut rows = Vec::from_iter(self.table.choices.iter().map(|it| ranked(self.row(it))));
+        rows.sort_by(|a, b| a.0.partial_cmp(&b.0).unwrap_or(std::cmp::Ordering::Equal));
+        rows.into_iter().map(|it| it.1).collect()
+    }
+
+    fn floor(&self) -> Option<f64> {
+        let [a, b] = self.table.twins()?.map(|it| self.row(it));
+        let has_ratio =
+            a.values.len() == b.values.len() && [&a, &b].iter().all(|it| mean(&it.values) > 0.0);
+        has_ratio.then_some((self.score(&a)? - self.score(&b)?).abs().exp())
+    }
+
+    fn finding(&self, rows: &mut [Row], floor: Option<f64>) -> Finding {
+        if rows[0].misses() > 0 {
+            // Defaults fail no run, and neither does an inconclusive miss if `answer` asks.
+            let is_open = |it: &Check| {
+                self.info.answer.is_some()
+                    && !it.limit.is_promise()
+                    && it.reason().is_some_and(|it| it != Reason::FewRepeats)
+            };
+            let may_meet = |row: &Row| {
+                row.checks.iter().all(|it| it.is_implied || !it.is_missed() || is_open(it))
+            };
+            let Some(place) = rows.iter().position(may_meet) else { return Finding::NoneMeets };
+            rows[..=place].rotate_right(1);
+            return Finding::Unproven;
+        }
+        let contrast = |place| Some((place, self.contrast(&rows[0], &rows[place])?));
+        let rivals: Vec<(usize, Contrast)> = (1..rows.len()).filter_map(contrast).collect();
+        let levels = holm(&Vec::from_iter(rivals.iter().map(|it| it.1.p)));
+        let mut unbeaten = None;
+        for ((place, contrast), (is_significant, level)) in rivals.into_iter().zip(levels) {
+            let ratio = contrast.ratio(level, is_significant);
+            let is_small = ratio.is_some_and(|it| Some(it.ratio.max(1.0 / it.ratio)) <= floor);
+            let is_real = is_significant && !is_small;
+            rows[place].ratio = ratio.map(|it| Ratio { is_real, ..it });
+            rows[place].has_interval =
+                contrast.estimate.is_some_and(|it| !is_significant || it.p() <= level);
+            let missed =
+                rows[place].checks.iter().filter(|it| it.is_missed()).find_map(Check::reason);
+            let reason =
+                if is_significant { Reason::NoiseFloor } else { missed.unwrap_or(contrast.reason) };
+            unbeaten = unbeaten.or((!is_real).then_some(Finding::Unbeaten(place, reason)));
+        }
+        let unproven = (!rows[0].checks.is_empty()).then_some(Finding::Unproven);
+        unproven
+            .or(self.untested(&rows[0]).map(Finding::Unranked))
+            .or(unbeaten)
+            .unwrap_or(Finding::Winner)
+    }
+
+    /// Why the leader's own value is unknown, even if it has no rival.
+    fn untested(&self, row: &Row) -> Option<Reason> {
+        let (figure, cells) = (&self.goal.figure, row.cells(self.table));
+        let of_cell = |cell: &Vec<&Trial>| {
+            let sample = Sample::of(figure, &figure.counted(cell), 0.0);
+            let is_partial = |it: &Reason| matches!(it, Reason::Unfinished | Reason::HiddenLoss(_));
+            // A metric need not exist at every load.
+            let untested =
+                sample.untested.filter(|it| *it != Reason::NotMeasured || row.values.is_empty());
+            // Each limit holds in the median, but too few trials met all of them at once.
+            let is_offered = self.goal.seeks_rate() && self.table.are_open(&row.loads);
+            let is_shaky =
+                is_offered && is_kept(cell, |it| !it.saturated) && !self.info.is_rate_kept(cell);
+            untested
+                .or(sample.censoring(|it| it.high).filter(is_partial))
+                .or(is_shaky.then_some(Reason::NearLimit))
+        };
+        cells.iter().find_map(of_cell).or_else(|| unexercised(figure, &cells.concat()))
+    }
+
+    /// The rate bracket at each load, if the highest offered rate is sought.
+    fn capacities(&self, row: &Row) -> Option<Vec<Capacity<'a>>> {
+        let choice = self.table.choices.iter().find(|it| it.name == row.name)?;
+        let capacity = |load: &usize| {
+            let all = self.table.loads.iter().zip(&choice.at);
+            let alike =
+                all.filter(|it| it.0.without_rate() == self.table.loads[*load].without_rate());
+            Capacity::new(self.info, alike.map(|it| &it.1[..]))
+        };
+        (self.goal.seeks_rate() && self.table.are_open(&row.loads))
+            .then(|| row.loads.iter().map(capacity).collect())
+    }
+
+    /// None if the rival is ruled out. Missing an offered rate only puts a ceiling on its bracket.
+    fn contrast(&self, leader: &Row, rival: &Row) -> Option<Contrast> {
+        let cells = [leader, rival].map(|it| it.cells(self.table));
+        let was_offered_more =
+            cells[0].iter().zip(&cells[1]).any(|(a, b)| offered(b[0]) > offered(a[0]));
+        let is_unfair = is_uneven([&cells[0].concat(), &cells[1].concat()]);
+        let is_excused = |it: &Check| {
+            was_offered_more || rival.late_at.is_some() || is_unfair && it.limit.figure.is_timed()
+        };
+        let mut violated = rival.checks.iter().filter(|it| it.status == Status::Violated);
+        if violated.any(|it| it.limit.is_guarantee() || !is_excused(it)) {
+            return None;
+        }
+        let choice = self.table.choices.iter().find(|it| it.name == rival.name)?;
+        Some(match self.capacities(leader).zip(self.capacities(rival)) {
+            Some((own, other)) if own.iter().any(|it| it.kept > 0.0) => brackets(&own, &other),
+            _ if leader.loads.iter().any(|it| choice.at[*it].is_empty()) => {
+                Contrast::open(Reason::RateBracket)
+            }
+            _ => Contrast::of(self.goal, self.table, [&cells[0], &cells[1]]),
+        })
+    }
+}
+
+/// The leader wins if it sustains a rate that the rival significantly misses, and never vice versa.
+fn brackets(leader: &[Capacity<'_>], rival: &[Capacity<'_>]) -> Contrast {
+    let loads = || leader.iter().zip(rival);
+    let overall = |of: fn(&Capacity<'_>, &Capacity<'_>) -> f64| {
+        mean(&Vec::from_iter(loads().map(|(own, other)| of(own, other).ln()))).exp()
+    };
+    let ratio = overall(|own, other| other.kept / own.kept);
+    let (low, high) =
+        (overall(|own, other| other.by(own).0), overall(|own, other| other.by(own).1));
+    let is_reversed = loads().any(|(own, other)| own.is_below(other));
+    let wins = loads().any(|(own, other)| other.is_below(own)) && ratio * RATE_PRECISION < 1.0;
+    Contrast {
+        p: if wins && !is_reversed { 0.0 } else { 1.0 },
+        range: Some(Ratio { ratio, low, high, is_real: false }),
+        ..Contrast::open(if is_reversed { Reason::Reversal } else { Reason::RateBracket })
+    }
 }

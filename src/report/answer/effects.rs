@@ -7,6 +7,7 @@
 
 use super::choices::{Choice, Table, decisions};
 use super::figure::Figure;
+use super::statistics::f_tail;
 use crate::group::{deciding, distinct};
 use crate::trial::Trial;
 use serde::{Deserialize, Serialize};
@@ -58,7 +59,8 @@ pub(super) fn effects(table: &Table<'_>, figure: &Figure) -> Vec<Effect> {
     let terms = (names.len() * (names.len() + 1) / 2) as f64;
     let mut add = |decision: String, squares: f64, own: usize| {
         let ratio = squares / own as f64 / chance.max(total * ROUNDING);
-        if own > 0 && squares > total / 1e3 && tail(ratio, [own, freedom]) * terms < FALSE_EFFECTS {
+        if own > 0 && squares > total / 1e3 && f_tail(ratio, [own, freedom]) * terms < FALSE_EFFECTS
+        {
             effects.push(Effect { decision, share: squares / total });
         }
     };
@@ -78,14 +80,6 @@ pub(super) fn effects(table: &Table<'_>, figure: &Figure) -> Vec<Effect> {
     }
     effects.sort_by(|a, b| b.share.total_cmp(&a.share));
     effects
-}
-
-/// How often chance makes such a ratio of variances, if that is seldom. Its cube root is nearly
-/// normal (Paulson, "An approximate normalization of the analysis of variance distribution", 1942).
-fn tail(ratio: f64, freedom: [usize; 2]) -> f64 {
-    let ([above, below], root) = (freedom.map(|it| 2.0 / (9.0 * it as f64)), ratio.cbrt());
-    let z = ((1.0 - below) * root - (1.0 - above)) / (below * root * root + above).sqrt();
-    if z > 1.0 { (-z * z / 2.0).exp() / (z * std::f64::consts::TAU.sqrt()) } else { 1.0 }
 }
 
 fn points(table: &Table<'_>, figure: &Figure) -> Vec<Point> {
@@ -170,7 +164,11 @@ mod tests {
     #[test]
     fn chance_is_that_of_the_tables_of_f() {
         for (ratio, freedom) in [(8.53, [1, 16]), (21.2, [1, 4]), (4.43, [4, 20])] {
-            assert!((0.009..0.014).contains(&tail(ratio, freedom)), "{}", tail(ratio, freedom));
+            assert!(
+                (0.0099..0.0101).contains(&f_tail(ratio, freedom)),
+                "{}",
+                f_tail(ratio, freedom)
+            );
         }
     }
 }

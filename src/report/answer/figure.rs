@@ -1,7 +1,7 @@
 //! The figures that an answer may be about, by the names that the YAML has for them.
 
 use super::implied::MOST_FAILED;
-use super::statistics::{Comparison, additive, compare, compare_sums, zeros_agree};
+use super::statistics::{Comparison, compare, compare_sums, zeros_agree};
 use crate::measure::{
     BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, NOT_FOUND_SHARE,
     OF_EVENTS, QUANTITIES, Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
@@ -123,11 +123,6 @@ impl Figure {
             .any(|it| hides(it) && (matches!(self, Figure::Latency { .. }) || has_some(it)))
     }
 
-    /// Whether it depends on what else the machine does.
-    pub(crate) fn is_timed(&self) -> bool {
-        matches!(self, Figure::Latency { .. } | Figure::Rate | Figure::Cpu)
-    }
-
     /// # Errors
     /// A sentence that says what is allowed.
     pub fn parse(name: &str) -> Result<Figure, String> {
@@ -226,7 +221,9 @@ impl Figure {
 
     /// A mean of bad events is of the trials that had some, if any had.
     pub(super) fn telling<'a>(&self, mut trials: Vec<&'a Trial>) -> Vec<&'a Trial> {
-        trials = self.with_kind(trials);
+        if trials.iter().any(|it| self.applies_to(it)) {
+            trials.retain(|it| self.applies_to(it));
+        }
         let events = OF_EVENTS.iter().find(|(mean, _)| *self == Figure::Measure(*mean));
         let count = |trial: &Trial| Figure::Measure(events?.1).of(trial);
         if trials.iter().any(|it| count(it) > Some(0.0)) {
@@ -265,23 +262,12 @@ impl Figure {
             .then(|| if self.adds_up() { compare_sums(a, b) } else { compare(a, b) })?
     }
 
+    pub(super) fn is_of_failures(&self) -> bool {
+        matches!(self, Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_))
+    }
+
     pub(crate) fn is_share(&self) -> bool {
         self.is_of_failures() || matches!(self, Figure::Measure(it) if it.unit == "share")
-    }
-
-    /// Whether it counts events, or is their share or mean. Then only the sum of trials matters.
-    pub(crate) fn adds_up(&self) -> bool {
-        self.is_share() || self.counts_violations() || self.is_averaged() || self.is_of_waits()
-    }
-
-    /// Whether it is a mean of times that a trial may cut off, or the count of those.
-    fn is_of_waits(&self) -> bool {
-        LEFT_OUT.iter().any(|it| [it.0, it.1].map(Figure::Measure).contains(self))
-    }
-
-    /// The values whose geometric mean stands for these.
-    pub(super) fn to_mean(&self, cells: &[Vec<f64>]) -> Vec<Vec<f64>> {
-        if self.adds_up() { additive(cells) } else { cells.to_vec() }
     }
 
     /// What several trials had together. The median would hide events that most of them lack.
@@ -354,14 +340,6 @@ impl Figure {
         }
     }
 
-    /// What it tells of, where that is unknown: `linearizability`, and not that it was broken.
-    pub(super) fn subject(&self) -> String {
-        match self {
-            Figure::Failed => self.words(),
-            _ => self.title().trim_start_matches("broken ").to_string(),
-        }
-    }
-
     /// The name with a value: `lost 3 writes`, `3 reads broke monotonic reads`.
     pub fn with_value(&self, shown: &str) -> String {
         match self.title().strip_prefix("broken ") {
@@ -390,6 +368,39 @@ impl Figure {
     pub(crate) fn is_of_promises(&self) -> bool {
         let is_stale = matches!(self, Figure::Measure(it) if it.name.starts_with("stale_"));
         self.counts_violations() || is_stale || *self == Figure::Overlap
+    }
+
+    /// What to say in place of medians that are all 0, if some trial had more, calm or not:
+    /// `up to 1 key in 2 of 5 trials`.
+    pub(crate) fn seldom(&self, medians: &[f64], trials: &[&Trial]) -> Option<String> {
+        let all: Vec<f64> = trials.iter().filter_map(|trial| self.of(trial)).collect();
+        let some = all.iter().filter(|value| **value > 0.0).count();
+        let most = self.show(number::spread(&all)?.1);
+        let is_hidden = some > 0 && number::spread(medians) == Some((0.0, 0.0));
+        is_hidden.then(|| format!("up to {most} in {some} of {} trials", all.len()))
+    }
+
+    /// The median of these trials with its unit, unless it is a 0 that hides some of them.
+    pub(crate) fn show_median(&self, median: f64, trials: &[&Trial]) -> String {
+        self.seldom(&[median], trials).unwrap_or_else(|| self.show(median))
+    }
+
+    /// The unit of [`Figure::number`].
+    pub(crate) fn unit(&self) -> &'static str {
+        match self {
+            Figure::Latency { .. } => "ms",
+            Figure::Rate => "op/s",
+            Figure::Cpu => "µs",
+            Figure::Memory => "MiB",
+            Figure::Overlap => "",
+            Figure::Measure(it) if !self.is_share() => it.unit,
+            _ => "%",
+        }
+    }
+
+    /// A value as [`Figure::show`] rounds it, without the unit.
+    pub(crate) fn number(&self, value: f64) -> String {
+        self.show(value).split([' ', '/']).next().unwrap_or_default().to_string()
     }
 
     /// A value with its unit.

@@ -1,79 +1,75 @@
-//! The answer of a run: which choice does what the experiment wants, by how much, and how sure that
-//! is.
+//! Decides which choice answers an experiment's question. docs/verdicts.md describes the method.
 //!
 //! ```text
-//!   answer: in the YAML ─► wanted ─► Goal ──────────┐
-//!   trials ─► choices ─► a row for each choice,     ├─► decide ─► words ─► one sentence
-//!             a column for each load ───────────────┘     │
-//!                                          statistics ◄───┘ is it more than chance?
+//! trials ─► observe ─► conditions, contrast ─► decide ─► render ─► Answer
 //! ```
 //!
-//! A **choice** is what the experimenter can decide: R, W, a strategy, an engine. A **load** is
-//! what the world decides: the workload, its rate, the size of the cluster, the network. The
-//! choices that meet every condition at every load are compared by the figure that is wanted low or
-//! high.
+//! 1. `metric`: one table gives each metric its scale, minimum sample and biases.
+//! 2. `observe`: a trial yields bounds on a metric, or a `Reason` why it did not test it.
+//! 3. `conditions`: a condition is met, violated or unknown. `implied` adds the default ones.
+//! 4. `contrast`, `decide`: a winner meets every condition and beats every rival not ruled out.
+//! 5. `decide`: the decision is made with and without disturbed trials, and must not change.
+//!
+//! A **choice** is what the experimenter controls: R, W, a strategy, an engine. A **load** is what
+//! it has to cope with: the workload, its rate, the size of the cluster, the network.
 //!
 //! # Invariants
 //!
-//! * The trial is the unit. Requests of one trial share its luck, so a million of them prove no
-//!   more than one trial does.
-//! * One trial is enough to miss a condition with `=`, or `fresh`. Any other condition is held
-//!   against the median of the trials at each load; for rare events, the mean; for a ceiling on a
-//!   share, both.
-//! * A rate is kept by one rule, [`super::trial::RunInfo::is_rate_kept`], here and in the search.
-//! * A rate that late sends have limited is a lower bound: `late.rs`.
-//! * Only a broken promise rules a rival out by one trial. Any other miss must be more than chance.
-//! * Where chance could have made the difference, the answer is "no verdict", with what would bring
-//!   one.
-//! * What a closed loop hides can withhold a verdict. It never makes another choice win.
-//! * A disturbed trial decides nothing while a calm one of the same cell exists. It can still break
-//!   a promise. And if a rival has no calm one, the best choice must win with all its trials, too.
-//!   Where the calm ones are too few to tell chance, all trials may confirm what these show.
-//!   An answer that rests on leaving trials out says so: `left_out.rs`.
+//! * The trial is the statistical unit, because the requests of one trial are not independent.
+//! * Wider bounds can withhold a verdict. They never make another choice win.
+//! * Text is output only: nothing in `render` or `warnings` affects an outcome.
 //!
-//! # Caveats: what is left out, and what it would take
+//! # Caveats
 //!
-//! * All loads weigh the same. An experiment that cares for one of them should measure only that.
-//! * Whether a choice meets a condition has no interval; the number of trials that missed it is
-//!   said instead. `luck.rs` asks only whether a rival that has missed it differs from the first.
+//! * All loads have the same weight.
 
 mod choices;
 mod conditions;
+mod contrast;
 mod decide;
-mod doubts;
 mod effects;
-mod expect;
-mod fairness;
 mod figure;
 mod implied;
-mod late;
-mod left_out;
-mod loads;
-mod luck;
-mod notes;
-mod rates;
-mod samples;
-mod setup;
+mod metric;
+mod observe;
+mod reason;
+mod render;
+mod result;
 mod simulated;
 #[cfg(test)]
 mod tests;
-mod unended;
 mod wanted;
-mod words;
-mod zero;
+mod warnings;
 
-pub(super) use choices::{Choice, Table};
+use crate::trial::{RunInfo, Trial};
+pub(crate) use choices::{Choice, Table};
 pub use choices::{same_choice, same_load, share_a_load};
-pub use decide::{Answer, Failure, Judged, Outcome, RATE_PRECISION, Ratio, answer};
-pub(super) use doubts::most_in_time;
+pub(crate) use conditions::check;
+pub(crate) use contrast::{bias, is_uneven, samples};
+pub(crate) use decide::{may_be_own, with_disturbed};
 pub use effects::Effect;
 pub use figure::{Figure, KINDS, STALL_US};
-pub(super) use implied::{MANY_EMPTY, MOST_OUTAGE, gains_by_failures};
-pub(super) use left_out::{counting, may_be_own};
-pub(super) use luck::is_sure_miss;
+pub use metric::LEAST_FLUSHES;
+pub(crate) use observe::{Bounds, Sample, unexercised};
 use quorate_checks::statistics;
-pub use samples::LEAST_FLUSHES;
-pub(crate) use setup::is_stale_only_in_warm_up;
+pub(crate) use reason::Reason;
+pub use result::{Answer, Failure, Judged, Outcome, Ratio};
 pub use simulated::simulates;
 pub use statistics::{ALPHA, Comparison, compare, fisher, holm, zeros_agree};
 pub use wanted::{Condition, Conditions, Goal, Refused, Wanted, figures};
+
+/// The rate search stops when a sustained and a missed rate are within this ratio, so closer rates
+/// count as equal.
+pub const RATE_PRECISION: f64 = 1.1;
+
+/// Answers the question of a run from its trials alone.
+pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
+    explain(info, trials).0
+}
+
+/// The answer, and the warnings that [`Answer::sure`] ends with, the most important first.
+pub(crate) fn explain(info: &RunInfo, trials: &[Trial]) -> (Answer, Vec<String>) {
+    let decision = decide::decide(info, trials);
+    let warnings = warnings::of(&decision, info, trials);
+    (render::answer(&decision, &warnings, info, trials), warnings)
+}

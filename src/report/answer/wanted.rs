@@ -2,10 +2,8 @@
 //! [targets, "stale_reads = 0"]}`.
 
 use super::figure::{Figure, did_you_mean};
-use crate::measure::{
-    DETECTED_BY_ALL_S, DETECTION_TIME_S, LOST_WRITES, PROMISES, READ_P99_MS, STALE_READS_SHARE,
-    UNDETECTED_DEATHS, WRITE_P99_MS,
-};
+use super::observe::UNBOUNDED;
+use crate::measure::{LOST_WRITES, PROMISES, READ_P99_MS, STALE_READS_SHARE, WRITE_P99_MS};
 use crate::trial::{Target, Trial};
 use crate::verdict;
 use schemars::JsonSchema;
@@ -16,20 +14,18 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Wanted {
-    /// The choice with the least of this cost wins, such as `cpu_us_per_op` or `memory_mib`.
+    /// Cost to minimise, e.g. `cpu_us_per_op` or `memory_mib`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cheapest: Option<String>,
-    /// The choice with the least of this figure wins, such as `read.p99` or `detection_time_s`.
+    /// Metric to minimise, e.g. `read.p99`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lowest: Option<String>,
-    /// The choice with the most of this figure wins. Of an axis of rates, `rate` takes for each
-    /// choice the highest that meets the conditions.
+    /// Metric to maximise. `rate` is the highest offered rate that meets the conditions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub highest: Option<String>,
-    /// What a choice must do to be an answer at all: `targets`, `fresh` (a read sees every write
-    /// that was acknowledged before it, since R + W > N), a promise such as `linearizable` or
-    /// `read_your_writes`, or such as `read.p99 < 10ms`, `failed < 0.1%` and `lost_writes = 0`;
-    /// several in a list, or joined by `and`.
+    /// Conditions that a choice must meet: `targets`, `fresh` (R + W > N), a guarantee such as
+    /// `linearizable`, or a limit such as `read.p99 < 10ms`. Combine them in a list or with `and`.
+    /// Without `targets` here, a missed target is reported but does not fail the run.
     #[serde(rename = "where")]
     pub conditions: Conditions,
 }
@@ -85,8 +81,6 @@ impl Default for Conditions {
 
 /// The condition that all targets of the experiment are met.
 const TARGETS: &str = "targets";
-/// The latency of what has failed: finite, so that it counts in a median.
-const NEVER_MS: f64 = 1e15;
 /// The condition that no read is stale.
 const FRESH: &str = "fresh";
 
@@ -327,7 +321,7 @@ impl Condition {
     }
 
     /// The condition as limits, of which each is judged by itself.
-    pub(super) fn limits(&self, targets: &[Target]) -> Vec<Limit> {
+    pub(crate) fn limits(&self, targets: &[Target]) -> Vec<Limit> {
         let limit = |target: &Target| Limit {
             figure: Figure::Latency { kind: target.kind.clone(), percentile: target.percentile },
             relation: Relation::Below,
@@ -359,12 +353,12 @@ impl Limit {
             Figure::Latency { kind, percentile } if !self.allows(f64::MAX) => {
                 let kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
                 let ms = kinds.map(|all| verdict::of_all(all, *percentile) / 1_000.0);
-                ms.reduce(f64::max).map(|ms| ms.min(NEVER_MS))
+                ms.reduce(f64::max).map(|ms| ms.min(UNBOUNDED))
             }
             Figure::Measure(it @ (READ_P99_MS | WRITE_P99_MS)) if !self.allows(f64::MAX) => {
                 let kind = if *it == READ_P99_MS { "read" } else { "write" };
                 let failed = Figure::FailedOf(kind.to_string()).of(trial);
-                if failed >= Some(0.01) { Some(NEVER_MS) } else { self.figure.of(trial) }
+                if failed >= Some(0.01) { Some(UNBOUNDED) } else { self.figure.of(trial) }
             }
             // More may be lost, so it can only break a limit.
             Figure::Measure(LOST_WRITES) if trial.judged.hidden.is_some() => {
@@ -377,35 +371,10 @@ impl Limit {
         }
     }
 
-    /// The same without the failed operations.
-    pub(super) fn of_acknowledged(&self, trial: &Trial) -> Option<f64> {
-        let of_all = self.figure.of(trial)?;
-        let Figure::Latency { kind, percentile } = &self.figure else { return Some(of_all) };
-        let kinds = trial.operations.iter().filter(|all| verdict::is_kind(&all.kind, kind));
-        let ms = kinds.map(|all| verdict::at(&all.response, *percentile) / 1_000.0);
-        if self.allows(f64::MAX) { Some(of_all) } else { ms.reduce(f64::max) }
-    }
-
-    /// Whether failures made a trial miss it.
-    pub(super) fn fails_too_often(&self, trial: &Trial) -> bool {
-        let of_acknowledged = self.of_acknowledged(trial).is_some_and(|value| self.allows(value));
-        self.seen(trial).is_some_and(|it| it == NEVER_MS || of_acknowledged && !self.allows(it))
-    }
-
     /// A trial that has no such operations has no slow ones, and one without deaths notices none
     /// late. Otherwise one without the figure meets nothing.
     pub(super) fn holds(&self, trial: &Trial) -> bool {
-        if let Figure::Latency { kind, .. } = &self.figure
-            && trial.operations.iter().all(|all| !verdict::is_kind(&all.kind, kind))
-        {
-            return true;
-        }
-        let has_no_death = matches!(
-            self.figure,
-            Figure::Measure(DETECTION_TIME_S | DETECTED_BY_ALL_S | UNDETECTED_DEATHS)
-        ) && trial.cell.labels.contains_key("faults")
-            && !trial.faults.iter().any(|fault| fault.ends_a_node());
-        self.seen(trial).map_or(has_no_death, |value| self.allows(value))
+        self.seen(trial).map_or(!self.figure.applies_to(trial), |value| self.allows(value))
     }
 
     pub(super) fn allows(&self, value: f64) -> bool {

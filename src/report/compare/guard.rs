@@ -1,9 +1,10 @@
-//! A guard fails if a figure has changed and was measured beyond some ratio. It passes if the
-//! change is surely within that.
+//! A guard is a condition on the ratio of two runs. It fails if even the optimistic bounds are
+//! significantly worse, and passes if even the pessimistic ones are within the ratio.
 
-use super::sides::{Change, Flattered, parted};
-use super::{Difference, Line, NOT_SIMULATED, ratio};
-use crate::answer::{Figure, MANY_EMPTY, MOST_OUTAGE};
+use super::sides::{Change, End, Pair, Sides};
+use super::{Difference, Line, NOT_SIMULATED, ONE_RING, OTHER_ROUNDS, ratio};
+use crate::answer::{ALPHA, Figure, Reason};
+use crate::measure::ROUNDS_TO_INFORM_ALL;
 
 /// `read.p99 > 1.1x`.
 #[derive(Clone, Debug, PartialEq)]
@@ -43,8 +44,12 @@ impl Guard {
         let (name, relation) = (self.figure.title(), if self.is_more { "more" } else { "less" });
         let failed =
             format!("{name} was measured at {relation} than {} times what it was", self.ratio);
-        let cells = difference.lines.iter().filter(|it| it.figure == name).flat_map(|it| &it.cells);
-        let (all, times) = (cells.clone().count(), |it: &Change| it.means[1] / it.means[0]);
+        let cells = difference
+            .lines
+            .iter()
+            .filter(|it| it.metric == self.figure)
+            .flat_map(|it| &it.sides.cells);
+        let (all, times) = (cells.clone().count(), Change::ratio);
         let beyond: Vec<_> = cells.filter(|it| self.is_beyond(times(it))).collect();
         let far = |it: &Change| if self.is_more { times(it) } else { -times(it) };
         // All ratios to 0 are alike.
@@ -64,9 +69,13 @@ impl Guard {
         let relation = if self.is_more { '>' } else { '<' };
         let (name, worse) = (self.figure.title(), usize::from(self.is_more));
         let passed = format!("the guard against {name} {relation} {}x has passed", self.ratio);
-        let cells = difference.lines.iter().filter(|it| it.figure == name).flat_map(|it| &it.cells);
-        let open: Vec<_> = cells.filter(|it| self.is_beyond(it.interval[worse])).collect();
-        let far = |it: &Change| it.interval[worse].ln().abs();
+        let cells = difference
+            .lines
+            .iter()
+            .filter(|it| it.metric == self.figure)
+            .flat_map(|it| &it.sides.cells);
+        let open: Vec<_> = cells.filter(|it| self.is_beyond(it.interval(ALPHA)[worse])).collect();
+        let far = |it: &Change| it.interval(ALPHA)[worse].ln().abs();
         let Some(worst) = open.iter().max_by(|a, b| far(a).total_cmp(&far(b))) else {
             return passed;
         };
@@ -75,133 +84,126 @@ impl Guard {
              alone: it {}, where the ratio may be {}",
             open.len(),
             worst.words,
-            ratio(worst.interval[worse])
+            ratio(worst.interval(ALPHA)[worse])
         )
     }
 
-    /// [`Guard::fails`], if the trials can be trusted.
-    pub(super) fn is_broken(&self, difference: &Difference) -> Result<bool, String> {
+    /// Whether the difference is significant and beyond the ratio.
+    ///
+    /// # Errors
+    /// If the metric is not in both runs, or if they are inconclusive. A guard must not pass then.
+    pub fn fails(&self, difference: &Difference) -> Result<bool, String> {
         let name = self.figure.title();
-        let Some(line) = difference.lines.iter().find(|line| line.figure == name) else {
+        let Some(line) = self.line(difference) else {
             let all: Vec<&str> = difference.lines.iter().map(|it| it.figure.as_str()).collect();
             return Err(format!("{name} is not in both runs; there are: {}", all.join(", ")));
         };
-        let is_in_rounds = self.figure == Figure::Measure(crate::measure::ROUNDS_TO_INFORM_ALL);
-        let forbids = |note: &&String| {
-            [NOT_SIMULATED, super::ONE_RING].contains(&note.as_str())
-                || is_in_rounds && note.contains("gossip_interval_ms:")
-        };
-        if let Some(why) = difference.notes.iter().find(forbids) {
-            return Err(format!("{name} cannot be compared: {why}"));
+        let refuse = |why: &str| Err(format!("{name} cannot be compared: {why}"));
+        // Callers pass the findings of `settings` on as notes.
+        let rounds = (self.figure == Figure::Measure(ROUNDS_TO_INFORM_ALL)).then_some(OTHER_ROUNDS);
+        let mut obstacles = [NOT_SIMULATED, ONE_RING].into_iter().chain(rounds);
+        if let Some(why) = obstacles.find(|why| difference.notes.iter().any(|it| it == why)) {
+            return refuse(why);
         }
-        line.too_few.clone().filter(|_| line.is_capacity).map_or(Ok(()), Err)?;
-        let beyond = |ratio| self.is_beyond(ratio);
-        let ([before, after], worst) = (&line.shown, line.alone[usize::from(self.is_more)]);
-        let has_three = line.cells.iter().all(|it| it.repeats >= 3);
-        let fails = match line.ratio {
-            _ if self.is_more && line.is_new => true,
-            _ if line.by_cell.iter().any(|ratio| *ratio != 1.0 && beyond(*ratio)) => true,
-            _ if has_three && self.has_parted(&line.cells) => true,
-            // Rates above the highest one fail, and two searches try different ones.
-            Some(_) if line.is_capacity && !beyond(worst) => return Ok(false),
-            _ if line.is_capacity => {
-                let advice = "the rates that calm trials kept and missed leave its limit open; \
-                              more `repeats` or other rates may tell";
-                return Err(format!("{name} went from {before} to {after}, but {advice}"));
+        let second = difference.trust.with_disturbed.as_ref().and_then(|it| self.line(it));
+        let (reason, cell) = match (self.decide(line), &difference.trust.unsound) {
+            (Ok(true), _) => return Ok(true),
+            (_, Some(why)) => return refuse(why),
+            // Two searches try different rates.
+            _ if difference.missing > 0 && !line.is_capacity => {
+                return refuse("the later run lacks some cells");
             }
-            Some(ratio) if line.is_real || !beyond(ratio) => beyond(ratio),
-            None if line.has_zeros => self.has_parted(&line.cells),
-            None if !beyond(line.after / line.before) => false,
-            _ => {
-                let advice = format!("chance cannot be told; {}", difference.advice());
-                return Err(format!("{name} went from {before} to {after}, but {advice}"));
-            }
+            (Ok(_), _) if second.is_none_or(|it| self.decide(it) == Ok(false)) => return Ok(false),
+            (Ok(_), _) => (Reason::Disturbed, None),
+            (Err(open), _) => open,
         };
-        // A busy machine can also make an operation quicker, or cheaper.
-        let run = match difference.disturbed.map(|cells| cells > 0) {
-            [_, _, true] => Some("each"),
-            [_, true, _] => Some("the later"),
-            [true, _, _] => Some("the earlier"),
-            _ => None,
-        };
-        // Only calm trials bound a capacity.
-        if let Some(run) = run.filter(|_| self.figure.is_timed() && !line.is_capacity) {
-            let advice = format!("some cell of {run} run has no calm trial; measure it again");
-            return Err(format!("{name} went from {before} to {after}, but {advice}"));
-        }
-        if !fails && (difference.missing > 0 || line.is_missing) {
-            let what = if line.is_missing { "it in some trials" } else { "some cells" };
-            return Err(format!("{name} cannot be compared: the later run lacks {what}"));
-        }
-        if let Some(Flattered { why, other_ratios, other_cells }) =
-            line.flattered.as_ref().filter(|_| fails)
-            && !(line.is_new || other_ratios.iter().any(|it| beyond(*it)))
-            && !self.has_parted(other_cells)
-        {
-            return Err(format!("{name} went from {before} to {after}, but {why}"));
-        }
-        if fails { Ok(true) } else { self.is_ruled_out(line, difference).map(|()| false) }
+        let ([before, after], advice) = (&line.shown, reason.advice());
+        let cell = cell.map(|it| format!(" ({it})")).unwrap_or_default();
+        Err(format!(
+            "no verdict on {name}, which went from {before} to {after}: {reason}{cell}. {advice}"
+        ))
     }
 
-    fn has_parted(&self, cells: &[Change]) -> bool {
-        parted(cells, |it| self.is_beyond(it.extremes[usize::from(!self.is_more)])).is_some()
+    fn line<'a>(&self, difference: &'a Difference) -> Option<&'a Line> {
+        difference.lines.iter().find(|it| it.metric == self.figure)
+    }
+
+    /// Whether the guard fails; or why that is unknown, and in which cell.
+    fn decide(&self, line: &Line) -> Result<bool, (Reason, Option<String>)> {
+        let (figure, worse) = (&self.figure, usize::from(self.is_more));
+        if let Some(bracket) = line.bracket {
+            let bracket = bracket.map_err(|it| (it, None))?;
+            return match line.ratio {
+                _ if self.is_any_beyond(line.by_cell) => Ok(true),
+                Some(_) if !self.is_beyond(bracket[worse]) => Ok(false),
+                _ => Err((Reason::RateBracket, None)),
+            };
+        }
+        let ends: [End; 2] = [|it| it.low, |it| it.high];
+        let (good, bad) = (ends[1 - worse], ends[worse]);
+        let fair = line.pairs.iter().filter(|it| it.biases[0].is_none() && !it.is_cut(0));
+        if self.is_exceeded(&Sides::of(figure, fair, [bad, good]), line.level) {
+            return Ok(true);
+        }
+        let find = |of: &dyn Fn(&Pair) -> Option<Reason>| {
+            line.pairs.iter().find_map(|it| Some((of(it)?, Some(it.name.clone()))))
+        };
+        let untested =
+            |it: &Pair| it.biases[1].or(it.samples[1].untested).or(it.samples[0].untested);
+        find(&untested).map_or(Ok(()), Err)?;
+        let pessimistic = Sides::of(figure, &line.pairs, [good, bad]);
+        let is_bounded = pessimistic.cells.len() == line.pairs.len();
+        let Some(open) =
+            self.doubt(&pessimistic).or((!is_bounded).then_some((Reason::NotMeasured, None)))
+        else {
+            return Ok(false);
+        };
+        let censoring = |it: &Pair| {
+            it.biases[0].or(it.samples.iter().flat_map(|it| &it.bounds).find_map(|it| it.reason))
+        };
+        Err(find(&censoring).unwrap_or(open))
+    }
+
+    /// In all cells together, or in one alone.
+    fn is_exceeded(&self, sides: &Sides, level: f64) -> bool {
+        let has_ranks = sides.has_zeros || sides.cells.iter().all(|it| it.repeats >= 3);
+        let nearest = usize::from(!self.is_more);
+        self.is_more && sides.is_new(&self.figure)
+            || sides.test.as_ref().is_some_and(|it| it.p() <= level && self.is_beyond(it.ratio()))
+            || self.is_any_beyond(sides.by_cell(&self.figure).0)
+            || has_ranks && sides.parted(|it| self.is_beyond(it.extremes[nearest])).is_some()
+    }
+
+    /// Why the ratio may be exceeded. Good cells do not vouch for a bad one.
+    fn doubt(&self, sides: &Sides) -> Option<(Reason, Option<String>)> {
+        let worse = usize::from(self.is_more);
+        let worst = |it: &Change| match self.figure.adds_up() {
+            _ if sides.has_zeros && !it.is_same => it.extremes[worse],
+            // In an arithmetic mean, a large cell hides how much a small one varies.
+            true => it.interval(ALPHA)[worse],
+            false => it.ratio(),
+        };
+        let cell = sides
+            .cells
+            .iter()
+            .find(|it| self.is_beyond(worst(it)))
+            .map(|it| format!("it {}", it.words));
+        match sides.test.as_ref().map(|it| <[f64; 2]>::from(it.interval(ALPHA))[worse]) {
+            None if !sides.has_zeros && sides.means[0] != sides.means[1] => {
+                Some((Reason::FewRepeats, None))
+            }
+            Some(end) if self.is_beyond(end) => {
+                Some((Reason::NearLimit, Some(format!("the ratio may be {}", ratio(end)))))
+            }
+            _ => cell.map(|it| (Reason::NearLimit, Some(it))),
+        }
+    }
+
+    fn is_any_beyond(&self, by_cell: [f64; 2]) -> bool {
+        by_cell.into_iter().any(|it| it != 1.0 && self.is_beyond(it))
     }
 
     fn is_beyond(&self, ratio: f64) -> bool {
         if self.is_more { ratio > self.ratio } else { ratio < self.ratio }
-    }
-
-    /// A figure is not shown to be good by being noisy, by failing, or by the other cells.
-    fn is_ruled_out(&self, line: &Line, difference: &Difference) -> Result<(), String> {
-        let name = &line.figure;
-        // What fails has no latency, nor what a closed loop has never asked.
-        let most = [
-            (Figure::FailedOfKind, self.figure.most_failed()),
-            (Figure::Outage, MOST_OUTAGE),
-            (Figure::Measure(crate::measure::NOT_FOUND_SHARE), MANY_EMPTY),
-        ];
-        let has_grown = |(figure, most): (Figure, f64)| {
-            let line = difference.lines.iter().find(|line| line.figure == figure.title())?;
-            let is_own = difference.removes && matches!(figure, Figure::Measure(_));
-            // Stalls hide these also if both runs have them.
-            let is_hidden = matches!(self.figure, Figure::Latency { .. } | Figure::Failed);
-            let times = if figure == Figure::Outage && is_hidden {
-                0.0
-            } else if is_own {
-                4.0
-            } else {
-                1.0
-            };
-            let cell = line.cells.iter().find(|it| it.means[1] > times * it.means[0] + most)?;
-            Some(format!("{name} cannot be compared: {} {}", figure.words(), cell.words))
-        };
-        let own = self.figure.failures().map(|it| (it, self.figure.most_failed()));
-        let most = most.into_iter().chain(own);
-        let most = most.filter(|(it, _)| *it != self.figure || *it == Figure::Outage);
-        let mut most =
-            most.filter(|(it, _)| self.figure != Figure::Failed || *it == Figure::Outage);
-        if let Some(why) = most.find_map(has_grown) {
-            return Err(why);
-        }
-        line.too_few.clone().map_or(Ok(()), Err)?;
-        let (worse, [before, after]) = (usize::from(self.is_more), &line.shown);
-        let may_be_beyond = |it: &&Change| {
-            let by_trials = line.has_zeros && !it.is_same;
-            self.is_beyond(if by_trials { it.extremes[worse] } else { it.ratios[worse] })
-        };
-        let (worst, went) = (line.alone[worse], format!("went from {before} to {after}"));
-        let doubt = match (line.ratio, line.cells.iter().find(may_be_beyond)) {
-            (Some(_), _) if self.is_beyond(worst) => {
-                format!("{went}, but the ratio may be {}", ratio(worst))
-            }
-            (_, Some(cell)) => {
-                format!("{}, which may or may not be beyond {} times", cell.words, self.ratio)
-            }
-            (None, _) if !line.has_zeros && line.before != line.after => {
-                format!("{went}, but chance cannot be told")
-            }
-            _ => return Ok(()),
-        };
-        Err(format!("{name} {doubt}; {}", difference.advice()))
     }
 }

@@ -1,8 +1,8 @@
 //! What keeps a run from giving an answer also keeps it from passing a guard.
 
-use super::sides::{Change, parted};
+use super::sides::Change;
 use super::{Difference, Guard, Line, NEAR, of_calm_trials};
-use crate::answer::{Figure, counting, figures, may_be_own};
+use crate::answer::{Figure, figures, with_disturbed};
 use crate::group::distinct;
 use crate::reader::Run;
 use crate::text::wrap;
@@ -12,10 +12,10 @@ use serde::Serialize;
 pub(super) struct Trust {
     /// Why one of the runs shows nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
-    unsound: Option<String>,
-    /// The same comparison with the trials that the store may have disturbed itself.
+    pub unsound: Option<String>,
+    /// The same comparison with the disturbed trials counted.
     #[serde(skip)]
-    with_own: Option<Box<Difference>>,
+    pub with_disturbed: Option<Box<Difference>>,
 }
 
 impl Trust {
@@ -38,10 +38,13 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
             false => run.info.interrupted.then(|| format!("the {name} run was interrupted")),
         }
     });
-    if runs.iter().flat_map(|(_, run)| &run.trials).any(may_be_own) {
-        let [before, after] = [before, after]
-            .map(|run| Run { info: run.info.clone(), trials: counting(&run.trials, may_be_own) });
-        found.trust.with_own = Some(Box::new(of_calm_trials(&before, &after, guards)?));
+    let [earlier, later] = [before, after].map(|run| with_disturbed(&run.trials));
+    if earlier.is_some() || later.is_some() {
+        let [before, after] = [(before, earlier), (after, later)].map(|(run, trials)| Run {
+            info: run.info.clone(),
+            trials: trials.unwrap_or_else(|| run.trials.clone()),
+        });
+        found.trust.with_disturbed = Some(Box::new(of_calm_trials(&before, &after, guards)?));
     }
     Ok(found)
 }
@@ -70,7 +73,7 @@ impl Difference {
             let is_sure = |cell: &Change| cell.repeats >= 3 && is_far(cell);
             line.low.max(line.by_cell[1]) > NEAR
                 || line.high.min(line.by_cell[0]) * NEAR < 1.0
-                || line.has_zeros && parted(&line.cells, is_sure).is_some()
+                || line.sides.has_zeros && line.sides.parted(is_sure).is_some()
         };
         self.lines.iter().filter(is_apart).map(|it| it.figure.as_str()).collect()
     }
@@ -80,29 +83,11 @@ impl Difference {
     pub fn seemingly_apart(&self) -> Vec<&str> {
         let is_far = |[a, b]: [f64; 2]| a.max(b) > 2.0 * a.min(b);
         let is_apart = |line: &&Line| {
-            let mut means = line.cells.iter().map(|it| it.means);
+            let mut means = line.sides.cells.iter().map(|it| it.means);
             line.is_missing || is_far([line.before, line.after]) || means.any(is_far)
         };
-        let lines = self.lines.iter().chain(self.trust.with_own.iter().flat_map(|it| &it.lines));
+        let lines =
+            self.lines.iter().chain(self.trust.with_disturbed.iter().flat_map(|it| &it.lines));
         distinct(lines.filter(is_apart).map(|it| it.figure.as_str()))
-    }
-}
-
-impl Guard {
-    /// Whether the difference is more than chance and beyond the ratio.
-    ///
-    /// # Errors
-    /// If the figure is not in both runs, or if they cannot tell. A guard must not pass then.
-    pub fn fails(&self, difference: &Difference) -> Result<bool, String> {
-        let (Trust { unsound, with_own }, name) = (&difference.trust, self.figure.title());
-        match (self.is_broken(difference), unsound, with_own) {
-            (Ok(true), ..) => Ok(true),
-            (_, Some(why), _) => Err(format!("{name} cannot be compared: {why}")),
-            (Ok(false), _, Some(all)) if self.is_broken(all) != Ok(false) => Err(format!(
-                "{name} passes only without trials that the store may have disturbed itself; \
-                 offer a lower rate, or find a calmer machine with more cores"
-            )),
-            (verdict, ..) => verdict,
-        }
     }
 }

@@ -1,0 +1,97 @@
+//! Rule 1: the statistical properties of every metric, in one table.
+
+use super::figure::Figure;
+use crate::measure::{
+    BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_UPDATES, MeasureKind, SESSIONS, SPACE_AMPLIFICATION,
+    STALE_READS_SHARE, WRITE_AMPLIFICATION,
+};
+
+/// With fewer flushes per node, a trial sees only a part of one compaction cycle.
+pub const LEAST_FLUSHES: f64 = 30.0;
+
+/// How the values of several trials combine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Scale {
+    /// Varies by a factor; compared by geometric means.
+    Ratio,
+    /// A share, count or waiting time; compared by arithmetic means.
+    Additive,
+    /// Counts violations of a guarantee. One trial is enough to break a limit.
+    Invariant,
+}
+
+/// The minimum sample, without which a good value means nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Needs {
+    Nothing,
+    /// Enough operations to reach the percentile.
+    Tail,
+    /// [`LEAST_FLUSHES`], and as many writes as there are records.
+    Compactions,
+    Operations,
+    ReadsAfterWrites,
+    SessionReads,
+    ConcurrentUpdates,
+}
+
+/// What can make a value look better than it is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Bias {
+    /// Failing operations instead of serving them.
+    Failures,
+    /// Reads that find nothing because records were lost.
+    EmptyReads,
+    /// Other activity on the machine.
+    Machine,
+}
+
+pub(crate) struct Metric {
+    pub scale: Scale,
+    pub needs: Needs,
+    pub biases: &'static [Bias],
+}
+
+impl Figure {
+    pub(crate) fn metric(&self) -> Metric {
+        use {Bias::*, Figure::*, Needs::*, Scale::*};
+        const WORK: &[Bias] = &[Failures, EmptyReads];
+        const TIME: &[Bias] = &[Failures, EmptyReads, Machine];
+        let (scale, needs, biases): (_, _, &[Bias]) = match self {
+            Latency { .. } => (Ratio, Tail, TIME),
+            Rate | Cpu => (Ratio, Nothing, TIME),
+            Memory => (Ratio, Nothing, WORK),
+            Failed => (Additive, Operations, &[EmptyReads]),
+            FailedOfKind | FailedOf(_) => (Additive, Nothing, &[EmptyReads]),
+            Outage => (Ratio, Nothing, &[]),
+            Overlap | Measure(BROKEN_LINEARIZABILITY) => (Invariant, ReadsAfterWrites, &[Failures]),
+            Measure(LOST_UPDATES) => (Invariant, ConcurrentUpdates, &[Failures]),
+            Measure(it) if SESSIONS.contains(it) => (Invariant, SessionReads, &[Failures]),
+            Measure(_) if self.counts_violations() => (Invariant, Nothing, &[Failures]),
+            Measure(STALE_READS_SHARE) => (Additive, ReadsAfterWrites, &[Failures]),
+            Measure(WRITE_AMPLIFICATION | SPACE_AMPLIFICATION) => (Ratio, Compactions, WORK),
+            Measure(it) => match MeasureKind::of(it) {
+                MeasureKind::Detection => (Additive, Nothing, &[]),
+                MeasureKind::Staleness => (Additive, ReadsAfterWrites, &[Failures]),
+                _ if self.is_share() || LEFT_OUT.iter().any(|of| [of.0, of.1].contains(it)) => {
+                    (Additive, Nothing, WORK)
+                }
+                _ => (Ratio, Nothing, WORK),
+            },
+        };
+        Metric { scale, needs, biases }
+    }
+
+    pub(crate) fn has_bias(&self, bias: Bias) -> bool {
+        self.metric().biases.contains(&bias)
+    }
+
+    /// Whether it depends on what else the machine does.
+    pub(crate) fn is_timed(&self) -> bool {
+        self.has_bias(Bias::Machine)
+    }
+
+    /// Whether trials are compared by their arithmetic mean.
+    pub(crate) fn adds_up(&self) -> bool {
+        self.metric().scale != Scale::Ratio
+    }
+}

@@ -1,0 +1,96 @@
+//! Why the trials leave something open, and what would settle it.
+
+use crate::number::grouped;
+use crate::trial::Hidden;
+use std::fmt;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Reason {
+    NotMeasured,
+    TooFew { what: &'static str, found: f64, needed: f64 },
+    Failures,
+    Refusals,
+    EmptyReads,
+    ClosedLoop,
+    LateSends,
+    Unfinished,
+    MistakenObservers,
+    HiddenLoss(Hidden),
+    Unsynced,
+    WarmUp,
+    RateBracket,
+    FewRepeats,
+    Noise,
+    NearLimit,
+    NoiseFloor,
+    Reversal,
+    Disturbed,
+    UnequalWork,
+}
+
+impl Reason {
+    /// A clause that says what happened, and a sentence of advice.
+    fn text(self) -> (&'static str, &'static str) {
+        const REPEAT: &str = "Raise `repeats` (5 or more) or `phases.measure_s`.";
+        const SAMPLE: &str = "Run longer, with more of the operations in question on fewer keys.";
+        const QUIET: &str = "Use a quieter machine or a lower rate, or raise `retry_disturbed`.";
+        const ALLOW: &str = "Use milder faults, or accept failures with a limit on `failed`.";
+        const INSERT: &str = "Only insert: `workload: {base: d, proportions: {insert: 1}}`.";
+        match self {
+            Self::NotMeasured => ("some trials did not measure or exercise it", SAMPLE),
+            Self::TooFew { .. } => ("too few", SAMPLE),
+            Self::Failures => ("failed operations may make the result look better", ALLOW),
+            Self::Refusals => (
+                "refused conflicting updates count as failures",
+                "Add a limit on `failed`, or `no_lost_updates`, to `where`.",
+            ),
+            Self::EmptyReads => ("more reads found no record", "Check for lost records."),
+            Self::ClosedLoop => (
+                "a closed loop sends nothing while it stalls, which hides the effect",
+                "Use an open loop (`load.rate`), or shorter timeouts.",
+            ),
+            Self::LateSends => ("the load generator sent requests late", QUIET),
+            Self::Unfinished => (
+                "some events had not finished, so only a lower bound is known",
+                "Let faults last longer, and let the trial continue after the last one.",
+            ),
+            Self::MistakenObservers => (
+                "nodes were marked down before they died, which gives no detection time",
+                "Kill nodes while their links and clocks are healthy.",
+            ),
+            Self::HiddenLoss(Hidden::Clocks) => (
+                "a wrong clock can lose writes unnoticed",
+                "Write to a majority without `sloppy`, or use `vector_clock`.",
+            ),
+            Self::HiddenLoss(_) => ("later writes may have hidden lost ones", INSERT),
+            Self::Unsynced => ("W nodes died before fsync, so writes survived by luck", SAMPLE),
+            Self::WarmUp => ("stale reads occurred only in the warm-up", REPEAT),
+            Self::RateBracket => (
+                "the loads that were offered do not separate the highest sustained rates",
+                "Offer more rates, with 3 or more `repeats`; on processes, omit `rate` to search.",
+            ),
+            Self::FewRepeats => ("there are too few repeats for a significance test", REPEAT),
+            Self::Noise => ("the difference is not statistically significant", REPEAT),
+            Self::NearLimit => ("the trials vary too much to tell the side of the limit", REPEAT),
+            Self::NoiseFloor => ("two identical clusters differed by as much", REPEAT),
+            Self::Reversal => ("the order depends on the load", "Pick one load with `--only`."),
+            Self::Disturbed => ("the result depends on disturbed trials", QUIET),
+            Self::UnequalWork => (
+                "the runs did different amounts of work",
+                "Give both the same `rate`, `phases` and `repeats`.",
+            ),
+        }
+    }
+
+    pub fn advice(self) -> &'static str {
+        self.text().1
+    }
+}
+
+impl fmt::Display for Reason {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.text().0)?;
+        let Self::TooFew { what, found, needed } = *self else { return Ok(()) };
+        write!(f, " {what} ({}, needs {})", grouped(found), grouped(needed))
+    }
+}

@@ -1,0 +1,344 @@
+//! Puts a decision into words, and fills the fields of an [`Answer`].
+
+use super::choices::Table;
+use super::conditions::{Check, Status};
+use super::decide::{Decision, Finding, Row};
+use super::effects::effects;
+use super::figure::Figure;
+use super::observe::UNBOUNDED;
+use super::reason::Reason;
+use super::result::{Answer, Failure, Judged, Outcome};
+use super::wanted::{Goal, Limit, Order, Relation};
+use crate::measure::PROMISES;
+use crate::number;
+use crate::trial::{RunInfo, Trial};
+use std::fmt;
+
+/// A sentence names this many items and counts the rest.
+const SHOWN: usize = 3;
+
+pub(super) fn answer(
+    decision: &Decision,
+    warnings: &[String],
+    info: &RunInfo,
+    trials: &[Trial],
+) -> Answer {
+    let (outcome, goal) = (decision.outcome, decision.goal.as_ref());
+    let table = Table::of(trials, goal.is_some_and(Goal::seeks_rate));
+    let (invalid, is_test) = (invalid_data(trials), info.expect.is_some() && info.answer.is_none());
+    let unmet =
+        decision.unmet.iter().map(|(name, it)| format!("{name}: {}", failure(it).sentence()));
+    let skipped = info.skipped.keys().filter(|_| info.expect.is_some());
+    let mut unmet = Vec::from_iter(unmet.chain(skipped.map(|it| format!("{it}: not measured"))));
+    unmet.extend(
+        (is_test && invalid.is_some()).then(|| "reads returned values that nobody wrote".into()),
+    );
+    let met = list(info.expected_limits());
+    let has_passed = info.expect.is_some() && unmet.is_empty() && !info.interrupted;
+    let (sentence, reason) = match outcome {
+        Outcome::NotAsExpected => {
+            let mut open = decision.unmet.iter().filter(|it| !it.1.is_missed());
+            (format!("Failed: {}.", first_few(&unmet)), open.find_map(|it| it.1.reason()))
+        }
+        _ if info.interrupted => ("No verdict: the run was interrupted.".into(), None),
+        Outcome::Passed => (format!("Passed: every choice met {met}."), None),
+        _ if info.skipped.is_empty() => finding(decision, info, &table),
+        _ => {
+            let (skipped, (rest, reason)) =
+                (list(info.skipped.keys()), finding(decision, info, &table));
+            (format!("No verdict on {skipped}: not measured. {rest}"), reason)
+        }
+    };
+    let mut choices = Vec::from_iter(decision.rows.iter().map(|it| judged(it, decision, &table)));
+    if outcome == Outcome::NotAsExpected {
+        choices.sort_by_key(|it| !it.failures.is_empty());
+    }
+    let floor = decision
+        .floor
+        .map(|it| format!("Two identical clusters differed by {}.", percent(it - 1.0)));
+    Answer {
+        outcome,
+        sentence,
+        sure: Vec::from_iter(floor.into_iter().chain(warnings.iter().cloned())).join(" "),
+        next: reason.map(|it| it.advice().to_string()),
+        invalid,
+        expected: has_passed.then(|| format!("Every choice met {met}")),
+        unmet,
+        figure: goal.map(|it| it.figure.words()).unwrap_or_default(),
+        choices,
+        effects: goal
+            .filter(|_| !is_test)
+            .map(|it| effects(&table, &it.figure))
+            .unwrap_or_default(),
+    }
+}
+
+fn finding(decision: &Decision, info: &RunInfo, table: &Table<'_>) -> (String, Option<Reason>) {
+    let (Some(goal), Some(leader)) = (&decision.goal, decision.rows.first()) else {
+        let why = match decision.finding {
+            Finding::AllFailed => "no operation succeeded; summary.txt lists the errors",
+            Finding::NoCommonLoad => "no load was offered to all choices",
+            _ if info.answer.is_some() => "no trial measured the metric that `answer` names",
+            _ if info.has_both_backends() => "the run compares backends; summary.txt has the gaps",
+            _ => "the experiment has no `answer`, such as `{lowest: detection_time_s}`",
+        };
+        return (format!("No verdict: {why}."), None);
+    };
+    let (name, metric) = (&leader.name, goal.figure.title());
+    let missed =
+        |row: &Row| first_few(&Vec::from_iter(row.checks.iter().map(|it| failure(it).sentence())));
+    let open = |row: &Row| {
+        let reason = row.checks.iter().find_map(Check::reason).unwrap_or(Reason::Failures);
+        let why = if row.misses() > 0 { format!("; {reason}") } else { String::new() };
+        (format!("No verdict on {}: {}{why}.", row.name, missed(row)), Some(reason))
+    };
+    match decision.finding {
+        Finding::Winner => (winner(goal, &decision.rows, table), None),
+        Finding::Unproven => open(leader),
+        Finding::Unranked(reason) => (format!("No verdict on {metric}: {reason}."), Some(reason)),
+        Finding::Unbeaten(place, reason) => {
+            let rival = &decision.rows[place];
+            if rival.misses() > 0 && !goal.seeks_rate() {
+                return open(rival);
+            }
+            let interval =
+                rival.ratio.filter(|it| reason == Reason::Noise && it.is_bounded()).map(|it| {
+                    let [low, high] =
+                        [it.high, it.low].map(|it| number::difference(1.0 / it - 1.0));
+                    format!(" (95 % CI {low} to {high})")
+                });
+            let lead = (reason == Reason::Reversal).then(|| leads(goal, [leader, rival], table));
+            let (rival, detail) = (&rival.name, interval.or(lead.flatten()).unwrap_or_default());
+            (
+                format!("No verdict between {name} and {rival} on {metric}: {reason}{detail}."),
+                Some(reason),
+            )
+        }
+        _ if decision.rows.len() == 1 => {
+            (format!("{name} misses the conditions: {}.", missed(leader)), None)
+        }
+        _ => (
+            format!("No choice meets the conditions. {name} came closest: {}.", missed(leader)),
+            None,
+        ),
+    }
+}
+
+/// The loads at which a rival is ahead of the leader.
+fn leads(goal: &Goal, [leader, rival]: [&Row; 2], table: &Table<'_>) -> Option<String> {
+    let loads = rival.loads.iter().zip(rival.values.iter().zip(&leader.values));
+    let is_complete = loads.len() == rival.loads.len();
+    let ahead =
+        loads.filter(|(_, (a, b))| if goal.order == Order::Highest { a > b } else { a < b });
+    let names = list(ahead.map(|it| table.load_name(&table.loads[*it.0])));
+    (is_complete && !names.is_empty()).then(|| format!(" ({} leads: {names})", rival.name))
+}
+
+/// `R=1 W=3 has the lowest read p50: 0.24 ms, 52 % below R=2 W=2 (95 % CI 48 to 56 %).`
+fn winner(goal: &Goal, rows: &[Row], table: &Table<'_>) -> String {
+    let value = |row: &Row| {
+        let Some((low, high)) = number::spread(&row.values) else {
+            return "an unfinished measurement".into();
+        };
+        let seldom = goal.figure.seldom(&row.values, &row.cells(table).concat());
+        seldom.unwrap_or_else(|| match [low, high].map(|it| goal.figure.number(it)) {
+            [from, to] if from == to => goal.figure.show(high),
+            [from, _] => format!("{from} to {} by load", goal.figure.show(high)),
+        })
+    };
+    let (name, metric, own) = (&rows[0].name, goal.figure.title(), value(&rows[0]));
+    let rival = match rows.get(1) {
+        None => return format!("{name}: {metric} {own}."),
+        Some(it) if it.misses() > 0 => {
+            return format!("{name} is the only choice that meets the conditions: {metric} {own}.");
+        }
+        Some(it) => it,
+    };
+    let (most, side) =
+        if goal.order == Order::Highest { ("highest", "above") } else { ("lowest", "below") };
+    let against = match rival.ratio.filter(|_| rival.has_interval && !rival.values.is_empty()) {
+        Some(it) => {
+            let [by, a, b] = [it.ratio, it.low, it.high].map(|it| (1.0 / it - 1.0).abs());
+            let (by, low, high) = (percent(by), points(a.min(b)), percent(a.max(b)));
+            format!("{by} {side} {} (95 % CI {low} to {high})", rival.name)
+        }
+        None => format!("against {} for {}", value(rival), rival.name),
+    };
+    let among = if rows.iter().any(|it| it.misses() > 0) {
+        " of the choices that meet the conditions"
+    } else {
+        ""
+    };
+    format!("{name} has the {most} {metric}{among}: {own}, {against}.")
+}
+
+fn judged(row: &Row, decision: &Decision, table: &Table<'_>) -> Judged {
+    let unmet = decision.unmet.iter().filter(|it| it.0 == row.name).map(|it| &it.1);
+    let missed =
+        row.checks.iter().filter(|it| it.is_missed() || decision.outcome == Outcome::NoData);
+    let failures = crate::group::distinct(missed.chain(unmet).map(failure));
+    let is_ranked = !matches!(decision.outcome, Outcome::Passed | Outcome::NotAsExpected);
+    let trials = row
+        .cells(table)
+        .into_iter()
+        .zip(&row.loads)
+        .flat_map(|(it, load)| table.with_twins(&it, *load));
+    Judged {
+        name: row.name.clone(),
+        missed: failures.iter().map(|it| it.missed).fold(row.missed, usize::max).min(row.trials),
+        trials: row.trials,
+        values: row.values.clone(),
+        seldom: decision
+            .goal
+            .as_ref()
+            .and_then(|it| it.figure.seldom(&row.values, &Vec::from_iter(trials))),
+        ratio: row.ratio.filter(|_| is_ranked && failures.is_empty() && row.late_at.is_none()),
+        late_at: row.late_at,
+        trails: None,
+        is_unshown: failures.is_empty() && !row.checks.is_empty(),
+        failures,
+    }
+}
+
+fn failure(check: &Check) -> Failure {
+    let Check { limit, missed, trials, .. } = check;
+    let (figure, default) = (&limit.figure, if check.is_implied { " by default" } else { "" });
+    let wanted = format!("wanted {}{default}", limit.bound());
+    let what = match check.seen.filter(|_| check.is_missed()) {
+        None => {
+            format!("cannot confirm {limit}: {}", check.reason().unwrap_or(Reason::NotMeasured))
+        }
+        Some(_) if *figure == Figure::Overlap => "reads can be stale".to_string(),
+        Some(it) if it.value >= UNBOUNDED / 2.0 => {
+            format!("{} falls among failed operations, {wanted}", figure.words())
+        }
+        Some(it) => {
+            let more = if it.high >= UNBOUNDED { " or more" } else { "" };
+            let when = if it.reason == Some(Reason::WarmUp) { " in the warm-up" } else { "" };
+            format!("{}{more}{when}, {wanted}", figure.with_value(&figure.show(it.value)))
+        }
+    };
+    Failure {
+        what,
+        load: check.load.clone(),
+        missed: *missed,
+        trials: *trials,
+        is_certain: *figure == Figure::Overlap && check.is_missed() && missed == trials,
+        varies: check.status != Status::Violated,
+        distance: check.distance(),
+    }
+}
+
+fn invalid_data(trials: &[Trial]) -> Option<String> {
+    let all =
+        trials.iter().flat_map(|trial| trial.operations.iter().map(move |it| (&trial.id, it)));
+    let all =
+        all.map(|(id, it)| (id, &it.kind, it.outcomes.invalid as f64)).filter(|it| it.2 > 0.0);
+    let count = number::grouped(all.clone().map(|it| it.2).sum());
+    let places = Vec::from_iter(
+        all.map(|(id, kind, count)| format!("trial {id} {kind} {}", number::grouped(count))),
+    );
+    (!places.is_empty()).then(|| {
+        format!(
+            "INVALID DATA: {count} acknowledged reads returned a value that nobody wrote for that \
+             key ({}). Do not trust anything below.",
+            first_few(&places)
+        )
+    })
+}
+
+impl Limit {
+    fn bound(&self) -> String {
+        let relation = match self.relation {
+            Relation::Below | Relation::NearBest => "below",
+            Relation::AtMost => "at most",
+            Relation::Equal if self.value == 0.0 => return "none".to_string(),
+            Relation::Equal => "exactly",
+            Relation::AtLeast => "at least",
+            Relation::Above => "above",
+        };
+        format!("{relation} {}", self.figure.show(self.value))
+    }
+}
+
+impl fmt::Display for Limit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let is_zero = self.relation == Relation::Equal && self.value == 0.0;
+        match PROMISES.iter().find(|it| is_zero && self.figure == Figure::Measure(it.1)) {
+            Some((name, _)) => write!(f, "`{name}`"),
+            None if self.figure == Figure::Overlap => f.write_str("`fresh`"),
+            None if is_zero => write!(f, "{} = 0", self.figure.title()),
+            None => write!(f, "{} {}", self.figure.title(), self.bound()),
+        }
+    }
+}
+
+impl Failure {
+    /// Such as `read p99 12.3 ms, wanted below 10 ms (at 8,000/s, 3 of 3 trials)`.
+    pub fn sentence(&self) -> String {
+        let Failure { what, load, missed, trials, .. } = self;
+        match (load.is_empty(), missed) {
+            _ if self.is_certain => what.clone(),
+            (true, 0) => what.clone(),
+            (false, 0) => format!("{what} ({load})"),
+            (true, _) => format!("{what} ({missed} of {trials} trials)"),
+            (false, _) => format!("{what} ({load}, {missed} of {trials} trials)"),
+        }
+    }
+}
+
+impl Answer {
+    /// Each choice that is ruled out, with the reasons. Empty if the sentence already gives them.
+    pub fn ruled_out(&self) -> Vec<String> {
+        let is_said = matches!(self.outcome, Outcome::NoneMeets | Outcome::NotAsExpected);
+        let out = self.choices.iter().filter(|it| !is_said && self.is_out(it));
+        out.map(|it| format!("{}: {}", it.name, list(it.failures.iter().map(Failure::sentence))))
+            .collect()
+    }
+
+    /// The first few of [`Answer::ruled_out`], and how many more there are.
+    pub fn ruled_out_sentence(&self) -> Option<String> {
+        Some(first_few(&self.ruled_out())).filter(|it| !it.is_empty())
+    }
+
+    /// The choices of an undecided run that missed a limit, but not conclusively.
+    pub fn open_sentence(&self) -> Option<String> {
+        let open = self.choices.iter().filter(|it| !it.failures.is_empty() && !self.is_out(it));
+        let names = list(open.map(|it| &it.name));
+        (self.outcome == Outcome::Undecided && !names.is_empty())
+            .then(|| format!("{names} missed a limit, perhaps by chance."))
+    }
+
+    /// `Of the variance, engine explains 62 % and conflict explains 11 %.`
+    pub fn effects_sentence(&self) -> Option<String> {
+        let parts = self.effects.iter().take(4);
+        let parts = list(parts.map(|it| format!("{} explains {}", it.decision, percent(it.share))));
+        (!parts.is_empty()).then(|| format!("Of the variance, {parts}."))
+    }
+}
+
+fn points(share: f64) -> String {
+    match share * 100.0 {
+        it if it < 9.95 || (99.5..100.0 - 1e-9).contains(&it) => format!("{:.1}", it.min(99.9)),
+        it => number::grouped(it),
+    }
+}
+
+fn percent(share: f64) -> String {
+    points(share) + " %"
+}
+
+fn first_few(all: &[String]) -> String {
+    match all.len().saturating_sub(SHOWN) {
+        0 => all.join("; "),
+        more => format!("{}; and {more} more", all[..SHOWN].join("; ")),
+    }
+}
+
+/// `a`, `a and b`, `a, b and c`.
+pub(super) fn list(all: impl IntoIterator<Item = impl ToString>) -> String {
+    match &Vec::from_iter(all.into_iter().map(|it| it.to_string()))[..] {
+        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+        short => short.concat(),
+    }
+}

@@ -1,0 +1,256 @@
+//! Facts about a run that limit what its result means. They never change the outcome.
+
+use super::choices::Table;
+use super::decide::Decision;
+use super::figure::Figure;
+use super::render::list;
+use super::result::Outcome;
+use super::wanted::Goal;
+use crate::group::{self, distinct, groups};
+use crate::measure::{
+    DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES, NOT_FOUND_SHARE, STALE_READS_SHARE, UNDETECTED_DEATHS,
+};
+use crate::number;
+use crate::trial::{FaultWindow, RunInfo, SIMULATION, Trial};
+
+/// Harm that is reported unasked, above these values.
+const HARMS: [(Figure, f64); 7] = [
+    (Figure::Measure(LOST_WRITES), 0.0),
+    (Figure::Measure(LOST_UPDATES), 0.0),
+    (Figure::FailedOfKind, 0.01),
+    (Figure::Measure(STALE_READS_SHARE), 0.01),
+    (Figure::Measure(NOT_FOUND_SHARE), 0.05),
+    (Figure::Measure(UNDETECTED_DEATHS), 0.0),
+    (Figure::Outage, 0.1),
+];
+
+const TABLES: &[&str] = &[
+    "quorate_engine_flushes_total",
+    "quorate_engine_cache_hits_total",
+    "quorate_engine_cache_misses_total",
+];
+const MORE_DATA: &str = "write more data, or lower `engine.lsm.memtable_mib`";
+/// A setting, the counters that show it at work, and how to exercise it.
+const MECHANISMS: [(&str, &[&str], &str); 5] = [
+    ("compaction", &["quorate_engine_compactions_total"], MORE_DATA),
+    ("bloom_bits", &["quorate_engine_bloom_negatives_total"], MORE_DATA),
+    ("cache_mib", TABLES, MORE_DATA),
+    ("compression", TABLES, MORE_DATA),
+    (
+        "strategies.repair",
+        &["quorate_comparison_bytes_total", "simulated_summaries_total"],
+        "run longer, or lower its `interval_ms`",
+    ),
+];
+
+/// The most important first.
+pub(super) fn of(decision: &Decision, info: &RunInfo, trials: &[Trial]) -> Vec<String> {
+    let limits = info.stated_limits().into_iter().chain(info.expected_limits());
+    let ranked = decision.goal.iter().filter(|_| decision.outcome != Outcome::Passed);
+    let asked = distinct(ranked.map(|it| it.figure.clone()).chain(limits.map(|it| it.figure)));
+    let seeks_rate = decision.goal.as_ref().is_some_and(Goal::seeks_rate);
+    let table = Table::of(trials, seeks_rate);
+    let mut all = Vec::from_iter(volatile_disk(info));
+    all.extend(idle_settings(trials));
+    let endorsed = match decision.outcome {
+        Outcome::Passed => decision.rows.len(),
+        outcome => usize::from(matches!(outcome, Outcome::Best | Outcome::Undecided)),
+    };
+    for row in decision.rows.iter().take(endorsed) {
+        let mut facts = of_choice(&row.cells(&table).concat(), &asked);
+        let mut cells = table.choices.iter().filter(|it| it.name == row.name).flat_map(|it| &it.at);
+        if seeks_rate && table.is_open() && cells.all(|it| it.is_empty() || info.is_rate_kept(it)) {
+            facts.push("sustained every offered rate, so its limit is unknown".into());
+        }
+        all.extend(facts.iter().map(|it| format!("{} {it}.", row.name)));
+    }
+    let late = list(decision.rows.iter().filter(|it| it.late_at.is_some()).map(|it| &it.name));
+    all.extend(
+        (!late.is_empty())
+            .then(|| format!("The rate of {late} is a lower bound: the next one was disturbed.")),
+    );
+    all.extend(disturbed(decision, trials));
+    let whole = Table::whole(trials);
+    let omitted = list(
+        whole.loads.iter().filter(|it| !table.loads.contains(it)).map(|it| whole.load_name(it)),
+    );
+    all.extend(
+        (!omitted.is_empty())
+            .then(|| format!("Not compared, because some choice lacks it: {omitted}.")),
+    );
+    all.extend(
+        info.provenance
+            .syncs_differ()
+            .then(|| format!("The choices differ in durability: {}.", info.provenance.durability)),
+    );
+    let notes = of_faults(info, trials, &asked).into_iter().chain(of_setup(info, trials, &asked));
+    let steadied = (
+        asked.iter().any(|it| table.is_steadied(it)),
+        "The comparison corrects CPU time for drift in machine speed; the tables do not.",
+    );
+    all.extend(notes.chain([steadied]).filter(|it| it.0).map(|it| it.1.to_string()));
+    all
+}
+
+fn volatile_disk(info: &RunInfo) -> Option<String> {
+    let kind = info.provenance.file_system.split(' ').next()?;
+    ["tmpfs", "ramfs"].contains(&kind).then(|| {
+        format!(
+            "Node data was on {kind}, where fsync does nothing: these results do not describe a \
+             disk. Point `--out` at one."
+        )
+    })
+}
+
+fn idle_settings(trials: &[Trial]) -> impl Iterator<Item = String> {
+    MECHANISMS.into_iter().filter_map(move |(setting, counters, advice)| {
+        let labels = trials.iter().flat_map(|it| &it.cell.labels);
+        let values = distinct(labels.filter(|it| it.0.contains(setting) || it.1.contains(setting)));
+        let mut counts =
+            trials.iter().flat_map(|it| counters.iter().filter_map(|name| it.counters.get(*name)));
+        (values.len() > 1 && !counts.any(|it| *it > 0.0))
+            .then(|| format!("The trials never exercised `{setting}`: {advice}."))
+    })
+}
+
+fn disturbed(decision: &Decision, trials: &[Trial]) -> Option<String> {
+    let count = trials.iter().filter(|it| !it.disturbed.is_empty()).count();
+    let effect = match groups(trials).iter().any(|it| it.is_disturbed()) {
+        _ if decision.is_sensitive => "the outcome depends on whether they count",
+        true => "some rows have no other trials",
+        false => return None,
+    };
+    Some(format!("{count} of {} trials were disturbed by a busy machine; {effect}.", trials.len()))
+}
+
+/// Predicates about a choice that the result recommends or passes.
+fn of_choice(trials: &[&Trial], asked: &[Figure]) -> Vec<String> {
+    let harms =
+        list(HARMS.iter().filter(|it| !asked.contains(&it.0)).filter_map(|(figure, most)| {
+            let worst = trials.iter().filter_map(|it| figure.of(it)).fold(0.0, f64::max);
+            let shown = if figure.is_share() || *figure == Figure::Outage {
+                figure.show(worst)
+            } else {
+                number::grouped(worst)
+            };
+            (worst > *most).then(|| format!("{shown} {}", figure.title()))
+        }));
+    let lucky = list(
+        asked
+            .iter()
+            .filter(|it| {
+                let is_by_design = it.is_of_promises()
+                    && !matches!(it, Figure::Measure(LOST_WRITES | DIVERGED_KEYS));
+                is_by_design
+                    && it.is_clean(trials)
+                    && !trials.iter().all(|trial| it.is_guaranteed(trial))
+            })
+            .map(|it| if *it == Figure::Overlap { "stale reads".into() } else { it.title() }),
+    );
+    let impacts = trials.iter().flat_map(|it| &it.faults).filter_map(|it| it.impact.as_ref());
+    let outage = impacts.flat_map(|it| it.failed_shares).fold(0.0, f64::max);
+    let behind = trials.iter().filter(|it| it.saturated && !it.is_failing()).count();
+    let relies_on_dead = trials.iter().any(|trial| {
+        let dead = trial.faults.iter().filter(|it| it.ends_a_node() && it.to_s >= trial.measured_s);
+        trial.judged.ledger.is_some() && dead.count() >= trial.cell.w as usize
+    });
+    let facts = [
+        (!harms.is_empty(), format!("had up to {harms} in a trial")),
+        (!lucky.is_empty(), format!("showed no {lucky}, but its settings do not guarantee that")),
+        (
+            trials.iter().any(|it| it.judged.hidden.is_some()),
+            "may have lost writes that later ones hid".into(),
+        ),
+        (relies_on_dead, "may rely on dead nodes, which were restarted for the final reads".into()),
+        (
+            behind > 0,
+            format!("did not reach the offered rate in {behind} of {} trials", trials.len()),
+        ),
+        (
+            outage > 0.1,
+            format!(
+                "failed up to {} of its reads or writes during a fault",
+                Figure::Failed.show(outage)
+            ),
+        ),
+    ];
+    facts.into_iter().filter(|it| it.0).map(|it| it.1).collect()
+}
+
+fn of_faults(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'static str); 4] {
+    let faults = || trials.iter().flat_map(|it| &it.faults);
+    let impacts = faults().filter_map(|it| it.impact.as_ref());
+    let met = impacts.map(|it| it.during.acknowledged + it.during.lost + it.after.lost).max();
+    let lost = Figure::Measure(LOST_WRITES);
+    let is_lax = info.provenance.durability != "always"
+        || trials.iter().any(|it| it.judged.dead_at_once.is_some());
+    [
+        (met == Some(0), "No request met a fault."),
+        (
+            faults().any(|it| it.node.ends_with(FaultWindow::NOT_ENDED)),
+            "A join or leave had not finished: raise `phases.measure_s`.",
+        ),
+        (
+            asked.contains(&lost) && is_lax && lost.is_clean(&Vec::from_iter(trials)),
+            "Writes without fsync may have survived by luck: losing them takes a kill of W nodes \
+             with `loses_power`.",
+        ),
+        (
+            info.draws_rings == Some(false),
+            "Each choice ran on one ring, and another may differ: set `draw_rings: true`.",
+        ),
+    ]
+}
+
+fn of_setup(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'static str); 8] {
+    let closed = || trials.iter().filter(|it| it.cell.mode.is_closed());
+    let is_bottleneck = |it: &&Trial| {
+        group::load_cpu_s(it) > (0.4 * it.measured_s).max(group::server_cpu_s(it) / 2.0)
+    };
+    let is_cold = |trial: &Trial| {
+        let [reads, misses, bytes] = ["reads_total", "cache_misses_total", "cache_bytes"]
+            .map(|name| *trial.counters.get(&format!("quorate_engine_{name}")).unwrap_or(&0.0));
+        misses > 0.01 * reads && bytes > 2_048.0 * misses
+    };
+    let has_label = |value: &str| {
+        trials.iter().flat_map(|it| it.cell.labels.values()).any(|it| it.contains(value))
+    };
+    let is_blind = !has_label("last_seen")
+        && !info.setup.contains("last_seen")
+        && trials.iter().flat_map(|it| &it.operations).any(|it| it.kind == "update");
+    let is_foreign = trials.iter().flat_map(|it| &it.processes).any(|it| it.name.ends_with(')'));
+    [
+        (
+            trials.iter().any(|it| it.saturated && !it.is_failing())
+                && !asked.contains(&Figure::Rate),
+            "Some trials were saturated, so their latencies measure a backlog.",
+        ),
+        (
+            closed().any(|it| is_bottleneck(&it)),
+            "The load generator used over half as much CPU as the servers, and may limit them.",
+        ),
+        (
+            closed().count() > 0
+                && asked.iter().any(|it| *it != Figure::Rate && !it.counts_violations()),
+            "This is a closed loop, which sends less when the store is slow; results at a fixed \
+             `rate` may differ.",
+        ),
+        (
+            info.backend == SIMULATION && asked.contains(&Figure::Rate),
+            "Simulated nodes use no CPU time, so only delays limit these rates.",
+        ),
+        (
+            is_foreign,
+            "Another program holds a server's port, so CPU and memory are that program's.",
+        ),
+        (
+            trials.iter().any(is_cold),
+            "The block cache was still filling: raise `phases.warm_up_s`.",
+        ),
+        (
+            has_label("vector_clock") && is_blind,
+            "The updates are blind, so each adds a `vector_clock` sibling: see `load.context`.",
+        ),
+        (info.shaped, "The load has a shape, so each rate is a mean over time."),
+    ]
+}

@@ -1,0 +1,211 @@
+//! The main table of a run: a row for each choice and load, a column for each metric it is about.
+
+use crate::answer::{Answer, Condition, Figure, Outcome, Table, check};
+use crate::capacity::offered;
+use crate::group::{deciding, distinct, is_disturbed};
+use crate::measure::{SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION};
+use crate::reader::Run;
+use crate::text::{Align, Column, TextTable, wrap};
+use crate::trial::{RunInfo, Trial};
+use crate::{files, number};
+use std::path::Path;
+
+/// More rows do not fit on one screen.
+const MOST_ROWS: usize = 24;
+/// Metrics that the experiment does not name fill the table up to this many.
+const USUAL_METRICS: usize = 6;
+
+pub(crate) struct Overview<'a> {
+    info: &'a RunInfo,
+    pub metrics: Vec<Figure>,
+    pub rows: Vec<Row<'a>>,
+}
+
+pub(crate) struct Row<'a> {
+    pub choice: String,
+    /// Empty if the run has one load.
+    pub load: String,
+    pub trials: Vec<&'a Trial>,
+    /// For each metric, [`Figure::middle`] of the trials that count.
+    pub values: Vec<Option<f64>>,
+    note: String,
+}
+
+/// The `columns` of the experiment in a run's folder. Empty if it names none.
+pub(crate) fn columns(dir: &Path) -> Vec<Figure> {
+    let text = std::fs::read_to_string(dir.join(files::SPEC)).unwrap_or_default();
+    let spec: serde_json::Value = serde_yaml::from_str(&text).unwrap_or_default();
+    let names = spec["columns"].as_array().into_iter().flatten();
+    names.filter_map(|it| Figure::parse(it.as_str()?).ok()).collect()
+}
+
+/// The metrics that the experiment names, then the usual ones.
+fn default_metrics(Run { info, trials }: &Run) -> Vec<Figure> {
+    let is_measured = |of: &Figure| trials.iter().any(|it| of.of(it).is_some());
+    let stale = Figure::Measure(STALE_READS_SHARE);
+    let ranked = info.answer.iter().filter_map(|it| Some(it.goal().ok()?.figure));
+    let limits =
+        [Condition::Targets.limits(&info.targets), info.stated_limits(), info.expected_limits()];
+    let named = ranked.chain(limits.into_iter().flatten().map(|it| it.figure));
+    let named =
+        distinct(named.map(|it| {
+            if it == Figure::Overlap && is_measured(&stale) { stale.clone() } else { it }
+        }));
+    let mut usual = Vec::new();
+    usual.extend(trials.iter().any(|it| it.cell.mode.is_closed()).then_some(Figure::Rate));
+    usual.extend(
+        trials.iter().any(|it| Figure::Failed.of(it) > Some(0.0)).then_some(Figure::Failed),
+    );
+    usual.extend([WRITE_AMPLIFICATION, SPACE_AMPLIFICATION].map(Figure::Measure));
+    for kind in ["read", "write"] {
+        usual.extend(
+            [50.0, 99.0].map(|percentile| Figure::Latency { kind: kind.into(), percentile }),
+        );
+    }
+    if info.answer.is_none() && info.expect.is_none() {
+        let measures = trials.iter().flat_map(|it| &it.measures);
+        usual.push(Figure::Cpu);
+        usual.extend(distinct(measures.filter_map(|it| Figure::parse(&it.name).ok())));
+    }
+    let count = named.len().max(USUAL_METRICS);
+    let mut all = distinct(named.into_iter().chain(usual.into_iter().filter(is_measured)));
+    all.truncate(count);
+    all
+}
+
+impl<'a> Overview<'a> {
+    pub fn new(run: &'a Run, answer: &Answer, columns: &[Figure]) -> Self {
+        let metrics = if columns.is_empty() { default_metrics(run) } else { columns.to_vec() };
+        let (info, table, mut rows) = (&run.info, Table::whole(&run.trials), Vec::new());
+        for (place, load) in table.loads.iter().enumerate() {
+            for choice in table.choices.iter().filter(|it| !it.at[place].is_empty()) {
+                let trials = choice.at[place].clone();
+                let value = |of: &Figure| {
+                    of.middle(&Vec::from_iter(
+                        of.counted(&trials).iter().filter_map(|it| of.of(it)),
+                    ))
+                };
+                let (values, note) =
+                    (metrics.iter().map(value).collect(), note(answer, &choice.name, &trials));
+                rows.push(Row {
+                    choice: choice.name.clone(),
+                    load: table.load_name(load),
+                    trials,
+                    values,
+                    note,
+                });
+            }
+        }
+        if info.searched {
+            // Of each search, show the highest rate that it sustained, or else the lowest it tried.
+            let merit = |it: &Row<'_>| {
+                offered(it.trials[0]) * if info.is_rate_kept(&it.trials) { 1.0 } else { -1.0 }
+            };
+            let all =
+                Vec::from_iter(rows.iter().map(|it| (it.trials[0].cell.at_any_rate(), merit(it))));
+            rows.retain(|row| {
+                let (search, own) = (row.trials[0].cell.at_any_rate(), merit(row));
+                !all.iter().any(|it| it.0 == search && it.1 > own)
+            });
+        }
+        Overview { info, metrics, rows }
+    }
+
+    /// For the columns of [`Overview::cells`], such as `read p99 (ms)`.
+    pub fn headings(&self) -> Vec<String> {
+        let metrics = self.metrics.iter().map(|it| match (it.title(), it.unit()) {
+            _ if *it == Figure::Overlap => "stale reads".to_string(),
+            _ if *it == Figure::Failed => "failed (%)".to_string(),
+            (title, unit) if unit.is_empty() || title.split(' ').any(|it| it == unit) => title,
+            (title, unit) => format!("{title} ({unit})"),
+        });
+        ["load".into(), "choice".into()].into_iter().chain(metrics).chain(["note".into()]).collect()
+    }
+
+    pub fn is_numeric(&self, column: usize) -> bool {
+        (2..2 + self.metrics.len()).contains(&column)
+    }
+
+    /// Load, choice, the metrics and a note; the first and the last may be empty in every row.
+    /// With targets, a last row gives them.
+    pub fn cells(&self) -> Vec<Vec<String>> {
+        let line = |load: &str, choice: &str, values: Vec<String>, note: &str| {
+            [vec![load.to_string(), choice.to_string()], values, vec![note.to_string()]].concat()
+        };
+        let limits = Condition::Targets.limits(&self.info.targets);
+        let mut lines = Vec::from_iter(self.rows.iter().map(|row| {
+            let values = self.metrics.iter().zip(&row.values).map(|(figure, value)| {
+                let misses = limits
+                    .iter()
+                    .any(|it| it.figure == *figure && check(it, &row.trials).is_missed());
+                format!("{}{}", if misses { "*" } else { "" }, cell(figure, *value, &row.trials))
+            });
+            line(&row.load, &row.choice, values.collect(), &row.note)
+        }));
+        let target = |of: &Figure| {
+            limits.iter().find(|it| it.figure == *of).map(|it| format!("< {}", it.value))
+        };
+        if self.metrics.iter().any(|it| target(it).is_some()) {
+            lines.push(line(
+                "",
+                "target",
+                self.metrics.iter().map(|it| target(it).unwrap_or_default()).collect(),
+                "",
+            ));
+        }
+        lines
+    }
+
+    /// How the rows fare against the targets. None without targets.
+    pub fn legend(&self) -> Option<String> {
+        let limits =
+            Some(Condition::Targets.limits(&self.info.targets)).filter(|it| !it.is_empty())?;
+        let misses = |row: &&Row<'_>| limits.iter().any(|it| check(it, &row.trials).is_missed());
+        Some(match self.rows.iter().filter(misses).count() {
+            0 => "No row missed a target.".to_string(),
+            count => format!("{count} of {} rows missed a target (*).", self.rows.len()),
+        })
+    }
+
+    /// For a terminal. Unless `is_whole`, rows beyond one screen are left out.
+    pub fn text(&self, width: usize, is_whole: bool) -> String {
+        let column = |(place, heading): (usize, String)| {
+            let align = if self.is_numeric(place) { Align::Right } else { Align::Left };
+            Column::headed(wrap(&heading, 0, 0, (heading.len() * 2 / 3).max(9)).trim_end(), align)
+        };
+        let mut table =
+            TextTable::new(self.headings().into_iter().enumerate().map(column).collect());
+        let (mut cells, all) = (self.cells(), self.rows.len());
+        for place in (1..all).filter(|it| self.rows[*it].load == self.rows[it - 1].load) {
+            cells[place][0].clear();
+        }
+        let omitted = cells.drain(if is_whole { all } else { all.min(MOST_ROWS) }..all).count();
+        cells.into_iter().for_each(|it| table.row(it));
+        let more = (omitted > 0).then(|| format!("({omitted} more rows with --verbose)\n"));
+        table.render(width) + &more.unwrap_or_default()
+    }
+}
+
+fn cell(figure: &Figure, value: Option<f64>, trials: &[&Trial]) -> String {
+    let most = trials.iter().filter_map(|it| figure.of(it)).fold(0.0, f64::max);
+    match value {
+        _ if deciding(trials).iter().any(|it| figure.left_out(it).is_some()) => "unfinished".into(),
+        None => number::NONE.into(),
+        Some(_) if *figure == Figure::Overlap => {
+            if figure.is_clean(trials) { "no" } else { "possible" }.into()
+        }
+        Some(0.0) if most > 0.0 => format!("0 (max {})", figure.number(most)),
+        Some(value) => figure.number(value),
+    }
+}
+
+fn note(answer: &Answer, name: &str, trials: &[&Trial]) -> String {
+    let standing = match answer.choices.iter().position(|it| it.name == name) {
+        _ if answer.choices.len() < 2 => None,
+        Some(0) if answer.outcome == Outcome::Best => Some("best"),
+        place => place.filter(|it| answer.is_out(&answer.choices[*it])).map(|_| "ruled out"),
+    };
+    let trouble = deciding(trials).into_iter().find_map(Trial::trouble);
+    let notes = [standing, trouble, is_disturbed(trials).then_some("disturbed")];
+    Vec::from_iter(notes.into_iter().flatten()).join(", ").to_lowercase()
+}
