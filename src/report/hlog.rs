@@ -1,8 +1,9 @@
 //! Histograms as an HdrHistogram interval log, version 2 with compressed payloads.
 //!
 //! One line per histogram, its name as the line's tag, all over the whole measured phase; values
-//! are microseconds. `HistogramLogProcessor`, HdrHistogram's plotter page and its libraries read
-//! it.
+//! are microseconds. HdrHistogram's libraries read it. `HistogramLogProcessor` assumes nanoseconds,
+//! so it needs `-outputValueUnitRatio 1000` to print milliseconds. The `.hgrm` file that it writes
+//! is the input of HdrHistogram's plotter page.
 
 use super::ReportError;
 use super::trial::Latencies;

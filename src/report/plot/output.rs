@@ -44,8 +44,8 @@ const PNG: Backend =
 pub(super) fn register_fonts() {
     static REGISTERED: Once = Once::new();
     REGISTERED.call_once(|| {
-        let regular = include_bytes!("../../../assets/dejavu-sans.subset.ttf");
-        let bold = include_bytes!("../../../assets/dejavu-sans-bold.subset.ttf");
+        let regular = include_bytes!("../assets/dejavu-sans.subset.ttf");
+        let bold = include_bytes!("../assets/dejavu-sans-bold.subset.ttf");
         for (style, bytes) in [(FontStyle::Normal, &regular[..]), (FontStyle::Bold, &bold[..])] {
             let registered = register_font(FONT, style, bytes);
             assert!(registered.is_ok(), "the embedded font is valid");
