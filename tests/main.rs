@@ -12,6 +12,7 @@ mod experiment_metrics;
 mod experiment_simulation;
 mod experiment_spec;
 mod experiment_stores;
+mod experiment_tradeoff;
 mod installed;
 mod large_records;
 mod linearizable;

@@ -142,9 +142,10 @@ mod tests {
                    1.5000,7,2,3.500,2.250,0.02870";
         assert_eq!(csv.lines().nth(4), Some(row));
         let svg = std::fs::read_to_string(out.join("amplification.svg")).unwrap();
-        for word in ["leveled", "a load", "write amplification", "data written (GiB)"] {
+        for word in ["leveled", "write amplification", "data written (GiB)"] {
             assert!(svg.contains(word), "{word}");
         }
+        assert!(std::fs::read_to_string(out.join("amplification.txt")).unwrap().contains("a load"));
         assert!(out.join("amplification.png").exists());
     }
 }

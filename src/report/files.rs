@@ -19,6 +19,8 @@ pub(super) const LOGS: &str = "logs";
 pub(super) const PLOTS: &str = "plots";
 pub(super) const ANSWER: &str = "answer.json";
 pub(super) const PAGE: &str = "report.html";
+pub(super) const TABLE_MARKDOWN: &str = "table.md";
+pub(super) const TABLE_LATEX: &str = "table.tex";
 pub(super) const SUMMARY: &str = "summary.txt";
 
 /// Writes `bytes` beside `path` under a hidden name, syncs, and renames: a reader sees the old

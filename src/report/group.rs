@@ -399,6 +399,11 @@ impl<'a> Lines<'a> {
         self.cells.iter().position(|other| same_line(other, cell)).unwrap_or(0)
     }
 
+    /// One cell of each line.
+    pub fn cells(&self) -> impl Iterator<Item = &'a Cell> {
+        self.cells.iter().copied()
+    }
+
     pub fn names(&self) -> Vec<String> {
         self.cells.iter().map(|cell| self.names.line(cell)).collect()
     }

@@ -39,7 +39,6 @@ pub(super) struct Part {
     /// In per cent of all writes.
     pub from: f64,
     pub width: f64,
-    colour: String,
 }
 
 /// An entry of the legend.
@@ -49,7 +48,6 @@ pub(super) struct Entry {
     pub fate: Fate,
     name: String,
     about: &'static str,
-    colour: String,
 }
 
 /// Of the cells whose writes were followed.
@@ -74,8 +72,8 @@ pub(super) fn bars(groups: &[Group<'_>], names: &Names) -> Vec<Bar> {
         let parts = Fate::ALL.into_iter().filter(|fate| count(*fate) > 0).map(|fate| {
             let (from, part) = (share(before), count(fate));
             before += part;
-            let (name, colour) = (fate.to_string(), html(fate));
-            Part { fate, name, writes: part, from, width: share(part), colour }
+            let name = fate.to_string();
+            Part { fate, name, writes: part, from, width: share(part) }
         });
         let parts = parts.collect();
         let gone = [Fate::Lost, Fate::Overwritten, Fate::Undecided].map(|fate| match count(fate) {
@@ -121,10 +119,7 @@ pub(super) fn finding(bars: &[Bar]) -> String {
 /// The fates that some write had.
 pub(super) fn legend(bars: &[Bar]) -> Vec<Entry> {
     let seen = |fate: &Fate| bars.iter().flat_map(|bar| &bar.parts).any(|it| it.fate == *fate);
-    let entry = |fate: Fate| {
-        let (name, about, colour) = (fate.to_string(), fate.about(), html(fate));
-        Entry { fate, name, about, colour }
-    };
+    let entry = |fate: Fate| Entry { fate, name: fate.to_string(), about: fate.about() };
     Fate::ALL.into_iter().filter(seen).map(entry).collect()
 }
 
@@ -142,15 +137,6 @@ pub(super) fn colour(fate: Fate) -> (u8, u8, u8) {
         Fate::Resurrected => (0xe6, 0x9f, 0x00),
         Fate::Lost => (0xd5, 0x5e, 0x00),
     }
-}
-
-/// On the page, which may be dark, most writes stand back there, too.
-fn html(fate: Fate) -> String {
-    if fate == Fate::Replaced {
-        return "#8a8f9580".to_string();
-    }
-    let (red, green, blue) = colour(fate);
-    format!("#{red:02x}{green:02x}{blue:02x}")
 }
 
 /// For the summary; empty where no write was followed.

@@ -6,7 +6,7 @@
 //! RunInfo ──► run.json                                 ├──► summary.txt    for people
 //!    spec ──► spec.yaml                                ├──► answer.json    the verdict
 //!              (written once)                           ├──► report.html    one page about it
-//!                                                       └──► plots/*        SVG and PNG
+//!                                                       └──► plots/*        SVG, PNG, caption
 //!                                                            (can be made again)
 //! ```
 //!
@@ -38,6 +38,7 @@ pub mod compare;
 mod cost_table;
 mod csv_files;
 mod error;
+mod export;
 mod fault_table;
 mod files;
 mod group;
@@ -67,7 +68,9 @@ mod summary;
 #[cfg(test)]
 mod tests;
 pub mod text;
+mod tradeoff;
 pub mod trial;
+mod variant;
 mod verdict;
 mod violations;
 mod writer;

@@ -64,8 +64,11 @@ fn detectors() -> Vec<Trial> {
     trials
 }
 
+/// The SVG and the caption.
 fn svg(dir: &Path, name: &str) -> String {
-    fs::read_to_string(dir.join(format!("plots/{name}.svg"))).unwrap()
+    ["svg", "txt"]
+        .map(|it| fs::read_to_string(dir.join(format!("plots/{name}.{it}"))).unwrap())
+        .concat()
 }
 
 #[test]
@@ -91,21 +94,21 @@ fn a_measure_is_drawn_against_what_varies_with_the_closed_form_beside_it() {
     write(folder.path(), "simulation", detectors());
     let plot = svg(folder.path(), "measure-detection_time_s");
     for text in [
-        "Detection time · by threshold · simulated",
+        "Detection time by threshold (simulated)",
         "detection time (s)",
         "threshold",
         "loss 0.05",
-        "expected: φ",
+        "Prediction: φ",
         "backend simulation",
     ] {
         assert!(plot.contains(text), "the figure lacks `{text}`");
     }
     let trade_off = svg(folder.path(), "detection-time-by-mistakes");
-    for text in ["mistakes per peer hour (1/h), log scale", "none seen", "loss 0.05"] {
+    for text in ["false-positive rate (1/h per peer), log scale", "Loss 0.05"] {
         assert!(trade_off.contains(text), "the figure lacks `{text}`");
     }
-    // Two figures of measures and the trade-off; there was no load to draw.
-    assert_eq!(fs::read_dir(folder.path().join("plots")).unwrap().count(), 2 * 3);
+    // The main table, two figures of measures and the trade-off; there was no load to draw.
+    assert_eq!(fs::read_dir(folder.path().join("plots")).unwrap().count(), 3 * 4);
 }
 
 #[test]
@@ -113,8 +116,11 @@ fn a_mean_that_lacks_times_is_not_drawn() {
     let (folder, mut trials) = (tempfile::tempdir().unwrap(), detectors());
     trials[3].measures.push(crate::measure::UNDETECTED_DEATHS.of(9.0, 12));
     write(folder.path(), "simulation", trials);
-    for plot in ["measure-detection_time_s", "detection-time-by-mistakes"] {
-        assert!(svg(folder.path(), plot).contains("undetected deaths: 1 of 8 cells"), "{plot}");
+    for (plot, note) in [
+        ("measure-detection_time_s", "undetected deaths: 1 of 8 cells"),
+        ("detection-time-by-mistakes", "threshold 8, loss 0 (undetected deaths)"),
+    ] {
+        assert!(svg(folder.path(), plot).contains(note), "{plot}");
     }
 }
 

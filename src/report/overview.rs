@@ -43,7 +43,8 @@ pub(crate) fn columns(dir: &Path) -> Vec<Figure> {
 fn default_metrics(Run { info, trials }: &Run) -> Vec<Figure> {
     let is_measured = |of: &Figure| trials.iter().any(|it| of.of(it).is_some());
     let stale = Figure::Measure(STALE_READS_SHARE);
-    let ranked = info.answer.iter().filter_map(|it| Some(it.goal().ok()?.figure));
+    let ranked = info.answer.iter().filter_map(|it| it.goal().ok());
+    let ranked = ranked.flat_map(|it| it.tradeoff().map_or(vec![it.figure], Vec::from));
     let limits =
         [Condition::Targets.limits(&info.targets), info.stated_limits(), info.expected_limits()];
     let named = ranked.chain(limits.into_iter().flatten().map(|it| it.figure));
@@ -113,12 +114,7 @@ impl<'a> Overview<'a> {
 
     /// For the columns of [`Overview::cells`], such as `read p99 (ms)`.
     pub fn headings(&self) -> Vec<String> {
-        let metrics = self.metrics.iter().map(|it| match (it.title(), it.unit()) {
-            _ if *it == Figure::Overlap => "stale reads".to_string(),
-            _ if *it == Figure::Failed => "failed (%)".to_string(),
-            (title, unit) if unit.is_empty() || title.split(' ').any(|it| it == unit) => title,
-            (title, unit) => format!("{title} ({unit})"),
-        });
+        let metrics = self.metrics.iter().map(Figure::heading);
         ["load".into(), "choice".into()].into_iter().chain(metrics).chain(["note".into()]).collect()
     }
 

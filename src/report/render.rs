@@ -1,19 +1,26 @@
 //! Makes everything derived from the record of a run.
 
+use super::export::MainTable;
 use super::trial::{Cell, Mode, Trial};
 use super::{ReportError, Summary, csv_files, files, page, plot, reader};
 use std::cmp::Ordering;
 use std::path::Path;
 
 /// Reads the run in `dir` and (re)makes its CSV files, `summary.txt` and plots from that alone.
+/// It deletes nothing.
 pub fn render(dir: &Path) -> Result<Summary, ReportError> {
     let run = reader::read(dir)?;
     csv_files::write(dir, &run)?;
-    let summary = Summary::new(dir, run);
-    plot::draw(dir, summary.run(), &summary.answer)?;
+    let mut summary = Summary::new(dir, run);
+    let plots = plot::draw(dir, &summary)?;
+    if let Some(warning) = plot::glyph_warning(&plots) {
+        summary.warn(warning);
+    }
+    let table = MainTable::of(&summary.overview());
+    table.write(dir)?;
     files::write_whole(&dir.join(files::SUMMARY), summary.to_string().as_bytes())?;
     files::write_json(&dir.join(files::ANSWER), &summary.answer)?;
-    page::write(dir, summary.run(), &summary.answer)?;
+    page::write(dir, &summary, &table, &plots)?;
     Ok(summary)
 }
 

@@ -81,6 +81,12 @@ impl Summary {
         &self.run
     }
 
+    /// Adds a warning before the others.
+    pub(crate) fn warn(&mut self, warning: String) {
+        self.answer.sure = format!("{warning} {}", self.answer.sure).trim_end().to_string();
+        self.warnings.insert(0, warning);
+    }
+
     pub(crate) fn overview(&self) -> Overview<'_> {
         Overview::new(&self.run, &self.answer, &self.columns)
     }

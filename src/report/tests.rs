@@ -45,8 +45,7 @@ fn what_became_of_the_writes_is_in_the_summary_on_the_page_and_in_a_plot() {
     }
     let file = |name: &str| fs::read_to_string(folder.path().join(name)).unwrap();
     let page = file("report.html");
-    assert!(page.contains("<rect x=\"98.0%\" width=\"2.0%\" height=\"18\" fill=\"#d55e00\">"));
-    assert!(page.contains("<title>20 lost</title>") && page.contains("client 1  ├┤"));
+    assert!(page.contains(&file("plots/ledger.svg")) && page.contains("client 1  ├┤"));
     assert!(page.contains("Most were lost by R=1 W=1, "));
     assert!(file("plots/ledger.svg").contains("2 % lost"));
     assert_eq!(file("ledger.csv").lines().count(), 4);
@@ -198,10 +197,10 @@ fn the_page_marks_what_rests_on_disturbed_trials() {
     of_one.for_each(|trial| trial.disturbed = vec!["a busy core".into()]);
     write(folder.path(), &trials, false);
     let page = fs::read_to_string(folder.path().join("report.html")).unwrap();
-    for part in ["R=3 W=3 (disturbed", "offered, DISTURBED", "<circle class=\"faint"] {
+    for part in ["disturbed</td>", "offered, DISTURBED", "disturbed trials"] {
         assert!(page.contains(part), "{part}");
     }
-    assert!(!page.contains("R=1 W=1 (disturbed"));
+    assert!(!page.lines().any(|row| row.contains(">R=1 W=1<") && row.contains("disturbed</td>")));
 }
 
 #[test]
@@ -324,17 +323,19 @@ fn every_figure_is_there_twice_and_names_its_axes() {
     write(folder.path(), &small(), false);
     let plots = folder.path().join("plots");
     let figures = [
-        ("latency-percentiles-ycsb_a-read", "percentile of acknowledged (%)"),
-        ("latency-percentiles-ycsb_a-update", "percentile of acknowledged (%)"),
-        ("latency-by-rate-ycsb_a", "offered rate (operations/s)"),
+        ("latency-percentiles-ycsb_a-read", "percentile"),
+        ("latency-percentiles-ycsb_a-update", "percentile"),
+        ("latency-by-rate-ycsb_a", "offered rate (ops/s)"),
         ("timeline-ycsb_a-r1-w1", "time (s)"),
     ];
     for (name, axis) in figures {
         let svg = fs::read_to_string(plots.join(format!("{name}.svg"))).unwrap();
-        for text in [axis, "response time (ms, log scale)", "commit 0123456789abcdef-dirty"] {
+        for text in [axis, "latency (ms)"] {
             assert!(svg.contains(text), "{name}.svg lacks `{text}`");
         }
-        assert!(svg.contains("SATURATED") == (name != "timeline-ycsb_a-r1-w1"), "{name}");
+        let caption = fs::read_to_string(plots.join(format!("{name}.txt"))).unwrap();
+        assert!(caption.contains("commit 0123456789abcdef-dirty") && !svg.contains("commit"));
+        assert!(svg.contains("saturated") == (name != "timeline-ycsb_a-r1-w1"), "{name}");
         let png = fs::read(plots.join(format!("{name}.png"))).unwrap();
         assert!(png.starts_with(b"\x89PNG") && png.len() > 10_000, "{name}.png");
     }
@@ -342,8 +343,8 @@ fn every_figure_is_there_twice_and_names_its_axes() {
         fs::read_to_string(plots.join("timeline-ycsb_a-r1-w1.svg")).unwrap().contains("stop n2")
     );
     let cpu = fs::read_to_string(plots.join("cpu-by-rate.svg")).unwrap();
-    assert!(cpu.contains("CPU of all nodes per operation (µs)"));
-    assert_eq!(fs::read_dir(&plots).unwrap().count(), 2 * (figures.len() + 1));
+    assert!(cpu.contains("node CPU per operation (µs)"));
+    assert_eq!(fs::read_dir(&plots).unwrap().count(), 3 * (figures.len() + 2));
 }
 
 #[test]

@@ -209,6 +209,19 @@ impl<'a> Table<'a> {
         self.steadying(figure).is_some()
     }
 
+    /// As [`Table::load_name`], but the same on every backend.
+    pub fn scenario_name(&self, load: &Load<'_>) -> String {
+        let mut load = load.clone();
+        load.world.remove(BACKEND_LABEL);
+        // A list of faults has a name that speaks for itself, such as `jittery`.
+        let varies = self.loads.iter().any(|it| it.world.get("faults") != load.world.get("faults"));
+        let faults = match load.world.remove("faults").filter(|_| varies) {
+            Some("none") => "no faults",
+            name => name.unwrap_or_default(),
+        };
+        format!("{faults}, {}", self.load_name(&load)).trim_matches([',', ' ']).to_string()
+    }
+
     /// A load in words, without what all loads share: `ycsb_a at 8,000/s`. Empty where there is
     /// only one.
     pub fn load_name(&self, load: &Load<'_>) -> String {

@@ -335,6 +335,7 @@ impl Figure {
             {
                 it.name.replace('_', " ")
             }
+            Figure::Measure(MISTAKES_PER_PEER_HOUR) => "false-positive rate".to_string(),
             Figure::Failed => "share of failed operations".to_string(),
             _ => self.words(),
         }
@@ -380,11 +381,6 @@ impl Figure {
         is_hidden.then(|| format!("up to {most} in {some} of {} trials", all.len()))
     }
 
-    /// The median of these trials with its unit, unless it is a 0 that hides some of them.
-    pub(crate) fn show_median(&self, median: f64, trials: &[&Trial]) -> String {
-        self.seldom(&[median], trials).unwrap_or_else(|| self.show(median))
-    }
-
     /// The unit of [`Figure::number`].
     pub(crate) fn unit(&self) -> &'static str {
         match self {
@@ -396,6 +392,33 @@ impl Figure {
             Figure::Measure(it) if !self.is_share() => it.unit,
             _ => "%",
         }
+    }
+
+    /// The name and unit for a column or an axis, such as `read p99 (ms)`.
+    pub(crate) fn heading(&self) -> String {
+        match (self.title(), self.unit()) {
+            _ if *self == Figure::Overlap => "stale reads".to_string(),
+            _ if *self == Figure::Failed => "failed (%)".to_string(),
+            (title, _) if self.is_rare() => format!("{title} (1/h per peer)"),
+            (title, unit) if self.is_factor() || title.split(' ').any(|it| it == unit) => title,
+            (title, unit) => format!("{title} ({unit})"),
+        }
+    }
+
+    /// Whether its values need no unit.
+    fn is_factor(&self) -> bool {
+        let Figure::Measure(it) = self else { return false };
+        it.unit.is_empty() || it.name.ends_with("_amplification")
+    }
+
+    /// A value in [`Figure::unit`].
+    pub(crate) fn in_unit(&self, value: f64) -> f64 {
+        if self.unit() == "%" { value * 100.0 } else { value }
+    }
+
+    /// A value for a sentence that has named the metric.
+    pub(crate) fn brief(&self, value: f64) -> String {
+        if self.is_factor() { self.number(value) } else { self.show(value) }
     }
 
     /// A value as [`Figure::show`] rounds it, without the unit.

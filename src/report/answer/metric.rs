@@ -81,6 +81,14 @@ impl Figure {
         Metric { scale, needs, biases }
     }
 
+    /// Its direction in a trade-off.
+    pub(crate) fn higher_is_better(&self) -> bool {
+        match self {
+            Figure::Measure(it) => ["balance", "fresh_at_once_share"].contains(&it.name),
+            other => *other == Figure::Rate,
+        }
+    }
+
     pub(crate) fn has_bias(&self, bias: Bias) -> bool {
         self.metric().biases.contains(&bias)
     }

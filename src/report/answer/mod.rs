@@ -41,8 +41,9 @@ mod tests;
 mod wanted;
 mod warnings;
 
+use crate::tradeoff::Tradeoff;
 use crate::trial::{RunInfo, Trial};
-pub(crate) use choices::{Choice, Table};
+pub(crate) use choices::Table;
 pub use choices::{same_choice, same_load, share_a_load};
 pub(crate) use conditions::check;
 pub(crate) use contrast::{bias, is_uneven, samples};
@@ -69,7 +70,22 @@ pub fn answer(info: &RunInfo, trials: &[Trial]) -> Answer {
 
 /// The answer, and the warnings that [`Answer::sure`] ends with, the most important first.
 pub(crate) fn explain(info: &RunInfo, trials: &[Trial]) -> (Answer, Vec<String>) {
-    let decision = decide::decide(info, trials);
-    let warnings = warnings::of(&decision, info, trials);
-    (render::answer(&decision, &warnings, info, trials), warnings)
+    let mut decision = decide::decide(info, trials);
+    let tradeoff = Tradeoff::asked(info, trials);
+    let mut warnings = Vec::from_iter(tradeoff.as_ref().and_then(Tradeoff::warning));
+    // A trade-off takes the place of the ranking, but not of a failed or an incomplete run.
+    let tradeoff = tradeoff.filter(|it| match decision.outcome {
+        Outcome::NotAsExpected => false,
+        Outcome::NoneMeets if it.scenarios.is_empty() => false,
+        _ => !info.interrupted && info.skipped.is_empty(),
+    });
+    if let Some(tradeoff) = &tradeoff {
+        (decision.outcome, decision.is_sensitive) = (tradeoff.outcome(), false);
+    }
+    warnings.extend(warnings::of(&decision, info, trials));
+    let mut answer = render::answer(&decision, &warnings, info, trials);
+    if let Some(tradeoff) = &tradeoff {
+        tradeoff.conclude(&mut answer);
+    }
+    (answer, warnings)
 }

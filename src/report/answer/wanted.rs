@@ -10,10 +10,71 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Which choice is the best. At most one of `cheapest`, `lowest` and `highest`.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
+/// The `answer` of an experiment. At most one of `cheapest`, `lowest` and `highest`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(try_from = "WantedFields", into = "WantedFields")]
 pub struct Wanted {
+    /// The cost to minimise.
+    pub cheapest: Option<String>,
+    /// The metric to minimise. `tradeoff: [x, y]` is held here as `y at equal x`.
+    pub lowest: Option<String>,
+    /// The metric to maximise.
+    pub highest: Option<String>,
+    /// The field `where`.
+    pub conditions: Conditions,
+}
+
+/// Joins the metrics of a trade-off. Programs build [`Wanted`] by literal, so it cannot grow.
+const AT_EQUAL: &str = " at equal ";
+const ONE_GOAL: &str =
+    "stands beside another goal; allowed: one of `cheapest`, `lowest`, `highest` and `tradeoff`";
+
+impl TryFrom<WantedFields> for Wanted {
+    type Error = String;
+
+    fn try_from(fields: WantedFields) -> Result<Self, String> {
+        let WantedFields { cheapest, mut lowest, highest, tradeoff, conditions } = fields;
+        match tradeoff.as_deref() {
+            None => {}
+            Some(_) if cheapest.is_some() || lowest.is_some() || highest.is_some() => {
+                return Err(format!("`tradeoff` {ONE_GOAL}"));
+            }
+            Some([x, y]) if x != y => lowest = Some(format!("{y}{AT_EQUAL}{x}")),
+            Some(found) => {
+                return Err(format!(
+                    "found `tradeoff: [{}]`; allowed: two different metrics, such as \
+                     `[space_amplification, write_amplification]`",
+                    found.join(", ")
+                ));
+            }
+        }
+        Ok(Wanted { cheapest, lowest, highest, conditions })
+    }
+}
+
+impl From<Wanted> for WantedFields {
+    fn from(Wanted { cheapest, lowest, highest, conditions }: Wanted) -> Self {
+        let pair = lowest.as_ref().and_then(|it| it.split_once(AT_EQUAL));
+        let tradeoff = pair.map(|(y, x)| vec![x.to_string(), y.to_string()]);
+        let lowest = lowest.filter(|_| tradeoff.is_none());
+        WantedFields { cheapest, lowest, highest, tradeoff, conditions }
+    }
+}
+
+impl JsonSchema for Wanted {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "Wanted".into()
+    }
+
+    fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        WantedFields::json_schema(generator)
+    }
+}
+
+/// How choices are compared. At most one of `cheapest`, `lowest`, `highest` and `tradeoff`.
+#[derive(Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename = "Wanted", deny_unknown_fields, default)]
+struct WantedFields {
     /// Cost to minimise, e.g. `cpu_us_per_op` or `memory_mib`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cheapest: Option<String>,
@@ -23,6 +84,10 @@ pub struct Wanted {
     /// Metric to maximise. `rate` is the highest offered rate that meets the conditions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub highest: Option<String>,
+    /// Two metrics, `[x, y]`. Draws each strategy's Pareto curve over its settings, and reports
+    /// which has the better y at equal x.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tradeoff: Option<Vec<String>>,
     /// Conditions that a choice must meet: `targets`, `fresh` (R + W > N), a guarantee such as
     /// `linearizable`, or a limit such as `read.p99 < 10ms`. Combine them in a list or with `and`.
     /// Without `targets` here, a missed target is reported but does not fail the run.
@@ -97,6 +162,8 @@ pub struct Goal {
     pub(super) order: Order,
     pub figure: Figure,
     pub conditions: Vec<Condition>,
+    /// The x of a trade-off, whose y is `figure`.
+    against: Option<Figure>,
 }
 
 /// What is wrong with a wish: the field below `answer`, and a sentence.
@@ -154,22 +221,26 @@ impl Wanted {
             named.into_iter().filter_map(|(field, order, it)| Some((field, order, it.as_ref()?)));
         let first = named.next();
         if let Some((field, ..)) = named.next() {
-            let message = "stands beside another goal; allowed: one of `cheapest`, `lowest` and \
-                           `highest`";
-            return Err(Refused { field, message: message.to_string() });
+            return Err(Refused { field, message: ONE_GOAL.to_string() });
         }
-        let (order, figure) = match first {
-            None => (Order::Cheapest, Figure::Cpu),
-            Some((field, order, name)) => {
-                (order, Figure::parse(name).map_err(|message| Refused { field, message })?)
+        let pair = self.lowest.as_ref().and_then(|it| it.split_once(AT_EQUAL));
+        let parse =
+            |field, name: &str| Figure::parse(name).map_err(|message| Refused { field, message });
+        let against = pair.map(|(_, x)| parse("tradeoff", x)).transpose()?;
+        let (order, figure) = match (pair, first) {
+            (Some((y, _)), _) => {
+                let y = parse("tradeoff", y)?;
+                (if y.higher_is_better() { Order::Highest } else { Order::Lowest }, y)
             }
+            (None, Some((field, order, name))) => (order, parse(field, name)?),
+            (None, None) => (Order::Cheapest, Figure::Cpu),
         };
         if order == Order::Cheapest && figure == Figure::Rate {
             let message = "a rate is no cost; allowed: `highest: rate`".to_string();
             return Err(Refused { field: "cheapest", message });
         }
         let refused = |message| Refused { field: "where", message };
-        Ok(Goal { order, figure, conditions: self.conditions.parse().map_err(refused)? })
+        Ok(Goal { order, figure, against, conditions: self.conditions.parse().map_err(refused)? })
     }
 }
 
@@ -192,6 +263,11 @@ impl Conditions {
 }
 
 impl Goal {
+    /// The x and y of a trade-off. None if the goal ranks by one metric.
+    pub fn tradeoff(&self) -> Option<[Figure; 2]> {
+        Some([self.against.clone()?, self.figure.clone()])
+    }
+
     /// Whether a trial meets every condition.
     pub fn is_met_by(&self, trial: &Trial, targets: &[Target]) -> bool {
         let mut limits = self.conditions.iter().flat_map(|condition| condition.limits(targets));
@@ -237,12 +313,13 @@ impl Goal {
     /// Every figure that must be measured.
     pub fn figures(&self) -> impl Iterator<Item = (&'static str, &Figure)> {
         let field = match self.order {
+            _ if self.against.is_some() => "tradeoff",
             Order::Cheapest => "cheapest",
             Order::Lowest => "lowest",
             Order::Highest => "highest",
         };
         let limits = figures(&self.conditions).map(|figure| ("where", figure));
-        std::iter::once((field, &self.figure)).chain(limits)
+        self.against.iter().chain([&self.figure]).map(move |it| (field, it)).chain(limits)
     }
 }
 
@@ -402,6 +479,7 @@ mod tests {
         let expected = Goal {
             order: Order::Cheapest,
             figure: Figure::Cpu,
+            against: None,
             conditions: vec![Condition::Targets],
         };
         assert_eq!(Wanted::default().goal().unwrap(), expected);

@@ -75,7 +75,7 @@ pub(super) fn of(decision: &Decision, info: &RunInfo, trials: &[Trial]) -> Vec<S
         whole.loads.iter().filter(|it| !table.loads.contains(it)).map(|it| whole.load_name(it)),
     );
     all.extend(
-        (!omitted.is_empty())
+        (!omitted.is_empty() && decision.goal.as_ref().and_then(Goal::tradeoff).is_none())
             .then(|| format!("Not compared, because some choice lacks it: {omitted}.")),
     );
     all.extend(

@@ -2,8 +2,9 @@
 
 use super::axis::Axis;
 use super::figure::{Figure, Sample};
+use super::palette;
 use super::panel::{DataPoint, Panel, Series, share_y};
-use super::style;
+use super::style::LineStyle;
 use crate::amplification::{Line, Point};
 
 const WIDTH: f64 = 1.8;
@@ -14,42 +15,43 @@ type Plotted = (&'static str, &'static str, fn(&Point) -> f64);
 
 const PANELS: [Plotted; 4] = [
     ("Writes", "write amplification", Point::writes),
-    ("Reads", "runs that a short scan merges", |point| point.runs),
+    ("Reads", "sorted runs per scan", |point| point.runs),
     ("Space, mean", "space amplification", |point| point.space),
-    ("Space, worst", "space amplification", |point| point.worst_space),
+    ("Space, peak", "space amplification", |point| point.worst_space),
 ];
 
-const NOTE: &str = "Writes: bytes flushed and compacted over bytes that clients wrote, from the \
-                    beginning. Space: bytes of the tables over those of live entries; at worst \
-                    with inputs and outputs of running jobs.";
+const NOTE: &str = "Write amplification is the bytes flushed and compacted per byte written by \
+                    clients. Space amplification is the size of the tables divided by that of the \
+                    live data; its peak includes running compactions.";
 
 /// Four panels: writing, reading, and space in the mean and at worst.
 pub(super) fn figure(about: &str, lines: &[Line]) -> Figure {
+    let styles = palette::by_name(&lines.iter().map(|it| it.label.clone()).collect::<Vec<_>>());
     let end = lines.iter().flat_map(|line| &line.points).map(|point| point.user_bytes / GIB);
     let x = Axis::linear_to("data written (GiB)", end.fold(0.0, f64::max), 5);
     let panel = |(index, (heading, name, value)): (usize, &Plotted)| {
-        let series = lines.iter().enumerate().map(|(number, line)| series(number, line, *value));
+        let series =
+            lines.iter().enumerate().map(|(number, line)| series(styles[number], line, *value));
         let mut panel = Panel::new(heading.to_string(), x.clone(), series.collect());
         share_y(std::slice::from_mut(&mut panel), |values| Axis::fitting(name, values));
         Panel { empty: "nothing was written".into(), show_x: index >= 2, ..panel }
     };
-    let entry = |(number, line): (usize, &Line)| {
-        (line.label.clone(), Sample::Plain(style::line(number), WIDTH))
-    };
+    let entry =
+        |(number, line): (usize, &Line)| (line.label.clone(), Sample::Plain(styles[number], WIDTH));
     Figure {
         name: "amplification".into(),
-        title: "What compaction costs".into(),
-        question: about.into(),
-        source: format!("quorate {} · compaction on metadata", env!("CARGO_PKG_VERSION")),
+        title: "Amplification by compaction strategy".into(),
+        on_page: false,
+        source: format!("quorate {}; compaction model.", env!("CARGO_PKG_VERSION")),
         panels: PANELS.iter().enumerate().map(panel).collect(),
         columns: 2,
-        panel_height: 220.0,
+        panel_height: 130.0,
         legend: lines.iter().enumerate().map(entry).collect(),
-        notes: vec![NOTE.into()],
+        notes: vec![format!("{about}."), NOTE.into()],
     }
 }
 
-fn series(number: usize, line: &Line, value: fn(&Point) -> f64) -> Series {
+fn series(style: LineStyle, line: &Line, value: fn(&Point) -> f64) -> Series {
     let point = |it: &Point| DataPoint::at(it.user_bytes / GIB, value(it));
-    Series::new(style::line(number), line.points.iter().map(point).collect(), WIDTH)
+    Series::new(style, line.points.iter().map(point).collect(), WIDTH)
 }

@@ -4,13 +4,15 @@ use super::wrap;
 use crate::number;
 
 pub(super) const TICK_SIZE: f64 = 12.0;
-pub(super) const TICK_LINE: f64 = 14.0;
+pub(super) const TICK_LINE: f64 = 13.0;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Scale {
     Linear,
     /// Equal ratios are equal lengths. Values must be above 0.
     Log,
+    /// Logarithmic, with 0 drawn at this value, behind a break in the axis.
+    LogWithZero(f64),
     /// Percentiles from 0 to below 100, by how rare what lies beyond is: 90, 99 and 99.9 are one
     /// length apart.
     Percentile,
@@ -24,7 +26,7 @@ pub(super) struct Axis {
     pub to: f64,
     /// Values with a label.
     pub ticks: Vec<(f64, String)>,
-    /// Values with a fine line only.
+    /// Values with a minor tick only.
     pub fine: Vec<f64>,
 }
 
@@ -39,6 +41,7 @@ impl Axis {
         match self.scale {
             Scale::Linear => value,
             Scale::Log => value.max(f64::MIN_POSITIVE).log10(),
+            Scale::LogWithZero(zero) => if value > 0.0 { value } else { zero }.log10(),
             Scale::Percentile => -(1.0 - value / 100.0).max(1e-9).log10(),
         }
     }
@@ -68,19 +71,91 @@ impl Axis {
         Self { name: name.into(), scale: Scale::Log, from, to, ticks, fine }
     }
 
+    /// As [`Axis::fitting`], but a 0 among values that span decades gets a place of its own.
+    pub fn with_zero(name: &str, values: &[f64]) -> Self {
+        let others: Vec<f64> = values.iter().copied().filter(|value| *value != 0.0).collect();
+        let mut axis = Self::fitting(name, &others);
+        if axis.scale == Scale::Log && others.len() < values.len() {
+            let span = axis.to / axis.from;
+            let zero = axis.from / span.powf(0.12);
+            (axis.scale, axis.from) = (Scale::LogWithZero(zero), zero / span.powf(0.05));
+            axis.ticks.insert(0, (0.0, "0".to_string()));
+        }
+        axis
+    }
+
+    /// For a scatter plot: a linear axis starts at the last round number below the values.
+    pub fn around(name: &str, values: &[f64]) -> Self {
+        let axis = Self::with_zero(name, values);
+        let Some((low, high)) = number::spread(values) else { return axis };
+        if axis.scale != Scale::Linear || low <= 0.0 {
+            return axis;
+        }
+        let span = (high - low).max(high / 10.0);
+        let step = step_above(span / 7.0);
+        let first = ((low - span / 30.0) / step).floor().max(0.0);
+        let last = ((high + span / 30.0) / step).ceil();
+        let ticks = (first as u32..=last as u32).map(|index| f64::from(index) * step);
+        let ticks = ticks.map(|value| (value, number::significant(value))).collect();
+        Self { from: first * step, to: last * step, ticks, ..axis }
+    }
+
+    /// With a tick at each value: on a log scale if they are positive and span a factor of 4.
+    pub fn at(name: &str, values: &[f64]) -> Self {
+        let (from, to) = number::spread(values).unwrap_or((0.0, 1.0));
+        let scale = if from > 0.0 && to >= 4.0 * from { Scale::Log } else { Scale::Linear };
+        let ticks = crate::group::distinct(values.iter().map(|it| (*it, number::significant(*it))));
+        let axis = Self { name: name.into(), scale, from, to, ticks, fine: Vec::new() };
+        Self { from: axis.shifted(from, -0.12), to: axis.shifted(to, 0.12), ..axis }
+    }
+
+    /// The value that lies a share of the axis further along.
+    pub fn shifted(&self, value: f64, share: f64) -> f64 {
+        match self.scale {
+            Scale::Log => value * (self.to / self.from).powf(share),
+            _ => value + (self.to - self.from) * share,
+        }
+    }
+
+    /// The position of the break between 0 and the logarithmic part.
+    pub fn gap(&self) -> Option<f64> {
+        matches!(self.scale, Scale::LogWithZero(_)).then(|| self.position(0.0) + 0.055)
+    }
+
+    /// Evenly spaced ticks whose labels do not touch on an axis of `length` pixels.
+    pub fn spaced(&self, length: f64, extent: impl Fn(&str) -> f64) -> Vec<&(f64, String)> {
+        let fits = |ticks: &Vec<&(f64, String)>| {
+            ticks.windows(2).all(|pair| {
+                let distance = (self.position(pair[1].0) - self.position(pair[0].0)).abs() * length;
+                distance >= f64::midpoint(extent(&pair[0].1), extent(&pair[1].1))
+            })
+        };
+        let mut ticks: Vec<_> = self.ticks.iter().collect();
+        ticks.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let is_decade = |value: f64| (value.log10() - value.log10().round()).abs() < 1e-9;
+        let decades: Vec<_> =
+            ticks.iter().copied().filter(|it| it.0 == 0.0 || is_decade(it.0)).collect();
+        if self.scale != Scale::Linear && decades.len() > 1 && !fits(&ticks) {
+            ticks = decades;
+        }
+        let every = |step| ticks.iter().copied().step_by(step).collect::<Vec<_>>();
+        (1..=ticks.len()).map(every).find(fits).unwrap_or_default()
+    }
+
     /// Log where the values are above 0 and span more than one and a half decades, else linear from
     /// 0, or from below it where there are such values.
     pub fn fitting(name: &str, values: &[f64]) -> Self {
         let (low, high) = number::spread(values).unwrap_or((0.0, 1.0));
         if low > 0.0 && (high / low).log10() > LOG_FROM_DECADES {
-            return Self::log(&format!("{name}, log scale"), values);
+            return Self::log(format!("{name}, log scale").trim_start_matches(", "), values);
+        }
+        if low >= 0.0 {
+            return Self::linear_to(name, high * 1.08, 6);
         }
         let mut axis = Self::linear(name, high.max(-low) * 1.06, 5);
-        if low < 0.0 {
-            let below: Vec<_> = axis.ticks.iter().skip(1).map(|(value, _)| -value).collect();
-            axis.ticks.extend(below.into_iter().map(|value| (value, number::significant(value))));
-            axis.from = -axis.to;
-        }
+        let below: Vec<_> = axis.ticks.iter().skip(1).map(|(value, _)| -value).collect();
+        axis.ticks.extend(below.into_iter().map(|value| (value, number::significant(value))));
+        axis.from = -axis.to;
         axis
     }
 
@@ -112,18 +187,18 @@ impl Axis {
         axis
     }
 
-    /// A row for each label, at 0, 1, 2 … from the top.
-    pub fn rows(labels: Vec<String>) -> Self {
+    /// A row for each label, at 0, 1, 2 … from the top. Labels wrap at `width` pixels.
+    pub fn rows(labels: Vec<String>, width: f64) -> Self {
         let (from, to) = (labels.len() as f64 - 0.5, -0.5);
-        let wrapped = labels.iter().map(|it| wrap::lines(it, 420.0, TICK_SIZE, false).join("\n"));
+        let wrapped = labels.iter().map(|it| wrap::lines(it, width, TICK_SIZE, false).join("\n"));
         let ticks = (0..).map(f64::from).zip(wrapped).collect();
         Self { name: String::new(), scale: Scale::Linear, from, to, ticks, fine: Vec::new() }
     }
 
     /// The pixels that [`Self::rows`] need for their labels.
     pub fn height(&self) -> f64 {
-        let lines = self.ticks.iter().map(|(_, label)| label.lines().count()).fold(2, usize::max);
-        (TICK_LINE * lines as f64 + 6.0) * self.ticks.len() as f64
+        let lines = self.ticks.iter().map(|(_, label)| label.lines().count()).fold(1, usize::max);
+        ((TICK_LINE + 3.0) * lines as f64) * self.ticks.len() as f64
     }
 
     /// From below the median, which so stands free of the axis, to 99.99 %.

@@ -62,6 +62,13 @@ impl Drawing {
         self.area(vec![from, (to.0, from.1), to, (from.0, to.1)], colour, opacity);
     }
 
+    pub fn texts(&self) -> impl Iterator<Item = &Text> {
+        self.shapes.iter().filter_map(|shape| match shape {
+            Shape::Text(text) => Some(text),
+            _ => None,
+        })
+    }
+
     pub fn text(&mut self, text: Text) {
         self.shapes.push(Shape::Text(text));
     }
@@ -69,7 +76,8 @@ impl Drawing {
 
 impl Text {
     pub fn new(content: impl Into<String>, at: Point, size: f64, colour: Colour) -> Self {
-        let content = content.into();
+        // XML does not allow control characters.
+        let content = content.into().replace(char::is_control, " ");
         Self { content, at, size, bold: false, colour, anchor: Anchor::Start, upward: false }
     }
 

@@ -4,7 +4,7 @@ use super::axis::Axis;
 use super::figure::{Figure, Sample};
 use super::panel::{Bar, Panel};
 use crate::group::{self, Names};
-use crate::ledger::{self, TITLE, bars, colour, legend};
+use crate::ledger::{self, bars, colour, legend};
 use crate::reader::Run;
 
 /// How much of its row a bar fills.
@@ -18,7 +18,7 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
     }
     let label = |bar: &ledger::Bar| format!("{}, {}: {}", bar.choice, bar.load, bar.lost);
     let rows = || (0..).map(f64::from).zip(&bars);
-    let y = Axis::rows(bars.iter().map(label).collect());
+    let y = Axis::rows(bars.iter().map(label).collect(), 230.0);
     let parts = rows().flat_map(|(row, bar)| {
         let half = THICKNESS / 2.0;
         bar.parts.iter().map(move |part| Bar {
@@ -27,13 +27,15 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
             colour: colour(part.fate),
         })
     });
-    let x = Axis::linear("share of the acknowledged writes (%)", 100.0, 5);
+    let x = Axis::linear("acknowledged writes (%)", 100.0, 5);
     let panel = Panel { y, bars: parts.collect(), ..Panel::new(String::new(), x, Vec::new()) };
-    let legend = legend(&bars).into_iter().map(|entry| {
-        (format!("{}: {}", entry.fate, entry.fate.about()), Sample::Area(colour(entry.fate)))
-    });
+    let fates = legend(&bars);
+    let legend = fates.iter().map(|it| (it.fate.to_string(), Sample::Area(colour(it.fate))));
     let panel_height = panel.y.height();
-    let figure = Figure::new(&run.info, "ledger".to_string(), TITLE, vec![panel]);
-    let notes = vec![ledger::HIDDEN.to_string()];
+    let figure =
+        Figure::new(&run.info, "ledger".to_string(), "Outcome of acknowledged writes", vec![panel]);
+    let meanings = fates.iter().map(|it| format!("{}: {}", it.fate, it.fate.about()));
+    let meanings = format!("From left to right, {}.", meanings.collect::<Vec<_>>().join("; "));
+    let notes = vec![ledger::finding(&bars), meanings];
     vec![Figure { panel_height, legend: legend.collect(), notes, ..figure }]
 }

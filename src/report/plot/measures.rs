@@ -3,10 +3,11 @@
 use super::axis::Axis;
 use super::figure::{Figure, Sample, lines_legend};
 use super::ledger::THICKNESS;
+use super::palette::Palette;
 use super::panel::{Bar, DataPoint, Panel, Series, share_y};
 use super::percentiles::capital;
-use super::style;
-use super::sweep::{Sweep, line_names};
+use super::style::LineStyle;
+use super::sweep::{Sweep, line_cells, line_names};
 use crate::files::file_name;
 use crate::group::{self, Group, Names, distinct};
 use crate::measure::Measure;
@@ -46,23 +47,30 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
 
 fn figure(run: &Run, kind: &Measure, sweeps: &[Sweep<'_, '_>]) -> Figure {
     let names = line_names(sweeps);
-    let mut panels: Vec<Panel> = sweeps.iter().map(|sweep| panel(kind, sweep, &names)).collect();
-    share_y(&mut panels, |values| Axis::fitting(&axis_name(kind), values));
+    let styles = Palette::of(&run.trials).lines(line_cells(sweeps).into_iter());
+    let mut panels: Vec<Panel> =
+        sweeps.iter().map(|sweep| panel(kind, sweep, &names, &styles)).collect();
+    share_y(&mut panels, |values| Axis::with_zero(&axis_name(kind), values));
     let columns = panels.len().min(2);
     for (index, panel) in panels.iter_mut().enumerate() {
         panel.show_y = index % columns == 0;
     }
     let sources = sources(kind, sweeps);
-    let mut legend = lines_legend(&names);
+    let mut legend = lines_legend(&names, &styles);
     if !sources.is_empty() {
-        legend.push(("expected, see below".into(), Sample::Expected));
+        legend.push(("predicted".into(), Sample::Expected));
     }
-    let by = distinct(sweeps.iter().map(|sweep| sweep.x.as_str())).join(" and by ");
-    let title = format!("{} · by {by}", capital(&words(kind)));
+    let by = distinct(sweeps.iter().map(|sweep| sweep.x.as_str())).join(" and ");
+    let title = format!("{} by {by}", capital(&words(kind)));
     let name = format!("measure-{}", file_name(&kind.name));
-    let notes = sources.iter().map(|source| format!("expected: {source}")).collect();
+    let mut notes = vec![format!(
+        "Markers are {} of the trials; whiskers span the lowest and the highest trial, or the \
+         quartiles of a single trial.",
+        if kind.is_averaged() { "means" } else { "medians" }
+    )];
+    notes.extend(sources.iter().map(|source| format!("Prediction: {source}.")));
     let figure = Figure::new(&run.info, name, &title, panels);
-    Figure { columns, panel_height: 340.0, legend, notes, ..figure }
+    Figure { columns, legend, notes, ..figure }
 }
 
 /// Quorums are choices, not points on an axis: a bar for each cell.
@@ -70,22 +78,27 @@ fn bars(run: &Run, kind: &Measure, groups: &[&Group<'_>]) -> Figure {
     let (names, mut labels, mut values) = (Names::of(&run.trials), Vec::new(), Vec::new());
     for group in groups {
         let Some(found) = measured::of(group, &kind.name) else { continue };
-        let expected = found.expected.map(|it| format!(", expected {}", significant(it.value)));
+        let expected = found.expected.map(|it| format!(", predicted {}", significant(it.value)));
         let (choice, load) = (names.line(group.cell), names.load(group.cell));
         labels.push(format!("{choice}, {load}: {}{}", found.text(), expected.unwrap_or_default()));
         values.push(found.value);
     }
-    let (half, colour) = (THICKNESS / 2.0, style::line(0).colour);
-    let bar =
-        |(row, value): (f64, &f64)| Bar { x: (0.0, *value), y: (row - half, row + half), colour };
+    let half = THICKNESS / 2.0;
+    let styles = Palette::of(&run.trials).lines(groups.iter().map(|group| group.cell));
+    let bar = |(row, value): (f64, &f64)| Bar {
+        x: (0.0, *value),
+        y: (row - half, row + half),
+        colour: styles[row as usize].colour,
+    };
     let x = Axis::linear(&axis_name(kind), values.iter().copied().fold(0.0, f64::max), 5);
-    let (y, bars) = (Axis::rows(labels), (0..).map(f64::from).zip(&values).map(bar).collect());
+    let (y, bars) =
+        (Axis::rows(labels, 250.0), (0..).map(f64::from).zip(&values).map(bar).collect());
     let panel = Panel { y, bars, ..Panel::new(String::new(), x, Vec::new()) };
     let name = format!("measure-{}", file_name(&kind.name));
     let figure = Figure::new(&run.info, name, &capital(&words(kind)), vec![panel]);
     let is_mean = kind.is_averaged();
-    let middle = if is_mean { "mean of the trials" } else { "median trial" };
-    let notes = vec![format!("The {middle}; in brackets the lowest and the highest.")];
+    let middle = if is_mean { "mean of the trials" } else { "median of the trials" };
+    let notes = vec![format!("Bars show the {middle}, with the range in parentheses.")];
     Figure { panel_height: figure.panels[0].y.height(), notes, ..figure }
 }
 
@@ -96,21 +109,21 @@ fn words(kind: &Measure) -> String {
 }
 
 /// `detection time (s)`.
-pub(super) fn axis_name(kind: &Measure) -> String {
+fn axis_name(kind: &Measure) -> String {
     match words(kind) {
         words if kind.unit.is_empty() || words.ends_with(&format!(" {}", kind.unit)) => words,
         words => format!("{words} ({})", kind.unit),
     }
 }
 
-fn panel(kind: &Measure, sweep: &Sweep<'_, '_>, names: &[String]) -> Panel {
+fn panel(kind: &Measure, sweep: &Sweep<'_, '_>, names: &[String], styles: &[LineStyle]) -> Panel {
     let xs: Vec<f64> = sweep.cells.iter().filter_map(|(_, at)| sweep.x_of(at)).collect();
     let mut series = Vec::new();
     for line in sweep.lines() {
         let found = sweep.points(&line, |x, group| {
             Some((x, measured::of(group, &kind.name)?, group.has_too_few_calm()))
         });
-        let style = style::line(sweep.number(&line, names));
+        let style = styles[sweep.number(&line, names)];
         let expected = |(x, it, _): &(f64, measured::Measured<'_>, bool)| {
             Some(DataPoint { marker: true, hollow: true, ..DataPoint::at(*x, it.expected?.value) })
         };

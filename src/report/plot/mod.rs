@@ -1,43 +1,29 @@
-//! Draws the figures of a run, each as SVG and as PNG.
+//! Draws the figures of a run, for the files in `plots/` and for the page.
 //!
 //! ```text
-//! Run ──► percentiles ─┐                     ┌──► SVG (viewer's font)
-//!         answer ──────┤                     │
-//!         rates ───────┤                     │
-//!         timeline ────┼─► Drawing (shapes) ─┤
-//!         ledger ──────┤   in logical pixels │
-//!         measures ────┤                     │
-//!         detection ───┤                     └──► PNG (embedded font, antialiased)
+//!                                                  ┌─► NAME.svg, also inlined in report.html
+//! Run ─► Figure (panels, legend) ─► Drawing (shapes) ─► NAME.png
+//!           └─► NAME.txt: the caption and the provenance
 //! ```
 //!
 //! Plotters supplies the two backends, shapes and text. The layout is ours, because its charts have
 //! no percentile axis, no wrapped titles, and only legends that cover data.
 //!
-//! Rules for every figure:
-//!
-//! * It names what is shown, the experiment's question, and where the numbers come from.
-//! * Lines differ by colour, dash and marker. The colours suit colour-blind readers (Okabe and Ito,
-//!   "Color Universal Design", 2008).
-//! * A hollow marker is a saturated or failing trial. A crossed one has too few calm trials.
-//! * A fine dotted line with rings is the prediction of a published formula.
-//! * No text is cut: titles, headings and legends wrap, names of axes shrink.
-//! * Repeats show as median with the spread from smallest to largest.
-//!
-//! # Caveats: what is left out, and what it would take
-//!
-//! * SVG text uses the viewer's font. Without DejaVu Sans or Verdana its width may differ by a few
-//!   percent.
-//! * The embedded font has Latin letters and some symbols. Others show as boxes in the PNG.
+//! * Every figure is 8.5 cm wide. Long texts wrap, and crowded ticks are thinned.
+//! * A strategy has one colour and one marker. Markers and dashes identify it in greyscale, and the
+//!   colours suit colour-blind readers (Okabe and Ito, "Color Universal Design", 2008).
+//! * SVG text uses the viewer's fonts. PNG text uses an embedded font with Latin letters and some
+//!   symbols; any other character gives a warning.
 
 mod amplification;
-mod answer;
 mod axis;
-mod detection;
 mod drawing;
 mod figure;
 mod ledger;
 mod measures;
+mod metrics;
 mod output;
+mod palette;
 mod panel;
 mod percentiles;
 mod rates;
@@ -45,46 +31,98 @@ mod style;
 mod sweep;
 #[cfg(test)]
 mod tests;
-pub(crate) mod timeline;
+mod timeline;
+mod tradeoff;
 mod visibility;
 mod wrap;
 
-use super::answer::Answer;
-use super::reader::Run;
-use super::{ReportError, files};
+use super::tradeoff::Tradeoff;
+use super::{ReportError, Summary, files};
 use figure::Figure;
 use rayon::prelude::*;
+use serde::Serialize;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-/// Draws all figures of the run into `dir/plots`, in place of what was there.
-pub(super) fn draw(dir: &Path, run: &Run, answer: &Answer) -> Result<(), ReportError> {
-    output::register_fonts();
-    let mut figures = figures(run);
-    figures.extend(answer::figure(run, answer));
-    let path = dir.join(files::PLOTS);
-    let hidden = files::stage(&path)?;
-    figures.par_iter().try_for_each(|figure| {
-        let at = |extension: &str| hidden.join(format!("{}.{extension}", figure.name));
-        let drawing = figure.draw();
-        output::svg(&drawing, &at("svg"))?;
-        output::png(&drawing, &at("png"))
-    })?;
-    files::publish(&hidden, &path)
+/// A figure that has been written.
+#[derive(Serialize)]
+pub(super) struct Plot {
+    /// The name of its files, without extension.
+    name: String,
+    title: String,
+    svg: String,
+    caption: String,
+    on_page: bool,
+    missing_glyphs: Vec<char>,
 }
 
-/// Nobody looks at more.
+/// Draws the figures of the run into `dir/plots`, the main one first. Other files there are kept.
+pub(super) fn draw(dir: &Path, summary: &Summary) -> Result<Vec<Plot>, ReportError> {
+    let folder = dir.join(files::PLOTS);
+    std::fs::create_dir_all(&folder).map_err(ReportError::io("create", &folder))?;
+    figures(summary).into_par_iter().map(|figure| write(&folder, figure)).collect()
+}
+
+fn write(folder: &Path, figure: Figure) -> Result<Plot, ReportError> {
+    output::register_fonts();
+    let drawing = figure.draw();
+    let Figure { name, title, source, notes, on_page, .. } = figure;
+    let at = |extension: &str| folder.join(format!("{name}.{extension}"));
+    let (svg, caption) = (output::svg(&drawing, &at("svg"))?, notes.join(" "));
+    output::png(&drawing, &at("png"))?;
+    files::write_whole(&at("txt"), format!("{title}. {caption}\n\n{source}\n").as_bytes())?;
+    Ok(Plot {
+        name,
+        title,
+        svg,
+        caption,
+        on_page,
+        missing_glyphs: output::missing_glyphs(&drawing),
+    })
+}
+
+/// Names the characters that the PNG files cannot show.
+pub(super) fn glyph_warning(plots: &[Plot]) -> Option<String> {
+    const LISTED: usize = 10;
+    let missing: BTreeSet<&char> = plots.iter().flat_map(|plot| &plot.missing_glyphs).collect();
+    let more = if missing.len() > LISTED { " and others" } else { "" };
+    let listed: String = missing.into_iter().take(LISTED).collect();
+    (!listed.is_empty()).then(|| {
+        format!(
+            "The PNG plots lack glyphs for `{listed}`{more}. Use the SVG files, or Latin names."
+        )
+    })
+}
+
+/// The text with its first letter in upper case.
+pub(super) fn sentence_case(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
+}
+
+/// The most figures of one kind.
 const MOST: usize = 12;
 
-/// The figures of the run that say most, each under a file name of its own.
-fn figures(run: &Run) -> Vec<Figure> {
-    let mut figures = rates::figures(run);
-    figures.extend(detection::figures(run));
-    figures.extend(ledger::figures(run));
-    figures.extend(visibility::figures(run));
-    figures.extend(measures::figures(run));
-    figures.extend(percentiles::figures(run));
-    figures.truncate(MOST);
+/// The figures of the run, each under a file name of its own.
+fn figures(summary: &Summary) -> Vec<Figure> {
+    let (run, overview) = (summary.run(), summary.overview());
+    let main = match Tradeoff::asked(&run.info, &run.trials).filter(|it| !it.scenarios.is_empty()) {
+        Some(it) => [
+            Some(tradeoff::figure(run, &it, "answer")),
+            metrics::figure(run, &overview, "metrics").filter(|_| overview.metrics != it.metrics),
+        ],
+        None => [metrics::figure(run, &overview, "answer"), tradeoff::of_detectors(run)],
+    };
+    let mut figures: Vec<Figure> = main.into_iter().flatten().collect();
+    for kind in [
+        rates::figures,
+        ledger::figures,
+        visibility::figures,
+        measures::figures,
+        percentiles::figures,
+    ] {
+        figures.extend(kind(run).into_iter().take(MOST));
+    }
     figures.extend(timeline::figures(run).into_iter().take(2 * MOST));
     let mut taken = BTreeSet::new();
     for figure in &mut figures {
@@ -112,12 +150,5 @@ pub(super) fn draw_amplification(
     about: &str,
     lines: &[super::amplification::Line],
 ) -> Result<(), ReportError> {
-    output::register_fonts();
-    let drawing = amplification::figure(about, lines).draw();
-    output::svg(&drawing, &dir.join("amplification.svg"))?;
-    // The bitmap is written in place, so it is made aside and renamed.
-    let hidden = dir.join(".amplification.partial.png");
-    output::png(&drawing, &hidden)?;
-    let path = dir.join("amplification.png");
-    std::fs::rename(&hidden, &path).map_err(ReportError::io("rename to", &path))
+    write(dir, amplification::figure(about, lines)).map(drop)
 }

@@ -2,6 +2,7 @@
 
 use super::drawing::{Anchor, Drawing, Shape, Text};
 use crate::{ReportError, files};
+use ab_glyph::{Font, FontRef};
 use plotters::backend::{BitMapBackend, SVGBackend};
 use plotters::element::DashedPathElement;
 use plotters::prelude::*;
@@ -13,6 +14,12 @@ use std::sync::Once;
 /// One name for both backends: the SVG carries it as the font stack, the bitmap finds the embedded
 /// font registered under it.
 const FONT: &str = "DejaVu Sans, Verdana, sans-serif";
+
+const REGULAR: &[u8] = include_bytes!("../assets/dejavu-sans.subset.ttf");
+const BOLD: &[u8] = include_bytes!("../assets/dejavu-sans-bold.subset.ttf");
+
+/// The printed width of a figure: one column of a two-column paper.
+const PRINTED_MM: f64 = 85.0;
 
 /// What a backend makes of a length and of a font's size. The size of a text is its em.
 #[derive(Clone, Copy)]
@@ -30,8 +37,8 @@ struct Backend {
 /// Fine units, because coordinates are whole numbers in plotters.
 const SVG: Backend = Backend { scale: 8.0, size_per_em: 1.24, drop_em: 0.0915 };
 
-/// Pixels of the PNG per logical pixel, so that it is sharp on dense screens.
-const PNG_SCALE: f64 = 1.5;
+/// Pixels of the PNG per logical pixel: about 400 dpi in print.
+const PNG_SCALE: f64 = 3.0;
 
 /// Drawn this much larger than the PNG and averaged down, because plotters does not smooth the
 /// edges of thick lines. Without optimisation that would be most of a small experiment's time.
@@ -44,9 +51,7 @@ const PNG: Backend =
 pub(super) fn register_fonts() {
     static REGISTERED: Once = Once::new();
     REGISTERED.call_once(|| {
-        let regular = include_bytes!("../assets/dejavu-sans.subset.ttf");
-        let bold = include_bytes!("../assets/dejavu-sans-bold.subset.ttf");
-        for (style, bytes) in [(FontStyle::Normal, &regular[..]), (FontStyle::Bold, &bold[..])] {
+        for (style, bytes) in [(FontStyle::Normal, REGULAR), (FontStyle::Bold, BOLD)] {
             let registered = register_font(FONT, style, bytes);
             assert!(registered.is_ok(), "the embedded font is valid");
         }
@@ -62,13 +67,24 @@ pub(super) fn text_width(text: &str, size: f64, bold: bool) -> f64 {
     font.box_size(text).map_or(0.0, |(width, _)| f64::from(width) / PRECISION)
 }
 
+/// The characters of the drawing that the embedded font cannot draw.
+pub(super) fn missing_glyphs(drawing: &Drawing) -> Vec<char> {
+    let fonts = [REGULAR, BOLD].map(|bytes| FontRef::try_from_slice(bytes).ok());
+    let mut missing = Vec::new();
+    for text in drawing.texts() {
+        let Some(font) = &fonts[usize::from(text.bold)] else { continue };
+        missing.extend(text.content.chars().filter(|letter| font.glyph_id(*letter).0 == 0));
+    }
+    missing
+}
+
 fn font(size: f64, bold: bool) -> FontDesc<'static> {
     let style = if bold { FontStyle::Bold } else { FontStyle::Normal };
     FontDesc::new(FontFamily::Name(FONT), size, style)
 }
 
-/// Writes the drawing as SVG.
-pub(super) fn svg(drawing: &Drawing, path: &Path) -> Result<(), ReportError> {
+/// Writes the drawing as SVG, and returns the markup.
+pub(super) fn svg(drawing: &Drawing, path: &Path) -> Result<String, ReportError> {
     let size = (pixels(drawing.width * SVG.scale), pixels(drawing.height * SVG.scale));
     let mut text = String::new();
     let area = SVGBackend::with_string(&mut text, size).into_drawing_area();
@@ -77,8 +93,11 @@ pub(super) fn svg(drawing: &Drawing, path: &Path) -> Result<(), ReportError> {
     drop(area);
     // The canvas keeps its fine units; the picture gets its size on the page.
     let fine = format!("width=\"{}\" height=\"{}\"", size.0, size.1);
-    let page = format!("width=\"{}\" height=\"{}\"", drawing.width, drawing.height);
-    files::write_whole(path, text.replacen(&fine, &page, 1).as_bytes())
+    let height_mm = PRINTED_MM * drawing.height / drawing.width;
+    let printed = format!("width=\"{PRINTED_MM}mm\" height=\"{height_mm:.2}mm\"");
+    let text = text.replacen(&fine, &printed, 1);
+    files::write_whole(path, text.as_bytes())?;
+    Ok(text)
 }
 
 /// Writes the drawing as PNG.
@@ -97,6 +116,9 @@ pub(super) fn png(drawing: &Drawing, path: &Path) -> Result<(), ReportError> {
     let mut file = Vec::new();
     let mut encoder = ::png::Encoder::new(&mut file, size.0, size.1);
     encoder.set_color(::png::ColorType::Rgb);
+    let per_metre = pixels(f64::from(size.0) * 1_000.0 / PRINTED_MM);
+    let unit = ::png::Unit::Meter;
+    encoder.set_pixel_dims(Some(::png::PixelDimensions { xppu: per_metre, yppu: per_metre, unit }));
     if cfg!(debug_assertions) {
         encoder.set_compression(::png::Compression::Fast);
     }

@@ -12,12 +12,11 @@ pub(super) struct DataPoint {
     pub y: f64,
     /// Smallest and largest over the repeats.
     pub spread: Option<(f64, f64)>,
+    pub x_spread: Option<(f64, f64)>,
     pub marker: bool,
     pub hollow: bool,
     /// Too few of its trials were calm.
     pub disturbed: bool,
-    /// Written beside it, where no axis shows what tells the points of a line apart.
-    pub setting: Option<f64>,
 }
 
 impl DataPoint {
@@ -31,6 +30,7 @@ impl DataPoint {
 pub(super) struct Series {
     pub style: LineStyle,
     pub points: Vec<DataPoint>,
+    /// 0 draws the markers without a line.
     pub width: f64,
     /// What a formula predicts: drawn as a fine dotted line with rings instead of markers.
     pub expected: bool,
@@ -81,6 +81,14 @@ pub(super) struct Panel {
     pub series: Vec<Series>,
     pub bars: Vec<Bar>,
     pub limits: Vec<Limit>,
+    /// Targets on the x axis, drawn as vertical lines.
+    pub x_limits: Vec<f64>,
+    /// Texts beside points, such as their settings.
+    pub labels: Vec<(Point, String)>,
+    /// A column of numbers to the right of the frame, each at its y.
+    pub values: Vec<(f64, String)>,
+    /// The ticks of the y axis that name a group of rows.
+    pub row_headings: Vec<f64>,
     pub spans: Vec<Span>,
     pub moments: Vec<Moment>,
     /// Stands in the middle when there is no line to draw.
@@ -93,24 +101,40 @@ pub(super) struct Panel {
 /// Where a panel's axes are on the page.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Frame {
+    /// Where the margin with the labels of the y axis begins.
+    pub outer: f64,
     pub left: f64,
     pub top: f64,
     pub right: f64,
     pub bottom: f64,
 }
 
-const NAME_SIZE: f64 = 13.0;
-const HEADING_LINE: f64 = 17.0;
+const NAME_SIZE: f64 = 12.0;
+const HEADING_LINE: f64 = 14.0;
+const LABEL_SIZE: f64 = 11.0;
 /// What a label at the end of an axis keeps from the page's edge.
 const EDGE: f64 = 4.0;
 
 impl Panel {
     /// With both axes labelled; the y axis is still to be fitted, see [`share_y`].
     pub fn new(heading: String, x: Axis, series: Vec<Series>) -> Self {
-        let (bars, limits, spans, empty) = (Vec::new(), Vec::new(), Vec::new(), String::new());
-        let y = Axis::log("", &[]);
-        let (moments, show_x, show_y) = (Vec::new(), true, true);
-        Self { heading, x, y, series, bars, limits, spans, moments, empty, show_x, show_y }
+        Self {
+            heading,
+            x,
+            y: Axis::log("", &[]),
+            series,
+            bars: Vec::new(),
+            limits: Vec::new(),
+            x_limits: Vec::new(),
+            labels: Vec::new(),
+            values: Vec::new(),
+            row_headings: Vec::new(),
+            spans: Vec::new(),
+            moments: Vec::new(),
+            empty: "no data".to_string(),
+            show_x: true,
+            show_y: true,
+        }
     }
 
     /// Everything that the y axis has to hold.
@@ -124,20 +148,32 @@ impl Panel {
     }
 
     /// Pixels left of the frame that labels and name of the y axis take.
-    pub fn left_margin(&self) -> f64 {
-        let width = |line: &str| Text::new(line, (0.0, 0.0), TICK_SIZE, style::INK).width();
-        let widest = self.y.ticks.iter().flat_map(|it| it.1.lines()).map(width).fold(0.0, f64::max);
-        if self.show_y { widest + 34.0 } else { 10.0 }
+    pub fn left_margin(&self, height: f64) -> f64 {
+        let labels = self.y.ticks.iter().flat_map(|it| it.1.lines());
+        let name = name_lines(&self.y, height).len() as f64 * (HEADING_LINE + 2.0);
+        if self.show_y { labels.map(tick_width).fold(0.0, f64::max) + 7.0 + name } else { 8.0 }
+    }
+
+    /// Pixels right of the frame, for the column of values or half of the last label.
+    pub fn right_margin(&self) -> f64 {
+        let last = self.x.ticks.last().filter(|it| self.x.position(it.0) > 0.9);
+        let overhang = last.map_or(0.0, |it| tick_width(&it.1) / 2.0 - EDGE);
+        self.values.iter().map(|it| tick_width(&it.1) + 6.0).fold(overhang.max(0.0), f64::max)
     }
 
     /// Pixels above a frame of this width that the heading takes.
     pub fn above(&self, width: f64) -> f64 {
-        let lines = self.heading_lines(width).len().max(1);
-        24.0 + HEADING_LINE * (lines - 1) as f64
+        10.0 + HEADING_LINE * self.heading_lines(width).len() as f64
+    }
+
+    /// Pixels below a frame of this width that the labels and the name of the x axis take.
+    pub fn below(&self, width: f64) -> f64 {
+        let name = HEADING_LINE * name_lines(&self.x, width).len() as f64;
+        if self.show_x { 21.0 + name } else { 6.0 }
     }
 
     fn heading_lines(&self, width: f64) -> Vec<String> {
-        wrap::lines(&self.heading, width, NAME_SIZE, true)
+        wrap::lines(&self.heading, width + self.right_margin(), NAME_SIZE, true)
     }
 
     pub fn draw(&self, page: &mut Drawing, frame: Frame) {
@@ -149,6 +185,17 @@ impl Panel {
         self.draw_labels(page, frame);
         for Bar { x, y, colour } in &self.bars {
             page.rectangle(at(x.0, y.0), at(x.1, y.1), *colour, 1.0);
+            // The outline separates neighbours that print in the same grey.
+            let corners = [(x.0, y.0), (x.1, y.0), (x.1, y.1), (x.0, y.1), (x.0, y.0)];
+            page.line(corners.map(|(x, y)| at(x, y)).to_vec(), style::INK, 0.5);
+        }
+        for x in &self.x_limits {
+            page.dashed(
+                vec![at(*x, self.y.from), at(*x, self.y.to)],
+                style::INK,
+                1.3,
+                style::LIMIT,
+            );
         }
         for series in &self.series {
             draw_line(page, series, &at);
@@ -173,30 +220,32 @@ impl Panel {
         }
         if self.bars.is_empty() && self.series.iter().all(|series| series.points.is_empty()) {
             let middle = ((frame.left + frame.right) / 2.0, (frame.top + frame.bottom) / 2.0);
-            let text = Text::new(self.empty.clone(), middle, 13.0, style::QUIET);
+            let text = Text::new(self.empty.clone(), middle, NAME_SIZE, style::QUIET)
+                .within(frame.right - frame.left);
             labelled(page, text.anchored(Anchor::Middle));
         }
     }
 
-    /// A label that would meet another one, or a marker, is left out.
+    /// Puts each label at a free corner of its point. A label without room is left out.
     fn label_points(&self, page: &mut Drawing, frame: Frame) {
-        let mut taken: Vec<(Point, f64)> = Vec::new();
-        let all =
-            self.series.iter().flat_map(|of| of.points.iter().map(|it| (it, of.style.colour)));
-        for (point, colour) in all.clone() {
-            let Some(setting) = point.setting else { continue };
-            let (x, y) = self.place(frame, point.x, point.y);
-            let text = Text::new(setting.to_string(), (x, y), 11.0, colour);
-            let width = text.width();
-            let at = ((x + 6.0).min(frame.right - width), (y - 11.0).max(frame.top + 7.0));
-            let is_clear = |((x, y), wide): &(Point, f64)| {
-                (at.1 - y).abs() > 13.0 || at.0 > x + wide + 4.0 || *x > at.0 + width + 4.0
+        let points = self.series.iter().flat_map(|series| &series.points);
+        // The centre and half the width of each marker and label.
+        let mut taken: Vec<(Point, f64)> =
+            points.map(|it| (self.place(frame, it.x, it.y), 5.0)).collect();
+        for ((x, y), label) in &self.labels {
+            let (x, y) = self.place(frame, *x, *y);
+            let text = Text::new(label, (x, y), LABEL_SIZE, style::INK).anchored(Anchor::Middle);
+            let half = text.width() / 2.0 + 2.0;
+            let is_free = |(x, y): &Point| {
+                (frame.left + half..frame.right - half).contains(x)
+                    && (frame.top + 4.0..frame.bottom - 6.0).contains(y)
+                    && taken.iter().all(|(at, wide)| {
+                        (at.1 - y).abs() > LABEL_SIZE || (at.0 - x).abs() > half + wide
+                    })
             };
-            let mut markers = all.clone().map(|(it, _)| self.place(frame, it.x, it.y));
-            let covers =
-                |(x, y): Point| (at.1 - y).abs() < 9.0 && x > at.0 - 4.0 && x < at.0 + width + 4.0;
-            if taken.iter().all(is_clear) && !markers.any(covers) {
-                taken.push((at, width));
+            let corners = [(x + half + 5.1, y - 8.0), (x - half - 5.1, y + 8.0), (x, y - 13.0)];
+            if let Some(at) = corners.into_iter().find(is_free) {
+                taken.push((at, half));
                 labelled(page, Text { at, ..text });
             }
         }
@@ -215,25 +264,47 @@ impl Panel {
         let level = |y: f64| self.place(frame, self.x.from, y).1;
         let across = |y: f64| vec![(frame.left, level(y)), (frame.right, level(y))];
         for value in &self.y.fine {
-            page.line(across(*value), style::FINE_GRID, 1.0);
+            page.line(
+                vec![(frame.left, level(*value)), (frame.left + 3.0, level(*value))],
+                style::INK,
+                0.6,
+            );
+        }
+        for value in &self.x.fine {
+            let x = self.place(frame, *value, self.y.from).0;
+            page.line(vec![(x, frame.bottom), (x, frame.bottom - 3.0)], style::INK, 0.6);
         }
         for (value, _) in &self.y.ticks {
-            page.line(across(*value), style::GRID, 1.0);
+            page.line(across(*value), style::GRID, 0.7);
         }
         for (value, _) in &self.x.ticks {
             let x = self.place(frame, *value, self.y.from).0;
-            page.line(vec![(x, frame.top), (x, frame.bottom)], style::GRID, 1.0);
+            page.line(vec![(x, frame.top), (x, frame.bottom)], style::GRID, 0.7);
         }
         let corner = (frame.left, frame.bottom);
         let axes = vec![(frame.left, frame.top), corner, (frame.right, frame.bottom)];
-        page.line(axes, style::INK, 1.2);
+        page.line(axes, style::INK, 1.0);
+        let on_x = self.x.gap().map(|at| (frame.left + at * (frame.right - frame.left), corner.1));
+        let on_y =
+            self.y.gap().map(|at| (corner.0, frame.bottom - at * (frame.bottom - frame.top)));
+        for (x, y) in on_x.into_iter().chain(on_y) {
+            let slash = |by: f64| vec![(x + by - 3.0, y + by + 3.0), (x + by + 3.0, y + by - 3.0)];
+            page.line(slash(0.0), style::PAPER, 3.0);
+            page.line(slash(-1.2), style::INK, 1.0);
+            page.line(slash(1.2), style::INK, 1.0);
+        }
     }
 
     fn draw_labels(&self, page: &mut Drawing, frame: Frame) {
         let lines = self.heading_lines(frame.right - frame.left);
         for (above, line) in lines.into_iter().rev().enumerate() {
-            let y = frame.top - 12.0 - HEADING_LINE * above as f64;
+            let y = frame.top - 10.0 - HEADING_LINE * above as f64;
             page.text(Text::new(line, (frame.left, y), NAME_SIZE, style::INK).bold());
+        }
+        let right = frame.right + self.right_margin();
+        for (y, value) in &self.values {
+            let at = (right, self.place(frame, self.x.from, *y).1);
+            page.text(Text::new(value, at, TICK_SIZE, style::INK).anchored(Anchor::End));
         }
         if self.show_y {
             self.label_y(page, frame);
@@ -244,40 +315,51 @@ impl Panel {
     }
 
     fn label_y(&self, page: &mut Drawing, frame: Frame) {
-        for (value, label) in &self.y.ticks {
+        let height = frame.bottom - frame.top;
+        for (value, label) in self.y.spaced(height, |_| TICK_LINE) {
             let y = self.place(frame, self.x.from, *value).1;
             let first = y - TICK_LINE * (label.lines().count() as f64 - 1.0) / 2.0;
             for (number, line) in label.lines().enumerate() {
                 let at = (frame.left - 7.0, first + TICK_LINE * number as f64);
-                page.text(Text::new(line, at, TICK_SIZE, style::INK).anchored(Anchor::End));
+                let text = Text::new(line, at, TICK_SIZE, style::INK).anchored(Anchor::End);
+                let bold = self.row_headings.contains(value);
+                page.text(Text { bold, ..text }.within(at.0 - frame.outer));
             }
         }
-        let at = (frame.left - self.left_margin() + 10.0, (frame.top + frame.bottom) / 2.0);
-        let name = Text::new(self.y.name.clone(), at, NAME_SIZE, style::INK);
-        page.text(name.within(frame.bottom - frame.top + 34.0).upward());
+        for (index, line) in name_lines(&self.y, height).into_iter().enumerate() {
+            let at = (frame.outer + 5.0 + HEADING_LINE * index as f64, frame.top + height / 2.0);
+            page.text(Text::new(line, at, NAME_SIZE, style::INK).upward());
+        }
     }
 
     fn label_x(&self, page: &mut Drawing, frame: Frame) {
-        for (value, label) in &self.x.ticks {
+        let width = frame.right - frame.left;
+        for (value, label) in self.x.spaced(width, |label| tick_width(label) + 6.0) {
             let x = self.place(frame, *value, self.y.from).0;
-            let text = Text::new(label.clone(), (x, frame.bottom + 13.0), TICK_SIZE, style::INK);
+            let text = Text::new(label.clone(), (x, frame.bottom + 12.0), TICK_SIZE, style::INK);
             let half = text.width() / 2.0;
             let x = x.min(page.width - EDGE - half);
             page.text(Text { at: (x, text.at.1), ..text }.anchored(Anchor::Middle));
         }
-        let at = ((frame.left + frame.right) / 2.0, frame.bottom + 33.0);
-        let name = Text::new(self.x.name.clone(), at, NAME_SIZE, style::INK);
-        page.text(name.within(frame.right - frame.left).anchored(Anchor::Middle));
+        for (index, line) in name_lines(&self.x, width).into_iter().enumerate() {
+            let at = (frame.left + width / 2.0, frame.bottom + 27.0 + HEADING_LINE * index as f64);
+            page.text(Text::new(line, at, NAME_SIZE, style::INK).anchored(Anchor::Middle));
+        }
     }
 
     fn draw_limit(&self, page: &mut Drawing, frame: Frame, limit: &Limit) {
         let (middle, y) = self.place(frame, limit.x.unwrap_or(self.x.from), limit.y);
         let (from, to) = match limit.x {
-            Some(_) => (frame.left.max(middle - 24.0), frame.right.min(middle + 24.0)),
+            Some(_) => (frame.left.max(middle - 14.0), frame.right.min(middle + 14.0)),
             None => (frame.left, frame.right),
         };
-        page.dashed(vec![(from, y), (to, y)], style::INK, 1.6, style::LIMIT);
-        let text = Text::new(limit.label.clone(), (0.0, y - 9.0), 11.0, style::INK);
+        page.dashed(vec![(from, y), (to, y)], style::INK, 1.3, style::LIMIT);
+        if limit.label.is_empty() {
+            return;
+        }
+        let y = if y - 14.0 < frame.top { y + 9.0 } else { y - 8.0 };
+        let text = Text::new(limit.label.clone(), (0.0, y), LABEL_SIZE, style::INK);
+        let text = text.within(frame.right - frame.left - 4.0);
         let width = text.width();
         let left = if limit.x.is_some() { middle - width / 2.0 } else { from };
         let left = left.min(page.width - EDGE - width).max(frame.left + 4.0);
@@ -329,6 +411,15 @@ impl Panel {
     }
 }
 
+fn tick_width(label: &str) -> f64 {
+    Text::new(label, (0.0, 0.0), TICK_SIZE, style::INK).width()
+}
+
+/// The name of an axis that is `length` pixels long.
+fn name_lines(axis: &Axis, length: f64) -> Vec<String> {
+    wrap::lines(&axis.name, length + 10.0, NAME_SIZE, false)
+}
+
 /// A text on a patch of paper, so that lines behind it do not strike it out.
 fn labelled(page: &mut Drawing, text: Text) {
     let width = text.width();
@@ -345,18 +436,18 @@ fn labelled(page: &mut Drawing, text: Text) {
 
 fn draw_line(page: &mut Drawing, series: &Series, at: &impl Fn(f64, f64) -> Point) {
     let colour = series.style.colour;
-    for point in &series.points {
-        let Some((low, high)) = point.spread else { continue };
-        if point.marker {
-            page.line(vec![at(point.x, low), at(point.x, high)], colour, 1.2);
-            for end in [low, high] {
-                let (x, y) = at(point.x, end);
-                page.line(vec![(x - 3.0, y), (x + 3.0, y)], colour, 1.2);
+    for point in series.points.iter().filter(|point| point.marker) {
+        let upright = point.spread.map(|it| ([at(point.x, it.0), at(point.x, it.1)], (2.5, 0.0)));
+        let level = point.x_spread.map(|it| ([at(it.0, point.y), at(it.1, point.y)], (0.0, 2.5)));
+        for (ends, (dx, dy)) in upright.into_iter().chain(level) {
+            page.line(ends.to_vec(), colour, 1.0);
+            for (x, y) in ends {
+                page.line(vec![(x - dx, y - dy), (x + dx, y + dy)], colour, 1.0);
             }
         }
     }
     let points: Vec<Point> = series.points.iter().map(|point| at(point.x, point.y)).collect();
-    if points.len() > 1 {
+    if points.len() > 1 && series.width > 0.0 {
         let dash = if series.expected { style::DOTS } else { series.style.dash };
         page.dashed(points, colour, series.width, dash);
     }
@@ -371,5 +462,5 @@ pub(super) fn share_y(panels: &mut [Panel], fit: impl Fn(&[f64]) -> Axis) {
 
 /// The same for response times in milliseconds.
 pub(super) fn share_latency_axis(panels: &mut [Panel]) {
-    share_y(panels, |values| Axis::log("response time (ms, log scale)", values));
+    share_y(panels, |values| Axis::log("latency (ms)", values));
 }

@@ -1,10 +1,11 @@
 //! Latency against offered rate: at which rate do queues form? And what does each rate cost?
 
 use super::axis::Axis;
-use super::figure::Figure;
+use super::figure::{Figure, MEDIANS};
+use super::palette::Palette;
 use super::panel::{DataPoint, Limit, Panel, Series, share_latency_axis, share_y};
-use super::percentiles::{capital, latency, legend};
-use super::style;
+use super::percentiles::{LATENCY, capital, latency, legend};
+use super::style::LineStyle;
 use crate::files::file_name;
 use crate::group::{self, Group, Lines};
 use crate::reader::Run;
@@ -45,23 +46,24 @@ fn cpu(group: &Group<'_>) -> Option<DataPoint> {
     let spread = number::spread(&us).filter(|_| us.len() > 1);
     let (hollow, disturbed) = (group.has_trouble(), group.has_too_few_calm());
     let (x, y) = (rate(group)?, number::median(&us)?);
-    Some(DataPoint { setting: None, x, y, spread, marker: true, hollow, disturbed })
+    Some(DataPoint { x_spread: None, x, y, spread, marker: true, hollow, disturbed })
 }
 
 /// What the experiment asks for: the processor time, with a panel for each workload.
 fn costs(run: &Run, groups: &[&Group<'_>], lines: &Lines<'_>) -> Figure {
+    let styles = Palette::of(&run.trials).lines(lines.cells());
     let panel = |workload: &str| {
         let mut groups = groups.to_vec();
         groups.retain(|group| group.cell.workload == workload);
-        panel(format!("Workload {workload}"), &groups, lines, cpu)
+        panel(format!("Workload {workload}"), &groups, lines, &styles, cpu)
     };
     let workloads = group::distinct(groups.iter().map(|group| group.cell.workload.as_str()));
     let mut panels: Vec<Panel> = workloads.into_iter().map(panel).collect();
     let most = |values: &[f64]| values.iter().copied().fold(0.0, f64::max);
-    share_y(&mut panels, |us| Axis::linear("CPU of all nodes per operation (µs)", most(us), 5));
-    let (columns, legend) = (panels.len().min(2), legend(groups, lines, false));
-    let figure = Figure::new(&run.info, "cpu-by-rate".into(), "CPU against offered rate", panels);
-    Figure { columns, panel_height: 340.0, legend, ..figure }
+    share_y(&mut panels, |us| Axis::linear("node CPU per operation (µs)", most(us), 5));
+    let (columns, legend) = (panels.len().min(2), legend(groups, lines, &styles, false));
+    let figure = Figure::new(&run.info, "cpu-by-rate".into(), "CPU time by offered rate", panels);
+    Figure { columns, notes: vec![MEDIANS.into()], legend, ..figure }
 }
 
 /// A line for each choice, through the point of each of its rates.
@@ -69,17 +71,18 @@ fn panel(
     heading: String,
     groups: &[&Group<'_>],
     lines: &Lines<'_>,
+    styles: &[LineStyle],
     point: impl Fn(&Group<'_>) -> Option<DataPoint>,
 ) -> Panel {
     let highest = groups.iter().filter_map(|group| rate(group)).fold(0.0, f64::max);
-    let x = Axis::linear_to("offered rate (operations/s)", highest * 1.06, 5);
+    let x = Axis::linear_to("offered rate (ops/s)", highest * 1.06, 5);
     let used = lines.used_by(groups);
     let series = used.iter().enumerate().map(|(place, (index, _))| {
         let of_line = groups.iter().filter(|group| lines.index(group.cell) == *index);
         let mut points: Vec<DataPoint> = of_line.filter_map(|group| point(group)).collect();
         points.sort_by(|a, b| a.x.total_cmp(&b.x));
         points.iter_mut().for_each(|point| point.x += dodge(place, used.len()) * highest);
-        Series::new(style::line(*index), points, 1.8)
+        Series::new(styles[*index], points, 1.6)
     });
     Panel::new(heading, x, series.collect())
 }
@@ -92,6 +95,7 @@ fn rate(group: &Group<'_>) -> Option<f64> {
 }
 
 fn figure(run: &Run, groups: &[&Group<'_>], lines: &Lines<'_>, workload: &str) -> Figure {
+    let styles = Palette::of(&run.trials).lines(lines.cells());
     let kinds = group::kinds(groups);
     let mut panels = Vec::new();
     for (row, kind) in kinds.iter().enumerate() {
@@ -102,17 +106,27 @@ fn figure(run: &Run, groups: &[&Group<'_>], lines: &Lines<'_>, workload: &str) -
                 limits: limits(run, kind, percentile),
                 empty: "no acknowledged operation".into(),
                 show_x: row + 1 == kinds.len(),
-                ..panel(heading, groups, lines, point)
+                ..panel(heading, groups, lines, &styles, point)
             };
             share_latency_axis(std::slice::from_mut(&mut panel));
+            if percentile != PERCENTILES[0] {
+                panel.y.name.clear();
+            }
             panels.push(panel);
         }
     }
-    let legend = legend(groups, lines, panels.iter().any(|panel| !panel.limits.is_empty()));
+    let legend =
+        legend(groups, lines, &styles, panels.iter().any(|panel| !panel.limits.is_empty()));
     let name = format!("latency-by-rate-{}", file_name(workload));
-    let title = format!("Latency against offered rate · workload {workload}");
+    let title = format!("Latency by offered rate, {workload}");
     let figure = Figure::new(&run.info, name, &title, panels);
-    Figure { columns: PERCENTILES.len(), panel_height: 250.0, legend, ..figure }
+    Figure {
+        columns: PERCENTILES.len(),
+        panel_height: 120.0,
+        notes: vec![LATENCY.into(), MEDIANS.into()],
+        legend,
+        ..figure
+    }
 }
 
 /// How far to the right of its rate a line's points stand, as a part of the highest rate.

@@ -4,8 +4,7 @@ use super::drawing::{Colour, Dash, Drawing, Point};
 
 pub(super) const INK: Colour = (0x22, 0x22, 0x22);
 pub(super) const QUIET: Colour = (0x66, 0x66, 0x66);
-pub(super) const GRID: Colour = (0xd4, 0xd4, 0xd4);
-pub(super) const FINE_GRID: Colour = (0xee, 0xee, 0xee);
+pub(super) const GRID: Colour = (0xdd, 0xdd, 0xdd);
 pub(super) const PAPER: Colour = (0xff, 0xff, 0xff);
 pub(super) const FAULT: Colour = (0xe6, 0x9f, 0x00);
 pub(super) const LOST: Colour = (0x00, 0x00, 0x00);
@@ -26,7 +25,8 @@ pub(super) const DOTS: Dash = Some((1.5, 3.0));
 /// The dashes of a target.
 pub(super) const LIMIT: Dash = Some((5.0, 3.0));
 
-const DASHES: [Dash; 4] = [None, Some((9.0, 3.5)), Some((2.5, 2.5)), Some((4.0, 7.0))];
+const DASHES: [Dash; 5] =
+    [None, Some((7.0, 3.0)), Some((2.5, 2.5)), Some((13.0, 3.0)), Some((4.0, 6.0))];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Marker {
@@ -35,10 +35,17 @@ pub(super) enum Marker {
     Triangle,
     Diamond,
     Nabla,
+    Star,
 }
 
-const MARKERS: [Marker; 5] =
-    [Marker::Circle, Marker::Square, Marker::Triangle, Marker::Diamond, Marker::Nabla];
+const MARKERS: [Marker; 6] = [
+    Marker::Circle,
+    Marker::Square,
+    Marker::Triangle,
+    Marker::Diamond,
+    Marker::Nabla,
+    Marker::Star,
+];
 
 /// The style of one line, the same in every figure.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -48,7 +55,17 @@ pub(super) struct LineStyle {
     pub marker: Marker,
 }
 
-/// The style of the line of this number. 7 colours, 4 dashes, 5 markers: 140 before one repeats.
+impl LineStyle {
+    /// The style of a strategy's `index`th line: other dashes, then other markers.
+    pub fn variation(self, index: usize) -> Self {
+        let dash = DASHES.iter().position(|it| *it == self.dash).unwrap_or(0) + index;
+        let marker = MARKERS.iter().position(|it| *it == self.marker).unwrap_or(0);
+        let marker = MARKERS[(marker + index / DASHES.len()) % MARKERS.len()];
+        Self { dash: DASHES[dash % DASHES.len()], marker, ..self }
+    }
+}
+
+/// The style of the line of this number. 7 colours, 5 dashes, 6 markers: 210 before one repeats.
 pub(super) fn line(index: usize) -> LineStyle {
     LineStyle {
         colour: PALETTE[index % PALETTE.len()],
@@ -57,7 +74,7 @@ pub(super) fn line(index: usize) -> LineStyle {
     }
 }
 
-/// Draws a marker; a hollow one says SATURATED or FAILING.
+/// Draws a marker.
 pub(super) fn marker(drawing: &mut Drawing, style: LineStyle, at: Point, hollow: bool) {
     let outline = outline(style.marker, at, 4.2);
     drawing.area(outline.clone(), if hollow { PAPER } else { style.colour }, 1.0);
@@ -67,11 +84,11 @@ pub(super) fn marker(drawing: &mut Drawing, style: LineStyle, at: Point, hollow:
     drawing.line(closed, edge, if hollow { 1.5 } else { 0.7 });
 }
 
-/// Draws a cross that shows behind a marker: it says DISTURBED.
+/// Draws a cross that shows behind a marker, for disturbed trials.
 pub(super) fn cross(drawing: &mut Drawing, colour: Colour, (x, y): Point) {
-    const ARM: f64 = 8.0;
+    const ARM: f64 = 6.5;
     for up in [ARM, -ARM] {
-        drawing.line(vec![(x - ARM, y - up), (x + ARM, y + up)], colour, 1.6);
+        drawing.line(vec![(x - ARM, y - up), (x + ARM, y + up)], colour, 1.1);
     }
 }
 
@@ -95,6 +112,9 @@ fn outline(marker: Marker, (x, y): Point, radius: f64) -> Vec<Point> {
         Marker::Square => corners(1.25, &[0.125, 0.375, 0.625, 0.875]),
         Marker::Triangle => corners(1.35, &[0.0, 1.0 / 3.0, 2.0 / 3.0]),
         Marker::Diamond => corners(1.3, &[0.0, 0.25, 0.5, 0.75]),
+        Marker::Star => (0..10)
+            .flat_map(|i| corners(if i % 2 == 0 { 1.6 } else { 0.7 }, &[f64::from(i) / 10.0]))
+            .collect(),
         Marker::Nabla => corners(1.35, &[0.5, 5.0 / 6.0, 1.0 / 6.0]),
     }
 }

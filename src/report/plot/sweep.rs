@@ -1,7 +1,9 @@
 //! Finds the parameter that an experiment varies, which becomes the x axis of a plot.
 
+use crate::answer::same_choice;
 use crate::group::{Group, distinct};
 use crate::trial::{Cell, Mode};
+use crate::variant::{number, split_settings};
 use std::collections::BTreeMap;
 
 /// The values of one cell by name. A label whose settings vary, `phi_accrual threshold 8`, is
@@ -13,7 +15,7 @@ type Cells<'a, 'b> = Vec<(&'b Group<'a>, Coordinates)>;
 
 /// Names of coordinates that every cell has; a label makes the better axis.
 const COMMON: [&str; 5] = ["workload", "N", "R", "W", OUTSTANDING];
-const OUTSTANDING: &str = "outstanding operations";
+const OUTSTANDING: &str = "concurrent requests";
 
 fn of(cell: &Cell, among: &[&Group<'_>]) -> Coordinates {
     let mut all = Coordinates::new();
@@ -23,7 +25,7 @@ fn of(cell: &Cell, among: &[&Group<'_>]) -> Coordinates {
     }
     match cell.mode {
         Mode::Open { rate } => {
-            all.insert("offered rate (operations/s)".into(), rate.to_string());
+            all.insert("offered rate (ops/s)".into(), rate.to_string());
         }
         Mode::Closed { outstanding } => {
             all.insert(OUTSTANDING.into(), outstanding.to_string());
@@ -44,23 +46,18 @@ fn of(cell: &Cell, among: &[&Group<'_>]) -> Coordinates {
     all
 }
 
-/// `phi_accrual window 9, threshold 8` of `detection`: three pairs. A label without settings is
-/// one.
-fn split_settings<'a>(name: &'a str, value: &'a str) -> Vec<(&'a str, &'a str)> {
-    let mut words = value.splitn(3, ' ');
-    let (Some(strategy), Some(_), Some(_)) = (words.next(), words.next(), words.next()) else {
-        return vec![(name, value)];
-    };
-    let settings = value[strategy.len() + 1..].split(", ");
-    let pairs: Option<Vec<_>> = settings.map(|setting| setting.rsplit_once(' ')).collect();
-    match pairs {
-        Some(pairs) => std::iter::once((name, strategy)).chain(pairs).collect(),
-        None => vec![(name, value)],
+/// If the cells of each choice differ in just one number, which takes at least three values: its
+/// name, and its value in each cell.
+pub(super) fn load_axis(cells: &[&Cell]) -> Option<(String, Vec<f64>)> {
+    let all: Vec<Coordinates> = cells.iter().map(|cell| of(cell, &[])).collect();
+    let mut varying = Vec::new();
+    for (cell, at) in cells.iter().zip(&all) {
+        let first = &all[cells.iter().position(|other| same_choice(other, cell))?];
+        varying.extend(at.keys().filter(|name| at.get(*name) != first.get(*name)));
     }
-}
-
-pub(super) fn number(text: &str) -> Option<f64> {
-    text.parse().ok().filter(|number: &f64| number.is_finite())
+    let [name] = distinct(varying.into_iter())[..] else { return None };
+    let values: Vec<f64> = all.iter().map(|at| number(at.get(name)?)).collect::<Option<_>>()?;
+    (distinct(values.iter()).len() >= 3).then(|| (name.clone(), values))
 }
 
 /// Cells with the same names of coordinates, and the numeric one that varies most among them.
@@ -167,6 +164,17 @@ pub(super) fn line_names(sweeps: &[Sweep<'_, '_>]) -> Vec<String> {
         sweep.lines().iter().map(|line| sweep.name(line)).collect()
     };
     distinct(sweeps.iter().flat_map(names))
+}
+
+/// One cell of each line, in the order of [`line_names`].
+pub(super) fn line_cells<'a>(sweeps: &[Sweep<'a, '_>]) -> Vec<&'a Cell> {
+    let cell = |name: &String| {
+        sweeps.iter().find_map(|sweep| {
+            let found = sweep.cells.iter().find(|(_, at)| sweep.name(&sweep.line(at)) == *name);
+            found.map(|(group, _)| group.cell)
+        })
+    };
+    line_names(sweeps).iter().filter_map(cell).collect()
 }
 
 #[cfg(test)]

@@ -1,8 +1,9 @@
 //! Whatever a run and its parts are called, every text stands on the page whole.
 #![allow(clippy::unwrap_used)]
 
-use super::drawing::{Anchor, Drawing, Shape, Text};
+use super::drawing::{Anchor, Drawing, Text};
 use super::*;
+use crate::Run;
 use crate::measure::{DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR};
 use crate::sample::{self, Matrix};
 use crate::trial::{FaultWindow, Mode, Trial};
@@ -54,11 +55,8 @@ fn rename(index: u32, trial: &mut Trial) {
     ];
 }
 
-fn texts(drawing: &Drawing) -> impl Iterator<Item = &Text> {
-    drawing.shapes.iter().filter_map(|shape| match shape {
-        Shape::Text(text) => Some(text),
-        _ => None,
-    })
+fn figures(run: &Run) -> Vec<Figure> {
+    super::figures(&Summary::new("run".as_ref(), run.clone()))
 }
 
 /// Left, top, right and bottom of a text on the page.
@@ -77,7 +75,7 @@ fn bounds(text: &Text) -> [f64; 4] {
 }
 
 fn assert_whole(name: &str, drawing: &Drawing) {
-    for text in texts(drawing) {
+    for text in drawing.texts() {
         let [left, top, right, bottom] = bounds(text);
         let inside =
             left >= 0.0 && top >= 0.0 && right <= drawing.width && bottom <= drawing.height;
@@ -88,7 +86,7 @@ fn assert_whole(name: &str, drawing: &Drawing) {
 /// No two texts on top of each other; the patch of a few pixels is the leading of the font.
 fn assert_apart(name: &str, drawing: &Drawing) {
     const LEADING: f64 = 2.0;
-    let all: Vec<(&Text, [f64; 4])> = texts(drawing).map(|text| (text, bounds(text))).collect();
+    let all: Vec<(&Text, [f64; 4])> = drawing.texts().map(|text| (text, bounds(text))).collect();
     for (index, (one, a)) in all.iter().enumerate() {
         for (other, b) in &all[index + 1..] {
             let apart = |low: usize, high: usize| {
@@ -121,7 +119,7 @@ fn a_timeline_counts_what_failed_after_its_end() {
     let notes = |run: &Run| timeline::figures(run)[0].notes.concat();
     assert!(!notes(&run).contains("after the end"));
     run.trials.iter_mut().for_each(|trial| trial.operations[0].outcomes.unknown += 1_234);
-    assert!(notes(&run).contains("after the end (at least 1,234; "), "{}", notes(&run));
+    assert!(notes(&run).contains("after the end (at least 1,234)"), "{}", notes(&run));
 }
 
 #[test]
@@ -130,14 +128,14 @@ fn a_long_label_stands_in_the_title_whole() {
     let figures = figures(&run);
     let timeline = figures.iter().find(|figure| figure.name.starts_with("timeline")).unwrap();
     let drawing = timeline.draw();
-    let all: Vec<&str> = texts(&drawing).map(|text| text.content.as_str()).collect();
+    let all: Vec<&str> = drawing.texts().map(|text| text.content.as_str()).collect();
     assert!(all.join(" ").contains(&long_label(12, 1)), "{all:?}");
 }
 
 #[test]
 fn every_figure_says_where_disturbed_trials_count() {
     let is_marked =
-        |figure: &Figure| texts(&figure.draw()).any(|text| text.content.contains("DISTURBED"));
+        |figure: &Figure| figure.draw().texts().any(|text| text.content.contains("disturbed"));
     let mut run = long_named();
     run.trials.iter_mut().for_each(|trial| trial.disturbed = vec!["a busy core".into()]);
     assert!(figures(&run).iter().all(is_marked));
@@ -167,9 +165,9 @@ fn files_have_names_that_a_file_system_takes_and_no_two_the_same() {
     let names: BTreeSet<&String> = figures.iter().map(|figure| &figure.name).collect();
     assert_eq!(names.len(), figures.len());
     let folder = tempfile::tempdir().unwrap();
-    draw(folder.path(), &run, &crate::answer::answer(&run.info, &run.trials)).unwrap();
-    let files = std::fs::read_dir(folder.path().join("plots")).unwrap().count();
-    assert_eq!(files, 2 * figures.len());
+    let longest = figures.into_iter().max_by_key(|figure| figure.name.len()).unwrap();
+    write(folder.path(), longest).unwrap();
+    assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 3);
 }
 
 #[test]
@@ -180,41 +178,86 @@ fn a_name_is_kept_where_it_can_be() {
     assert_eq!(free_name(&"l".repeat(500), &taken), "l".repeat(NAME_LENGTH) + "-2");
 }
 
-#[test]
-fn the_figure_that_was_asked_for_has_a_bar_for_each_choice_at_each_load() {
-    let mut run = long_named();
-    run.info.answer = serde_json::from_str(r#"{"lowest": "read.p50"}"#).unwrap();
-    let said = crate::answer::answer(&run.info, &run.trials);
-    let figure = answer::figure(&run, &said).unwrap();
-    let panel = &figure.panels[0];
-    let with_data = panel.y.ticks.iter().filter(|(_, label)| label.ends_with("ms")).count();
-    assert_eq!((panel.y.ticks.len(), with_data), (8, 4), "a gap between the loads");
-    assert_eq!((panel.bars.len(), panel.series.len()), (4, 12));
-    assert_whole("answer", &figure.draw());
+fn quorums(rates: &[f64]) -> Run {
+    let levels = &[(1, 1), (3, 3)];
+    let matrix = Matrix { levels, workloads: &["ycsb_a"], rates, repeats: 3, seconds: 2 };
+    Run { info: sample::info(), trials: sample::trials(&matrix) }
 }
 
 #[test]
-fn one_very_bad_trial_is_off_scale_and_leaves_room_for_the_bars() {
-    let levels = &[(1, 1), (3, 3)];
-    let matrix = Matrix { levels, workloads: &["ycsb_a"], rates: &[500.0], repeats: 3, seconds: 1 };
-    let mut run = Run { info: sample::info(), trials: sample::trials(&matrix) };
-    run.info.answer = serde_json::from_str(r#"{"lowest": "read.p50"}"#).unwrap();
+fn the_first_figure_has_the_numbers_and_targets_of_the_main_table() {
+    let summary = Summary::new("run".as_ref(), quorums(&[500.0]));
+    let (figure, table) = (super::figures(&summary).remove(0), summary.overview());
+    assert_eq!((&*figure.name, figure.panels.len()), ("answer", table.metrics.len()));
+    for (column, panel) in figure.panels.iter().enumerate() {
+        for row in 0..2 {
+            assert_eq!(Some(panel.series[row].points[0].x), table.rows[row].values[column]);
+            assert_eq!(panel.values[row].1, table.cells()[row][2 + column]);
+        }
+        assert!(panel.x_limits.iter().all(|it| (0.0..1.0).contains(&panel.x.position(*it))));
+    }
+    let targets = figure.panels.iter().flat_map(|panel| panel.x_limits.clone());
+    assert_eq!(targets.collect::<Vec<_>>(), [1.0, 10.0, 5.0, 50.0]);
+}
+
+#[test]
+fn a_choice_looks_the_same_in_every_figure_and_text_prints_at_six_points() {
+    let all = figures(&quorums(&[100.0, 200.0, 400.0]));
+    assert_eq!(all[0].panels[0].series[0].points.len(), 3, "a line through the rates");
+    let styles = |it: &Figure| it.panels[0].series.iter().map(|it| it.style).collect::<Vec<_>>();
+    for figure in &all {
+        assert_eq!(styles(figure), styles(&all[0]), "{}", figure.name);
+        let drawing = figure.draw();
+        assert!(drawing.texts().all(|it| it.size / drawing.width * 8.5 / 2.54 * 72.0 >= 6.0));
+        assert_eq!(output::missing_glyphs(&drawing), []);
+    }
+}
+
+#[test]
+fn one_very_bad_trial_leaves_the_others_readable() {
+    let mut run = quorums(&[500.0]);
     run.trials[5].operations[0].response.record_n(748_000, 1_000).unwrap();
-    let said = crate::answer::answer(&run.info, &run.trials);
-    let panel = &answer::figure(&run, &said).unwrap().panels[0];
-    assert!(panel.bars.iter().all(|bar| panel.x.position(bar.x.1) > 0.3), "{:?}", panel.x);
-    assert!(panel.y.ticks[1].1.ends_with("off scale: 748 ms"), "{:?}", panel.y);
-    assert_eq!(panel.series.iter().filter(|it| it.points[0].hollow).count(), 1);
+    let panel = &figures(&run)[0].panels[0];
+    assert!(panel.x.scale == axis::Scale::Log && panel.x.to > 748.0, "{:?}", panel.x);
 }
 
 #[test]
-fn a_bar_of_0_says_what_some_trial_had() {
-    let levels = &[(1, 1), (3, 3)];
-    let matrix = Matrix { levels, workloads: &["ycsb_a"], rates: &[500.0], repeats: 3, seconds: 1 };
-    let mut run = Run { info: sample::info(), trials: sample::trials(&matrix) };
-    run.info.answer = serde_json::from_str(r#"{"lowest": "failed"}"#).unwrap();
-    run.trials[0].operations[0].outcomes.failed = 1;
-    let said = crate::answer::answer(&run.info, &run.trials);
-    let rows = &answer::figure(&run, &said).unwrap().panels[0].y;
-    assert!(rows.ticks.iter().any(|(_, label)| label.ends_with("in 1 of 3 trials")), "{rows:?}");
+fn the_page_gets_the_timeline_of_the_median_trial() {
+    let mut run = quorums(&[500.0]);
+    assert!(timeline::figures(&run).is_empty());
+    for trial in &mut run.trials {
+        let (what, node) = ("kill".into(), format!("n{}", trial.cell.repeat));
+        trial.faults = vec![FaultWindow { what, node, from_s: 1.0, to_s: 2.0, impact: None }];
+        trial.operations[0].outcomes.failed = [90, 1, 5][trial.cell.repeat as usize - 1];
+    }
+    let shown = timeline::figures(&run).into_iter().filter(|figure| figure.on_page);
+    let faults: Vec<String> = shown.map(|it| it.panels[0].spans[0].label.clone()).collect();
+    assert_eq!(faults, ["kill n3"; 2]);
+}
+
+#[test]
+fn a_trade_off_comes_first_and_its_line_skips_dominated_settings() {
+    let points = [(0.0, 4.0), (1.0, 2.0), (10.0, 3.0), (900.0, 1.0)];
+    let all = figures(&crate::tradeoff::tests::run(&[("a", &points)]));
+    assert_eq!(all[0].name, "answer");
+    let panel = &all[0].panels[0];
+    assert_eq!([0, 1].map(|series| panel.series[series].points.len()), [3, 4]);
+    assert!(0.0 < panel.x.position(0.0) && panel.x.gap().unwrap() < panel.x.position(1.0));
+    assert_apart("answer", &all[0].draw());
+}
+
+#[test]
+fn a_report_warns_of_missing_glyphs_escapes_names_and_keeps_other_files() {
+    let (folder, mut run) = (tempfile::tempdir().unwrap(), quorums(&[100.0]));
+    run.info.experiment = "<i>读".into();
+    let mut writer = crate::RunWriter::create(folder.path(), &run.info, "").unwrap();
+    writer.add(&run.trials[0]).unwrap();
+    std::fs::create_dir(folder.path().join("plots")).unwrap();
+    std::fs::write(folder.path().join("plots/timeline-old.svg"), "kept").unwrap();
+    assert!(writer.finish(false).unwrap().brief(120).contains("lack glyphs for `读`"));
+    let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap();
+    assert_eq!(read("plots/timeline-old.svg"), "kept");
+    let page = read("report.html");
+    assert!(page.contains(&read("plots/answer.svg")) && !page.contains("<i>"));
+    assert!(read("table.md").contains("| R=1 W=1 |") && read("table.tex").contains("R=1 W=1 &"));
 }

@@ -11,31 +11,34 @@ use crate::number;
 use crate::reader::Run;
 use crate::trial::{FaultWindow, Interval, Trial};
 
-/// Trials in one figure; more go on in further figures.
-const COLUMNS: usize = 3;
-
-/// One figure per workload and line (R, W, labels): its trials side by side, throughput above
-/// latency. Only those during which something was done to a node.
+/// A figure for each trial with a fault, throughput above latency. The page shows one for each
+/// workload and choice: the median trial at the highest load.
 pub(super) fn figures(run: &Run) -> Vec<Figure> {
     let lines = Lines::of(&run.trials);
     let groups = group::groups(&run.trials);
     let mut figures = Vec::new();
     for workload in group::workloads(&groups) {
         for (index, line) in lines.names().into_iter().enumerate() {
-            let trials: Vec<&Trial> = run
+            let mut trials: Vec<&Trial> = run
                 .trials
                 .iter()
                 .filter(|trial| trial.cell.workload == workload)
                 .filter(|trial| lines.index(&trial.cell) == index && !trial.series.is_empty())
                 .filter(|trial| !trial.faults.is_empty())
                 .collect();
-            for (part, shown) in trials.chunks(COLUMNS).enumerate() {
-                let title = format!("Over time · workload {workload}, {line}");
-                let mut name = format!("timeline-{}-{}", file_name(workload), short(&line));
-                if part > 0 {
-                    name.push_str(&format!("-part-{}", part + 1));
+            let Some(median) = median_trial(&trials) else { continue };
+            trials.sort_by_key(|trial| trial.id != median.id);
+            for (part, trial) in trials.into_iter().enumerate() {
+                let title = format!("Timeline of {line}, {workload}");
+                let name = format!("timeline-{}-{}", file_name(workload), short(&line));
+                let mut figure = figure(run, name, &title, trial);
+                if part == 0 {
+                    figure.notes.push("This is the median trial by failures, then by p99.".into());
+                } else {
+                    figure.name.push_str(&format!("-part-{}", part + 1));
+                    figure.on_page = false;
                 }
-                figures.push((part, figure(run, name, &title, shown)));
+                figures.push((part, figure));
             }
         }
     }
@@ -44,95 +47,83 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
     figures.into_iter().map(|(_, figure)| figure).collect()
 }
 
+/// At the last load, by failed operations and then by p99. Of two in the middle, the worse one.
+fn median_trial<'a>(trials: &[&'a Trial]) -> Option<&'a Trial> {
+    let mode = trials.last()?.cell.mode;
+    let at_load: Vec<&Trial> = trials.iter().copied().filter(|it| it.cell.mode == mode).collect();
+    let mut trials = group::deciding(&at_load);
+    trials.sort_by_cached_key(|trial| {
+        let p99 = trial.operations.iter().map(|it| it.response.value_at_quantile(0.99)).max();
+        (failed(trial), p99)
+    });
+    trials.get(trials.len() / 2).copied()
+}
+
+fn failed(trial: &Trial) -> u64 {
+    trial.operations.iter().map(|it| it.outcomes.failed + it.outcomes.unknown).sum()
+}
+
 /// `R=1 W=3 lww` as `r1-w3-lww`.
 fn short(line: &str) -> String {
     file_name(&line.to_lowercase().replace('=', "").replace(' ', "-"))
 }
 
-fn figure(run: &Run, name: String, title: &str, trials: &[&Trial]) -> Figure {
-    let kinds = group::kinds_of(trials);
-    let mut panels: Vec<Panel> = trials.iter().map(|trial| rate_panel(trial, &kinds)).collect();
-    share_y(&mut panels, |values| {
+fn figure(run: &Run, name: String, title: &str, trial: &Trial) -> Figure {
+    let kinds = group::kinds_of(&[trial]);
+    let mut panels = vec![rate_panel(trial, &kinds), latency_panel(trial, &kinds)];
+    share_y(&mut panels[..1], |values| {
         let highest = values.iter().copied().fold(0.0, f64::max);
-        Axis::linear("operations/s", highest * 1.12, 4)
+        Axis::linear("operations/s", highest * 1.2, 5)
     });
-    let mut latencies: Vec<Panel> =
-        trials.iter().map(|trial| latency_panel(trial, &kinds)).collect();
-    share_latency_axis(&mut latencies);
-    panels.append(&mut latencies);
-    let columns = trials.len();
-    for (index, panel) in panels.iter_mut().enumerate() {
-        panel.show_y = index % columns == 0;
-    }
-    let legend = legend(&kinds, trials);
-    let uneven = "Intervals are shorter where a fault begins or ends, so lines vary more.";
-    let notes = [uneven.to_string()].into_iter().chain(lost_later(trials)).collect();
-    Figure {
-        columns,
-        panel_height: 190.0,
-        legend,
-        notes,
-        ..Figure::new(&run.info, name, title, panels)
-    }
+    share_latency_axis(&mut panels[1..]);
+    let how = format!(
+        "Trial {}. Operations count when they end. Intervals are shorter, and therefore noisier, \
+         near the start and end of a fault.",
+        trial.id
+    );
+    let notes = [how].into_iter().chain(failed_later(trial)).collect();
+    let figure = Figure::new(&run.info, name, title, panels);
+    Figure { panel_height: 115.0, legend: legend(&kinds, trial), notes, ..figure }
 }
 
 /// Operations that were still waiting at the end are in no interval. Their count is a lower bound,
-/// since the intervals also have failures of what the warm-up has asked.
-pub(crate) fn lost_later(trials: &[&Trial]) -> Option<String> {
-    let count = |trial: &&Trial| {
-        let all = trial.operations.iter().map(|it| it.outcomes.failed + it.outcomes.unknown);
-        let drawn = trial.operations.iter().flat_map(|it| intervals(trial, &it.kind));
-        all.sum::<u64>().saturating_sub(drawn.map(|it| it.failed + it.unknown).sum())
+/// since the intervals also include failed requests of the warm-up.
+fn failed_later(trial: &Trial) -> Option<String> {
+    let drawn = trial.operations.iter().flat_map(|it| intervals(trial, &it.kind));
+    let count = match failed(trial).saturating_sub(drawn.map(|it| it.failed + it.unknown).sum()) {
+        0 => String::new(),
+        count => format!(" (at least {})", number::grouped(count as f64)),
     };
-    let each: Vec<String> = trials.iter().map(|it| number::grouped(count(it) as f64)).collect();
-    let is_known = trials.iter().any(|it| count(it) > 0);
-    let each =
-        if is_known { format!(" (at least {}, in order)", each.join("; ")) } else { String::new() };
-    let mut all = trials.iter().flat_map(|it| &it.operations);
-    all.any(|it| it.outcomes.failed + it.outcomes.unknown > 0)
-        .then(|| format!("Not drawn: any operation that failed or timed out after the end{each}."))
+    (failed(trial) > 0).then(|| format!("Failures after the end{count} are not shown."))
 }
 
-fn legend(kinds: &[String], trials: &[&Trial]) -> Vec<Entry> {
+fn legend(kinds: &[String], trial: &Trial) -> Vec<Entry> {
     let mut entries = Vec::new();
     for (index, kind) in kinds.iter().enumerate() {
-        let name = capital(kind);
-        entries.push((format!("{name}: rate (above) and p99"), Sample::Plain(thick(index), THICK)));
-        entries.push((format!("{name}: p50"), Sample::Plain(thin(index), THIN)));
+        let (name, style) = (capital(kind), style::line(index));
+        entries.push((format!("{name} rate and p99"), Sample::Plain(style, THICK)));
+        entries.push((format!("{name} p50"), Sample::Plain(style, THIN)));
     }
-    if trials.iter().any(|trial| trial.series.iter().any(|it| it.failed + it.unknown > 0)) {
-        let label = "failed and unknown, when they end".to_string();
-        entries.push((label, Sample::Plain(lost(), THICK)));
+    if trial.series.iter().any(|it| it.failed + it.unknown > 0) {
+        entries.push(("failed or unknown".into(), Sample::Plain(lost(), THICK)));
     }
-    if trials.iter().any(|trial| !trial.faults.is_empty()) {
-        entries.push(("fault".into(), Sample::Fault));
-    }
+    entries.push(("fault".into(), Sample::Fault));
     entries
 }
 
-const THICK: f64 = 2.0;
-const THIN: f64 = 1.3;
-
-/// Throughput and p99: solid, told apart by colour.
-fn thick(index: usize) -> LineStyle {
-    LineStyle { dash: None, ..style::line(index) }
-}
-
-/// The median: the same colour, dotted and thinner.
-fn thin(index: usize) -> LineStyle {
-    LineStyle { dash: Some((3.0, 2.5)), ..style::line(index) }
-}
+const THICK: f64 = 1.9;
+const THIN: f64 = 0.8;
 
 /// Operations that were not acknowledged.
 fn lost() -> LineStyle {
-    LineStyle { colour: style::LOST, dash: Some((7.0, 4.0)), ..style::line(0) }
+    LineStyle { colour: style::LOST, dash: style::DOTS, ..style::line(0) }
 }
 
 fn rate_panel(trial: &Trial, kinds: &[String]) -> Panel {
     let mut series: Vec<Series> = Vec::new();
     for (index, kind) in kinds.iter().enumerate() {
         let points = intervals(trial, kind).map(|it| point(it, it.per_s(it.acknowledged)));
-        series.push(Series::new(thick(index), points.collect(), THICK));
+        series.push(Series::new(style::line(index), points.collect(), THICK));
     }
     let lost_in = |it: &Interval| it.per_s(it.failed + it.unknown);
     let all = trial.series.iter().filter(|it| kinds.contains(&it.kind));
@@ -149,10 +140,11 @@ fn rate_panel(trial: &Trial, kinds: &[String]) -> Panel {
     }
     let repeat = match trial.cell.repeat {
         0 | 1 => String::new(),
-        repeat => format!(" · repeat {repeat}"),
+        repeat => format!(", repeat {repeat}"),
     };
-    let trouble = trial.trouble().map(|word| format!(" · {word}")).unwrap_or_default();
-    let disturbed = if trial.disturbed.is_empty() { "" } else { " · DISTURBED" };
+    let trouble =
+        trial.trouble().map(|word| format!(", {}", word.to_lowercase())).unwrap_or_default();
+    let disturbed = if trial.disturbed.is_empty() { "" } else { ", disturbed" };
     let load = group::load_name(trial.cell.mode);
     let mut panel = panel(trial, format!("{load}{repeat}{trouble}{disturbed}"), series);
     for (span, fault) in panel.spans.iter_mut().zip(&trial.faults) {
@@ -170,7 +162,7 @@ fn rate_panel(trial: &Trial, kinds: &[String]) -> Panel {
 /// When a fault was noticed, and when clients were served as fast as before.
 fn moments(fault: &FaultWindow) -> Vec<Moment> {
     let Some(impact) = &fault.impact else { return Vec::new() };
-    let told = [("noticed", impact.noticed_s), ("fast again", impact.recovered_s)];
+    let told = [("detected", impact.noticed_s), ("recovered", impact.recovered_s)];
     let since_s = told.into_iter().filter_map(|(label, since_s)| Some((label, since_s?)));
     let moments = since_s.filter(|(_, since_s)| *since_s > 0.0);
     moments.map(|(label, since_s)| Moment { x: fault.from_s + since_s, label }).collect()
@@ -188,8 +180,8 @@ fn latency_panel(trial: &Trial, kinds: &[String]) -> Panel {
             let p99 =
                 part.iter().map(|second| marked(at(second, second.response_p99_us))).collect();
             let p50 = part.iter().map(|second| at(second, second.response_p50_us)).collect();
-            series.push(Series::new(thick(index), p99, THICK));
-            series.push(Series::new(thin(index), p50, THIN));
+            series.push(Series::new(style::line(index), p99, THICK));
+            series.push(Series::new(style::line(index), p50, THIN));
         }
     }
     let mut panel = panel(trial, String::new(), series);

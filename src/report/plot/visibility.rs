@@ -1,9 +1,10 @@
 //! How soon after its acknowledgement a write is seen: measured, and as a model predicts it.
 
 use super::axis::Axis;
-use super::figure::{Figure, Sample, lines_legend};
+use super::figure::{Figure, MEDIANS, Sample, lines_legend};
+use super::palette::Palette;
 use super::panel::{DataPoint, Panel, Series};
-use super::style;
+use super::style::LineStyle;
 use crate::group::{self, Group, Names, distinct};
 use crate::reader::Run;
 use crate::trial::Visibility;
@@ -19,9 +20,11 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
     let names = Names::of(&run.trials);
     let name = |group: &Group<'_>| names.line_without_backend(group.cell);
     let lines = distinct(groups.iter().map(name));
+    let firsts = lines.iter().filter_map(|line| groups.iter().find(|it| name(it) == *line));
+    let styles = Palette::of(&run.trials).lines(firsts.map(|group| group.cell));
     let points = groups.iter().flat_map(|group| &group.trials).flat_map(|trial| &trial.visibility);
     let times: Vec<f64> = points.map(|point| point.after_ms).collect();
-    let x = Axis::log("since the acknowledgement of the write (ms, log scale)", &times);
+    let x = Axis::log("time since the write (ms)", &times);
     let y = Axis::linear("reads that see the write (%)", 100.0, 5);
     let backend = |group: &Group<'_>| measured::backend(group.cell).map(ToString::to_string);
     let backends = distinct(groups.iter().map(backend));
@@ -29,22 +32,24 @@ pub(super) fn figures(run: &Run) -> Vec<Figure> {
         let shown = groups.iter().filter(|group| backend(group) == *wanted);
         let series = shown.flat_map(|group| {
             let line = lines.iter().position(|it| *it == name(group)).unwrap_or(0);
-            both(group, line)
+            both(group, styles[line])
         });
         let heading = wanted.clone().filter(|_| backends.len() > 1).unwrap_or_default();
         let panel = Panel::new(heading, x.clone(), series.collect());
         Panel { y: y.clone(), show_y: index == 0, ..panel }
     };
     let panels: Vec<Panel> = backends.iter().enumerate().map(panel).collect();
-    let mut legend = lines_legend(&lines);
-    legend.push(("predicted by the model of PBS".to_string(), Sample::Expected));
-    let (columns, title) = (panels.len().min(2), "How soon a write is seen");
+    let mut legend = lines_legend(&lines, &styles);
+    legend.push(("PBS prediction".to_string(), Sample::Expected));
+    let (columns, title) = (panels.len().min(2), "Write visibility");
     let figure = Figure::new(&run.info, "visibility".to_string(), title, panels);
-    vec![Figure { columns, legend, ..figure }]
+    let model = "Time counts from the acknowledgement. The prediction applies the model of \
+                 probabilistically bounded staleness (PBS) to the observed message delays.";
+    vec![Figure { columns, legend, notes: vec![MEDIANS.into(), model.into()], ..figure }]
 }
 
 /// The curve that was measured, and the predicted one.
-fn both(group: &Group<'_>, line: usize) -> [Series; 2] {
+fn both(group: &Group<'_>, style: LineStyle) -> [Series; 2] {
     let curves = group.trials.iter().map(|trial| &trial.visibility[..]);
     let curves: Vec<&[Visibility]> = curves.filter(|curve| !curve.is_empty()).collect();
     // Each point stands for the same part of the reads in every repeat.
@@ -59,11 +64,11 @@ fn both(group: &Group<'_>, line: usize) -> [Series; 2] {
             let x = number::median(&of(&|point| point.after_ms))?;
             let y = number::median(&shares)?;
             let disturbed = group.has_too_few_calm() && !expected;
-            Some(DataPoint { setting: None, x, y, spread, marker: true, hollow: false, disturbed })
+            Some(DataPoint { x_spread: None, x, y, spread, marker: true, hollow: false, disturbed })
         };
         let points = (0..count).filter_map(point).collect();
         let width = if expected { 1.4 } else { 1.8 };
-        Series { expected, ..Series::new(style::line(line), points, width) }
+        Series { expected, ..Series::new(style, points, width) }
     };
     [series(|point| point.fresh, false), series(|point| point.expected, true)]
 }
