@@ -12,7 +12,8 @@
 //!
 //! A strategy is one file, and one entry in the list `ENTRIES` of its family. With the entry, the
 //! strategy can be chosen in YAML, is shown by `quorate list`, and is measured by the benchmarks.
-//! Each family has tests (`laws.rs`) that run for all its strategies.
+//! Other crates add strategies through a [`Registry`]. `quorate-laws` tests the properties that all
+//! strategies of a family must have.
 //!
 //! # Invariants
 //!
@@ -23,8 +24,10 @@
 
 pub mod compaction;
 pub mod conflict;
+mod deprecated;
 pub mod detection;
 pub mod handoff;
+mod installed;
 mod key_hash;
 pub mod partitioning;
 mod registry;
@@ -33,8 +36,11 @@ mod types;
 
 pub use compaction::Compaction;
 pub use conflict::Conflict;
+#[allow(deprecated)]
+pub use deprecated::{Parameter, defaults, nearest};
 pub use detection::Detection;
 pub use handoff::Handoff;
+pub use installed::Registry;
 pub use key_hash::{KeyHash, KeyHasher};
 pub use partitioning::Partitioning;
 pub use registry::{Choice, Entry, Family, Invalid, Settings, read};

@@ -41,7 +41,31 @@ impl<S: ?Sized> Entry<S> {
     pub fn defaults(&self) -> Settings {
         defaults((self.schema)())
     }
+
+    /// Checks an entry of another crate: its name alone must be a valid choice.
+    pub(crate) fn check(&self) -> Result<(), Invalid> {
+        let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_';
+        let name = self.name;
+        if !name.starts_with(|c: char| c.is_ascii_lowercase()) || !name.chars().all(is_plain) {
+            let allowed = "lower-case letters, digits and `_`, starting with a letter";
+            return Err(Invalid(format!("invalid name; allowed: {allowed}")));
+        }
+        let fields = fields((self.schema)().as_value());
+        if let Some(field) = fields.iter().find(|field| field.default.is_none()) {
+            let hint = "add `#[serde(default)]` to the settings struct";
+            return Err(Invalid(format!("the setting `{}` has no default; {hint}", field.name)));
+        }
+        (self.build)(&self.defaults()).map(drop)
+    }
 }
+
+impl<S: ?Sized> Clone for Entry<S> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<S: ?Sized> Copy for Entry<S> {}
 
 fn defaults(schema: &Schema) -> Settings {
     let fields = fields(schema.as_value()).into_iter();
@@ -66,7 +90,7 @@ pub trait Family: 'static {
 /// allowed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-pub struct Invalid(String);
+pub struct Invalid(pub(crate) String);
 
 impl Invalid {
     /// The error for a setting with a value that is not allowed.
@@ -109,7 +133,19 @@ pub struct Choice<F: Family> {
 impl<F: Family> Choice<F> {
     /// Finds the strategy, adds the defaults of missing settings, and checks all values.
     pub fn new(name: &str, given: Settings) -> Result<Self, Invalid> {
-        let entry = find::<F>(name)?;
+        Self::with_settings(find::<F>(name)?, given)
+    }
+
+    /// Like [`Self::new`], for an entry that need not be registered. Useful in tests.
+    pub fn from_entry(
+        entry: &'static Entry<F::Strategy>,
+        given: Settings,
+    ) -> Result<Self, Invalid> {
+        entry.check()?;
+        Self::with_settings(entry, given)
+    }
+
+    fn with_settings(entry: &'static Entry<F::Strategy>, given: Settings) -> Result<Self, Invalid> {
         let schema = (entry.schema)();
         let mut settings = defaults(schema);
         for (name, value) in given {

@@ -2,7 +2,7 @@
 
 use quorate_laboratory::error::SpecError;
 use quorate_laboratory::faults::ranges::KeyRanges;
-use quorate_laboratory::matrix::{Plan, plan};
+use quorate_laboratory::matrix::{Plan, plan, plan_with_warnings};
 use quorate_laboratory::parse::Source;
 use quorate_laboratory::run::expected;
 use quorate_laboratory::run::provenance::durability_of;
@@ -46,6 +46,29 @@ fn check(cases: &[(&str, &str)]) {
         let message = refused(&with(lines));
         assert!(message.starts_with("x.yaml:"), "{lines}\n{message}");
         assert!(message.contains(expected), "{lines}\nexpected {expected}\nfound    {message}");
+    }
+}
+
+/// The warning about a flaw, which is an error once the file asks for a verdict.
+fn doubted(text: &str) -> String {
+    let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
+    let (_, warnings) = plan_with_warnings(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+    assert_eq!(refused(&format!("{text}expect: failed < 1%\n")), warnings[0].to_string());
+    warnings[0].to_string()
+}
+
+#[test]
+fn a_flaw_that_does_not_prevent_a_run_is_a_warning() {
+    for (lines, expected) in [
+        (
+            "targets: [{kind: delete, percentile: 99, below_ms: 1}]",
+            "targets[0].kind: no workload has operations of the kind `delete`",
+        ),
+        ("faults: [{kill: {node: 1, at_s: 1, jitter_s: 999}}]", "jitter_s: found 999; allowed"),
+        ("backend: simulation\nmatrix: {engine: [lsm, btree]}", "run no storage engine"),
+    ] {
+        let message = doubted(&with(lines));
+        assert!(message.contains(expected), "{lines}\n{message}");
     }
 }
 
@@ -179,10 +202,6 @@ fn targets_are_checked() {
             "targets: [{kind: read, percentile: 101, below_ms: 1}]",
             "percentile: found 101; allowed: 1 to 100",
         ),
-        (
-            "targets: [{kind: delete, percentile: 99, below_ms: 1}]",
-            "targets[0].kind: no workload has operations of the kind `delete`",
-        ),
         ("targets: [{kind: read, percentile: .nan, below_ms: 1}]", "allowed: a finite number"),
         (
             "targets: [{kind: raed, percentile: 1, below_ms: 1}]",
@@ -308,7 +327,6 @@ fn conditions_of_links_disks_and_clocks_are_checked() {
             "workload: {base: a, popular_for_s: 1}\nfaults: [{kill: {node: owner, at_s: 1}}]",
             "faults[0].kill: the most popular key changes",
         ),
-        ("faults: [{kill: {node: 1, at_s: 1, jitter_s: 999}}]", "jitter_s: found 999; allowed"),
         (
             "draw_rings: true\ncluster: {strategies: {partitioning: {vnodes: {seed: 1}}}}",
             "draw_rings: would replace the ring",
@@ -407,7 +425,6 @@ fn an_answer_is_about_what_is_measured() {
         ("expect: targets", "allowed: where the file has `targets`"),
         ("expect: fresh\nfaults: [{kill: {node: 1, at_s: 1}}]", "with `measure: [staleness]`"),
         ("expect: fresh\ntarget: {redis: {servers: ['a:1']}}", "`fresh` of another store"),
-        ("backend: simulation\nmatrix: {engine: [lsm, btree]}", "run no storage engine"),
         ("answer: {cheapest: money}", "answer.cheapest: `money` is no figure of a trial; allowed:"),
         ("answer: {cheapest: rate, highest: rate}", "answer.highest: stands beside another goal"),
         (
@@ -926,7 +943,7 @@ fn a_filter_names_the_rate_of_the_file_whatever_its_shape() {
 }
 
 #[test]
-fn a_commit_that_nobody_waits_for_is_refused() {
+fn a_commit_that_nobody_waits_for_is_a_flaw() {
     let (slow, axis) =
         ("disk: {commit: constant(9ms)}", "disk.commit: [constant(1ms), constant(9ms)]");
     let simulated = |lines: String| with(&format!("backend: simulation\n{lines}"));
@@ -934,7 +951,7 @@ fn a_commit_that_nobody_waits_for_is_refused() {
         (format!("cluster: {{engine: {{lsm: {{sync: never}}}}}}\n{slow}"), " disk.commit: only"),
         (format!("cluster: {{engine: memory}}\nmatrix: {{{axis}}}"), " matrix.disk.commit: only"),
     ] {
-        let message = refused(&simulated(lines));
+        let message = doubted(&simulated(lines));
         assert!(message.contains(place) && message.contains("`sync: always`"), "{message}");
     }
     let some = simulated(format!("matrix: {{engine.lsm.sync: [always, never], {axis}}}"));

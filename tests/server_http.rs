@@ -105,10 +105,9 @@ fn bad_requests_say_what_is_allowed() {
         ("PUT", "/v1/kv/k", &[("if-match", "?")], b"", 400, "invalid version token"),
         ("PUT", "/v1/kv/k", &[("content-encoding", "gzip")], b"", 400, "is not stored"),
         ("PUT", "/v1/kv/k", &[("content-range", "bytes 0-0/9")], b"a", 400, "a whole value"),
-        ("PUT", "/v1/kv/k?w=all&w=one", &[], b"a", 400, "found `w` twice"),
         ("PUT", "/v1/kv/k", &[("if-none-match", "*")], b"", 400, "only linearizable keys"),
         ("PUT", "/v1/kv/k", &[("if-unmodified-since", "x")], b"", 400, "allowed: `If-Match`"),
-        ("DELETE", "/v1/kv/k", &[], b"{}", 400, "takes no body"),
+        ("DELETE", "/v1/kv/k", &[], br#"{"version": "AA"}"#, 400, "as `If-Match`"),
         ("DELETE", "/v1/kv/k", &[("if-none-match", "*")], b"", 400, "only linearizable keys"),
         ("PUT", "/v1/kv/k", &[JSON], b"[]", 400, "not an object; expected {\"value\": \"text\"}"),
         (

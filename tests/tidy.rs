@@ -22,7 +22,7 @@ fn root() -> &'static Path {
 /// Every Rust file of the tree, as (path relative to the root, text).
 fn sources() -> Vec<(String, String)> {
     let mut files = Vec::new();
-    for folder in ["src", "strategies", "workloads", "benches", "tests"] {
+    for folder in ["src", "strategies", "workloads", "benches", "examples", "tests"] {
         walk(&root().join(folder), &mut files);
     }
     files.sort();
@@ -136,8 +136,10 @@ fn every_file_is_reached() {
         let stem = path.file_stem().unwrap().to_str().unwrap();
         let folder = path.parent().unwrap();
         let top = ["lib", "main"].contains(&stem);
-        let entry = folder == Path::new("benches");
-        if top || entry {
+        let entry = ["benches", "examples"].map(Path::new).contains(&folder);
+        // The programs of a release are included by `#[path]`.
+        let is_release = stem == "mod" && name.starts_with("tests/fixtures/");
+        if top || entry || is_release {
             continue;
         }
         let module =

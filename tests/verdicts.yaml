@@ -1216,6 +1216,7 @@ what no node starts with is not simulated:
     load: {rate: 100}
     phases: {warm_up_s: 0, measure_s: 4}
     matrix: {timing.heartbeat_interval_ms: [500, 9000]}
+    expect: failed < 1%
 
 one draw of tokens does not decide between partitionings:
 - exit: 3
@@ -2447,12 +2448,14 @@ regular faults do not lock onto heartbeats:
     load: {rate: 100}
     phases: {warm_up_s: 0, measure_s: 4}
     faults: [pause: {node: 1, at_s: 0.001, for_s: 0.005, every_s: 0.1}]
+    expect: failed < 1%
 - exit: 2
   shows: "may meet each pause"
   file: |
     load: {rate: 100}
     phases: {warm_up_s: 0, measure_s: 4}
     faults: [pause: {node: 1, at_s: 0.001, for_s: 0.01, every_s: 0.1}]
+    expect: failed < 1%
 
 an axis undoes no load and no change of a workload:
 - exit: 2
@@ -2626,21 +2629,25 @@ a fault is not cut short in silence:
   file: |
     load: {rate: 9}
     faults: [pause: {node: 1, at_s: 8, for_s: 30}]
+    expect: failed < 1%
 - exit: 2
   shows: "a restart before the end"
   file: |
     load: {rate: 9}
     faults: [kill: {node: 1, at_s: 2, restart_after_s: 10}]
+    expect: failed < 1%
 - exit: 2
   shows: "a restart before the end"
   file: |
     load: {rate: 9}
     faults: [kill: {node: 1, at_s: 2, jitter_s: 6, restart_after_s: 4}]
+    expect: failed < 1%
 - exit: 2
   shows: "the 2 s that are left"
   file: |
     load: {rate: 9}
     faults: [pause: {node: 1, at_s: 2, jitter_s: 6, for_s: 4}]
+    expect: failed < 1%
 - exit: 2
   shows: "the end of the first burst at 14 s"
   file: |
@@ -2724,6 +2731,7 @@ a stopped node answers its open requests:
     phases: {warm_up_s: 0, measure_s: 4}
     faults: [random: {seed: 1, mean_gap_s: 1, kinds: [stop]}]
     measure: [detection]
+    expect: failed < 1%
 - exit: 0
   file: |
     load: {rate: 100}

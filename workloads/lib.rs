@@ -70,3 +70,6 @@ pub use spec::{
 };
 pub use stream::{Kind, Operation, OperationStream};
 pub use values::{LOADER, Stamp, Verdict, check};
+
+#[deprecated(note = "use `quorate::schema::OutOfRange`")]
+pub type Invalid = quorate_schema::OutOfRange;

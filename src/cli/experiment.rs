@@ -2,7 +2,7 @@
 
 use super::{FAILED, print, say};
 use quorate_laboratory::error::Error;
-use quorate_laboratory::matrix::{Plan, plan};
+use quorate_laboratory::matrix::{Plan, plan_with_warnings};
 use quorate_laboratory::run;
 use quorate_laboratory::run::interrupt::{ENDED_BY_SIGINT, Interrupt};
 use quorate_laboratory::run::provenance::Build;
@@ -12,7 +12,7 @@ use quorate_report::{Summary, read};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-pub(super) const BUILD: Build = Build {
+pub(crate) const BUILD: Build = Build {
     commit: env!("QUORATE_COMMIT"),
     compiler: env!("QUORATE_COMPILER"),
     profile: env!("QUORATE_PROFILE"),
@@ -76,8 +76,11 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     let source = super::shipped::source(&file)?;
     let mut settings = args.settings;
     settings.extend(args.seed.map(|seed| format!("seed={seed}")));
-    let plan = plan(&source, source.parse(&settings)?, &args.only)
+    let (plan, warnings) = plan_with_warnings(&source, source.parse(&settings)?, &args.only)
         .map_err(|error| error.with_settings(&settings))?;
+    for warning in warnings {
+        say(format!("quorate: warning: {}", warning.with_settings(&settings)));
+    }
     if args.dry_run {
         let there = args.resume.as_deref().map(read).transpose()?;
         print(run::listing(&plan, &there.map(|run| run.trials).unwrap_or_default()))?;

@@ -32,7 +32,7 @@ mod compare;
 mod completions;
 mod delete;
 mod engine;
-mod experiment;
+pub(crate) mod experiment;
 mod explore;
 mod get;
 mod hints;

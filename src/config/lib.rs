@@ -17,8 +17,10 @@
 //! Settings are read once, at the start. To change one, change the file and restart the node.
 
 mod address;
+mod deprecated;
 mod engine;
 mod limits;
+mod warnings;
 
 pub use address::Address;
 pub use engine::{
@@ -29,7 +31,6 @@ pub use limits::Limits;
 use quorate_api::Level;
 use quorate_schema::yaml::{self, Malformed};
 use quorate_schema::{OutOfRange, check};
-use quorate_strategies::detection::Verdict;
 use quorate_strategies::{
     Choice, Compaction, Conflict, Detection, Handoff, Member, NodeId, Partitioning, Repair,
 };
@@ -377,6 +378,10 @@ impl NodeConfig {
                 allowed,
             ));
         }
+        // The cluster would keep this address in its state.
+        if let Some(unreachable) = self.wildcard_addresses().next() {
+            return Err(unreachable);
+        }
         if self.replaces == Some(self.id) {
             let allowed = "the id of another member; this node needs an id of its own";
             return Err(OutOfRange::new("replaces", self.id.0, allowed));
@@ -419,10 +424,6 @@ impl MemberConfig {
         }
         for (name, address) in [("grpc", &self.grpc), ("http", &self.http)] {
             has_port(&field(name), address)?;
-            if address.is_unspecified() {
-                let allowed = "an address at which others reach this node; `listen` takes this one";
-                return Err(OutOfRange::new(field(name), address, allowed));
-            }
         }
         Ok(())
     }
@@ -442,24 +443,6 @@ impl ClusterConfig {
             let allowed =
                 "none, or `sync: always` on the engine: Paxos state must survive a power cut";
             return Err(OutOfRange::new("cluster.replication.linearizable", prefix, allowed));
-        }
-        let (mut detector, found) =
-            (self.strategies.detection.build(), self.timing.heartbeat_interval_ms);
-        let interval_us = u64::from(found) * 1_000;
-        // More than the default window of `phi_accrual`, which begins with a made-up interval.
-        (0..1_100).for_each(|beat| detector.heard(beat * interval_us));
-        if nodes > 1 && detector.verdict(1_100 * interval_us - 1) == Verdict::Down {
-            let allowed = "a shorter interval, or longer timeouts in `strategies.detection`: \
-                           nodes would be marked down between two heartbeats";
-            return Err(OutOfRange::new("cluster.timing.heartbeat_interval_ms", found, allowed));
-        }
-        // A context takes the rest.
-        let (n, found) = (self.replication.n, self.limits.value_bytes);
-        let most = RECORD_BYTES / n - (64 << 10);
-        if found > most && self.strategies.conflict.build().keeps_concurrent() {
-            let allowed =
-                format!("at most {most}, so that siblings of {n} replicas fit in a record");
-            return Err(OutOfRange::new("cluster.limits.value_bytes", found, allowed));
         }
         self.replication.check(nodes).map_err(|refused| refused.within("cluster.replication"))
     }
@@ -544,8 +527,9 @@ members:
             (THREE.replace(":6'", ":5'"), "members[2].http"),
             (THREE.replace(":6'", ":0'"), "a port from 1"),
             (
-                THREE.replace("127.0.0.1:5", "0.0.0.0:5"),
-                "members[2].grpc` is 0.0.0.0:5; allowed: an",
+                "{id: 1, data: d, join: [a:1], members: [{id: 1, grpc: '0.0.0.0:5', http: a:2}]}"
+                    .to_string(),
+                "members[0].grpc` is 0.0.0.0:5; allowed: an",
             ),
             (format!("{THREE}listen: {{grpc: '[::]:0'}}\n"), "listen.grpc"),
             (format!("{THREE}listen: {{grpc: '0.0.0.0:2'}}\n"), "`listen.http` is 127.0.0.1:2"),
@@ -555,18 +539,32 @@ members:
             (with("{replication: {sloppy: true, remove_failed: true}}"), "no `sloppy`"),
             (with("{replication: {r: one, w: all, remove_failed: true}}"), "an `r` of 2 or more"),
             (with("{timing: {hedge_ms: 0}}"), "hedge_ms"),
-            (with("{timing: {heartbeat_interval_ms: 5000}}"), "between two heartbeats"),
             (with("{timing: {judge_interval_ms: 0}}"), "judge_interval_ms"),
             (with("{limits: {key_bytes: 0}}"), "key_bytes"),
-            (
-                with("{limits: {value_bytes: 16777216}, strategies: {conflict: vector_clock}}"),
-                "so that siblings of 3 replicas fit in a record",
-            ),
             (format!("{THREE}threads: 0\n"), "threads"),
             (format!("{THREE}replaces: 2\n"), "`replaces` is 2; allowed: nothing, or `join`"),
         ] {
             let error = load(&text).unwrap_err().to_string();
             assert!(error.contains(field) && error.contains("node.yaml"), "{field}: {error}");
+        }
+    }
+
+    #[test]
+    fn doubtful_settings_load_with_a_warning() {
+        assert_eq!(load(THREE).unwrap().warnings(), []);
+        let with = |cluster: &str| format!("{THREE}cluster: {cluster}\n");
+        let siblings = "{limits: {value_bytes: 16777216}, strategies: {conflict: vector_clock}}";
+        for (text, field) in [
+            (THREE.replace("127.0.0.1:5", "0.0.0.0:5"), "members[2].grpc"),
+            (
+                with("{timing: {heartbeat_interval_ms: 5000}}"),
+                "cluster.timing.heartbeat_interval_ms",
+            ),
+            (with("{limits: {key_bytes: 65535}}"), "cluster.limits.key_bytes"),
+            (with(siblings), "cluster.limits.value_bytes"),
+        ] {
+            let warnings = load(&text).unwrap().warnings();
+            assert_eq!(Vec::from_iter(warnings.iter().map(|it| &it.field)), [field]);
         }
     }
 

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Limits {
-    /// Maximum key length.
-    #[schemars(range(min = 1, max = 65_000))]
+    /// Maximum key length. A value above 65,000 acts as 65,000.
+    #[schemars(range(min = 1, max = 65_535))]
     pub key_bytes: usize,
     /// Maximum value size; HTTP returns 413 above it. With siblings, `n` such values must fit in a
     /// record of about 32 MiB.
@@ -42,6 +42,14 @@ pub struct Limits {
     /// A node draws the phase of its heartbeats. Scenarios can count whole intervals instead.
     #[serde(skip)]
     pub stagger: bool,
+}
+
+impl Limits {
+    /// The effective `key_bytes`. Engines take 65,535 bytes, and the node adds prefixes to a key.
+    #[inline]
+    pub fn longest_key(&self) -> usize {
+        self.key_bytes.min(65_000)
+    }
 }
 
 impl Default for Limits {

@@ -58,6 +58,7 @@ mod codec;
 mod counter;
 #[cfg(test)]
 mod crash;
+mod deprecated;
 pub mod disk;
 pub mod entry;
 mod failure;

@@ -2,6 +2,7 @@
 
 use super::axes::{Matrix, check_nothing_is_lost, coordinates, known_axis, path, set_faults};
 use super::error::SpecError;
+pub use super::only::labels;
 use super::only::{keep, parts};
 use super::parse::{Source, set};
 use super::spec::{Backend, ClusterSpec, Fault, Load, MeasureKind, Order, Spec};
@@ -12,6 +13,7 @@ use crate::load::shared_count;
 use crate::run::other_build::{self, OtherBuild};
 use crate::run::setup;
 use crate::target::TargetChoice;
+use crate::validate::Doubts;
 use quorate_api::Level;
 use quorate_config::{Replication, SyncPolicy};
 use quorate_report::answer::same_choice;
@@ -52,7 +54,7 @@ pub struct Planned {
 
 /// Whether all keys are counters.
 pub fn counts(strategies: &quorate_config::Strategies) -> bool {
-    strategies.conflict.settings().get("type").is_some_and(|kind| kind != "lww_register")
+    strategies.conflict.build().is_counter()
 }
 
 impl Planned {
@@ -120,18 +122,29 @@ pub struct Plan {
 ///
 /// The plan's own specification runs exactly this again, wherever it is written to: it holds the
 /// workloads that were files, and `only`.
-pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, SpecError> {
+pub fn plan(source: &Source, spec: Spec, only: &[String]) -> Result<Plan, SpecError> {
+    plan_with_warnings(source, spec, only).map(|(plan, _)| plan)
+}
+
+/// Like [`plan`], and also returns the flaws that may distort the results. In a file with `answer`
+/// or `expect`, such a flaw is an error.
+pub fn plan_with_warnings(
+    source: &Source,
+    mut spec: Spec,
+    only: &[String],
+) -> Result<(Plan, Vec<SpecError>), SpecError> {
+    let mut doubts = Doubts::of(&spec);
     validate::whole(source, &spec)?;
     workload::hold(source, &mut spec)?;
     other_build::hold(source, &mut spec)?;
     let drawn = faults::random::draw(source, &mut spec)?;
-    let cells = Planned::share_interval(cells(source, &spec)?);
+    let cells = Planned::share_interval(cells(source, &spec, &mut doubts)?);
     let records = cells.first().map(|it| it.records);
     spec.records = spec.records.or(records.filter(|it| cells.iter().all(|of| of.records == *it)));
-    validate::kinds(source, &spec, &cells)?;
+    doubts.note(validate::kinds(source, &spec, &cells))?;
     validate::choices(source, &spec, &cells)?;
     faults::target::check_roles(source, &cells)?;
-    validate::commits(source, &cells, &spec.matrix)?;
+    doubts.note(validate::commits(source, &cells, &spec.matrix))?;
     validate::prefixes(source, &cells, &spec.matrix)?;
     let draws_rings = crate::rings::decide(source, &spec, &cells)?;
     let cells = backends::select(source, &spec, crate::rings::mix_swept_seeds(cells))?;
@@ -174,7 +187,7 @@ pub fn plan(source: &Source, mut spec: Spec, only: &[String]) -> Result<Plan, Sp
         }
     }
     crate::rings::draw(&mut trials, draws_rings);
-    Ok(Plan { spec, trials, drawn, draws_rings })
+    Ok((Plan { spec, trials, drawn, draws_rings }, doubts.warnings))
 }
 
 /// Adds the cells of the first choice once more, under another name.
@@ -213,7 +226,7 @@ fn group(cells: Vec<Planned>, is_shuffled: bool) -> Vec<Vec<Planned>> {
 }
 
 /// The product of the axes; the last one varies fastest.
-fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
+fn cells(source: &Source, spec: &Spec, doubts: &mut Doubts) -> Result<Vec<Planned>, SpecError> {
     let mut base = spec.clone();
     if spec.searches_rate() {
         base.load.rate = Some(search::FIRST);
@@ -249,7 +262,7 @@ fn cells(source: &Source, spec: &Spec) -> Result<Vec<Planned>, SpecError> {
     let finish = |(value, labels, at): (Value, BTreeMap<String, String>, String)| {
         let resolved = source.complete(value, "").map_err(|e| source.error(&at, e.message))?;
         let faults = labels.get("faults").cloned();
-        resolve(source, resolved, &spec.matrix, labels)
+        resolve(source, resolved, &spec.matrix, labels, doubts)
             .map_err(|error| of_faults(source, faults, error))
     };
     let cells = without_equals(source, partial.into_iter().map(finish).collect::<Result<_, _>>()?)?;
@@ -373,10 +386,11 @@ fn resolve(
     spec: Spec,
     axes: &Matrix,
     labels: BTreeMap<String, String>,
+    doubts: &mut Doubts,
 ) -> Result<Planned, SpecError> {
     validate::fields(source, &spec, axes)?;
     let workload = workload::resolve(source, &spec, axes)?;
-    validate::cell(source, &spec, &workload, axes)?;
+    validate::cell(source, &spec, &workload, axes, doubts)?;
     let copies = spec.target.build().copies(spec.cluster.nodes);
     let (n, r, w) = copies.unwrap_or_else(|| waits(&spec, &workload));
     let mode = spec.load.offered(spec.phases.measure_s);

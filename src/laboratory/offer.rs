@@ -128,7 +128,7 @@ impl crate::matrix::Planned {
     }
 
     pub fn keeps_siblings(&self) -> bool {
-        self.cluster.strategies.conflict.name() == "vector_clock"
+        self.cluster.strategies.conflict.build().keeps_concurrent() && !self.counts()
     }
 
     pub fn removes_records(&self) -> bool {

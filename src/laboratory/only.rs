@@ -7,7 +7,7 @@ use quorate_report::trial::{BACKEND_LABEL, Mode};
 use std::collections::BTreeMap;
 
 /// A trial's coordinates by name.
-fn labels(planned: &Planned) -> BTreeMap<String, String> {
+pub fn labels(planned: &Planned) -> BTreeMap<String, String> {
     let cell = &planned.cell;
     let mut all = cell.labels.clone();
     all.insert("workload".to_string(), cell.workload.clone());

@@ -2,8 +2,10 @@
 //! together.
 
 mod answer;
+mod doubts;
 
 pub use answer::{choices, has_kind, kinds};
+pub use doubts::Doubts;
 
 use super::axes::Matrix;
 use super::error::SpecError;
@@ -50,11 +52,16 @@ pub fn cell(
     spec: &Spec,
     workload: &Workload,
     axes: &Matrix,
+    doubts: &mut Doubts,
 ) -> Result<(), SpecError> {
+    for setting in spec.cluster.config().warnings(spec.cluster.nodes.into()) {
+        doubts.note(Err(refuse(source, axes, setting)))?;
+    }
     compaction(source, spec, axes)?;
     target(source, spec, workload, axes)?;
     followed(source, spec, axes)?;
     world(source, spec, axes)?;
+    doubts.note(simulated_engines(source, spec, axes))?;
     load(source, spec, axes)?;
     let place = axes.place("workload");
     if workload.share(|it| it.scan) > 0.0 {
@@ -67,10 +74,11 @@ pub fn cell(
     let size = workload.record_bytes();
     let allowed = format!("records of at most cluster.limits.value_bytes, {limit}");
     require(source, &place, &format!("{size} bytes a record"), size <= limit, &allowed)?;
-    faults::check::check(source, spec)?;
+    faults::check::check_with(source, spec, doubts)?;
     for index in 0..spec.measure.len() {
         check_measure(source, index, spec, workload)?;
     }
+    doubts.note(answer::target_samples(source, spec, workload))?;
     answer::check(source, spec, workload)
 }
 
@@ -227,19 +235,6 @@ fn world(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
         let message = "this program simulates the nodes itself; allowed: on real processes";
         return Err(source.error(&axes.place("binary"), message));
     }
-    // Of an engine the simulation takes only when it syncs.
-    let is_of_engines = |axis: &&String| {
-        let name = axis.strip_prefix("cluster.").unwrap_or(axis);
-        name.starts_with("strategies.compaction")
-            || (name == "strategies" && spec.cluster.strategies.compaction != Default::default())
-            || (name == "engine" && !["lsm", "memory"].contains(&spec.cluster.engine.name()))
-            || (name.starts_with("engine.") && !name.contains(".sync"))
-    };
-    let engines = axes.0.iter().map(|(axis, _)| axis).find(is_of_engines);
-    if let Some(axis) = engines.filter(|_| spec.backend == Backend::Simulation) {
-        let message = "simulated nodes run no storage engine; allowed: with `backend: processes`";
-        return Err(source.error(&format!("matrix.{axis}"), message));
-    }
     let simulates = |value: &serde_json::Value| value.as_str() == Some(SIMULATION);
     let mut values = axes.0.iter().filter(|(axis, _)| axis == BACKEND_LABEL);
     let simulated = spec.backend == Backend::Simulation
@@ -253,6 +248,23 @@ fn world(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
                            allowed: with `backend: simulation`";
             return Err(source.error(&place, message));
         }
+    }
+    Ok(())
+}
+
+/// Of an engine the simulation takes only when it syncs.
+fn simulated_engines(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
+    let is_of_engines = |axis: &&String| {
+        let name = axis.strip_prefix("cluster.").unwrap_or(axis);
+        name.starts_with("strategies.compaction")
+            || (name == "strategies" && spec.cluster.strategies.compaction != Default::default())
+            || (name == "engine" && !["lsm", "memory"].contains(&spec.cluster.engine.name()))
+            || (name.starts_with("engine.") && !name.contains(".sync"))
+    };
+    let engines = axes.0.iter().map(|(axis, _)| axis).find(is_of_engines);
+    if let Some(axis) = engines.filter(|_| spec.backend == Backend::Simulation) {
+        let message = "simulated nodes run no storage engine; allowed: with `backend: processes`";
+        return Err(source.error(&format!("matrix.{axis}"), message));
     }
     Ok(())
 }

@@ -61,6 +61,7 @@ mod branch;
 mod clock;
 mod coordinator;
 mod delays;
+mod deprecated;
 mod epoch_check;
 mod io;
 mod membership;

@@ -37,6 +37,7 @@ mod capacity;
 pub mod compare;
 mod cost_table;
 mod csv_files;
+mod deprecated;
 mod error;
 mod export;
 mod fault_table;

@@ -107,8 +107,11 @@ pub fn run(
     config: NodeConfig,
     test: UnderTest,
     // Not generic, so that the node is compiled here, and optimised as this crate is.
-    mut stop: std::pin::Pin<Box<dyn Future<Output = ()>>>,
+    mut stop: std::pin::Pin<Box<dyn Future<Output = ()> + '_>>,
 ) -> Result<(), ServeError> {
+    for it in config.warnings() {
+        tracing::warn!("`{}` is {}; recommended: {}", it.field, it.found, it.allowed);
+    }
     listener::raise_limit();
     let mut builder = match config.threads {
         0 | 1 => tokio::runtime::Builder::new_current_thread(),

@@ -33,6 +33,7 @@
 mod clock;
 pub mod compaction_model;
 mod config;
+mod deprecated;
 mod disk;
 mod event_queue;
 pub mod explore;

@@ -110,7 +110,7 @@ pub struct Shown {
     pub flags: u32,
     #[prost(uint64, optional, tag = "4")]
     pub expires_at_ms: ::core::option::Option<u64>,
-    /// Only names this value. To replace it, send `Answer.context`.
+    /// Names this value. To replace all values of the key, send `Answer.context`.
     #[prost(bytes = "bytes", tag = "5")]
     pub version: ::prost::bytes::Bytes,
 }

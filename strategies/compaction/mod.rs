@@ -18,7 +18,7 @@
 //! of runs on level 0 shows how far compaction is behind. A store may change its strategy when it
 //! opens: each strategy takes over the tables as they are.
 //!
-//! # Invariants (tested for every strategy in `laws.rs`)
+//! # Invariants (tested for every strategy in `quorate-laws`)
 //!
 //! * Inputs exist, are not busy, and are named once.
 //! * A job never skips a newer overlapping table. Take a table outside the job that overlaps an
@@ -48,8 +48,6 @@
 //! * Only `leveled` starts jobs for the sake of tombstones, and only it and `time_window` for the
 //!   sake of expiry.
 
-#[cfg(test)]
-mod laws;
 mod lazy_leveled;
 mod leveled;
 mod runs;
@@ -57,7 +55,7 @@ mod size_tiered;
 mod time_window;
 mod unified;
 
-use crate::{Entry, Family};
+use crate::{Entry, Family, Registry};
 use bytes::Bytes;
 
 /// A sorted table as a picker sees it.
@@ -147,13 +145,13 @@ impl Family for Compaction {
     const DEFAULT: &'static str = "leveled";
 
     fn entries() -> &'static [Entry<dyn Picker>] {
-        ENTRIES
+        &Registry::installed().compaction
     }
 }
 
 /// One row for each strategy.
 #[rustfmt::skip]
-const ENTRIES: &[Entry<dyn Picker>] = &[
+pub(crate) const ENTRIES: &[Entry<dyn Picker>] = &[
     leveled::ENTRY,
     size_tiered::ENTRY,
     lazy_leveled::ENTRY,

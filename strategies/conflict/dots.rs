@@ -19,6 +19,7 @@
 
 use super::Attempt;
 use bytes::BufMut;
+use std::borrow::Cow;
 use std::cmp::Ordering;
 
 /// An actor and its counter, both big-endian, so that comparing bytes compares dots.
@@ -88,6 +89,18 @@ fn halves(dot: &Dot) -> (u64, u64) {
 /// The actor and the counter of a write. None: the version belongs to another strategy.
 pub(super) fn first_dot(version: &[u8]) -> Option<(u64, u64)> {
     version.first_chunk().map(halves)
+}
+
+/// The context that a client's token stands for. A token is a context, or the version of a value,
+/// which covers that value alone. A version has one or two dots, and no context has either length.
+pub(super) fn context_of(token: &[u8]) -> Cow<'_, [u8]> {
+    match token.as_chunks() {
+        ([dot] | [dot, _], []) => {
+            let (actor, counter) = halves(dot);
+            Cow::Owned(range(actor, counter.saturating_sub(1), counter).to_vec())
+        }
+        _ => Cow::Borrowed(token),
+    }
 }
 
 /// The range of counters above `after`, up to `last`.

@@ -13,7 +13,7 @@
 //! the context covers them. If the client sends the context with its next write, the write replaces
 //! these versions, and no others.
 //!
-//! # Invariants (tested for every strategy in `laws.rs`)
+//! # Invariants (tested for every strategy in `quorate-laws`)
 //!
 //! * `merge` is commutative, associative and idempotent. Equal results have equal bytes.
 //! * A write replaces all versions that its context covers.
@@ -29,8 +29,6 @@
 
 mod crdt;
 mod dots;
-#[cfg(test)]
-mod laws;
 mod lww;
 mod record;
 mod vector_clock;
@@ -38,7 +36,7 @@ mod vector_clock;
 pub use record::{Malformed, Payload, Record, Sibling, Version};
 pub use vector_clock::TOKEN_BYTES;
 
-use crate::{Entry, Family};
+use crate::{Entry, Family, Registry};
 use bytes::Bytes;
 
 /// A client's change to a key.
@@ -200,6 +198,11 @@ pub trait Resolver: Send + Sync {
     /// Whether both of two concurrent writes stay, as siblings or merged into one value. `false`
     /// means that one of them is lost.
     fn keeps_concurrent(&self) -> bool;
+
+    /// Whether values are counters, which take increments instead of puts.
+    fn is_counter(&self) -> bool {
+        false
+    }
 }
 
 /// Stands for all conflict strategies: `Choice<Conflict>` is one of them, with its settings. YAML
@@ -214,13 +217,13 @@ impl Family for Conflict {
     const DEFAULT: &'static str = "lww";
 
     fn entries() -> &'static [Entry<dyn Resolver>] {
-        ENTRIES
+        &Registry::installed().conflict
     }
 }
 
 /// One row for each strategy.
 #[rustfmt::skip]
-const ENTRIES: &[Entry<dyn Resolver>] = &[
+pub(crate) const ENTRIES: &[Entry<dyn Resolver>] = &[
     lww::ENTRY,
     vector_clock::ENTRY,
     crdt::ENTRY,

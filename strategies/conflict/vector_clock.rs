@@ -65,8 +65,8 @@
 //!   replicas that were apart can exceed it together.
 
 use super::dots::{
-    ALL_ACTORS, attempt_range, covers, covers_attempt, first_dot, highest, horizon, is_context,
-    join, last_of, only, range, ranges_up_to, version, without,
+    ALL_ACTORS, attempt_range, context_of, covers, covers_attempt, first_dot, highest, horizon,
+    is_context, join, last_of, only, range, ranges_up_to, version, without,
 };
 use super::{Answer, Attempt, Change, Issued, Record, Refusal, Resolver, Shown, Sibling, Stamp};
 use crate::{Entry, read};
@@ -122,7 +122,7 @@ impl Resolver for VectorClock {
             Change::Delete => None,
             Change::Increment(_) => return Err(no_counter()),
         };
-        let given = context.unwrap_or_default();
+        let given = &*context_of(context.unwrap_or_default());
         if !is_context(given) {
             return Err(Refusal::BadContext { strategy: NAME });
         }
@@ -205,7 +205,7 @@ impl Resolver for VectorClock {
     }
 
     fn latest(&self, token: &[u8]) -> u64 {
-        highest(token)
+        highest(&context_of(token))
     }
 
     fn attempted(&self, attempt: Attempt) -> Option<Bytes> {
@@ -213,7 +213,7 @@ impl Resolver for VectorClock {
     }
 
     fn join(&self, left: &[u8], right: &[u8]) -> Bytes {
-        join(left, right).into()
+        join(&context_of(left), &context_of(right)).into()
     }
 
     fn wants_pruning(&self, record: &Record) -> bool {
@@ -469,10 +469,33 @@ mod tests {
     }
 
     #[test]
+    fn the_version_of_a_sibling_replaces_that_sibling_alone() {
+        let write = |held: Option<&Record>, value, token: Option<&[u8]>, stamp| {
+            CLOCK.apply(held, &put(value), token, stamp).unwrap().record
+        };
+        for attempt in [Attempt::default(), Attempt { actor: 7, time: 19 }] {
+            let first = write(None, "a", None, Stamp::new(1, 10));
+            let both = write(Some(&first), "b", None, Stamp { attempt, ..Stamp::new(1, 20) });
+            let version = CLOCK.answer(&both, 0).values[1].version.0.clone();
+            assert_eq!(CLOCK.latest(&version), 20);
+            let retried = CLOCK.join(&version, &attempt_range(Attempt { actor: 7, time: 29 }));
+            for token in [&version, &retried] {
+                // The replica that issues the write may have missed either value.
+                for held in [None, Some(&first), Some(&both)] {
+                    let written = write(held, "c", Some(token), Stamp::new(2, 30));
+                    let shown = CLOCK.answer(&CLOCK.merge(&written, &both), 0).values;
+                    let values = Vec::from_iter(shown.into_iter().map(|it| it.payload.value));
+                    assert_eq!(values, ["a", "c"]);
+                }
+            }
+        }
+    }
+
+    #[test]
     fn a_token_that_is_no_vector_is_refused() {
         let touching = [range(1, 0, 1), range(1, 1, 2)].concat();
         let backwards = [range(2, 0, 1), range(1, 0, 2)].concat();
-        for token in [&b"short"[..], &range(1, 1, 1), &touching, &backwards] {
+        for token in [&b"short"[..], &range(1, 1, 1), &touching, &backwards, &[0; 16]] {
             let stamp = Stamp::new(1, 5);
             let refused = CLOCK.apply(None, &put("x"), Some(token), stamp).unwrap_err();
             assert_eq!(refused, Refusal::BadContext { strategy: NAME });

@@ -9,7 +9,7 @@
 //! arrive. The longer the peer is silent, the worse is the verdict. Each node decides for itself:
 //! verdicts are not sent to other nodes.
 //!
-//! # Invariants (tested for every strategy in `laws.rs`)
+//! # Invariants (tested for every strategy in `quorate-laws`)
 //!
 //! * Without a new heartbeat, a verdict never gets better.
 //! * A heartbeat makes the peer `Up` at once. A peer that has never sent one is `Down`.
@@ -24,11 +24,9 @@
 //!   it asks for verdicts.
 
 mod heartbeat;
-#[cfg(test)]
-mod laws;
 mod phi_accrual;
 
-use crate::{Entry, Family};
+use crate::{Entry, Family, Registry};
 
 /// What a detector says about its peer.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -63,13 +61,13 @@ impl Family for Detection {
     const DEFAULT: &'static str = "heartbeat";
 
     fn entries() -> &'static [Entry<dyn Detector>] {
-        ENTRIES
+        &Registry::installed().detection
     }
 }
 
 /// One row for each strategy.
 #[rustfmt::skip]
-const ENTRIES: &[Entry<dyn Detector>] = &[
+pub(crate) const ENTRIES: &[Entry<dyn Detector>] = &[
     heartbeat::ENTRY,
     phi_accrual::ENTRY,
 ];

@@ -8,17 +8,17 @@
 //! A write needs W owners. The others may be down, and shall have it soon after they are back, not
 //! only when somebody reads the key or when the owners compare their records.
 //!
-//! # Invariants (tested for every strategy in `laws.rs`)
+//! # Invariants (tested for every strategy in `quorate-laws`)
 //!
 //! * The longer an owner has been down, the less is kept for it.
 
 mod coordinator;
-#[cfg(test)]
-mod laws;
 mod neighbour;
 mod none;
+#[cfg(test)]
+mod tests;
 
-use crate::{Entry, Family};
+use crate::{Entry, Family, Registry};
 
 /// What is kept of a write that an owner has missed. The later ones include the earlier ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,13 +47,13 @@ impl Family for Handoff {
     const DEFAULT: &'static str = "coordinator";
 
     fn entries() -> &'static [Entry<dyn HintKeeper>] {
-        ENTRIES
+        &Registry::installed().handoff
     }
 }
 
 /// One row for each strategy.
 #[rustfmt::skip]
-const ENTRIES: &[Entry<dyn HintKeeper>] = &[
+pub(crate) const ENTRIES: &[Entry<dyn HintKeeper>] = &[
     coordinator::ENTRY,
     neighbour::ENTRY,
     none::ENTRY,

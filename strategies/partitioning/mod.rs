@@ -9,7 +9,7 @@
 //! The token of a key is its hash, a `u64`. A placement divides all tokens into ranges, and names
 //! the owners of each range.
 //!
-//! # Invariants (tested for every strategy in `laws.rs`)
+//! # Invariants (tested for every strategy in `quorate-laws`)
 //!
 //! * A range has `min(N, members)` different owners. They are spread as evenly as can be over the
 //!   data centres, and within each over different racks.
@@ -27,15 +27,15 @@
 
 mod balanced_slots;
 mod hash_slots;
-#[cfg(test)]
-mod laws;
 mod placement;
 mod racks;
+#[cfg(test)]
+mod tests;
 mod vnodes;
 
 pub use placement::{Move, Placement, Share, TokenRange};
 
-use crate::{Entry, Family, Token, Topology};
+use crate::{Entry, Family, Registry, Token, Topology};
 
 /// Decides who owns which tokens.
 ///
@@ -62,13 +62,13 @@ impl Family for Partitioning {
     const DEFAULT: &'static str = "vnodes";
 
     fn entries() -> &'static [Entry<dyn Partitioner>] {
-        ENTRIES
+        &Registry::installed().partitioning
     }
 }
 
 /// One row for each strategy.
 #[rustfmt::skip]
-const ENTRIES: &[Entry<dyn Partitioner>] = &[
+pub(crate) const ENTRIES: &[Entry<dyn Partitioner>] = &[
     vnodes::ENTRY,
     hash_slots::ENTRY,
 ];

@@ -11,20 +11,18 @@
 //! those of the other owners from time to time. Comparing summaries costs little. Only the records
 //! of ranges that differ are looked at one by one.
 //!
-//! # Invariants (tested for every strategy in `laws.rs`)
+//! # Invariants (tested for every strategy in `quorate-laws`)
 //!
 //! * Summaries of equal records never differ, in whatever order the records came.
 //! * If records differ, a comparison ends with ranges that contain some of them.
 //! * Differences that last do not hide others from later comparisons.
 //! * A damaged message is ignored.
 
-#[cfg(test)]
-mod laws;
 mod merkle;
 mod none;
 
 use crate::partitioning::TokenRange;
-use crate::{Entry, Family, Token};
+use crate::{Entry, Family, Registry, Token};
 use bytes::Bytes;
 
 /// Chooses what an owner remembers of its records.
@@ -71,13 +69,13 @@ impl Family for Repair {
     const DEFAULT: &'static str = "merkle";
 
     fn entries() -> &'static [Entry<dyn Repairer>] {
-        ENTRIES
+        &Registry::installed().repair
     }
 }
 
 /// One row for each strategy.
 #[rustfmt::skip]
-const ENTRIES: &[Entry<dyn Repairer>] = &[
+pub(crate) const ENTRIES: &[Entry<dyn Repairer>] = &[
     merkle::ENTRY,
     none::ENTRY,
 ];

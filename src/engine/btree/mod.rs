@@ -115,7 +115,8 @@ struct Batch {
 impl BTree {
     /// Opens the folder, verifies the tree if it was not closed, and starts the thread of
     /// `interval`.
-    pub fn open(config: &BtreeConfig, folder: Folder) -> Result<Self, EngineError> {
+    pub fn open(config: &BtreeConfig, folder: impl Into<Folder>) -> Result<Self, EngineError> {
+        let folder = folder.into();
         let dir = folder.path().to_path_buf();
         quorate_schema::check(config).map_err(|it| EngineError::refused(&dir, it.to_string()))?;
         let tree = Self::open_on(config, folder)?;

@@ -20,6 +20,13 @@ struct LockFile {
     inode: (u64, u64),
 }
 
+/// A folder on the real disk.
+impl<P: AsRef<Path> + ?Sized> From<&P> for Folder {
+    fn from(path: &P) -> Folder {
+        Folder::new(Arc::new(super::Real), path.as_ref())
+    }
+}
+
 impl Folder {
     pub fn new(disk: Arc<dyn Disk>, path: &Path) -> Self {
         Folder { disk, path: path.to_path_buf(), lock: Arc::default() }

@@ -96,7 +96,8 @@ pub struct HashLog {
 
 impl HashLog {
     /// Opens the folder, recovers what it holds and starts the background threads.
-    pub fn open(config: &HashConfig, folder: Folder) -> Result<Self, EngineError> {
+    pub fn open(config: &HashConfig, folder: impl Into<Folder>) -> Result<Self, EngineError> {
+        let folder = folder.into();
         quorate_schema::check(config)
             .map_err(|it| EngineError::refused(folder.path(), it.to_string()))?;
         Self::open_with(folder, Options::new(config))

@@ -59,6 +59,7 @@ mod read;
 mod recovery;
 mod shared;
 mod signals;
+mod snapshot;
 mod stalls;
 mod throttle;
 mod tree;

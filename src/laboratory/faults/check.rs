@@ -8,6 +8,7 @@ use super::target::{DataCenter, Node, Role};
 use crate::error::SpecError;
 use crate::parse::Source;
 use crate::spec::{Arrivals, Backend, LoadMode, MeasureKind, RouteSpec, Spec};
+use crate::validate::Doubts;
 use quorate_config::{EngineConfig, SyncPolicy};
 use quorate_faults::{ClockFault, DiskFault, Link};
 use std::collections::BTreeSet;
@@ -41,6 +42,14 @@ impl Place<'_> {
 /// # Errors
 /// The first fault that cannot be injected, or that contradicts an earlier one.
 pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
+    check_with(source, spec, &mut Doubts::of(spec))
+}
+
+pub(crate) fn check_with(
+    source: &Source,
+    spec: &Spec,
+    doubts: &mut Doubts,
+) -> Result<(), SpecError> {
     for (index, fault) in spec.faults.iter().enumerate() {
         let place = Place { source, index, kind: fault.kind() };
         if fault.moves_data() && spec.backend == Backend::Simulation {
@@ -51,11 +60,11 @@ pub fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
         nodes(&place, fault, spec)?;
         power_cut(&place, fault, spec)?;
         between_syncs(&place, fault, spec)?;
-        times(&place, fault, spec.phases.measure_s)?;
+        times(&place, fault, spec.phases.measure_s, doubts)?;
         members(&place, fault, spec)?;
-        last_death(&place, fault, spec)?;
-        pauses_vary(&place, fault, spec)?;
-        cuts_vary(&place, spec)?;
+        doubts.note(last_death(&place, fault, spec))?;
+        doubts.note(pauses_vary(&place, fault, spec))?;
+        doubts.note(cuts_vary(&place, spec))?;
         effect(&place, fault, spec)?;
         for (earlier, other) in spec.faults[..index].iter().enumerate() {
             contradiction(&place, fault, earlier, other, spec.phases.measure_s)?;
@@ -181,7 +190,12 @@ fn ends(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecError> 
     }
 }
 
-fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecError> {
+fn times(
+    place: &Place<'_>,
+    fault: &Fault,
+    measure_s: f64,
+    doubts: &mut Doubts,
+) -> Result<(), SpecError> {
     let at_s = match fault {
         Fault::Pause(pause) => pause.at_s,
         Fault::Kill(kill) | Fault::Stop(kill) => kill.at_s,
@@ -212,15 +226,16 @@ fn times(place: &Place<'_>, fault: &Fault, measure_s: f64) -> Result<(), SpecErr
             place.require("every_s", every_s, every_s > for_s, &allowed)?;
             let allowed = format!("more seconds than {jitter_s} of jitter and {for_s} of pause");
             place.require("every_s", every_s, every_s > for_s + jitter_s, &allowed)?;
-            fits(jitter_s).and(ends(at_s + jitter_s, for_s))
+            doubts.note(fits(jitter_s).and(ends(at_s + jitter_s, for_s)))
         }
         Fault::Kill(kill) | Fault::Stop(kill) => {
-            fits(kill.jitter_s).and(restart(place, &kill))?;
+            doubts.note(fits(kill.jitter_s))?;
+            restart(place, &kill)?;
             let Some(after_s) = kill.restart_after_s else { return Ok(()) };
             let allowed =
                 format!("none, or a restart before the end of `phases.measure_s`, {measure_s}");
             let back_s = at_s + kill.jitter_s + after_s;
-            place.require("restart_after_s", after_s, back_s < measure_s, &allowed)
+            doubts.note(place.require("restart_after_s", after_s, back_s < measure_s, &allowed))
         }
         Fault::Partition(Partition { for_s: Some(for_s), .. })
         | Fault::Link(LinkTrouble { for_s: Some(for_s), .. })

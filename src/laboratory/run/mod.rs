@@ -13,7 +13,7 @@ pub(crate) mod placement;
 pub mod progress;
 pub mod provenance;
 pub mod reference;
-mod scratch;
+pub mod scratch;
 pub(crate) mod setup;
 pub mod trial;
 

@@ -26,12 +26,17 @@ use quorate_workloads::{Kind, Workload};
 const OF_MOVES: [Quantity; 5] =
     [MOVING_TIME_S, UNENDED_MOVES, MOVING_P99_MS, MOVING_MAX_MS, STREAMED_MIB];
 
-pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
-    comes_in_time(source, spec, workload)?;
+/// A trial must have enough operations for the percentile of each target.
+pub fn target_samples(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
     for (index, Target { kind, percentile, .. }) in spec.targets.iter().enumerate() {
         let field = format!("targets[{index}].percentile");
         has_samples(source, spec, workload, &field, (kind, *percentile))?;
     }
+    Ok(())
+}
+
+pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
+    comes_in_time(source, spec, workload)?;
     for (index, name) in spec.columns.iter().enumerate() {
         let field = format!("columns[{index}]");
         let figure = Figure::parse(name).map_err(|message| source.error(&field, message))?;

@@ -16,7 +16,7 @@ const CONTEXT_AHEAD: u64 = (10 * 365 * 86_400_000_000) << LOGICAL_BITS;
 /// Checks the fields of a request. Everything that is stored or queued has a maximum size.
 pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
     let limits = &ctx.settings.limits;
-    let (length, limit) = (request.key.len(), limits.key_bytes);
+    let (length, limit) = (request.key.len(), limits.longest_key());
     if length == 0 || length > limit {
         return Err(Failure::Invalid(format!("the key has {length} bytes; allowed: 1 to {limit}")));
     }
@@ -34,8 +34,7 @@ pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
         at_most("the context", token.len(), CONTEXT_BYTES)?;
         let latest = ctx.clock.peek(ctx.now.wall_us).saturating_add(CONTEXT_AHEAD);
         if ctx.resolver.latest(token) > latest {
-            let why = "invalid context: its timestamp is more than ten years ahead; is it the \
-                       version of a sibling instead?";
+            let why = "invalid context: its timestamp is more than ten years ahead";
             return Err(Failure::Invalid(why.to_string()));
         }
     }

@@ -12,6 +12,7 @@ use bytes::Bytes;
 use quorate_api::{Level, Operation, Reply, Request};
 use quorate_api::{token, ttl};
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 use std::sync::Arc;
 use std::time::Duration;
@@ -98,8 +99,9 @@ pub async fn delete(
     body: Body,
 ) -> Result<Response, Problem> {
     let query = Query::parse(&uri, &["w", "sloppy"])?;
-    if !body.is_end_stream() && read(&node, body, 0, 0).await.is_err() {
-        return Err(Problem::bad_request("DELETE takes no body; send a version as If-Match"));
+    let limit = node.config.cluster.limits.value_bytes.max(1024);
+    if !body.is_end_stream() && names_a_version(&read(&node, body, limit, limit).await?) {
+        return Err(Problem::bad_request("found a version in the body; allowed: as `If-Match`"));
     }
     let request = request(
         &node,
@@ -109,6 +111,16 @@ pub async fn delete(
         (level(&headers, query.w)?, query.sloppy),
     )?;
     Ok(response::deleted(&write(&node, request, &call).await?.0))
+}
+
+/// The body of a DELETE is ignored. Ignoring a version in it would delete more than was meant.
+fn names_a_version(body: &[u8]) -> bool {
+    #[derive(Deserialize)]
+    struct Fields {
+        version: Option<IgnoredAny>,
+        context: Option<IgnoredAny>,
+    }
+    parse(body, "").is_ok_and(|it: Fields| it.version.or(it.context).is_some())
 }
 
 pub async fn increment(
@@ -224,8 +236,12 @@ fn request(
     let key = key(uri)?;
     let mut context = context(headers)?;
     if operation == Operation::Delete && context.as_ref().is_some_and(Bytes::is_empty) {
-        let why = "`If-Match` is empty, and covers no value; allowed: a version, or no such header";
-        return Err(Problem::bad_request(why));
+        // For a linearizable key the header is a condition, which must not be dropped.
+        if node.config.cluster.replication.is_linearizable(&key) {
+            let why = "`If-Match` is empty; allowed: a version, or no such header";
+            return Err(Problem::bad_request(why));
+        }
+        context = None;
     }
     if operation != Operation::Get && headers.contains_key(header::IF_UNMODIFIED_SINCE) {
         return Err(Problem::bad_request("found `If-Unmodified-Since`; allowed: `If-Match`"));
@@ -357,15 +373,13 @@ struct Query {
 }
 
 impl Query {
-    /// Refuses a parameter that is not among `allowed`, so that a typo is not ignored.
+    /// Refuses a parameter that is not among `allowed`, so that a typo is not ignored. If a
+    /// parameter is repeated, the last value counts.
     fn parse(uri: &Uri, allowed: &[&str]) -> Result<Query, Problem> {
         let mut query = Query::default();
         let pairs = uri.query().unwrap_or("").split('&').filter(|pair| !pair.is_empty());
         let pairs = pairs.map(|pair| pair.split_once('=').unwrap_or((pair, "")));
-        for (place, (name, value)) in pairs.clone().enumerate() {
-            if pairs.clone().take(place).any(|(earlier, _)| earlier == name) {
-                return Err(Problem::bad_request(format!("found `{name}` twice; allowed: once")));
-            }
+        for (name, value) in pairs {
             if !allowed.contains(&name) {
                 return Err(Problem::bad_request(format!(
                     "unknown query parameter `{name}`; known here: {}",

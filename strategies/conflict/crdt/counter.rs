@@ -91,6 +91,10 @@ impl Resolver for Counter {
         state(&join(&read(left).unwrap_or_default(), &read(right).unwrap_or_default()))
     }
 
+    fn is_counter(&self) -> bool {
+        true
+    }
+
     fn keeps_concurrent(&self) -> bool {
         true
     }

@@ -19,11 +19,10 @@ pub enum VersionOrder {
 
 impl VersionOrder {
     pub fn of(cluster: &ClusterConfig) -> Self {
-        let conflict = &cluster.strategies.conflict;
-        let kind = conflict.settings().get("type").and_then(|kind| kind.as_str());
-        match (conflict.name(), kind) {
-            ("vector_clock", _) => VersionOrder::Siblings,
-            ("crdt", Some(kind)) if kind.ends_with("_counter") => VersionOrder::Counter,
+        let resolver = cluster.strategies.conflict.build();
+        match (resolver.is_counter(), resolver.keeps_concurrent()) {
+            (true, _) => VersionOrder::Counter,
+            (false, true) => VersionOrder::Siblings,
             _ => VersionOrder::Register,
         }
     }

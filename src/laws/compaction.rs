@@ -1,45 +1,24 @@
 //! The invariants of every picker, checked over random histories of a simulated engine.
 #![allow(clippy::unwrap_used)]
 
-use super::*;
-use crate::{Choice, Settings};
+use crate::for_all;
+use bytes::Bytes;
 use proptest::prelude::*;
 use proptest::sample::Index;
-use serde_json::{Value, json};
+use quorate_strategies::Choice;
+use quorate_strategies::compaction::*;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+/// Checks the laws of a compaction strategy, and panics at the first violation.
+pub fn compaction(choice: &Choice<Compaction>) {
+    jobs_are_sound_and_end_and_reads_stay_right(choice);
+    nothing_to_do_is_no_job(choice);
+    strategies_take_over_from_each_other(&[choice.clone(), Choice::default()]);
+}
+
 /// Each entry weighs this much, so that a few of them fill a level.
 const ENTRY_BYTES: u64 = 1 << 20;
-
-/// Every row with its defaults, and once more with settings that make small tables busy.
-fn subjects() -> Vec<(String, Box<dyn Picker>)> {
-    let rows = Compaction::entries().iter().map(|entry| (entry.name, json!({})));
-    let eager = [
-        ("leveled", json!({"level0_tables": 2, "base_mib": 8, "level_ratio": 2, "table_mib": 3})),
-        ("leveled", json!({"level0_wait": 3, "base_mib": 8, "level_ratio": 2, "table_mib": 3})),
-        ("leveled", json!({"level0_tables": 1, "base_mib": 1, "table_mib": 1, "levels": 3})),
-        (
-            "leveled",
-            json!({"base_mib": 4, "table_mib": 2, "tombstone_share": 0.1, "expired_share": 0.1}),
-        ),
-        ("size_tiered", json!({"min_threshold": 2, "max_threshold": 5, "min_run_mib": 0})),
-        ("size_tiered", json!({"min_run_mib": 8, "table_mib": 2})),
-        ("lazy_leveled", json!({"size_ratio": 2, "table_mib": 3})),
-        ("lazy_leveled", json!({"size_ratio": 3, "table_mib": 7})),
-        ("time_window", json!({"window_s": 10, "table_mib": 2})),
-        ("time_window", json!({"window_s": 100, "min_threshold": 2, "table_mib": 5})),
-        ("unified", json!({"scaling": ["N", "T3", "L3"], "base_mib": 4, "table_mib": 2})),
-        ("unified", json!({"scaling": "L4", "base_mib": 8, "table_mib": 4})),
-        ("unified", json!({"scaling": 2, "base_mib": 8, "table_mib": 4})),
-    ];
-    let built = |(name, settings): (&str, Value)| {
-        let given = settings.as_object().unwrap().clone();
-        let choice = Choice::<Compaction>::new(name, Settings::from_iter(given)).unwrap();
-        (format!("{name} {settings}"), choice.build())
-    };
-    rows.chain(eager).map(built).collect()
-}
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Record {
@@ -411,49 +390,43 @@ fn any_step() -> impl Strategy<Value = Step> {
     ]
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig::with_cases(24))]
+const CASES: u32 = 24;
 
-    #[test]
-    fn jobs_are_sound_and_end_and_reads_stay_right(
-        start_s in prop_oneof![Just(0u64), 1..1_000u64],
-        steps in prop::collection::vec(any_step(), 1..90),
-    ) {
-        for (_name, picker) in subjects() {
-            let mut engine = Engine { now_s: start_s, ..Engine::default() };
-            for step in &steps {
-                engine.take(step, &*picker);
-            }
-            engine.settle(&*picker);
-            engine.check_reads();
+fn jobs_are_sound_and_end_and_reads_stay_right(choice: &Choice<Compaction>) {
+    let inputs = (prop_oneof![Just(0u64), 1..1_000u64], prop::collection::vec(any_step(), 1..90));
+    for_all(CASES, inputs, |(start_s, steps)| {
+        let picker = choice.build();
+        let mut engine = Engine { now_s: start_s, ..Engine::default() };
+        for step in &steps {
+            engine.take(step, &*picker);
         }
-    }
+        engine.settle(&*picker);
+        engine.check_reads();
+        Ok(())
+    });
+}
 
-    /// A store may be opened with another strategy, which finds the tables as the last one left
-    /// them, some of its jobs unfinished.
-    #[test]
-    fn a_strategy_can_take_over_from_any_other(
-        lives in prop::collection::vec(
-            (any::<Index>(), prop::collection::vec(any_step(), 1..40)), 2..8),
-    ) {
-        let subjects = subjects();
+/// A store may be opened with another strategy, which finds the tables as the last one left them,
+/// some of its jobs unfinished.
+pub(crate) fn strategies_take_over_from_each_other(choices: &[Choice<Compaction>]) {
+    let life = (any::<Index>(), prop::collection::vec(any_step(), 1..40));
+    for_all(CASES, prop::collection::vec(life, 2..8), |lives| {
+        let pickers = Vec::from_iter(choices.iter().map(Choice::build));
         let mut engine = Engine { now_s: 1_000, ..Engine::default() };
-        for (subject, steps) in lives {
-            let (_, picker) = subject.get(&subjects);
+        for (index, steps) in lives {
             for step in &steps {
-                engine.take(step, &**picker);
+                engine.take(step, &**index.get(&pickers));
             }
             engine.abort_all();
         }
-        for (_name, picker) in &subjects {
+        for picker in &pickers {
             engine.settle(&**picker);
         }
-    }
+        Ok(())
+    });
 }
 
-#[test]
-fn nothing_to_do_is_no_job() {
-    for (name, picker) in subjects() {
-        assert_eq!(picker.pick(&View { tables: &[], now_s: 0, quiet: false }), None, "{name}");
-    }
+fn nothing_to_do_is_no_job(choice: &Choice<Compaction>) {
+    let (name, picker) = (choice.name(), choice.build());
+    assert_eq!(picker.pick(&View { tables: &[], now_s: 0, quiet: false }), None, "{name}");
 }

@@ -1,0 +1,58 @@
+//! Settings that a node accepts, but that probably do not have the intended effect.
+
+use crate::{ClusterConfig, NodeConfig, RECORD_BYTES, REPLICAS_MAX};
+use quorate_schema::OutOfRange;
+use quorate_strategies::detection::Verdict;
+
+impl NodeConfig {
+    /// The doubtful settings of a valid configuration. `allowed` says what is recommended.
+    pub fn warnings(&self) -> Vec<OutOfRange> {
+        let nodes = if self.join.is_empty() { self.members.len() } else { REPLICAS_MAX };
+        self.wildcard_addresses().chain(self.cluster.warnings(nodes)).collect()
+    }
+
+    /// Members at an address such as `0.0.0.0`, which other hosts cannot connect to.
+    pub(crate) fn wildcard_addresses(&self) -> impl Iterator<Item = OutOfRange> {
+        let members = self.members.iter().enumerate();
+        let all = members.flat_map(|(at, it)| [(at, "grpc", &it.grpc), (at, "http", &it.http)]);
+        all.filter(|(_, _, address)| address.is_unspecified()).map(|(at, name, address)| {
+            let allowed = "an address at which others reach this node; `listen` takes this one";
+            OutOfRange::new(format!("members[{at}].{name}"), address, allowed)
+        })
+    }
+}
+
+impl ClusterConfig {
+    /// The doubtful settings of a valid cluster with `nodes` members.
+    pub fn warnings(&self, nodes: usize) -> Vec<OutOfRange> {
+        let all = [self.rare_heartbeats(nodes), self.long_keys(), self.large_siblings()];
+        all.into_iter().flatten().collect()
+    }
+
+    fn rare_heartbeats(&self, nodes: usize) -> Option<OutOfRange> {
+        let mut detector = self.strategies.detection.build();
+        let found = self.timing.heartbeat_interval_ms;
+        let interval_us = u64::from(found.max(1)) * 1_000;
+        // More than the default window of `phi_accrual`, which begins with a made-up interval.
+        (0..1_100).for_each(|beat| detector.heard(beat * interval_us));
+        let flaps = nodes > 1 && detector.verdict(1_100 * interval_us - 1) == Verdict::Down;
+        let allowed = "a shorter interval, or longer timeouts in `strategies.detection`: nodes \
+                       are marked down between two heartbeats";
+        flaps.then(|| OutOfRange::new("cluster.timing.heartbeat_interval_ms", found, allowed))
+    }
+
+    fn long_keys(&self) -> Option<OutOfRange> {
+        let (found, most) = (self.limits.key_bytes, self.limits.longest_key());
+        let allowed = format!("at most {most}, because longer keys are refused");
+        (found > most).then(|| OutOfRange::new("cluster.limits.key_bytes", found, allowed))
+    }
+
+    fn large_siblings(&self) -> Option<OutOfRange> {
+        let (n, found) = (self.replication.n, self.limits.value_bytes);
+        // A context takes the rest.
+        let most = RECORD_BYTES.checked_div(n)?.saturating_sub(64 << 10);
+        let allowed = format!("at most {most}, so that siblings of {n} replicas fit in a record");
+        (found > most && self.strategies.conflict.build().keeps_concurrent())
+            .then(|| OutOfRange::new("cluster.limits.value_bytes", found, allowed))
+    }
+}

@@ -1,0 +1,85 @@
+//! The built-in strategies obey the laws, and a wrong one does not.
+#![allow(clippy::unwrap_used)]
+
+use quorate_strategies::detection::{Detector, Verdict};
+use quorate_strategies::{Choice, Entry, Family, Settings};
+use serde_json::{Value, json};
+
+/// Every strategy of a family with its defaults, and some with other settings.
+fn choices<F: Family>(others: &[(&str, Value)]) -> Vec<Choice<F>> {
+    let defaults = F::entries().iter().map(|entry| Choice::named(entry.name));
+    let others = others.iter().map(|(name, it)| Choice::new(name, it.as_object().unwrap().clone()));
+    defaults.chain(others).map(Result::unwrap).collect()
+}
+
+#[test]
+fn partitioning() {
+    choices(&[]).iter().for_each(crate::partitioning);
+}
+
+#[test]
+fn handoff() {
+    choices(&[]).iter().for_each(crate::handoff);
+}
+
+#[test]
+fn repair() {
+    choices(&[]).iter().for_each(crate::repair);
+}
+
+#[test]
+fn conflict() {
+    let counters = ["g_counter", "pn_counter"].map(|name| ("crdt", json!({"type": name})));
+    choices(&counters).iter().for_each(crate::conflict);
+}
+
+#[test]
+fn detection() {
+    let normal = ("phi_accrual", json!({"distribution": "normal"}));
+    choices(&[normal]).iter().for_each(crate::detection);
+}
+
+#[test]
+fn compaction() {
+    // Settings that keep small tables busy.
+    let eager = [
+        ("leveled", json!({"level0_tables": 2, "base_mib": 8, "level_ratio": 2, "table_mib": 3})),
+        ("leveled", json!({"level0_wait": 3, "base_mib": 8, "level_ratio": 2, "table_mib": 3})),
+        ("leveled", json!({"level0_tables": 1, "base_mib": 1, "table_mib": 1, "levels": 3})),
+        (
+            "leveled",
+            json!({"base_mib": 4, "table_mib": 2, "tombstone_share": 0.1, "expired_share": 0.1}),
+        ),
+        ("size_tiered", json!({"min_threshold": 2, "max_threshold": 5, "min_run_mib": 0})),
+        ("size_tiered", json!({"min_run_mib": 8, "table_mib": 2})),
+        ("lazy_leveled", json!({"size_ratio": 2, "table_mib": 3})),
+        ("lazy_leveled", json!({"size_ratio": 3, "table_mib": 7})),
+        ("time_window", json!({"window_s": 10, "table_mib": 2})),
+        ("time_window", json!({"window_s": 100, "min_threshold": 2, "table_mib": 5})),
+        ("unified", json!({"scaling": ["N", "T3", "L3"], "base_mib": 4, "table_mib": 2})),
+        ("unified", json!({"scaling": "L4", "base_mib": 8, "table_mib": 4})),
+        ("unified", json!({"scaling": 2, "base_mib": 8, "table_mib": 4})),
+    ];
+    choices(&eager).iter().for_each(crate::compaction);
+    crate::compaction::strategies_take_over_from_each_other(&choices(&eager));
+}
+
+#[test]
+#[should_panic(expected = "optimist: a day of silence")]
+fn a_detector_that_never_suspects_is_caught() {
+    struct Optimist;
+    impl Detector for Optimist {
+        fn heard(&mut self, _: u64) {}
+        fn verdict(&self, _: u64) -> Verdict {
+            Verdict::Up
+        }
+    }
+    const ENTRY: Entry<dyn Detector> = Entry {
+        name: "optimist",
+        about: "every peer is up",
+        paper: "none",
+        schema: quorate_schema::of::<()>,
+        build: |_| Ok(Box::new(Optimist)),
+    };
+    crate::detection(&Choice::from_entry(&ENTRY, Settings::new()).unwrap());
+}

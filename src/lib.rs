@@ -1,0 +1,59 @@
+//! A Dynamo-style key-value store and its research testbed, as a library.
+//!
+//! | Task | Start at | Example |
+//! |---|---|---|
+//! | Read and write a cluster | [`client::Client`] | `client` |
+//! | Embed a storage engine | [`engine::open`] | `embedded_engine` |
+//! | Add a strategy and measure it | [`main`], [`Registry`], [`laws`] | `custom_strategy` |
+//! | Run a node in your process | [`server::run`] | |
+//!
+//! Each module re-exports one of the `quorate-*` crates, so their types are interchangeable. A
+//! program that needs only the client builds faster with `quorate-client` and `quorate-api`.
+//!
+//! # Caveats
+//!
+//! An experiment starts its nodes by running the current executable again. Run experiments on real
+//! processes only from a program whose `main` calls [`main`].
+
+pub mod cli;
+mod facade;
+
+pub use bytes::Bytes;
+pub use facade::{checker, engine, experiment, level, message, node, report, server, sim};
+pub use quorate_api::{token, ttl};
+pub use quorate_client as client;
+pub use quorate_config as config;
+pub use quorate_laws as laws;
+pub use quorate_schema as schema;
+pub use quorate_simulator::compaction_model as amplification;
+pub use quorate_strategies as strategies;
+pub use quorate_strategies::Registry;
+pub use quorate_wire as wire;
+pub use quorate_workloads as workloads;
+
+/// The allocator of the `quorate` binary.
+#[cfg(not(feature = "jemalloc"))]
+pub use std::alloc::System as Allocator;
+/// The allocator of the `quorate` binary. Make it your `#[global_allocator]` to get comparable
+/// measurements, the memory metrics and `huge_pages`.
+#[cfg(feature = "jemalloc")]
+pub use tikv_jemallocator::Jemalloc as Allocator;
+
+use clap::Parser;
+use cli::{COULD_NOT_RUN, Cli, OutputClosed, sentence};
+use std::io::Write;
+use std::process::ExitCode;
+
+/// Runs the `quorate` command line with these strategies. Call it first in your own `main`.
+pub fn main(registry: Registry) -> ExitCode {
+    match registry.install().map_err(anyhow::Error::from).and_then(|()| Cli::parse().run()) {
+        Ok(code) => code,
+        // `quorate list | head` ends early and means no harm.
+        Err(error) if error.is::<OutputClosed>() => ExitCode::SUCCESS,
+        Err(error) => {
+            // Where standard error is closed, too, the exit code is all that can be said.
+            let _ = writeln!(std::io::stderr(), "quorate: {}", sentence(&error));
+            ExitCode::from(COULD_NOT_RUN)
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! The strategies of this process: the built-in ones, and those that a program adds at startup.
+
+use crate::compaction::{self, Picker};
+use crate::conflict::{self, Resolver};
+use crate::detection::{self, Detector};
+use crate::handoff::{self, HintKeeper};
+use crate::partitioning::{self, Partitioner};
+use crate::repair::{self, Repairer};
+use crate::{Entry, Family, Invalid};
+use std::sync::OnceLock;
+
+static INSTALLED: OnceLock<Registry> = OnceLock::new();
+
+macro_rules! registry {
+    ($($name:ident: $family:ident, $strategy:ident;)*) => {
+        /// The strategies that YAML files and the command line can name.
+        #[must_use = "pass it to `quorate::main`, or call `install`"]
+        pub struct Registry {
+            $(pub(crate) $name: Vec<Entry<dyn $strategy>>,)*
+        }
+
+        impl Registry {
+            /// The built-in strategies.
+            pub fn new() -> Self {
+                Registry { $($name: $name::ENTRIES.to_vec(),)* }
+            }
+
+            $(
+                #[doc = concat!("Adds a ", stringify!($name), " strategy.")]
+                pub fn $name(mut self, entry: Entry<dyn $strategy>) -> Self {
+                    self.$name.push(entry);
+                    self
+                }
+            )*
+
+            fn check(&self) -> Result<(), Invalid> {
+                $(check_added::<crate::$family>(&self.$name, $name::ENTRIES.len())?;)*
+                Ok(())
+            }
+        }
+    };
+}
+
+registry! {
+    partitioning: Partitioning, Partitioner;
+    conflict: Conflict, Resolver;
+    compaction: Compaction, Picker;
+    detection: Detection, Detector;
+    handoff: Handoff, HintKeeper;
+    repair: Repair, Repairer;
+}
+
+impl Default for Registry {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl Registry {
+    /// Makes these the strategies of this process. Call it once, before any configuration is
+    /// created or parsed. `quorate::main` calls it for you.
+    ///
+    /// # Errors
+    /// If an added entry is invalid or its name is taken, or if strategies are already in use.
+    pub fn install(self) -> Result<(), Invalid> {
+        self.check()?;
+        let late = "the strategies are already in use; install the registry once, before any \
+                    configuration is created or parsed";
+        INSTALLED.set(self).map_err(|_| Invalid(late.to_string()))
+    }
+
+    /// The first lookup fixes the list, because cached schemas contain it.
+    pub(crate) fn installed() -> &'static Registry {
+        INSTALLED.get_or_init(Registry::new)
+    }
+}
+
+fn check_added<F: Family>(entries: &[Entry<F::Strategy>], built_in: usize) -> Result<(), Invalid> {
+    for (index, entry) in entries.iter().enumerate().skip(built_in) {
+        let checked = match entries[..index].iter().any(|other| other.name == entry.name) {
+            true => Err(Invalid("the name is taken".to_string())),
+            false => entry.check(),
+        };
+        checked.map_err(|why| {
+            Invalid(format!("cannot register the {} `{}`: {why}", F::KIND, entry.name))
+        })?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+
+    #[test]
+    fn an_invalid_entry_is_refused_by_name() {
+        #[derive(serde::Serialize, schemars::JsonSchema)]
+        struct NoDefault {
+            window: u32,
+        }
+        let good = Entry { name: "mine", ..detection::ENTRIES[0] };
+        let check = |entry| Registry::new().detection(entry).check();
+        assert_eq!(check(good), Ok(()));
+        for (entry, expected) in [
+            (detection::ENTRIES[0], "detection strategy `heartbeat`: the name is taken"),
+            (Entry { name: "My detector", ..good }, "allowed: lower-case letters"),
+            (Entry { name: "", ..good }, "allowed: lower-case letters"),
+            (Entry { schema: quorate_schema::of::<NoDefault>, ..good }, "`window` has no default"),
+            (Entry { build: |_| Err(Invalid::setting("k", 0, "1")), ..good }, "`k` is 0"),
+        ] {
+            let message = check(entry).unwrap_err().to_string();
+            assert!(message.contains(expected), "{message}");
+        }
+    }
+
+    #[test]
+    fn a_registry_cannot_replace_strategies_in_use() {
+        assert!(!crate::Detection::entries().is_empty());
+        assert!(Registry::new().install().unwrap_err().to_string().contains("already in use"));
+    }
+}

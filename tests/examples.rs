@@ -1,0 +1,28 @@
+//! The programs in `examples/` do what they say. `custom_program` runs the third one.
+
+#[allow(dead_code)]
+#[path = "../examples/client.rs"]
+mod client;
+#[allow(dead_code)]
+#[path = "../examples/custom_strategy.rs"]
+mod custom_strategy;
+#[allow(dead_code)]
+#[path = "../examples/embedded_engine.rs"]
+mod embedded_engine;
+
+use crate::common::Cluster;
+
+#[tokio::test]
+async fn the_client_replaces_what_it_has_read() {
+    let cluster = Cluster::start(1, "{replication: {n: 1}, strategies: {conflict: vector_clock}}");
+    let mut out = Vec::new();
+    client::run(cluster.grpc(1), &mut out).await.unwrap();
+    assert_eq!(out, b"tea, milk\n");
+}
+
+#[test]
+fn the_embedded_engine_scans_a_prefix() {
+    let (folder, mut out) = (tempfile::tempdir().unwrap(), Vec::new());
+    embedded_engine::run(folder.path(), &mut out).unwrap();
+    assert_eq!(out, b"stock:milk = 3\nstock:tea = 12\n");
+}
