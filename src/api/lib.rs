@@ -22,9 +22,9 @@
 //!
 //! # Caveats
 //!
-//! Nodes do not agree on a version of the protocol. A node drops messages that it does not know,
-//! and refuses peers whose frames have another format.
+//! A node drops messages that it does not know, so a new one needs a feature: see [`cluster`].
 
+pub mod cluster;
 mod level;
 pub mod room;
 pub mod token;
@@ -168,7 +168,7 @@ pub enum Message {
     /// removes it, unless it has another one by now. There is no answer.
     Collect { request: KeyRequest, hash: u64 },
     /// Sent to a peer with an older epoch of the topology. `state` has the members of the sender's
-    /// epoch.
+    /// epoch. With a prefix before its JSON, it is a hello or an offer of features instead.
     Topology { state: Bytes },
     /// Sent at each heartbeat interval, for the failure detectors: in a small cluster to all peers,
     /// else to some. `hears` is the incarnation of the receiver whose heartbeats arrive at the

@@ -42,6 +42,10 @@ impl Input {
         Input { bytes, offset: 0, end }
     }
 
+    pub(crate) fn is_at_end(&self) -> bool {
+        self.offset == self.end
+    }
+
     /// Ends the present item here. Whatever follows is the next ones.
     pub(crate) fn end_item(&mut self) {
         self.end = self.offset;

@@ -21,8 +21,11 @@ use bytes::{Buf, Bytes, BytesMut};
 use std::io;
 use xxhash_rust::xxh3::xxh3_64;
 
-/// Changes with every change of what is in a frame. Nodes and clients of another one are refused.
+/// The format in which every connection begins. Another one needs both sides' [`crate::hello`].
 pub const FORMAT: u8 = 9;
+
+/// Stands for the release without frames, which answers them with HTTP/2.
+const GRPC_ONLY: u8 = 0;
 
 /// How every frame begins. HTTP/2 begins with `PRI`, and TLS with the byte 22, so one port can
 /// serve all.
@@ -94,7 +97,7 @@ pub enum BadFrame {
          `grpc`?"
     )]
     NoFrame(String),
-    #[error("frames of format {0}, and this version of quorate reads format {FORMAT}")]
+    #[error("{}", other_format(*.0))]
     OtherFormat(u8),
     #[error("frames of kind {0}, which this version of quorate does not know")]
     OtherKind(u8),
@@ -102,6 +105,15 @@ pub enum BadFrame {
     TooLong(usize, usize),
     #[error("a frame was corrupted in transit")]
     Damaged,
+}
+
+fn other_format(found: u8) -> String {
+    match found {
+        GRPC_ONLY => "it speaks only gRPC, as nodes of release bdc3949 do; use that release's \
+                      command line, or stop all nodes and restart them with this release"
+            .to_string(),
+        _ => format!("frames of format {found}, and this version of quorate reads format {FORMAT}"),
+    }
 }
 
 impl From<BadFrame> for io::Error {
@@ -285,6 +297,10 @@ impl Frames {
     pub fn next_frame_up_to(&mut self, most: usize) -> Result<Option<Frame>, BadFrame> {
         let given = self.buffer.len().min(MAGIC.len());
         if self.buffer[..given] != MAGIC[..given] {
+            // An HTTP/2 server begins with SETTINGS (type 4) on stream 0: RFC 9113, section 3.4.
+            if let [0, _, _, 4, 0, 0, 0, 0, 0, ..] = self.buffer[..] {
+                return Err(BadFrame::OtherFormat(GRPC_ONLY));
+            }
             let found = &self.buffer[..self.buffer.len().min(HEADER_BYTES)];
             return Err(BadFrame::NoFrame(found.escape_ascii().to_string()));
         }

@@ -6,7 +6,7 @@
 //!   api::Reply   ◄──decode_reply──── protobuf ◄─ gRPC  other clients ◄─ node
 //! ```
 //!
-//! Frames are for our own programs, which are released together: quick, and checked against damage.
+//! Frames are for our own programs: quick, and checked against damage.
 //! Protobuf is for everybody else, in every language.
 //!
 //! # Invariants
@@ -20,8 +20,8 @@
 //!
 //! # Caveats
 //!
-//! Nodes of different frame formats refuse each other, so a cluster must be stopped to change to a
-//! release with another one. To upgrade node by node, two formats would have to be written.
+//! Fields are positional, so format 9 cannot change; `tests/fixtures` pins it. A [`hello`] tells
+//! the other side what else it supports.
 
 mod bounded;
 mod codec;
@@ -32,6 +32,7 @@ pub mod frame;
 #[allow(clippy::all, missing_docs)]
 #[rustfmt::skip]
 mod generated;
+pub mod hello;
 mod tables;
 #[cfg(test)]
 mod tests;

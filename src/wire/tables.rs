@@ -1,8 +1,8 @@
 //! What stands in frames: the fields of each struct, and the number of each variant.
 //!
 //! To send a new message, add its line here. Numbers are never used again for something else: a
-//! node drops messages whose number it does not know. Whoever changes the fields of a message
-//! changes [`FORMAT`](crate::frame::FORMAT), too.
+//! node drops messages whose number it does not know. Existing lines never change: add a
+//! message, and send it only once its feature is active ([`quorate_api::cluster`]).
 
 use crate::codec::{Codec, Input};
 use crate::{HotKey, Malformed, MemberStatus, MembersChange, MembersReply, StatusReply};

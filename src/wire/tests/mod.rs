@@ -4,3 +4,4 @@
 mod any;
 mod frames;
 mod protobuf;
+mod released;

@@ -1,0 +1,214 @@
+//! What a program supports, and what the members of a cluster have agreed on.
+//!
+//! Every connection begins with a [`Hello`]. These types travel as JSON, and readers ignore unknown
+//! fields, so a release can add optional ones.
+//!
+//! Any other change of a message or a stored format is a feature. Add its name to [`FEATURES`], and
+//! guard its use with `Node::require` or `Client::require`. The members activate it once they all
+//! support it. From then on, a release without it can neither link to them nor open their data.
+
+use quorate_strategies::{Choice, Conflict, NodeId, Partitioning};
+use serde::{Deserialize, Serialize, Serializer};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+/// The feature that gives a cluster its [`Agreement`].
+pub const CLUSTER_STATE: &str = "cluster_state";
+
+/// The features of this release. A name is never removed.
+pub const FEATURES: &[&str] = &[CLUSTER_STATE];
+
+/// Names of features, including those that only later releases know.
+pub type Features = BTreeSet<String>;
+
+/// [`FEATURES`] as a set.
+pub fn supported_features() -> Features {
+    FEATURES.iter().map(ToString::to_string).collect()
+}
+
+/// How a node or a client introduces itself.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Hello {
+    /// The release, for display. Decisions depend on formats and features only.
+    pub version: String,
+    /// The frame formats that it reads and writes.
+    pub formats: BTreeSet<u8>,
+    /// The features that it supports.
+    pub features: Features,
+    /// None: a client, or a node that knows of no agreement yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub agreement: Option<Agreement>,
+}
+
+impl Hello {
+    /// The hello of this release.
+    pub fn new(agreement: Option<Agreement>) -> Hello {
+        let version = env!("CARGO_PKG_VERSION").to_string();
+        Hello { version, formats: [9].into(), features: supported_features(), agreement }
+    }
+
+    /// Stands for a program that sends frames but no hello.
+    pub fn legacy() -> Hello {
+        let version = "0.1.0".to_string();
+        Hello { version, formats: [9].into(), features: Features::new(), agreement: None }
+    }
+
+    pub fn cluster_id(&self) -> Option<u64> {
+        self.agreement.as_ref().map(|agreement| agreement.id)
+    }
+
+    /// The newest frame format that both sides support.
+    ///
+    /// # Errors
+    /// If there is none.
+    pub fn common_format(&self, other: &Hello) -> Result<u8, String> {
+        self.formats.intersection(&other.formats).max().copied().ok_or_else(|| {
+            format!(
+                "quorate {} uses the frame formats {:?}, and quorate {} uses {:?}",
+                self.version, self.formats, other.version, other.formats
+            )
+        })
+    }
+}
+
+/// The agreed state of a cluster, apart from its members.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Agreement {
+    /// Random. It never changes.
+    pub id: u64,
+    /// Starts at 1 and grows with each change.
+    pub revision: u64,
+    /// The hash of the node files that identified the cluster before it had an id.
+    pub fingerprint: u64,
+    /// The active features.
+    pub features: Features,
+    pub settings: SharedSettings,
+}
+
+impl Agreement {
+    /// A first revision.
+    pub fn new(id: u64, fingerprint: u64, features: Features, settings: SharedSettings) -> Self {
+        Agreement { id, revision: 1, fingerprint, features, settings }
+    }
+
+    /// An active feature that is not among `supported`.
+    pub fn unsupported(&self, supported: &Features) -> Option<&str> {
+        self.features.iter().find(|name| !supported.contains(*name)).map(String::as_str)
+    }
+}
+
+/// The settings that decide which nodes store a key, and what its records mean.
+///
+/// Their JSON is hashed into the fingerprint, so a new field must be skipped at its default.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SharedSettings {
+    /// Copies of each key.
+    pub replicas: usize,
+    #[serde(serialize_with = "serialize_partitioning")]
+    pub partitioning: Choice<Partitioning>,
+    /// The resolver and its data type, such as `crdt of type pn_counter`. Its limits are local.
+    pub conflict: String,
+    /// Prefixes of the keys whose records are Paxos registers.
+    pub linearizable: Vec<String>,
+    /// Whether nodes keep records for each other. Then a tombstone must wait for all nodes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_copies: bool,
+}
+
+impl SharedSettings {
+    /// Settings without linearizable keys or copies for other nodes.
+    pub fn new(
+        replicas: usize,
+        partitioning: Choice<Partitioning>,
+        conflict: &Choice<Conflict>,
+    ) -> Self {
+        let conflict = match conflict.settings().get("type").and_then(Value::as_str) {
+            Some(data) => format!("{} of type {data}", conflict.name()),
+            None => conflict.name().to_string(),
+        };
+        let (linearizable, keeps_copies) = Default::default();
+        SharedSettings { replicas, partitioning, conflict, linearizable, keeps_copies }
+    }
+
+    /// The differences from `before`, in words. None: there are none.
+    pub fn changes_since(&self, before: &SharedSettings) -> Option<String> {
+        let changed = before.named().into_iter().zip(self.named()).filter(|(a, b)| a != b);
+        let said = changed.map(|((name, was), (_, is))| format!("`{name}` was {was} and is {is}"));
+        Some(said.collect::<Vec<_>>().join("; ")).filter(|said| !said.is_empty())
+    }
+
+    /// Every setting by its name in YAML.
+    fn named(&self) -> [(&'static str, String); 5] {
+        [
+            ("cluster.replication.n", self.replicas.to_string()),
+            ("cluster.strategies.partitioning", json!(self.partitioning).to_string()),
+            ("cluster.strategies.conflict", self.conflict.clone()),
+            ("cluster.replication.linearizable", format!("{:?}", self.linearizable)),
+            ("sloppy` or `handoff: neighbour", if self.keeps_copies { "on" } else { "off" }.into()),
+        ]
+    }
+}
+
+/// The settings that the built-in partitioners had in 0.1.0.
+const ORIGINAL_SETTINGS: [(&str, &[&str]); 2] =
+    [("vnodes", &["per_node", "seed"]), ("hash_slots", &["slots", "hash_tags", "seed"])];
+
+/// A partitioner as JSON that earlier releases can read and hash. They reject unknown settings, so
+/// a later setting is left out at its default, which must keep the earlier placement.
+pub fn portable_partitioning(choice: &Choice<Partitioning>) -> Value {
+    let Some((name, original)) = ORIGINAL_SETTINGS.iter().find(|it| it.0 == choice.name()) else {
+        return json!(choice);
+    };
+    let (mut settings, defaults) = (choice.settings().clone(), choice.entry().defaults());
+    settings.retain(|key, it| original.contains(&key.as_str()) || defaults.get(key) != Some(&*it));
+    json!({ *name: settings })
+}
+
+fn serialize_partitioning<S: Serializer>(
+    choice: &Choice<Partitioning>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    portable_partitioning(choice).serialize(serializer)
+}
+
+/// A feature was used before the members activated it.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the feature `{feature}` is not active yet: {}", self.advice())]
+#[non_exhaustive]
+pub struct InactiveFeature {
+    pub feature: String,
+    /// Members that run a release without it.
+    pub old: Vec<NodeId>,
+    /// Members whose release is unknown.
+    pub unreachable: Vec<NodeId>,
+}
+
+impl InactiveFeature {
+    /// `members`: whether each one supports the feature, if that is known.
+    pub fn new(feature: &str, members: impl IntoIterator<Item = (NodeId, Option<bool>)>) -> Self {
+        let members = Vec::from_iter(members);
+        let with = |support| members.iter().filter(|it| it.1 == support).map(|it| it.0).collect();
+        let feature = feature.to_string();
+        InactiveFeature { feature, old: with(Some(false)), unreachable: with(None) }
+    }
+
+    /// The ids of all members that hold up the activation.
+    pub fn waits_for(&self) -> BTreeSet<NodeId> {
+        self.old.iter().chain(&self.unreachable).copied().collect()
+    }
+
+    fn advice(&self) -> String {
+        let list = |ids: &[NodeId]| Vec::from_iter(ids.iter().map(NodeId::to_string)).join(", ");
+        let upgrade = format!("upgrade {} (older release)", list(&self.old));
+        let start = format!("start or remove {} (unreachable)", list(&self.unreachable));
+        match (self.old.is_empty(), self.unreachable.is_empty()) {
+            (false, false) => format!("{upgrade}, and {start}"),
+            (false, true) => upgrade,
+            (true, false) => start,
+            (true, true) => "it activates once all members are ready and no ranges move".into(),
+        }
+    }
+}

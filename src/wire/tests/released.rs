@@ -1,0 +1,273 @@
+//! Frames of released formats keep their bytes and their meaning. A fixture has one frame per line,
+//! and is never regenerated.
+
+use crate::frame::{BadFrame, Batch, Frame, Frames, Kind, single};
+use crate::{
+    Ask, Codec, HotKey, MemberStatus, MembersChange, MembersReply, StatusReply, Told, hello,
+};
+use bytes::Bytes;
+use proptest::prelude::*;
+use quorate_api::cluster::Hello;
+use quorate_api::{
+    Ballot, Digest, Failure, Header, KeyRequest, LastHeard, Level, MemberState, Message, Operation,
+    Refused, Reply, Request,
+};
+use quorate_strategies::conflict::{
+    Answer, Attempt, Change, Payload, Record, Shown, Sibling, Version,
+};
+use quorate_strategies::partitioning::TokenRange;
+use quorate_strategies::{NodeId, Token};
+use std::fmt::Debug;
+
+fn receive(bytes: &[u8]) -> Result<Frame, BadFrame> {
+    let mut frames = Frames::default();
+    frames.room().extend_from_slice(bytes);
+    frames.next_frame().map(Option::unwrap)
+}
+
+/// The frame in hexadecimal. Checks that it decodes to the same values.
+fn line<F: Codec + Debug + PartialEq, T: Codec + Debug + PartialEq>(
+    kind: Kind,
+    front: F,
+    items: &[T],
+) -> String {
+    let mut batch = Batch::new(kind);
+    items.iter().for_each(|item| batch.push(item));
+    let bytes = if items.is_empty() { single(kind, &front) } else { batch.seal(&front).to_vec() };
+    let (found, mut input) = receive(&bytes).unwrap().open::<F>().unwrap();
+    assert_eq!(found, front);
+    for item in items {
+        assert!(input.next_item().unwrap());
+        assert_eq!(input.rest::<T>().unwrap(), *item);
+    }
+    format!("{kind:?} {:x}\n", Bytes::from(bytes))
+}
+
+fn alone(kind: Kind, front: impl Codec + Debug + PartialEq) -> String {
+    line::<_, ()>(kind, front, &[])
+}
+
+fn front() -> (Header, u64) {
+    let heard = LastHeard { incarnation: 9, sent_us: 10, held_us: 11, voted: 12 };
+    let (from, to, votes) = (NodeId(1), NodeId(2), true);
+    let [epoch, clock, incarnation, sent_us, wall_us, sequence] = [3, 4, 5, 6, 7, 8];
+    (Header { from, to, epoch, clock, incarnation, sent_us, wall_us, sequence, heard, votes }, 13)
+}
+
+fn payload() -> Payload {
+    Payload { value: "value".into(), content_type: "type".into(), flags: 1, expires_at_ms: Some(2) }
+}
+
+fn messages() -> Vec<Message> {
+    let (id, epoch, deadline_us, incarnation, version, clean_epoch) = (1, 2, 3, 4, 5, 6);
+    let (stand_in, for_read, syncs) = (true, false, true);
+    let request =
+        || KeyRequest { id, key: "key".into(), epoch, deadline_us, stand_in, for_read, syncs };
+    let value = payload();
+    let record =
+        || Record::new(b"context", &[Sibling { version: b"v", payload: Some(value.borrowed()) }]);
+    let (ballot, attempt) = (Ballot { number: 7, actor: 8 }, Attempt { actor: 9, time: 10 });
+    let apply = |it| Message::Apply {
+        request: request(),
+        change: Box::new(it),
+        context: Some("c".into()),
+        attempt,
+    };
+    let (grpc, http, down) = ("g:1".into(), "h:2".into(), vec![(NodeId(11), 12)]);
+    let member =
+        MemberState { id: NodeId(1), incarnation, version, grpc, http, epoch, clean_epoch, down };
+    let range = TokenRange { start: Token(13), end: Token(14) };
+    vec![
+        apply(Change::Put(payload())),
+        apply(Change::Delete),
+        apply(Change::Increment(-1)),
+        Message::Applied { id, record: record(), token: "t".into() },
+        Message::Merge { request: request(), record: record(), replaces: Some(15) },
+        Message::Stored { id, newer_version: Some("n".into()) },
+        Message::Read { request: request() },
+        Message::Found { id, record: Some(record()) },
+        Message::Heartbeat { incarnation, hears: 16, unscheduled: true },
+        Message::Gossip { digests: vec![Digest { id: NodeId(1), incarnation, version }] },
+        Message::GossipReply { members: vec![member], wanted: vec![NodeId(17)] },
+        Message::Fetch { id, epoch, after: "a".into(), only_gained: true },
+        Message::Fetched { id, records: vec![("k".into(), record())], next: None, is_new: true },
+        Message::Prepare { request: request(), ballot },
+        Message::Accept { request: request(), ballot, record: record() },
+        Message::Topology { state: "{}".into() },
+        Message::Compare { epoch, summary: "s".into() },
+        Message::Records { epoch, range, hashes: "hash".into(), lacks: true },
+        Message::Collect { request: request(), hash: 18 },
+        Message::ReadSynced { request: request() },
+        Message::AskEpoch { id, epoch },
+        Message::InEpoch { id, is_new: true, is_undecided: false },
+    ]
+}
+
+fn refusals() -> [Message; 12] {
+    let reasons = [
+        Refused::OtherEpoch { epoch: 2 },
+        Refused::NotOwner,
+        Refused::Overloaded,
+        Refused::Expired,
+        Refused::Resolver("r".into()),
+        Refused::Storage("s".into()),
+        Refused::ReadOnly,
+        Refused::EarlierIncarnation,
+        Refused::Unreadable { error: "e".into(), token: 3 },
+        Refused::Bootstrapping,
+        Refused::OtherBallot { promised: Ballot { number: 4, actor: 5 } },
+        Refused::DiskFull,
+    ];
+    reasons.map(|reason| Message::Refused { id: 1, reason })
+}
+
+fn requests() -> Vec<(u64, Request)> {
+    let put =
+        Operation::Put { value: "v".into(), content_type: "t".into(), flags: 1, ttl_ms: Some(2) };
+    let operations = [Operation::Get, put, Operation::Delete, Operation::Increment(-3)];
+    let levels = [Level::One, Level::Two, Level::Quorum, Level::All, Level::Exactly(4), Level::Own];
+    let request = |(level, operation)| Request {
+        key: "key".into(),
+        operation,
+        level: Some(level),
+        context: Some("c".into()),
+        timeout_ms: Some(5),
+        sloppy: Some(false),
+    };
+    (1..).zip(levels.into_iter().zip(operations.into_iter().cycle()).map(request)).collect()
+}
+
+fn replies() -> Vec<(u64, Reply)> {
+    let (acks, needed, maybe_done) = (1, 2, true);
+    let failures = [
+        Failure::TooFewReplicas { needed, alive: 1 },
+        Failure::TimedOut { acks, needed, maybe_done },
+        Failure::Disconnected { maybe_done },
+        Failure::Refused { acks, needed, reason: "r".into(), maybe_done },
+        Failure::Overloaded { what: "w".into() },
+        Failure::Invalid("i".into()),
+        Failure::OtherVersion { context: "c".into() },
+        Failure::RejectedByResolver("r".into()),
+        Failure::RateLimited { per_s: 3 },
+    ];
+    let values = vec![Shown { payload: payload(), version: Version("v".into()) }];
+    let done = [
+        Reply::Read(Answer { values, context: "c".into() }),
+        Reply::Written { context: "c".into(), stand_ins: 4 },
+    ];
+    (1..).zip(done.into_iter().chain(failures.map(Reply::Failed))).collect()
+}
+
+fn member() -> MemberStatus {
+    MemberStatus {
+        id: 1,
+        incarnation: 2,
+        grpc: "g:1".into(),
+        http: "h:2".into(),
+        verdict: "up".into(),
+        score: 0.5,
+        weight: 3,
+        rack: "r".into(),
+        data_center: "d".into(),
+        owns_first: 0.25,
+        owns_any: 0.75,
+        change: "joining".into(),
+        epoch: 4,
+    }
+}
+
+fn status() -> StatusReply {
+    StatusReply {
+        id: 1,
+        incarnation: 2,
+        epoch: 3,
+        ready: true,
+        members: vec![member()],
+        partitioning: "p".into(),
+        replicas: 4,
+        conflict: "c".into(),
+        compaction: "m".into(),
+        detection: "d".into(),
+        repair: "r".into(),
+        engine: "e".into(),
+        version: "0.1.0".into(),
+        data_bytes: 5,
+        behind: vec![6],
+        comparing: false,
+        differing_keys: 7,
+        behind_for_ms: vec![8],
+        hints_paused: true,
+        problem: "o".into(),
+        hot_keys: vec![HotKey { key: "k".into(), share: 0.5 }],
+        handoff: "h".into(),
+        oldest_write_ms: 9,
+        hints_dropped: 10,
+        fingerprint: 11,
+    }
+}
+
+#[test]
+fn format_9_is_unchanged() {
+    let (join, settings) = (Some(member()), "{}".into());
+    let change = MembersChange { join, settings, leave: vec![5], cancel: false, force: true };
+    let asks =
+        [Ask::Status, Ask::Members(change), Ask::Repair, Ask::Hints { pause: true }, Ask::Scrub];
+    let lines = [
+        line(Kind::Messages, front(), &messages()),
+        line(Kind::Messages, front(), &refusals()),
+        line(Kind::Requests, 1u64, &requests()),
+        line(Kind::Replies, (), &replies()),
+        alone(Kind::Ping, ()),
+        alone(Kind::Pong, (NodeId(1), 2u64)),
+        asks.map(|ask| alone(Kind::Ask, ask)).concat(),
+        alone(Kind::Told, Told::Status(status())),
+        alone(Kind::Told, Told::Members(MembersReply { state: "{}".into(), fingerprint: 1 })),
+        alone(Kind::Told, Told::Refused("why".into())),
+        alone(Kind::End, "why".to_string()),
+    ];
+    assert_eq!(lines.concat(), include_str!("fixtures/format-9.hex"));
+}
+
+const HELLO: &str = r#"{
+    "version": "0.2.0", "formats": [9], "features": ["cluster_state"], "of_a_later_release": 1,
+    "agreement": {
+        "id": 18446744073709551615, "revision": 1, "fingerprint": 2, "features": ["cluster_state"],
+        "settings": {
+            "replicas": 3, "partitioning": "hash_slots", "conflict": "lww", "linearizable": ["l"]
+        }
+    }
+}"#;
+
+#[test]
+fn the_hello_is_unchanged() {
+    let own = || serde_json::from_str::<Hello>(HELLO).unwrap();
+    let batch = [hello::to_message(&own())];
+    assert_eq!(hello::from_batch(&batch), Ok(Some(own())));
+    let lines =
+        [line(Kind::Messages, front(), &batch), alone(Kind::Pong, ((NodeId(1), 2u64), own()))];
+    assert_eq!(lines.concat(), include_str!("fixtures/format-9-hello.hex"));
+}
+
+#[test]
+fn either_side_may_lack_a_hello() {
+    let new = receive(&single(Kind::Ask, &(Ask::Scrub, Hello::new(None)))).unwrap();
+    assert_eq!(new.open::<Ask>().unwrap().0, Ask::Scrub);
+    let old = receive(&single(Kind::Ask, &Ask::Scrub)).unwrap();
+    assert_eq!(old.open::<(Ask, Hello)>().unwrap().0, (Ask::Scrub, Hello::legacy()));
+    assert!(Hello::new(None).formats.contains(&crate::frame::FORMAT));
+}
+
+#[test]
+fn a_node_without_frames_is_recognised() {
+    let error = receive(b"\0\0\x06\x04\0\0\0\0\0\0\x05\0\0\x40\0").unwrap_err().to_string();
+    assert!(error.contains("release bdc3949"), "{error}");
+}
+
+proptest! {
+    #[test]
+    fn a_truncated_hello_is_an_error(length in 0..HELLO.len()) {
+        let state = format!("hello {}", &HELLO[..length]).into();
+        let batch = [Message::Topology { state }];
+        prop_assert!(hello::from_batch(&batch).is_err());
+    }
+}
