@@ -138,8 +138,8 @@ pub enum Effect {
         at_us: u64,
         timer: Timer,
     },
-    /// This node has switched to another epoch of the topology. Save this state for its next start,
-    /// and connect to these members.
+    /// This node has switched to another epoch, or learnt an agreement. Save this state and
+    /// [`crate::Node::agreement`] for its next start, and connect to these members.
     Topology(ClusterState),
     /// Report an event, for logs and metrics.
     Event(Event),

@@ -56,6 +56,7 @@
 //!   others have replaced it. That takes a key that is written faster than reads can repair it, or
 //!   a write that the newer one overtakes on its way to one owner while another one is silent.
 
+mod agreement;
 mod bootstrap;
 mod branch;
 mod clock;
@@ -135,6 +136,9 @@ pub struct Node {
     settled_us: u64,
     /// The change of the topology that this node has proposed, if there is one.
     proposed: Option<Proposed>,
+    /// An operator's change that waits for the decision on the first agreement.
+    deferred: Option<(ClientTag, topology::TopologyChange)>,
+    negotiation: agreement::Negotiation,
     /// When to close the next epoch, which somebody has begun to decide.
     undecided_us: Option<u64>,
     /// The result of the proposal.
@@ -210,6 +214,8 @@ impl Node {
             restoring: 0,
             settled_us: 0,
             proposed: None,
+            deferred: None,
+            negotiation: Default::default(),
             undecided_us: None,
             decided: None,
             expiry_floor_s: 0,
@@ -260,11 +266,7 @@ impl Node {
             Input::Stranger { epoch, is_foreign } => self.called(epoch, is_foreign),
             Input::Peer { header, messages } => self.peer(now, header, messages, out),
             Input::Timer(timer) => self.timer(now, timer, out),
-            Input::Disconnected { peer } => {
-                self.membership.found_slow(peer, now.mono_us);
-                let (coordinator, _, mut ctx) = self.split(now, out);
-                coordinator.disconnected(&mut ctx, peer);
-            }
+            Input::Disconnected { peer } => self.disconnected(now, peer, out),
             Input::Loaded { ticket: bootstrap::PROGRESS, result } => self.resume(result),
             Input::Loaded { ticket: undecided::NEXT_EPOCH, result } => {
                 self.loaded_next(now, result)
@@ -310,6 +312,13 @@ impl Node {
         }
         self.go_on_bootstrapping(now, out);
         self.arm_sweep(out);
+    }
+
+    fn disconnected(&mut self, now: Now, peer: NodeId, out: &mut Vec<Effect>) {
+        self.membership.found_slow(peer, now.mono_us);
+        self.negotiation.disconnected(peer);
+        let (coordinator, _, mut ctx) = self.split(now, out);
+        coordinator.disconnected(&mut ctx, peer);
     }
 
     fn client(&mut self, now: Now, tag: ClientTag, request: Request, out: &mut Vec<Effect>) {
@@ -476,6 +485,7 @@ impl Node {
                 coordinator.compare_records(&mut ctx);
                 coordinator.collect(&mut ctx);
                 self.tell_complete();
+                self.offer_features(now, out);
             }
         }
     }

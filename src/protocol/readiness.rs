@@ -15,7 +15,7 @@ const OUTDATED: &str = "nodes of a later epoch have called this one as their mem
     If they are of another cluster, stop them, remove the file `outdated` from the data folder, \
     and restart this node. After lost \
     disks, start ONE such node on an empty folder, with itself alone under `members` and a node \
-    that has its data under `join`; the others keep their folders, and learn from it. If `members` \
+    that has its data under `join`; start the others on empty folders, too. If `members` \
     was ever rewritten, each must join so";
 
 impl Node {

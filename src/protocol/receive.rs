@@ -145,7 +145,7 @@ impl Node {
                 let (coordinator, _, mut ctx) = self.split(now, out);
                 coordinator.compared(&mut ctx, from, message);
             }
-            Message::Topology { state } => self.told_topology(now, &state, out),
+            Message::Topology { state } => self.told(now, from, &state, out),
             Message::Heartbeat { incarnation, hears, unscheduled } => {
                 let (membership, mut ctx) = self.membership_context(now, out);
                 let beat = Beat { incarnation, hears, unscheduled, newest: sender.newest };

@@ -22,6 +22,7 @@ use super::bootstrap::{Bootstrap, LOST_US, bearable_losses};
 use super::summary::RecordSummary;
 use super::{Address, ClientTag, Effect, Event, Health, Node, Now, Settings};
 use bytes::Bytes;
+use quorate_api::cluster::Agreement;
 use quorate_api::{Failure, Message, Operation, Reply, Request};
 use quorate_strategies::{Member, NodeId, Topology};
 use serde::{Deserialize, Serialize};
@@ -49,6 +50,26 @@ pub struct ClusterState {
     pub lost: Lost,
 }
 
+/// All that is agreed in one epoch. Its JSON is also a valid [`ClusterState`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct EpochState {
+    #[serde(flatten)]
+    pub members: ClusterState,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub agreement: Option<Agreement>,
+}
+
+impl EpochState {
+    pub fn new(members: ClusterState, agreement: Option<Agreement>) -> Self {
+        EpochState { members, agreement }
+    }
+
+    pub fn encode(&self) -> Bytes {
+        serde_json::to_vec(self).unwrap_or_default().into()
+    }
+}
+
 /// What a change of the members does without.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lost {
@@ -72,9 +93,26 @@ pub struct TopologyChange {
 
 /// A change that this node has proposed.
 pub(super) struct Proposed {
-    state: ClusterState,
+    state: EpochState,
+    /// The epoch whose committee decides.
+    in_epoch: u64,
     /// The operator's request that waits for the result. None: nobody waits.
     tag: Option<ClientTag>,
+}
+
+impl Proposed {
+    /// Only the first agreement is decided without a new epoch.
+    fn is_first_agreement(&self) -> bool {
+        self.state.members.epoch == self.in_epoch
+    }
+
+    fn key(&self) -> Bytes {
+        let epoch = self.state.members.epoch;
+        match self.is_first_agreement() {
+            true => [SYSTEM_PREFIX, format!("agreement/{epoch}").as_bytes()].concat().into(),
+            false => epoch_key(epoch),
+        }
+    }
 }
 
 pub(super) fn epoch_key(epoch: u64) -> Bytes {
@@ -207,6 +245,10 @@ impl Node {
         ClusterState::of(&self.settings)
     }
 
+    pub fn epoch_state(&self) -> EpochState {
+        EpochState::new(self.cluster_state(), self.agreement().cloned())
+    }
+
     /// An operator wants members to join or to leave.
     pub(super) fn change(
         &mut self,
@@ -215,8 +257,12 @@ impl Node {
         change: TopologyChange,
         out: &mut Vec<Effect>,
     ) {
-        let changed = match self.proposed {
+        let changed = match &self.proposed {
             None => self.allowed(change),
+            Some(proposed) if proposed.is_first_agreement() && self.deferred.is_none() => {
+                self.deferred = Some((tag, change));
+                return;
+            }
             Some(_) => {
                 let what = "another membership change is being decided".to_string();
                 Err(Failure::Overloaded { what })
@@ -297,10 +343,21 @@ impl Node {
         tag: Option<ClientTag>,
         out: &mut Vec<Effect>,
     ) {
-        let (key, value) = (epoch_key(state.epoch), state.encode());
+        self.propose_state(now, EpochState::new(state, self.agreement().cloned()), tag, out);
+    }
+
+    pub(super) fn propose_state(
+        &mut self,
+        now: Now,
+        state: EpochState,
+        tag: Option<ClientTag>,
+        out: &mut Vec<Effect>,
+    ) {
+        let proposed = Proposed { state, in_epoch: self.epoch(), tag };
+        let (key, value) = (proposed.key(), proposed.state.encode());
         let operation =
             Operation::Put { value, content_type: Bytes::new(), flags: 0, ttl_ms: None };
-        self.proposed = Some(Proposed { state, tag });
+        self.proposed = Some(proposed);
         // An empty context: nothing must have been decided for this epoch.
         self.ask(now, key, operation, Some(Bytes::new()), out);
     }
@@ -321,22 +378,26 @@ impl Node {
 
     /// What was decided on this node's own proposal.
     pub(super) fn decided(&mut self, now: Now, reply: Reply, out: &mut Vec<Effect>) {
-        let Some(Proposed { state, tag }) = self.proposed.take() else { return };
+        let Some(proposed) = self.proposed.take() else { return };
+        let tag = proposed.tag;
         let (decided, reply) = match reply {
-            Reply::Written { .. } => (Some(state), reply),
+            Reply::Written { .. } => (Some(proposed.state), reply),
             Reply::Read(ref answer) => {
                 let value = answer.values.first().map(|shown| &shown.payload.value);
                 (value.and_then(|value| serde_json::from_slice(value).ok()), reply)
             }
             // Another node has finished this proposal.
-            Reply::Failed(_) if self.cluster_state() == state => {
+            Reply::Failed(_)
+                if !proposed.is_first_agreement()
+                    && self.cluster_state() == proposed.state.members =>
+            {
                 (None, Reply::Written { context: Bytes::new(), stand_ins: 0 })
             }
             Reply::Failed(Failure::OtherVersion { .. }) => {
                 // Another change won this epoch. Until this node has read it, it proposes nothing.
-                if self.routing.epoch() < state.epoch {
-                    let key = epoch_key(state.epoch);
-                    self.proposed = Some(Proposed { state, tag: None });
+                if self.epoch() == proposed.in_epoch {
+                    let key = proposed.key();
+                    self.proposed = Some(Proposed { tag: None, ..proposed });
                     self.ask(now, key, Operation::Get, None, out);
                 }
                 // It may be an earlier attempt at the same one.
@@ -347,12 +408,27 @@ impl Node {
             Reply::Failed(_) => (None, reply),
         };
         if let Some(state) = decided {
-            self.adopt(now, state, out);
+            self.learn(now, state, out);
             for id in self.settings.addresses.keys().filter(|id| **id != self.settings.id) {
                 self.tell_topology(*id, out);
             }
         }
         out.extend(tag.map(|tag| Effect::Reply { tag, reply }));
+        if let Some((tag, change)) = self.deferred.take() {
+            self.change(now, tag, change, out);
+        }
+    }
+
+    /// Takes what is new in a decided state. An agreement that arrives from an earlier epoch is
+    /// ignored: this node may have told the present committee that there is none.
+    fn learn(&mut self, now: Now, state: EpochState, out: &mut Vec<Effect>) {
+        let EpochState { members, agreement } = state;
+        let is_news = members.epoch >= self.epoch()
+            && agreement.is_some_and(|agreement| self.negotiation.learn(agreement));
+        if is_news && members.epoch == self.epoch() {
+            out.push(Effect::Topology(self.cluster_state()));
+        }
+        self.adopt(now, members, out);
     }
 
     /// Switches to the epoch of `state`. Does nothing if this node is in it or in a later one.
@@ -488,13 +564,13 @@ impl Node {
 
     /// Tells a peer in an older epoch of this one.
     pub(super) fn tell_topology(&self, to: NodeId, out: &mut Vec<Effect>) {
-        let state = self.cluster_state().encode();
+        let state = self.epoch_state().encode();
         out.push(Effect::Send { to, message: Message::Topology { state } });
     }
 
     pub(super) fn told_topology(&mut self, now: Now, state: &[u8], out: &mut Vec<Effect>) {
         if let Ok(state) = serde_json::from_slice(state) {
-            self.adopt(now, state, out);
+            self.learn(now, state, out);
         }
     }
 }

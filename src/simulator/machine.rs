@@ -3,6 +3,7 @@
 use super::disk::{Disk, Durability};
 use super::world::SimEvent;
 use quorate_api::Message;
+use quorate_api::cluster::{Agreement, Features};
 use quorate_faults::{Clock, DiskFault, MessageKind};
 use quorate_protocol::{Boot, Node, Settings, Ticket, Timer};
 use quorate_storage::Write;
@@ -15,6 +16,10 @@ const TIMERS: usize = 4;
 pub(super) struct Machine {
     /// Of the node's next start.
     pub settings: Settings,
+    /// What the installed release supports.
+    pub features: Features,
+    /// Persisted with the members.
+    pub agreement: Option<Agreement>,
     pub disk: Disk,
     pub clock: Clock,
     pub durability: Durability,
@@ -85,6 +90,8 @@ impl Machine {
         Machine {
             disk: Disk::new(format!("disk of {}", settings.id), durability),
             settings,
+            features: Features::new(),
+            agreement: None,
             clock: Clock::with_uptime(u64::from(uptime_ms) * 1_000),
             durability,
             disk_fault: DiskFault::default(),

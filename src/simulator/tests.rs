@@ -1,6 +1,8 @@
 //! The world as its drivers use it.
 #![allow(clippy::unwrap_used)]
 
+mod upgrades;
+
 use super::*;
 use bytes::Bytes;
 use quorate_api::{Failure, Level, Operation, Reply, Request};

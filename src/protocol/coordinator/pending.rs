@@ -75,6 +75,8 @@ impl Kind {
 pub(super) fn conclude(ctx: &mut StepContext, tag: ClientTag, kind: Kind, reply: Reply) {
     let outcomes = kind.outcomes(ctx.counters);
     match &reply {
+        // The counters are of clients' requests.
+        _ if tag == crate::topology::OWN_TAG => {}
         Reply::Read(_) | Reply::Written { .. } => outcomes.done += 1,
         Reply::Failed(Failure::TooFewReplicas { .. }) => outcomes.too_few_replicas += 1,
         Reply::Failed(Failure::TimedOut { .. }) => outcomes.timed_out += 1,

@@ -131,6 +131,11 @@ impl<O: Observer> Player<O> {
         &self.world
     }
 
+    #[cfg(test)]
+    pub(crate) fn world_mut(&mut self) -> &mut World {
+        &mut self.world
+    }
+
     /// What happened during the last statement, also if it failed.
     pub fn history(&self) -> &[HistoryEntry] {
         &self.history

@@ -44,6 +44,7 @@ impl World {
         if options.empty {
             machine.disk.replace();
             machine.boot = None;
+            machine.agreement = None;
             machine.is_formatted = false;
             self.forget_topology(id);
         }
@@ -53,12 +54,31 @@ impl World {
         if self.waits_to_join(id) { Ok(()) } else { self.boot(id) }
     }
 
+    /// Installs a release with these features; machines begin with none. A running node takes them
+    /// at once, so stop it first to simulate a rolling upgrade or a rollback.
+    ///
+    /// # Errors
+    /// If there is no such node.
+    pub fn install(&mut self, id: NodeId, features: &[&str]) -> Result<(), InvalidAction> {
+        self.log.note(self.now_us, format_args!("{id} supports {features:?}"));
+        let machine = self.machine_mut(id)?;
+        machine.features = features.iter().map(ToString::to_string).collect();
+        if let Some(process) = &mut machine.process {
+            process.node.negotiate(machine.features.clone(), 0, machine.agreement.clone());
+        }
+        Ok(())
+    }
+
     pub(super) fn boot(&mut self, id: NodeId) -> Result<(), InvalidAction> {
         let cannot_start = |reason| InvalidAction::CannotStart { node: id, reason };
         let fresh_actor = self.random.next_u64();
         let now_us = self.now_us;
         let machine = self.machine_mut(id)?;
         let now = clock::read(&machine.clock, now_us);
+        let (features, agreement) = (machine.features.clone(), machine.agreement.clone());
+        if let Some(feature) = agreement.as_ref().and_then(|it| it.unsupported(&features)) {
+            return Err(cannot_start(format!("its data needs the feature `{feature}`")));
+        }
         machine.disk.open().map_err(|error| cannot_start(error.to_string()))?;
         let boot = Boot::after(machine.boot, fresh_actor, now.wall_us / 1_000_000);
         machine.boot = Some(boot);
@@ -71,6 +91,7 @@ impl World {
         let routing = self.routing_for(&settings);
         let mut node = Node::sharing(routing, settings, boot, now, &mut effects)
             .map_err(|error| cannot_start(error.to_string()))?;
+        node.negotiate(features, 0, agreement);
         if space != Space::Enough {
             node.step(now, Input::Space(space), &mut effects);
         }

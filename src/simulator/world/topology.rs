@@ -1,7 +1,7 @@
 //! Changes of the topology: nodes join and leave while the cluster runs.
 
 use super::{InvalidAction, ProcessEvent, SimEvent, World, index};
-use quorate_protocol::topology::{ClusterState, TopologyChange};
+use quorate_protocol::topology::{ClusterState, EpochState, TopologyChange};
 use quorate_protocol::{Address, ClientTag, Node, Routing};
 use quorate_strategies::{Member, NodeId};
 use std::sync::Arc;
@@ -52,9 +52,13 @@ impl World {
     pub(super) fn forget_topology(&mut self, id: NodeId) {
         let first = ClusterState::of(&self.config.settings()[index(id)]);
         let others = self.ids().filter(|it| *it != id).filter_map(|it| self.node(it));
-        let known = others.map(Node::cluster_state).chain([first]).filter(|it| it.has(id));
-        if let Some(state) = known.min_by_key(|state| state.epoch) {
-            state.apply(&mut self.machines[index(id)].settings);
+        let known = others.map(Node::epoch_state).chain([EpochState::new(first, None)]);
+        let known = known.filter(|it| it.members.has(id));
+        if let Some(state) =
+            known.min_by_key(|state| (state.members.epoch, state.agreement.is_some()))
+        {
+            state.members.apply(&mut self.machines[index(id)].settings);
+            self.machines[index(id)].agreement = state.agreement;
         }
     }
 
@@ -79,6 +83,8 @@ impl World {
     pub(super) fn follow(&mut self, node: NodeId, state: &ClusterState) {
         let mut settings = self.machines[index(node)].settings.clone();
         state.apply(&mut settings);
+        let agreement = self.node(node).and_then(Node::agreement).cloned();
+        self.machines[index(node)].agreement.clone_from(&agreement);
         self.machines[index(node)].has_left = !state.has(node);
         if state.has(node) {
             self.machines[index(node)].settings = settings.clone();
@@ -91,6 +97,7 @@ impl World {
         for member in state.next.iter().flatten() {
             if self.waits_to_join(member.id) {
                 state.apply(&mut self.machines[index(member.id)].settings);
+                self.machines[index(member.id)].agreement.clone_from(&agreement);
                 self.queue.push(self.now_us, SimEvent::Start(member.id));
             }
         }
