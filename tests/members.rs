@@ -1,6 +1,7 @@
 //! Nodes join and leave a cluster of real processes.
 
 mod addresses;
+mod agreement;
 mod kills;
 
 use crate::common;
@@ -61,6 +62,19 @@ fn assert_all(cluster: &Cluster, node: usize, value: &str) {
         let read = cluster.request(node, "GET", &format!("/v1/kv/key{key}?r=2"), &[], b"");
         assert_eq!((read.status, read.text().as_str()), (200, value), "key{key} at n{node}");
     }
+}
+
+/// Kills the nodes once all of them have stored the id, and returns it.
+fn kill_with_id(cluster: &mut Cluster, nodes: usize) -> String {
+    let id = cluster.agreed_id(1);
+    (1..=nodes).for_each(|node| assert_eq!(cluster.agreed_id(node), id));
+    common::until("a later write is on all disks", || {
+        (0..8).all(|key| {
+            cluster.request(1, "PUT", &format!("/v1/kv/{key}?w=all"), &[], b"v").status == 200
+        })
+    });
+    (1..=nodes).for_each(|node| cluster.kill(node));
+    id
 }
 
 /// Waits until these are the members for a node, and no ranges move any more.
@@ -499,6 +513,7 @@ fn first_members_that_have_all_lost_their_disks_do_not_stay_a_second_cluster() {
     (1..=4).for_each(|node| cluster.spawn(node));
     (1..=4).for_each(|node| cluster.wait_ready(node));
     wait_for_members(&cluster, 4, &[1, 2, 3, 4]);
+    cluster.agreed_id(4);
     for node in 1..=3 {
         cluster.kill(node);
         fs::remove_dir_all(cluster.data_path(node)).unwrap();
@@ -506,6 +521,7 @@ fn first_members_that_have_all_lost_their_disks_do_not_stay_a_second_cluster() {
     cluster.kill(4);
     (1..=3).for_each(|node| cluster.spawn(node));
     (1..=3).for_each(|node| cluster.wait_ready(node));
+    cluster.agreed_id(1);
     common::until("n2 has no more to read", || {
         cluster.log(2).rsplit("starting").next().unwrap().contains("received all data")
     });
@@ -521,14 +537,18 @@ fn first_members_that_have_all_lost_their_disks_do_not_stay_a_second_cluster() {
     common::until("n1 still refuses", || put().contains("a later epoch"));
     cluster.spawn(4);
 
+    // They have a cluster id of their own by now.
     let fills = |cluster: &Cluster| cluster.log(2).matches("received all data").count();
-    cluster.kill(1);
-    fs::remove_dir_all(cluster.data_path(1)).unwrap();
+    for node in 1..=3 {
+        cluster.kill(node);
+        fs::remove_dir_all(cluster.data_path(node)).unwrap();
+    }
     change_file(&cluster, 1, |file| {
         let alone = file.lines().filter(|it| !it.contains("{id: 2,") && !it.contains("{id: 3,"));
         format!("join: [\"{}\"]\n{}", cluster.grpc(4), alone.collect::<Vec<_>>().join("\n"))
     });
     let before = fills(&cluster);
-    cluster.spawn(1);
+    (1..=3).for_each(|node| cluster.spawn(node));
     common::until("n2 reads again", || fills(&cluster) > before);
+    assert_eq!(cluster.agreed_id(2), cluster.agreed_id(4));
 }

@@ -511,6 +511,7 @@ fn a_node_that_gets_an_earlier_folder_back_reads_what_it_has_acknowledged_since(
 #[test]
 fn a_node_whose_folder_is_gone_takes_no_more_writes() {
     let mut cluster = Cluster::start(3, QUICK);
+    cluster.agreed_id(1);
     fs::rename(cluster.data_path(1), cluster.data_path(1).with_extension("old")).unwrap();
     cluster.wait_for(1, "/health/ready", 503);
     assert!(cluster.log(1).contains("was removed or replaced"), "{}", cluster.log(1));
@@ -539,6 +540,7 @@ fn a_node_notices_that_its_working_directory_has_moved_with_its_data() {
     serve.args(["serve", "--config", "n1.yaml"]).current_dir(&home);
     cluster.adopt(1, serve.stderr(fs::File::create(cluster.log_path(1)).unwrap()).spawn().unwrap());
     cluster.wait_ready(1);
+    cluster.agreed_id(1);
     fs::rename(&home, home.with_extension("old")).unwrap();
     cluster.wait_for(1, "/health/ready", 503);
 }

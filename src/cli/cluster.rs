@@ -34,6 +34,7 @@ enum Command {
     Leave(Leave),
     Cancel(Cancel),
     Repair(Repair),
+    Settings(super::settings::Args),
     Status(status::Args),
     Wait(super::wait::Args),
 }
@@ -89,6 +90,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         Command::Plan(args) => plan::run(args),
         Command::Join(new) => join::run(new, None),
         Command::Replace { lost, new } => join::run(new, Some(lost)),
+        Command::Settings(args) => super::settings::run(args),
         Command::Status(args) => status::run(args),
         Command::Wait(args) => super::wait::run(args),
         Command::Leave(leave) => run_leave(leave),

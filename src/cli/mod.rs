@@ -47,6 +47,7 @@ mod replay;
 mod report;
 mod results;
 mod serve;
+mod settings;
 mod shipped;
 mod sim;
 mod status;

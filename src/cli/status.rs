@@ -3,7 +3,8 @@
 use super::access::{ClusterArgs, node_id};
 use super::text::TextTable;
 use super::{COULD_NOT_RUN, FAILED, print_result, say};
-use quorate_client::{Client, ClientError, Options};
+use quorate_api::cluster::{CLUSTER_STATE, FEATURES, Features, InactiveFeature};
+use quorate_client::{Client, ClientError, Descriptions, Options};
 use quorate_strategies::NodeId;
 use quorate_wire::{MemberStatus, StatusReply};
 use serde_json::{Value, json};
@@ -21,17 +22,47 @@ pub struct Args {
 
 type Answers = Vec<(NodeId, Result<StatusReply, ClientError>)>;
 
+/// How far the members have got with activating features.
+#[derive(Default)]
+struct Activation {
+    cluster_id: Option<u64>,
+    active: Features,
+    inactive: Vec<InactiveFeature>,
+}
+
+impl Activation {
+    fn of(all: &Descriptions) -> Self {
+        let agreement = all.require(CLUSTER_STATE).ok();
+        Activation {
+            cluster_id: agreement.map(|it| it.id),
+            active: agreement.map(|it| it.features.clone()).unwrap_or_default(),
+            inactive: FEATURES.iter().filter_map(|it| all.require(it).err()).collect(),
+        }
+    }
+}
+
+pub(super) fn list(features: &Features) -> String {
+    match features.is_empty() {
+        true => "none".to_string(),
+        false => Vec::from_iter(features.iter().cloned()).join(", "),
+    }
+}
+
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let Args { node, access } = args;
     let options = Options { awaits_sessions: false, ..Options::default() };
-    let answers =
-        access.with_options(options, async |client: &Client| client.status_all().await)?;
+    let all = access.with_options(options, async |client: &Client| client.describe_all().await)?;
+    let (activation, answers) = (Activation::of(&all), all.into_statuses());
     let Some(view) = view(&answers, node, &access) else {
         let (code, why) = no_reply(&answers, node);
         say(format!("quorate: {why}"));
         return Ok(ExitCode::from(code));
     };
-    print_result(access.json, || as_json(view, &answers), || as_text(view, &answers))?;
+    print_result(
+        access.json,
+        || as_json(view, &answers, &activation),
+        || as_text(view, &answers, &activation),
+    )?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -85,7 +116,7 @@ fn own(answers: &Answers, id: u64) -> Option<&StatusReply> {
     answer.as_ref().ok()
 }
 
-fn as_text(view: &StatusReply, answers: &Answers) -> String {
+fn as_text(view: &StatusReply, answers: &Answers, activation: &Activation) -> String {
     let headings = [
         "node",
         "address",
@@ -97,6 +128,7 @@ fn as_text(view: &StatusReply, answers: &Answers) -> String {
         "owns first",
         "owns any",
         "rack",
+        "version",
     ];
     let mut table = TextTable::plain(&headings, &[4, 5, 6, 7, 8]);
     for member in &view.members {
@@ -118,12 +150,14 @@ fn as_text(view: &StatusReply, answers: &Answers) -> String {
             it.grpc
         )
     });
-    let problems: String = problems.chain(stuck).collect();
+    let inactive = activation.inactive.iter().map(|it| format!("\n{it}\n"));
+    let problems: String = problems.chain(stuck).chain(inactive).collect();
     format!(
         "{} nodes, {} replicas of each key, epoch {}, as {id} sees them (quorate {})\n\n\
          {table}{problems}\n\
          partitioning  {}\nconflict      {}\ncompaction    {}\ndetection     {}\n\
-         handoff       {}\nrepair        {}\nengine        {}\ncluster_id    {}\n{}",
+         handoff       {}\nrepair        {}\nengine        {}\ncluster_id    {}\n\
+         features      {}\n{}",
         view.members.len(),
         view.replicas,
         view.epoch,
@@ -135,7 +169,8 @@ fn as_text(view: &StatusReply, answers: &Answers) -> String {
         plain(&view.handoff),
         plain(&view.repair),
         plain(&view.engine),
-        view.fingerprint,
+        activation.cluster_id.unwrap_or(view.fingerprint),
+        list(&activation.active),
         hot_keys(view),
     )
 }
@@ -177,15 +212,16 @@ fn row(member: &MemberStatus, own: Option<&StatusReply>, is_behind: bool) -> Vec
         format!("{:.1} %", 100.0 * member.owns_first),
         format!("{:.1} %", 100.0 * member.owns_any),
         [&member.data_center, &member.rack].map(String::as_str).join(" ").trim().to_string(),
+        own.map_or_else(silent, |status| status.version.clone()),
     ]
 }
 
 /// A strategy's JSON in the style of YAML.
-fn plain(strategy: &str) -> String {
+pub(super) fn plain(strategy: &str) -> String {
     strategy.replace('"', "").replace(':', ": ").replace(',', ", ")
 }
 
-fn as_json(view: &StatusReply, answers: &Answers) -> Value {
+fn as_json(view: &StatusReply, answers: &Answers, activation: &Activation) -> Value {
     let members = view.members.iter().map(|member| {
         let own = own(answers, member.id);
         json!({
@@ -206,11 +242,15 @@ fn as_json(view: &StatusReply, answers: &Answers) -> Value {
             "ready": own.map(|status| status.ready),
             "problem": own.map(|status| &status.problem).filter(|problem| !problem.is_empty()),
             "epoch": own.map(|status| status.epoch),
+            "version": own.map(|status| &status.version),
         })
     });
+    let inactive = activation.inactive.iter().map(|it| (&it.feature, json!(it.waits_for())));
     json!({
         "as_seen_by": view.id,
-        "cluster_id": view.fingerprint.to_string(),
+        "cluster_id": activation.cluster_id.unwrap_or(view.fingerprint).to_string(),
+        "features": activation.active,
+        "inactive_features": Value::from_iter(inactive),
         "epoch": view.epoch,
         "replicas": view.replicas,
         "version": view.version,
@@ -268,7 +308,7 @@ mod tests {
     fn the_table_tells_a_live_node_from_a_silent_one() {
         let gone = ClientError::NoSeed { tried: "127.0.0.1:7102".to_string() };
         let answers = vec![(NodeId(1), Ok(status(1))), (NodeId(2), Err(gone))];
-        let text = as_text(answers[0].1.as_ref().unwrap(), &answers);
+        let text = as_text(answers[0].1.as_ref().unwrap(), &answers, &Activation::default());
         let lines: Vec<_> = text.lines().collect();
         assert_eq!(lines[7], "partitioning  {vnodes: {per_node: 8}}");
         assert!(lines[3].starts_with("n1    127.0.0.1:7101  up             yes"), "{text}");

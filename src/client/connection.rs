@@ -13,6 +13,7 @@ use super::pending::{Entry, Pending};
 use super::socket::receive;
 use super::{ClientError, Options};
 use parking_lot::Mutex;
+use quorate_api::cluster::Hello;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_strategies::NodeId;
 use quorate_wire::Malformed;
@@ -478,7 +479,8 @@ pub(super) async fn run(
 /// Connects, and waits until the node takes requests.
 async fn open<'a>(connection: &'a Connection, of: &SessionContext) -> io::Result<Exchange<'a>> {
     let mut stream = connect(&connection.address, of.connect_timeout).await?;
-    stream.write_all(&single(Kind::Ping, &())).await?;
+    let own = Hello::new(None);
+    stream.write_all(&single(Kind::Ping, &own)).await?;
     let mut frames = Frames::default();
     let pong =
         tokio::time::timeout(of.connect_timeout, receive(&mut stream, &mut frames)).await??;
@@ -486,9 +488,11 @@ async fn open<'a>(connection: &'a Connection, of: &SessionContext) -> io::Result
         let (node, why) = (connection.node, pong.open()?.0);
         return Err(io::Error::other(ClientError::Refused { node, why }));
     }
-    if pong.kind != Kind::Pong || (connection.node, of.fingerprint) != pong.open()?.0 {
+    let (kind, ((node, hello), _)) = (pong.kind, pong.open::<((NodeId, u64), Hello)>()?);
+    if kind != Kind::Pong || node != (connection.node, of.fingerprint) {
         return Err(io::ErrorKind::ConnectionRefused.into());
     }
+    own.common_format(&hello).map_err(io::Error::other)?;
     Ok(Exchange::new(connection, stream, frames))
 }
 

@@ -39,6 +39,7 @@
 
 mod calls;
 mod connection;
+mod features;
 mod pending;
 mod retry;
 mod routing;
@@ -49,6 +50,7 @@ mod tasks;
 mod tests;
 
 pub use calls::{CallOptions, NewValue};
+pub use features::{Description, Descriptions};
 
 use arc_swap::ArcSwap;
 use parking_lot::Mutex;
@@ -298,7 +300,7 @@ impl Client {
             let known: Vec<_> = self.members().iter().map(NodeId::to_string).collect();
             return Err(ClientError::NotAMember { node: id, known: known.join(", ") });
         };
-        tasks::status_of(&self.shared, id, node.address()).await
+        Ok(tasks::describe(&self.shared, id, node.address()).await?.status)
     }
 
     /// Takes members out of the cluster. The others agree on that at once; then the ranges move,
@@ -342,13 +344,13 @@ impl Client {
     /// repaired. Returns their status after that; [`StatusReply::comparing`] says when they have
     /// begun all comparisons.
     pub async fn compare_records(&self) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
-        self.order_all(&Ask::Repair).await
+        self.order_all(&Ask::Repair).await.into_statuses()
     }
 
     /// Asks every member to read all its records. Its status says `comparing` until it has, and has
     /// a `problem` if it has met damage.
     pub async fn scrub(&self) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
-        self.order_all(&Ask::Scrub).await
+        self.order_all(&Ask::Scrub).await.into_statuses()
     }
 
     /// Pauses or resumes hinted handoff on every member, until it restarts. Returns their status
@@ -357,22 +359,25 @@ impl Client {
         &self,
         pause: bool,
     ) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
-        self.order_all(&Ask::Hints { pause }).await
+        self.order_all(&Ask::Hints { pause }).await.into_statuses()
     }
 
     /// The status of every member, and of every node that is joining.
     pub async fn status_all(&self) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
-        self.order_all(&Ask::Status).await
+        self.order_all(&Ask::Status).await.into_statuses()
     }
 
     /// Also asks members that only the answers name: the seed may have been behind.
-    async fn order_all(&self, ask: &Ask) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
+    async fn order_all(&self, ask: &Ask) -> Descriptions {
         let (shared, routing) = (&self.shared, self.shared.routing.load_full());
         let order = async |id, address: &str| (id, tasks::order(shared, id, address, ask).await);
         let asked = routing.nodes.iter().map(|node| order(node.id, node.address()));
         let mut all = futures_util::future::join_all(asked).await;
         loop {
-            let newest = all.iter().filter_map(|it| it.1.as_ref().ok()).max_by_key(|it| it.epoch);
+            let newest = all
+                .iter()
+                .filter_map(|it| Some(&it.1.as_ref().ok()?.status))
+                .max_by_key(|it| it.epoch);
             let members = newest.into_iter().flat_map(|status| &status.members);
             let new = members.filter(|it| all.iter().all(|(id, _)| id.0 != it.id));
             let new =
@@ -382,7 +387,7 @@ impl Client {
             }
             all.extend(new);
         }
-        all
+        Descriptions { nodes: all }
     }
 }
 

@@ -3,8 +3,9 @@
 
 use super::connection::{self, Connection, SessionContext};
 use super::routing::{ClusterLayout, Node, Routing};
-use super::{ClientError, Options, Shared, socket};
+use super::{ClientError, Description, Options, Shared, socket};
 use quorate_api::Reply;
+use quorate_api::cluster::Hello;
 use quorate_strategies::NodeId;
 use quorate_wire::connect::connect;
 use quorate_wire::frame::{Frames, Kind, single};
@@ -134,8 +135,8 @@ async fn update_layout(shared: &Shared, context: &SessionContext, turn: usize) {
     others.rotate_left(turn.checked_rem(others.len()).unwrap_or_default());
     let mut is_first = true;
     for node in up {
-        let Ok(status) = status_of(shared, node.id, node.address()).await else { continue };
-        let Ok(layout) = ClusterLayout::of(&status) else { continue };
+        let Ok(answer) = describe(shared, node.id, node.address()).await else { continue };
+        let Ok(layout) = ClusterLayout::of(&answer.status) else { continue };
         let least = routing.layout.epoch() + u64::from(!is_first);
         if layout.epoch() >= least && layout != routing.layout {
             return install(shared, &routing, layout, context).await;
@@ -182,12 +183,15 @@ pub(super) async fn first_status(
             Err(cause) => tried.push(format!("{seed} ({cause})")),
         }
     }
-    found.sort_by_key(|(_, it)| Reverse((it.epoch, it.ready)));
+    found.sort_by_key(|(_, it)| Reverse((it.status.epoch, it.status.ready)));
     let mut found = found.into_iter();
     let (first, best) = found.next().ok_or(ClientError::NoSeed { tried: tried.join(", ") })?;
-    match found.find(|(seed, it)| !belongs(it, *seed, &best)) {
+    // A member with the wrong volume does not serve, and must not lock clients out.
+    let id = |it: &Description| it.hello.cluster_id().filter(|_| it.status.ready);
+    let has_other_id = |it: &Description| id(it).zip(id(&best)).is_some_and(|(a, b)| a != b);
+    match found.find(|(seed, it)| has_other_id(it) || !belongs(&it.status, *seed, &best.status)) {
         Some((second, _)) => Err(ClientError::TwoClusters { first, second }),
-        None => Ok(best),
+        None => Ok(best.status),
     }
 }
 
@@ -205,11 +209,11 @@ fn belongs(node: &StatusReply, at: SocketAddr, cluster: &StatusReply) -> bool {
 }
 
 /// Fails if another node has taken the address.
-pub(super) async fn status_of(
+pub(super) async fn describe(
     shared: &Shared,
     node: NodeId,
     address: &str,
-) -> Result<StatusReply, ClientError> {
+) -> Result<Description, ClientError> {
     let timeout = Duration::from_millis(shared.options.connect_timeout_ms.into());
     let is_back = shared.routing.load().nodes.iter().any(|it| it.id == node && it.is_up());
     let may_hang = shared.down.contains(&node) && !is_back;
@@ -220,11 +224,11 @@ pub(super) async fn status_of(
     let address = address.to_string();
     let what = match answer {
         Err(cause) => return Err(ClientError::Unreachable { node, address, cause }),
-        Ok(it) if it.fingerprint != shared.fingerprint => {
+        Ok(Description { status: it, .. }) if it.fingerprint != shared.fingerprint => {
             let which = if it.problem.is_empty() { "" } else { ", which " };
             format!("a node of another cluster, or with other settings{which}{}", it.problem)
         }
-        Ok(it) if it.id != node.0 => NodeId(it.id).to_string(),
+        Ok(Description { status: it, .. }) if it.id != node.0 => NodeId(it.id).to_string(),
         Ok(it) => return Ok(it),
     };
     Err(ClientError::Replaced { node, address, what })
@@ -232,7 +236,7 @@ pub(super) async fn status_of(
 
 pub(super) async fn change(node: &Node, change: MembersChange) -> Result<(), ClientError> {
     match ask(node.address(), &Ask::Members(change), CHANGE_LIMIT).await {
-        Ok(Told::Refused(why)) => Err(ClientError::Refused { node: node.id, why }),
+        Ok((Told::Refused(why), _)) => Err(ClientError::Refused { node: node.id, why }),
         Ok(_) => Ok(()),
         Err(cause) => Err(ClientError::Undecided { node: node.id, cause }),
     }
@@ -244,8 +248,8 @@ pub(super) async fn order(
     node: NodeId,
     address: &str,
     order: &Ask,
-) -> Result<StatusReply, ClientError> {
-    let status = status_of(shared, node, address).await?;
+) -> Result<Description, ClientError> {
+    let status = describe(shared, node, address).await?;
     if *order == Ask::Status {
         return Ok(status);
     }
@@ -253,7 +257,7 @@ pub(super) async fn order(
     answer.map_err(|cause| ClientError::Unreachable { node, address: address.to_string(), cause })
 }
 
-async fn status_at(address: &str, timeout: Duration) -> Result<StatusReply, String> {
+async fn status_at(address: &str, timeout: Duration) -> Result<Description, String> {
     status_after(address, &Ask::Status, timeout).await
 }
 
@@ -261,23 +265,23 @@ async fn status_after(
     address: &str,
     question: &Ask,
     timeout: Duration,
-) -> Result<StatusReply, String> {
+) -> Result<Description, String> {
     match ask(address, question, timeout).await? {
-        Told::Status(status) => Ok(status),
-        Told::Refused(why) => Err(why),
-        other => Err(format!("unexpected reply to a status request: {other:?}")),
+        (Told::Status(status), hello) => Ok(Description { status, hello }),
+        (Told::Refused(why), _) => Err(why),
+        (other, _) => Err(format!("unexpected reply to a status request: {other:?}")),
     }
 }
 
 /// Asks a node over a connection of its own.
-async fn ask(address: &str, question: &Ask, timeout: Duration) -> Result<Told, String> {
+async fn ask(address: &str, question: &Ask, timeout: Duration) -> Result<(Told, Hello), String> {
     let mut stream = connect(address, timeout).await.map_err(|error| error.to_string())?;
     let answer = async {
-        stream.write_all(&single(Kind::Ask, question)).await?;
+        stream.write_all(&single(Kind::Ask, &(question.clone(), Hello::new(None)))).await?;
         let frame = socket::receive(&mut stream, &mut Frames::default()).await?;
         match frame.kind {
             Kind::End => Err(io::Error::other(frame.open::<String>()?.0)),
-            _ => Ok(frame.open::<Told>()?.0),
+            _ => Ok(frame.open::<(Told, Hello)>()?.0),
         }
     };
     match tokio::time::timeout(timeout, answer).await {

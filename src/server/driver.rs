@@ -22,6 +22,7 @@ use super::hot_keys::HotKeys;
 use super::identity::Identity;
 use super::inbox::{Inbound, Receiver, Report};
 use super::metrics::DriverStats;
+use super::origin::Origin;
 use super::peers::Peers;
 use super::sessions::Sessions;
 use super::shared::Shared;
@@ -31,10 +32,10 @@ use super::waiting::{Kind, Pending, Waiter, Waiting, fields};
 use bytes::Bytes;
 use event_loop::Owner;
 use mio::Poll;
+use quorate_api::cluster::FEATURES;
 use quorate_api::room::has_room;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_engine::Write;
-use quorate_protocol::topology::ClusterState;
 use quorate_protocol::{Effect, Event, Health, Input, Node, Now, Timer};
 use quorate_wire::Malformed;
 use std::sync::Arc;
@@ -183,10 +184,7 @@ impl Driver {
             }
             Inbound::Input(input) => self.step(input),
             Inbound::Status(reply) => {
-                let node = self.node.status_at(self.clocks.now().mono_us);
-                let members = self.node.cluster_state();
-                let report = Report { node, members, driver: self.stats() };
-                let _ = reply.send(Box::new(report));
+                let _ = reply.send(Box::new(self.report()));
             }
             Inbound::Stopping => {
                 for id in self.state.sessions.ids() {
@@ -248,12 +246,19 @@ impl Driver {
         self.handle_request(waiter, request);
     }
 
-    fn handle_request(&mut self, waiter: Waiter, mut request: Request) {
+    /// Why this node must not serve clients, at any level.
+    fn isolation(&self) -> Option<String> {
         // Empty nodes that name the members of a running cluster must not become a second one.
         if self.node.has_empty_disk()
             && let Some(why) = self.peers.refusal()
         {
-            let reason = format!("this node has no data yet, and no link to a member: {why}");
+            return Some(format!("this node has no data yet, and no link to a member: {why}"));
+        }
+        self.peers.exclusion().map(|why| format!("this node cannot link to most members: {why}"))
+    }
+
+    fn handle_request(&mut self, waiter: Waiter, mut request: Request) {
+        if let Some(reason) = self.isolation() {
             let failure = Failure::Refused { acks: 0, needed: 0, reason, maybe_done: false };
             return self.answer(waiter, Reply::Failed(failure));
         }
@@ -369,22 +374,34 @@ impl Driver {
             Effect::Remove { ticket, key } => self.state.saves.push(ticket, Write::Remove { key }),
             Effect::Reply { tag, reply } => self.reply(tag, reply),
             Effect::Timer { at_us, timer } => self.state.timers.set(timer, at_us),
-            Effect::Topology(members) => self.follow(members),
+            Effect::Topology(_) => self.follow(),
             Effect::Event(event) => self.log_event(event),
         }
     }
 
     /// Switches to the members of a new epoch. First writes them to disk, so that after a crash the
     /// node does not return to an epoch older than one that it has told others about.
-    fn follow(&mut self, members: ClusterState) {
+    fn follow(&mut self) {
+        let state = self.node.epoch_state();
+        let members = &state.members;
         if !members.has(self.shared.id()) {
             tracing::warn!("this node has left the cluster; stop it, or join with another id");
         }
         let addresses = members.addresses.iter().map(|(id, at)| (*id, at.grpc.clone()));
         self.peers.set_members(&addresses.collect());
+        if let Some(agreement) = &state.agreement
+            && state.agreement != self.identity.agreement()
+        {
+            let (cluster_id, features) = (agreement.id, &agreement.features);
+            tracing::info!(cluster_id, ?features, "features are active");
+            let origin = Origin::new(self.shared.id(), members, Some(cluster_id));
+            self.state.saves.push(0, origin.write());
+            self.shared.set_agreement(state.agreement.clone());
+            self.peers.introduce_again();
+        }
         // Nor may it come back in this epoch as one that has all its data.
         let unmarked = if self.node.has_empty_disk() { self.storage.unmark() } else { Ok(()) };
-        let keep = |()| self.identity.keep(self.shared.fingerprint, members).map_err(Into::into);
+        let keep = |()| self.identity.keep(self.shared.fingerprint, state).map_err(Into::into);
         self.state.failed = unmarked.map_err(ServeError::from).and_then(keep).err();
     }
 
@@ -472,6 +489,18 @@ impl Driver {
             tracing::warn!("cannot note the incarnation that the others know: {error}");
         }
         self.shared.set_ready(why_not.or(self.storage.hangs().then_some(super::storage::HANGS)));
+    }
+
+    fn report(&self) -> Report {
+        let inactive = FEATURES.iter().filter_map(|feature| self.node.require(feature).err());
+        Report {
+            inactive_features: inactive.collect(),
+            node: self.node.status_at(self.clocks.now().mono_us),
+            members: self.node.cluster_state(),
+            agreement: self.node.agreement().cloned(),
+            exclusion: self.peers.exclusion().map(ToString::to_string),
+            driver: self.stats(),
+        }
     }
 
     fn stats(&self) -> DriverStats {

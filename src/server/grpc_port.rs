@@ -17,6 +17,7 @@ use super::inbox::Inbound;
 use super::join;
 use super::listener::{Listener, Permit, Quota, Quotas, note_refusal};
 use super::socket::Stream;
+use quorate_api::cluster::Hello;
 use quorate_protocol::Input;
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
 use quorate_wire::{Ask, Told};
@@ -156,16 +157,21 @@ impl GrpcPort {
             Kind::Ask => {
                 drop(frames);
                 let _permit = self.permit(Quota::Questions, &mut stream).await?;
-                let told = single(Kind::Told, &self.answer(first).await?);
+                let told = (self.answer(first).await?, self.node.shared.hello());
+                let told = single(Kind::Told, &told);
                 tokio::time::timeout(FIRST_FRAME, stream.write_all(&told)).await??;
             }
             Kind::Ping => {
+                let (hello, client) = (self.node.shared.hello(), first.open::<Hello>()?.0);
+                if let Err(why) = hello.common_format(&client) {
+                    return refuse(&mut stream, io::Error::other(why)).await;
+                }
                 let permit = self.permit(Quota::Clients, &mut stream).await?;
                 // A client counts a node as connected when its first ping is answered.
                 let open = self.closing.run_until_cancelled(self.node.shared.opened());
                 if open.await.is_some() {
                     let own = (self.node.shared.id(), self.node.shared.fingerprint);
-                    stream.write_all(&single(Kind::Pong, &own)).await?;
+                    stream.write_all(&single(Kind::Pong, &(own, hello))).await?;
                     let stream = loop_stream(stream)?;
                     self.tell(Inbound::Client { stream, frames, permit }).await?;
                 }

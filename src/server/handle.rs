@@ -9,6 +9,7 @@ use super::listener::Quotas;
 use super::shared::Shared;
 use super::space;
 use super::storage::Storage;
+use quorate_api::cluster::portable_partitioning;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_config::NodeConfig;
 use quorate_engine::Stats;
@@ -140,6 +141,7 @@ impl NodeHandle {
         let stored = self.engine_stats(Duration::from_millis(200)).await;
         let hot_keys = report.driver.hot_keys.iter().cloned();
         let open_us = status.unacknowledged.values().chain(&status.unseen_copies_us);
+        let excluded = report.exclusion.as_ref();
         let takes_no_writes = match self.shared.why_not_ready() {
             Some(why @ (quorate_api::READ_ONLY | super::storage::HANGS)) => {
                 Some(why.replace("this node ", ""))
@@ -157,7 +159,7 @@ impl NodeHandle {
                 && self.shared.is_open()
                 && !self.shared.is_stopping(),
             members: status.members.iter().map(member_status).collect(),
-            partitioning: json(serde_json::to_string(&strategies.partitioning)),
+            partitioning: portable_partitioning(&strategies.partitioning).to_string(),
             replicas: status.replicas as u32,
             conflict: json(serde_json::to_string(&strategies.conflict)),
             compaction: json(serde_json::to_string(&strategies.compaction)),
@@ -181,6 +183,7 @@ impl NodeHandle {
                 .problem()
                 .or_else(|| space::problem(status.space).map(str::to_string))
                 .or(takes_no_writes)
+                .or(excluded.map(|why| format!("cannot link to most members: {why}")))
                 .or_else(|| waits_for_data(status))
                 .unwrap_or_default(),
             hot_keys: hot_keys.map(|(key, share)| HotKey { key, share }).collect(),

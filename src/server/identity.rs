@@ -24,8 +24,9 @@ pub use error::IdentityError;
 
 use super::layout::Layout;
 use parking_lot::Mutex;
+use quorate_api::cluster::{Agreement, FEATURES};
 use quorate_engine::lock::Lock;
-use quorate_protocol::topology::ClusterState;
+use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_protocol::{Boot, Settings};
 use quorate_strategies::NodeId;
 use serde::{Deserialize, Serialize};
@@ -53,6 +54,10 @@ const STARTS: usize = 1_000;
 /// without a number are of format 1. Format 2 differs only in how it placed keys.
 pub const FORMAT: u32 = 3;
 
+/// Format 3 with an agreement, whose features name all further changes. A folder gets this number
+/// only when the first feature is activated, so until then the previous release can open it.
+pub const NEWEST_FORMAT: u32 = 4;
+
 /// A stored incarnation this far ahead of the clock is a mistake: peers ignore such a node.
 const YEAR_S: u64 = 366 * 24 * 3600;
 
@@ -70,6 +75,8 @@ struct Stored {
     /// The members of the latest epoch. None: still those of the configuration.
     #[serde(default)]
     members: Option<ClusterState>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    agreement: Option<Agreement>,
     /// The engine had made this checkpoint durable.
     #[serde(default)]
     checkpoint: u64,
@@ -88,6 +95,8 @@ struct Stored {
 struct AnyFormat {
     #[serde(default = "first_format")]
     format: u32,
+    #[serde(default)]
+    agreement: Value,
 }
 
 fn first_format() -> u32 {
@@ -141,6 +150,9 @@ impl Identity {
         }
         let (fingerprint, members) =
             earlier.as_ref().map_or((None, None), |it| (it.fingerprint, it.members.clone()));
+        // Other settings on a folder without data make another cluster.
+        let same_cluster = earlier.as_ref().filter(|it| is_bound || it.layout == layout);
+        let agreement = same_cluster.and_then(|it| it.agreement.clone());
         // The members of the first configuration stay allowed, whatever was accepted since.
         let layout = earlier.as_ref().filter(|_| is_bound).map_or(layout, |it| it.layout.clone());
         let checkpoint = earlier.as_ref().map_or(0, |it| it.checkpoint);
@@ -150,7 +162,7 @@ impl Identity {
         let mut starts = earlier.map_or_else(Vec::new, |it| it.starts);
         starts.drain(..starts.len().saturating_sub(STARTS));
         starts.push(incarnation);
-        let format = FORMAT;
+        let format = if agreement.is_some() { NEWEST_FORMAT } else { FORMAT };
         let stored = Stored {
             format,
             id: id.0,
@@ -159,6 +171,7 @@ impl Identity {
             layout,
             fingerprint,
             members,
+            agreement,
             checkpoint,
             starts,
             running_in: Some(stamps),
@@ -233,18 +246,27 @@ impl Identity {
         self.stored.lock().fingerprint
     }
 
+    pub fn agreement(&self) -> Option<Agreement> {
+        self.stored.lock().agreement.clone()
+    }
+
     /// The members of the latest epoch, if they have changed since the configuration was written.
     pub fn members(&self) -> Option<ClusterState> {
         self.stored.lock().members.clone()
     }
 
-    /// Puts the members of the latest epoch into the settings of a configuration. Its addresses
+    /// Puts the agreed settings and members into the settings of a configuration. Its addresses
     /// count if it names all members.
     ///
     /// # Errors
     /// If it names only some, at other addresses. This may be a restored copy of a cluster, which
     /// must not call the original.
     pub fn apply(&self, settings: &mut Settings) -> Result<(), IdentityError> {
+        if let Some(Agreement { settings: shared, .. }) = self.agreement() {
+            settings.replication.n = shared.replicas;
+            settings.replication.linearizable = shared.linearizable;
+            settings.partitioning = shared.partitioning;
+        }
         let Some(mut state) = self.members() else { return Ok(()) };
         let all: Vec<_> = state.addresses.iter().map(|(id, _)| id.to_string()).collect();
         let names_all = state.addresses.iter().all(|(id, _)| settings.addresses.contains_key(id));
@@ -263,13 +285,22 @@ impl Identity {
         self.save(&stored)
     }
 
-    /// Keeps the members of a new epoch. When this returns they are on disk.
+    /// Keeps the members and the agreement of an epoch. When this returns they are on disk.
     ///
     /// # Errors
     /// If the file cannot be written. Then the node must not act by them.
-    pub fn keep(&self, fingerprint: u64, members: ClusterState) -> Result<(), IdentityError> {
+    pub fn keep(&self, fingerprint: u64, state: EpochState) -> Result<(), IdentityError> {
         let mut stored = self.stored.lock();
-        (stored.fingerprint, stored.members) = (Some(fingerprint), Some(members));
+        // The first epoch is that of the node file, whose addresses may still change.
+        let is_from_file = state.members.epoch == 1
+            && stored.members.is_none()
+            && state.members.members == stored.layout.members;
+        if !is_from_file {
+            (stored.fingerprint, stored.members) = (Some(fingerprint), Some(state.members));
+        }
+        if state.agreement.is_some() {
+            (stored.format, stored.agreement) = (NEWEST_FORMAT, state.agreement);
+        }
         self.save(&stored).or_else(|error| {
             fs::remove_file(self.folder.join(RESERVE)).map_err(|_| error)?;
             self.save(&stored)
@@ -296,6 +327,12 @@ pub fn copy_identity(from: &Path, to: &Path) -> Result<bool, IdentityError> {
                 of: NodeId(stored.id),
             });
         }
+        Some(Stored { agreement: Some(own), .. })
+            if stored.agreement.as_ref().is_some_and(|it| it.id != own.id) =>
+        {
+            let why = format!("this folder is of cluster {}, and the data of another", own.id);
+            return Err(IdentityError::refused(to, why));
+        }
         // It would bring back the members of its time.
         Some(there) if there.incarnation < stored.incarnation => {
             return Err(IdentityError::Older { path: to.display().to_string() });
@@ -316,9 +353,10 @@ pub fn checkpoint_of(folder: &Path) -> Result<u64, IdentityError> {
     Ok(read(&folder.join(FILE), wall_s)?.map_or(0, |stored| stored.checkpoint))
 }
 
-/// What [`Identity::members`] would be, without a start.
-pub fn members_of(folder: &Path) -> Result<Option<ClusterState>, IdentityError> {
-    Ok(read(&folder.join(FILE), u64::MAX)?.and_then(|stored| stored.members))
+/// What [`Identity::members`] would be, without a start. None if the folder has a cluster id.
+pub fn members_without_id(folder: &Path) -> Result<Option<ClusterState>, IdentityError> {
+    let stored = read(&folder.join(FILE), u64::MAX)?;
+    Ok(stored.filter(|it| it.agreement.is_none()).and_then(|it| it.members))
 }
 
 /// Notes in a data folder that its engine is about to lose writes. Its node then reads its data
@@ -430,9 +468,18 @@ fn read(path: &Path, wall_s: u64) -> Result<Option<Stored>, IdentityError> {
     };
     let damaged = |what: String| IdentityError::Damaged { path: path.display().to_string(), what };
     let malformed = |error: serde_json::Error| damaged(error.to_string());
-    let found = serde_json::from_slice::<AnyFormat>(&bytes).map_err(malformed)?.format;
-    if !(2..=FORMAT).contains(&found) {
+    let AnyFormat { format: found, agreement } =
+        serde_json::from_slice(&bytes).map_err(malformed)?;
+    if !(2..=NEWEST_FORMAT).contains(&found) {
         return Err(IdentityError::OtherFormat { path: path.display().to_string(), found });
+    }
+    let active = agreement["features"].as_array().into_iter().flatten();
+    if let Some(feature) = active.filter_map(Value::as_str).find(|it| !FEATURES.contains(it)) {
+        let why = format!(
+            "the data needs the feature `{feature}`, which this version of quorate lacks; use the \
+             version that wrote it"
+        );
+        return Err(IdentityError::refused(path, why));
     }
     let stored: Stored = serde_json::from_slice(&bytes).map_err(malformed)?;
     let fields: Value = serde_json::from_slice(&bytes).map_err(malformed)?;
@@ -610,6 +657,36 @@ mod tests {
     }
 
     #[test]
+    fn a_folder_keeps_format_3_until_it_has_an_agreement() {
+        let folder = tempfile::tempdir().unwrap();
+        let format = || read(&folder.path().join(FILE), 1).unwrap().unwrap().format;
+        let identity = claim(folder.path(), 1).unwrap();
+        let state = serde_json::json!({"epoch": 1, "members": layout(3).members, "addresses": []});
+        let mut state: EpochState = serde_json::from_value(state).unwrap();
+        identity.keep(7, state.clone()).unwrap();
+        assert_eq!(format(), 3);
+        state.agreement = Some(Agreement::new(9, 7, Default::default(), layout(3).shared));
+        identity.keep(7, state.clone()).unwrap();
+        drop(identity);
+        assert_eq!(claim(folder.path(), 1).unwrap().agreement(), state.agreement);
+        assert_eq!(format(), 4);
+    }
+
+    #[test]
+    fn format_4_opens_unless_it_needs_an_unknown_feature() {
+        let (folder, fixture) =
+            (tempfile::tempdir().unwrap(), include_str!("identity/format-4.json"));
+        let (path, later) = (folder.path().join(FILE), fixture.replace("cluster_state", "later"));
+        let claim = || Identity::claim(folder.path(), NodeId(1), layout(3), 2_000_000_000);
+        fs::write(&path, &later).unwrap();
+        let error = claim().unwrap_err().to_string();
+        assert!(error.contains("needs the feature `later`"), "{error}");
+        assert_eq!(fs::read_to_string(&path).unwrap(), later);
+        fs::write(&path, fixture).unwrap();
+        assert_eq!(claim().unwrap().agreement().unwrap().settings, layout(3).shared);
+    }
+
+    #[test]
     fn data_without_an_identity_is_refused() {
         let folder = tempfile::tempdir().unwrap();
         start(folder.path(), 1_000);
@@ -641,7 +718,7 @@ mod tests {
         }
         let old = claim(r#"{"id":1,"incarnation":7,"actor":1}"#).to_string();
         assert!(
-            old.contains("is of format 1, and this version of quorate reads format 3"),
+            old.contains("is of format 1, and this version of quorate reads formats up to 4"),
             "{old}"
         );
         let ahead = claim(&good.replace(":1000,", ":99999999999,"));

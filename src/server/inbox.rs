@@ -6,6 +6,7 @@ use super::peers::Connected;
 use super::socket::Stream;
 use bytes::Bytes;
 use mio::{Poll, Token, Waker};
+use quorate_api::cluster::{Agreement, InactiveFeature};
 use quorate_api::{Reply, Request};
 use quorate_protocol::topology::{ClusterState, TopologyChange};
 use quorate_protocol::{Input, Status, Ticket};
@@ -81,6 +82,10 @@ pub enum Inbound {
 pub struct Report {
     pub node: Status,
     pub members: ClusterState,
+    pub agreement: Option<Agreement>,
+    pub inactive_features: Vec<InactiveFeature>,
+    /// Why most members cannot link to this node.
+    pub exclusion: Option<String>,
     pub driver: super::metrics::DriverStats,
 }
 

@@ -10,19 +10,22 @@
 //! A node that is a member already gets the same answer. So a node may be killed at any moment
 //! while it joins, and a member that has lost its disk comes back in the same way.
 
+use super::admission::check_features;
 use super::budget::shortened;
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::layout::Layout;
 use super::listener::Listener;
+use quorate_api::cluster::Hello;
 use quorate_api::{Failure, Reply};
 use quorate_config::NodeConfig;
 use quorate_protocol::Address;
-use quorate_protocol::topology::{ClusterState, TopologyChange};
+use quorate_protocol::topology::{ClusterState, EpochState, TopologyChange};
 use quorate_strategies::{Member, NodeId};
 use quorate_wire::frame::{Kind, single};
 use quorate_wire::store_client::StoreClient;
 use quorate_wire::{MemberStatus, MembersChange, MembersReply, Told};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::net::ToSocketAddrs;
@@ -53,18 +56,39 @@ const PAUSE: Duration = Duration::from_millis(500);
 /// After so many, the id or the address was a mistake.
 const ATTEMPTS_IN_DOUBT: u32 = 20;
 
-/// The settings that all nodes of a cluster share, members aside.
-fn common_settings(config: &NodeConfig) -> Layout {
-    let mut layout = Layout::of(config);
-    layout.members.clear();
-    layout
+/// The `settings` of a request to join.
+#[derive(Serialize, Deserialize)]
+struct Applicant {
+    #[serde(flatten)]
+    layout: Layout,
+    #[serde(default = "Hello::legacy")]
+    hello: Hello,
+}
+
+/// How a member identifies its cluster.
+#[derive(Clone, Copy)]
+struct ClusterName {
+    id: Option<u64>,
+    /// Node files from before the cluster had an id have this as their `cluster_id`.
+    fingerprint: u64,
+}
+
+impl ClusterName {
+    fn shown(self) -> u64 {
+        self.id.unwrap_or(self.fingerprint)
+    }
+
+    fn is_called(self, name: u64) -> bool {
+        self.id == Some(name) || self.fingerprint == name
+    }
 }
 
 /// Asks the members that the configuration names, in turn, until one lets this node join.
 ///
 /// # Errors
 /// If this node cannot join whoever is asked.
-pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
+pub async fn join(config: &NodeConfig) -> Result<(u64, EpochState), String> {
+    let applicant = Applicant { layout: Layout::of(config), hello: Hello::new(None) };
     let change = MembersChange {
         cancel: false,
         force: false,
@@ -79,7 +103,7 @@ pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
                 ..MemberStatus::default()
             }
         }),
-        settings: serde_json::to_string(&common_settings(config)).unwrap_or_default(),
+        settings: serde_json::to_string(&applicant).unwrap_or_default(),
         leave: config.replaces.iter().map(|replaced| replaced.0).collect(),
     };
     let (mut logged, mut in_doubt) = (BTreeSet::new(), 0);
@@ -87,7 +111,8 @@ pub async fn join(config: &NodeConfig) -> Result<(u64, ClusterState), String> {
     for address in config.join.iter().map(ToString::to_string).cycle() {
         let asked = async {
             let found = cluster_at(&address).await?;
-            if let Some(own) = cluster_id.filter(|own| *own != found) {
+            if let Some(own) = cluster_id.filter(|own| !found.is_called(*own)) {
+                let found = found.shown();
                 let why = format!(
                     "that node is of the cluster {found}, and `cluster_id` is {own}; if that \
                      cluster is meant, correct the file of this node, and start it again"
@@ -132,9 +157,12 @@ pub async fn cluster_id(config: &NodeConfig) -> Result<Option<u64>, String> {
     let asked = config.join.iter().map(|address| async move {
         Some((cluster_at(&address.to_string()).await.ok()?, address))
     });
-    let mut found = futures_util::future::join_all(asked).await.into_iter().flatten();
-    let Some((id, first)) = found.next() else { return Ok(None) };
-    match found.find(|(other, _)| *other != id) {
+    let answers = futures_util::future::join_all(asked).await;
+    let found = || answers.iter().flatten();
+    // Some members may not have heard of the id yet.
+    let Some((name, first)) = found().min_by_key(|it| it.0.id.is_none()) else { return Ok(None) };
+    let id = name.shown();
+    match found().map(|(other, at)| (other.shown(), at)).find(|it| !name.is_called(it.0)) {
         None => Ok(Some(id)),
         Some((other, second)) => Err(format!(
             "{first} is of the cluster {id}, and {second} of {other}; put the right one into the \
@@ -143,8 +171,11 @@ pub async fn cluster_id(config: &NodeConfig) -> Result<Option<u64>, String> {
     }
 }
 
-async fn cluster_at(address: &str) -> Result<u64, Status> {
-    Ok(ask(address, MembersChange::default(), QUESTION_LIMIT).await?.fingerprint)
+async fn cluster_at(address: &str) -> Result<ClusterName, Status> {
+    let reply = ask(address, MembersChange::default(), QUESTION_LIMIT).await?;
+    let state = serde_json::from_slice::<EpochState>(&reply.state).ok();
+    let id = state.and_then(|state| state.agreement).map(|agreement| agreement.id);
+    Ok(ClusterName { id, fingerprint: reply.fingerprint })
 }
 
 async fn ask(
@@ -227,7 +258,7 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
         TopologyChange { cancel: asked.cancel, force: asked.force, ..TopologyChange::default() };
     let leaving = asked.leave.iter().copied().map(NodeId);
     if let Some(new) = &asked.join {
-        check_settings(node, &asked.settings)?;
+        check_applicant(node, NodeId(new.id), &asked.settings)?;
         // A node that has joined, and asks again, has replaced the other one already.
         if let Some(new) = joining(&members, new)? {
             let busy = |_| Status::unavailable("other nodes ask to join at this moment");
@@ -262,8 +293,9 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
         }
         decide(node, change).await?;
     }
-    let members = node.report().await.ok_or_else(stopping)?.members;
-    Ok(MembersReply { state: members.encode(), fingerprint: node.shared.fingerprint })
+    let report = node.report().await.ok_or_else(stopping)?;
+    let state = EpochState::new(report.members, report.agreement).encode();
+    Ok(MembersReply { state, fingerprint: node.shared.fingerprint })
 }
 
 /// What a node says on its port until it has joined.
@@ -349,11 +381,16 @@ async fn decide(node: &NodeHandle, change: TopologyChange) -> Result<(), Status>
     }
 }
 
-fn check_settings(node: &NodeHandle, settings: &str) -> Result<(), Status> {
-    let theirs: Layout = serde_json::from_str(settings).map_err(|error| {
+fn check_applicant(node: &NodeHandle, id: NodeId, settings: &str) -> Result<(), Status> {
+    let theirs: Applicant = serde_json::from_str(settings).map_err(|error| {
         Status::invalid_argument(format!("the settings of the new node: {error}"))
     })?;
-    match theirs.changes_since(&common_settings(&node.config)) {
+    let own = node.shared.hello();
+    own.common_format(&theirs.hello).map_err(Status::invalid_argument)?;
+    let supported = check_features(&own, id, &theirs.hello);
+    supported.map_err(|why| Status::invalid_argument(why.to_string()))?;
+    let shared = own.agreement.map_or_else(|| Layout::of(&node.config).shared, |it| it.settings);
+    match theirs.layout.shared.changes_since(&shared) {
         None => Ok(()),
         Some(changes) => Err(Status::invalid_argument(format!(
             "the new node must have the settings of the cluster: {changes}"

@@ -5,12 +5,14 @@
 //!                            └─► fingerprint     a node refuses peers of another layout
 //! ```
 //!
-//! Addresses may change, so they are not part of the layout. They are part of the fingerprint:
-//! without them, two clusters on one machine could take each other's nodes for their own.
+//! Addresses may change, so they are not part of the layout. They are part of the fingerprint,
+//! which identifies a cluster until it has an id. Earlier releases compare the fingerprint, so its
+//! value for a given node file must never change.
 
+use quorate_api::cluster::SharedSettings;
 use quorate_config::NodeConfig;
-use quorate_protocol::keeps_copies;
-use quorate_strategies::{Choice, Conflict, Member, Partitioning, Topology};
+use quorate_protocol::Settings;
+use quorate_strategies::Member;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use xxhash_rust::xxh3::xxh3_64;
@@ -18,32 +20,16 @@ use xxhash_rust::xxh3::xxh3_64;
 /// The settings that decide on which nodes a key lies, and how its records are read.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Layout {
-    /// Copies of each key.
-    replicas: usize,
-    partitioning: Choice<Partitioning>,
-    /// The resolver and the type of its data. Its limits may change.
-    conflict: String,
-    /// Prefixes of the keys whose records are Paxos registers.
-    linearizable: Vec<String>,
-    /// Whether nodes keep records for each other. Then a tombstone must wait for all nodes.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    keeps_copies: bool,
+    #[serde(flatten)]
+    pub shared: SharedSettings,
     /// Ascending by id, whatever the order in the file.
     pub members: Vec<Member>,
 }
 
 impl Layout {
     pub fn of(config: &NodeConfig) -> Layout {
-        let members = config.members.iter().map(|member| member.member()).collect();
-        let cluster = &config.cluster;
-        Layout {
-            replicas: cluster.replication.n,
-            partitioning: cluster.strategies.partitioning.clone(),
-            conflict: records_of(&cluster.strategies.conflict),
-            linearizable: cluster.replication.linearizable.clone(),
-            keeps_copies: keeps_copies(&cluster.replication, &cluster.strategies.handoff),
-            members: Topology::new(1, members).members,
-        }
+        let settings = Settings::from_config(config, 0);
+        Layout { shared: settings.shared(), members: settings.topology.members }
     }
 
     /// Whether data of format 2 may lie on other ones of these members. It was spread over racks,
@@ -51,8 +37,8 @@ impl Layout {
     pub fn was_placed_otherwise(&self, members: &[Member]) -> bool {
         let centres = BTreeSet::from_iter(members.iter().map(|it| &it.data_center)).len();
         let racks = BTreeSet::from_iter(members.iter().map(|it| (&it.data_center, &it.rack))).len();
-        let most = centres + usize::from(self.partitioning.name() == "vnodes");
-        centres > 1 && (racks > centres || self.replicas > most)
+        let most = centres + usize::from(self.shared.partitioning.name() == "vnodes");
+        centres > 1 && (racks > centres || self.shared.replicas > most)
     }
 
     pub fn describe_members(&self) -> String {
@@ -61,29 +47,7 @@ impl Layout {
 
     /// What has changed since `before` besides the members, in words. None: nothing.
     pub fn changes_since(&self, before: &Layout) -> Option<String> {
-        let changed = before.settings().into_iter().zip(self.settings()).filter(|(a, b)| a != b);
-        let said = changed.map(|((name, was), (_, is))| format!("`{name}` was {was} and is {is}"));
-        Some(said.collect::<Vec<_>>().join("; ")).filter(|said| !said.is_empty())
-    }
-
-    /// Every setting by its name in YAML.
-    fn settings(&self) -> [(&'static str, String); 5] {
-        let partitioning = serde_json::to_string(&self.partitioning).unwrap_or_default();
-        [
-            ("cluster.replication.n", self.replicas.to_string()),
-            ("cluster.strategies.partitioning", partitioning),
-            ("cluster.strategies.conflict", self.conflict.clone()),
-            ("cluster.replication.linearizable", format!("{:?}", self.linearizable)),
-            ("sloppy` or `handoff: neighbour", if self.keeps_copies { "on" } else { "off" }.into()),
-        ]
-    }
-}
-
-/// `crdt of type pn_counter`, or just `lww`.
-fn records_of(conflict: &Choice<Conflict>) -> String {
-    match conflict.settings().get("type").and_then(|it| it.as_str()) {
-        Some(data) => format!("{} of type {data}", conflict.name()),
-        None => conflict.name().to_string(),
+        self.shared.changes_since(&before.shared)
     }
 }
 
@@ -151,6 +115,24 @@ members:
         );
         assert_eq!(fingerprint(&config(PLAIN)), fingerprint(&swapped));
         assert_eq!(changes(&swapped), None);
+    }
+
+    /// The numbers are those that release 07a06158 shows for these files.
+    #[test]
+    fn fingerprints_never_change() {
+        let members = "members: [{id: 1, grpc: '127.0.0.1:9471', http: '127.0.0.1:9472'}]";
+        for (replication, strategies, expected) in [
+            ("", "", 14086798297770376363),
+            ("", "partitioning: hash_slots", 9898080705827949020),
+            ("", "partitioning: {hash_slots: {slots: 64}}", 2561162996123198528),
+            ("sloppy: true", "conflict: crdt", 13279896973528921868),
+            ("linearizable: [l]", "conflict: vector_clock", 1182458577104918944),
+        ] {
+            let cluster =
+                format!("replication: {{n: 1, {replication}}}, strategies: {{{strategies}}}");
+            let file = format!("{{id: 1, data: d, {members}, cluster: {{{cluster}}}}}");
+            assert_eq!(fingerprint(&config(&file)), expected, "{cluster}");
+        }
     }
 
     #[test]

@@ -33,6 +33,7 @@
 //!   conflict strategy (`identity`).
 //! * The members of a new epoch are on disk before the first message of that epoch leaves.
 //! * Batches of a node with another configuration never reach the protocol (`layout`).
+//!   Nor do those of another cluster, or of a release that lacks an active feature (`admission`).
 //! * After SIGTERM the node is not ready and takes no new requests. It answers the open ones for at
 //!   most `DRAIN`, ends the streams, and closes the engine.
 //!
@@ -41,6 +42,7 @@
 //! * No encryption and no authentication: everybody who reaches the ports is trusted.
 //! * One driver per process, so the protocol uses one core. Several would need a node per range.
 
+mod admission;
 mod budget;
 mod calls;
 mod checkpoint;

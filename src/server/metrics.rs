@@ -236,6 +236,8 @@ fn replication(registry: &mut Registry, report: &Report) {
     registry.register("behind_seconds", about, by("peer", ConstGauge::new, behind));
     let refusals = [
         ("other_epoch", of.refused_other_epoch),
+        ("stale_epoch", of.refused_other_epoch),
+        ("clock_ahead", of.clock_drift_dropped),
         ("other_ballot", of.refused_ballot),
         ("not_owner", of.refused_not_owner),
         ("overloaded", of.refused_overloaded),
@@ -243,7 +245,7 @@ fn replication(registry: &mut Registry, report: &Report) {
         ("storage", of.refused_storage),
         ("resolver", of.refused_resolver),
     ];
-    let about = "Requests of peers that this replica refused, by reason";
+    let about = "Requests that this replica refused, by reason (stale_epoch repeats other_epoch)";
     registry.register("replica_refusals", about, by("reason", ConstCounter::new, refusals));
     let about = "How long after the reply the remaining replicas acknowledged a write";
     registry.register("replica_lag_seconds", about, Buckets::of_durations(&of.lag));

@@ -1,23 +1,38 @@
-//! Notices the data of another node or cluster, which repair would spread over healthy replicas.
+//! Refuses an engine of another node or cluster, which repair would spread over healthy replicas.
 //!
-//! Two clusters may have the same ids and settings, but they do not run at the same addresses. The
-//! mark is kept in the engine, so it goes wherever the data is copied to.
+//! A mark in the engine names both, and goes wherever the data is copied. Data from before the
+//! cluster had an id can only be recognised by the members' addresses.
 
 use super::ServeError;
-use super::identity::members_of;
+use super::identity::{ENGINE, IdentityError, members_without_id};
+use bytes::Bytes;
 use quorate_config::{NodeConfig, SyncPolicy};
 use quorate_engine::{Engine, Write};
 use quorate_protocol::Settings;
 use quorate_protocol::storage::ORIGIN;
+use quorate_protocol::topology::ClusterState;
 use quorate_strategies::NodeId;
 use serde::{Deserialize, Serialize};
 
-/// Who has last started on some data.
+/// Who has last run on some data.
 #[derive(PartialEq, Serialize, Deserialize)]
-struct Origin {
+pub struct Origin {
     id: NodeId,
     /// The `grpc` addresses of all members.
     addresses: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    cluster_id: Option<u64>,
+}
+
+impl Origin {
+    pub fn new(id: NodeId, members: &ClusterState, cluster_id: Option<u64>) -> Origin {
+        let addresses = members.addresses.iter().map(|(_, at)| at.grpc.clone()).collect();
+        Origin { id, addresses, cluster_id }
+    }
+
+    pub fn write(&self) -> Write {
+        Write::Put { key: ORIGIN, value: Bytes::from(serde_json::json!(self).to_string()) }
+    }
 }
 
 /// Refuses data whose cluster `was` at none of the `known` addresses.
@@ -36,7 +51,7 @@ fn check(was: &[String], known: &[String], config: &NodeConfig) -> Result<(), Se
 /// addresses of those that it has kept.
 pub fn check_identity(config: &NodeConfig) -> Result<Vec<String>, ServeError> {
     // What cannot be read is refused later, with its own advice.
-    let Ok(Some(members)) = members_of(&config.data) else { return Ok(Vec::new()) };
+    let Ok(Some(members)) = members_without_id(&config.data) else { return Ok(Vec::new()) };
     let was: Vec<_> = members.addresses.into_iter().map(|(_, at)| at.grpc).collect();
     check(&was, &Vec::from_iter(config.join.iter().map(ToString::to_string)), config)?;
     Ok(was)
@@ -47,22 +62,31 @@ pub fn claim(
     engine: &dyn Engine,
     config: &NodeConfig,
     settings: &Settings,
+    cluster_id: Option<u64>,
     kept: &[String],
 ) -> Result<(), ServeError> {
-    let addresses = settings.addresses.values().map(|at| at.grpc.clone()).collect();
-    let now = Origin { id: config.id, addresses };
+    let now = Origin::new(config.id, &ClusterState::of(settings), cluster_id);
     match engine.get(&ORIGIN)?.and_then(|it| serde_json::from_slice::<Origin>(&it).ok()) {
         Some(before) if before == now => return Ok(()),
         Some(before) if before.id != now.id => {
             let path = config.data.display().to_string();
             return Err(ServeError::OtherEngine { path, found: before.id, expected: now.id });
         }
-        Some(before) => check(&before.addresses, kept, config)?,
+        Some(before) => match before.cluster_id.zip(cluster_id) {
+            Some((found, own)) if found != own => {
+                let why = format!(
+                    "`{ENGINE}` holds the data of cluster {found}, not of {own}; move the whole \
+                     folder away to start this node empty"
+                );
+                return Err(IdentityError::refused(&config.data, why).into());
+            }
+            Some(_) => {}
+            None => check(&before.addresses, kept, config)?,
+        },
         None => {}
     }
-    let mark = Write::Put { key: ORIGIN, value: serde_json::json!(now).to_string().into() };
     // A full disk must not keep a node from serving reads.
-    if let Err(error) = engine.commit_with(vec![mark], Some(SyncPolicy::Always)) {
+    if let Err(error) = engine.commit_with(vec![now.write()], Some(SyncPolicy::Always)) {
         tracing::warn!("cannot save whose data this is: {error}");
     }
     Ok(())

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //!   driver ─► outbox for n2 ─► injected faults, if any ─► socket ─► n2
-//!   n2 ─► socket ─► check addressee, sender and fingerprint ─► driver
+//!   n2 ─► socket ─► check addressee, sender, hello and fingerprint ─► driver
 //!   a task per link: connect ─► hand the socket to the driver ─► wait until it is lost ─► …
 //! ```
 //!
@@ -17,18 +17,21 @@
 //! and requests that wait for this peer ask another one at once. A peer that connects to us is
 //! alive, so the link to it does not wait for its next attempt.
 
+use super::admission::{self, Mismatch, Own};
 use super::clocks::Clocks;
 use super::faults::{Faults, FaultyLink};
 use super::grpc_port::tune;
 use super::inbox::{Inbound, Sender};
 use super::outbox::Outbox;
 use super::socket::{Socket, Stream};
+use quorate_api::cluster::Hello;
 use quorate_api::room::{has_room, size_class};
 use quorate_api::{Header, Message, Refused};
 use quorate_protocol::{Node, Now};
 use quorate_strategies::NodeId;
 use quorate_wire::connect::connect;
 use quorate_wire::frame::{Batch, Frame, Frames, Kind};
+use quorate_wire::hello;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use slab::Slab;
@@ -95,6 +98,8 @@ pub struct Peers {
     pub sent_bytes: u64,
     /// [`Node::frozen_us`] at the last flush.
     frozen_us: u64,
+    /// The members whose latest connection was not admitted.
+    mismatches: BTreeMap<NodeId, Mismatch>,
 }
 
 #[derive(Default)]
@@ -123,6 +128,8 @@ struct Link {
     _stop: DropGuard,
     socket: Option<(Socket, oneshot::Sender<String>)>,
     outbox: Outbox,
+    /// The connection has carried this node's present hello.
+    is_introduced: bool,
     /// When it last had a connection, or nothing to send. None: it is new.
     since_us: Option<u64>,
     faulty: Option<FaultyLink>,
@@ -131,16 +138,28 @@ struct Link {
 struct Incoming {
     socket: Socket,
     from: Option<NodeId>,
+    hello: Hello,
+    /// The hellos of both sides were compared, and have not changed since.
+    is_admitted: bool,
 }
 
 impl Peers {
     pub fn new(context: LinkContext) -> Self {
         let (links, incoming, known) = (Vec::new(), Slab::new(), BTreeMap::new());
-        Peers { context: Arc::new(context), links, incoming, known, sent_bytes: 0, frozen_us: 0 }
+        Peers {
+            context: Arc::new(context),
+            links,
+            incoming,
+            known,
+            sent_bytes: 0,
+            frozen_us: 0,
+            mismatches: BTreeMap::new(),
+        }
     }
 
     /// Keeps one link to each other member, given with its address.
     pub fn set_members(&mut self, members: &BTreeMap<NodeId, String>) {
+        self.mismatches.retain(|id, _| members.contains_key(id));
         self.links.retain_mut(|link| match members.get(&link.id) {
             Some(address) => {
                 link.has_left = false;
@@ -174,6 +193,7 @@ impl Peers {
             told_us: None,
             _stop: stop.drop_guard(),
             socket: None,
+            is_introduced: false,
             outbox: Outbox::new(Kind::Messages),
             since_us: None,
             faulty: self.context.faults.as_ref().map(|faults| FaultyLink::new(faults, id)),
@@ -226,6 +246,15 @@ impl Peers {
                 let header = node.header(link.id, now, known.sent);
                 self.sent_bytes += frame.seal(&(header, self.context.fingerprint)).len() as u64;
             };
+            if !link.is_introduced
+                && let Some((socket, _)) = link.socket.as_mut().filter(|it| it.0.is_idle())
+            {
+                let mut frame = Batch::new(Kind::Messages);
+                frame.push(&hello::to_message(&Hello::new(node.agreement().cloned())));
+                stamp(&mut frame);
+                socket.send_first(frame);
+                link.is_introduced = true;
+            }
             if let Some(faulty) = &mut link.faulty {
                 faulty.pass(&mut link.outbox, &mut stamp);
             }
@@ -284,6 +313,7 @@ impl Peers {
     pub fn connected(&mut self, Connected { to, stream, lost }: Connected) {
         if let Some(link) = self.link(to) {
             link.socket = Some((Socket::new(stream, Frames::default()), lost));
+            link.is_introduced = false;
         }
     }
 
@@ -319,7 +349,12 @@ impl Peers {
     }
 
     pub fn accept(&mut self, socket: Socket) {
-        self.incoming.insert(Incoming { socket, from: None });
+        self.incoming.insert(Incoming {
+            socket,
+            from: None,
+            hello: Hello::legacy(),
+            is_admitted: false,
+        });
     }
 
     /// Receives once. Returns whether there may be more.
@@ -342,9 +377,56 @@ impl Peers {
         incoming.from
     }
 
+    /// This node's agreement has changed, so both ends of every connection compare hellos again.
+    pub fn introduce_again(&mut self) {
+        self.links.iter_mut().for_each(|link| link.is_introduced = false);
+        self.incoming.iter_mut().for_each(|(_, incoming)| incoming.is_admitted = false);
+    }
+
+    pub fn introduced(&mut self, slot: usize, hello: Hello) {
+        if let Some(incoming) = self.incoming.get_mut(slot) {
+            (incoming.hello, incoming.is_admitted) = (hello, false);
+        }
+    }
+
+    /// Compares the hello of a connection with this node's own, unless that has been done.
+    pub fn admit(&mut self, slot: usize, header: &Header, node: &Node) -> Result<(), Mismatch> {
+        let Some(incoming) = self.incoming.get_mut(slot).filter(|it| !it.is_admitted) else {
+            return Ok(());
+        };
+        let LinkContext { id, fingerprint, .. } = *self.context;
+        let hello = &Hello::new(node.agreement().cloned());
+        let own = Own { id, hello, fingerprint, has_data: !node.has_empty_disk() };
+        let result = admission::check(&own, header.from, &incoming.hello);
+        incoming.is_admitted = result.is_ok();
+        // Another cluster's node may call while the member with the same id is connected.
+        let is_linked = |it: &Incoming| it.is_admitted && it.from == Some(header.from);
+        let is_member = header.to == id && self.link(header.from).is_some();
+        match &result {
+            Err(why) if is_member && !self.incoming.iter().any(|(_, it)| is_linked(it)) => {
+                self.mismatches.insert(header.from, why.clone())
+            }
+            _ => self.mismatches.remove(&header.from),
+        };
+        result
+    }
+
+    /// If most members do not match this node, it is the one that is wrong.
+    pub fn exclusion(&self) -> Option<&Mismatch> {
+        let why = self.mismatches.values().next()?;
+        let members = 1 + self.links.iter().filter(|link| !link.has_left).count();
+        (2 * self.mismatches.len() > members).then_some(why)
+    }
+
     /// Refuses frames for another node, from a node that has not been a member since this one
-    /// started, or from one with another configuration.
-    pub fn check(&mut self, slot: usize, header: Header, fingerprint: u64) -> io::Result<()> {
+    /// started, from one with another configuration, or from one that was not `admitted`.
+    pub fn check(
+        &mut self,
+        slot: usize,
+        header: Header,
+        fingerprint: u64,
+        admitted: Result<(), Mismatch>,
+    ) -> io::Result<()> {
         let refused = |why| Err(io::Error::new(io::ErrorKind::InvalidData, why));
         let (from, LinkContext { id, fingerprint: own, .. }) = (header.from, &*self.context);
         if header.to != *id {
@@ -360,6 +442,9 @@ impl Peers {
                  and run `quorate cluster join` on an empty folder. Once the members have changed, \
                  a node that has lost its disk needs that command, too, with its old id"
             ));
+        }
+        if let Err(why) = admitted {
+            return refused(why.to_string());
         }
         let Some(known) = self.known.get_mut(&from) else {
             return refused(format!(

@@ -3,6 +3,7 @@
 use super::faults::Faults;
 use super::handle::STARTING;
 use parking_lot::Mutex;
+use quorate_api::cluster::{Agreement, Hello};
 use quorate_protocol::HAS_LEFT;
 use quorate_strategies::NodeId;
 use std::sync::Arc;
@@ -14,6 +15,7 @@ pub struct Shared {
     id: NodeId,
     /// Tells the nodes of this cluster from those of others.
     pub fingerprint: u64,
+    agreement: Mutex<Option<Agreement>>,
     /// None: this node takes no faults.
     faults: Option<Arc<Faults>>,
     /// Set once clients may send requests.
@@ -27,11 +29,20 @@ impl Shared {
         Shared {
             id,
             fingerprint,
+            agreement: Mutex::default(),
             faults,
             open: SetOnce::new(),
             why_not_ready: Mutex::new(Some(STARTING)),
             stopping: AtomicBool::new(false),
         }
+    }
+
+    pub fn set_agreement(&self, agreement: Option<Agreement>) {
+        *self.agreement.lock() = agreement;
+    }
+
+    pub fn hello(&self) -> Hello {
+        Hello::new(self.agreement.lock().clone())
     }
 
     pub fn faults(&self) -> Option<&Arc<Faults>> {

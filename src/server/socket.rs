@@ -53,6 +53,12 @@ impl Socket {
         Socket { stream, frames, frame: Batch::default(), sent: 0 }
     }
 
+    /// Sends a sealed frame before all that waits in the outbox. The socket must be idle.
+    pub fn send_first(&mut self, frame: Batch) {
+        debug_assert!(self.is_idle() && frame.is_sealed());
+        (self.frame, self.sent) = (frame, 0);
+    }
+
     /// Receives once. Returns whether there may be more.
     ///
     /// # Errors

@@ -20,9 +20,10 @@ use super::{
     DRAIN, HTTP2_STREAM_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, checkpoint,
     faults, http,
 };
+use quorate_api::cluster::supported_features;
 use quorate_config::{Address, EngineConfig, NodeConfig};
 use quorate_engine::EngineError;
-use quorate_protocol::topology::ClusterState;
+use quorate_protocol::topology::{ClusterState, EpochState};
 use quorate_protocol::{BadSettings, Node, Settings};
 use quorate_strategies::NodeId;
 use quorate_wire::store_server::StoreServer;
@@ -195,7 +196,7 @@ async fn claim(config: &NodeConfig, ports: &mut Listeners) -> Result<Arc<Identit
     if let Some(members) = identity.members().filter(|it| it.epoch == 1 && names_all(it))
         && config.join.is_empty()
     {
-        identity.keep(fingerprint(config), members)?;
+        identity.keep(fingerprint(config), EpochState::new(members, None))?;
     }
     Ok(Arc::new(identity))
 }
@@ -227,7 +228,7 @@ impl Running {
         let (clocks, disk, faults) = faults::start(test, config.id.0);
         let engine =
             quorate_engine::open_on(disk, engine_config, &config.data.join(ENGINE), picker)?;
-        origin::claim(&*engine, &config, &settings, &kept)?;
+        origin::claim(&*engine, &config, &settings, identity.agreement().map(|it| it.id), &kept)?;
         let (poll, inbox, receiver) = inbox::channel().map_err(ServeError::Threads)?;
         let storage = Storage::start(engine, Commits::of(engine_config), clocks, &inbox);
         let storage = storage.map_err(ServeError::Threads)?;
@@ -246,6 +247,8 @@ impl Running {
         }
         let fingerprint = identity.fingerprint().unwrap_or_else(|| fingerprint(&config));
         let shared = Arc::new(Shared::new(config.id, fingerprint, faults.clone()));
+        node.negotiate(supported_features(), fingerprint, identity.agreement());
+        shared.set_agreement(identity.agreement());
         let (closing, ended) = (CancellationToken::new(), CancellationToken::new());
         let mut peers = Peers::new(LinkContext {
             id: config.id,
@@ -342,6 +345,13 @@ async fn drained(inbox: &Sender) {
     }
 }
 
+/// Nodes of the first release link over gRPC, and log this answer.
+async fn refuse_grpc_peer() -> axum::response::Response {
+    let why = "this node runs a later release, which cannot link to bdc3949; stop all nodes and \
+               restart them with the later release";
+    tonic::Status::failed_precondition(why).into_http()
+}
+
 /// Serves frames and gRPC, which share a port.
 fn serve_grpc(
     listener: Listener,
@@ -358,7 +368,9 @@ fn serve_grpc(
     let store =
         store.max_decoding_message_size(MESSAGE_BYTES + node.config.cluster.limits.value_bytes);
     let counted = axum::middleware::from_fn_with_state(Arc::clone(node), bounds::count);
-    let routes = tonic::service::Routes::new(store).into_axum_router().layer(counted);
+    let routes = tonic::service::Routes::new(store).into_axum_router();
+    let routes = routes.route("/quorate.v1.Peer/Link", axum::routing::post(refuse_grpc_peer));
+    let routes = routes.layer(counted);
     let router = Server::builder()
         .initial_stream_window_size(HTTP2_STREAM_BYTES)
         .initial_connection_window_size(HTTP2_WINDOW_BYTES)

@@ -148,6 +148,13 @@ impl Cluster {
         }
     }
 
+    /// Waits until a node has stored the agreed id, and returns it.
+    pub fn agreed_id(&self, node: usize) -> String {
+        let status = || self.request(node, "GET", "/v1/status", &[], b"").json();
+        until("the id is agreed", || status()["features"][0] == "cluster_state");
+        status()["cluster_id"].as_str().unwrap().to_string()
+    }
+
     /// Kills a node with SIGKILL.
     pub fn kill(&mut self, node: usize) {
         if let Some(mut child) = self.children[node - 1].take() {

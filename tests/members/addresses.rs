@@ -5,27 +5,20 @@ use super::*;
 fn relocate(old: &Cluster, new: &Cluster, nodes: usize) {
     for node in 1..=nodes {
         fs::rename(old.data_path(node), new.data_path(node)).unwrap();
-        change_file(new, node, |file| format!("moved_from: \"{}\"\n{file}", old.grpc(nodes)));
     }
 }
 
-fn assert_refuses(cluster: &mut Cluster, node: usize, words: &str) {
+pub fn assert_refuses(cluster: &mut Cluster, node: usize, words: &str) {
     cluster.spawn(node);
     common::until("it refuses", || cluster.child(node).try_wait().unwrap().is_some());
     assert!(cluster.log(node).contains(words), "{}", cluster.log(node));
 }
 
 #[test]
-fn the_data_of_another_cluster_or_node_is_refused() {
-    let (mut other, mut own) = (Cluster::start(3, QUICK), Cluster::prepare(3, QUICK));
+fn the_data_of_another_node_is_refused() {
+    let mut other = Cluster::start(3, QUICK);
     write_all(&other, 1, "kept");
     (1..=3).for_each(|node| other.kill(node));
-    fs::rename(other.data_path(2), own.data_path(2)).unwrap();
-    for _start in 0..2 {
-        assert_refuses(&mut own, 2, &format!("the data of a cluster at {}", other.grpc(1)));
-    }
-    fs::rename(own.data_path(2), other.data_path(2)).unwrap();
-
     let [first, third] = [1, 3].map(|node| other.data_path(node).join("engine"));
     fs::remove_dir_all(&third).and_then(|()| fs::rename(&first, &third)).unwrap();
     assert_refuses(&mut other, 3, "holds the data of n1, not of n3");
@@ -40,23 +33,31 @@ fn a_grown_cluster_moves_only_with_all_its_addresses() {
     old.start_all();
     (1..=4).for_each(|node| wait_for_members(&old, node, &[1, 2, 3, 4]));
     write_all(&old, 1, "kept");
-    (1..=4).for_each(|node| old.kill(node));
+    let id = kill_with_id(&mut old, 4);
 
     // With the addresses of only some, it would call the others at their old ones.
     let (was, is) = (old.grpc(1).to_string(), new.grpc(1).to_string());
     change_file(&old, 1, |file| file.replace(&was, &is));
     assert_refuses(&mut old, 1, "name all of n1, n2, n3, n4");
 
-    // Its members alone would do harm in another cluster.
+    // Its members and its later epoch must do no harm in another cluster.
+    new.start_all();
+    kill_with_id(&mut new, 4);
     let [own, copy] = [&old, &new].map(|it| it.data_path(2).join("identity.json"));
-    fs::create_dir_all(new.data_path(2)).and_then(|()| fs::copy(&own, &copy)).unwrap();
-    assert_refuses(&mut new, 2, "the data of a cluster at");
-    assert_eq!(fs::read(own).unwrap(), fs::read(copy).unwrap());
-    fs::remove_dir_all(new.data_path(2)).unwrap();
+    fs::remove_dir_all(new.data_path(2).join("engine")).and_then(|()| fs::copy(own, copy)).unwrap();
+    (1..=4).for_each(|node| new.spawn(node));
+    common::until("n2 has called", || new.log(1).contains("refused a link"));
+    new.wait_ready(1);
+    assert_eq!(new.request(1, "GET", "/v1/status", &[], b"").json()["epoch"], 1);
+    for node in 1..=4 {
+        new.kill(node);
+        fs::remove_dir_all(new.data_path(node)).unwrap();
+    }
 
     relocate(&old, &new, 4);
     new.start_all();
     assert_all(&new, 4, "kept");
+    assert_eq!(new.agreed_id(4), id);
 }
 
 #[test]
@@ -72,8 +73,9 @@ fn a_member_that_has_joined_again_moves_with_the_others() {
     old.spawn(2);
     old.wait_ready(2);
     write_all(&old, 2, "kept");
-    (1..=2).for_each(|node| old.kill(node));
+    kill_with_id(&mut old, 2);
     relocate(&old, &new, 2);
+    change_file(&new, 1, |file| format!("moved_from: \"{}\"\n{file}", old.grpc(2)));
     new.start_all();
     assert_all(&new, 2, "kept");
 }

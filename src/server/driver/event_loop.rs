@@ -19,7 +19,7 @@ use quorate_api::{Header, Message};
 use quorate_protocol::Input;
 use quorate_protocol::topology::ClusterState;
 use quorate_wire::frame::{Frame, Kind};
-use quorate_wire::{BATCH_REQUESTS, Malformed};
+use quorate_wire::{BATCH_REQUESTS, Malformed, hello};
 use rustix::event::{PollFd, PollFlags, Timespec};
 use rustix::io::Errno;
 use std::io;
@@ -297,22 +297,6 @@ impl Driver {
 
     pub(super) fn take_messages(&mut self, place: usize, frame: Frame) -> io::Result<()> {
         let ((header, fingerprint), mut items) = frame.open::<(Header, u64)>()?;
-        let is_foreign = fingerprint != self.shared.fingerprint;
-        let is_behind = header.epoch < self.node.epoch();
-        let is_out = self.peers.is_out_of_touch(header.from, is_behind, self.now.mono_us);
-        if !is_foreign && header.to == self.shared.id() && is_out {
-            self.refuse_if_removed(&header)?;
-        }
-        let is_unknown = is_foreign || self.peers.number(header.from).is_none();
-        if is_unknown && header.to == self.shared.id() {
-            let was_outdated = self.node.outdated().is_some();
-            self.step(Input::Stranger { epoch: header.epoch, is_foreign });
-            if !was_outdated && self.node.outdated().is_some() {
-                let marked = self.identity.mark_outdated(header.epoch);
-                marked.unwrap_or_else(|error| tracing::error!("cannot write `outdated`: {error}"));
-            }
-        }
-        self.peers.check(place, header, fingerprint)?;
         let mut messages = Vec::with_capacity(32);
         while items.next_item()? {
             match items.rest::<Message>() {
@@ -323,8 +307,36 @@ impl Driver {
                 }
             }
         }
+        if let Some(hello) = hello::from_batch(&messages)? {
+            self.peers.introduced(place, hello);
+            return self.check_sender(place, header, fingerprint);
+        }
+        self.check_sender(place, header, fingerprint)?;
         self.state.stats.peer_batches.record(messages.len() as u64);
         self.step(Input::Peer { header, messages });
         Ok(())
+    }
+
+    fn check_sender(&mut self, place: usize, header: Header, fingerprint: u64) -> io::Result<()> {
+        let admitted = self.peers.admit(place, &header, &self.node);
+        let is_foreign = fingerprint != self.shared.fingerprint;
+        let is_behind = header.epoch < self.node.epoch();
+        let is_out = self.peers.is_out_of_touch(header.from, is_behind, self.now.mono_us);
+        if admitted.is_ok() && !is_foreign && header.to == self.shared.id() && is_out {
+            self.refuse_if_removed(&header)?;
+        }
+        // A caller with another id matters only if it began with this node's file. Then the first
+        // members may have lost their disks, and founded a second cluster.
+        let is_unrelated = is_foreign && admitted.is_err();
+        let is_unknown = is_foreign || self.peers.number(header.from).is_none();
+        if is_unknown && !is_unrelated && header.to == self.shared.id() {
+            let was_outdated = self.node.outdated().is_some();
+            self.step(Input::Stranger { epoch: header.epoch, is_foreign });
+            if !was_outdated && self.node.outdated().is_some() {
+                let marked = self.identity.mark_outdated(header.epoch);
+                marked.unwrap_or_else(|error| tracing::error!("cannot write `outdated`: {error}"));
+            }
+        }
+        self.peers.check(place, header, fingerprint, admitted)
     }
 }

@@ -183,7 +183,7 @@ async fn metrics(State(node): State<Arc<NodeHandle>>) -> Response {
 
 async fn status(State(node): State<Arc<NodeHandle>>) -> Response {
     match node.report().await {
-        Some(report) => response::status(&node.status(&report).await),
+        Some(report) => response::status(&node.status(&report).await, &report),
         None => Problem::stopping().into_response(),
     }
 }

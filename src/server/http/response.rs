@@ -95,7 +95,9 @@ fn object(shown: &Shown, version: String) -> Map<String, Value> {
 }
 
 /// The same content as gRPC's Status, as JSON.
-pub fn status(status: &StatusReply) -> Response {
+pub fn status(status: &StatusReply, report: &crate::inbox::Report) -> Response {
+    let agreement = report.agreement.as_ref();
+    let inactive = report.inactive_features.iter().map(|it| (&it.feature, json!(it.waits_for())));
     // These fields of the reply contain JSON as text.
     let parsed = |text: &String| serde_json::from_str(text).unwrap_or(Value::Null);
     let members: Vec<Value> = status.members.iter().map(member).collect();
@@ -105,7 +107,9 @@ pub fn status(status: &StatusReply) -> Response {
         "epoch": status.epoch,
         "ready": status.ready,
         "version": status.version,
-        "cluster_id": status.fingerprint.to_string(),
+        "cluster_id": agreement.map_or(status.fingerprint, |it| it.id).to_string(),
+        "features": agreement.map(|it| it.features.clone()).unwrap_or_default(),
+        "inactive_features": Value::from_iter(inactive),
         "replicas": status.replicas,
         "partitioning": parsed(&status.partitioning),
         "conflict": parsed(&status.conflict),

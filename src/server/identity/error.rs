@@ -1,6 +1,6 @@
 //! Why a data folder is refused, and what to do about it.
 
-use super::{ENGINE, FILE, FORMAT};
+use super::{ENGINE, FILE, NEWEST_FORMAT};
 use quorate_strategies::NodeId;
 use std::io;
 
@@ -19,8 +19,9 @@ pub enum IdentityError {
     )]
     OtherNode { path: String, found: NodeId, expected: NodeId },
     #[error(
-        "{path}: the data is of format {found}, and this version of quorate reads format {FORMAT}; \
-         use the version that wrote it, or move the folder away to start this node empty"
+        "{path}: the data is of format {found}, and this version of quorate reads formats up to \
+         {NEWEST_FORMAT}; use the version that wrote it, or move the folder away to start this \
+         node empty"
     )]
     OtherFormat { path: String, found: u32 },
     #[error(
@@ -70,4 +71,12 @@ pub enum IdentityError {
     AheadOfTime { path: String, incarnation: u64, wall_s: u64 },
     #[error("{path}: holds the {FILE} of an earlier start of this node; allowed: a new folder")]
     Older { path: String },
+}
+
+impl IdentityError {
+    /// A refusal without a variant of its own: a new variant would break exhaustive matches.
+    pub(crate) fn refused(path: &std::path::Path, why: String) -> Self {
+        let source = io::Error::new(io::ErrorKind::InvalidData, why);
+        IdentityError::Io { path: path.display().to_string(), source }
+    }
 }

@@ -1,0 +1,60 @@
+//! Which release each member runs, and which features are active.
+
+use super::{Client, ClientError};
+use quorate_api::cluster::{Agreement, Hello, InactiveFeature};
+use quorate_strategies::NodeId;
+use quorate_wire::{Ask, StatusReply};
+
+/// What a node reports about itself.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Description {
+    pub status: StatusReply,
+    pub hello: Hello,
+}
+
+/// The answers of all members.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Descriptions {
+    pub nodes: Vec<(NodeId, Result<Description, ClientError>)>,
+}
+
+impl Descriptions {
+    /// The agreement in which a feature is active.
+    ///
+    /// # Errors
+    /// If there is none. The error names the members that the feature waits for.
+    pub fn require(&self, feature: &str) -> Result<&Agreement, InactiveFeature> {
+        // A node with another cluster's data is not ready.
+        let answers = self.nodes.iter().filter_map(|(_, it)| it.as_ref().ok());
+        let best = answers.max_by_key(|it| {
+            (it.status.ready, it.hello.agreement.as_ref().map(|agreement| agreement.revision))
+        });
+        let agreement = best.and_then(|it| it.hello.agreement.as_ref());
+        agreement.filter(|it| it.features.contains(feature)).ok_or_else(|| {
+            let supports = |it: &Description| it.hello.features.contains(feature);
+            let members = self.nodes.iter().map(|(id, it)| (*id, it.as_ref().ok().map(supports)));
+            InactiveFeature::new(feature, members)
+        })
+    }
+
+    pub fn into_statuses(self) -> Vec<(NodeId, Result<StatusReply, ClientError>)> {
+        self.nodes.into_iter().map(|(id, answer)| (id, answer.map(|it| it.status))).collect()
+    }
+}
+
+impl Client {
+    /// Like [`Client::status_all`], with each node's features and agreement.
+    pub async fn describe_all(&self) -> Descriptions {
+        self.order_all(&Ask::Status).await
+    }
+
+    /// Asks the members whether a feature is active, and returns their agreement.
+    ///
+    /// # Errors
+    /// If it is not. The error names the members that the feature waits for.
+    pub async fn require(&self, feature: &str) -> Result<Agreement, InactiveFeature> {
+        self.describe_all().await.require(feature).cloned()
+    }
+}
