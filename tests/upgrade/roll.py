@@ -1,0 +1,144 @@
+#!/usr/bin/env python3
+"""Roll three local nodes from an earlier release to the present build, under load.
+
+    tests/upgrade/roll.py --from 07a06158
+    tests/upgrade/roll.py --old OLD_BINARY --new NEW_BINARY
+
+Checks that no acknowledged write is lost, that only requests in flight fail, and that both
+command lines work throughout. One node is rolled back before the new features activate; a
+rollback after that must be refused without harm. Exits with 1 if a check fails.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+
+from load import Load
+from nodes import IDS, Failed, Nodes, check, until
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+def build(source: Path) -> Path:
+    target = source / "target"
+    command = ["cargo", "build", "--release", "--locked", "--bin", "quorate"]
+    subprocess.run([*command, "--target-dir", target], cwd=source, check=True)
+    return target / "release" / "quorate"
+
+
+def export(commit: str, folder: Path) -> Path:
+    archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True)
+    check(archive.returncode == 0, f"--from {commit}: {archive.stderr.decode().strip()}")
+    folder.mkdir()
+    subprocess.run(["tar", "-xf", "-", "-C", folder], input=archive.stdout, check=True)
+    return folder
+
+
+def status(nodes: Nodes, binary: Path) -> dict:
+    result = nodes.cli(binary, "status", "--json")
+    check(result.returncode == 0, f"status: {result.stderr}")
+    return json.loads(result.stdout)
+
+
+def contents(folder: Path) -> dict[Path, bytes]:
+    return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def roll(nodes: Nodes, load: Load, old: Path, new: Path, features: list[str]) -> None:
+    for node, binary in [(1, new), (2, new), (2, old), (3, new), (2, new)]:
+        load.wait_for_progress()
+        waiting = [it for it in IDS if nodes.binaries[it] is old]
+        found = status(nodes, new)["inactive_features"]
+        check(found == dict.fromkeys(features, waiting), f"old nodes: {waiting}, status: {found}")
+        if "cluster_state" in features:
+            error = nodes.cli(new, "cluster", "settings").stderr
+            names = ", ".join(f"n{it}" for it in waiting)
+            check(f"upgrade {names} " in error, f"the error does not name {names}: {error}")
+        nodes.stop(node)
+        load.wait_for_progress()
+        nodes.start(node, binary)
+        nodes.wait_ready(node)
+        versions = [member["version"] for member in status(nodes, new)["members"]]
+        print(f"n{node} {'upgraded' if binary is new else 'rolled back'}: {versions}")
+    until("activation", lambda: not any(nodes.status(it)["inactive_features"] for it in IDS))
+    ids = {nodes.status(it)["cluster_id"] for it in IDS}
+    check(len(ids) == 1, f"several cluster ids: {ids}")
+    print(f"activated {features} in cluster {ids.pop()}")
+    load.wait_for_progress()
+
+
+def roll_back_too_late(nodes: Nodes, old: Path, new: Path) -> None:
+    nodes.stop(3)
+    data = nodes.folder / "n3"
+    before = contents(data)
+    nodes.start(3, old)
+    check(nodes.processes[3].wait(60) != 0, "the old release accepted the folder")
+    check(contents(data) == before, "the old release changed the folder")
+    print("late rollback: refused, folder unchanged")
+
+    kept = data.rename(nodes.folder / "n3.kept")
+    nodes.start(3, old)
+    until("the refusal of the old node", lambda: "upgrade n3" in nodes.log(3).read_text())
+    nodes.stop(3)
+    print("old release on an empty folder: refused by the members")
+    shutil.rmtree(data)
+    kept.rename(data)
+    nodes.start(3, new)
+    nodes.wait_ready(3)
+
+
+def rehearse(folder: Path, old: Path, new: Path, settings: str) -> None:
+    with Nodes(folder, settings) as nodes:
+        for node in IDS:
+            nodes.start(node, old)
+        for node in IDS:
+            nodes.wait_ready(node)
+        with Load(nodes, {"old-cli": old, "new-cli": new}) as load:
+            until("the old release", lambda: not nodes.status(1).get("inactive_features"))
+            features = list(status(nodes, new)["inactive_features"])
+            roll(nodes, load, old, new, features)
+            if features:
+                roll_back_too_late(nodes, old, new)
+            load.wait_for_progress()
+        load.verify()
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    source = parser.add_mutually_exclusive_group(required=True)
+    source.add_argument("--from", dest="commit", help="build the old binary from this commit")
+    source.add_argument("--old", type=Path, help="a prebuilt old binary")
+    parser.add_argument("--new", type=Path, help="a prebuilt new binary (default: build this tree)")
+    parser.add_argument(
+        "--cluster",
+        default="{replication: {linearizable: [lock]}}",
+        help="the `cluster` block of the node files (default: %(default)s)",
+    )
+    args = parser.parse_args()
+    for binary in filter(None, [args.old, args.new]):
+        if not binary.is_file():
+            parser.error(f"{binary}: no such file")
+    folder = Path(tempfile.mkdtemp(prefix="quorate-roll-"))
+    try:
+        old = args.old or build(export(args.commit, folder / "source"))
+        rehearse(folder, old.resolve(), (args.new or build(ROOT)).resolve(), args.cluster)
+    except (Failed, OSError, subprocess.SubprocessError) as error:
+        print(f"failed: {error}\nlogs and data: {folder}", file=sys.stderr)
+        return 1
+    shutil.rmtree(folder)
+    print("passed")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
