@@ -52,7 +52,7 @@ const STARTS: usize = 1_000;
 
 /// Of everything in the folder. It grows whenever an older version could misread the data. Files
 /// without a number are of format 1. Format 2 differs only in how it placed keys.
-pub const FORMAT: u32 = 3;
+const FORMAT: u32 = 3;
 
 /// Format 3 with an agreement, whose features name all further changes. A folder gets this number
 /// only when the first feature is activated, so until then the previous release can open it.

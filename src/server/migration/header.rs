@@ -2,7 +2,7 @@
 
 use super::folder;
 use super::install::Commit;
-use crate::identity::{FORMAT, IdentityError};
+use crate::identity::{IdentityError, NEWEST_FORMAT};
 use quorate_engine::EngineError;
 use quorate_strategies::NodeId;
 use serde::Deserialize;
@@ -52,7 +52,7 @@ impl Header {
         let bytes = std::fs::read(path).unwrap_or_default();
         let fields: Value = serde_json::from_slice(&bytes).unwrap_or_default();
         if let Ok(found) = u32::deserialize(&fields["format"])
-            && found > FORMAT
+            && found > NEWEST_FORMAT
         {
             return Err(IdentityError::OtherFormat { path: path.display().to_string(), found });
         }
