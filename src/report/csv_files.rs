@@ -1,6 +1,6 @@
 //! Every number of a run as CSV, for spreadsheets and notebooks.
 //!
-//! Others read these columns by name (`results/README.md` explains each). So new ones come last,
+//! Others read these columns by name (see `docs/reference/columns.md`). So new ones come last,
 //! and none is renamed or moved. An empty field means that there was nothing to measure.
 
 use super::group;

@@ -1,0 +1,97 @@
+//! The fixed limits. Values are read from the source, so the constants can stay private.
+
+use super::{publish, table};
+use syn::{BinOp, Expr, Item, Lit};
+
+/// The source file, the constant, and what it limits.
+const LIMITS: &[(&str, &str, &str)] = &[
+    ("src/config/lib.rs", "REPLICAS_MAX", "Replicas per key"),
+    ("src/protocol/routing.rs", "COMMITTEE", "Members that vote on membership changes"),
+    ("src/config/lib.rs", "RECORD_BYTES", "Record size, including all siblings"),
+    ("src/protocol/coordinator/request.rs", "CONTEXT_BYTES", "Context token in a request"),
+    ("strategies/conflict/vector_clock.rs", "TOKEN_BYTES", "Untruncated vector clock token"),
+    ("src/protocol/coordinator/request.rs", "CONTENT_TYPE_BYTES", "Content type"),
+    ("src/protocol/coordinator/request.rs", "LONGEST_TIMEOUT_MS", "Request timeout"),
+    ("src/wire/bounded.rs", "BATCH_REQUESTS", "Requests per batch"),
+    ("src/wire/frame.rs", "CLIENT_BODY_BYTES", "Batch size"),
+    ("src/server/lib.rs", "MESSAGE_BYTES", "gRPC message size beyond the largest value"),
+    ("src/server/http/request.rs", "BODY_TIME", "Time to upload an HTTP body"),
+    ("src/server/grpc_port.rs", "FIRST_FRAME", "Time to send a connection's first frame"),
+    ("src/server/listener.rs", "OPEN_FILES", "Open files per node"),
+    ("src/server/driver.rs", "UNFINISHED_WRITES_MAX_BYTES", "Unfinished writes per node"),
+    ("src/server/driver.rs", "PATIENT_BYTES", "Unfinished writes before timeouts are capped"),
+    ("src/protocol/coordinator/mod.rs", "PATIENT", "Waiting requests before timeouts are capped"),
+    ("src/protocol/replica/change.rs", "UNSAVED_BYTES", "Records queued for the disk"),
+    ("src/protocol/replica/change.rs", "REWRITTEN_BYTES", "Queued rewrites of existing values"),
+    ("src/protocol/coordinator/handoff.rs", "UNSAVED_BYTES", "Hints queued for the disk"),
+    ("src/server/budget.rs", "ALL_BYTES", "Buffered HTTP and gRPC bodies per node"),
+    ("src/server/peers.rs", "OUTBOX_BYTES", "Send queue per peer"),
+    ("src/server/peers.rs", "STALE_US", "Time that messages wait for a peer connection"),
+    ("src/server/storage/watchdog.rs", "HANGS_US", "Disk wait before a node reports not ready"),
+    ("src/server/lib.rs", "DRAIN", "Time to finish requests at shutdown"),
+    ("src/protocol/coordinator/mod.rs", "REBUILDS", "Corrupt records rebuilt concurrently"),
+    ("src/protocol/coordinator/anti_entropy.rs", "MOST_RECORDS", "Keys compared per token"),
+    ("src/client/connection.rs", "QUEUE_BYTES", "Rust client: send queue per connection"),
+    ("src/client/retry.rs", "MAX_ATTEMPTS", "Rust client: attempts per request"),
+    ("src/laboratory/spec.rs", "MOST_RECORDS", "Experiments: preloaded records"),
+    ("src/laboratory/load/mod.rs", "OPEN_LIMIT", "Experiments: open-loop requests in flight"),
+    ("src/laboratory/load/history.rs", "MOST", "Experiments: operations per history"),
+];
+
+fn constant(file: &syn::File, name: &str) -> Option<Expr> {
+    file.items.iter().find_map(|item| match item {
+        Item::Const(it) if it.ident == name => Some((*it.expr).clone()),
+        _ => None,
+    })
+}
+
+fn evaluate(file: &syn::File, expression: &Expr) -> Option<u64> {
+    match expression {
+        Expr::Lit(syn::ExprLit { lit: Lit::Int(it), .. }) => it.base10_parse().ok(),
+        Expr::Paren(it) => evaluate(file, &it.expr),
+        Expr::Path(it) => evaluate(file, &constant(file, &it.path.get_ident()?.to_string())?),
+        Expr::Binary(it) => {
+            let (left, right) = (evaluate(file, &it.left)?, evaluate(file, &it.right)?);
+            match it.op {
+                BinOp::Shl(_) => Some(left << right),
+                BinOp::Mul(_) => Some(left * right),
+                BinOp::Sub(_) => Some(left - right),
+                _ => None,
+            }
+        }
+        _ => None,
+    }
+}
+
+/// The value with its unit, which is the suffix of its name or of its `Duration` constructor.
+fn show(file: &syn::File, name: &str, expression: &Expr) -> Option<String> {
+    if let Expr::Call(call) = expression {
+        let Expr::Path(function) = &*call.func else { return None };
+        return show(file, &function.path.segments.last()?.ident.to_string(), call.args.first()?);
+    }
+    let value = evaluate(file, expression)? as f64;
+    Some(match name.rsplit('_').next()? {
+        "BYTES" if value >= 1_048_576.0 => format!("{} MiB", value / 1_048_576.0),
+        "BYTES" if value >= 1024.0 => format!("{} KiB", value / 1024.0),
+        "BYTES" => format!("{value} bytes"),
+        "US" | "micros" => format!("{} s", value / 1e6),
+        "MS" | "millis" => format!("{} s", value / 1e3),
+        "secs" => format!("{value} s"),
+        _ => value.to_string(),
+    })
+}
+
+#[test]
+fn limits_are_current() {
+    let rows = LIMITS.iter().map(|(path, name, about)| {
+        let file = syn::parse_file(&std::fs::read_to_string(path).unwrap()).unwrap();
+        let value = constant(&file, name).and_then(|it| show(&file, name, &it));
+        let value = value.unwrap_or_else(|| panic!("cannot evaluate {name} in {path}"));
+        [about.to_string(), value, format!("[`{name}`](../../{path})")]
+    });
+    let intro = "These limits are compiled in. Key size, value size and other configurable limits \
+                 are under [`cluster.limits`](node.md#clusterlimits). [Overload](../overload.md) \
+                 describes what happens when a queue is full.";
+    let table = table(["Limit", "Maximum", "Source"], rows);
+    publish("limits", "Limits", &format!("{intro}\n\n{table}"));
+}
