@@ -17,6 +17,7 @@ mod experiment_tradeoff;
 mod installed;
 mod large_records;
 mod linearizable;
+mod manual;
 mod members;
 mod node_faults;
 mod ordered_faults;

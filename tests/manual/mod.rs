@@ -1,0 +1,51 @@
+//! Tests of the manual: its links resolve, its examples are valid, and its transcripts run.
+
+mod links;
+mod transcripts;
+
+use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
+use quorate_laboratory::{matrix::plan, parse::Source};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Folders with pages. They are listed so that a user's own results and builds are not checked.
+const FOLDERS: [&str; 6] =
+    [".", "docs", "docs/reference", "experiments", "results", "tests/scripts"];
+
+fn pages() -> Vec<PathBuf> {
+    let files = FOLDERS.iter().flat_map(|folder| fs::read_dir(folder).unwrap());
+    let paths = files.map(|file| file.unwrap().path());
+    paths.filter(|path| path.extension().is_some_and(|it| it == "md")).collect()
+}
+
+/// The language and text of each fenced code block of a page.
+fn code_blocks(page: &Path) -> Vec<(String, String)> {
+    let markdown = fs::read_to_string(page).unwrap();
+    let (mut blocks, mut open) = (Vec::new(), None::<(String, String)>);
+    for event in Parser::new(&markdown) {
+        match event {
+            Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language))) => {
+                open = Some((language.to_string(), String::new()));
+            }
+            Event::Text(text) => open.iter_mut().for_each(|(_, code)| code.push_str(&text)),
+            Event::End(TagEnd::CodeBlock) => blocks.extend(open.take()),
+            _ => {}
+        }
+    }
+    blocks
+}
+
+#[test]
+fn example_experiments_are_valid() {
+    for name in ["experiments", "faults", "simulation", "stores", "workloads"] {
+        let file = format!("docs/{name}.md");
+        let mut examples = code_blocks(Path::new(&file));
+        examples.retain(|(language, text)| language == "yaml" && text.starts_with("name: "));
+        assert!(!examples.is_empty(), "{file} has no complete example");
+        for (_, text) in examples {
+            let source = Source { file: file.clone(), text };
+            let spec = source.parse(&[]).unwrap_or_else(|error| panic!("{error}"));
+            plan(&source, spec, &[]).unwrap_or_else(|error| panic!("{error}"));
+        }
+    }
+}
