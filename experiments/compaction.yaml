@@ -1,43 +1,45 @@
-# Question: what does each compaction strategy write, read and store, and what do clients notice?
+# Question: at equal space amplification, which compaction strategy writes least, and what do
+# reads pay for it?
 #
-# Three nodes hold every record. Half of the operations are updates, half are reads, with uniform and
-# with skewed keys. Memtables and tables are small, so that a trial of less than a minute writes
-# hundreds of tables, as a large store does in days.
+# One node serves 25 % reads and 75 % updates on uniform keys. Every trial runs the same number of
+# operations, so a faster strategy does not write more data. Memtables and tables are 1 MiB, so a
+# trial of a few seconds flushes about 80 times. Each strategy runs at three settings.
 #
-# Expected: leveled compaction writes most and wastes the least space; size-tiered compaction is the
-# opposite. RocksDB (Dong et al., FAST 2021, Table 3) wrote 16.07 bytes per byte and wasted 9.5 % of
-# the space with leveled, 4.8 bytes and 45.5 % with tiered compaction. That store was larger, so
-# compare the ratio of 3.35, not the values. Lazy leveling lies between them (Dayan, Idreos, SIGMOD
-# 2018). Skewed updates cost less with every strategy, because most of them meet in a memtable.
-#
-# Each node needs about 200 memtables of records. With fewer there are too few levels, and the tables
-# on level 0 and in running jobs are too large a share of the space. The trial lasts 42 s because
-# size-tiered compaction now and then merges everything, and one such merge more or less decides the
-# result of a shorter trial. The run takes a quarter of an hour; `--only workload=uniform` halves that.
-#
-# To compare with a model in which compaction takes no time, run `quorate compaction --records 200000
-# --operations 300000 --key-bytes 24 --value-bytes 1029 --memtable-mib 1 --distribution uniform`.
+# Expected: leveled compaction writes most, keeps the fewest old versions and probes the fewest
+# tables per read. Size-tiered compaction is the opposite, and lazy leveling lies between them. A
+# larger store has more levels and higher write amplification: raise `records` and `operations`
+# together, or use the model in `quorate compaction`.
 name: compaction
-question: What does each compaction strategy write, read and hold?
-answer: {lowest: write_amplification}
+question: At equal space amplification, which compaction strategy writes least?
+answer: {tradeoff: [space_amplification, write_amplification]}
+columns: [write_amplification, read_amplification, space_amplification, read.p99, write.p99]
 seed: 11
 cluster:
-  nodes: 3
-  replication: {n: 3, r: 1, w: 2}
-  # The log is written through, but nobody waits for the disk: the tables are what is measured.
-  engine: {lsm: {sync: never, memtable_mib: 1, cache_mib: 32}}
-workload: {base: a, field_count: 1, field_length: 1000}
-records: 200000
-load: {mode: closed, outstanding: 64}
-phases: {settle_s: 1, warm_up_s: 3, measure_s: 42}
+  nodes: 1
+  replication: {n: 1}
+  engine: {lsm: {sync: never, memtable_mib: 1, cache_mib: 16}}
+workload:
+  base: a
+  proportions: {read: 0.25, update: 0.75}
+  request_distribution: uniform
+  field_count: 1
+  field_length: 1000
+records: 30000
+load: {mode: closed, outstanding: 16}
+# `measure_s` is only a time limit here.
+phases: {settle_s: 0.3, warm_up_s: 0, measure_s: 60}
 measure: [storage]
-repeats: 2
+repeats: 3
+retry_disturbed: 0
 matrix:
+  operations: [100000]
   strategies.compaction:
-    - {leveled: {base_mib: 4, table_mib: 1, level_ratio: 10}}
-    - {size_tiered: {table_mib: 1, min_run_mib: 0}}
-    - {lazy_leveled: {table_mib: 1}}
-    - {unified: {base_mib: 1, table_mib: 1}}
-  workload:
-    - {name: uniform, base: a, request_distribution: uniform, field_count: 1, field_length: 1000}
-    - {name: zipfian, base: a, field_count: 1, field_length: 1000}
+    - leveled: {level_ratio: 2, base_mib: 4, table_mib: 1}
+    - leveled: {level_ratio: 4, base_mib: 4, table_mib: 1}
+    - leveled: {level_ratio: 10, base_mib: 4, table_mib: 1}
+    - size_tiered: {min_threshold: 2, min_run_mib: 0, table_mib: 1}
+    - size_tiered: {min_threshold: 3, min_run_mib: 0, table_mib: 1}
+    - size_tiered: {min_threshold: 6, min_run_mib: 0, table_mib: 1}
+    - lazy_leveled: {size_ratio: 2, table_mib: 1}
+    - lazy_leveled: {size_ratio: 4, table_mib: 1}
+    - lazy_leveled: {size_ratio: 8, table_mib: 1}

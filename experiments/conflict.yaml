@@ -1,28 +1,28 @@
-# Question: which way to resolve conflicts loses no update?
+# Question: when clients add to a shared count, which resolver loses updates, and what do the
+# others cost?
 #
-# Clients read a record, change it and write it back. Few records are popular, so two clients often
-# change the same one at a time. The clocks of two nodes differ by 20 ms, and reads and writes wait for two
-# of three copies. At the end every copy is read.
+# Each client reads one of 20 counts and adds 1. With `crdt` it sends an increment. With `lww` and
+# `vector_clock` the value holds a tally per client, which lets a client merge siblings. At the end,
+# each count is compared with the number of acknowledged additions.
 #
-# Expected: `lww` keeps one of two concurrent changes, and the other one is gone, although it was
-# acknowledged. With more clients at a time it loses more. `vector_clock` keeps both as siblings until a client
-# has seen them, and loses none; what it costs is in the table. Neither does a counter, to which each write adds 1:
-# it needs no siblings. A bar of the report tells what became of every acknowledged write.
+# Expected: `lww` keeps one of several concurrent writes, so it loses more updates as clients are
+# added. `vector_clock` loses none, but its siblings and metadata grow with concurrency. The counter
+# loses none, has no siblings, and keeps a fixed amount of metadata per replica.
 name: conflict
-question: Which way to resolve conflicts loses no update, and what does it cost?
-answer: {cheapest: cpu_us_per_op, where: [no_lost_updates, durability]}
+question: Which resolver keeps every update to a shared count, with the fewest siblings?
+answer: {lowest: siblings_per_read, where: no_lost_updates}
+columns: [lost_updates_share, siblings_per_read, metadata_bytes, write.p99]
 seed: 19
 cluster:
   nodes: 3
   engine: {lsm: {sync: never}}
-workload: {base: f, field_count: 1, field_length: 100}
-records: 200
+workload: shared_count
+records: 20
 load: {mode: closed}
-phases: {settle_s: 0, warm_up_s: 1, measure_s: 5}
+phases: {settle_s: 0, warm_up_s: 0.3, measure_s: 2}
 measure: [promises]
-faults:
-  - clock: {node: 1, ahead_ms: 20, at_s: 0}
-repeats: 3
+repeats: 4
+retry_disturbed: 0
 matrix:
-  outstanding: [2, 16]
+  outstanding: [2, 8, 32]
   strategies.conflict: [lww, vector_clock, {crdt: {type: g_counter}}]

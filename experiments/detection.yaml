@@ -1,65 +1,69 @@
-# Question: which failure detector notices a dead node soonest, if it may be wrong once an hour?
+# Question: at an equal rate of false positives, which failure detector notices a crash soonest?
 #
-# Five simulated nodes send each other a heartbeat every second. It travels for 20 ms on average. Of
-# 100 heartbeats none, one or five are lost. One node is killed again and again, at different moments
-# of the heartbeat interval. A sample is the time until one of the other four marks it as down. A
-# mistake is a live peer marked as down.
+# Five nodes send heartbeats every 100 ms, and node 1 is killed every 8 s. Detection time runs until
+# a peer marks it as down. A false positive ("mistake") is a running node marked as down. On the
+# steady network, messages take 10 ms on average. On the jittery one, those to node 5 take 60 ms.
 #
-# `heartbeat` waits for a fixed silence S. `phi_accrual` learns the interval between heartbeats, and
-# waits until a longer silence has the probability 10^-φ. It assumes an exponential distribution, as
-# Cassandra does, or a normal one, which also learns how regular the intervals are.
+# Each detector is swept from hasty to cautious, and the curves are compared, because any single
+# setting can be made to win. The curves come from simulation. One setting of each detector also runs
+# on real processes, with the same delays injected.
 #
-# Expected: with the heartbeat interval η = 1 s, the loss p and the mean delay E = 20 ms
-#
-#   T_D = S - η/2 - η·p/(1-p) + E,   S = φ·2.3026·η/(1-p) for the exponential distribution
-#
-# The last heartbeat left η/2 before the death, on average, and η·p/(1-p) earlier if some were lost.
-# The rings in the plots show this formula. It is a little too low for timeouts close to η with loss:
-# an observer that is already mistaken at the moment of death is left out.
-#
-# A timeout of S is wrong when about S/η heartbeats in a row are lost. At 5 % loss 3 s are too short, and
-# 3.5 s are wrong less than once an hour. On this regular network the fixed timeout makes the fewest mistakes at equal
-# detection time, because there is nothing to learn. The exponential distribution is slow, because it
-# takes regular heartbeats for a random process.
-#
-# The settings of phi_accrual keep other effects out. `window: 50` is shorter than the time between two
-# deaths, so only measured intervals count, not `first_interval_ms`. `max_interval_ms` caps no
-# interval, and `min_interval_ms` is below η. The normal distribution keeps its minimum deviation of
-# 100 ms. The detector runs every 10 ms, which adds 5 ms.
+# Expected: on the steady network there is nothing to learn, and a fixed timeout does about as well
+# as phi accrual. On the jittery one a fixed timeout must suit the worst link. Phi accrual with a
+# normal distribution learns the variance of each link, and stays fast on the good ones. The
+# exponential distribution learns only the mean interval, so it behaves like a fixed timeout.
 name: detection
-question: Which detector notices a death soonest, if it may be wrong once an hour per peer?
-answer: {lowest: detection_time_s, where: mistakes_per_peer_hour < 1}
+question: At an equal false-positive rate, which detector notices a crash soonest?
+answer: {tradeoff: [mistakes_per_peer_hour, detection_time_s]}
 seed: 3
-backend: simulation
 cluster:
   nodes: 5
-  timing: {heartbeat_interval_ms: 1000, judge_interval_ms: 10, gossip_interval_ms: 10000}
-network: {delay: exponential(20ms)}
+  engine: memory
+  timing: {heartbeat_interval_ms: 100, judge_interval_ms: 10}
 load: {mode: none}
-phases: {settle_s: 0, warm_up_s: 60, measure_s: 3000}
-repeats: 5
+phases: {settle_s: 0, warm_up_s: 0.5, measure_s: 320}
 measure: [detection]
-faults:
-  # Down for longer than the slowest detector takes, then up for longer than the window.
-  - kill: {node: 1, at_s: 10, restart_after_s: 45, every_s: 100, jitter_s: 1}
+repeats: 5
+retry_disturbed: 0
 matrix:
-  network.loss: [0, 0.01, 0.05]
+  backend:
+    - simulation
+    - processes:
+        measure_s: 16
+        repeats: 1
+        only:
+          - strategies.detection=heartbeat down_after_ms 130
+          - strategies.detection=phi_accrual threshold 0.56, distribution exponential
+          - strategies.detection=phi_accrual threshold 2, distribution normal
+  faults:
+    - steady:
+        - &kill {kill: {node: 1, at_s: 5, restart_after_s: 2, every_s: 8, jitter_s: 0.1}}
+        - &delay {link: {delay: exponential(10ms), at_s: 0}}
+    - jittery:
+        - *kill
+        - *delay
+        - link: {to: 5, delay: exponential(50ms), at_s: 0}
   strategies.detection:
-    - heartbeat: {suspect_after_ms: 1000, down_after_ms: 1050}
-    - heartbeat: {suspect_after_ms: 1000, down_after_ms: 1200}
-    - heartbeat: {suspect_after_ms: 1000, down_after_ms: 1500}
-    - heartbeat: {suspect_after_ms: 1000, down_after_ms: 2500}
-    - heartbeat: {suspect_after_ms: 1000, down_after_ms: 3000}
-    - heartbeat: {suspect_after_ms: 1000, down_after_ms: 3500}
-    - phi_accrual: {threshold: 1, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: exponential}
-    - phi_accrual: {threshold: 2, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: exponential}
-    - phi_accrual: {threshold: 4, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: exponential}
-    - phi_accrual: {threshold: 8, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: exponential}
-    - phi_accrual: {threshold: 12, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: exponential}
-    - phi_accrual: {threshold: 16, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: exponential}
-    - phi_accrual: {threshold: 1, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: normal}
-    - phi_accrual: {threshold: 2, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: normal}
-    - phi_accrual: {threshold: 4, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: normal}
-    - phi_accrual: {threshold: 8, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: normal}
-    - phi_accrual: {threshold: 12, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: normal}
-    - phi_accrual: {threshold: 16, suspect_threshold: 0.5, window: 50, max_interval_ms: 10000, distribution: normal}
+    - heartbeat: {down_after_ms: 115, suspect_after_ms: 110, interval_ms: 100}
+    - heartbeat: {down_after_ms: 130, suspect_after_ms: 110, interval_ms: 100}
+    - heartbeat: {down_after_ms: 150, suspect_after_ms: 110, interval_ms: 100}
+    - heartbeat: {down_after_ms: 175, suspect_after_ms: 110, interval_ms: 100}
+    - heartbeat: {down_after_ms: 220, suspect_after_ms: 110, interval_ms: 100}
+    - heartbeat: {down_after_ms: 270, suspect_after_ms: 110, interval_ms: 100}
+    - heartbeat: {down_after_ms: 350, suspect_after_ms: 110, interval_ms: 100}
+    - phi_accrual:
+        threshold: 0.5
+        distribution: exponential
+        <<: &phi {suspect_threshold: 0.5, first_interval_ms: 100, min_deviation_ms: 10}
+    - phi_accrual: {threshold: 0.56, distribution: exponential, <<: *phi}
+    - phi_accrual: {threshold: 0.65, distribution: exponential, <<: *phi}
+    - phi_accrual: {threshold: 0.75, distribution: exponential, <<: *phi}
+    - phi_accrual: {threshold: 0.95, distribution: exponential, <<: *phi}
+    - phi_accrual: {threshold: 1.15, distribution: exponential, <<: *phi}
+    - phi_accrual: {threshold: 1.5, distribution: exponential, <<: *phi}
+    - phi_accrual: {threshold: 1, distribution: normal, <<: *phi}
+    - phi_accrual: {threshold: 2, distribution: normal, <<: *phi}
+    - phi_accrual: {threshold: 4, distribution: normal, <<: *phi}
+    - phi_accrual: {threshold: 6, distribution: normal, <<: *phi}
+    - phi_accrual: {threshold: 10, distribution: normal, <<: *phi}
+    - phi_accrual: {threshold: 16, distribution: normal, <<: *phi}

@@ -1,34 +1,30 @@
-# Question: which choice of (R, W) costs least, if reads must be fresh?
+# Question: what latency does each choice of (R, W) give, and does it meet p99 < 10 ms?
 #
-# Five nodes keep three copies of each key. A read waits for R of them, a write for W. If R + W > 3, a
-# read sees every write that was acknowledged before it. Each pair gets the same offered rates, in an
-# open loop.
+# Five nodes keep three replicas of each key and fsync every write. A read waits for R replicas, a
+# write for W. If R + W > 3, a read sees every write that was acknowledged before it began. The load
+# is YCSB A in an open loop, at a rate that two cores sustain.
 #
-# Expected: (1,1) and its kind are out, because their reads may be stale. Of the others, (1,3) costs
-# least: a write goes to all three copies whatever W is, but each copy that a read asks is work. The more
-# reads, the more that counts. It has its price when a node is down: then its keys take no writes.
+# Expected: reads are fastest with R = 1, because the coordinator answers from its own replica. Of
+# those choices only R=1 W=3 rules out stale reads; in return, it cannot write while a replica is
+# down. A missed target is marked in the table. Add `expect: targets` to make it fail the run.
 name: quorum
-question: Which (R, W) costs least on five nodes with three copies, if reads must be fresh?
-answer: {cheapest: cpu_us_per_op, where: [targets, fresh]}
+question: Which (R, W) reads fastest without stale reads, and is p99 below 10 ms?
+answer: {lowest: read.p50, where: fresh}
+columns: [read.p50, read.p99, write.p50, write.p99, stale_reads]
+targets:
+  - {kind: read, percentile: 99, below_ms: 10}
+  - {kind: write, percentile: 99, below_ms: 10}
 seed: 7
 cluster:
   nodes: 5
-  # Trials share one cluster, which saves minutes. So the memory of one is also that of earlier ones.
-  fresh: when_needed
   replication: {n: 3}
   engine: {lsm: {sync: always}}
-records: 10000
-load: {mode: open, arrival: poisson}
-phases: {settle_s: 0.2, warm_up_s: 0.5, measure_s: 2.5}
-repeats: 3
+workload: {base: a, field_count: 1, field_length: 100}
+records: 2000
+load: {mode: open, rate: 2000, arrival: poisson}
+phases: {settle_s: 0.1, warm_up_s: 0.4, measure_s: 2.5}
+measure: [staleness]
+repeats: 8
+retry_disturbed: 1
 matrix:
-  workload:
-    - {base: a, field_count: 1, field_length: 100}
-    - {base: b, field_count: 1, field_length: 100}
-  quorum: [[1, 1], [2, 2], [1, 3], [3, 1], [3, 3]]
-  rate: [2000, 4000]
-targets:
-  - {kind: read, percentile: 50, below_ms: 2}
-  - {kind: read, percentile: 99, below_ms: 20}
-  - {kind: write, percentile: 50, below_ms: 5}
-  - {kind: write, percentile: 99, below_ms: 50}
+  quorum: [[1, 1], [1, 3], [2, 2], [3, 1], [3, 3]]

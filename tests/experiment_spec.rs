@@ -799,8 +799,6 @@ fn every_experiment_of_the_repository_is_valid_and_says_what_it_asks() {
         assert_eq!(Some(plan.spec.name.as_str()), path.file_stem().and_then(|stem| stem.to_str()));
         let limit_s = match plan.spec.name.as_str() {
             "smoke" => 60,
-            // Merges of everything are rare: see the comment in the file.
-            "compaction" => 960,
             // Nodes join and leave in their own time.
             "rebalance" => 840,
             _ => 280,

@@ -24,6 +24,7 @@ pub(super) const EXPERIMENTS: &[(&str, &str)] = embed![
     "kill",
     "overload",
     "partition",
+    "partitioning",
     "pbs",
     "power_cut",
     "quorum",

@@ -1,0 +1,34 @@
+# Question: how evenly does each partitioning spread the data, and what does a join cost?
+#
+# A ninth node joins eight under load. Balance is the mean share of a node divided by the largest
+# share, counting all three replicas: 1 is even. Each trial draws a new ring.
+#
+# Expected: more tokens or more slots per node give better balance. `balance: all` deals every
+# replica evenly, so 256 slots are enough. Each strategy moves about a ninth of the replicas; with few
+# vnodes that share varies from ring to ring. `quorate plan` computes placements of larger clusters.
+name: partitioning
+question: Which partitioning spreads data most evenly, and what does a join cost?
+answer: {highest: balance}
+columns: [balance, moved_share, streamed_mib, moving_p99_ms]
+seed: 31
+cluster:
+  nodes: 8
+  replication: {n: 3}
+  engine: {lsm: {sync: never}}
+  # A join waits for `write_timeout_ms` and for some rounds of gossip.
+  timing: {write_timeout_ms: 1000, heartbeat_interval_ms: 200, gossip_interval_ms: 100}
+workload: {base: a, request_distribution: uniform, field_count: 1, field_length: 1000}
+records: 5000
+load: {mode: open, rate: 1000, arrival: poisson}
+phases: {settle_s: 0, warm_up_s: 0.5, measure_s: 4}
+faults:
+  - join: {at_s: 0.2}
+repeats: 6
+retry_disturbed: 0
+matrix:
+  strategies.partitioning:
+    - vnodes: {per_node: 16}
+    - vnodes: {per_node: 256}
+    - hash_slots: {slots: 256}
+    - hash_slots: {slots: 16384}
+    - hash_slots: {slots: 256, balance: all}
