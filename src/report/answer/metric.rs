@@ -2,8 +2,9 @@
 
 use super::figure::Figure;
 use crate::measure::{
-    BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_UPDATES, MeasureKind, SESSIONS, SPACE_AMPLIFICATION,
-    STALE_READS_SHARE, WRITE_AMPLIFICATION,
+    BALANCE, BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_UPDATES, MOVED_SHARE, MOVING_MAX_MS,
+    MOVING_P99_MS, MeasureKind, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE,
+    WRITE_AMPLIFICATION,
 };
 
 /// With fewer flushes per node, a trial sees only a part of one compaction cycle.
@@ -68,6 +69,7 @@ impl Figure {
             Measure(it) if SESSIONS.contains(it) => (Invariant, SessionReads, &[Failures]),
             Measure(_) if self.counts_violations() => (Invariant, Nothing, &[Failures]),
             Measure(STALE_READS_SHARE) => (Additive, ReadsAfterWrites, &[Failures]),
+            Measure(MOVING_P99_MS | MOVING_MAX_MS) => (Ratio, Nothing, TIME),
             Measure(WRITE_AMPLIFICATION | SPACE_AMPLIFICATION) => (Ratio, Compactions, WORK),
             Measure(it) => match MeasureKind::of(it) {
                 MeasureKind::Detection => (Additive, Nothing, &[]),
@@ -91,6 +93,11 @@ impl Figure {
 
     pub(crate) fn has_bias(&self, bias: Bias) -> bool {
         self.metric().biases.contains(&bias)
+    }
+
+    /// Whether it follows from the settings of a trial, so that no disturbance can change it.
+    pub(crate) fn is_computed(&self) -> bool {
+        matches!(self, Figure::Measure(BALANCE | MOVED_SHARE))
     }
 
     /// Whether it depends on what else the machine does.

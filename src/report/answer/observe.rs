@@ -286,7 +286,7 @@ impl Figure {
 
     /// The trials of a cell that count for this metric.
     pub(crate) fn counted<'a>(&self, trials: &[&'a Trial]) -> Vec<&'a Trial> {
-        self.telling(deciding(trials))
+        self.telling(if self.is_computed() { trials.to_vec() } else { deciding(trials) })
     }
 
     /// Its arithmetic mean in the trials that count; 0 without any.
