@@ -12,7 +12,6 @@
 name: compaction
 question: At equal space amplification, which compaction strategy writes least?
 answer: {tradeoff: [space_amplification, write_amplification]}
-columns: [write_amplification, read_amplification, space_amplification, read.p99, write.p99]
 seed: 11
 cluster:
   nodes: 1

@@ -11,7 +11,6 @@
 name: conflict
 question: Which resolver keeps every update to a shared count, with the fewest siblings?
 answer: {lowest: siblings_per_read, where: no_lost_updates}
-columns: [lost_updates_share, siblings_per_read, metadata_bytes, write.p99]
 seed: 19
 cluster:
   nodes: 3

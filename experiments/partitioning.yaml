@@ -9,7 +9,6 @@
 name: partitioning
 question: Which partitioning spreads data most evenly, and what does a join cost?
 answer: {highest: balance}
-columns: [balance, moved_share, streamed_mib, moving_p99_ms]
 seed: 31
 cluster:
   nodes: 8

@@ -10,7 +10,6 @@
 name: quorum
 question: Which (R, W) reads fastest without stale reads, and is p99 below 10 ms?
 answer: {lowest: read.p50, where: fresh}
-columns: [read.p50, read.p99, write.p50, write.p99, stale_reads]
 targets:
   - {kind: read, percentile: 99, below_ms: 10}
   - {kind: write, percentile: 99, below_ms: 10}

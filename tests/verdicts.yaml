@@ -3538,19 +3538,9 @@ a trial without writes does not lower the share of failed ones:
     faults: [kill: {node: 1, at_s: 0}]
     answer: {lowest: read.p50, where: read.p50 < 0.3ms}
 
-the main table has the columns that the file names:
+the main table adds the metrics that are related to the named one:
 - exit: 0
-  shows: "read p90 failed choice (ms) (%)"
+  shows: "read p50 read p99 write p50 write p99"
   file: |
-    load: {rate: 20}
-    columns: [read.p90, failed]
-- exit: 2
-  shows: "columns[1]"
-  file: |
-    load: {rate: 20}
-    columns: [rate, speed]
-- exit: 2
-  shows: "measure: [staleness]"
-  file: |
-    load: {rate: 20}
-    columns: [stale_reads]
+    load: {rate: 200}
+    expect: write.p50 < 900ms

@@ -34,10 +34,6 @@ pub struct Spec {
     /// 1 if one is violated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expect: Option<Conditions>,
-    /// The metrics of the main table, such as `[read.p99, stale_reads]`. Default: those that
-    /// `answer`, `targets` and `expect` name, then read and write p50 and p99.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub columns: Vec<String>,
     /// Every random choice of the load and of the order of trials follows from it.
     #[serde(default = "one_seed")]
     pub seed: u64,

@@ -4,16 +4,23 @@ use crate::answer::{Answer, Condition, Figure, Outcome, Table, check};
 use crate::capacity::offered;
 use crate::group::{deciding, distinct, is_disturbed};
 use crate::measure::{SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION};
+use crate::number;
 use crate::reader::Run;
 use crate::text::{Align, Column, TextTable, wrap};
 use crate::trial::{RunInfo, Trial};
-use crate::{files, number};
-use std::path::Path;
 
 /// More rows do not fit on one screen.
 const MOST_ROWS: usize = 24;
 /// Metrics that the experiment does not name fill the table up to this many.
 const USUAL_METRICS: usize = 6;
+/// Metrics that are read together. A metric belongs to the first topic that lists it.
+const TOPICS: [&[&str]; 5] = [
+    &["read.p50", "read.p99", "write.p50", "write.p99"],
+    &["stale_reads", "lost_writes"],
+    &["balance", "moved_share", "streamed_mib", "moving_p99_ms"],
+    &["lost_updates_share", "siblings_per_read", "metadata_bytes", "write.p99"],
+    &["write_amplification", "read_amplification", "space_amplification", "read.p99", "write.p99"],
+];
 
 pub(crate) struct Overview<'a> {
     info: &'a RunInfo,
@@ -31,16 +38,8 @@ pub(crate) struct Row<'a> {
     note: String,
 }
 
-/// The `columns` of the experiment in a run's folder. Empty if it names none.
-pub(crate) fn columns(dir: &Path) -> Vec<Figure> {
-    let text = std::fs::read_to_string(dir.join(files::SPEC)).unwrap_or_default();
-    let spec: serde_json::Value = serde_yaml::from_str(&text).unwrap_or_default();
-    let names = spec["columns"].as_array().into_iter().flatten();
-    names.filter_map(|it| Figure::parse(it.as_str()?).ok()).collect()
-}
-
-/// The metrics that the experiment names, then the usual ones.
-fn default_metrics(Run { info, trials }: &Run) -> Vec<Figure> {
+/// The topic of the first metric that the experiment names, its other metrics, and the usual ones.
+fn metrics_of(Run { info, trials }: &Run) -> Vec<Figure> {
     let is_measured = |of: &Figure| trials.iter().any(|it| of.of(it).is_some());
     let stale = Figure::Measure(STALE_READS_SHARE);
     let ranked = info.answer.iter().filter_map(|it| it.goal().ok());
@@ -57,6 +56,11 @@ fn default_metrics(Run { info, trials }: &Run) -> Vec<Figure> {
     usual.extend(
         trials.iter().any(|it| Figure::Failed.of(it) > Some(0.0)).then_some(Figure::Failed),
     );
+    let topic = named.first().and_then(topic_of).unwrap_or_default();
+    let topic = Vec::from_iter(topic.into_iter().filter(is_measured));
+    if topic.len() > 1 && (info.answer.is_some() || info.expect.is_some()) {
+        return distinct(topic.into_iter().chain(named).chain(usual));
+    }
     usual.extend([WRITE_AMPLIFICATION, SPACE_AMPLIFICATION].map(Figure::Measure));
     for kind in ["read", "write"] {
         usual.extend(
@@ -74,9 +78,15 @@ fn default_metrics(Run { info, trials }: &Run) -> Vec<Figure> {
     all
 }
 
+fn topic_of(metric: &Figure) -> Option<Vec<Figure>> {
+    let parse = |name: &&str| Figure::parse(name).expect("topics list known metrics");
+    let mut topics = TOPICS.iter().map(|names| Vec::from_iter(names.iter().map(parse)));
+    topics.find(|topic| topic.contains(metric))
+}
+
 impl<'a> Overview<'a> {
-    pub fn new(run: &'a Run, answer: &Answer, columns: &[Figure]) -> Self {
-        let metrics = if columns.is_empty() { default_metrics(run) } else { columns.to_vec() };
+    pub fn new(run: &'a Run, answer: &Answer) -> Self {
+        let metrics = metrics_of(run);
         let (info, table, mut rows) = (&run.info, Table::whole(&run.trials), Vec::new());
         for (place, load) in table.loads.iter().enumerate() {
             for choice in table.choices.iter().filter(|it| !it.at[place].is_empty()) {

@@ -4,7 +4,7 @@ use super::answer::{self, Answer};
 use super::cost_table::cost_table;
 use super::fault_table;
 use super::group::{self, Group, Names};
-use super::overview::{self, Overview};
+use super::overview::Overview;
 use super::reader::Run;
 use super::stores;
 use super::text::{Align, Column, TextTable, wrap};
@@ -31,8 +31,6 @@ const NOTE_INDENT: usize = 11;
 #[derive(Clone, Debug)]
 pub struct Summary {
     run: Run,
-    /// The experiment's `columns`.
-    columns: Vec<answer::Figure>,
     warnings: Vec<String>,
     /// The folder the run was read from.
     pub dir: std::path::PathBuf,
@@ -65,15 +63,7 @@ impl Summary {
             let dir = if dir.contains(' ') { format!("'{dir}'") } else { dir };
             answer.next = Some(format!("To continue: `quorate experiment --resume {dir}`."));
         }
-        Self {
-            run,
-            columns: overview::columns(dir),
-            warnings,
-            dir: dir.to_path_buf(),
-            missed,
-            invalid,
-            answer,
-        }
+        Self { run, warnings, dir: dir.to_path_buf(), missed, invalid, answer }
     }
 
     /// The run that it sums up.
@@ -88,7 +78,7 @@ impl Summary {
     }
 
     pub(crate) fn overview(&self) -> Overview<'_> {
-        Overview::new(&self.run, &self.answer, &self.columns)
+        Overview::new(&self.run, &self.answer)
     }
 
     /// One screen: the question, the main table, the result and the most important warnings.

@@ -121,7 +121,6 @@ impl OtherBuild {
         let Some(Binary::Named(named)) = &cell.binary else { return None };
         let (name, path) = named.iter().next()?;
         let spec = Spec {
-            columns: Vec::new(),
             binary: None,
             answer: None,
             repeats: 1,

@@ -37,17 +37,6 @@ pub fn target_samples(source: &Source, spec: &Spec, workload: &Workload) -> Resu
 
 pub fn check(source: &Source, spec: &Spec, workload: &Workload) -> Result<(), SpecError> {
     comes_in_time(source, spec, workload)?;
-    for (index, name) in spec.columns.iter().enumerate() {
-        let field = format!("columns[{index}]");
-        let figure = Figure::parse(name).map_err(|message| source.error(&field, message))?;
-        // A column may be empty in some rows, but its group of metrics must be switched on.
-        if let Figure::Measure(it) = figure
-            && ![NOT_FOUND_SHARE, MOVED_SHARE, BALANCE, OPERATIONS_LEFT].contains(&it)
-            && !OF_MOVES.contains(&it)
-        {
-            is_asked_for(source, spec, &field, &it)?;
-        }
-    }
     if let Some(wanted) = &spec.answer {
         let place = |field: &str| format!("answer.{field}");
         let goal = wanted.goal();

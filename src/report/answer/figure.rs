@@ -103,7 +103,7 @@ pub enum Figure {
 pub const KINDS: [&str; 6] = ["read", "update", "insert", "read_modify_write", "delete", "write"];
 
 const ALLOWED: &str = "`rate`, `cpu_us_per_op`, `memory_mib`, `failed`, a latency such as \
-                       `read.p99` or `write.p50`, or a measure (results/README.md, measures.csv)";
+                       `read.p99` or `write.p50`, or a measure (docs/reference/measures.md)";
 
 /// What stands before `allowed:` where a name is wrong.
 pub(super) fn did_you_mean<'a>(found: &str, known: impl Iterator<Item = &'a str>) -> String {
