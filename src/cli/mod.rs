@@ -66,10 +66,9 @@ const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("QUORATE_COM
 /// A Dynamo-style key-value store and a testbed for comparing its design choices.
 #[derive(Debug, Parser)]
 #[command(name = "quorate", version = VERSION, arg_required_else_help = true)]
-#[command(after_help = "To begin, in the folder of the sources: `quorate experiment \
-                  experiments/smoke.yaml` measures a small cluster \
-                  for half a minute.\n\nExit codes: 0 it ran; 1 it ran and failed, or found \
-                  nothing; 2 it could not run, or was asked for what cannot be.")]
+#[command(after_help = "To start: `quorate experiment smoke` measures a small cluster in half a \
+                  minute.\n\nExit codes: 0 success; 1 the command failed or found nothing; 2 it \
+                  could not run, or its arguments are invalid.")]
 pub struct Cli {
     #[command(subcommand)]
     command: Command,

@@ -424,7 +424,8 @@ impl Driver {
                 tracing::warn!(
                     %peer,
                     monotonic_us = now(),
-                    "peer does not receive this node's heartbeats; it gets no requests meanwhile"
+                    "peer has not confirmed this node's heartbeats and gets no requests until it \
+                     does; this is normal just after a restart"
                 );
             }
             Event::ClockDrift { peer, ahead_ms } => {
