@@ -32,7 +32,7 @@ impl Reason {
     /// A clause that says what happened, and a sentence of advice.
     fn text(self) -> (&'static str, &'static str) {
         const REPEAT: &str = "Raise `repeats` (5 or more) or `phases.measure_s`.";
-        const SAMPLE: &str = "Run longer, with more of the operations in question on fewer keys.";
+        const SAMPLE: &str = "Run longer, or raise the rate of these operations per key.";
         const QUIET: &str = "Use a quieter machine or a lower rate, or raise `retry_disturbed`.";
         const ALLOW: &str = "Use milder faults, or accept failures with a limit on `failed`.";
         const INSERT: &str = "Only insert: `workload: {base: d, proportions: {insert: 1}}`.";

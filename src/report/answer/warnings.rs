@@ -123,6 +123,8 @@ fn disturbed(decision: &Decision, trials: &[Trial]) -> Option<String> {
     Some(format!("{count} of {} trials were disturbed by a busy machine; {effect}.", trials.len()))
 }
 
+const GUARANTEES: &str = "see docs/consistency.md";
+
 /// Predicates about a choice that the result recommends or passes.
 fn of_choice(trials: &[&Trial], asked: &[Figure]) -> Vec<String> {
     let harms =
@@ -156,7 +158,10 @@ fn of_choice(trials: &[&Trial], asked: &[Figure]) -> Vec<String> {
     });
     let facts = [
         (!harms.is_empty(), format!("had up to {harms} in a trial")),
-        (!lucky.is_empty(), format!("showed no {lucky}, but its settings do not guarantee that")),
+        (
+            !lucky.is_empty(),
+            format!("showed no {lucky}, but its settings do not guarantee that ({GUARANTEES})"),
+        ),
         (
             trials.iter().any(|it| it.judged.hidden.is_some()),
             "may have lost writes that later ones hid".into(),

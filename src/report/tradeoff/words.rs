@@ -43,6 +43,9 @@ impl Tradeoff {
 
     /// The most important first.
     fn findings(&self, scenario: &Scenario) -> Vec<String> {
+        if scenario.curves.iter().map(|it| it.points.len()).sum::<usize>() < 2 {
+            return vec!["fewer than two settings qualify, so nothing was compared".to_string()];
+        }
         let mut findings = self.main_leads(&scenario.leads());
         let [x, y] = self.metrics.each_ref().map(|it| it.title());
         let has_curves = scenario.curves.iter().filter(|it| it.front().len() > 1).count() > 1;
@@ -113,9 +116,11 @@ impl Tradeoff {
             let (metric, variant) = (&self.metrics[axis], &ends[axis].variant);
             let settings = variant.settings.iter().map(|(name, value)| format!(" {name} {value}"));
             let name = variant.strategy.clone() + &settings.collect::<String>();
-            let [own, other] = [axis, 1 - axis].map(|end| metric.brief(ends[end].at[axis].value));
+            let [own, cost] =
+                [axis, 1 - axis].map(|it| self.metrics[it].brief(ends[axis].at[it].value));
+            let (title, other) = (metric.title(), self.metrics[1 - axis].title());
             let best = if metric.higher_is_better() { "highest" } else { "lowest" };
-            format!("{} has the {best} {} ({own} against {other})", name.trim(), metric.title())
+            format!("{} has the {best} {title} ({own}, with {other} {cost})", name.trim())
         });
         format!("of the tested settings, {first}, while {second}")
     }
