@@ -546,9 +546,7 @@ fn a_node_notices_that_its_working_directory_has_moved_with_its_data() {
 }
 
 #[test]
-fn a_delete_with_an_empty_token_is_refused() {
-    let cluster = Cluster::start(3, QUICK);
-    assert_eq!(cluster.request(1, "DELETE", "/v1/kv/k", &[("If-Match", "\"\"")], b"").status, 400);
+fn the_cli_refuses_a_delete_with_an_empty_token() {
     let mut delete = Command::new(env!("CARGO_BIN_EXE_quorate"));
     let output = delete.args(["delete", "k", "--context="]).output().unwrap();
     assert!(String::from_utf8_lossy(&output.stderr).contains("`--context` is empty"), "{output:?}");

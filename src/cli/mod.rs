@@ -247,7 +247,7 @@ mod tests {
         for (arguments, said) in [
             (&["get", "k", "--level", "most"][..], "allowed: strong, eventual, one, two"),
             (&["get", "k", "--cluster", "nowhere"], "HOST:PORT"),
-            (&["get", ""], "1 byte"),
+            (&["get", ""], "must not be empty"),
             (&["put", "k", "v", "--ttl", "0"], "is `0`; allowed: seconds above 0 and up to"),
             (&["put", "k", "v", "--ttl", "-1"], "is `-1`; allowed: seconds above 0 and up to"),
             (&["put", "k"], "--file"),

@@ -151,7 +151,9 @@ mod tests {
     use super::*;
     use crate::matrix::plan;
     use crate::parse::Source;
-    use quorate_report::measure::{MISTAKEN_OBSERVERS, UNDETECTED_DEATHS};
+    use quorate_report::measure::{
+        LASTING_MISTAKES, MISTAKEN_OBSERVERS, UNDETECTED_DEATHS, UNENDED_MISTAKES,
+    };
 
     fn planned(measure: &str) -> Planned {
         let text = format!(
@@ -266,7 +268,12 @@ mod tests {
         let none = Observed { noticed: &missed, ..observed(&counters) };
         assert_eq!(
             measures(&spec, &none),
-            [UNDETECTED_DEATHS.of(1.0, 1), MISTAKEN_OBSERVERS.of(0.0, 1)]
+            [
+                UNDETECTED_DEATHS.of(1.0, 1),
+                MISTAKEN_OBSERVERS.of(0.0, 1),
+                UNENDED_MISTAKES.of(0.0, 0),
+                LASTING_MISTAKES.of(0.0, 0)
+            ]
         );
     }
 }
