@@ -2392,6 +2392,7 @@ regular faults do not lock onto heartbeats:
 - exit: 2
   shows: "5 faults at one moment"
   file: |
+    expect: mistakes_per_peer_hour < 5
     load: {mode: none}
     measure: [detection]
     phases: {measure_s: 600}
@@ -2405,6 +2406,7 @@ regular faults do not lock onto heartbeats:
 - exit: 2
   shows: "5 faults at one moment"
   file: |
+    expect: mistakes_per_peer_hour < 5
     load: {mode: none}
     measure: [detection]
     phases: {measure_s: 600}
@@ -2419,6 +2421,7 @@ regular faults do not lock onto heartbeats:
 - exit: 2
   shows: "5 faults at one moment"
   file: |
+    expect: mistakes_per_peer_hour < 5
     load: {mode: none}
     measure: [detection]
     phases: {measure_s: 600}
