@@ -17,7 +17,8 @@ pub fn wrap(text: &str, indent: usize, hang: usize, width: usize) -> String {
         .subsequent_indent(&others)
         .word_splitter(WordSplitter::NoHyphenation)
         .break_words(false);
-    textwrap::fill(text, options) + "\n"
+    // A number stays on one line with its percent sign.
+    textwrap::fill(&text.replace(" %", "\u{a0}%"), options).replace("\u{a0}%", " %") + "\n"
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
