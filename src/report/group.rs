@@ -70,7 +70,7 @@ pub(super) fn disturbances(trials: &[Trial]) -> Option<String> {
     });
     let (all, each) =
         (trials.iter().filter(|it| !it.disturbed.is_empty()).count(), String::from_iter(each));
-    let rule = "figures use them only if none was calm, but tables of broken promises use all";
+    let rule = "they count only in cells without other trials, and for violated guarantees";
     (all > 0).then(|| format!("{all} of the trials; {rule}{each}"))
 }
 

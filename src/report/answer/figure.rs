@@ -3,8 +3,9 @@
 use super::implied::MOST_FAILED;
 use super::statistics::{Comparison, compare, compare_sums, zeros_agree};
 use crate::measure::{
-    BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, MISTAKES_PER_PEER_HOUR, NOT_FOUND_SHARE,
-    OF_EVENTS, QUANTITIES, Quantity, STALE_READ_VERSIONS, STALE_READS_SHARE, UNENDED_MISTAKES,
+    BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, METADATA_BYTES, MISTAKES_PER_PEER_HOUR,
+    MOVED_SHARE, MOVING_P99_MS, NOT_FOUND_SHARE, OF_EVENTS, QUANTITIES, Quantity,
+    STALE_READ_VERSIONS, STALE_READS_SHARE, STREAMED_MIB, UNENDED_MISTAKES,
 };
 use crate::trial::{Mode, OperationResult, Trial};
 use crate::{group, number, verdict};
@@ -336,6 +337,10 @@ impl Figure {
                 it.name.replace('_', " ")
             }
             Figure::Measure(MISTAKES_PER_PEER_HOUR) => "false-positive rate".to_string(),
+            Figure::Measure(STREAMED_MIB) => "data streamed".to_string(),
+            Figure::Measure(MOVED_SHARE) => "replicas moved".to_string(),
+            Figure::Measure(MOVING_P99_MS) => "p99 during the move".to_string(),
+            Figure::Measure(METADATA_BYTES) => "metadata size".to_string(),
             Figure::Failed => "share of failed operations".to_string(),
             _ => self.words(),
         }
