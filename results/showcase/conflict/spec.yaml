@@ -1,10 +1,8 @@
 name: conflict
-question: Which way to resolve conflicts loses no update, and what does it cost?
+question: Which resolver keeps every update to a shared count, with the fewest siblings?
 answer:
-  cheapest: cpu_us_per_op
-  where:
-  - no_lost_updates
-  - durability
+  lowest: siblings_per_read
+  where: no_lost_updates
 seed: 19
 backend: processes
 cluster:
@@ -88,11 +86,8 @@ cluster:
     disk_reserve_mib: 256
     hints_mib: 1024
     stream_kib_per_s: 51200
-workload:
-  base: f
-  field_count: 1
-  field_length: 100
-records: 200
+workload: shared_count
+records: 20
 load:
   mode: closed
   arrival: constant
@@ -101,25 +96,22 @@ load:
   context: none
 phases:
   settle_s: 0.0
-  warm_up_s: 1.0
-  measure_s: 5.0
+  warm_up_s: 0.3
+  measure_s: 2.0
 matrix:
   outstanding:
   - 2
-  - 16
+  - 8
+  - 32
   strategies.conflict:
   - lww
   - vector_clock
   - crdt:
       type: g_counter
-repeats: 3
-retry_disturbed: 2
+repeats: 4
+retry_disturbed: 0
 targets: []
-faults:
-- clock:
-    node: 1
-    ahead_ms: 20
-    drift_ppm: 0
-    at_s: 0.0
+faults: []
 measure:
 - promises
+# matrix.strategies.conflict with its defaults: {"vector_clock":{"max_siblings":100,"prune_above":8}}

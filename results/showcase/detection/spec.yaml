@@ -1,12 +1,12 @@
 name: detection
-question: >-
-  Which detector notices a death soonest, if it may be wrong once an hour per
-  peer?
+question: At an equal false-positive rate, which detector notices a crash soonest?
 answer:
-  lowest: detection_time_s
-  where: mistakes_per_peer_hour < 1
+  tradeoff:
+  - mistakes_per_peer_hour
+  - detection_time_s
+  where: targets
 seed: 3
-backend: simulation
+backend: processes
 cluster:
   nodes: 5
   data_centers: 1
@@ -48,36 +48,17 @@ cluster:
       merkle:
         depth: 16
         interval_ms: 60000
-  engine:
-    lsm:
-      sync: always
-      sync_interval_ms: 100
-      memtable_mib: 64
-      memtables: 3
-      wal_segment_mib: 16
-      wal_spares: 6
-      block_kib: 4
-      block_hash_index: true
-      bloom_bits: 10
-      monkey: false
-      cache_mib: 64
-      pin_index: false
-      compression: none
-      background_nice: 10
-      compaction_threads: 2
-      compaction_mib_per_s: 0
-      spare_tables_mib: 1024
-      separate_values_kib: 0
+  engine: memory
   timing:
     read_timeout_ms: 5000
     write_timeout_ms: 2000
     hedge_ms: 50
-    heartbeat_interval_ms: 1000
+    heartbeat_interval_ms: 100
     heartbeat_peers: 32
     failed_after_ms: 600000
     judge_interval_ms: 10
     pause_guard_intervals: 1
-    gossip_interval_ms: 10000
+    gossip_interval_ms: 1000
     max_clock_drift_ms: 10000
     tombstone_grace_ms: 3600000
   limits:
@@ -88,12 +69,6 @@ cluster:
     disk_reserve_mib: 256
     hints_mib: 1024
     stream_kib_per_s: 51200
-network:
-  delay: exponential(20ms)
-  loss: 0.0
-  duplicate: 0.0
-  ordered: true
-  reorder: 0.0
 workload: a
 records: 1000
 load:
@@ -104,131 +79,166 @@ load:
   context: none
 phases:
   settle_s: 0.0
-  warm_up_s: 60.0
-  measure_s: 3000.0
+  warm_up_s: 0.5
+  measure_s: 320.0
 matrix:
-  network.loss:
-  - 0
-  - 0.01
-  - 0.05
+  backend:
+  - simulation
+  - processes:
+      measure_s: 16
+      repeats: 1
+      only:
+      - strategies.detection=heartbeat down_after_ms 130
+      - strategies.detection=phi_accrual threshold 0.56, distribution exponential
+      - strategies.detection=phi_accrual threshold 2, distribution normal
+  faults:
+  - steady:
+    - kill:
+        node: 1
+        at_s: 5
+        restart_after_s: 2
+        every_s: 8
+        jitter_s: 0.1
+    - link:
+        delay: exponential(10ms)
+        at_s: 0
+  - jittery:
+    - kill:
+        node: 1
+        at_s: 5
+        restart_after_s: 2
+        every_s: 8
+        jitter_s: 0.1
+    - link:
+        delay: exponential(10ms)
+        at_s: 0
+    - link:
+        to: 5
+        delay: exponential(50ms)
+        at_s: 0
   strategies.detection:
   - heartbeat:
-      suspect_after_ms: 1000
-      down_after_ms: 1050
+      down_after_ms: 115
+      suspect_after_ms: 110
+      interval_ms: 100
   - heartbeat:
-      suspect_after_ms: 1000
-      down_after_ms: 1200
+      down_after_ms: 130
+      suspect_after_ms: 110
+      interval_ms: 100
   - heartbeat:
-      suspect_after_ms: 1000
-      down_after_ms: 1500
+      down_after_ms: 150
+      suspect_after_ms: 110
+      interval_ms: 100
   - heartbeat:
-      suspect_after_ms: 1000
-      down_after_ms: 2500
+      down_after_ms: 175
+      suspect_after_ms: 110
+      interval_ms: 100
   - heartbeat:
-      suspect_after_ms: 1000
-      down_after_ms: 3000
+      down_after_ms: 220
+      suspect_after_ms: 110
+      interval_ms: 100
   - heartbeat:
-      suspect_after_ms: 1000
-      down_after_ms: 3500
+      down_after_ms: 270
+      suspect_after_ms: 110
+      interval_ms: 100
+  - heartbeat:
+      down_after_ms: 350
+      suspect_after_ms: 110
+      interval_ms: 100
+  - phi_accrual:
+      threshold: 0.5
+      distribution: exponential
+      suspect_threshold: 0.5
+      first_interval_ms: 100
+      min_deviation_ms: 10
+  - phi_accrual:
+      threshold: 0.56
+      distribution: exponential
+      suspect_threshold: 0.5
+      first_interval_ms: 100
+      min_deviation_ms: 10
+  - phi_accrual:
+      threshold: 0.65
+      distribution: exponential
+      suspect_threshold: 0.5
+      first_interval_ms: 100
+      min_deviation_ms: 10
+  - phi_accrual:
+      threshold: 0.75
+      distribution: exponential
+      suspect_threshold: 0.5
+      first_interval_ms: 100
+      min_deviation_ms: 10
+  - phi_accrual:
+      threshold: 0.95
+      distribution: exponential
+      suspect_threshold: 0.5
+      first_interval_ms: 100
+      min_deviation_ms: 10
+  - phi_accrual:
+      threshold: 1.15
+      distribution: exponential
+      suspect_threshold: 0.5
+      first_interval_ms: 100
+      min_deviation_ms: 10
+  - phi_accrual:
+      threshold: 1.5
+      distribution: exponential
+      suspect_threshold: 0.5
+      first_interval_ms: 100
+      min_deviation_ms: 10
   - phi_accrual:
       threshold: 1
+      distribution: normal
       suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: exponential
+      first_interval_ms: 100
+      min_deviation_ms: 10
   - phi_accrual:
       threshold: 2
+      distribution: normal
       suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: exponential
+      first_interval_ms: 100
+      min_deviation_ms: 10
   - phi_accrual:
       threshold: 4
+      distribution: normal
       suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: exponential
+      first_interval_ms: 100
+      min_deviation_ms: 10
   - phi_accrual:
-      threshold: 8
+      threshold: 6
+      distribution: normal
       suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: exponential
+      first_interval_ms: 100
+      min_deviation_ms: 10
   - phi_accrual:
-      threshold: 12
+      threshold: 10
+      distribution: normal
       suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: exponential
+      first_interval_ms: 100
+      min_deviation_ms: 10
   - phi_accrual:
       threshold: 16
-      suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: exponential
-  - phi_accrual:
-      threshold: 1
-      suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
       distribution: normal
-  - phi_accrual:
-      threshold: 2
       suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: normal
-  - phi_accrual:
-      threshold: 4
-      suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: normal
-  - phi_accrual:
-      threshold: 8
-      suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: normal
-  - phi_accrual:
-      threshold: 12
-      suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: normal
-  - phi_accrual:
-      threshold: 16
-      suspect_threshold: 0.5
-      window: 50
-      max_interval_ms: 10000
-      distribution: normal
+      first_interval_ms: 100
+      min_deviation_ms: 10
 repeats: 5
-retry_disturbed: 2
+retry_disturbed: 0
 targets: []
-faults:
-- kill:
-    node: 1
-    at_s: 10.0
-    restart_after_s: 45.0
-    every_s: 100.0
-    jitter_s: 1.0
+faults: []
 measure:
 - detection
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":8.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":12.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":1050}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":16.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":2500}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":16.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":3000}}
-# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":3500}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":2.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":1500}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":1.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":4.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":1.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":2.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":12.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":8.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":4.0,"suspect_threshold":0.5,"window":50,"first_interval_ms":1000,"min_interval_ms":100,"max_interval_ms":10000,"min_deviation_ms":100}}
-# matrix.strategies.detection with its defaults: {"heartbeat":{"interval_ms":1000,"suspect_after_ms":1000,"down_after_ms":1200}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":2.0,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":1.0,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":10.0,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":4.0,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":6.0,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"normal","threshold":16.0,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":0.5,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":0.95,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":1.15,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":0.75,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":0.65,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":0.56,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}
+# matrix.strategies.detection with its defaults: {"phi_accrual":{"distribution":"exponential","threshold":1.5,"suspect_threshold":0.5,"window":1000,"first_interval_ms":100,"min_interval_ms":100,"max_interval_ms":2000,"min_deviation_ms":10}}

@@ -1,19 +1,15 @@
 name: quorum
-question: >-
-  Which (R, W) costs least on five nodes with three copies, if reads must be
-  fresh?
+question: Which (R, W) reads fastest without stale reads, and is p99 below 10 ms?
 answer:
-  cheapest: cpu_us_per_op
-  where:
-  - targets
-  - fresh
+  lowest: read.p50
+  where: fresh
 seed: 7
 backend: processes
 cluster:
   nodes: 5
   data_centers: 1
   threads: 1
-  fresh: when_needed
+  fresh: per_trial
   replication:
     "n": 3
     r: quorum
@@ -90,53 +86,43 @@ cluster:
     disk_reserve_mib: 256
     hints_mib: 1024
     stream_kib_per_s: 51200
-workload: a
-records: 10000
+workload:
+  base: a
+  field_count: 1
+  field_length: 100
+records: 2000
 load:
   mode: open
+  rate: 2000.0
   arrival: poisson
   connections: 1
   route: replica
   context: none
 phases:
-  settle_s: 0.2
-  warm_up_s: 0.5
+  settle_s: 0.1
+  warm_up_s: 0.4
   measure_s: 2.5
 matrix:
-  workload:
-  - base: a
-    field_count: 1
-    field_length: 100
-  - base: b
-    field_count: 1
-    field_length: 100
   quorum:
   - - 1
     - 1
-  - - 2
-    - 2
   - - 1
     - 3
+  - - 2
+    - 2
   - - 3
     - 1
   - - 3
     - 3
-  rate:
-  - 2000
-  - 4000
-repeats: 3
-retry_disturbed: 2
+repeats: 8
+retry_disturbed: 1
 targets:
 - kind: read
-  percentile: 50.0
-  below_ms: 2.0
-- kind: read
   percentile: 99.0
-  below_ms: 20.0
-- kind: write
-  percentile: 50.0
-  below_ms: 5.0
+  below_ms: 10.0
 - kind: write
   percentile: 99.0
-  below_ms: 50.0
+  below_ms: 10.0
 faults: []
+measure:
+- staleness
