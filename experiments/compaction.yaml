@@ -28,8 +28,8 @@ load: {mode: closed, outstanding: 16}
 # `measure_s` is only a time limit here.
 phases: {settle_s: 0.3, warm_up_s: 0, measure_s: 60}
 measure: [storage]
-repeats: 3
-retry_disturbed: 0
+repeats: 4
+retry_disturbed: 1
 matrix:
   operations: [100000]
   strategies.compaction:
