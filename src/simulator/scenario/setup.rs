@@ -97,7 +97,7 @@ impl Setup {
         for (index, (name, value)) in pairs {
             let bad = |problem| InvalidSetting { index, pair: format!("{name}={value}"), problem };
             if self.0[..index].iter().any(|(earlier, _)| earlier == name) {
-                return Err(bad("duplicate name".to_string()));
+                return Err(bad("duplicate name; allowed: each name once".to_string()));
             }
             self.apply(&mut config, name, value).map_err(bad)?;
         }
