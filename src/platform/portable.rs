@@ -99,7 +99,7 @@ pub fn memory_bytes() -> Option<u64> {
 
 pub fn file_system(path: &Path) -> Option<String> {
     let (path, disks) = (path.canonicalize().ok()?, Disks::new_with_refreshed_list().ok()?);
-    let holding = disks.list().iter().filter(|disk| path.starts_with(disk.mount_point()));
+    let holding = disks.iter().filter(|disk| path.starts_with(disk.mount_point()));
     let disk = holding.max_by_key(|disk| disk.mount_point().as_os_str().len())?;
     Some(format!("{} on {}", disk.file_system().display(), disk.name().display()))
 }
