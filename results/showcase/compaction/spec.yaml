@@ -145,8 +145,8 @@ matrix:
   - lazy_leveled:
       size_ratio: 8
       table_mib: 1
-repeats: 3
-retry_disturbed: 0
+repeats: 4
+retry_disturbed: 1
 targets: []
 faults: []
 measure:
