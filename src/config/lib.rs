@@ -21,6 +21,7 @@ mod deprecated;
 mod engine;
 mod keyspaces;
 mod limits;
+mod node_file;
 mod replication;
 mod security;
 mod sources;
@@ -54,7 +55,7 @@ pub const REPLICAS_MAX: usize = Factor::MAX;
 pub const IN_FLIGHT_MAX: usize = 1 << 20;
 
 /// Everything that a node is started with.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NodeConfig {
     /// This node's id in `members`.
@@ -80,6 +81,7 @@ pub struct NodeConfig {
     /// Local bind addresses, if different from those in `members`, e.g. in a container or behind
     /// NAT.
     #[serde(default)]
+    #[schemars(with = "node_file::Listen")]
     pub listen: Listen,
     #[serde(default)]
     pub cluster: ClusterConfig,
@@ -96,7 +98,8 @@ fn one() -> usize {
     1
 }
 
-/// Addresses of the node's own machine, such as `0.0.0.0:7101` for all its interfaces.
+/// Addresses of the node's own machine, such as `0.0.0.0:7101` for all its interfaces. For
+/// `listen.redis`, see [`NodeConfig::set_listen_redis`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Listen {
@@ -163,12 +166,16 @@ pub struct ClusterConfig {
     /// created when the node restarts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub keyspaces: Vec<Keyspace>,
-    /// TLS on both ports, mutual between nodes. `quorate certs` creates the files.
+    /// TLS on all ports, mutual between nodes. `quorate certs` creates the files.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<Tls>,
     /// Turns on access control: the file with users and roles, relative to this file. Needs `tls`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub users: Option<PathBuf>,
+    /// See [`NodeConfig::listen_redis`].
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub listen_redis: Option<Address>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -395,6 +402,7 @@ impl NodeConfig {
             let allowed = format!("another port than that of gRPC, {grpc}");
             return Err(OutOfRange::new("listen.http", http, allowed));
         }
+        self.check_redis(grpc, http)?;
         if !self.join.is_empty() {
             return self.check_joining();
         }

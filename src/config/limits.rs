@@ -44,7 +44,7 @@ pub struct Limits {
     #[serde(skip_serializing_if = "is::<BUFFER_MIB>")]
     #[schemars(range(min = 64, max = 1_000_000), extend("default" = BUFFER_MIB))]
     pub buffer_mib: usize,
-    /// Maximum connections on both ports together, if the open-file limit allows them. Clients can
+    /// Maximum connections on all ports together, if the open-file limit allows them. Clients can
     /// use three quarters; the rest is reserved for probes, peers and operators.
     #[serde(skip_serializing_if = "is::<CONNECTIONS>")]
     #[schemars(range(min = 24, max = 1_000_000), extend("default" = CONNECTIONS))]

@@ -78,6 +78,12 @@ impl Sources {
         config.checked(self.file.as_deref().unwrap_or(Path::new(""))).map_err(|it| self.invalid(it))
     }
 
+    /// Whether an override sets this path, or a block that contains it.
+    pub fn is_overridden(&self, path: &str) -> bool {
+        let mut rests = self.overrides.iter().filter_map(|it| path.strip_prefix(&it.path));
+        rests.any(|rest| rest.is_empty() || rest.starts_with('.'))
+    }
+
     /// The merged settings as YAML, unchecked.
     pub fn merged(&self) -> Result<String, ConfigError> {
         let mut document = match &self.file {
