@@ -60,6 +60,44 @@ fn our_own_nodes_answer_over_http() {
 }
 
 #[test]
+fn resp_drives_our_own_nodes() {
+    drives("resp", 3);
+}
+
+fn over_resp(lines: &str) -> String {
+    let folder = tempfile::tempdir().unwrap();
+    let text = format!(
+        "name: x\nquestion: y\ntarget: {{resp: {{pipeline: false}}}}\nrecords: 20
+retry_disturbed: 0\nphases: {{settle_s: 0, warm_up_s: 0, measure_s: 1}}\n{lines}"
+    );
+    let output = experiment(folder.path(), &text).output().unwrap();
+    String::from_utf8_lossy(&output.stdout).into_owned() + &stderr(&output)
+}
+
+#[test]
+fn resp_carries_levels_over_tls() {
+    // Without node 3, writes fail at the level `all`, but not at the default level.
+    let said = over_resp(
+        "cluster: {tls: true}\nload: {rate: 50, levels: {update: all}}\nmeasure: [promises]
+workload: {proportions: {update: 1}}\nfaults: [kill: {node: 3, at_s: 0}]
+expect: [durability, 'failed > 30%']",
+    );
+    assert!(said.contains("Passed"), "{said}");
+}
+
+#[test]
+fn resp_refuses_what_needs_versions() {
+    for lines in [
+        "load: {rate: 9, context: last_seen}",
+        "load: {rate: 9}\ncluster: {strategies: {conflict: vector_clock}}",
+        "load: {rate: 9}\ncluster: {replication: {linearizable: [user]}}\nworkload: f",
+    ] {
+        let said = over_resp(lines);
+        assert!(said.contains("`resp` carries no versions"), "{said}");
+    }
+}
+
+#[test]
 fn http_is_judged_like_our_own_client() {
     let said = |lines: &str| {
         let folder = tempfile::tempdir().unwrap();

@@ -109,6 +109,7 @@ impl Planned {
             && (&self.target, &self.faults) == (&other.target, &other.faults)
             && settings(self) == settings(other)
             && self.load.data_center == other.load.data_center
+            && self.load.connections == other.load.connections
             && self.load.context == other.load.context
             && records(self) == records(other)
     }

@@ -62,6 +62,7 @@ pub fn cell(
     compaction(source, spec, axes)?;
     inputs::check(spec, workload).map_err(|it| source.error(&axes.place("workload"), it))?;
     target(source, spec, workload, axes)?;
+    spec.target.build().check(spec, workload).map_err(|it| refuse(source, axes, it))?;
     followed(source, spec, axes)?;
     world(source, spec, axes)?;
     doubts.note(simulated_engines(source, spec, axes))?;

@@ -89,7 +89,7 @@ calls! {
     release(process: u64) -> ();
 
     assign(plan: PackedPlan) -> ();
-    connect(members: Vec<Member>) -> ();
+    connect(members: Vec<Member>, addresses: Vec<SocketAddr>) -> ();
     disconnect() -> ();
     populate(seed: u64) -> bool;
     populated() -> u64;

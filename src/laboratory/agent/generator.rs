@@ -20,6 +20,7 @@ use quorate_report::trial::Interval;
 use quorate_strategies::NodeId;
 use quorate_workloads::Share;
 use serde::{Deserialize, Serialize};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -78,9 +79,14 @@ impl Agent {
         Ok(())
     }
 
-    pub(super) fn connect(&self, members: Vec<Member>) -> Result<(), Error> {
+    pub(super) fn connect(
+        &self,
+        members: Vec<Member>,
+        addresses: Vec<SocketAddr>,
+    ) -> Result<(), Error> {
         let mut own = self.generator.lock();
-        let connection = Connection::connect(members, present(own.planned.as_deref())?, false)?;
+        let connection =
+            Connection::connect(members, addresses, present(own.planned.as_deref())?, false)?;
         own.store = Some(Arc::clone(connection.store()));
         own.tokens = connection.tokens.clone();
         own.connection = Some(connection);

@@ -53,6 +53,8 @@ pub struct Cluster {
     first: Option<NodeConfig>,
     fault_flag: Option<OsString>,
     security: Option<security::Security>,
+    /// None if the nodes open no Redis port.
+    redis_ports: Option<BTreeMap<NodeId, SocketAddr>>,
 }
 
 /// Where clients find a node.
@@ -141,6 +143,15 @@ impl Cluster {
     /// Where clients find the nodes.
     pub fn members(&self) -> impl Iterator<Item = &Member> {
         self.nodes.iter().map(|node| &node.member)
+    }
+
+    /// Where the load connects to each server.
+    pub(crate) fn load_addresses(&self) -> Vec<SocketAddr> {
+        self.members().map(|it| self.redis_port(it.id).unwrap_or(it.grpc)).collect()
+    }
+
+    fn redis_port(&self, id: NodeId) -> Option<SocketAddr> {
+        self.redis_ports.as_ref()?.get(&id).copied()
     }
 
     /// What every node has used since its first start, also in processes that were killed.

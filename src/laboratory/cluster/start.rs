@@ -51,6 +51,11 @@ impl Cluster {
         Ok(cluster)
     }
 
+    pub(crate) fn with_redis_ports(mut self, are_open: bool) -> Cluster {
+        self.redis_ports = are_open.then(Default::default);
+        self
+    }
+
     pub(crate) fn with_nodes(
         mut self,
         spec: &ClusterSpec,
@@ -126,6 +131,9 @@ impl Cluster {
             let host = self.fleet.host_of(id);
             host.create_dir(host.folder(&self.dir))?;
             let port = || host.reserve_port(host.address);
+            if let Some(redis_ports) = &mut self.redis_ports {
+                redis_ports.insert(id, port()?);
+            }
             Ok(Member { id, grpc: port()?, http: port()? })
         };
         let members: Vec<Member> = (1..=count).map(member).collect::<Result<_, Error>>()?;
@@ -139,6 +147,7 @@ impl Cluster {
         let host = self.fleet.host_of(member.id);
         let file = host.folder(&self.dir).join(format!("{}.yaml", member.id));
         let mut config = config.clone();
+        config.set_listen_redis(self.redis_port(member.id).map(Into::into));
         if let Some(security) = &self.security {
             security.equip(member, &mut config.cluster)?;
         }
@@ -162,7 +171,8 @@ impl Cluster {
         let (host, name) = (self.fleet.host_of(member.id), format!("{}.log", member.id));
         let log = host.folder(&self.dir).join(&name);
         host.write_file(log.clone(), bytes::Bytes::new())?;
-        host.release_ports(vec![member.grpc, member.http])?;
+        let ports = [member.grpc, member.http].into_iter().chain(self.redis_port(member.id));
+        host.release_ports(ports.collect())?;
         let process = Process::start(host, Launch::new(arguments, log))?;
         self.nodes.push(Node::new(member, process, self.dir.join(name), is_ours));
         Ok(&mut self.nodes[member.id.0 as usize - 1])

@@ -339,8 +339,8 @@ fn power_cut(place: &Place<'_>, fault: &Fault, spec: &Spec) -> Result<(), SpecEr
             "a graceful stop syncs the disk first; allowed: with `kill`"
         }
         _ if !fault.cuts_power() => return Ok(()),
-        _ if !["quorate", "http"].contains(&spec.target.name()) => {
-            "other stores write to the real disk; allowed: with the target `quorate` or `http`"
+        _ if spec.target.build().is_other() => {
+            "other stores write to the real disk; allowed: with `quorate`, `http` or `resp`"
         }
         _ if spec.faults.iter().any(is_plain) => {
             "cannot be mixed with a plain `kill`; allowed: for all kills or none"

@@ -5,6 +5,7 @@ use crate::error::Error;
 use crate::load::{Store, Tokens};
 use crate::matrix::Planned;
 use crate::target::{Servers, resolve};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::thread::JoinHandle;
 use tokio::sync::oneshot;
@@ -20,7 +21,8 @@ pub struct Connection {
 impl Connection {
     /// Connects to every server of the target.
     pub fn open(cluster: &Cluster, planned: &Planned) -> Result<Connection, Error> {
-        Connection::connect(cluster.members().copied().collect(), planned, false)
+        let started = cluster.members().copied().collect();
+        Connection::connect(started, cluster.load_addresses(), planned, false)
     }
 
     /// One that can ask each owner of a key. None: the usual one can.
@@ -35,18 +37,20 @@ impl Connection {
         // The usual one may not know the new owners yet.
         let has_moved = planned.faults.iter().any(|it| it.moves_data());
         let is_needed = has_moved || !planned.target.build().reaches_owners();
-        is_needed.then(|| Connection::connect(started, planned, true)).transpose()
+        let addresses = started.iter().map(|member| member.grpc).collect();
+        is_needed.then(|| Connection::connect(started, addresses, planned, true)).transpose()
     }
 
     pub(crate) fn connect(
         started: Vec<Member>,
+        addresses: Vec<SocketAddr>,
         planned: &Planned,
         to_owners: bool,
     ) -> Result<Connection, Error> {
         let target = planned.target.build();
         let addresses = match started.is_empty() {
             true => resolve(target.running()).map_err(Error::Client)?,
-            false => started.iter().map(|member| member.grpc).collect(),
+            false => addresses,
         };
         let servers = Servers {
             addresses,

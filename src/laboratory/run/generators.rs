@@ -28,7 +28,7 @@ impl Clients {
         let members: Vec<Member> = cluster.members().copied().collect();
         for host in &clients.0 {
             host.assign(PackedPlan::new(planned))?;
-            host.connect(members.clone())?;
+            host.connect(members.clone(), cluster.load_addresses())?;
         }
         Ok(clients)
     }

@@ -392,7 +392,12 @@ impl<'a> Runner<'a> {
                 true => empty.with_named(target.running().iter().map(|_| None)),
                 false => Cluster::running(&resolve(target.running()).map_err(Error::Client)?),
             },
-            None => empty.with_nodes(&planned.cluster, seed, planned.fault_flag(), &stop)?,
+            None => empty.with_redis_ports(target.uses_redis_port()).with_nodes(
+                &planned.cluster,
+                seed,
+                planned.fault_flag(),
+                &stop,
+            )?,
             Some(program) => {
                 let find = |it: &Host| {
                     it.find_program(program.into())?.ok_or(Error::NoProgram { program })

@@ -134,7 +134,7 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
     }
     facts.extend(of_faults(planned));
     let is_virtual = planned.backend == Backend::Simulation;
-    if ["quorate", "http"].contains(&planned.target.name()) {
+    if ["quorate", "http", "resp"].contains(&planned.target.name()) {
         let engine = cluster.engine.name();
         let has_engine = !is_virtual || engine == "memory";
         facts.extend(has_engine.then(|| format!("engine {engine}")));

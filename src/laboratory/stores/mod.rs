@@ -31,9 +31,11 @@ pub(crate) use exec::adapter_processes;
 use crate::cluster::Member;
 use crate::load::Store;
 use crate::matrix::{Plan, Planned};
-use crate::spec::{ClusterSpec, Load, RouteSpec};
+use crate::spec::{ClusterSpec, Load, RouteSpec, Spec};
 use quorate_report::trial::{Promise, TARGET_LABEL};
+use quorate_schema::OutOfRange;
 use quorate_strategies::{Choice, Entry, Family, Invalid, NodeId};
+use quorate_workloads::Workload;
 use std::collections::BTreeSet;
 use std::future::Future;
 use std::net::{SocketAddr, TcpStream, ToSocketAddrs};
@@ -62,6 +64,7 @@ impl Family for Targets {
 const ENTRIES: &[Entry<dyn Target>] = &[
     quorate::ENTRY,
     http::ENTRY,
+    redis::resp::ENTRY,
     redis::REDIS,
     redis::REDIS_CLUSTER,
     redis::VALKEY,
@@ -100,6 +103,19 @@ pub trait Target: Send + Sync {
     /// address; the second one is for its peers.
     fn arguments(&self, _server: &Member, _all: &[Member], _dir: &Path) -> Vec<String> {
         Vec::new()
+    }
+
+    /// Whether the experiment's own nodes open a Redis port, to which the load then connects.
+    fn uses_redis_port(&self) -> bool {
+        false
+    }
+
+    /// Checks one cell of an experiment.
+    ///
+    /// # Errors
+    /// If its client cannot do what a setting asks.
+    fn check(&self, _spec: &Spec, _workload: &Workload) -> Result<(), OutOfRange> {
+        Ok(())
     }
 
     /// Servers that it needs where the experiment wants so many nodes.
@@ -190,7 +206,7 @@ pub type Connecting<'a> = Pin<Box<dyn Future<Output = Result<Arc<dyn Store>, Str
 
 /// What a client needs to know.
 pub struct Servers<'a> {
-    /// The first address of each server.
+    /// The first address of each server, or its Redis port: see [`Target::uses_redis_port`].
     pub addresses: Vec<SocketAddr>,
     /// With both addresses, if the experiment started them.
     pub started: Vec<Member>,

@@ -5,28 +5,24 @@
 //! the reads. So each waiting write borrows a connection, and other requests share one.
 
 use super::ClusterSettings;
-use super::connection::{client, command, config, lost, open, reply};
+use super::connection::{command, open, reply};
+use super::server::{CONNECT_LIMIT, Server};
 use super::slots::{self, Shard, SlotOf, slot_of};
 use crate::load::Store;
 use crate::target::Servers;
 use crate::target::tasks::{Ask, Lost, Tasks, failed, unsupported};
 use parking_lot::Mutex;
 use quorate_api::{Operation, Reply, Request};
-use redis::aio::{ConnectionManager, MultiplexedConnection};
-use redis::{AsyncConnectionConfig, Client, Cmd, RedisResult, Value};
+use redis::{Cmd, Value};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
-use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
 
-/// Connections to one server for waiting writes. Further writes queue.
-const MAX_WAITING: usize = 128;
 const REFRESH_PAUSE: Duration = Duration::from_millis(50);
 const REFRESH_LIMIT: Duration = Duration::from_millis(500);
-const CONNECT_LIMIT: Duration = Duration::from_secs(10);
 
 pub async fn connect(
     servers: &Servers<'_>,
@@ -49,6 +45,7 @@ pub async fn connect(
             servers: Mutex::default(),
             is_stale: AtomicBool::new(false),
             slot_of: slot_of(),
+            pipeline: settings.pipeline,
             wait: waits
                 .then_some(Wait { replicas: settings.wait_replicas, aof: settings.wait_aof }),
         });
@@ -110,44 +107,13 @@ impl Wait {
     }
 }
 
-struct Server {
-    client: Client,
-    shared: ConnectionManager,
-    idle: Mutex<Vec<MultiplexedConnection>>,
-    waiting: Semaphore,
-}
-
-impl Server {
-    /// Pipelines two commands on a connection that nothing else uses meanwhile.
-    async fn exclusively(&self, first: Cmd, second: Cmd) -> Result<[Value; 2], Lost> {
-        let _permit = self.waiting.acquire().await;
-        let idle = self.idle.lock().pop();
-        let mut connection = match idle {
-            Some(connection) => connection,
-            None => {
-                let config = AsyncConnectionConfig::new().set_response_timeout(None);
-                let opened = self.client.get_multiplexed_async_connection_with_config(&config);
-                opened.await.map_err(|_| Lost::Unsent)?
-            }
-        };
-        let mut both = redis::pipe();
-        both.add_command(first).add_command(second);
-        let Ok(responses) = connection.send_packed_commands(&both, 0, 2).await else {
-            // The idle connections are probably broken too, and would each fail a write.
-            self.idle.lock().clear();
-            return Err(Lost::Broken);
-        };
-        self.idle.lock().push(connection);
-        responses.try_into().map_err(|_| Lost::Broken)
-    }
-}
-
 struct Router {
     shards: Mutex<Vec<Shard>>,
     servers: Mutex<BTreeMap<SocketAddr, Arc<Server>>>,
     /// A request has failed since the last refresh.
     is_stale: AtomicBool,
     slot_of: SlotOf,
+    pipeline: bool,
     wait: Option<Wait>,
 }
 
@@ -163,17 +129,9 @@ impl Drop for Attempt<'_> {
 }
 
 impl Router {
-    fn server(&self, address: SocketAddr) -> RedisResult<Arc<Server>> {
-        let mut servers = self.servers.lock();
-        if let Some(server) = servers.get(&address) {
-            return Ok(Arc::clone(server));
-        }
-        let client = client(address)?;
-        let shared = ConnectionManager::new_lazy_with_config(client.clone(), config())?;
-        let (idle, waiting) = (Mutex::default(), Semaphore::new(MAX_WAITING));
-        let server = Arc::new(Server { client, shared, idle, waiting });
-        servers.insert(address, Arc::clone(&server));
-        Ok(server)
+    fn server(&self, address: SocketAddr) -> Arc<Server> {
+        let new = || Arc::new(Server::new(address, self.pipeline));
+        Arc::clone(self.servers.lock().entry(address).or_insert_with(new))
     }
 
     /// Follows failovers in the background, so that healthy shards never wait.
@@ -187,7 +145,7 @@ impl Router {
             }
             let all: Vec<_> = self.shards.lock().iter().flat_map(|it| it.servers.clone()).collect();
             let address = all[source % all.len()];
-            let fetch = async { slots::fetch(&self.server(address)?.shared, address).await };
+            let fetch = async { slots::fetch(&open(address).await?, address).await };
             match timeout(REFRESH_LIMIT, fetch).await {
                 Ok(Ok(shards)) if !shards.is_empty() => *self.shards.lock() = shards,
                 _ => {
@@ -219,17 +177,17 @@ impl Ask for Arc<Router> {
         let Some(command) = command(&request) else { return Ok(unsupported()) };
         let mut attempt = Attempt(Some(&self.is_stale));
         let address = self.address(&request.key, copy).ok_or(Lost::Unsent)?;
-        let server = self.server(address).map_err(lost)?;
+        let server = self.server(address);
         let answer = match self.wait {
             Some(wait) if request.operation != Operation::Get => {
-                let [write, waited] = server.exclusively(command, wait.command()).await?;
+                let [write, waited] = server.exclusively([command, wait.command()]).await?;
                 wait.reply(write, waited)
             }
             _ if copy > 0 => {
-                let [_, value] = server.exclusively(redis::cmd("READONLY"), command).await?;
+                let [_, value] = server.exclusively([redis::cmd("READONLY"), command]).await?;
                 reply(value)
             }
-            _ => reply(server.shared.clone().send_packed_command(&command).await.map_err(lost)?),
+            _ => reply(server.send(command).await?),
         };
         attempt.0.take_if(|_| !matches!(answer, Reply::Failed(_)));
         Ok(answer)
@@ -253,6 +211,7 @@ mod tests {
             ("+OK", "*2\r\n:0\r\n:2", Some(Unknown)),
             ("+OK", "-UNBLOCKED now a replica", Some(Unknown)),
             ("-MOVED 7 127.0.0.1:1", "-ERR a replica", Some(NotDone)),
+            ("-UNCERTAIN timed out", ":2", Some(Unknown)),
             ("-OOM full", ":2", Some(NotDone)),
         ] {
             let reply =

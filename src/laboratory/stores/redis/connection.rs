@@ -1,30 +1,26 @@
-//! A connection to one Redis server, and requests as its commands.
+//! Requests as Redis commands, and connections for administration.
 
-use crate::target::tasks::{Ask, Lost, failed, found, unsupported, written};
+use crate::target::tasks::{failed, found, written};
 use bytes::Bytes;
 use quorate_api::{Operation, Reply, Request};
 use redis::aio::{ConnectionManager, ConnectionManagerConfig};
 use redis::io::tcp::TcpSettings;
-use redis::{Client, Cmd, InfoDict, IntoConnectionInfo, RedisError, RedisResult, Value};
+use redis::{Client, Cmd, InfoDict, IntoConnectionInfo, RedisResult, Value};
 use std::net::SocketAddr;
 use std::time::Duration;
 
 const VERSION_LIMIT: Duration = Duration::from_secs(2);
 
 /// Disables Nagle's algorithm, as hiredis and the clients of the other targets do.
-pub fn client(address: SocketAddr) -> RedisResult<Client> {
+fn client(address: SocketAddr) -> RedisResult<Client> {
     let info = (address.ip().to_string(), address.port()).into_connection_info()?;
     Client::open(info.set_tcp_settings(TcpSettings::default().set_nodelay(true)))
 }
 
-/// The load has its own timeout, and retries nothing.
-pub fn config() -> ConnectionManagerConfig {
-    ConnectionManagerConfig::new().set_response_timeout(None).set_number_of_retries(0)
-}
-
 /// Opens a connection that pipelines requests and reconnects when it breaks.
 pub async fn open(address: SocketAddr) -> RedisResult<ConnectionManager> {
-    ConnectionManager::new_with_config(client(address)?, config()).await
+    let config = ConnectionManagerConfig::new().set_response_timeout(None).set_number_of_retries(0);
+    ConnectionManager::new_with_config(client(address)?, config).await
 }
 
 /// The version of a running server. Valkey also reports a `redis_version`, for old clients.
@@ -50,7 +46,8 @@ pub fn command(request: &Request) -> Option<Cmd> {
     Some(command)
 }
 
-/// Converts the response to a [`command`]. An error means that it was not executed.
+/// Converts the response to a [`command`]. An error means that it was not executed, unless it has
+/// the code by which quorate reports an unknown outcome.
 pub fn reply(response: Value) -> Reply {
     match response.extract_error() {
         Ok(Value::Nil) => found(None),
@@ -59,22 +56,7 @@ pub fn reply(response: Value) -> Reply {
         Ok(other) => failed(format!("unexpected response {other:?}"), true),
         // Errors are counted by their text, so leave out the slot.
         Err(error) if error.redirect_node().is_some() => failed("the slot has moved", false),
-        Err(error) => failed(error, false),
-    }
-}
-
-pub fn lost(error: RedisError) -> Lost {
-    if error.is_connection_refusal() { Lost::Unsent } else { Lost::Broken }
-}
-
-impl Ask for ConnectionManager {
-    async fn is_back(&self) -> bool {
-        redis::cmd("PING").query_async::<()>(&mut self.clone()).await.is_ok()
-    }
-
-    async fn ask(&self, request: Request) -> Result<Reply, Lost> {
-        let Some(command) = command(&request) else { return Ok(unsupported()) };
-        self.clone().send_packed_command(&command).await.map(reply).map_err(lost)
+        Err(error) => failed(&error, error.code() == Some("UNCERTAIN")),
     }
 }
 

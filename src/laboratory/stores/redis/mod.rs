@@ -3,6 +3,8 @@
 mod cluster;
 mod connection;
 mod layout;
+pub(super) mod resp;
+mod server;
 mod slots;
 
 use super::tasks::Tasks;
@@ -16,7 +18,9 @@ use quorate_schema::of;
 use quorate_strategies::{Entry, Invalid, read};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use server::Server;
 use std::path::Path;
+use std::sync::Arc;
 
 pub(super) const REDIS: Entry<dyn Target> = Entry {
     name: "redis",
@@ -57,11 +61,14 @@ struct Settings {
     servers: Vec<String>,
     /// Fsync policy (`appendfsync`) of the server that the experiment starts.
     sync: SyncPolicy,
+    /// Whether requests share connections. If not, each request in flight has its own.
+    #[schemars(extend("x-omit-default" = true))]
+    pipeline: bool,
 }
 
 impl Default for Settings {
     fn default() -> Self {
-        Settings { servers: Vec::new(), sync: SyncPolicy::Always }
+        Settings { servers: Vec::new(), sync: SyncPolicy::Always, pipeline: true }
     }
 }
 
@@ -72,6 +79,9 @@ struct ClusterSettings {
     servers: Vec<String>,
     /// Fsync policy (`appendfsync`) of the servers that the experiment starts.
     sync: SyncPolicy,
+    /// Whether requests share connections. If not, each request in flight has its own.
+    #[schemars(extend("x-omit-default" = true))]
+    pipeline: bool,
     /// Replicas of each primary.
     #[schemars(range(min = 0, max = 8), extend("x-omit-default" = true))]
     replicas: u8,
@@ -88,10 +98,11 @@ struct ClusterSettings {
 
 impl Default for ClusterSettings {
     fn default() -> Self {
-        let Settings { servers, sync } = Settings::default();
+        let Settings { servers, sync, pipeline } = Settings::default();
         ClusterSettings {
             servers,
             sync,
+            pipeline,
             replicas: 0,
             wait_replicas: 0,
             wait_aof: false,
@@ -108,13 +119,13 @@ struct Redis {
 
 impl Redis {
     fn single(program: &'static str, settings: Settings) -> Result<Box<dyn Target>, Invalid> {
-        let Settings { servers, sync } = settings;
+        let Settings { servers, sync, pipeline } = settings;
         check_servers(&servers)?;
         if servers.len() > 1 {
             let allowed = "one server, or those of a `redis_cluster` or `valkey_cluster`";
             return Err(Invalid::setting("servers", servers.join(", "), allowed));
         }
-        let settings = ClusterSettings { servers, sync, ..ClusterSettings::default() };
+        let settings = ClusterSettings { servers, sync, pipeline, ..ClusterSettings::default() };
         Ok(Box::new(Redis { program, settings, is_cluster: false }))
     }
 
@@ -238,8 +249,9 @@ impl Target for Redis {
             let address = *servers.addresses.first().ok_or("no server is named")?;
             let mut connections = Vec::new();
             for _ in 0..servers.load.connections {
-                let connection = connection::open(address).await;
-                connections.push(connection.map_err(|it| format!("{address}: {it}"))?);
+                let server = Server::new(address, self.settings.pipeline);
+                server.ping().await?;
+                connections.push(Arc::new(server));
             }
             Ok(Tasks::store(connections, servers.load.connections.into(), servers.timeouts_ms()))
         })
