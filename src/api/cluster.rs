@@ -7,6 +7,7 @@
 //! guard its use with `Node::require` or `Client::require`. The members activate it once they all
 //! support it. From then on, a release without it can neither link to them nor open their data.
 
+use crate::atomic::ATOMICS;
 use crate::factor::Factor;
 use crate::keyspace::{Creation, KEYSPACES, Keyspace};
 use quorate_strategies::{Choice, Conflict, NodeId, Partitioning};
@@ -24,7 +25,7 @@ pub const SCANS: &str = "scans";
 pub const REPLICATION: &str = "replication";
 
 /// The features of this release. A name is never removed.
-pub const FEATURES: &[&str] = &[CLUSTER_STATE, KEYSPACES, REPLICATION, SCANS];
+pub const FEATURES: &[&str] = &[ATOMICS, CLUSTER_STATE, KEYSPACES, REPLICATION, SCANS];
 
 /// Names of features, including those that only later releases know.
 pub type Features = BTreeSet<String>;

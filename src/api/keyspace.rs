@@ -26,7 +26,7 @@ pub struct Keyspace {
     /// Conflict strategy. Default: the cluster's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub conflict: Option<Choice<Conflict>>,
-    /// Use Paxos, with compare-and-set. Excludes `conflict`, `r`, `w` and `ttl_ms`.
+    /// Use Paxos, with compare-and-set. Excludes `conflict`, `r` and `w`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub linearizable: bool,
     /// Default read consistency level. Default: the cluster's.
@@ -132,7 +132,7 @@ impl Keyspace {
                 &format!("{least} to {most} bytes without control characters"),
             )?;
         }
-        for field in ["conflict", "r", "w", "ttl_ms"] {
+        for field in ["conflict", "r", "w"] {
             require(!self.linearizable, field, "none in a linearizable keyspace")?;
         }
         for (field, level) in [("r", self.r), ("w", self.w)] {
@@ -142,7 +142,7 @@ impl Keyspace {
         }
         let resolver = self.conflict.as_ref().unwrap_or(conflict).build();
         require(
-            !resolver.is_counter() && !resolver.is_set(),
+            self.linearizable || !resolver.is_counter() && !resolver.is_set(),
             "ttl_ms",
             "none for counters and sets",
         )?;
@@ -157,8 +157,12 @@ impl Keyspace {
     /// If it is not, and cannot be added to them.
     pub fn exists_in(&self, existing: &[Keyspace]) -> Result<bool, String> {
         // A lock prefix has no name of its own.
-        let is_same_lock =
-            |it: &Keyspace| it.linearizable && self.linearizable && it.prefix == self.prefix;
+        let is_same_lock = |it: &Keyspace| {
+            it.linearizable
+                && self.linearizable
+                && it.prefix == self.prefix
+                && it.ttl_ms == self.ttl_ms
+        };
         if existing.iter().any(|it| it == self || is_same_lock(it)) {
             return Ok(true);
         }

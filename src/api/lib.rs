@@ -25,6 +25,7 @@
 //!
 //! A node drops messages that it does not know, so a new one needs a feature: see [`cluster`].
 
+pub mod atomic;
 pub mod cluster;
 pub mod factor;
 pub mod keyspace;
@@ -324,6 +325,9 @@ pub enum Operation {
     /// Merges a record from a scan with [`scan::Detail::Records`] into the key. A linearizable key
     /// takes it only if it was never written. Ignore the reply's context.
     Restore(Record),
+    /// A read-modify-write of a linearizable key; [`atomic::Report::unpack`] finds its result in
+    /// the answer.
+    Atomic(Box<atomic::Atomic>),
 }
 
 impl Operation {

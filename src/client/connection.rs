@@ -109,6 +109,7 @@ fn size(request: &Request) -> usize {
         Operation::Put { value, .. } => value.len(),
         Operation::Restore(record) => record.bytes().len(),
         Operation::Set(change) => change.bytes(),
+        Operation::Atomic(atomic) => atomic.bytes(),
         Operation::Scan(scan) => scan.prefix.len() + scan.cursor.len(),
         _ => 0,
     };

@@ -361,6 +361,12 @@ impl Node {
             && !inactive.waits_for().is_empty()
         {
             Failure::Refused { acks: 0, needed: 0, reason: inactive.to_string(), maybe_done: false }
+        } else if self.settings.replication.is_linearizable(&request.key)
+            && let Err(inactive) = self.require(quorate_api::atomic::ATOMICS)
+            && let default_ms = self.keyspaces.of(&request.key).and_then(|it| it.ttl_ms)
+            && coordinator::sets_expiry(&request.operation, default_ms.is_some())
+        {
+            Failure::Refused { acks: 0, needed: 0, reason: inactive.to_string(), maybe_done: false }
         } else {
             let (coordinator, _, mut ctx) = self.split(now, out);
             return coordinator.client(&mut ctx, tag, request);

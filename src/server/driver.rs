@@ -119,7 +119,10 @@ impl State {
 fn kind_of(request: &Request) -> Kind {
     match request.operation {
         Operation::Get | Operation::GetNewest => Kind::Get,
-        Operation::Put { .. } | Operation::Restore(_) | Operation::Set(_) => Kind::Put,
+        Operation::Put { .. }
+        | Operation::Restore(_)
+        | Operation::Set(_)
+        | Operation::Atomic(_) => Kind::Put,
         Operation::Scan(_) => Kind::Scan,
         Operation::Delete => Kind::Delete,
         Operation::Increment(_) => Kind::Increment,

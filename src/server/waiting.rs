@@ -61,9 +61,10 @@ pub fn detach(mut request: Request, frame_bytes: usize, waiting: usize) -> Reque
 
 pub fn fields(request: &mut Request) -> impl Iterator<Item = &mut Bytes> {
     let of_put = match &mut request.operation {
-        Operation::Put { value, content_type, .. } => Some([value, content_type]),
-        Operation::Scan(scan) => Some([&mut scan.prefix, &mut scan.cursor]),
-        _ => None,
+        Operation::Put { value, content_type, .. } => [Some(value), Some(content_type)],
+        Operation::Scan(scan) => [Some(&mut scan.prefix), Some(&mut scan.cursor)],
+        Operation::Atomic(atomic) => atomic.operands_mut(),
+        _ => [None, None],
     };
     of_put.into_iter().flatten().chain([&mut request.key]).chain(&mut request.context)
 }

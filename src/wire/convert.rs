@@ -68,11 +68,11 @@ pub(crate) fn decode_level(number: u32) -> Result<Option<Level>, Malformed> {
 }
 
 /// Encodes a request. Its reply will have the same `tag`. A scan has its own service, so it
-/// becomes a request without an operation, which nodes reject.
+/// becomes a request without an operation, which nodes reject. So does an atomic operation.
 pub fn encode_request(tag: u64, request: quorate_api::Request) -> Request {
     let operation = match request.operation {
         Operation::Get => request::Operation::Get(super::Get {}),
-        Operation::Scan(_) => return Request { tag, ..Request::default() },
+        Operation::Scan(_) | Operation::Atomic(_) => return Request { tag, ..Request::default() },
         Operation::Restore(record) => request::Operation::Restore(record.bytes().clone()),
         Operation::GetNewest => request::Operation::GetNewest(super::Get {}),
         Operation::Set(SetChange { add, remove }) => {

@@ -9,6 +9,7 @@ use crate::{
     CompactionReport, FactorChange, HotKey, Keyspace, Malformed, MemberStatus, MembersChange,
     MembersReply, StatusReply,
 };
+use quorate_api::atomic::{Atomic, Condition, Expiry, Update};
 use quorate_api::scan::ListRequest;
 use quorate_api::{
     Ballot, Digest, Failure, Header, KeyRequest, LastHeard, Level, MemberState, Message, Operation,
@@ -32,10 +33,11 @@ macro_rules! structs {
     )+};
 }
 
+/// A non-exhaustive enum ends with `=>` and a number that no reader accepts.
 macro_rules! enums {
     ($($name:ident {$(
         $number:literal $variant:ident $(($part:ident))? $({ $($field:ident),+ })?,
-    )+})+) => {$(
+    )+} $(=> $other:literal)?)+) => {$(
         impl Codec for $name {
             fn put(&self, out: &mut Vec<u8>) {
                 match self {$(
@@ -44,7 +46,7 @@ macro_rules! enums {
                         $($part.put(out);)?
                         $($($field.put(out);)+)?
                     }
-                )+}
+                )+ $(_ => out.push($other),)?}
             }
             fn take(input: &mut Input) -> Result<Self, Malformed> {
                 match u8::take(input)? {
@@ -111,6 +113,18 @@ impl Codec for SetChange {
             (0..count).map(|_| String::take(input)).collect()
         };
         Ok(SetChange { add: list()?, remove: list()? })
+    }
+}
+
+impl Codec for Atomic {
+    fn put(&self, out: &mut Vec<u8>) {
+        self.update.put(out);
+        self.condition.put(out);
+        self.returns_previous.put(out);
+    }
+    fn take(input: &mut Input) -> Result<Self, Malformed> {
+        let atomic = Atomic::new(Codec::take(input)?).only_if(Codec::take(input)?);
+        Ok(atomic.returning_previous(Codec::take(input)?))
     }
 }
 
@@ -204,7 +218,34 @@ enums! {
         41 Restore(record),
         50 Set(change),
         51 GetNewest,
+        100 Atomic(atomic),
     }
+    Update {
+        1 Put { value, expiry },
+        2 Delete,
+        3 Append(value),
+        4 Add(by),
+        5 AddFloat(by),
+        6 Expire(expiry),
+    } => 0
+    Expiry {
+        1 Default,
+        2 Never,
+        3 Keep,
+        4 AfterMs(ms),
+        5 AtMs(ms),
+    } => 0
+    Condition {
+        1 Always,
+        2 Absent,
+        3 Present,
+        4 Equals(value),
+        5 Persistent,
+        6 Expiring,
+        7 Extends,
+        8 Shortens,
+        9 ShortensExpiring,
+    } => 0
     Level {
         1 One,
         2 Two,

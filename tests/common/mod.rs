@@ -151,7 +151,9 @@ impl Cluster {
     /// Waits until a node has stored the agreed id, and returns it.
     pub fn agreed_id(&self, node: usize) -> String {
         let status = || self.request(node, "GET", "/v1/status", &[], b"").json();
-        until("the id is agreed", || status()["features"][0] == "cluster_state");
+        until("the id is agreed", || {
+            status()["features"].as_array().is_some_and(|all| all.contains(&"cluster_state".into()))
+        });
         status()["cluster_id"].as_str().unwrap().to_string()
     }
 

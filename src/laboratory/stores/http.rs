@@ -226,7 +226,9 @@ impl Ask for Node {
                 (Method::POST, body.to_string().into(), None)
             }
             Operation::Delete => (Method::DELETE, Bytes::new(), None),
-            Operation::Scan(_) | Operation::Restore(_) => return Ok(super::tasks::unsupported()),
+            Operation::Scan(_) | Operation::Restore(_) | Operation::Atomic(_) => {
+                return Ok(super::tasks::unsupported());
+            }
             Operation::Increment(by) => {
                 path.push_str("/increment");
                 (Method::POST, format!("{{\"by\": {by}}}").into(), None)

@@ -127,13 +127,13 @@ impl Admission {
 
     /// A write to a linearizable key may be refused when it comes, but it counts only from
     /// [`Self::proposes`] on: while it reads, or waits for its turn, it costs no disk anything.
-    pub fn allow_proposal(&mut self, ctx: &StepContext, change: &Change) -> Result<(), Failure> {
-        self.queues[PAXOS].allow(ctx, cost(change, None))
+    pub fn allow_proposal(&mut self, ctx: &StepContext, bytes: usize) -> Result<(), Failure> {
+        self.queues[PAXOS].allow(ctx, OVERHEAD_BYTES + bytes as u64)
     }
 
     /// [`Self::ended`] must follow.
-    pub fn proposes(&mut self, ctx: &StepContext, change: &Change) -> Admitted {
-        self.enter(ctx, PAXOS, cost(change, None))
+    pub fn proposes(&mut self, ctx: &StepContext, bytes: usize) -> Admitted {
+        self.enter(ctx, PAXOS, OVERHEAD_BYTES + bytes as u64)
     }
 
     fn enter(&mut self, ctx: &StepContext, level: usize, bytes: u64) -> Admitted {

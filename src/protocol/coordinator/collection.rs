@@ -29,7 +29,8 @@
 //! * A node that knows its clock to be ahead removes nothing: live values look expired to it.
 //! * Only the wall clock puts new versions above a removed tombstone. If all clocks go back by two
 //!   graces, one that an owner has kept can replace a later write.
-//! * Linearizable keys keep their tombstones, since these contain the promises of Paxos.
+//! * Linearizable keys keep their tombstones, since these contain the promises of Paxos. An expired
+//!   value becomes one when the first owner reads it, after one grace.
 //! * A node checks at most [`AT_ONCE`] keys, or [`AT_ONCE_BYTES`], between two judgements of the
 //!   failure detectors. Only a pass that is late goes as fast as the owners answer.
 
@@ -210,7 +211,9 @@ impl Collection {
                 note.save(ctx, &record);
             }
             self.pager.after = Some(place);
-            self.expired_s = self.expired_s.min(note.expires_s.saturating_sub(1));
+            if !ctx.is_linearizable(&key) {
+                self.expired_s = self.expired_s.min(note.expires_s.saturating_sub(1));
+            }
             let is_first = ctx.routing.owners(&key).first() == Some(&ctx.settings.id);
             if is_first && note.is_due(ctx, started_us) {
                 room_bytes = room_bytes.saturating_sub(note.bytes);
@@ -233,6 +236,11 @@ impl Collection {
         has_differed: bool,
     ) -> Option<Purpose> {
         let Purpose::Collect { epoch, .. } = purpose else { return None };
+        if ctx.is_linearizable(key) {
+            self.reading.remove(key);
+            self.catch_up(ctx);
+            return None;
+        }
         let found =
             result.as_ref().ok().map(Option::as_ref).filter(|_| epoch == ctx.routing.epoch());
         // A repair is not synchronised, and that owner may have shown an old value until now.

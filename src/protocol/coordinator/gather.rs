@@ -4,6 +4,7 @@
 //! through Paxos. Each call ends in exactly one [`Completion`], even if the read cannot begin.
 
 use super::handoff::Delivery;
+use super::register::Action;
 use super::{ClientRequest, Coordinator, Kind, Pending, Proposal, Purpose, Read};
 use crate::routing::Set;
 use crate::step_context::StepContext;
@@ -95,10 +96,13 @@ impl Coordinator {
         copy: Option<Record>,
     ) -> Result<Pending, Failure> {
         self.require_room(ctx)?;
-        let may_be_register = matches!(purpose, Purpose::Handoff { .. } | Purpose::Scan { .. });
+        let may_be_register = matches!(
+            purpose,
+            Purpose::Handoff { .. } | Purpose::Scan { .. } | Purpose::Collect { .. }
+        );
         if may_be_register && ctx.is_linearizable(&request.key) {
             let request = ClientRequest { level: None, ..request };
-            let proposal = Proposal::new(ctx, request, None, None)?;
+            let proposal = Proposal::new(ctx, request, Action::Get, None)?;
             return Ok(Pending::Proposal(proposal.gathering(ctx, purpose)));
         }
         let level = self.background_level(purpose).or(request.level);

@@ -63,9 +63,11 @@ use pending::{ClientRequest, FollowUp, Kind, Pending, conclude};
 use proposal::Proposal;
 use purpose::Purpose;
 use read::Read;
+use register::Action;
+pub(crate) use request::sets_expiry;
 use scan::Scan;
 use stand_ins::StandIns;
-use turns::Waiting;
+use turns::Turns;
 use write::Write;
 
 /// The request id of repairs whose answers are ignored. No other request gets this id.
@@ -88,8 +90,7 @@ pub(super) struct Coordinator {
     writes: usize,
     /// Requests that have their reply, oldest first. Some were removed from `pending` since.
     lingering: VecDeque<RequestId>,
-    /// Linearizable keys with a proposal in progress, each with those that wait for it.
-    turns: BTreeMap<Bytes, Waiting>,
+    turns: Turns,
     /// The reads that rebuild damaged copies, at most one for each key. Some have ended since.
     rebuilds: BTreeMap<Bytes, RequestId>,
     pub handoff: Handoff,
@@ -119,7 +120,7 @@ impl Coordinator {
             reads: 0,
             writes: 0,
             lingering: VecDeque::new(),
-            turns: BTreeMap::new(),
+            turns: Turns::default(),
             repairable_here: BTreeSet::new(),
             rebuilds: BTreeMap::new(),
             handoff: Handoff::new(now_us, sequence, members),
@@ -174,6 +175,14 @@ impl Coordinator {
         let pending = match operation {
             Operation::Scan(query) => Pending::Scan(Box::new(Scan::new(ctx, asked, *query)?)),
             Operation::Restore(record) => self.restore(ctx, asked, record)?,
+            operation if ctx.is_linearizable(&asked.key) => {
+                let action = match operation {
+                    Operation::Atomic(atomic) => Action::Atomic(atomic),
+                    other => request::change(ctx, other).map_or(Action::Get, Action::Change),
+                };
+                let proposal = Proposal::new(ctx, asked, action, context)?;
+                Pending::Proposal(proposal.admit(ctx, &mut self.admission)?)
+            }
             operation => return self.admit_for_key(ctx, asked, operation, context),
         };
         self.begin(ctx, pending);
@@ -198,10 +207,6 @@ impl Coordinator {
     ) -> Result<(), Failure> {
         let change = request::change(ctx, operation);
         let pending = match change {
-            _ if ctx.is_linearizable(&asked.key) => {
-                let proposal = Proposal::new(ctx, asked, change, context)?;
-                Pending::Proposal(proposal.admit(ctx, &mut self.admission)?)
-            }
             None => Pending::Read(Read::new(ctx, asked, Purpose::Reply)?),
             // A delete without a context deletes the versions that a read finds. A single owner
             // may not have them all.
@@ -239,7 +244,7 @@ impl Coordinator {
         if let Some(key) = rebuilt {
             self.rebuilds.insert(key, id);
         }
-        match self.waits_for_turn(id) {
+        match self.waits_for_turn(ctx, id) {
             Some(until_us) => self.wheel.insert(id, until_us),
             None => self.start(ctx, id),
         }
@@ -385,7 +390,7 @@ impl Coordinator {
             }
             if let Pending::Proposal(it) = pending {
                 it.admitted.inspect(|write| self.admission.ended(ctx, *write, it.is_decided));
-                ended = it.has_turn.then(|| it.key().clone());
+                ended = it.has_turn.then(|| (it.key().clone(), it.chosen.take()));
             }
             completion = pending.completion(ctx);
         }
@@ -399,8 +404,8 @@ impl Coordinator {
         if let Some(pending) = next {
             self.begin(ctx, pending);
         }
-        if let Some(key) = ended {
-            self.pass_turn(ctx, &key);
+        if let Some((key, chosen)) = ended {
+            self.pass_turn(ctx, &key, chosen);
         }
         if let Some(completion) = completion {
             self.complete(ctx, *completion);
@@ -426,6 +431,10 @@ impl Coordinator {
                 for (index, read) in reads {
                     self.gather(ctx, read, Purpose::Scan { scan: id, index }, None);
                 }
+                None
+            }
+            (FollowUp::Decide, _) => {
+                self.decide(ctx, id);
                 None
             }
             (FollowUp::LookAt(at_us), _) => {

@@ -28,6 +28,8 @@ pub(super) enum FollowUp {
     LookAt(u64),
     /// Begin a delete. A read has found the versions that it deletes, and `context` names them.
     Delete { context: Bytes },
+    /// A majority has promised: compute the value to propose.
+    Decide,
     /// Rebuild a damaged copy from the copies of the other owners.
     Rebuild,
     /// Read these keys for a scan, which knows them by their indexes.
@@ -62,7 +64,10 @@ impl Kind {
         match operation {
             Operation::Get => Kind::Get,
             Operation::GetNewest => Kind::GetNewest,
-            Operation::Put { .. } | Operation::Restore(_) | Operation::Set(_) => Kind::Put,
+            Operation::Put { .. }
+            | Operation::Restore(_)
+            | Operation::Set(_)
+            | Operation::Atomic(_) => Kind::Put,
             Operation::Scan(_) => Kind::Scan,
             Operation::Delete => Kind::Delete,
             Operation::Increment(_) => Kind::Increment,

@@ -17,31 +17,18 @@
 //! tries again with an even higher ballot. The operations of one coordinator take turns: see
 //! `turns.rs`.
 //!
-//! A write that requires a key without a value begins like a get. Clients that poll a lock that
-//! way would otherwise overtake its holder with their ballots.
+//! A write that is often skipped begins like a get. Clients that poll a lock would otherwise
+//! overtake its holder with their ballots. A get that finds an expired value goes on like a write.
 //!
 //! A repair begins like a get. If a majority holds the same value, the owners that are behind get
 //! its Accept once more, as if that had been delayed. Only otherwise does a repair propose.
 //!
-//! # Outcomes
-//!
-//! After an Accept was sent, the new value may take effect even if no owner replies. The next
-//! attempt then has to find out what happened. Each value is stored with a list of the key's latest
-//! versions, and each attempt has a version of its own:
-//!
-//! * The list has a version of this operation: the operation was done.
-//! * The list has a version from before this operation, but none of its own: it was not done, and
-//!   is tried again.
-//! * The list has neither: there were too many later writes, and the outcome stays unknown.
-//!
-//! If all attempts had the same version, the second rule would be wrong. Another operation may have
-//! failed before this one and succeeded after it. Its version would be from before, and yet be
-//! newer than the one of this operation, which the list may have forgotten.
+//! `register/command.rs` explains how an attempt finds out what became of the earlier ones.
 //!
 //! # Caveats
 //!
 //! * Each write takes two rounds of messages. Multi-Paxos saves one of them if the same coordinator
-//!   writes again. A write that requires a key without a value takes three.
+//!   writes again. A write that begins like a get takes three.
 //! * An owner with a damaged copy of a linearizable key has lost its promises. It cannot vote on
 //!   this key until its disk is replaced.
 
@@ -50,28 +37,26 @@ mod retry;
 use super::admission::{Admission, Admitted};
 use super::gather::Completion;
 use super::handoff::Delivery;
-use super::register::{add, answer, new_version};
+use super::register::{Action, Command, Register, new_version};
 use super::{ClientRequest, FollowUp, Purpose, conclude};
-use crate::Branch;
 use crate::quorum::Quorum;
-use crate::replica::acceptor::{self, VERSION_BYTES, ballots};
+use crate::replica::acceptor::{self, ballots};
 use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
 use crate::topology::{OWN_TAG, SYSTEM_PREFIX};
 use bytes::Bytes;
 use quorate_api::{Ballot, Failure, KeyRequest, Level, Message, Reply, RequestId};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{Change, Payload, Record, Sibling};
+use quorate_strategies::conflict::Record;
 
 /// How often a get finds a write in progress before it uses Prepare and Accept.
 const QUICK_READS: u32 = 3;
+/// A round takes no further writes once it has computed values of this size.
+const ROUND_BYTES: usize = 1 << 20;
 
 pub(super) struct Proposal {
     client: ClientRequest,
-    /// None: a get.
-    change: Option<Change>,
-    /// The key must have this version, or the operation fails. Empty: the key must have no value.
-    expected: Option<Bytes>,
+    command: Box<Command>,
     /// The epoch of the topology that the owners and quorums belong to.
     epoch: u64,
     owners: Owners,
@@ -84,8 +69,6 @@ pub(super) struct Proposal {
     repair: Option<Repair>,
     purpose: Purpose,
     pub completion: Option<Box<Completion>>,
-    /// The version that the value has in a backup.
-    restored: Option<Box<[u8]>>,
     /// When the current attempt ends.
     pub ends_us: u64,
     /// When `sweep` has to begin the next attempt.
@@ -99,11 +82,9 @@ pub(super) struct Proposal {
     unanswered: u32,
     /// Whether it is the one operation of this node that may propose for the key.
     pub has_turn: bool,
-    /// The versions that the key may have got from this operation, one for each Accept with a new
-    /// value.
-    versions: Vec<Bytes>,
-    /// Set once a new value was sent with an Accept: the versions that the key had before.
-    versions_before: Option<Bytes>,
+    /// The ballot number of the round that this node has just won for the key.
+    pub follows: Option<u64>,
+    pub chosen: Option<Box<Chosen>>,
     /// The highest ballot that an owner has promised to another coordinator.
     highest: Ballot,
     current: CurrentAttempt,
@@ -112,6 +93,14 @@ pub(super) struct Proposal {
     pub admitted: Option<Admitted>,
     pub is_decided: bool,
     pub follow_up: Option<FollowUp>,
+}
+
+/// A round whose value a majority has accepted.
+pub(super) struct Chosen {
+    pub ballot: Ballot,
+    pub took_us: u64,
+    pub record: Option<Record>,
+    pub riders: Vec<(RequestId, Reply)>,
 }
 
 /// An owner is to get the present value of a key.
@@ -138,6 +127,9 @@ struct CurrentAttempt {
     is_contended: bool,
     /// The reply to the client, once a quorum has accepted the value.
     reply: Option<Reply>,
+    riders: Vec<(RequestId, Reply)>,
+    /// Whether its ballot gives way to rivals: see `turns.rs`.
+    yields: bool,
     /// What the owners are to accept, and from when on it may be sent again.
     proposed: Option<(Record, u64)>,
 }
@@ -162,7 +154,7 @@ impl Proposal {
     pub fn new(
         ctx: &mut StepContext,
         client: ClientRequest,
-        change: Option<Change>,
+        action: Action,
         expected: Option<Bytes>,
     ) -> Result<Proposal, Failure> {
         let is_located = ctx.routing.locations.are_several();
@@ -171,20 +163,16 @@ impl Proposal {
             let why = "a linearizable key is always read and written at level quorum";
             return Err(Failure::Invalid(why.to_string()));
         }
-        if matches!(&change, Some(Change::Put(Payload { expires_at_ms: Some(_), .. }))) {
-            let why = "linearizable keys do not support a time to live";
-            return Err(Failure::Invalid(why.to_string()));
-        }
+        let command = Box::new(Command::new(action, expected));
         let owners = ctx.routing.write_owners(&client.key);
         let quorum = Quorum::new(Level::Quorum, &owners)?;
         quorum.require(ctx.membership.alive(&owners))?;
         let timing = &ctx.settings.timing;
-        let default_ms = usual_ms(ctx, change.is_some());
+        let default_ms = usual_ms(ctx, command.is_write());
         let timeout_us = u64::from(client.timeout_ms.unwrap_or(default_ms)) * 1_000;
         Ok(Proposal {
             client,
-            change,
-            expected,
+            command,
             epoch: ctx.routing.epoch(),
             owners,
             quorum,
@@ -193,7 +181,6 @@ impl Proposal {
             repair: None,
             purpose: Purpose::Reply,
             completion: None,
-            restored: None,
             ends_us: 0,
             next_attempt_us: 0,
             patience_us: (u64::from(timing.hedge_ms) * 1_000)
@@ -202,8 +189,8 @@ impl Proposal {
             attempts: 0,
             unanswered: 0,
             has_turn: false,
-            versions: Vec::new(),
-            versions_before: None,
+            follows: None,
+            chosen: None,
             highest: Ballot::default(),
             current: CurrentAttempt::default(),
             is_waiting: true,
@@ -215,28 +202,30 @@ impl Proposal {
 
     /// Refuses a client's write under overload.
     pub fn admit(self, ctx: &StepContext, admission: &mut Admission) -> Result<Proposal, Failure> {
-        let change = self.change.as_ref().filter(|_| self.client.tag != OWN_TAG);
-        change.map_or(Ok(()), |it| admission.allow_proposal(ctx, it))?;
+        if self.is_write() && self.client.tag != OWN_TAG {
+            admission.allow_proposal(ctx, self.command.bytes())?;
+        }
         Ok(self)
     }
 
     /// A write counts as load once it has the turn.
     pub fn count(&mut self, ctx: &StepContext, admission: &mut Admission) {
-        if self.has_turn && self.admitted.is_none() {
-            self.admitted = self.change.as_ref().map(|it| admission.proposes(ctx, it));
+        if self.has_turn && self.is_write() && self.admitted.is_none() {
+            self.admitted = Some(admission.proposes(ctx, self.command.bytes()));
         }
     }
 
     /// A get on behalf of a job.
-    pub fn gathering(self, ctx: &StepContext, purpose: Purpose) -> Proposal {
+    pub fn gathering(mut self, ctx: &StepContext, purpose: Purpose) -> Proposal {
         let Purpose::Handoff { to } = purpose else { return Proposal { purpose, ..self } };
+        self.command.action = Action::Repair;
         let repair = Some(Repair { to, bytes: 0 });
         Proposal { purpose, repair, patience_us: ctx.attempt_us(), ..self }
     }
 
-    /// A write that keeps this version, and has no effect if the key was ever written.
-    pub fn restoring(self, version: &[u8]) -> Proposal {
-        Proposal { restored: Some(version.into()), ..self }
+    /// Whether it may share a round with others.
+    pub fn shares(&self) -> bool {
+        self.repair.is_none() && !self.key().starts_with(SYSTEM_PREFIX)
     }
 
     /// Whether a repair still waits for one of the two owners that were found to differ.
@@ -251,7 +240,7 @@ impl Proposal {
     }
 
     pub fn is_write(&self) -> bool {
-        self.change.is_some()
+        self.command.is_write()
     }
 
     pub fn is_waiting(&self) -> bool {
@@ -281,7 +270,9 @@ impl Proposal {
         } else {
             self.expect_promises(ctx);
             let stamp = ctx.stamp();
-            let number = stamp.time.max(self.highest.number + 1);
+            let follows = self.follows.take();
+            self.current.yields = follows.is_some();
+            let number = follows.map_or(stamp.time, |won| won + 1).max(self.highest.number + 1);
             let ballot = Ballot { number, actor: stamp.actor };
             (self.current.phase, self.current.ballot) = (Phase::Preparing, ballot);
             self.ask(ctx, id, |request| Message::Prepare { request, ballot });
@@ -310,10 +301,9 @@ impl Proposal {
         message: impl Fn(KeyRequest) -> Message,
     ) {
         // These may use the reserve of a disk.
-        let for_read = match self.change {
-            None => self.repair.is_none(),
-            Some(Change::Delete) => self.current.phase == Phase::Preparing,
-            Some(_) => false,
+        let for_read = match self.is_write() {
+            false => self.repair.is_none(),
+            true => self.command.is_delete() && self.current.phase == Phase::Preparing,
         };
         for position in to.positions() {
             let (key, deadline_us) = (self.client.key.clone(), self.ends_us);
@@ -355,17 +345,15 @@ impl Proposal {
         self.keep_latest(position, record);
         if phase == Phase::Preparing {
             if self.quorum.is_met(self.current.answered) {
-                self.decide(ctx, id);
+                self.follow_up = Some(FollowUp::Decide);
             }
         } else if self.quorum.is_met(self.current.holders) && !self.lacks_owner(ctx) {
-            if self.is_write() {
+            let trial = Register::new(ctx, self.key(), self.current.latest.as_ref(), Bytes::new());
+            let Some(reply) = self.command.read(ctx, trial) else {
                 self.stop_reading();
-                return match self.check_condition() {
-                    Ok(()) => self.follow_up = Some(FollowUp::AttemptAgain),
-                    Err(failure) => self.conclude(ctx, Reply::Failed(failure)),
-                };
-            }
-            let reply = Reply::Read(answer(self.current.latest.as_ref()));
+                self.follow_up = Some(FollowUp::AttemptAgain);
+                return;
+            };
             let behind = self.current.answered.minus(self.current.holders);
             self.current.answered = self.current.holders;
             if !self.lacks_owner(ctx) {
@@ -400,89 +388,54 @@ impl Proposal {
         }
     }
 
-    /// A majority has promised. Computes the new value from the current one, and asks the owners to
-    /// accept it.
-    fn decide(&mut self, ctx: &mut StepContext, id: RequestId) {
-        let done = |version: &Bytes| Reply::Written { context: version.clone(), stand_ins: 0 };
-        let versions = self.current.latest.as_ref().map(acceptor::versions).unwrap_or_default();
-        let has = |version: &[u8]| versions.chunks(VERSION_BYTES).any(|one| one == version);
-        let versions_now = Bytes::copy_from_slice(versions);
-        let has_forgotten = self.current.latest.as_ref().is_some_and(acceptor::has_forgotten);
-        let own = self.versions.iter().find(|version| has(version));
-        let new_version = new_version(ctx);
-        let next = match (&self.versions_before, own) {
-            (_, Some(own)) => {
-                ctx.reached(Branch::FinishedByOther);
-                Ok((None, done(own)))
-            }
-            (Some(before), None) if has_forgotten && !before.chunks(VERSION_BYTES).any(has) => {
-                ctx.reached(Branch::ForgottenVersion);
-                let reason = "many later writes came before the outcome was known".to_string();
-                let failure = Failure::Refused { acks: 0, needed: 0, reason, maybe_done: true };
-                return self.conclude(ctx, Reply::Failed(failure));
-            }
-            _ => self.next_record(&new_version),
-        };
-        // A failure describes the current value, so a quorum must accept that value first.
-        // Otherwise another client could still read an older one.
-        let (changed, reply) = next.unwrap_or_else(|failure| (None, Reply::Failed(failure)));
-        if changed.is_some() {
-            self.versions_before = Some(versions_now);
-            self.versions.push(new_version);
-        }
-        // An owner that has not answered may hold the value of an earlier attempt. Before the
-        // client hears that nothing was done, a quorum must accept the present value with this
-        // ballot.
-        let is_settled = self.versions.is_empty() || !matches!(reply, Reply::Failed(_));
-        let is_settled = is_settled && self.repair.is_none();
-        if changed.is_none() && is_settled && self.quorum.is_met(self.current.holders) {
+    /// A majority has promised. Applies its own command to the current value.
+    pub fn open_round(&mut self, ctx: &mut StepContext) -> (Register, Reply) {
+        let round = new_version(ctx);
+        let mut register = Register::new(ctx, self.key(), self.current.latest.as_ref(), round);
+        let reply = self.command.run(ctx, &mut register);
+        (register, reply)
+    }
+
+    /// Applies its command in the round of another proposal, if it may. The round of a get takes no
+    /// new writes, since it may use the reserve of a disk.
+    pub fn ride(
+        &mut self,
+        ctx: &mut StepContext,
+        register: &mut Register,
+        takes_writes: bool,
+    ) -> Option<Reply> {
+        let has_room = !self.is_write() || takes_writes && register.written_bytes < ROUND_BYTES;
+        let is_open = self.shares() && ctx.now.mono_us < self.deadline_us;
+        (is_open && (has_room || self.command.maybe_done()))
+            .then(|| self.command.run(ctx, register))
+    }
+
+    /// The round in which it rode has chosen this record.
+    pub fn arrive(&mut self, ctx: &mut StepContext, record: Option<Record>, reply: Reply) {
+        self.current.latest = record;
+        self.conclude(ctx, reply);
+    }
+
+    /// Asks the owners to accept the result of the round.
+    pub fn propose(
+        &mut self,
+        ctx: &mut StepContext,
+        id: RequestId,
+        register: Register,
+        reply: Reply,
+        riders: Vec<(RequestId, Reply)>,
+    ) {
+        // Even a failure describes the current value, so a quorum must hold that value first.
+        // Riders may have arrived after the promises, which then say nothing about their time.
+        let is_settled = !register.is_changed() && !register.overrules && riders.is_empty();
+        if is_settled && self.repair.is_none() && self.quorum.is_met(self.current.holders) {
             return self.conclude(ctx, reply);
         }
-        let record = changed.or_else(|| self.current.latest.clone()).unwrap_or_default();
+        let (record, ballot) = (register.into_record(), self.current.ballot);
         self.expect_votes(ctx, record.clone());
-        let ballot = self.current.ballot;
+        (self.current.latest, self.current.riders) = (Some(record.clone()), riders);
         (self.current.phase, self.current.reply) = (Phase::Accepting, Some(reply));
         self.ask(ctx, id, |request| Message::Accept { request, ballot, record: record.clone() });
-    }
-
-    fn check_condition(&self) -> Result<(), Failure> {
-        let held = self.current.latest.as_ref().and_then(Record::first);
-        let is_absent = held.and_then(|value| value.live_at(0)).is_none();
-        let version = held.map_or(&b""[..], |value| value.version);
-        let holds =
-            |expected: &Bytes| if expected.is_empty() { is_absent } else { expected == version };
-        match self.expected.as_ref().is_none_or(holds) {
-            true => Ok(()),
-            false => Err(Failure::OtherVersion { context: Bytes::copy_from_slice(version) }),
-        }
-    }
-
-    /// The record after this operation if it changes the value, and the reply to the client.
-    fn next_record(&self, new_version: &Bytes) -> Result<(Option<Record>, Reply), Failure> {
-        let latest = self.current.latest.as_ref();
-        let Some(change) = &self.change else { return Ok((None, Reply::Read(answer(latest)))) };
-        self.check_condition()?;
-        if self.restored.is_some() && latest.and_then(Record::first).is_some() {
-            return Ok((None, Reply::Written { context: Bytes::new(), stand_ins: 0 }));
-        }
-        let live = latest.and_then(Record::first).and_then(|value| value.live_at(0));
-        let sum;
-        let payload = match change {
-            Change::Put(payload) => Some(payload.borrowed()),
-            Change::Delete => None,
-            Change::Set(_) => return Err(super::request::no_set()),
-            Change::Increment(by) => {
-                sum = add(live.map(|payload| payload.value), *by)?;
-                Some(Payload { value: sum.as_bytes(), ..live.unwrap_or_default() })
-            }
-        };
-        let next = acceptor::next(latest, Sibling { version: new_version, payload });
-        // The list of versions still names this attempt, so that a retry can recognise it.
-        let next = match self.restored.as_deref() {
-            Some(version) => Record::new(next.context(), &[Sibling { version, payload }]),
-            None => next,
-        };
-        Ok((Some(next), Reply::Written { context: new_version.clone(), stand_ins: 0 }))
     }
 
     /// An owner has accepted the value and stored it durably.
@@ -497,14 +450,22 @@ impl Proposal {
             && !self.lacks_owner(ctx)
             && let Some(reply) = self.current.reply.take()
         {
+            self.chosen = Some(Box::new(Chosen {
+                ballot: self.current.ballot,
+                took_us: ctx.now.mono_us - self.current.began_us,
+                record: self.current.latest.clone(),
+                riders: std::mem::take(&mut self.current.riders),
+            }));
             self.conclude(ctx, reply);
         }
     }
 
     fn conclude(&mut self, ctx: &mut StepContext, reply: Reply) {
         self.is_waiting = false;
-        self.is_decided =
-            matches!(reply, Reply::Written { .. } | Reply::Failed(Failure::OtherVersion { .. }));
+        self.is_decided = matches!(
+            reply,
+            Reply::Written { .. } | Reply::Read(_) | Reply::Failed(Failure::OtherVersion { .. })
+        );
         let completion = match (self.purpose, reply) {
             (Purpose::Handoff { to }, reply) => {
                 let is_done = matches!(reply, Reply::Read(_));
@@ -518,6 +479,18 @@ impl Proposal {
             }
             (Purpose::Scan { scan, index }, _) => {
                 Completion::Scan { scan, index, result: Ok(self.current.latest.clone()) }
+            }
+            (purpose @ Purpose::Collect { .. }, reply) => {
+                let result = match reply {
+                    Reply::Failed(failure) => Err(failure),
+                    _ => Ok(self.current.latest.clone()),
+                };
+                Completion::Collect {
+                    key: self.key().clone(),
+                    purpose,
+                    result,
+                    has_differed: false,
+                }
             }
             (_, reply) => return conclude(ctx, self.client.tag, self.client.kind, reply),
         };

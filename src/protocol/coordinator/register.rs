@@ -1,10 +1,115 @@
-//! The value of a linearizable key: its versions, what a reader gets, and sums.
+//! The value of a linearizable key during one round of Paxos, and the commands that change it.
+//!
+//! # Expiry
+//!
+//! Expiry is a write: the first round that finds a value past its time replaces it with a
+//! tombstone, and no client hears of it before a majority has accepted that. So a coordinator with
+//! a slower clock cannot bring the value back.
+//!
+//! A TTL counts from the fastest wall clock that the coordinator knows, but it ends by a
+//! coordinator's own wall clock. So a known skew makes a lease longer rather than shorter, and a
+//! clock that jumps ahead affects only the rounds of its own node.
 
-use crate::replica::acceptor::VERSION_BYTES;
+mod atomic;
+mod command;
+mod number;
+
+pub use command::{Action, Command};
+
+use crate::readiness::CLOCK_AHEAD;
+use crate::replica::acceptor::{self, VERSION_BYTES};
 use crate::step_context::StepContext;
 use bytes::{BufMut, Bytes, BytesMut};
 use quorate_api::Failure;
-use quorate_strategies::conflict::{Answer, Record, Shown};
+use quorate_strategies::conflict::{Answer, Payload, Record, Shown, Sibling, Version};
+
+pub struct Register {
+    /// The latest record that the owners have sent.
+    base: Record,
+    value: Option<Payload>,
+    /// Of the value or the tombstone. Empty: the key was never written.
+    version: Bytes,
+    /// Names this round in the record's list of versions.
+    round: Bytes,
+    default_ttl_ms: Option<u64>,
+    writes: usize,
+    /// The size of all values that this round has written.
+    pub written_bytes: usize,
+    /// An owner may hold the value of an earlier attempt, which this round must overrule.
+    pub overrules: bool,
+}
+
+impl Register {
+    /// `round` is a [`new_version`], or empty for a trial whose writes are discarded.
+    pub fn new(ctx: &StepContext, key: &[u8], latest: Option<&Record>, round: Bytes) -> Register {
+        let base = latest.cloned().unwrap_or_default();
+        Register {
+            value: base.first().and_then(|it| base.show(it, 0)).map(|it| it.payload),
+            version: base.first().map(|it| Bytes::copy_from_slice(it.version)).unwrap_or_default(),
+            base,
+            round,
+            default_ttl_ms: ctx.keyspaces.of(key).and_then(|it| it.ttl_ms),
+            writes: 0,
+            written_bytes: 0,
+            overrules: false,
+        }
+    }
+
+    pub fn is_changed(&self) -> bool {
+        self.writes > 0
+    }
+
+    /// What the owners are to accept.
+    pub fn into_record(self) -> Record {
+        if !self.is_changed() {
+            return self.base;
+        }
+        let payload = self.value.as_ref().map(Payload::borrowed);
+        acceptor::next(&self.base, &self.round, Sibling { version: &self.version, payload })
+    }
+
+    fn write(&mut self, ctx: &mut StepContext, value: Option<Payload>) {
+        self.version = if self.is_changed() { new_version(ctx) } else { self.round.clone() };
+        self.writes += 1;
+        self.written_bytes += value.as_ref().map_or(0, |it| it.value.len());
+        self.value = value;
+    }
+
+    fn expire(&mut self, ctx: &mut StepContext) -> Result<(), Failure> {
+        if is_past(ctx, self.value.as_ref().and_then(|it| it.expires_at_ms)) {
+            if ctx.is_ahead {
+                let what = format!("a value may only seem expired: {CLOCK_AHEAD}");
+                return Err(Failure::Overloaded { what });
+            }
+            self.write(ctx, None);
+        }
+        Ok(())
+    }
+
+    fn default_expiry(&self, ctx: &StepContext) -> Option<u64> {
+        self.default_ttl_ms.map(|ms| ctx.wall_ms().saturating_add(ms))
+    }
+
+    /// Other bytes with the metadata of the present value, or with that of a new one.
+    fn edited(&self, ctx: &StepContext, value: Bytes) -> Payload {
+        let new = || Payload { expires_at_ms: self.default_expiry(ctx), ..Payload::default() };
+        Payload { value, ..self.value.clone().unwrap_or_else(new) }
+    }
+
+    fn bytes(&self) -> Option<&[u8]> {
+        self.value.as_ref().map(|it| &it.value[..])
+    }
+
+    fn answer(&self) -> Answer {
+        let version = Version(self.version.clone());
+        answer_with(self.value.clone().map(|payload| Shown { payload, version }))
+    }
+}
+
+/// A value lasts through its last millisecond, since its start was rounded down.
+pub fn is_past(ctx: &StepContext, expires_at_ms: Option<u64>) -> bool {
+    expires_at_ms.is_some_and(|ms| ms < ctx.now.wall_us / 1_000)
+}
 
 /// A version that no other attempt has.
 pub fn new_version(ctx: &mut StepContext) -> Bytes {
@@ -15,23 +120,14 @@ pub fn new_version(ctx: &mut StepContext) -> Bytes {
     version.freeze()
 }
 
-/// The answer for a reader. If the key has no value, the context is empty. A later write with this
-/// context succeeds only if the key still has no value.
-pub fn answer(record: Option<&Record>) -> Answer {
-    let shown = record.and_then(|record| record.show(record.first()?, 0));
-    let answer = |it: Shown| Answer { context: it.version.0.clone(), values: vec![it] };
-    shown.map(answer).unwrap_or_default()
+/// The answer for a reader of a record whose expiry has been checked.
+pub fn answer(record: &Record) -> Answer {
+    answer_with(record.first().and_then(|it| record.show(it, 0)))
 }
 
-/// Adds to a number that is stored as text. A missing value counts as 0.
-pub fn add(held: Option<&[u8]>, by: i64) -> Result<String, Failure> {
-    let value = held.map_or(Ok("0"), std::str::from_utf8);
-    let number = value.ok().and_then(|text| text.parse::<i64>().ok());
-    let number = number.ok_or_else(|| {
-        Failure::RejectedByResolver("only a value that is a number can be incremented".to_string())
-    })?;
-    let sum = number
-        .checked_add(by)
-        .ok_or_else(|| Failure::RejectedByResolver("the number would overflow".to_string()))?;
-    Ok(sum.to_string())
+/// If the key has no value, the context is empty. A later write with this context succeeds only if
+/// the key still has no value.
+fn answer_with(shown: Option<Shown>) -> Answer {
+    let answer = |it: Shown| Answer { context: it.version.0.clone(), values: vec![it] };
+    shown.map(answer).unwrap_or_default()
 }

@@ -1,6 +1,7 @@
 //! Checks the requests of clients, and finds out what they change.
 
 use crate::step_context::StepContext;
+use quorate_api::atomic::{Atomic, Expiry, Update};
 use quorate_api::{Failure, Operation, Request};
 use quorate_strategies::conflict::{Change, LOGICAL_BITS, Payload, SetChange};
 
@@ -60,7 +61,33 @@ pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
     }
     match &request.operation {
         Operation::Set(change) => check_set(ctx, &request.key, change),
+        Operation::Atomic(atomic) => check_atomic(ctx, &request.key, atomic),
         _ => Ok(()),
+    }
+}
+
+fn check_atomic(ctx: &StepContext, key: &[u8], atomic: &Atomic) -> Result<(), Failure> {
+    if !ctx.is_linearizable(key) {
+        let why = "it is not linearizable; create a linearizable keyspace for its prefix";
+        return Err(Failure::RejectedByResolver(why.to_string()));
+    }
+    let limit = ctx.settings.limits.value_bytes;
+    atomic.operands().iter().try_for_each(|it| at_most("the value", it.len(), limit))
+}
+
+/// Whether an operation on a linearizable key can store an expiry, which older nodes would ignore.
+pub fn sets_expiry(operation: &Operation, has_default: bool) -> bool {
+    match operation {
+        Operation::Put { ttl_ms, .. } => has_default || ttl_ms.is_some(),
+        Operation::Increment(_) => has_default,
+        Operation::Restore(record) => crate::replica::acceptor::expires_at_ms(record).is_some(),
+        Operation::Atomic(atomic) => match atomic.update {
+            Update::Put { expiry, .. } | Update::Expire(expiry) => {
+                has_default || matches!(expiry, Expiry::AfterMs(_) | Expiry::AtMs(_))
+            }
+            _ => has_default,
+        },
+        _ => false,
     }
 }
 
@@ -122,7 +149,11 @@ fn at_most(what: &str, length: usize, limit: usize) -> Result<(), Failure> {
 /// into the time of expiry, so all replicas store the same one.
 pub fn change(ctx: &StepContext, operation: Operation) -> Option<Change> {
     match operation {
-        Operation::Get | Operation::GetNewest | Operation::Scan(_) | Operation::Restore(_) => None,
+        Operation::Get
+        | Operation::GetNewest
+        | Operation::Scan(_)
+        | Operation::Restore(_)
+        | Operation::Atomic(_) => None,
         Operation::Set(change) => Some(Change::Set(change)),
         Operation::Put { value, content_type, flags, ttl_ms } => {
             let expires_at_ms = ttl_ms.map(|ttl_ms| ctx.wall_ms().saturating_add(ttl_ms));

@@ -3,6 +3,7 @@
 //! The owners merge it like any other copy, so a restore can be repeated and undoes no later write.
 //! Registers cannot be merged: Paxos restores a linearizable key only if it was never written.
 
+use super::register::Action;
 use super::{ClientRequest, Coordinator, Pending, Proposal, Write};
 use crate::replica::acceptor::VERSION_BYTES;
 use crate::step_context::StepContext;
@@ -28,9 +29,9 @@ impl Coordinator {
             let why = "the key is linearizable, and the record is not that of such a key";
             return Err(Failure::Invalid(why.to_string()));
         };
-        let change = record.show(value, 0).map_or(Change::Delete, |it| Change::Put(it.payload));
-        let proposal = Proposal::new(ctx, client, Some(change), None)?;
-        let proposal = proposal.restoring(value.version);
+        let (version, value) = (record.share(value.version), record.show(value, 0));
+        let action = Action::Restore { version, value: value.map(|it| it.payload) };
+        let proposal = Proposal::new(ctx, client, action, None)?;
         Ok(Pending::Proposal(proposal.admit(ctx, &mut self.admission)?))
     }
 }

@@ -380,7 +380,7 @@ fn usual_us(ctx: &StepContext) -> u64 {
 /// What a get of the key would return.
 fn show(ctx: &StepContext, key: &[u8], record: &Record) -> Result<Answer, Failure> {
     if ctx.is_linearizable(key) {
-        return Ok(register::answer(Some(record)));
+        return Ok(register::answer(record));
     }
     let now_ms = ctx.wall_ms();
     if ctx.is_ahead && record.siblings().any(|it| it.payload != it.live_at(now_ms)) {

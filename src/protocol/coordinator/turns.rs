@@ -1,20 +1,45 @@
 //! Operations of one node take turns to propose for a linearizable key. Concurrent proposals would
 //! only overtake each other.
 //!
-//! Writes wait in their order, and one get waits beside them. The turn goes from one kind to the
-//! other, so neither shuts the other out. Further gets read again meanwhile: after the turn of a
-//! get the owners agree.
+//! Gets and writes wait in two queues, and the turn goes from one to the other, so neither shuts
+//! the other out. Those that wait *ride* in the round of the one that has the turn: their commands
+//! are applied after its own, and one Accept carries the result. Riders stay in their queues, with
+//! their own deadlines, so they go on if that round fails.
+//!
+//! Ballots follow the clock, so a busy node would overtake every rival with its next round. To be
+//! fair, a round that directly follows a won one takes only the next ballot number, and gives way
+//! to any rival that has begun since.
 
-use super::{Coordinator, Pending};
+use super::proposal::Chosen;
+use super::{Coordinator, Pending, Proposal};
 use crate::step_context::StepContext;
 use bytes::Bytes;
 use quorate_api::RequestId;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
+use xxhash_rust::xxh3::xxh3_64;
+
+/// The most riders from each queue.
+const RIDERS: usize = 256;
+
+#[derive(Default)]
+pub(super) struct Turns {
+    /// The keys with a proposal in progress.
+    waiting: BTreeMap<Bytes, Waiting>,
+    /// The latest rounds that this node has won, by one byte of the key's hash.
+    wins: BTreeMap<u8, Win>,
+}
+
+struct Win {
+    key_hash: u64,
+    ballot_number: u64,
+    /// A round that begins before this time follows it directly.
+    until_us: u64,
+}
 
 /// Who waits for the turn. Some of them may have ended since.
 #[derive(Default)]
-pub(super) struct Waiting {
-    get: Option<RequestId>,
+struct Waiting {
+    gets: VecDeque<RequestId>,
     writes: VecDeque<RequestId>,
     /// Whether a get has the turn.
     follows_get: bool,
@@ -22,43 +47,85 @@ pub(super) struct Waiting {
 
 impl Waiting {
     fn next(&mut self) -> Option<RequestId> {
-        let is_of_get = self.get.is_some() && (!self.follows_get || self.writes.is_empty());
-        if is_of_get { self.get.take() } else { self.writes.pop_front() }
+        let is_of_get = !self.gets.is_empty() && (!self.follows_get || self.writes.is_empty());
+        if is_of_get { self.gets.pop_front() } else { self.writes.pop_front() }
+    }
+}
+
+impl Turns {
+    fn give(&mut self, ctx: &StepContext, proposal: &mut Proposal) {
+        self.waiting.entry(proposal.key().clone()).or_default().follows_get = !proposal.is_write();
+        let hash = xxh3_64(proposal.key());
+        let win = self.wins.remove(&(hash as u8));
+        let win = win.filter(|it| it.key_hash == hash && ctx.now.mono_us < it.until_us);
+        (proposal.has_turn, proposal.follows) = (true, win.map(|it| it.ballot_number));
     }
 }
 
 impl Coordinator {
     /// Gives a request the turn, if it wants that. Returns until when it waits if it has to.
-    pub(super) fn waits_for_turn(&mut self, id: RequestId) -> Option<u64> {
+    pub(super) fn waits_for_turn(&mut self, ctx: &StepContext, id: RequestId) -> Option<u64> {
         let Some(Pending::Proposal(proposal)) = self.pending.get_mut(id) else { return None };
         if !proposal.wants_turn() {
             return None;
         }
-        let Some(waiting) = self.turns.get_mut(proposal.key()) else {
-            let nobody = Waiting { follows_get: !proposal.is_write(), ..Waiting::default() };
-            self.turns.insert(proposal.key().clone(), nobody);
-            proposal.has_turn = true;
+        let Some(waiting) = self.turns.waiting.get_mut(proposal.key()) else {
+            self.turns.give(ctx, proposal);
             return None;
         };
-        match (proposal.is_write(), waiting.get) {
-            (true, _) => waiting.writes.push_back(id),
-            (false, None) => waiting.get = Some(id),
-            (false, Some(_)) => return None,
-        }
+        let queue = if proposal.is_write() { &mut waiting.writes } else { &mut waiting.gets };
+        queue.push_back(id);
         let until_us = proposal.queue();
-        while waiting.writes.pop_front_if(|id| !self.pending.contains(*id)).is_some() {}
+        while queue.pop_front_if(|id| !self.pending.contains(*id)).is_some() {}
         Some(until_us)
     }
 
-    /// The proposal that had the turn has ended. Begins the next one.
-    pub(super) fn pass_turn(&mut self, ctx: &mut StepContext, key: &Bytes) {
-        let Some(waiting) = self.turns.get_mut(key) else { return };
-        while let Some(id) = waiting.next() {
+    /// A majority has promised. Applies the commands of the proposal and of its riders.
+    pub(super) fn decide(&mut self, ctx: &mut StepContext, id: RequestId) {
+        let Some(Pending::Proposal(leader)) = self.pending.get_mut(id) else { return };
+        let (mut register, reply) = leader.open_round(ctx);
+        let (takes_writes, mut riders) = (leader.is_write(), Vec::new());
+        if let Some(waiting) = self.turns.waiting.get(leader.key()).filter(|_| leader.shares()) {
+            // A rider only moves forward in its queue, so it is also in all later rounds.
+            for id in waiting.writes.iter().take(RIDERS).chain(waiting.gets.iter().take(RIDERS)) {
+                if let Some(Pending::Proposal(rider)) = self.pending.get_mut(*id) {
+                    riders.extend(rider.ride(ctx, &mut register, takes_writes).map(|it| (*id, it)));
+                }
+            }
+        }
+        self.touch(ctx, id, |pending, ctx| {
+            if let Pending::Proposal(leader) = pending {
+                leader.propose(ctx, id, register, reply, riders);
+            }
+        });
+    }
+
+    /// The proposal that had the turn has ended. Answers its riders, and begins the next one.
+    pub(super) fn pass_turn(
+        &mut self,
+        ctx: &mut StepContext,
+        key: &Bytes,
+        won: Option<Box<Chosen>>,
+    ) {
+        if let Some(Chosen { ballot, took_us, record, riders }) = won.map(|it| *it) {
+            // By then a rival would have sent its Accept.
+            let (key_hash, until_us) = (xxh3_64(key), ctx.now.mono_us + took_us / 2);
+            let win = Win { key_hash, ballot_number: ballot.number, until_us };
+            self.turns.wins.insert(key_hash as u8, win);
+            for (id, reply) in riders {
+                self.touch(ctx, id, |pending, ctx| {
+                    if let Pending::Proposal(rider) = pending {
+                        rider.arrive(ctx, record.clone(), reply);
+                    }
+                });
+            }
+        }
+        while let Some(id) = self.turns.waiting.get_mut(key).and_then(Waiting::next) {
             if let Some(Pending::Proposal(next)) = self.pending.get_mut(id) {
-                (next.has_turn, waiting.follows_get) = (true, !next.is_write());
+                self.turns.give(ctx, next);
                 return self.start(ctx, id);
             }
         }
-        self.turns.remove(key);
+        self.turns.waiting.remove(key);
     }
 }

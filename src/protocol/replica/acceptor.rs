@@ -20,7 +20,7 @@ use quorate_strategies::conflict::{Record, Sibling};
 
 /// The size of a version of a linearizable key.
 pub const VERSION_BYTES: usize = 16;
-/// How many versions of the key are stored, including the current one.
+/// How many coordinators a record remembers, each with the version of its latest round.
 const VERSIONS: usize = 8;
 /// The size of the two ballots, each with two numbers.
 const HEAD: usize = 32;
@@ -53,12 +53,21 @@ pub fn has_forgotten(record: &Record) -> bool {
     versions(record).len() >= VERSIONS * VERSION_BYTES
 }
 
+/// When the accepted value expires. None: never, or there is no value.
+pub fn expires_at_ms(record: &Record) -> Option<u64> {
+    record.first()?.payload?.expires_at_ms
+}
+
 /// The record that a coordinator sends with an Accept: a new value, and the versions of the key.
-pub fn next(held: Option<&Record>, value: Sibling) -> Record {
-    let mut all = value.version.to_vec();
-    all.extend_from_slice(held.map(versions).unwrap_or_default());
-    all.truncate(VERSIONS * VERSION_BYTES);
-    Record::new(&[&[0; HEAD][..], &all].concat(), &[value])
+/// `round` replaces at most one version, so a list that has forgotten one stays full.
+pub fn next(held: &Record, round: &[u8], value: Sibling) -> Record {
+    let mut all = Vec::from_iter(versions(held).chunks(VERSION_BYTES));
+    // The second half of a version is the coordinator's actor id.
+    if let Some(own) = all.iter().position(|it| round.ends_with(&it[VERSION_BYTES / 2..])) {
+        all.remove(own);
+    }
+    all.truncate(VERSIONS - 1);
+    Record::new(&[&[0; HEAD][..], round, &all.concat()[..]].concat(), &[value])
 }
 
 /// A record with the same value and other ballots.
@@ -115,17 +124,18 @@ mod tests {
     }
 
     fn value(number: u8) -> Record {
-        next(None, Sibling { version: &[number; VERSION_BYTES], payload: None })
+        let version = &[number; VERSION_BYTES];
+        next(&Record::default(), version, Sibling { version, payload: None })
     }
 
     #[test]
     fn a_value_knows_the_versions_before_it() {
         let mut held = value(0);
-        for number in 1..20 {
-            held = next(Some(&held), value(number).first().unwrap());
+        for number in (1..20).chain([15, 19, 15]) {
+            held = next(&held, &[number; VERSION_BYTES], value(number).first().unwrap());
         }
         let newest = versions(&held).chunks(VERSION_BYTES).map(|version| version[0]);
-        assert_eq!(newest.collect::<Vec<_>>(), [19, 18, 17, 16, 15, 14, 13, 12]);
+        assert_eq!(newest.collect::<Vec<_>>(), [15, 19, 18, 17, 16, 14, 13, 12]);
     }
 
     #[test]

@@ -140,7 +140,9 @@ fn save(
         ctx.counters.copied_bytes += (key.len() + encoded.len()) as u64;
     } else {
         ctx.summary.change(key, before, latch.hash);
-        if !is_linearizable {
+        if is_linearizable {
+            tombstones::note_register(ctx, key, latch.record.as_ref(), &record);
+        } else {
             expires_s = tombstones::note(ctx, key, latch.record.as_ref(), &record);
         }
     }

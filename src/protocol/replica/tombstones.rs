@@ -1,8 +1,8 @@
 //! A replica notes which of its records show no value, so that they are found once they may be
 //! removed.
 
-use super::Save;
 use super::latch::Latch;
+use super::{Save, acceptor};
 use crate::coordinator::{Note, ended_ms};
 use crate::step_context::StepContext;
 use crate::table::Table;
@@ -29,6 +29,25 @@ pub fn note(ctx: &mut StepContext, place: &Bytes, before: Option<&Record>, recor
         ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) });
     }
     0
+}
+
+/// Notes when the value of a linearizable key expires. The engine never drops such a record, which
+/// also holds promises.
+pub fn note_register(
+    ctx: &mut StepContext,
+    place: &Bytes,
+    before: Option<&Record>,
+    record: &Record,
+) {
+    match acceptor::expires_at_ms(record) {
+        same if same == before.and_then(acceptor::expires_at_ms) => {}
+        Some(end_ms) => {
+            let mut note = Note::after(ctx, end_ms, record);
+            note.expires_s = 0;
+            note.save(ctx, place);
+        }
+        None => ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) }),
+    }
 }
 
 /// Removes a tombstone or an expired value that all owners have, and its note; or the copy of a

@@ -102,9 +102,11 @@ pub(super) fn of_request(request: &Request) -> (Role, &[u8]) {
         // The request's key only says where the page starts.
         Operation::Scan(scan) => return (Role::Read, &scan.prefix),
         Operation::Get | Operation::GetNewest => Role::Read,
-        Operation::Put { .. } | Operation::Delete | Operation::Increment(_) | Operation::Set(_) => {
-            Role::Write
-        }
+        Operation::Put { .. }
+        | Operation::Delete
+        | Operation::Increment(_)
+        | Operation::Set(_)
+        | Operation::Atomic(_) => Role::Write,
         // A record can claim any version.
         Operation::Restore(_) => Role::Admin,
     };

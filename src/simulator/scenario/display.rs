@@ -158,6 +158,7 @@ impl ClientRequest {
             Operation::Put { .. } => "put",
             Operation::Delete => "delete",
             Operation::Scan(_) => "scan",
+            Operation::Atomic(_) => "atomic",
             Operation::Restore(_) => "restore",
             Operation::Increment(_) => "add",
         }
@@ -172,6 +173,7 @@ impl ClientRequest {
                 let all = change.add.iter().chain(&change.remove);
                 all.fold(key.to_string(), |line, it| format!("{line} {}", Quoted(it.as_bytes())))
             }
+            Operation::Atomic(atomic) => format!("{key} {}", super::atomic::text(atomic)),
             Operation::Restore(record) => format!("{key} {}", Quoted(record.bytes())),
             Operation::Scan(scan) => {
                 let given = [("prefix", &scan.prefix), ("from", &self.key)];

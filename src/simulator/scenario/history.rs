@@ -4,6 +4,7 @@ use super::ClientRequest;
 use super::lexer::Quoted;
 use crate::text::format_ms;
 use crate::world::World;
+use quorate_api::atomic::Report;
 use quorate_api::scan::{Entry, Page};
 use quorate_api::{Operation, Outcome, Reply};
 use quorate_protocol::Event;
@@ -149,6 +150,10 @@ fn reply_text(world: &World, request: &ClientRequest, took_us: u64, reply: &Repl
         Reply::Written { .. } => format!("done {met} {took}"),
         Reply::Read(answer) if matches!(request.operation, Operation::Scan(_)) => {
             format!("{} {met} {took}", page_text(&Page::unpack(answer).unwrap_or_default()))
+        }
+        Reply::Read(answer) if matches!(request.operation, Operation::Atomic(_)) => {
+            let report = Report::unpack(answer).map(super::atomic::report_text);
+            format!("{} {met} {took}", report.unwrap_or_default())
         }
         Reply::Read(answer) => {
             let values: Vec<String> =

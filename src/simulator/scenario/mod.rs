@@ -9,6 +9,7 @@
 //! Random scenarios and scenarios written by hand use the same language. If a random scenario finds
 //! a bug, it is printed as a script. You can save the script, and run it again as a test.
 
+pub(crate) mod atomic;
 mod display;
 mod history;
 mod inspect;

@@ -1,6 +1,7 @@
 //! Parses statements. `Display` does the opposite. Each error has the line and the column, says
 //! what was found and what is allowed, and suggests a similar word.
 
+mod atomic;
 mod keyspaces;
 
 use super::lexer::{Token, tokenize};
@@ -51,6 +52,7 @@ pub(super) const VERBS: &[(&str, &str)] = &[
     ("add", "add NODE KEY NUMBER [level= as= context= timeout= retries=] [&]"),
     ("scan", "scan NODE [prefix= from= limit= detail= level= timeout= retries=] [&]"),
     ("get_newest", "get_newest NODE KEY [level= as= timeout= retries=] [&]"),
+    ("atomic", "atomic NODE KEY UPDATE [ttl= at= if= equals= return= timeout= retries=] [&]"),
     ("set_add", "set_add NODE KEY ELEMENT … [level= as= context= timeout= retries=] [&]"),
     ("set_remove", "set_remove NODE KEY ELEMENT … [level= as= context= timeout= retries=] [&]"),
     ("keyspace", "keyspace NODE PREFIX [linearizable] [conflict= r= w= ttl=]"),
@@ -135,6 +137,7 @@ impl Parser<'_> {
             "cluster" => Statement::Cluster(self.setup()?),
             "put" | "get" | "delete" | "add" => Statement::Request(self.request(verb)?),
             "scan" => Statement::Request(self.scan()?),
+            "atomic" => Statement::Request(self.atomic()?),
             "get_newest" | "set_add" | "set_remove" => Statement::Request(self.request(verb)?),
             "keyspace" => Statement::Keyspace { node: self.node()?, keyspace: self.keyspace()? },
             "keyspaces" => Statement::Inspect(Inspect::Keyspaces { node: self.node()? }),

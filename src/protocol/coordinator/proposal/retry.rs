@@ -20,8 +20,8 @@ const SLOW_BYTES_PER_US: u64 = 1;
 impl Proposal {
     /// Whether it would propose in its next attempt, and may not yet.
     pub fn wants_turn(&self) -> bool {
-        let creates = self.expected.as_ref().is_some_and(|version| version.is_empty());
-        let reads_first = !self.is_write() || creates && self.client.tag != OWN_TAG;
+        let reads_first =
+            !self.is_write() || self.command.is_often_skipped() && self.client.tag != OWN_TAG;
         !self.has_turn && (!reads_first || self.attempts >= QUICK_READS + self.unanswered)
     }
 
@@ -32,7 +32,8 @@ impl Proposal {
 
     /// When it fails, if nothing else happens.
     fn due_us(&self) -> u64 {
-        let is_queued = self.current.phase == Phase::Queued && self.is_write();
+        let is_queued =
+            self.current.phase == Phase::Queued && self.is_write() && !self.command.maybe_done();
         if is_queued { self.turn_us.min(self.deadline_us) } else { self.deadline_us }
     }
 
@@ -119,7 +120,7 @@ impl Proposal {
             return self.try_later(ctx, id);
         }
         let (acks, needed) = self.quorum.progress(self.current.answered);
-        let (what, maybe_done) = (describe(from, &reason), self.versions_before.is_some());
+        let (what, maybe_done) = (describe(from, &reason), self.command.maybe_done());
         let failure = match reason {
             Refused::Overloaded if !maybe_done => Failure::Overloaded { what },
             _ => Failure::Refused { acks, needed, reason: what, maybe_done },
@@ -130,7 +131,8 @@ impl Proposal {
     /// Tries again, from the second time on after a random pause. So if two coordinators propose
     /// for the same key, one of them will succeed.
     pub(super) fn try_later(&mut self, ctx: &StepContext, id: RequestId) {
-        if self.attempts == 1 {
+        let yields = self.current.yields && self.current.is_contended;
+        if self.attempts == 1 && !yields {
             self.follow_up = Some(FollowUp::AttemptAgain);
             return;
         }
@@ -139,7 +141,14 @@ impl Proposal {
             if self.has_turn { (ctx.now.mono_us - self.current.began_us, 6) } else { (0, 10) };
         let rounds_us = ctx.attempt_us().min(took_us * u64::from(self.attempts.min(8)));
         let most_us = rounds_us.max(1_000 << self.attempts.min(doublings));
-        let pause_us = xxh3_64(&(id ^ ctx.now.mono_us).to_le_bytes()) % most_us;
+        let random = xxh3_64(&(id ^ ctx.now.mono_us).to_le_bytes());
+        let pause_us = if yields {
+            // The rival gets time for a few rounds.
+            let round_us = (2 * ctx.membership.majority_us[1]).min(ctx.attempt_us() / 8);
+            round_us + random % (4 * round_us).min(ctx.attempt_us() / 8).max(1)
+        } else {
+            random % most_us
+        };
         self.next_attempt_us = ctx.now.mono_us + pause_us;
         self.follow_up = Some(FollowUp::LookAt(self.next_attempt_us));
     }
@@ -152,9 +161,9 @@ impl Proposal {
         }
         if now_us >= self.due_us() {
             let (acks, needed) = self.quorum.progress(self.current.answered);
-            let maybe_done = self.versions_before.is_some();
+            let maybe_done = self.command.maybe_done();
             let failure = match self.current.phase {
-                Phase::Queued => Failure::Overloaded { what: NO_TURN.to_string() },
+                Phase::Queued if !maybe_done => Failure::Overloaded { what: NO_TURN.to_string() },
                 _ if !maybe_done && self.highest != Ballot::default() => {
                     Failure::Overloaded { what: OVERTAKEN.to_string() }
                 }

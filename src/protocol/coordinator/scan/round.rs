@@ -3,6 +3,7 @@
 //! Each node gets one request for all ranges, however many it owns. The listings are complete up
 //! to the earliest position at which one was cut, and are compared up to there.
 
+use crate::coordinator::register;
 use crate::quorum::Quorum;
 use crate::replica::acceptor;
 use crate::routing::{Owners, Set};
@@ -191,7 +192,7 @@ impl Round {
                 let equal = 1 + owned.filter(|other| other.1 == record).count();
                 let key = &place[storage::prefix_bytes(&place)..];
                 let state = match Record::decode(record) {
-                    Ok(it) if ctx.is_linearizable(key) && acceptor::is_copy(&it) => State::Disputed,
+                    Ok(it) if ctx.is_linearizable(key) && needs_paxos(ctx, &it) => State::Disputed,
                     Ok(record) if are_fresh && equal == answers => State::Known(Some(record)),
                     _ => State::Disputed,
                 };
@@ -200,4 +201,9 @@ impl Round {
         }
         Listing { candidates, end, is_cut }
     }
+}
+
+/// A copy is not a vote, and only a majority can let a value expire.
+fn needs_paxos(ctx: &StepContext, record: &Record) -> bool {
+    acceptor::is_copy(record) || register::is_past(ctx, acceptor::expires_at_ms(record))
 }

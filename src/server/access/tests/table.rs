@@ -8,6 +8,7 @@ use crate::handle::NodeHandle;
 use Need::*;
 use prost::Message;
 use quorate_api::Operation;
+use quorate_api::atomic::{Atomic, Update};
 use quorate_api::scan::Scan;
 use quorate_security::{Authority, Credentials, Subject};
 use quorate_strategies::NodeId;
@@ -90,6 +91,7 @@ fn operations() -> Vec<(Operation, Need)> {
         (Operation::Put { value, content_type, flags: 0, ttl_ms: None }, Write),
         (Operation::Delete, Write),
         (Operation::Increment(1), Write),
+        (Atomic::new(Update::Add(1)).into(), Write),
         (Operation::GetNewest, Read),
         (Operation::Set(SetChange::add(["a"])), Write),
         (Operation::Scan(own), Read),

@@ -46,7 +46,10 @@ impl KeyHistory {
 
     fn action(&self, sent: &SentRequest) -> Action {
         let new = match &sent.request.operation {
-            api::Operation::Get | api::Operation::GetNewest | api::Operation::Set(_) => {
+            api::Operation::Get
+            | api::Operation::GetNewest
+            | api::Operation::Set(_)
+            | api::Operation::Atomic(_) => {
                 return Action::Read(Value::NOTHING);
             }
             api::Operation::Increment(by) => return Action::Increment(*by),

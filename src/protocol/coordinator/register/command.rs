@@ -1,0 +1,167 @@
+//! One client's operation on a register, which takes effect at most once.
+//!
+//! After an Accept was sent, its value may be chosen even if no owner replies. The next round has
+//! to find out. Each round has a version, and a record lists the latest one of each of its last
+//! eight coordinators:
+//!
+//! * The list has a round of this command: it was done, with the reply computed in that round.
+//! * The list is not full, or has a version from before this command was applied: it was not done,
+//!   and is applied again.
+//! * Otherwise too many other coordinators have written, and the outcome stays unknown.
+//!
+//! A round replaces its coordinator's entry in the list. So a command that may be done must take
+//! part in every later round of its node that can write, until it has its reply.
+
+use super::{Register, number};
+use crate::Branch;
+use crate::coordinator::request::no_set;
+use crate::replica::acceptor::{self, VERSION_BYTES};
+use crate::step_context::StepContext;
+use bytes::Bytes;
+use quorate_api::atomic::{Atomic, Condition, Update};
+use quorate_api::room::change_bytes;
+use quorate_api::{Failure, Reply};
+use quorate_strategies::conflict::{Change, Payload};
+
+pub enum Action {
+    Get,
+    /// A get that leaves an expired value alone.
+    Repair,
+    Change(Change),
+    Atomic(Box<Atomic>),
+    /// A write that keeps its version, and has no effect if the key was ever written.
+    Restore {
+        version: Bytes,
+        value: Option<Payload>,
+    },
+}
+
+pub struct Command {
+    pub action: Action,
+    /// A write requires this version. Empty: the key must have no value.
+    expected: Option<Bytes>,
+    /// The rounds whose values contain its write, each with the reply.
+    rounds: Vec<(Bytes, Reply)>,
+    /// The list of versions when it was last applied.
+    versions_before: Vec<u8>,
+    is_forgotten: bool,
+}
+
+impl Command {
+    pub fn new(action: Action, expected: Option<Bytes>) -> Command {
+        let (rounds, versions_before, is_forgotten) = Default::default();
+        Command { action, expected, rounds, versions_before, is_forgotten }
+    }
+
+    pub fn is_write(&self) -> bool {
+        !matches!(self.action, Action::Get | Action::Repair)
+    }
+
+    pub fn is_delete(&self) -> bool {
+        match &self.action {
+            Action::Change(Change::Delete) | Action::Restore { value: None, .. } => true,
+            Action::Atomic(atomic) => atomic.update == Update::Delete,
+            _ => false,
+        }
+    }
+
+    /// Whether it is a write that a read can often answer.
+    pub fn is_often_skipped(&self) -> bool {
+        match &self.action {
+            Action::Atomic(atomic) => {
+                atomic.condition != Condition::Always
+                    || matches!(atomic.update, Update::Delete | Update::Expire(_))
+            }
+            _ => self.expected.as_ref().is_some_and(Bytes::is_empty),
+        }
+    }
+
+    pub fn maybe_done(&self) -> bool {
+        !self.rounds.is_empty()
+    }
+
+    /// The size of what it brings.
+    pub fn bytes(&self) -> usize {
+        match &self.action {
+            Action::Get | Action::Repair => 0,
+            Action::Change(change) => change_bytes(change, None),
+            Action::Atomic(atomic) => atomic.bytes(),
+            Action::Restore { value, .. } => value.as_ref().map_or(0, |it| it.value.len()),
+        }
+    }
+
+    /// The reply, if it would leave the register unchanged.
+    pub fn read(&self, ctx: &mut StepContext, mut register: Register) -> Option<Reply> {
+        let (reply, _) = self.apply(ctx, &mut register);
+        (!register.is_changed()).then_some(reply)
+    }
+
+    /// Takes part in a round. The reply holds once the round's value is chosen.
+    pub fn run(&mut self, ctx: &mut StepContext, register: &mut Register) -> Reply {
+        let versions = acceptor::versions(&register.base);
+        let has = |version: &[u8]| versions.chunks(VERSION_BYTES).any(|one| one == version);
+        if let Some((_, reply)) = self.rounds.iter().find(|it| has(&it.0)).cloned() {
+            ctx.reached(Branch::FinishedByOther);
+            self.rounds.push((register.round.clone(), reply.clone()));
+            return reply;
+        }
+        self.is_forgotten |= self.maybe_done()
+            && acceptor::has_forgotten(&register.base)
+            && !self.versions_before.chunks(VERSION_BYTES).any(has);
+        if self.is_forgotten {
+            ctx.reached(Branch::ForgottenVersion);
+            let reason = "many later writes came before the outcome was known".to_string();
+            return Reply::Failed(Failure::Refused {
+                acks: 0,
+                needed: 0,
+                reason,
+                maybe_done: true,
+            });
+        }
+        self.versions_before = versions.to_vec();
+        register.overrules |= self.maybe_done();
+        let (reply, has_written) = self.apply(ctx, register);
+        if has_written {
+            self.rounds.push((register.round.clone(), reply.clone()));
+        }
+        reply
+    }
+
+    /// The reply, and whether it has written anything but an expiry.
+    fn apply(&self, ctx: &mut StepContext, register: &mut Register) -> (Reply, bool) {
+        let expired = match self.action {
+            Action::Repair => Ok(()),
+            _ => register.expire(ctx),
+        };
+        let writes = register.writes;
+        let reply = expired.and_then(|()| self.act(ctx, register)).unwrap_or_else(Reply::Failed);
+        (reply, register.writes > writes)
+    }
+
+    fn act(&self, ctx: &mut StepContext, register: &mut Register) -> Result<Reply, Failure> {
+        let holds = |expected: &Bytes| match expected.is_empty() {
+            true => register.value.is_none(),
+            false => *expected == register.version,
+        };
+        if self.is_write() && !self.expected.as_ref().is_none_or(holds) {
+            return Err(Failure::OtherVersion { context: register.version.clone() });
+        }
+        match &self.action {
+            Action::Get | Action::Repair => return Ok(Reply::Read(register.answer())),
+            Action::Atomic(atomic) => return Ok(Reply::Read(register.update(ctx, atomic).pack())),
+            Action::Change(Change::Set(_)) => return Err(no_set()),
+            Action::Change(Change::Put(payload)) => register.write(ctx, Some(payload.clone())),
+            Action::Change(Change::Delete) => register.write(ctx, None),
+            Action::Change(Change::Increment(by)) => {
+                let sum = register.edited(ctx, number::increment(register.bytes(), *by)?.into());
+                register.write(ctx, Some(sum));
+            }
+            Action::Restore { version, value } if register.version.is_empty() => {
+                register.write(ctx, value.clone());
+                register.version = version.clone();
+            }
+            Action::Restore { .. } => {}
+        }
+        Ok(Reply::Written { context: register.version.clone(), stand_ins: 0 })
+    }
+}
