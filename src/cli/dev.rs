@@ -6,7 +6,7 @@ use quorate_client::{Client, Options};
 use quorate_config::{Override, Sources};
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs::{self, File};
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitCode, ExitStatus, Stdio};
@@ -27,6 +27,12 @@ pub struct Args {
     /// gRPC port of the first node. The others count up, and HTTP ports are 100 higher
     #[arg(long, default_value_t = 7101, value_parser = clap::value_parser!(u16).range(1..=65_000))]
     port: u16,
+    /// Redis port of the first node [default: 6379, or else 200 above --port]
+    #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..=65_000))]
+    redis_port: Option<u16>,
+    /// Make all keys linearizable, so that INCR, SET NX and EXPIRE work on any key
+    #[arg(long)]
+    linearizable: bool,
     /// Change a setting of all nodes, e.g. cluster.strategies.conflict=vector_clock
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<Override>,
@@ -73,7 +79,14 @@ impl Cluster {
     }
 }
 
-pub fn run(args: Args) -> anyhow::Result<ExitCode> {
+pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
+    for address in (1..=args.nodes).flat_map(|id| args.addresses(id)) {
+        // Otherwise the nodes of another cluster would be taken for ours.
+        std::net::TcpListener::bind(address)
+            .with_context(|| format!("cannot listen on {address} (see `--port`)"))?;
+    }
+    let default = || super::redis_port::choose(Ipv4Addr::LOCALHOST, args.port, args.nodes);
+    args.redis_port = args.redis_port.or_else(default);
     let temporary;
     let folder = match &args.data {
         Some(folder) => folder.as_path(),
@@ -100,11 +113,6 @@ impl Args {
     }
 
     async fn supervise(&self, folder: &Path) -> anyhow::Result<ExitCode> {
-        for address in (1..=self.nodes).flat_map(|id| self.addresses(id)) {
-            // Otherwise the nodes of another cluster would be taken for ours.
-            std::net::TcpListener::bind(address)
-                .with_context(|| format!("cannot listen on {address} (see `--port`)"))?;
-        }
         let mut cluster = Cluster(Vec::new());
         for id in 1..=self.nodes {
             cluster.0.push(self.spawn(folder, id)?);
@@ -119,7 +127,9 @@ impl Args {
         }
         for Node { id, process, .. } in &cluster.0 {
             let [grpc, http] = self.addresses(*id);
-            print(format!("n{id}  grpc {grpc}  http://{http}/  pid {}\n", process.id()))?;
+            let config = self.sources(*id).load()?;
+            let redis = config.listen_redis().map(|it| format!("  redis {it}")).unwrap_or_default();
+            print(format!("n{id}  grpc {grpc}  http://{http}/{redis}  pid {}\n", process.id()))?;
         }
         print(format!("ready; data and logs are in {}; Ctrl-C stops\n", folder.display()))?;
         loop {
@@ -131,7 +141,7 @@ impl Args {
         }
     }
 
-    fn config(&self, id: u16) -> anyhow::Result<String> {
+    fn sources(&self, id: u16) -> Sources {
         let members = (1..=self.nodes).map(|id| {
             let [grpc, http] = self.addresses(id);
             serde_json::json!({"id": id, "grpc": grpc, "http": http})
@@ -143,7 +153,17 @@ impl Args {
             Override::new("members", Vec::from_iter(members)),
             Override::new("cluster.replication.n", self.nodes.min(3)),
         ];
+        let redis = self.redis_port.map(|first| format!("127.0.0.1:{}", first + id - 1));
+        sources.overrides.extend(redis.map(|it| Override::new("listen.redis", it)));
+        if self.linearizable {
+            sources.overrides.push(Override::new("cluster.replication.linearizable", vec![""]));
+        }
         sources.overrides.extend(self.set.iter().cloned());
+        sources
+    }
+
+    fn config(&self, id: u16) -> anyhow::Result<String> {
+        let sources = self.sources(id);
         let has_tls = sources.load()?.cluster.tls.is_some();
         ensure!(!has_tls, "`quorate dev` has no TLS; use `quorate serve`");
         Ok(sources.merged()?)

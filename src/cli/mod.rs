@@ -52,6 +52,7 @@ mod list;
 mod man;
 mod plan;
 mod put;
+mod redis_port;
 mod replace;
 mod replay;
 mod report;

@@ -4,10 +4,11 @@ mod log;
 mod overrides;
 
 use overrides::{Flags, Variables};
-use quorate_config::{NodeConfig, Sources};
+use quorate_config::{Address, NodeConfig, Override, Sources};
 use quorate_server::{Security, UnderTest};
 use rustix::process::{Pid, getppid};
 use std::env;
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, ExitCode};
@@ -58,14 +59,27 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
     let is_managed = args.die_with_parent.flatten().is_some();
     let variables = if is_managed { Variables::default() } else { Variables::from_environment() };
     let Args { allow_faults, power_cuts, first_start, .. } = args;
-    let sources = args.settings.into_sources(&variables)?;
+    let mut sources = args.settings.into_sources(&variables)?;
     if args.check {
         return check(&sources.load()?);
     }
     if let Some(parent) = args.die_with_parent {
         die_with_parent(parent)?;
     }
+    if sources.file.is_none() && !sources.is_overridden("listen.redis") {
+        let address = default_redis(&sources.load()?);
+        sources.overrides.push(Override::new("listen.redis", address.map(String::from)));
+    }
     serve(sources, args.log_json, UnderTest { allow_faults, power_cuts, first_start })
+}
+
+/// Always on loopback, wherever the other ports are: a firewall may know only those.
+fn default_redis(config: &NodeConfig) -> Option<Address> {
+    let (grpc, http) = config.listens_at()?;
+    let host = grpc.to_string().parse::<SocketAddrV4>().ok().map(|it| *it.ip());
+    let host = host.filter(Ipv4Addr::is_loopback).unwrap_or(Ipv4Addr::LOCALHOST);
+    let port = super::redis_port::choose(host, grpc.port(), 1)?;
+    (port != http.port()).then(|| SocketAddr::from((host, port)).into())
 }
 
 fn check(config: &NodeConfig) -> anyhow::Result<ExitCode> {
@@ -81,7 +95,8 @@ fn check(config: &NodeConfig) -> anyhow::Result<ExitCode> {
 
 fn summary(config: &NodeConfig) -> String {
     let ports = config.listens_at().map(|(grpc, http)| format!("grpc {grpc}, http {http}"));
-    format!("{}, {}, data {}", config.id, ports.unwrap_or_default(), config.data.display())
+    let redis = config.listen_redis().map(|it| format!(", redis {it}")).unwrap_or_default();
+    format!("{}, {}{redis}, data {}", config.id, ports.unwrap_or_default(), config.data.display())
 }
 
 pub(super) fn run_node(file: &Path, log_json: bool, test: UnderTest) -> anyhow::Result<ExitCode> {

@@ -7,6 +7,7 @@
 use crate::storage;
 use bytes::Bytes;
 use quorate_api::Failure;
+use quorate_strategies::Token;
 use quorate_strategies::partitioning::TokenRange;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -33,6 +34,16 @@ pub fn position(cursor: &[u8]) -> Result<Bytes, Failure> {
     }
 }
 
+/// The cursor of a scan that begins with the keys of this token.
+pub fn before(token: Token) -> Bytes {
+    encode(&storage::record_key(token, b"")).unwrap_or_default()
+}
+
+/// The token at which a scan continues. It has passed all lower ones.
+pub fn token(cursor: &[u8]) -> Token {
+    storage::token(cursor)
+}
+
 /// How much of the ring lies before a cursor, from 0 to 1.
 pub fn share_of_ring(cursor: &[u8]) -> f64 {
     storage::token(cursor).0 as f64 / u64::MAX as f64
@@ -57,7 +68,6 @@ pub(crate) fn skip_to(prefix: &[u8], position: &Bytes) -> Bytes {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use quorate_strategies::Token;
 
     #[test]
     fn truncated_cursors_and_positions_outside_the_records_are_rejected() {

@@ -83,6 +83,12 @@ impl Node {
         self.agreement().map_or(&self.keyspaces.founding, |it| &it.settings)
     }
 
+    /// The conflict strategy of a client's key. None: the key is linearizable.
+    #[inline]
+    pub fn resolver_of(&self, key: &[u8]) -> Option<&dyn Resolver> {
+        (!self.settings.replication.is_linearizable(key)).then(|| self.keyspaces.resolver(key))
+    }
+
     /// Whether the prefix of a new keyspace is fenced.
     pub fn is_creating_keyspace(&self) -> bool {
         self.keyspaces.fenced.is_some()

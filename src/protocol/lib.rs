@@ -428,6 +428,11 @@ impl Node {
         Arc::clone(&self.routing.placement)
     }
 
+    /// The position of a key on the ring.
+    pub fn token_of(&self, key: &[u8]) -> quorate_strategies::Token {
+        storage::token(&self.routing.storage_key(key))
+    }
+
     pub fn counters(&self) -> &Counters {
         &self.counters
     }

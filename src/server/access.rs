@@ -178,9 +178,18 @@ impl Caller {
         self.check(rules::of_ask(ask), format_args!("{}", audit::describe(ask)))
     }
 
+    /// None: a node, or anyone if access control is off.
+    pub fn user(&self) -> Option<String> {
+        self.login.as_ref().map(|login| login.name.to_string())
+    }
+
+    pub fn check_key(&self, role: Role, key: &[u8]) -> Result<(), Denied> {
+        self.require(role, key).map_err(|denied| self.remote.deny(denied))
+    }
+
     pub fn check_request(&self, request: &Request) -> Result<(), Denied> {
         let (role, key) = rules::of_request(request);
-        let result = self.require(role, key).map_err(|denied| self.remote.deny(denied));
+        let result = self.check_key(role, key);
         if role == Role::Admin && !self.is_audited[usize::from(result.is_ok())].swap(true, Relaxed)
         {
             audit::note_action(self, format_args!("restore records"), result.is_ok());

@@ -119,7 +119,7 @@ impl Calls {
         for (_, call) in self.open.lock().iter() {
             let holds_it = match room {
                 Room::Calls | Room::Reserve => true,
-                Room::Sessions => false,
+                Room::Sessions | Room::Redis => false,
                 Room::LargeBodies => call.is_large.load(Relaxed),
                 Room::Backlogs => call.behind_since.load(Relaxed) < u64::MAX,
             };

@@ -12,6 +12,7 @@
 //! round, except once per epoch for the new members to be on disk.
 
 mod event_loop;
+mod redis;
 mod replies;
 mod timers;
 
@@ -79,6 +80,7 @@ pub struct Driver {
 #[derive(Default)]
 pub struct State {
     sessions: Sessions,
+    redis: crate::redis::Clients,
     waiting: Waiting,
     timers: Timers,
     effects: Vec<Effect>,
@@ -112,7 +114,8 @@ pub struct State {
 impl State {
     /// `effects` are those of the node's start. The first round carries them out.
     pub fn new(effects: Vec<Effect>, memory: Arc<crate::budget::Memory>) -> Self {
-        State { effects, sessions: Sessions::new(memory), ..State::default() }
+        let redis = crate::redis::Clients::new(Arc::clone(&memory));
+        State { effects, redis, sessions: Sessions::new(memory), ..State::default() }
     }
 }
 
@@ -135,6 +138,7 @@ impl Driver {
             self.step(Input::Timer(timer));
             if timer == Timer::Judge {
                 self.state.sessions.recount();
+                self.state.redis.sweep();
                 self.publish_ready();
             }
         }
@@ -151,7 +155,9 @@ impl Driver {
                     self.state.sessions.stop(id, STOPPING);
                 }
             }
-            Inbound::Shed(count) => self.state.sessions.shed(count),
+            Inbound::Redis(connection) => self.open_redis(connection),
+            Inbound::RedisEvicted(id) => self.state.redis.evict(id),
+            Inbound::Shed(count) => self.state.sessions.shed(count - self.state.redis.shed(count)),
             Inbound::Peer { mut stream, frames, first, certified } => {
                 let place = self.peers.next_incoming();
                 self.watch(&mut stream, Owner::Incoming(place));
@@ -200,12 +206,15 @@ impl Driver {
                     self.state.sessions.announce_end(id, STOPPING);
                 }
             }
-            Inbound::Drain(reply) => {
-                self.state.sessions.ids().into_iter().for_each(|id| self.state.sessions.close(id));
-                self.state.draining = Some(reply);
-            }
+            Inbound::Drain(reply) => self.drain(reply),
             Inbound::End => self.state.ended = true,
         }
+    }
+
+    fn drain(&mut self, reply: oneshot::Sender<()>) {
+        self.state.sessions.ids().into_iter().for_each(|id| self.state.sessions.close(id));
+        self.state.redis.close_all();
+        self.state.draining = Some(reply);
     }
 
     /// Hands an operator's request to the node.
@@ -333,6 +342,7 @@ impl Driver {
     /// Carries out what is left to do, then saves and sends everything.
     fn finish_round(&mut self) {
         self.carry_out();
+        self.continue_redis();
         while self.storage.commits_inline() && !self.state.saves.is_empty() {
             let saved = self.storage.commit(std::mem::take(&mut self.state.saves));
             self.handle(saved);
@@ -358,9 +368,11 @@ impl Driver {
             self.storage.queue(&mut self.state.saves);
         }
         self.state.sessions.flush();
+        self.flush_redis();
         let resumed = self.state.sessions.resumed.drain(..);
         self.state.ready.extend(resumed.map(|id| (Owner::Session(id), true)));
         if self.state.waiting.is_empty()
+            && self.state.redis.calls.is_empty()
             && let Some(reply) = self.state.draining.take()
         {
             let _ = reply.send(());
@@ -541,6 +553,7 @@ impl Driver {
         stats.bytes_by_peer = self.peers.bytes_by_peer();
         stats.sent.bytes = self.peers.sent_bytes;
         stats.sessions = self.state.sessions.len() as u64;
+        stats.redis = self.state.redis.stats.clone();
         stats.waiting = self.state.waiting.len() as u64;
         stats.hot_keys = self.state.hot_keys.top();
         stats.is_damaged = self.storage.problem().is_some();

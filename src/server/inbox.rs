@@ -34,6 +34,10 @@ pub enum Inbound {
         stream: Stream,
         frames: Frames,
     },
+    /// A Redis client has connected.
+    Redis(Box<crate::redis::Connection>),
+    /// The Redis connection with this serial number has lost its slot.
+    RedisEvicted(u64),
     /// So many sessions must end: the engine needs their file descriptors.
     Shed(usize),
     /// A peer has connected, to send messages.

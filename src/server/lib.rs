@@ -9,8 +9,8 @@
 //!   storage ─ Saved, Loaded ─► inbox ───┘   one thread        └─► writer thread, reader threads
 //! ```
 //!
-//! One thread, the `driver`, owns the node and all sockets that carry frames. It takes everything
-//! that has arrived, steps the node through it, and sends the results in one batch per receiver.
+//! One thread, the `driver`, owns the node and the sockets with frames or Redis commands. It takes
+//! all that has arrived, steps the node through it, and sends one batch per receiver.
 //! While a batch is being written, the next one grows. So requests share wake-ups and system calls
 //! without a timer that delays them, and no request needs a task, a channel or a lock of its own.
 //! HTTP, gRPC and new connections are served by tokio, on other threads.
@@ -71,6 +71,7 @@ mod origin;
 mod outbox;
 mod peers;
 mod process;
+mod redis;
 mod security;
 mod sessions;
 mod shared;

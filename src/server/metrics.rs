@@ -49,6 +49,7 @@ pub struct DriverStats {
     pub drifts: u64,
     /// Open client streams.
     pub sessions: u64,
+    pub redis: crate::redis::Stats,
     /// Requests that have no reply yet.
     pub waiting: u64,
     /// The hottest keys, and their shares of the latest requests.
@@ -89,6 +90,7 @@ impl Snapshot {
     pub fn render(&self) -> Result<String, fmt::Error> {
         let mut registry = Registry::with_prefix("quorate");
         requests(&mut registry, &self.report);
+        redis(&mut registry, &self.report.driver.redis);
         replication(&mut registry, &self.report);
         peers(&mut registry, &self.report);
         centers::register(&mut registry, &self.report);
@@ -215,6 +217,13 @@ fn requests(registry: &mut Registry, report: &Report) {
         "Requests of a client, messages of a peer, or records of a commit in one batch",
         by("of", Buckets::of_sizes, rows),
     );
+}
+
+fn redis(registry: &mut Registry, stats: &crate::redis::Stats) {
+    gauges(registry, [("redis_connections", "Open Redis connections", stats.connections as f64)]);
+    counters(registry, [("redis_commands", "Redis commands answered", stats.commands)]);
+    let errors = by("prefix", ConstCounter::new, stats.errors_by_prefix());
+    registry.register("redis_errors", "Error replies to Redis commands, by prefix", errors);
 }
 
 fn by_outcome(outcomes: &Outcomes) -> [(&'static str, u64); 7] {

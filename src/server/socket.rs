@@ -8,6 +8,7 @@ use mio::event::Source;
 use mio::net::{TcpStream, UnixStream};
 use quorate_wire::frame::{Batch, Frames};
 use std::io::{self, Read, Write};
+use std::net::Shutdown;
 
 /// The most bytes of one read from a socket.
 pub const READ_BYTES: usize = 64 << 10;
@@ -44,7 +45,48 @@ impl Stream {
         }
     }
 
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+    /// Passes on the plaintext that arrived with the TLS handshake.
+    pub fn take_buffered(&mut self, take: impl FnMut(&[u8])) {
+        if let Stream::Tls(_, tls) = self {
+            tls::take_plaintext(tls, take);
+        }
+    }
+
+    /// As [`Socket::receive`], but passes the plaintext to `take`.
+    pub fn receive(&mut self, buffer: &mut [u8], mut take: impl FnMut(&[u8])) -> io::Result<bool> {
+        match self.read(buffer) {
+            Ok(0) => Err(io::Error::new(io::ErrorKind::UnexpectedEof, "the connection was closed")),
+            Ok(count) => {
+                match self {
+                    Stream::Tls(_, tls) => tls::decrypt(tls, &buffer[..count], take)?,
+                    _ => take(&buffer[..count]),
+                }
+                Ok(count == buffer.len())
+            }
+            Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(false),
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => Ok(true),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Whether TLS records wait for another write.
+    pub fn has_unsent(&self) -> bool {
+        matches!(self, Stream::Tls(_, tls) if tls.wants_write())
+    }
+
+    /// Tells the other end that nothing more is sent, if it is still there.
+    pub fn finish(&mut self) {
+        if let Stream::Tls(stream, tls) = self {
+            tls.send_close_notify();
+            let _ = tls.write_tls(stream);
+        }
+        let _ = match self {
+            Stream::Tcp(stream) | Stream::Tls(stream, _) => stream.shutdown(Shutdown::Write),
+            Stream::Unix(stream) => stream.shutdown(Shutdown::Write),
+        };
+    }
+
+    pub fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match self {
             Stream::Tcp(stream) => stream.write(bytes),
             Stream::Tls(stream, tls) => tls::write(tls, stream, bytes),
@@ -64,9 +106,7 @@ pub struct Socket {
 impl Socket {
     /// `frames`: what was received already.
     pub fn new(mut stream: Stream, mut frames: Frames) -> Socket {
-        if let Stream::Tls(_, tls) = &mut stream {
-            tls::take_plaintext(tls, &mut frames);
-        }
+        stream.take_buffered(|part| frames.room().extend_from_slice(part));
         Socket { stream, frames, frame: Batch::default(), sent: 0 }
     }
 
@@ -81,19 +121,7 @@ impl Socket {
     /// # Errors
     /// If the other end sends no more.
     pub fn receive(&mut self, buffer: &mut [u8]) -> io::Result<bool> {
-        match self.stream.read(buffer) {
-            Ok(0) => Err(io::Error::new(io::ErrorKind::UnexpectedEof, "the connection was closed")),
-            Ok(count) => {
-                match &mut self.stream {
-                    Stream::Tls(_, tls) => tls::decrypt(tls, &buffer[..count], &mut self.frames)?,
-                    _ => self.frames.room().extend_from_slice(&buffer[..count]),
-                }
-                Ok(count == buffer.len())
-            }
-            Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(false),
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => Ok(true),
-            Err(error) => Err(error),
-        }
+        self.stream.receive(buffer, |part| self.frames.room().extend_from_slice(part))
     }
 
     /// Sends what waits, as far as the socket takes it. `stamp` seals each frame when it leaves.
@@ -141,7 +169,6 @@ impl Socket {
 
     /// Whether the socket has taken all that it was given.
     pub fn is_idle(&self) -> bool {
-        self.sent == self.frame.bytes().len()
-            && !matches!(&self.stream, Stream::Tls(_, tls) if tls.wants_write())
+        self.sent == self.frame.bytes().len() && !self.stream.has_unsent()
     }
 }

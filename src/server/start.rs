@@ -191,6 +191,7 @@ struct Running {
 struct Listeners {
     grpc: Listener,
     http: Listener,
+    redis: Option<Listener>,
 }
 
 impl Listeners {
@@ -202,7 +203,12 @@ impl Listeners {
             let address = address.clone();
             listener.map_err(|source| ServeError::Bind { address, what, source })
         };
-        Ok(Listeners { grpc: bind(grpc, "`grpc`").await?, http: bind(http, "`http`").await? })
+        let (grpc, http) = (bind(grpc, "`grpc`").await?, bind(http, "`http`").await?);
+        let redis = match config.listen_redis() {
+            Some(address) => Some(bind(address, "`listen.redis`").await?),
+            None => None,
+        };
+        Ok(Listeners { grpc, http, redis })
     }
 }
 
@@ -266,6 +272,13 @@ async fn prepare(config: &NodeConfig, security: &Arc<Security>) -> Result<Listen
     Ok(listeners)
 }
 
+fn log_addresses(config: &NodeConfig) {
+    if let Some((grpc, http)) = config.listens_at() {
+        let redis = config.listen_redis().map(tracing::field::display);
+        tracing::info!(%grpc, %http, redis, data = %config.data.display(), "listening");
+    }
+}
+
 impl Running {
     async fn start(
         config: NodeConfig,
@@ -291,9 +304,7 @@ impl Running {
         checkpoint::advance(&storage, &identity);
         let addresses = settings.addresses.iter().map(|(id, at)| (*id, at.grpc.clone())).collect();
         tracing::info!(id = %config.id, boot.incarnation, seed = settings.seed, "starting");
-        if let Some((grpc, http)) = config.listens_at() {
-            tracing::info!(%grpc, %http, data = %config.data.display(), "listening");
-        }
+        log_addresses(&config);
         let mut effects = Vec::new();
         let mut node = Node::new(settings, boot, clocks.now(), &mut effects)?;
         node.follows(identity.starts());
@@ -336,6 +347,7 @@ impl Running {
             Arc::new(NodeHandle::new(&inbox, &shared, config, clocks, &storage, security, memory));
         tokio::spawn(watch_space(Arc::clone(&node)));
         let grpc = serve_grpc(listeners.grpc, &node, &closing, &ended);
+        serve_redis(listeners.redis, &node, &closing);
         let http = serve_http(listeners.http, node, &closing);
         Ok(Running { identity, storage, shared, inbox, closing, ended, driver, grpc, http })
     }
@@ -456,6 +468,12 @@ fn serve_grpc(
         let grpc = router.serve_with_incoming_shutdown(streams, until);
         tokio::join!(grpc, port.listen(listener, sender)).0
     })
+}
+
+fn serve_redis(listener: Option<Listener>, node: &Arc<NodeHandle>, closing: &CancellationToken) {
+    if let Some(listener) = listener {
+        tokio::spawn(super::redis::listen(listener, Arc::clone(node), closing.clone()));
+    }
 }
 
 fn serve_http(

@@ -21,6 +21,8 @@ const JOINABLE: usize = 32;
 pub enum Waiter {
     /// A client's stream, and the tag under which the client knows the request.
     Session { session: SessionId, tag: u64 },
+    /// A Redis command.
+    Redis(crate::redis::Ticket),
     /// A single call.
     Once(oneshot::Sender<Reply>),
 }

@@ -31,6 +31,9 @@ pub struct Flags {
     /// Local bind address, if different from the advertised one
     #[arg(long, value_name = "HOST:PORT", value_parser = address)]
     listen_http: Option<String>,
+    /// Bind address for Redis clients [default without a file: 127.0.0.1:6379]
+    #[arg(long, value_name = "HOST:PORT", value_parser = address)]
+    listen_redis: Option<String>,
     /// gRPC addresses of members of the cluster to join
     #[arg(long, value_name = "ADDR[,ADDR]", value_parser = address, value_delimiter = ',')]
     join: Option<Vec<String>>,
@@ -102,6 +105,7 @@ impl Flags {
             ("data", variables.or(self.data, "DATA", folder)?),
             ("listen.grpc", variables.or(self.listen_grpc, "LISTEN_GRPC", address)?),
             ("listen.http", variables.or(self.listen_http, "LISTEN_HTTP", address)?),
+            ("listen.redis", variables.or(self.listen_redis, "LISTEN_REDIS", address)?),
         ] {
             overrides.extend(value.map(|value| Override::new(path, value)));
         }

@@ -33,8 +33,7 @@ pub fn describe(ask: &Ask) -> String {
 }
 
 pub fn note_action(caller: &Caller, action: Arguments, allowed: bool) {
-    let user = caller.login.as_ref().map(|login| login.name.to_string());
-    let user = user.or_else(|| caller.remote.subject.as_ref().map(ToString::to_string));
+    let user = caller.user().or_else(|| caller.remote.subject.as_ref().map(ToString::to_string));
     let (from, action) = (caller.remote.address.map(field::display), shortened(action.to_string()));
     tracing::info!(target: "quorate_audit", user, from, action, allowed, "admin action");
 }

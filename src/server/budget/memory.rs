@@ -15,6 +15,8 @@ pub enum Room {
     Backlogs,
     /// Partial requests and unread replies of sessions.
     Sessions,
+    /// The same for Redis connections.
+    Redis,
     /// Probes, and the first frames of peers.
     Reserve,
 }

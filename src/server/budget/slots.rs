@@ -1,4 +1,4 @@
-//! The connection budget of both ports: `limits.connections`, or three quarters of the file
+//! The connection budget of all ports: `limits.connections`, or three quarters of the file
 //! descriptors that the engine leaves, whichever is less.
 //!
 //! A new connection always gets a slot, if need be that of the oldest other new one. It settles at

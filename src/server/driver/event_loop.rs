@@ -39,6 +39,7 @@ const PEER_US: u64 = 2_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Owner {
     Session(SessionId),
+    Redis(usize),
     /// A peer that sends to us.
     Incoming(usize),
     /// A peer to which we send.
@@ -52,16 +53,18 @@ impl Owner {
             Owner::Session(id) => (1, id),
             Owner::Incoming(place) => (2, place),
             Owner::Link(number) => (3, number),
+            Owner::Redis(place) => (4, place),
         };
-        Token(place * 4 + kind)
+        Token(place * 8 + kind)
     }
 
     fn of(token: Token) -> Option<Owner> {
-        let place = token.0 / 4;
-        match token.0 % 4 {
+        let place = token.0 / 8;
+        match token.0 % 8 {
             1 => Some(Owner::Session(place)),
             2 => Some(Owner::Incoming(place)),
             3 => Some(Owner::Link(place)),
+            4 => Some(Owner::Redis(place)),
             _ => None,
         }
     }
@@ -126,7 +129,9 @@ impl Driver {
         let (mut put_off, mut ready) = (0, std::mem::take(&mut self.state.spare_ready));
         std::mem::swap(&mut ready, &mut self.state.ready);
         for (owner, is_closed) in ready.drain(..) {
-            if matches!(owner, Owner::Session(_)) && self.now.mono_us > began_us + ROUND_US {
+            if matches!(owner, Owner::Session(_) | Owner::Redis(_))
+                && self.now.mono_us > began_us + ROUND_US
+            {
                 self.state.ready.insert(put_off, (owner, is_closed));
                 put_off += 1;
             } else if self.receive(owner, buffer) {
@@ -176,8 +181,10 @@ impl Driver {
         let left = self.state.ready.len();
         for event in events.iter() {
             let Some(owner) = Owner::of(event.token()) else { continue };
-            if let (Owner::Session(id), true) = (owner, event.is_writable()) {
-                self.state.sessions.writable(id);
+            match owner {
+                Owner::Session(id) if event.is_writable() => self.state.sessions.writable(id),
+                Owner::Redis(place) if event.is_writable() => self.state.redis.mark_dirty(place),
+                _ => {}
             }
             if event.is_readable() || event.is_read_closed() || event.is_error() {
                 match self.state.ready[..left].iter_mut().find(|(other, _)| *other == owner) {
@@ -209,6 +216,7 @@ impl Driver {
                 self.take_requests(id);
                 more
             }
+            Owner::Redis(place) => self.receive_redis(place, buffer),
             Owner::Incoming(place) => {
                 let mut first_us = None;
                 loop {

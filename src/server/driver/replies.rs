@@ -46,6 +46,7 @@ impl Driver {
     pub(super) fn answer(&mut self, waiter: Waiter, reply: Reply) {
         match waiter {
             Waiter::Session { session, tag } => self.state.sessions.reply(session, tag, reply),
+            Waiter::Redis(ticket) => self.state.redis.answer(ticket, reply, &self.node, self.now),
             // The caller may have disconnected.
             Waiter::Once(caller) => drop(caller.send(reply)),
         }

@@ -1,26 +1,29 @@
 //! TLS records on a socket of the driver's loop, with as few system calls as plaintext needs.
 
-use quorate_wire::frame::Frames;
 use rustls::Connection;
 use std::io::{self, BufRead, Write};
 
 /// Decrypts all that one read has brought. rustls itself would read 4 KiB at a time.
-pub fn decrypt(tls: &mut Connection, mut records: &[u8], frames: &mut Frames) -> io::Result<()> {
+pub fn decrypt(
+    tls: &mut Connection,
+    mut records: &[u8],
+    mut take: impl FnMut(&[u8]),
+) -> io::Result<()> {
     while !records.is_empty() {
         if tls.read_tls(&mut records)? == 0 {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
         tls.process_new_packets().map_err(io::Error::other)?;
-        take_plaintext(tls, frames);
+        take_plaintext(tls, &mut take);
     }
     Ok(())
 }
 
-pub fn take_plaintext(tls: &mut Connection, frames: &mut Frames) {
+pub fn take_plaintext(tls: &mut Connection, mut take: impl FnMut(&[u8])) {
     let mut reader = tls.reader();
     while let Ok(part @ [_, ..]) = reader.fill_buf() {
         let count = part.len();
-        frames.room().extend_from_slice(part);
+        take(part);
         reader.consume(count);
     }
 }

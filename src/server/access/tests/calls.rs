@@ -180,6 +180,30 @@ impl Node {
         }
     }
 
+    /// The replies to inline commands on a new connection.
+    pub async fn redis_replies(&self, who: &Who, lines: &str) -> Result<String, Outcome> {
+        let (address, mut replies) =
+            (self.config.listen_redis().unwrap().to_string(), String::new());
+        let mut stream = connector(who).connect(address, None, LIMIT).await?;
+        stream.send(format!("{lines}\nQUIT\n").as_bytes()).await?;
+        stream.read_to_string(&mut replies).await?;
+        Ok(replies.strip_suffix("+OK\r\n").ok_or(Outcome::Disconnected)?.to_string())
+    }
+
+    /// The outcome of each command. They share a connection, since handshakes are slow.
+    pub async fn redis(&self, who: &Who, lines: &[&str]) -> Result<Vec<Outcome>, Outcome> {
+        const MARK: &str = "-ERR wrong number of arguments for 'echo' command\r\n";
+        let login = authorization(who).unwrap_or_default().replace("Bearer", "AUTH");
+        let script = format!("{login}\nECHO\n{}", lines.join("\nECHO\n"));
+        let replies = self.redis_replies(who, &script).await?;
+        let outcomes = replies.split(MARK).skip(1).map(|it| match it.split(' ').next() {
+            Some("-NOAUTH") => Outcome::Unauthenticated,
+            Some("-NOPERM") => Outcome::Forbidden,
+            _ => Outcome::Served,
+        });
+        Ok(outcomes.collect())
+    }
+
     async fn channel(&self, who: &Who, address: String) -> Result<Channel, Outcome> {
         let mut all = self.channels.lock().await;
         if let Some(known) = all.iter().find(|it| it.0 == *who && it.1 == address) {

@@ -49,12 +49,13 @@ impl Node {
         let (folder, authority) = (tempfile::tempdir().unwrap(), Authority::generate().unwrap());
         let own = authority.issue(&Subject::Node(NodeId(1)), &[], 1).unwrap();
         let (chain, key) = own.certificate.unwrap();
-        let ports = [(); 2].map(|()| std::net::TcpListener::bind("127.0.0.1:0").unwrap());
-        let [grpc, http] = ports.map(|it| it.local_addr().unwrap());
+        let ports = [(); 3].map(|()| std::net::TcpListener::bind("127.0.0.1:0").unwrap());
+        let [grpc, http, redis] = ports.map(|it| it.local_addr().unwrap());
         let yaml = format!(
             "{{id: 1, data: data, members: [{{id: 1, grpc: '{grpc}', http: '{http}'}}], cluster: \
              {{replication: {{n: 1}}, engine: memory, users: users, \
-             tls: {{ca: ca, certificate: 'chain{{id}}', key: key}}}}}}"
+             tls: {{ca: ca, certificate: 'chain{{id}}', key: key}}}}, \
+             listen: {{redis: '{redis}'}}}}"
         );
         let texts = [yaml, own.ca, chain, key.expose().into(), users().to_yaml()];
         for (name, text) in ["node", "ca", "chain1", "key", "users"].into_iter().zip(texts) {

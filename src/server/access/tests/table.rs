@@ -250,3 +250,66 @@ async fn every_route_rpc_and_frame_is_checked() {
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
+
+/// Redis commands, separated by commas. `K` stands for the key.
+const REDIS: &[(&str, Need)] = &[
+    ("multi,discard,exec,auth a b c", Nothing),
+    ("hello,ping,echo a,select 0,client id,quorate.level,command count,config get a", AnyUser),
+    ("info,watch K,unwatch,eval a 0,eval_ro a 0,evalsha a 0,evalsha_ro a 0", AnyUser),
+    ("fcall a 0,fcall_ro a 0,function a,script a", AnyUser),
+    ("get K,mget K K,strlen K,getrange K 0 1,exists K,type K,ttl K,pttl K,expiretime K", Read),
+    ("pexpiretime K,smembers K,sismember K a,scard K,scan 0 match app-*,keys app-*", Read),
+    ("set K v,mset K v K w,setex K 1 v,psetex K 1 v,setnx K v,getset K v,getdel K", Write),
+    ("append K v,del K,unlink K,delifeq K v,incr K,decr K,incrby K 1,decrby K 1", Write),
+    ("incrbyfloat K 1,expire K 1,pexpire K 1,expireat K 1,pexpireat K 1,persist K", Write),
+    ("getex K,sadd K a,srem K a", Write),
+    ("mget K b,exists K b,mset K v b v,del K b,unlink K b,flushdb,flushall", Admin),
+    ("dbsize,scan 0,scan 0 match app-* match *,keys *,keys app*,keys app?key", Admin),
+    ("quit", Nothing),
+];
+
+#[tokio::test]
+async fn every_redis_command_is_checked() {
+    let rows = REDIS.iter().flat_map(|row| row.0.split(',').map(|it| (it, row.1)));
+    let rows = Vec::from_iter(rows.map(|(line, need)| (line.replace('K', "app-key"), need)));
+    let lines = Vec::from_iter(rows.iter().map(|row| row.0.as_str()));
+    let listed = BTreeSet::from_iter(lines.iter().filter_map(|it| it.split(' ').next()));
+    assert_eq!(listed, BTreeSet::from_iter(crate::redis::command_names()));
+
+    let node = Node::start().await;
+    for (caller, who, most) in callers(&node) {
+        let Ok(outcomes) = node.redis(&who, &lines).await else {
+            assert_eq!(most, None, "{caller}");
+            continue;
+        };
+        assert_eq!(outcomes.len(), rows.len(), "{caller}");
+        for ((line, need), found) in rows.iter().zip(outcomes) {
+            let expected = match most.unwrap() {
+                most if *need <= most => Outcome::Served,
+                Nothing => Outcome::Unauthenticated,
+                _ => Outcome::Forbidden,
+            };
+            assert_eq!(found, expected, "{line} with {caller}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_redis_login_applies_to_the_commands_after_it() {
+    let node = Node::start().await;
+    let script = [
+        ("AUTH writer admin", "-WRONGPASS"),
+        ("AUTH admin admin", "+OK"),
+        ("SET b v", "+OK"),
+        ("SET b w", "+OK"),
+        ("AUTH default writer", "+OK"),
+        ("MSET app-a v b v", "-NOPERM"),
+        ("KEYS app-*", "*0"),
+        ("HELLO 3 AUTH default wrong", "-WRONGPASS"),
+        ("GET app-a", "-NOAUTH"),
+    ];
+    let (who, lines) = (Some(node.token("")), script.map(|it| it.0).join("\n"));
+    let replies = node.redis_replies(&who, &lines).await.unwrap();
+    let found = Vec::from_iter(replies.lines().filter_map(|it| it.split(' ').next()));
+    assert_eq!(found, script.map(|it| it.1));
+}

@@ -1,0 +1,146 @@
+//! Expiry: the `TTL` and `EXPIRE` families, and the options that other commands share.
+
+use super::{strings, whether_applied};
+use crate::redis::arguments::{integer, keyword, shown};
+use crate::redis::context::Context;
+use crate::redis::error::Error;
+use crate::redis::job::{Next, reply};
+use crate::redis::reply::Value;
+use bytes::Bytes;
+use quorate_api::atomic::{Atomic, Condition, Expiry, Update};
+
+/// How a command states a time.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Unit {
+    ms: u32,
+    /// It counts from 1970, not from now.
+    is_absolute: bool,
+}
+
+impl Unit {
+    pub const EX: Unit = Unit { ms: 1_000, is_absolute: false };
+    pub const PX: Unit = Unit { ms: 1, is_absolute: false };
+    pub const EXAT: Unit = Unit { ms: 1_000, is_absolute: true };
+    pub const PXAT: Unit = Unit { ms: 1, is_absolute: true };
+
+    fn origin_ms(self, cx: &Context) -> u64 {
+        if self.is_absolute { 0 } else { cx.now_ms() }
+    }
+
+    /// None if the time overflows.
+    fn expiry(self, cx: &Context, count: i64) -> Option<Expiry> {
+        let ms = count.checked_mul(self.ms.into())?;
+        ms.checked_add_unsigned(self.origin_ms(cx))?;
+        Some(match u64::try_from(ms) {
+            Ok(ms @ 1..) if !self.is_absolute => Expiry::AfterMs(ms),
+            at_ms => Expiry::AtMs(at_ms.unwrap_or(0)),
+        })
+    }
+
+    pub fn positive(self, cx: &Context, time: &[u8], command: &str) -> Result<Expiry, Error> {
+        let count = integer(time)?;
+        self.expiry(cx, count).filter(|_| count > 0).ok_or_else(|| invalid(command))
+    }
+}
+
+fn invalid(command: &str) -> Error {
+    Error::new(format!("invalid expire time in '{command}' command"))
+}
+
+/// The expiry among the options of `SET` or `GETEX`. It may be repeated, but not combined.
+#[derive(Default)]
+pub struct ExpiryOption<'a> {
+    fixed: Option<Expiry>,
+    time: Option<(Unit, &'a Bytes)>,
+}
+
+impl<'a> ExpiryOption<'a> {
+    pub fn choose(&mut self, expiry: Expiry) -> Result<(), Error> {
+        self.fixed = Some(expiry);
+        if self.time.is_none() { Ok(()) } else { Err(Error::syntax()) }
+    }
+
+    pub fn choose_time(&mut self, option: &str, time: Option<&'a Bytes>) -> Result<(), Error> {
+        let unit = match option {
+            "ex" => Unit::EX,
+            "px" => Unit::PX,
+            "exat" => Unit::EXAT,
+            "pxat" => Unit::PXAT,
+            _ => return Err(Error::syntax()),
+        };
+        let fits = self.fixed.is_none() && self.time.is_none_or(|it| it.0 == unit);
+        self.time = Some((unit, time.filter(|_| fits).ok_or_else(Error::syntax)?));
+        Ok(())
+    }
+
+    pub fn resolve(self, cx: &Context, command: &str) -> Result<Expiry, Error> {
+        match self.time {
+            Some((unit, time)) => unit.positive(cx, time, command),
+            None => Ok(self.fixed.unwrap_or(Expiry::Default)),
+        }
+    }
+}
+
+pub fn get(cx: &Context, arguments: &[Bytes], unit: Unit) -> Next {
+    cx.read(&arguments[0], move |cx, answer| {
+        reply(Value::Integer(match answer.values.first().map(|it| it.payload.expires_at_ms) {
+            None => -2,
+            Some(None) => -1,
+            Some(Some(at_ms)) => {
+                let ms = at_ms.saturating_sub(unit.origin_ms(cx)).min(i64::MAX as u64);
+                ((ms + u64::from(unit.ms / 2)) / u64::from(unit.ms)) as i64
+            }
+        }))
+    })
+}
+
+pub fn set(cx: &Context, arguments: &[Bytes], unit: Unit, command: &str) -> Next {
+    let condition = condition(&arguments[2..])?;
+    let expiry = unit.expiry(cx, integer(&arguments[1])?).ok_or_else(|| invalid(command))?;
+    let atomic = Atomic::new(Update::Expire(expiry)).only_if(condition);
+    cx.atomic(&arguments[0], atomic, whether_applied)
+}
+
+fn condition(options: &[Bytes]) -> Result<Condition, Error> {
+    let [mut nx, mut xx, mut gt, mut lt] = [false; 4];
+    for option in options {
+        match keyword(option).as_str() {
+            "nx" => nx = true,
+            "xx" => xx = true,
+            "gt" => gt = true,
+            "lt" => lt = true,
+            _ => return Err(Error::new(format!("Unsupported option {}", shown(option)))),
+        }
+    }
+    let clash = |what| Error::new(format!("{what} options at the same time are not compatible"));
+    match () {
+        () if nx && (xx || gt || lt) => Err(clash("NX and XX, GT or LT")),
+        () if gt && lt => Err(clash("GT and LT")),
+        () if nx => Ok(Condition::Persistent),
+        () if gt => Ok(Condition::Extends),
+        () if lt && xx => Ok(Condition::ShortensExpiring),
+        () if lt => Ok(Condition::Shortens),
+        () if xx => Ok(Condition::Expiring),
+        () => Ok(Condition::Always),
+    }
+}
+
+pub fn persist(cx: &mut Context, arguments: &[Bytes]) -> Next {
+    let atomic = Atomic::new(Update::Expire(Expiry::Never)).only_if(Condition::Expiring);
+    cx.atomic(&arguments[0], atomic, whether_applied)
+}
+
+pub fn getex(cx: &mut Context, arguments: &[Bytes]) -> Next {
+    if arguments.len() == 1 {
+        return strings::get(cx, arguments);
+    }
+    let (mut options, mut expiry) = (arguments[1..].iter(), ExpiryOption::default());
+    while let Some(option) = options.next() {
+        match keyword(option).as_str() {
+            "persist" => expiry.choose(Expiry::Never)?,
+            other => expiry.choose_time(other, options.next())?,
+        }
+    }
+    let atomic = Atomic::new(Update::Expire(expiry.resolve(cx, "getex")?));
+    cx.atomic(&arguments[0], atomic.returning_previous(true), |report| reply(report.value))
+}

@@ -1,0 +1,34 @@
+//! The handlers of the command table, by family. Arity and roles are checked before they run.
+
+pub mod connection;
+pub mod expiry;
+pub mod keys;
+pub mod numbers;
+pub mod scan;
+pub mod server;
+pub mod sets;
+pub mod strings;
+pub mod transactions;
+
+use super::arguments::{keyword, shown};
+use super::error::Error;
+use super::job::{Next, reply};
+use super::reply::Value;
+use quorate_api::atomic::{Report, Status};
+
+/// Replies 1 if an atomic update was applied, and else 0.
+fn whether_applied(report: Report) -> Next {
+    reply(report.status == Status::Applied)
+}
+
+/// The reply to a subcommand that has matched nothing: the help, or what is wrong with it.
+fn other_subcommand(command: &str, given: &[u8], usage: &[&'static str]) -> Next {
+    let name = keyword(given);
+    if name == "help" {
+        return reply(Value::Array(usage.iter().copied().map(Value::Status).collect()));
+    }
+    if usage.iter().filter_map(|it| it.split(' ').next()).any(|it| it.eq_ignore_ascii_case(&name)) {
+        return Err(Error::arity(&format!("{}|{name}", command.to_lowercase())));
+    }
+    Err(Error::new(format!("unknown subcommand '{}'. Try {command} HELP.", shown(given))))
+}

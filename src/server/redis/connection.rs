@@ -1,0 +1,276 @@
+//! One client: moves commands from its socket into its pipeline, and replies back.
+
+use super::buffer::Buffer;
+use super::clients::Stats;
+use super::context::Context;
+use super::dispatch;
+use super::error::Error;
+use super::job::{Answered, Job, Next, Then};
+use super::parser::Parser;
+use super::pipeline::{Order, Pipeline};
+use super::reply::Value;
+use super::session::Session;
+use super::table::Scope;
+use crate::socket::Stream;
+use bytes::Bytes;
+use quorate_api::atomic::{Report, Status};
+use quorate_api::{Failure, Outcome, Reply, Request};
+use quorate_protocol::{Node, Now};
+use std::collections::VecDeque;
+use std::io;
+
+/// After so many commands, other connections have their turn.
+const TURN: usize = 256;
+
+/// Above this many bytes in the pipeline, further commands wait.
+const PIPELINE_BYTES: usize = 4 << 20;
+
+/// Above one such part of the memory budget, the reads of a connection fail.
+const REPLIES_PART: usize = 4;
+
+/// How long input is discarded after the last reply. Closing a socket with unread input resets the
+/// connection, and the client would lose that reply.
+const LINGER_US: u64 = 5_000_000;
+
+/// Travels with a request to the node, and says how its command continues.
+pub struct Ticket {
+    pub(super) place: usize,
+    /// Tells the connection from a later one in its place.
+    pub(super) id: u64,
+    number: u64,
+    part: u32,
+    is_write: bool,
+    then: Then<Answered>,
+}
+
+/// A request for the node, and when the first bytes of its command were read.
+pub type Call = (Ticket, u64, Request);
+
+/// What a connection borrows for its turn.
+pub(super) struct Turn<'a> {
+    pub node: &'a Node,
+    pub now: Now,
+    pub place: usize,
+    pub stats: &'a mut Stats,
+    pub calls: &'a mut VecDeque<Call>,
+}
+
+pub struct Connection {
+    pub stream: Stream,
+    pub(super) session: Session,
+    input: Buffer,
+    output: Buffer,
+    parser: Parser,
+    pipeline: Pipeline<Job>,
+    /// Sums over the jobs in the pipeline.
+    job_bytes: usize,
+    lanes: usize,
+    /// When the first and the last bytes of `input` were read.
+    begun_us: Option<u64>,
+    received_us: Option<u64>,
+    /// `input` holds no complete request.
+    needs_input: bool,
+    /// It has stopped taking commands, so no event will announce those that wait.
+    is_paused: bool,
+    /// The client sends no more.
+    is_at_end: bool,
+    lingers_until_us: Option<u64>,
+}
+
+impl Connection {
+    pub(super) fn new(mut stream: Stream, session: Session) -> Connection {
+        let mut input = Buffer::default();
+        stream.take_buffered(|part| input.end().extend_from_slice(part));
+        Connection {
+            stream,
+            session,
+            input,
+            output: Buffer::default(),
+            parser: Parser::default(),
+            pipeline: Pipeline::default(),
+            job_bytes: 0,
+            lanes: 0,
+            begun_us: None,
+            received_us: None,
+            needs_input: false,
+            is_paused: false,
+            is_at_end: false,
+            lingers_until_us: None,
+        }
+    }
+
+    pub(super) fn bytes(&self) -> usize {
+        self.input.capacity() + self.output.capacity() + self.pipeline.bytes() + self.job_bytes
+    }
+
+    pub(super) fn lanes(&self) -> usize {
+        self.lanes
+    }
+
+    fn has_room(&self) -> bool {
+        !self.pipeline.has_barrier()
+            && self.lanes < self.session.window()
+            && self.job_bytes < PIPELINE_BYTES
+            && self.output.contents().len() < self.session.unread_limit()
+    }
+
+    /// Receives at most once. Returns whether the socket may have more.
+    pub(super) fn receive(&mut self, buffer: &mut [u8]) -> bool {
+        let is_closing = self.session.is_closing;
+        if !self.needs_input && !is_closing {
+            return true;
+        }
+        let received = self.stream.receive(buffer, |part| {
+            if !is_closing {
+                self.input.end().extend_from_slice(part);
+                (self.needs_input, self.received_us) = (false, None);
+            }
+        });
+        self.is_at_end |= received.is_err();
+        self.session.is_closing |= self.is_at_end;
+        received.unwrap_or(false)
+    }
+
+    /// Starts the commands that were received. Returns whether it needs another turn.
+    pub(super) fn take_commands(&mut self, turn: &mut Turn, socket_has_more: bool) -> bool {
+        let received_us = *self.received_us.get_or_insert(turn.now.mono_us);
+        for _ in 0..TURN {
+            self.needs_input |= self.input.contents().is_empty();
+            if self.needs_input || self.session.is_closing {
+                return socket_has_more;
+            }
+            self.is_paused = !self.has_room();
+            if self.is_paused {
+                return false;
+            }
+            let begun_us = self.begun_us.take().unwrap_or(received_us);
+            match self.parser.parse(self.input.contents(), self.session.limits()) {
+                Ok(None) => (self.needs_input, self.begun_us) = (true, Some(begun_us)),
+                Ok(Some((request, length))) => {
+                    self.input.consume(length);
+                    self.admit(request, begun_us);
+                }
+                Err(error) => {
+                    self.session.is_closing = true;
+                    self.refuse(Error::new(error.to_string()));
+                }
+            }
+            self.run(turn);
+        }
+        true
+    }
+
+    fn admit(&mut self, request: Vec<Bytes>, begun_us: u64) {
+        let Some(name) = request.first() else { return };
+        if dispatch::is_http(name) {
+            self.session.is_closing = true;
+            return self.session.note_http();
+        }
+        let command = match dispatch::check(&mut self.session, &request) {
+            Ok(command) => command,
+            Err(error) => return self.refuse(error),
+        };
+        let order = match command.scope {
+            Scope::Alone => Order::Alone,
+            _ => Order::of_keys(command.keys(&request)),
+        };
+        let keys = command.keys(&request).len();
+        self.push(Job::new(Ok((command.run, request)), keys, begun_us), order);
+    }
+
+    fn refuse(&mut self, error: Error) {
+        self.push(Job::new(Err(error), 0, 0), Order::Keys(Default::default()));
+    }
+
+    fn push(&mut self, job: Job, order: Order) {
+        self.job_bytes += job.bytes();
+        self.lanes += job.lanes;
+        self.pipeline.push(job, order);
+    }
+
+    /// Encodes the replies that are due, and starts the commands that may start.
+    fn run(&mut self, turn: &mut Turn) {
+        loop {
+            while let Some(job) = self.pipeline.pop() {
+                self.job_bytes -= job.bytes();
+                self.lanes -= job.lanes;
+                let reply = job.reply.expect("a job finishes with its reply");
+                turn.stats.commands += 1;
+                if let Value::Error(error) = &reply {
+                    turn.stats.errors[error.prefix as usize] += 1;
+                }
+                reply.encode(self.session.protocol, self.output.end());
+            }
+            let Some(number) = self.pipeline.next_ready() else { return };
+            self.advance(turn, number, |job, cx| (0, job.start(cx)));
+        }
+    }
+
+    fn advance(
+        &mut self,
+        turn: &mut Turn,
+        number: u64,
+        step: impl FnOnce(&mut Job, &mut Context) -> (usize, Next),
+    ) {
+        let (id, session) = (self.session.id, &mut self.session);
+        let mut cx = Context { node: turn.node, now: turn.now, stats: turn.stats, session };
+        let job = self.pipeline.item(number);
+        self.job_bytes -= job.bytes();
+        let (next, begun_us) = (step(job, &mut cx), job.begun_us);
+        job.advance(&mut cx, next, |part, request, then| {
+            let (part, is_write) = (part as u32, !request.operation.is_read());
+            let ticket = Ticket { place: turn.place, id, number, part, is_write, then };
+            turn.calls.push_back((ticket, begun_us, request));
+        });
+        self.job_bytes += job.bytes();
+        if job.reply.is_some() {
+            self.pipeline.finish(number);
+        }
+    }
+
+    /// Continues a command with the node's reply.
+    pub(super) fn answer(&mut self, turn: &mut Turn, ticket: Ticket, reply: Reply) {
+        let held = self.job_bytes + self.output.contents().len();
+        let (may_have_written, answered) = match reply {
+            Reply::Written { .. } => (true, Ok(Default::default())),
+            Reply::Failed(failure) => (failure.outcome() == Outcome::Unknown, Err(failure)),
+            Reply::Read(answer) if ticket.is_write => {
+                (Report::unpack(&answer).is_none_or(|it| it.status == Status::Applied), Ok(answer))
+            }
+            Reply::Read(_) if held > self.session.handle.open.memory.limit / REPLIES_PART => {
+                let what = "this connection's replies exceed a quarter of `limits.buffer_mib`";
+                (false, Err(Failure::Overloaded { what: what.into() }))
+            }
+            Reply::Read(answer) => (false, Ok(answer)),
+        };
+        self.advance(turn, ticket.number, |job, cx| {
+            job.may_have_written |= may_have_written;
+            (ticket.part as usize, (ticket.then)(cx, answered))
+        });
+        self.run(turn);
+    }
+
+    /// Sends what the socket takes. Returns whether the connection stays open.
+    pub(super) fn send(&mut self, now_us: u64) -> bool {
+        while !self.output.contents().is_empty() || self.stream.has_unsent() {
+            match self.stream.write(self.output.contents()) {
+                Ok(count) => self.output.consume(count),
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+                Err(error) => return error.kind() == io::ErrorKind::WouldBlock,
+            }
+        }
+        if !self.session.is_closing || !self.pipeline.is_empty() {
+            return true;
+        }
+        let until_us = *self.lingers_until_us.get_or_insert_with(|| {
+            self.stream.finish();
+            now_us + LINGER_US
+        });
+        !self.is_at_end && now_us < until_us
+    }
+
+    /// Whether a pause has just ended.
+    pub(super) fn resumes(&mut self) -> bool {
+        self.is_paused && self.has_room() && std::mem::take(&mut self.is_paused)
+    }
+}

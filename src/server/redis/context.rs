@@ -1,0 +1,99 @@
+//! What a command knows of its node and connection, and the requests that it can make.
+
+use super::clients::Stats;
+use super::error::Error;
+use super::job::{Next, Step};
+use super::session::Session;
+use super::suggestion::{self, Need};
+use bytes::Bytes;
+use quorate_api::atomic::{Atomic, Report, Status};
+use quorate_api::{Operation, Request};
+use quorate_protocol::{Node, Now};
+use quorate_strategies::conflict::Answer;
+
+pub struct Context<'a> {
+    pub node: &'a Node,
+    pub now: Now,
+    pub stats: &'a Stats,
+    pub session: &'a mut Session,
+}
+
+/// What the keyspace of a key offers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Linearizable,
+    /// A write replaces the value.
+    Register,
+    /// A write replaces only the versions that its context covers.
+    Siblings,
+    Counter,
+    Set,
+}
+
+/// A closure that continues a command.
+pub trait Continuation<T>: FnOnce(&mut Context, T) -> Next + Send + 'static {}
+
+impl<T, F: FnOnce(&mut Context, T) -> Next + Send + 'static> Continuation<T> for F {}
+
+impl Context<'_> {
+    pub fn kind(&self, key: &[u8]) -> Kind {
+        match self.node.resolver_of(key) {
+            None => Kind::Linearizable,
+            Some(it) if !it.keeps_concurrent() && !it.needs_record() => Kind::Register,
+            Some(it) if it.is_counter() => Kind::Counter,
+            Some(it) if it.is_set() => Kind::Set,
+            Some(_) => Kind::Siblings,
+        }
+    }
+
+    pub fn now_ms(&self) -> u64 {
+        self.now.wall_us / 1_000
+    }
+
+    /// A request at the connection's level. Linearizable keys always take a majority.
+    pub fn request(&self, key: Bytes, operation: Operation) -> Request {
+        let Session { read_level, write_level, .. } = &*self.session;
+        let level = if operation.is_read() { *read_level } else { *write_level };
+        let level = level.filter(|_| self.kind(operation.subject(&key)) != Kind::Linearizable);
+        Request { key, operation, level, context: None, timeout_ms: None, sloppy: None }
+    }
+
+    /// The answer has at most one value, and a context that covers all siblings.
+    pub fn read(&self, key: &Bytes, then: impl Continuation<Answer>) -> Next {
+        let has_siblings = self.kind(key) == Kind::Siblings;
+        let operation = if has_siblings { Operation::GetNewest } else { Operation::Get };
+        call(self.request(key.clone(), operation), then)
+    }
+
+    /// `seen` is the context of an earlier read, or empty.
+    pub fn write(
+        &self,
+        key: Bytes,
+        operation: Operation,
+        seen: Bytes,
+        then: impl Continuation<Answer>,
+    ) -> Next {
+        let context = (!seen.is_empty()).then_some(seen);
+        call(Request { context, ..self.request(key, operation) }, then)
+    }
+
+    pub fn atomic(
+        &self,
+        key: &Bytes,
+        atomic: Atomic,
+        then: impl FnOnce(Report) -> Next + Send + 'static,
+    ) -> Next {
+        if self.kind(key) != Kind::Linearizable {
+            return Err(suggestion::keyspace(self, key, Need::Atomicity));
+        }
+        call(self.request(key.clone(), atomic.into()), |_, answer| {
+            let report = Report::unpack(&answer).ok_or_else(|| Error::new("malformed report"))?;
+            if report.status == Status::TooLarge { Err(Error::too_large()) } else { then(report) }
+        })
+    }
+}
+
+/// A request whose failure ends the command.
+pub fn call(request: Request, then: impl Continuation<Answer>) -> Next {
+    Ok(Step::Call(request, Box::new(|cx, answered| then(cx, answered?))))
+}

@@ -1,0 +1,46 @@
+//! The Redis protocol (RESP2, RESP3 and inline commands), served by the driver's loop.
+//!
+//! ```text
+//!   port ─► clients ─► connection: parser ─► dispatch ─► pipeline ─► job ─► reply
+//!                                              │                     │ ▲
+//!                                            table ─► commands       ▼ │ requests to the node
+//! ```
+//!
+//! A command is a function that returns a `Step`: its reply, or a request to the node with the
+//! function that continues after it. These requests take the same path as those of other clients.
+//!
+//! # Invariants
+//!
+//! * Replies keep the order of their commands, and commands on one key run one after another.
+//! * A command's role is checked for all its keys before it starts, and again for each request.
+//! * An error has the prefix `UNCERTAIN` exactly if its command may have changed something.
+//! * A connection is read only while its pipeline has room and its client reads the replies.
+
+mod arguments;
+mod buffer;
+mod clients;
+mod commands;
+mod connection;
+mod context;
+mod dispatch;
+mod error;
+mod glob;
+mod job;
+mod parser;
+mod pipeline;
+mod port;
+mod reply;
+mod session;
+mod suggestion;
+mod table;
+#[cfg(test)]
+mod tests;
+
+pub use clients::{Clients, Stats};
+pub use connection::{Connection, Ticket};
+pub use port::listen;
+
+#[cfg(test)]
+pub fn command_names() -> impl Iterator<Item = &'static str> {
+    table::COMMANDS.iter().map(|it| it.name)
+}

@@ -1,0 +1,107 @@
+//! Replies, and their encoding in RESP2 and RESP3.
+
+use super::error::Error;
+use bytes::Bytes;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Protocol {
+    Resp2 = 2,
+    Resp3 = 3,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Value {
+    Null,
+    Status(&'static str),
+    Error(Error),
+    Integer(i64),
+    Bulk(Bytes),
+    /// Text that a client prints as it is.
+    Verbatim(String),
+    Array(Vec<Value>),
+    Set(Vec<Value>),
+    Map(Vec<(&'static str, Value)>),
+}
+
+pub const OK: Value = Value::Status("OK");
+
+impl Value {
+    pub fn bulk(bytes: impl Into<Bytes>) -> Value {
+        Value::Bulk(bytes.into())
+    }
+
+    /// Roughly its size in memory.
+    pub fn bytes(&self) -> usize {
+        let contents = match self {
+            Value::Null | Value::Status(_) | Value::Integer(_) => 0,
+            Value::Error(Error { message: text, .. }) | Value::Verbatim(text) => text.len(),
+            Value::Bulk(bytes) => bytes.len(),
+            Value::Array(items) | Value::Set(items) => items.iter().map(Value::bytes).sum(),
+            Value::Map(pairs) => pairs.iter().map(|pair| pair.1.bytes()).sum(),
+        };
+        size_of::<Value>() + contents
+    }
+
+    pub fn encode(&self, protocol: Protocol, out: &mut Vec<u8>) {
+        let is_resp3 = protocol == Protocol::Resp3;
+        match self {
+            Value::Null if is_resp3 => line(b'_', "", out),
+            Value::Null => line(b'$', "-1", out),
+            Value::Status(text) => line(b'+', text, out),
+            // A message may quote the client, and a line break would begin another reply.
+            Value::Error(error) => line(b'-', &error.to_string().replace(['\r', '\n'], " "), out),
+            Value::Integer(value) => number(b':', *value, out),
+            Value::Bulk(bytes) => blob(b'$', bytes, out),
+            Value::Verbatim(text) if is_resp3 => blob(b'=', format!("txt:{text}").as_bytes(), out),
+            Value::Verbatim(text) => blob(b'$', text.as_bytes(), out),
+            Value::Array(items) | Value::Set(items) => {
+                let is_set = is_resp3 && matches!(self, Value::Set(_));
+                number(if is_set { b'~' } else { b'*' }, items.len(), out);
+                items.iter().for_each(|item| item.encode(protocol, out));
+            }
+            Value::Map(pairs) => {
+                let (kind, per_pair) = if is_resp3 { (b'%', 1) } else { (b'*', 2) };
+                number(kind, per_pair * pairs.len(), out);
+                for (name, value) in pairs {
+                    blob(b'$', name.as_bytes(), out);
+                    value.encode(protocol, out);
+                }
+            }
+        }
+    }
+}
+
+fn line(kind: u8, text: &str, out: &mut Vec<u8>) {
+    out.push(kind);
+    out.extend_from_slice(text.as_bytes());
+    out.extend_from_slice(b"\r\n");
+}
+
+fn number(kind: u8, value: impl itoa::Integer, out: &mut Vec<u8>) {
+    line(kind, itoa::Buffer::new().format(value), out);
+}
+
+fn blob(kind: u8, bytes: &[u8], out: &mut Vec<u8>) {
+    number(kind, bytes.len(), out);
+    out.reserve(bytes.len() + 2);
+    out.extend_from_slice(bytes);
+    out.extend_from_slice(b"\r\n");
+}
+
+impl From<Option<Bytes>> for Value {
+    fn from(bytes: Option<Bytes>) -> Value {
+        bytes.map_or(Value::Null, Value::Bulk)
+    }
+}
+
+impl From<bool> for Value {
+    fn from(flag: bool) -> Value {
+        Value::Integer(flag.into())
+    }
+}
+
+impl From<usize> for Value {
+    fn from(count: usize) -> Value {
+        Value::Integer(count as i64)
+    }
+}

@@ -1,0 +1,209 @@
+//! Tests of the parts that need no node.
+#![allow(clippy::unwrap_used)]
+
+use super::buffer::Buffer;
+use super::error::Error;
+use super::glob::Glob;
+use super::parser::{Limits, Parser, ProtocolError, integer};
+use super::pipeline::{Order, Pipeline};
+use super::reply::{Protocol, Value};
+use super::suggestion::{prefix_of, quoted};
+use bytes::Bytes;
+use proptest::collection::vec;
+use proptest::prelude::*;
+use proptest::sample::select;
+use proptest::test_runner::RngSeed;
+
+const LIMITS: Limits = Limits { arguments: 8, argument_bytes: 1_000, request_bytes: 9_000 };
+
+/// The requests in a stream that arrives in parts of `cut` bytes.
+fn parse(stream: &[u8], cut: usize) -> (Vec<Vec<Bytes>>, Option<ProtocolError>) {
+    let (mut parser, mut input, mut requests) = (Parser::default(), Buffer::default(), Vec::new());
+    for part in stream.chunks(cut) {
+        input.end().extend_from_slice(part);
+        while let Some(parsed) = parser.parse(input.contents(), LIMITS).transpose() {
+            let Ok((request, length)) = parsed else { return (requests, parsed.err()) };
+            input.consume(length);
+            requests.push(request);
+        }
+    }
+    (requests, None)
+}
+
+fn encoded(value: &Value, protocol: Protocol) -> Vec<u8> {
+    let mut out = Vec::new();
+    value.encode(protocol, &mut out);
+    out
+}
+
+fn requests(bytes: usize) -> impl Strategy<Value = Vec<Vec<Bytes>>> {
+    vec(vec(vec(any::<u8>(), 0..=bytes).prop_map(Bytes::from), 0..=LIMITS.arguments), 0..3)
+}
+
+fn matches_slowly(pattern: &[u8], text: &[u8]) -> bool {
+    match (pattern, text) {
+        ([b'*', rest @ ..], _) => (0..=text.len()).any(|at| matches_slowly(rest, &text[at..])),
+        ([first, rest @ ..], [byte, text @ ..]) => {
+            [b'?', *byte].contains(first) && matches_slowly(rest, text)
+        }
+        _ => pattern == text,
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        rng_seed: RngSeed::Fixed(1),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
+
+    #[test]
+    fn arrays_survive_any_cut(sent in requests(700), cut in 1..2_000_usize) {
+        let array = |it: &Vec<Bytes>| Value::Array(it.iter().cloned().map(Value::Bulk).collect());
+        let stream = sent.iter().flat_map(|it| encoded(&array(it), Protocol::Resp2));
+        let stream = Vec::from_iter(stream);
+        prop_assert_eq!(parse(&stream, cut), (sent, None));
+    }
+
+    #[test]
+    fn quoted_inline_commands_survive_any_cut(sent in requests(20), cut in 1..40_usize) {
+        let word = |it: &Bytes| format!("\"{}\" ", it.escape_ascii());
+        let lines = sent.iter().map(|it| String::from_iter(it.iter().map(word)) + "\r\n");
+        let stream = String::from_iter(lines);
+        prop_assert_eq!(parse(stream.as_bytes(), cut), (sent, None));
+    }
+
+    #[test]
+    fn noise_parses_the_same_however_it_is_cut(
+        parts in vec(select(&[
+            "*1\r\n", "*2\r\n", "$1\r\na\r\n", "*", "$", "-", "0", "9999", "\r\n", "\n", "\"", "'",
+            "\\", "x", " ",
+        ][..]), 0..30),
+    ) {
+        let stream = parts.concat().into_bytes();
+        prop_assert_eq!(parse(&stream, 1), parse(&stream, usize::MAX));
+    }
+
+    #[test]
+    fn patterns_match_as_their_definition_says(pattern in "[ab*?]{0,5}", text in "[ab]{0,5}") {
+        let (glob, text) = (Glob::new(pattern.as_bytes()).unwrap(), text.as_bytes());
+        prop_assert_eq!(glob.matches(text), matches_slowly(pattern.as_bytes(), text));
+        prop_assert!(!glob.matches(text) || text.starts_with(&Vec::from_iter(glob.prefix())));
+    }
+
+    /// A command without keys stands for one that runs alone.
+    #[test]
+    fn a_command_runs_exactly_when_no_earlier_one_conflicts(
+        commands in vec(vec(0..6_u64, 0..5), 1..30),
+        picks in vec(any::<usize>(), 30),
+    ) {
+        let (mut pipeline, mut pushed) = (Pipeline::default(), 0);
+        let (mut running, mut popped) = (Vec::new(), Vec::new());
+        let mut open = Vec::from_iter(0..commands.len());
+        let conflict = |a: usize, b: usize| {
+            let (a, b) = (&commands[a], &commands[b]);
+            a.is_empty() || b.is_empty() || a.iter().any(|key| b.contains(key))
+        };
+        for pick in &picks[..commands.len()] {
+            while let Some(keys) = commands.get(pushed).filter(|_| !pipeline.has_barrier()) {
+                let order = Order::Keys(keys.iter().copied().collect());
+                pipeline.push(pushed, if keys.is_empty() { Order::Alone } else { order });
+                pushed += 1;
+            }
+            running.extend(std::iter::from_fn(|| pipeline.next_ready().map(|it| it as usize)));
+            running.sort_unstable();
+            let is_free = |it: &usize| !open.iter().any(|at| at < it && conflict(*at, *it));
+            prop_assert_eq!(&running, &Vec::from_iter(open.iter().copied().filter(is_free)));
+            let finished = running.remove(pick % running.len());
+            open.retain(|it| *it != finished);
+            pipeline.finish(finished as u64);
+            popped.extend(std::iter::from_fn(|| pipeline.pop()));
+        }
+        prop_assert_eq!(popped, Vec::from_iter(0..commands.len()));
+    }
+}
+
+#[test]
+fn oversized_and_nested_requests_are_refused_before_allocation() {
+    // So a parser that waits for the rest of a request holds no memory.
+    assert!(!std::mem::needs_drop::<Parser>());
+    let limits = Limits { arguments: 8, argument_bytes: 40, request_bytes: 50 };
+    for (head, said) in [
+        ("*9\r\n", "invalid multibulk length 9; allowed: at most 8"),
+        ("*9223372036854775807\r\n", "allowed: at most 8"),
+        ("*1111111111111111111111", "invalid multibulk length"),
+        ("*1\r\n$41\r\n", "invalid bulk length 41; allowed: at most 40"),
+        ("*1\r\n$9223372036854775807\r\n", "allowed: at most 40"),
+        ("*1\r\n$-1\r\n", "invalid bulk length"),
+        ("*2\r\n$1\r\na\r\n$40\r\n", "invalid request length 58; allowed: at most 50"),
+        ("*1\r\n*", "expected '$', got '*'"),
+        ("*1\r\n%", "expected '$', got '%'"),
+        ("*1\r\n$1\r\nabc", "invalid CRLF in request"),
+        ("a \"b\"c\n", "unbalanced quotes in request"),
+        (&"a".repeat(50), "too big inline request"),
+    ] {
+        let error = Parser::default().parse(head.as_bytes(), limits).unwrap_err();
+        assert!(error.to_string().ends_with(said), "{head:?}: {error}");
+    }
+    // No machine has the memory that these headers announce.
+    let limits = Limits { arguments: 1 << 62, argument_bytes: 1 << 62, request_bytes: usize::MAX };
+    let head = format!("*{0}\r\n${0}\r\n", 1_u64 << 62);
+    assert_eq!(Parser::default().parse(head.as_bytes(), limits), Ok(None));
+}
+
+#[test]
+fn large_requests_are_not_kept_in_memory_by_a_key_or_an_idle_buffer() {
+    let request = Value::Array(vec![Value::bulk(vec![0; 1_000]); 3]);
+    assert!(parse(&encoded(&request, Protocol::Resp2), 100).0[0].iter().all(Bytes::is_unique));
+    let mut buffer = Buffer::default();
+    buffer.end().resize(1 << 20, 0);
+    buffer.consume((1 << 20) - 1);
+    assert!(buffer.capacity() < 8 << 10 && buffer.contents() == [0]);
+}
+
+#[test]
+fn integers_have_one_spelling() {
+    for number in [0, -1, 10, i64::MIN, i64::MAX] {
+        assert_eq!(integer(number.to_string().as_bytes()), Some(number));
+    }
+    for text in ["", "-", "-0", "01", "+1", " 1", "1 ", "1.0", "9223372036854775808"] {
+        assert_eq!(integer(text.as_bytes()), None, "{text}");
+    }
+}
+
+#[test]
+fn replies_use_the_types_of_their_protocol() {
+    for (value, expected) in [
+        (Value::Set(vec![Value::Null]), ["*1|$-1|", "~1|_|"]),
+        (Value::Map(vec![("a", Value::Integer(-1))]), ["*2|$1|a|:-1|", "%1|$1|a|:-1|"]),
+        (Value::Verbatim("a".into()), ["$1|a|", "=5|txt:a|"]),
+        (Value::Error(Error::new("a\r\n+OK")), ["-ERR a  +OK|"; 2]),
+    ] {
+        let found = [Protocol::Resp2, Protocol::Resp3].map(|it| encoded(&value, it));
+        assert_eq!(found, expected.map(|it| it.replace('|', "\r\n").into_bytes()));
+    }
+}
+
+#[test]
+fn patterns_have_classes_and_escapes() {
+    for (pattern, yes, no) in [
+        ("[c-a]", "b", "d"),
+        ("[^ab]", "c", "b"),
+        ("[\\]]", "]", "\\"),
+        ("[ab", "a", "["),
+        ("\\*\\", "*\\", "a\\"),
+        (&("*a".repeat(50) + "b"), &("a".repeat(99) + "b"), &"a".repeat(99)),
+    ] {
+        let glob = Glob::new(pattern.as_bytes()).unwrap();
+        assert!(glob.matches(yes.as_bytes()) && !glob.matches(no.as_bytes()), "{pattern}");
+    }
+}
+
+#[test]
+fn a_suggested_prefix_is_one_shell_word() {
+    for (key, word) in
+        [(&b"a:b:c"[..], "a:"), (b"hits", "hits"), (b"a\xff:", "a"), (b"$(a)'\nb", r"'$(a)'\'''")]
+    {
+        assert_eq!(quoted(prefix_of(key)), word);
+    }
+}
