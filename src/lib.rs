@@ -20,7 +20,7 @@ mod facade;
 
 pub use bytes::Bytes;
 pub use facade::{checker, engine, experiment, level, message, node, report, server, sim};
-pub use quorate_api::{factor, keyspace, token, ttl};
+pub use quorate_api::{atomic, factor, keyspace, token, ttl};
 pub use quorate_client as client;
 pub use quorate_config as config;
 pub use quorate_laws as laws;

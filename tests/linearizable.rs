@@ -1,7 +1,9 @@
 //! Linearizable keys on real processes that are killed and started again.
 
-use crate::common::Cluster;
 use crate::common::http::try_request;
+use crate::common::{Cluster, until};
+use quorate::atomic::{Atomic, Update};
+use quorate::client::{CallOptions, Client, Options};
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::thread;
@@ -80,4 +82,28 @@ fn a_lock_has_one_holder() {
     assert_eq!(take(2, "bob").status, 200);
     assert_eq!(cluster.request(1, "DELETE", "/v1/kv/lock%2Fa", &held, b"").status, 412);
     assert_eq!(cluster.request(3, "GET", "/v1/kv/lock%2Fa", &[], b"").text(), "bob");
+}
+
+#[tokio::test]
+async fn values_expire_by_their_own_ttl_or_that_of_their_keyspace() {
+    let keyspace = "{name: leases, prefix: l, linearizable: true, ttl_ms: 900000}";
+    let cluster = Cluster::start(3, &format!("{{keyspaces: [{keyspace}]}}"));
+    for node in 1..=3 {
+        cluster.agreed_id(node);
+    }
+    let take = |node, path| cluster.request(node, "PUT", path, &[("if-none-match", "*")], b"1");
+    assert_eq!(take(1, "/v1/kv/lease?ttl=0.05").status, 200);
+    until("the lease is free", || take(2, "/v1/kv/lease").status == 200);
+    assert_eq!(take(3, "/v1/kv/lease").status, 412);
+
+    let client = Client::connect(&[cluster.grpc(1)], Options::default()).await.unwrap();
+    let options = CallOptions::default();
+    for (key, sum) in [("lease", "6"), ("limit", "5")] {
+        let report = client.atomic(key.into(), Atomic::new(Update::Add(5)), &options).await;
+        assert_eq!(report.unwrap().value.unwrap(), sum);
+        let answer = client.get(key.into(), &options).await.unwrap();
+        assert!(answer.values[0].payload.expires_at_ms.is_some());
+    }
+    let refused = client.atomic("plain".into(), Atomic::new(Update::Delete), &options).await;
+    assert!(refused.unwrap_err().to_string().contains("create a linearizable keyspace"));
 }

@@ -38,7 +38,7 @@ struct Create {
     #[arg(long, value_name = "STRATEGY", value_parser = conflict)]
     conflict: Option<Choice<Conflict>>,
     /// Use Paxos, with compare-and-set
-    #[arg(long, conflicts_with_all = ["conflict", "r", "w", "ttl_ms"])]
+    #[arg(long, conflicts_with_all = ["conflict", "r", "w"])]
     linearizable: bool,
     /// Default read consistency level
     #[arg(long, short, value_name = "LEVEL")]

@@ -171,7 +171,7 @@ pub(crate) fn request(key: Bytes, operation: Operation, options: &CallOptions) -
 
 /// The failure if a reply does not fit its request. Only a node of another release sends such
 /// replies.
-fn unexpected_reply(asked: &str, maybe_done: bool) -> Failure {
+pub(crate) fn unexpected_reply(asked: &str, maybe_done: bool) -> Failure {
     let reason = format!("unexpected reply from the coordinator to {asked}");
     Failure::Refused { acks: 0, needed: 0, reason, maybe_done }
 }

@@ -1,6 +1,7 @@
 //! Which release each member runs, and which features are active.
 
 use super::{Client, ClientError};
+use quorate_api::Failure;
 use quorate_api::cluster::{Agreement, Hello, InactiveFeature};
 use quorate_strategies::NodeId;
 use quorate_wire::{Ask, StatusReply};
@@ -56,5 +57,12 @@ impl Client {
     /// If it is not. The error names the members that the feature waits for.
     pub async fn require(&self, feature: &str) -> Result<Agreement, InactiveFeature> {
         self.describe_all().await.require(feature).cloned()
+    }
+
+    /// Fails unless all members understand the requests of a feature, active or not.
+    pub(crate) async fn require_support(&self, feature: &str) -> Result<(), Failure> {
+        let inactive = self.require(feature).await.err().filter(|it| !it.waits_for().is_empty());
+        let Some(reason) = inactive.map(|it| it.to_string()) else { return Ok(()) };
+        Err(Failure::Refused { acks: 0, needed: 0, reason, maybe_done: false })
     }
 }

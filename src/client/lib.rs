@@ -37,6 +37,7 @@
 //! * Nodes do not send a new topology to clients. A client asks for it every 5 s, and when it loses
 //!   a connection.
 
+mod atomics;
 mod calls;
 mod centers;
 mod compaction;
@@ -214,6 +215,7 @@ struct Shared {
     budget: Budget,
     /// Set once all members are known to support scans.
     has_scans: tokio::sync::OnceCell<()>,
+    has_atomics: tokio::sync::OnceCell<()>,
     /// Cancelled when the last clone is dropped: ends all tasks.
     stop: CancellationToken,
     /// Notified when a connection is lost.
@@ -292,6 +294,7 @@ impl Client {
             routing: ArcSwap::from_pointee(Routing::new(layout, nodes)),
             refusals: Mutex::default(),
             has_scans: Default::default(),
+            has_atomics: Default::default(),
             locality: Default::default(),
             options,
             stop,

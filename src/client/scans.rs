@@ -63,11 +63,6 @@ impl Client {
 
     /// Asks the members until it has once found that all of them understand these requests.
     async fn require_scans(&self) -> Result<(), Failure> {
-        let ask = || async {
-            let inactive = self.require(SCANS).await.err().filter(|it| !it.waits_for().is_empty());
-            let Some(reason) = inactive.map(|it| it.to_string()) else { return Ok(()) };
-            Err(Failure::Refused { acks: 0, needed: 0, reason, maybe_done: false })
-        };
-        self.shared.has_scans.get_or_try_init(ask).await.copied()
+        self.shared.has_scans.get_or_try_init(|| self.require_support(SCANS)).await.copied()
     }
 }

@@ -1,6 +1,7 @@
 //! The world as its drivers use it.
 #![allow(clippy::unwrap_used)]
 
+mod atomics;
 mod centers;
 mod keyspaces;
 mod upgrades;

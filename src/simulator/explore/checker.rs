@@ -9,6 +9,7 @@
 //!
 //! [`Invariant`] lists the invariants, and the faults under which they are not checked.
 
+mod atomics;
 mod availability;
 mod copies;
 mod data_loss;
@@ -282,7 +283,7 @@ impl Checker {
             return self.set_reply(world, sent, reply);
         }
         if self.is_linearizable(sent) {
-            self.linearizable.replied(world.now_us(), sent, reply);
+            self.linearizable.replied(world, sent, reply);
             return Ok(());
         }
         match reply {

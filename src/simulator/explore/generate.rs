@@ -4,6 +4,7 @@
 //! cluster would rarely do anything interesting. This is swarm testing (Groce, Zhang, Eide, Chen,
 //! Regehr: "Swarm Testing", ISSTA 2012).
 
+mod atomics;
 mod centers;
 mod cluster;
 mod faults;
@@ -68,6 +69,7 @@ pub fn generate(seed: u64, shape: &ScenarioOptions) -> Result<Plan, InvalidSetti
     generator.locations.clone_from(&config.locations);
     generator.body();
     generator.add_keyspace(&config, shape);
+    generator.add_atomics(&config);
     Ok(Plan { setup, body: generator.body })
 }
 

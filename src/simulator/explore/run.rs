@@ -90,6 +90,9 @@ pub fn play_marked(
         let violation = player.observer.violation().cloned();
         run.violation = violation.map(|it| locate(&player, it, statements.len() - 1));
     }
+    for mark in player.observer.marks() {
+        marks.entry(*mark).or_insert(statements.len() - 1);
+    }
     run.totals.outcomes = player.observer.outcomes();
     let stats = player.world().stats();
     (run.totals.events, run.totals.packets_lost) = (stats.events, stats.lost);

@@ -129,3 +129,19 @@ fn a_refused_increment_between_two_deletes_is_no_violation() {
                   add n1 k 1 level=9\ntick 8s\ndelete n1 k\ntick 3s\nget n1 k\n";
     assert_eq!(play(&statements(script)).unwrap().violation, None);
 }
+
+#[test]
+fn random_atomic_operations_are_verified_under_faults() {
+    let faults = "crash,partition,clock,loss,pause".parse().unwrap();
+    let options = ScenarioOptions { faults, linearizable: true, ..ScenarioOptions::default() };
+    let (mut verified, mut undecided) = (0, 0);
+    for seed in 1..=30 {
+        let statements = generate(seed, &options).unwrap().statements().unwrap();
+        let (run, marks) = super::run::play_marked(&statements).unwrap();
+        assert!(run.violation.is_none(), "seed {seed}: {:?}", run.violation);
+        verified += u32::from(marks.contains_key("atomic operations or expiry were verified"));
+        undecided +=
+            u32::from(marks.contains_key("atomic operations had too many orders to check"));
+    }
+    assert!(verified >= 20 && undecided <= 1, "{verified} verified, {undecided} undecided");
+}

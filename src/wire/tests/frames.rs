@@ -119,3 +119,35 @@ fn what_is_no_frame_says_what_it_is() {
     let ping = receive(&single(Kind::Ping, &()), 1).unwrap();
     assert_eq!(ping[0].kind, Kind::Ping);
 }
+
+#[test]
+fn every_atomic_operation_comes_back() {
+    use quorate_api::Operation;
+    use quorate_api::atomic::{Atomic, Condition::*, Expiry, Update};
+    let expiries = [Expiry::Default, Expiry::Never, Expiry::Keep, Expiry::AfterMs(7)];
+    let put = Update::Put { value: "a".into(), expiry: Expiry::AtMs(9) };
+    let updates = [
+        put,
+        Update::Delete,
+        Update::Append("b".into()),
+        Update::Add(-1),
+        Update::AddFloat("1.5".into()),
+    ];
+    let conditions = [
+        Always,
+        Absent,
+        Present,
+        Equals("c".into()),
+        Persistent,
+        Expiring,
+        Extends,
+        Shortens,
+        ShortensExpiring,
+    ];
+    let pairs = updates.into_iter().chain(expiries.map(Update::Expire)).zip(conditions);
+    let all: Vec<Operation> = pairs
+        .map(|(update, it)| Atomic::new(update).only_if(it).returning_previous(true).into())
+        .collect();
+    let frame = receive(&batch(Kind::Requests, &(), &all), 100).unwrap().remove(0);
+    assert_eq!(open::<(), Operation>(frame), Ok(((), all)));
+}

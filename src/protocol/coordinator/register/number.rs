@@ -75,3 +75,64 @@ fn decimal(number: Extended) -> String {
     let point = if fraction.is_empty() { "" } else { "." };
     format!("{sign}{whole:0>1}{point}{fraction}")
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use rand::{RngExt, SeedableRng};
+    use rand_xoshiro::Xoshiro256PlusPlus;
+
+    fn sum(held: &str, by: &str) -> Result<String, Status> {
+        add_float(Some(held.as_bytes()), by.as_bytes())
+    }
+
+    #[test]
+    fn only_a_plain_increment_accepts_other_forms_of_an_integer() {
+        for held in ["+0", "00", "-0"].map(|it| Some(it.as_bytes())) {
+            assert_eq!(add(held, 1), Err(Status::NotANumber));
+            assert_eq!(increment(held, 1), Ok("1".to_string()));
+        }
+        assert_eq!(add(Some(b"1"), i64::MAX), Err(Status::Overflow));
+    }
+
+    #[test]
+    fn sums_are_those_of_a_long_double() {
+        for (held, by, expected) in [
+            ("0.1", "0.2", "0.3"),
+            ("5.0e3", "+2E2", "5200"),
+            ("1000", ".1", "1000.09999999999999998"),
+            ("-1e-30", "0.", "0"),
+        ] {
+            assert_eq!(sum(held, by).as_deref(), Ok(expected));
+        }
+        for bad in ["", " 1", "1 ", "nan", "1e", "1e5000", "1e-5000", "1e99999999999999999999"] {
+            assert_eq!(sum("1", bad), Err(Status::NotANumber), "{bad}");
+        }
+        assert_eq!(sum("1", "-inf"), Err(Status::Overflow));
+        assert_eq!(sum("1e4932", "1e4932"), Err(Status::Overflow));
+    }
+
+    #[test]
+    fn doubles_are_printed_as_by_the_standard_library() {
+        let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
+        for _ in 0..500 {
+            let number =
+                f64::from(random.random::<i32>()) * 2f64.powi(random.random_range(-56..200));
+            let expected = format!("{number:.17}");
+            let expected = expected.trim_end_matches('0').trim_end_matches('.');
+            assert_eq!(sum("0", &format!("{number:.60}")).as_deref(), Ok(expected));
+        }
+    }
+
+    #[test]
+    fn any_text_is_refused_or_cancels_its_negative() {
+        let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
+        let parts = ["0", "1", "99999999999", "2147483647", "000", ".", "e", "e-", "E+", "x"];
+        for round in 0..5_000 {
+            let text =
+                String::from_iter((0..round % 7).map(|_| parts[random.random_range(0..10usize)]));
+            let result = sum(&text, &format!("-{text}"));
+            assert!(matches!(result.as_deref(), Ok("0") | Err(Status::NotANumber)), "{text}");
+        }
+    }
+}

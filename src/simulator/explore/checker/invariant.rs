@@ -53,6 +53,8 @@ pub enum Invariant {
     NoResurrection,
     /// The history of a linearizable key is linearizable. For such keys, this is the only check. It
     /// is done at the end of a scenario, unless a majority of the owners may have lost data.
+    /// This includes the results of atomic operations. A value expires once and for all, and on
+    /// time within the largest clock error so far.
     Linearizability,
     /// A request gets exactly one reply, and not after its deadline. The time while its coordinator
     /// is paused does not count.

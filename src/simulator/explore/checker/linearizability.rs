@@ -1,10 +1,12 @@
 //! Checks the histories of linearizable keys at the end of a scenario.
 
+use super::atomics::{self, Calls, Skew};
 use super::data_loss::{DataLoss, Lost};
 use super::invariant::{Invariant, Violation};
 use crate::scenario::SentRequest;
 use crate::world::World;
 use bytes::Bytes;
+use quorate_api::keyspace::Keyspace;
 use quorate_api::{self as api, Failure, Reply};
 use quorate_checks::linearizable::{Verdict, judge};
 use quorate_checks::{Action, Names, Operation, Outcome, Value, Version};
@@ -18,11 +20,16 @@ const BUDGET: usize = 100_000;
 
 /// The operations of each linearizable key.
 #[derive(Default)]
-pub struct Histories(BTreeMap<Bytes, KeyHistory>);
+pub struct Histories {
+    keys: BTreeMap<Bytes, KeyHistory>,
+    pub skew: Skew,
+}
 
 #[derive(Default)]
 struct KeyHistory {
     operations: Vec<Operation>,
+    /// The same for the model with expiry and atomic operations.
+    calls: Calls,
     /// The position of each request.
     positions: BTreeMap<ClientTag, usize>,
     /// The value of each version that clients know. None for a counter, because only a read tells
@@ -79,18 +86,19 @@ fn checker_value(value: &Bytes) -> Value {
 
 impl Histories {
     pub fn keys(&self) -> impl Iterator<Item = &Bytes> {
-        self.0.keys()
+        self.keys.keys()
     }
 
     pub fn forget(&mut self, is_gone: impl Fn(&[u8]) -> bool) {
-        self.0.retain(|key, _| !is_gone(key));
+        self.keys.retain(|key, _| !is_gone(key));
     }
 
     pub fn sent(&mut self, sent: &SentRequest) {
-        let history = self.0.entry(sent.request.key.clone()).or_default();
+        let history = self.keys.entry(sent.request.key.clone()).or_default();
         if let api::Operation::Put { value, .. } = &sent.request.operation {
             history.texts.insert(checker_value(value), String::from_utf8_lossy(value).into_owned());
         }
+        history.calls.sent(sent);
         history.positions.insert(sent.tag, history.operations.len());
         history.operations.push(Operation {
             // Linearizability needs no sessions, so each request is a client of its own.
@@ -105,8 +113,11 @@ impl Histories {
         });
     }
 
-    pub fn replied(&mut self, now_us: u64, sent: &SentRequest, reply: &Reply) {
-        let Some(history) = self.0.get_mut(&sent.request.key) else { return };
+    pub fn replied(&mut self, world: &World, sent: &SentRequest, reply: &Reply) {
+        let Some(history) = self.keys.get_mut(&sent.request.key) else { return };
+        let now_us = world.now_us();
+        self.skew.note(world);
+        history.calls.replied(sent.tag, now_us, self.skew, reply);
         let Some(position) = history.positions.get(&sent.tag) else { return };
         let mut operation = history.operations[*position];
         (operation.ended_us, operation.outcome) = (now_us, Outcome::Done);
@@ -146,7 +157,7 @@ impl Histories {
     }
 
     pub fn note_owners(&mut self, world: &World) {
-        for (key, history) in &mut self.0 {
+        for (key, history) in &mut self.keys {
             history.owners.extend(world.owners(key));
         }
     }
@@ -154,7 +165,7 @@ impl Histories {
     /// `node` gets an empty disk. Those that have read a key again since theirs do not add to it.
     pub fn note_empty_disks(&mut self, world: &World, data_loss: &DataLoss, node: NodeId) {
         self.note_owners(world);
-        for (key, history) in &mut self.0 {
+        for (key, history) in &mut self.keys {
             let lacks = |id: &NodeId| *id == node || world.node(*id).is_none_or(|it| it.lacks(key));
             let lacking: Vec<NodeId> = history.owners.iter().copied().filter(lacks).collect();
             history.emptied = history.emptied.max(data_loss.of(&lacking, 0).emptied);
@@ -163,14 +174,31 @@ impl Histories {
 
     /// Checks all keys. Skips a key if fewer than a majority of the copies of an acknowledged write
     /// may be left.
-    pub fn judge(&mut self, world: &World, data_loss: &DataLoss) -> Result<(), Violation> {
+    pub fn judge(
+        &mut self,
+        world: &World,
+        data_loss: &DataLoss,
+        marks: &mut BTreeSet<&'static str>,
+    ) -> Result<(), Violation> {
         self.note_owners(world);
-        for (key, history) in &self.0 {
+        for (key, history) in &self.keys {
             let owners: Vec<NodeId> = history.owners.iter().copied().collect();
             let lost =
                 Lost { emptied: history.emptied, unnoticed: data_loss.ever(&owners), rebuilt: 0 };
             let mut sizes = world.factors.iter().map(|factor| factor.total());
             if sizes.any(|n| lost.left(n / 2 + 1, n) <= n / 2) {
+                continue;
+            }
+            let ttl_ms = Keyspace::of(key, world.keyspaces()).and_then(|it| it.ttl_ms);
+            if ttl_ms.is_some() || !history.calls.are_plain() {
+                marks.insert(match history.calls.judge(ttl_ms) {
+                    atomics::Verdict::Linearizable => "atomic operations or expiry were verified",
+                    atomics::Verdict::Undecided => "atomic operations had too many orders to check",
+                    atomics::Verdict::Violated(why) => {
+                        let text = format!("`{}`: {why}", key.escape_ascii());
+                        return Err(Violation::new(Invariant::Linearizability, text));
+                    }
+                });
                 continue;
             }
             // The reads of a scan are added when its reply comes.

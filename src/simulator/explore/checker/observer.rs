@@ -103,7 +103,8 @@ impl Observer for Checker {
     fn on_end(&mut self, world: &World) -> Result<(), String> {
         let state = self.check_state(world).and_then(|()| self.check_summaries(world));
         let state = state.and_then(|()| self.check_fences(world));
-        let checked = state.and_then(|()| self.linearizable.judge(world, &self.data_loss));
+        let checked =
+            state.and_then(|()| self.linearizable.judge(world, &self.data_loss, &mut self.marks));
         self.stop(checked)
     }
 
@@ -115,6 +116,7 @@ impl Observer for Checker {
             history.owners.extend(world.owners(key));
         }
         self.linearizable.note_owners(world);
+        self.linearizable.skew.note(world);
         let mut checked = self.check_state(world);
         if let (Ok(()), Statement::Expect(Expect::Agree { key })) = (&checked, statement) {
             checked = self.check_agreement(world, key);

@@ -97,7 +97,7 @@ impl Checker {
             return self.read(world, get, &answer);
         }
         self.linearizable.sent(get);
-        self.linearizable.replied(world.now_us(), get, &reply);
+        self.linearizable.replied(world, get, &reply);
         Ok(())
     }
 

@@ -1,0 +1,150 @@
+//! Searches for a linearization of a key with atomic operations or expiry.
+//!
+//! Every reply must be that of a sequential register, in an order that respects real time. So no
+//! increment is lost or doubled, and an expired value never returns. A value expires at its time,
+//! give or take the largest clock error so far, so a lease has one holder.
+
+mod model;
+#[cfg(test)]
+mod tests;
+
+use crate::WALL_START_US;
+use crate::scenario::SentRequest;
+use crate::world::World;
+use bytes::Bytes;
+use model::{Span, State};
+use quorate_api::{Failure, Operation, Outcome, Reply};
+use quorate_protocol::ClientTag;
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+
+/// The most states that one search generates.
+const BUDGET: usize = 20_000;
+
+/// How far any wall clock has been behind and ahead.
+#[derive(Clone, Copy, Default)]
+pub struct Skew {
+    behind_us: u64,
+    ahead_us: u64,
+}
+
+impl Skew {
+    pub fn note(&mut self, world: &World) {
+        let true_us = WALL_START_US + world.now_us();
+        for now in world.ids().filter_map(|id| world.now_of(id)) {
+            self.behind_us = self.behind_us.max(true_us.saturating_sub(now.wall_us));
+            self.ahead_us = self.ahead_us.max(now.wall_us.saturating_sub(true_us));
+        }
+    }
+}
+
+struct Call {
+    sent: SentRequest,
+    /// None: the outcome is unknown.
+    reply: Option<Reply>,
+    ended_us: u64,
+    /// What a wall clock may have shown during the call.
+    clock: Span,
+    /// How much a coordinator may add to its clock, because it has heard a faster one.
+    lead_ms: u64,
+    /// The value of the version in its context, if that is known.
+    seen: Option<Bytes>,
+}
+
+#[derive(Debug, PartialEq)]
+pub enum Verdict {
+    Linearizable,
+    Undecided,
+    Violated(String),
+}
+
+/// The calls for one key, without those that have neither done nor shown anything.
+#[derive(Default)]
+pub struct Calls {
+    calls: BTreeMap<ClientTag, Call>,
+    values: BTreeMap<Bytes, Bytes>,
+}
+
+impl Calls {
+    pub fn sent(&mut self, sent: &SentRequest) {
+        let seen = sent.context.as_ref().and_then(|it| self.values.get(it).cloned());
+        let (ended_us, clock) = (u64::MAX, (0, u64::MAX));
+        let call = Call { sent: sent.clone(), reply: None, ended_us, clock, lead_ms: 0, seen };
+        self.calls.insert(sent.tag, call);
+    }
+
+    pub fn replied(&mut self, tag: ClientTag, now_us: u64, skew: Skew, reply: &Reply) {
+        let Some(call) = self.calls.get_mut(&tag) else { return };
+        let earliest_us = (WALL_START_US + call.sent.at_us).saturating_sub(skew.behind_us);
+        call.clock = (earliest_us / 1_000, (WALL_START_US + now_us + skew.ahead_us) / 1_000);
+        call.lead_ms = (skew.behind_us + skew.ahead_us).div_ceil(1_000);
+        match (reply, &call.sent.request.operation) {
+            (Reply::Failed(Failure::OtherVersion { .. }), _) => {}
+            (Reply::Failed(failure), _) => {
+                if failure.outcome() == Outcome::NotDone {
+                    self.calls.remove(&tag);
+                }
+                return;
+            }
+            (Reply::Written { context, .. }, Operation::Put { value, .. }) => {
+                self.values.insert(context.clone(), value.clone());
+            }
+            (Reply::Read(answer), Operation::Get) => {
+                let shown = answer.values.iter().cloned();
+                self.values.extend(shown.map(|it| (it.version.0, it.payload.value)));
+            }
+            _ => {}
+        }
+        (call.reply, call.ended_us) = (Some(reply.clone()), now_us);
+    }
+
+    /// Whether a register without expiry and atomic operations describes them.
+    pub fn are_plain(&self) -> bool {
+        let mut all = self.calls.values().map(|it| &it.sent.request.operation);
+        !all.any(|it| matches!(it, Operation::Atomic(_) | Operation::Put { ttl_ms: Some(_), .. }))
+    }
+
+    /// A best-first search, which prefers orders with few calls of unknown outcome.
+    pub fn judge(&self, default_ttl_ms: Option<u64>) -> Verdict {
+        let calls = Vec::from_iter(self.calls.values());
+        let mut heap = BinaryHeap::from([(0i64, vec![false; calls.len()], State::default())]);
+        let (mut visited, mut furthest) = (BTreeSet::new(), None::<(&Call, State)>);
+        while let Some((score, placed, state)) = heap.pop() {
+            let open = || calls.iter().copied().enumerate().filter(|it| !placed[it.0]);
+            let answered = open().map(|it| it.1).filter(|it| it.reply.is_some());
+            let Some(due) = answered.min_by_key(|it| it.ended_us) else {
+                return Verdict::Linearizable;
+            };
+            if visited.len() > BUDGET {
+                return Verdict::Undecided;
+            } else if furthest.as_ref().is_none_or(|it| it.0.ended_us < due.ended_us) {
+                furthest = Some((due, state.clone()));
+            }
+            let mut steps = Vec::new();
+            for (index, call) in open().filter(|it| it.1.sent.at_us <= due.ended_us) {
+                let mut next = call.successors(&state, default_ttl_ms);
+                if call.only_observes() && next.contains(&state) {
+                    // Placing it now rules nothing out.
+                    steps = vec![(index, state.clone())];
+                    break;
+                }
+                next.retain(|it| call.reply.is_some() || *it != state);
+                steps.extend(next.into_iter().map(|it| (index, it)));
+            }
+            for (index, state) in steps {
+                let mut placed = placed.clone();
+                placed[index] = true;
+                if visited.insert((state.clone(), placed.clone())) {
+                    let gain = if calls[index].reply.is_some() { 1 } else { -2 };
+                    heap.push((score + gain, placed, state));
+                }
+            }
+        }
+        Verdict::Violated(furthest.map_or_else(String::new, |(call, state)| {
+            let Call { sent: SentRequest { tag, request, at_us, .. }, ended_us, reply, .. } = call;
+            format!(
+                "no order explains #{tag} `{request}` from {at_us} to {ended_us} us, with the \
+                 reply {reply:?}; one state before it is {state:?}"
+            )
+        }))
+    }
+}

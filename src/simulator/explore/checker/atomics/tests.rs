@@ -1,0 +1,67 @@
+//! Invented histories: each wrong one differs from a right one in a single detail.
+
+use super::*;
+use crate::scenario::ClientRequest;
+use quorate_api::atomic::{Atomic, Condition, Expiry, Report, Status, Update};
+use quorate_strategies::NodeId;
+
+type Step = (Atomic, Reply);
+
+/// Each step begins at its time, in milliseconds, and ends within that millisecond.
+fn is_right(skew_ms: u64, steps: &[(u64, Step)]) -> bool {
+    let (mut calls, skew) = (Calls::default(), Skew { behind_us: 0, ahead_us: skew_ms * 1_000 });
+    for (tag, (ms, (atomic, reply))) in (1..).zip(steps) {
+        let request = ClientRequest::new(NodeId(1), "k", atomic.clone().into());
+        calls.sent(&SentRequest { tag, request, context: None, at_us: ms * 1_000 });
+        calls.replied(tag, ms * 1_000 + 500, skew, reply);
+    }
+    let verdict = calls.judge(None);
+    assert_ne!(verdict, Verdict::Undecided);
+    verdict == Verdict::Linearizable
+}
+
+fn reply(is_applied: bool, value: Option<&'static str>, length: u64) -> Reply {
+    let status = if is_applied { Status::Applied } else { Status::Skipped };
+    Reply::Read(Report::new(status, value.map(Bytes::from), length).pack())
+}
+
+fn add(sum: &'static str) -> Step {
+    (Atomic::new(Update::Add(1)), reply(true, Some(sum), 1))
+}
+
+fn acquire(is_granted: bool) -> Step {
+    let put = Update::Put { value: "a".into(), expiry: Expiry::AfterMs(100) };
+    (Atomic::new(put).only_if(Condition::Absent), reply(is_granted, None, 1))
+}
+
+#[test]
+fn lost_and_doubled_increments_are_found() {
+    let failed = |maybe_done| (add("").0, Reply::Failed(Failure::Disconnected { maybe_done }));
+    let after = |second: Step| {
+        ["1", "2", "3", "4"]
+            .map(|sum| is_right(0, &[(0, add("1")), (1, second.clone()), (2, add(sum))]))
+    };
+    assert_eq!(after(add("2")), [false, false, true, false]);
+    assert_eq!(after(failed(true)), [false, true, true, false]);
+    assert_eq!(after(failed(false)), [false, true, false, false]);
+    assert!(is_right(0, &[(0, add("2")), (0, add("1"))]));
+    assert!(!is_right(0, &[(0, add("2")), (1, add("1"))]));
+}
+
+#[test]
+fn a_second_holder_and_an_overdue_lease_are_found() {
+    let second = |skew_ms, at_ms| {
+        [true, false].map(|it| is_right(skew_ms, &[(0, acquire(true)), (at_ms, acquire(it))]))
+    };
+    assert_eq!([second(0, 100), second(0, 101)], [[false, true], [true, false]]);
+    assert_eq!([second(20, 80), second(20, 81)], [[false, true], [true, true]]);
+}
+
+#[test]
+fn an_undone_expiry_is_found_under_any_skew() {
+    let gone = (Atomic::new(Update::Delete), reply(false, None, 0));
+    for is_free in [true, false] {
+        let steps = [(0, acquire(true)), (50, gone.clone()), (60, acquire(is_free))];
+        assert_eq!(is_right(60_000, &steps), is_free);
+    }
+}
