@@ -104,6 +104,11 @@ class Stores(unittest.TestCase):
             self.assertEqual(set(self.outcomes()), {"done"})
             self.assertEqual(self.store["version"].startswith("Valkey"), target == "valkey")
 
+    def test_requests_can_have_their_own_connections(self):
+        for target in ["redis", "redis_cluster"]:
+            self.experiment({target: {"pipeline": False}})
+            self.assertEqual(set(self.outcomes()), {"done"})
+
     def test_a_cluster_waits_for_the_fsync_of_replicas(self):
         settings = {"replicas": 1, "wait_replicas": 1, "wait_aof": True, "node_timeout_ms": 5000}
         self.experiment({"redis_cluster": settings})

@@ -8,8 +8,7 @@
 # write goes through Raft and every request is a separate gRPC call. quorate batches requests on one
 # connection and falls in between.
 #
-# For three replicas, use `--set cluster.nodes=3 --set cluster.replication.n=3 --only
-# target=quorate`, then `target=etcd`. For Redis with replicas, see docs/stores.md.
+# For three copies of each key, see stores_replicated.yaml.
 name: stores
 question: What does a durable operation cost in quorate, Redis and etcd, with one copy of each key?
 answer: {cheapest: cpu_us_per_op, where: "failed < 0.1%"}

@@ -28,6 +28,7 @@ pub(super) const EXPERIMENTS: &[(&str, &str)] = embed![
     "partitioning",
     "pbs",
     "power_cut",
+    "protocols",
     "quorum",
     "rebalance",
     "registers",
@@ -38,6 +39,7 @@ pub(super) const EXPERIMENTS: &[(&str, &str)] = embed![
     "smoke",
     "stall",
     "stores",
+    "stores_replicated",
     "throughput",
     "trace",
 ];
