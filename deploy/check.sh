@@ -45,6 +45,7 @@ check_image() {
 check_compose() {
   need_quorate
   need_conda compose docker-compose
+  need_conda redis redis-server
   isolated python3 deploy/checks/compose.py
 }
 
@@ -76,6 +77,7 @@ check_namespaces() {
   need_debian haproxy
   need_debian curl
   need_conda grpcurl grpcurl
+  need_conda redis redis-server
   need_python pyyaml
   isolated python3 deploy/checks/namespaces.py
 }

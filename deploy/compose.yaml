@@ -27,7 +27,7 @@ services:
   n1:
     <<: *node
     environment: {QUORATE_ID: "1"}
-    ports: ["127.0.0.1:7101:7101", "127.0.0.1:7201:7201"]
+    ports: ["127.0.0.1:7101:7101", "127.0.0.1:7201:7201", "127.0.0.1:6379:6379"]
     volumes:
       - n1:/var/lib/quorate
       - &certs certs:/etc/quorate/certs:ro
@@ -35,12 +35,12 @@ services:
   n2:
     <<: *node
     environment: {QUORATE_ID: "2"}
-    ports: ["127.0.0.1:7102:7101", "127.0.0.1:7202:7201"]
+    ports: ["127.0.0.1:7102:7101", "127.0.0.1:7202:7201", "127.0.0.1:6380:6379"]
     volumes: ["n2:/var/lib/quorate", *certs, *config]
   n3:
     <<: *node
     environment: {QUORATE_ID: "3"}
-    ports: ["127.0.0.1:7103:7101", "127.0.0.1:7203:7201"]
+    ports: ["127.0.0.1:7103:7101", "127.0.0.1:7203:7201", "127.0.0.1:6381:6379"]
     volumes: ["n3:/var/lib/quorate", *certs, *config]
 
 volumes:

@@ -1,8 +1,8 @@
 # A network load balancer in front of the chart's node ports. TLS ends at the quorate nodes.
 
 locals {
-  ports        = { grpc = 7101, http = 7201 }
-  node_ports   = { grpc = 30101, http = 30201 }
+  ports        = { grpc = 7101, http = 7201, redis = 6379 }
+  node_ports   = { grpc = 30101, http = 30201, redis = 30379 }
   is_public    = length(var.public_client_cidrs) > 0
   client_cidrs = local.is_public ? var.public_client_cidrs : [var.vpc_cidr]
   lb_subnets   = values(local.is_public ? aws_subnet.public : aws_subnet.private)

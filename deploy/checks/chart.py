@@ -84,7 +84,7 @@ assert "replicaCount" in refusal(*helm("kv", replicaCount=5))
 print("unsafe and unknown values are refused")
 
 zones = [{"name": zone, "storageClass": zone} for zone in ZONES]
-service = {"type": "NodePort", "nodePorts": {"grpc": 30101, "http": 30201}}
+service = {"type": "NodePort", "nodePorts": {"grpc": 30101, "http": 30201, "redis": 30379}}
 own = {"existingSecret": "own"}
 run(*helm("pinned", replicas=5, zones=zones, service=service, credentials=own, ids={"5": 15}))
 assert zones_of("pinned", 5) == (ZONES * 2)[:5]

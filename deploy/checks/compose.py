@@ -33,4 +33,9 @@ print(run(QUORATE, "cluster", "wait", "--timeout-ms=60000", admin), end="")
 run(QUORATE, "put", "k", "Ada", "--level=all", admin)
 assert run(QUORATE, "get", "k", admin).startswith("Ada")
 refusal(QUORATE, "get", "k")
+redis = ["redis-cli", "-e", "-h", hosts["n1"].address, "-p", 6379, "--tls"]
+redis += ["--cacert", os.environ["QUORATE_TLS_CA"]]
+token = (volume("certs") / "admin.token").read_text().strip()
+assert run(*redis, "-a", token, "GET", "k") == "Ada\n"
+assert "NOAUTH" in refusal(*redis, "GET", "k")
 print("put and get work through one node's address, and only with a token")

@@ -66,6 +66,10 @@ def check_tools(address):
     assert "401" in refusal(*curl, "https://kv:7201/v1/kv/app:k")
     assert "403" in refusal(*curl, *bearer, "https://kv:7201/v1/kv/other")
 
+    redis = ["redis-cli", "-e", "-h", address, "-p", 6379, "--tls", "--cacert", CA, "-a", TOKEN]
+    assert run(*redis, "GET", "app:k").strip() == address
+    assert "NOPERM" in refusal(*redis, "GET", "other")
+
     grpcurl = ["grpcurl", "-cacert", CA, "-authority", "kv", "-max-time", 30, *bearer]
     target = f"{address}:7101"
     assert "quorate.v1.Store" in run(*grpcurl, target, "list")
@@ -165,7 +169,7 @@ try:
         run(QUORATE, "cluster", "wait")
         for reachable in [BALANCER, *(founder.address for founder in founders)]:
             check_tools(reachable)
-        print("curl and grpcurl work with TLS and roles, directly and through HAProxy")
+        print("curl, grpcurl and redis-cli work with TLS and roles, directly and through HAProxy")
         writers = [
             pool.submit(write_until_done, "http", lambda key: over_http("PUT", key, key)),
             pool.submit(write_until_done, "cli", lambda key: run(QUORATE, "put", key, key)),

@@ -42,7 +42,7 @@ zoneSpread: DoNotSchedule
 service:
   type: ClusterIP
   annotations: {}
-  # For the type NodePort, e.g. {grpc: 30101, http: 30201}.
+  # For the type NodePort, e.g. {grpc: 30101, http: 30201, redis: 30379}.
   nodePorts: {}
 
 networkPolicy:

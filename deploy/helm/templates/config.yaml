@@ -22,7 +22,7 @@ data:
   {{ $.Release.Name }}-{{ add1 $index }}.yaml: |
     id: {{ int $member.id }}
     data: /var/lib/quorate/n{{ int $member.id }}
-    listen: {grpc: "0.0.0.0:7101", http: "0.0.0.0:7201"}
+    listen: {grpc: "0.0.0.0:7101", http: "0.0.0.0:7201", redis: "0.0.0.0:6379"}
     {{- if lt $index $count }}
     members: {{ toJson $founders }}
     {{- else }}

@@ -10,7 +10,7 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     - from: {{ prepend .Values.networkPolicy.clients $nodes | toJson }}
-      ports: [{port: 7101}, {port: 7201}]
+      ports: [{port: 7101}, {port: 7201}, {port: 6379}]
   egress:
     - to: [{{ toJson $nodes }}]
       ports: [{port: 7101}]

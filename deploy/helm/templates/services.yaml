@@ -11,6 +11,7 @@ spec:
   ports:
     - {name: grpc, port: 7101}
     - {name: https, port: 7201}
+    - {name: redis, port: 6379}
 ---
 apiVersion: v1
 kind: Service
@@ -22,7 +23,7 @@ spec:
   type: {{ .Values.service.type }}
   selector: {{ include "quorate.labels" . }}
   ports:
-    {{- range $name, $port := dict "grpc" 7101 "http" 7201 }}
+    {{- range $name, $port := dict "grpc" 7101 "http" 7201 "redis" 6379 }}
     - name: {{ $name }}
       port: {{ $port }}
       appProtocol: tcp

@@ -59,6 +59,7 @@ spec:
           ports:
             - {name: grpc, containerPort: 7101}
             - {name: http, containerPort: 7201}
+            - {name: redis, containerPort: 6379}
           # Replaying a long log after a crash can take minutes.
           startupProbe:
             httpGet: {path: /health/live, port: http}
