@@ -1,0 +1,94 @@
+"""Linearizable keys must answer as Valkey does, including types and the text of errors."""
+
+import os
+import reprlib
+import time
+import unittest
+
+from commands import KEYS, NAMES, Commands
+from servers import PATIENT, SEED, Cluster, Valkey, until
+from wire import OK, Connection
+
+COMMANDS = int(os.environ.get("COMMANDS", 3000))
+
+
+def agree(name, ours, theirs, lag_s):
+    if name in ["TTL", "PTTL"] and all(kind == ":" and it >= 0 for kind, it in [ours, theirs]):
+        # The servers set the deadline at different moments, read it at different ones, and round.
+        return abs(ours[1] - theirs[1]) <= 2 * lag_s * (1000 if name == "PTTL" else 1) + 2
+    if name == "KEYS" and ours[0] == theirs[0] == "*":
+        return sorted(ours[1]) == sorted(theirs[1])
+    return ours == theirs
+
+
+def scan(ask, *options):
+    cursor, keys = 0, set()
+    while cursor != b"0":
+        _, [(_, cursor), (_, page)] = ask("SCAN", cursor, *options)
+        keys.update(page)
+    return keys
+
+
+class Differential(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.valkey = cls.enterClassContext(Valkey())
+        cls.cluster = cls.enterClassContext(Cluster(**PATIENT, replication={"linearizable": [""]}))
+
+    def setUp(self):
+        self.reference = self.enterContext(Connection(self.valkey.ports[0]))
+        self.nodes = [self.enterContext(Connection(port)) for port in self.cluster.ports]
+        self.history, self.succeeded, self.lag_s = [], set(), 0
+        self.compare(self.nodes[0], [["FLUSHALL"]])
+
+    def compare(self, node, batch):
+        began = time.monotonic()
+        replies = zip(batch, node.pipeline(batch), self.reference.pipeline(batch))
+        self.lag_s = max(self.lag_s, time.monotonic() - began)
+        for command, ours, theirs in replies:
+            name = command[0].upper()
+            if not agree(name, ours, theirs, self.lag_s):
+                related = [it for it in self.history if set(command[1:2]) <= set(it)][-8:]
+                lines = "\n".join(" ".join(map(reprlib.repr, it)) for it in [*related, command])
+                self.fail(f"SEED={SEED}\n{lines}\nquorate: {ours!r:.300}\nValkey:  {theirs!r:.300}")
+            self.history.append(command)
+            if ours[0] != "-":
+                self.succeeded.add(name)
+
+    def random_commands(self, protocol):
+        for ask in [self.reference, *self.nodes]:
+            self.assertEqual(ask("HELLO", protocol)[0], {2: "*", 3: "%"}[protocol])
+        commands = Commands(f"{SEED} {protocol}")
+        while len(self.history) < COMMANDS:
+            node, depth = commands.pick(self.nodes), commands.pick([1] * 10 + [2, 8, 40])
+            self.compare(node, [commands.next() for _ in range(depth)])
+            if commands.chance(0.03):
+                options = ["MATCH", commands.pattern(), "COUNT", commands.pick([1, 3, 100])]
+                self.assertEqual(scan(node, *options), scan(self.reference, *options), options)
+        self.compare(node, [[name, key] for key in KEYS for name in ["GET", "PTTL"]])
+        self.assertEqual(self.succeeded, NAMES)
+
+    def test_random_commands_in_resp2(self):
+        self.random_commands(2)
+
+    def test_random_commands_in_resp3(self):
+        self.random_commands(3)
+
+    def test_an_expired_key_is_absent_for_every_command(self):
+        forms = ["GET", "TTL", "DEL", "INCR", "PERSIST", "APPEND x", "SETNX x", "DELIFEQ 5"]
+        forms += ["SET x XX", "SET x GET KEEPTTL", "SET x IFEQ 5", "EXPIRE 9000", "GETDEL", "TYPE"]
+        for ask in [self.reference, self.nodes[0]]:
+            for key in [*forms, "last"]:
+                self.assertEqual(ask("SET", key, 5, "PX", 20), OK)
+            until("the expiry", lambda: ask("EXISTS", "last") == (":", 0))
+        self.compare(self.nodes[0], [["KEYS", "*"]])
+        for key in forms:
+            name, *arguments = key.split()
+            self.compare(self.nodes[0], [[name, key, *arguments], ["GET", key], ["TTL", key]])
+
+    def test_inline_commands(self):
+        lines = [b"PING", b"\r\n  set  k\t'a \\' b'", b"get k", b'ECHO "\\x41\\n\\""', b'ECHO ""']
+        for line in [*lines, b'ECHO "open']:
+            for connection in [self.nodes[0], self.reference]:
+                connection.socket.sendall(line + b"\r\n")
+            self.assertEqual(self.nodes[0].reply(), self.reference.reply(), line)
