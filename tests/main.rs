@@ -37,6 +37,7 @@ mod security;
 mod server_grpc;
 mod server_http;
 mod server_lifecycle;
+mod server_redis;
 mod sim_determinism;
 mod single_address;
 mod starting;
