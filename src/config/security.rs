@@ -64,7 +64,8 @@ impl NodeConfig {
     /// The warning for a node that serves other machines without access control.
     pub(crate) fn unprotected(&self) -> Option<OutOfRange> {
         let (grpc, http) = self.listens_at().filter(|_| self.cluster.users.is_none())?;
-        let exposed = [grpc, http].into_iter().find(|address| !is_loopback(address))?;
+        let mut all = [grpc, http].into_iter().chain(self.listen_redis());
+        let exposed = all.find(|address| !is_loopback(address))?;
         let recommended = format!(
             "`cluster.tls` and `cluster.users` (see `quorate certs`), because anyone who reaches \
              {exposed} has full access"
