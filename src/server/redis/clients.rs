@@ -145,7 +145,7 @@ impl Clients {
     /// Closes up to `count` connections, the least busy first. Returns how many.
     pub fn shed(&mut self, count: usize) -> usize {
         let settled = self.open.iter().filter(|(_, it)| it.session.is_settled());
-        let mut chosen = Vec::from_iter(settled.map(|(place, it)| (it.lanes(), place)));
+        let mut chosen = Vec::from_iter(settled.map(|(place, it)| (it.weight(), place)));
         chosen.sort_unstable();
         chosen.truncate(count);
         chosen.iter().for_each(|(_, place)| self.remove(*place));

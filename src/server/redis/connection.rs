@@ -5,12 +5,12 @@ use super::clients::Stats;
 use super::context::Context;
 use super::dispatch;
 use super::error::Error;
-use super::job::{Answered, Job, Next, Then};
+use super::job::{Answered, Job, LANES, Next, Then};
 use super::parser::Parser;
 use super::pipeline::{Order, Pipeline};
 use super::reply::Value;
 use super::session::Session;
-use super::table::Scope;
+use super::table::{READ, Scope};
 use crate::socket::Stream;
 use bytes::Bytes;
 use quorate_api::atomic::{Report, Status};
@@ -24,6 +24,10 @@ const TURN: usize = 256;
 
 /// Above this many bytes in the pipeline, further commands wait.
 const PIPELINE_BYTES: usize = 4 << 20;
+
+/// A read counts as so many writes, since the size of its value is unknown. The replies to a full
+/// window then fit in the queue of a peer, even at 1 MiB each.
+const READ_WEIGHT: usize = 4;
 
 /// Above one such part of the memory budget, the reads of a connection fail.
 const REPLIES_PART: usize = 4;
@@ -64,7 +68,7 @@ pub struct Connection {
     pipeline: Pipeline<Job>,
     /// Sums over the jobs in the pipeline.
     job_bytes: usize,
-    lanes: usize,
+    weight: usize,
     /// When the first and the last bytes of `input` were read.
     begun_us: Option<u64>,
     received_us: Option<u64>,
@@ -89,7 +93,7 @@ impl Connection {
             parser: Parser::default(),
             pipeline: Pipeline::default(),
             job_bytes: 0,
-            lanes: 0,
+            weight: 0,
             begun_us: None,
             received_us: None,
             needs_input: false,
@@ -103,13 +107,13 @@ impl Connection {
         self.input.capacity() + self.output.capacity() + self.pipeline.bytes() + self.job_bytes
     }
 
-    pub(super) fn lanes(&self) -> usize {
-        self.lanes
+    pub(super) fn weight(&self) -> usize {
+        self.weight
     }
 
     fn has_room(&self) -> bool {
         !self.pipeline.has_barrier()
-            && self.lanes < self.session.window()
+            && self.weight < self.session.window()
             && self.job_bytes < PIPELINE_BYTES
             && self.output.contents().len() < self.session.unread_limit()
     }
@@ -174,17 +178,18 @@ impl Connection {
             Scope::Alone => Order::Alone,
             _ => Order::of_keys(command.keys(&request)),
         };
-        let keys = command.keys(&request).len();
-        self.push(Job::new(Ok((command.run, request)), keys, begun_us), order);
+        let lanes = command.keys(&request).len().clamp(1, LANES);
+        let weight = if command.access == READ { lanes * READ_WEIGHT } else { lanes };
+        self.push(Job::new(Ok((command.run, request)), weight, begun_us), order);
     }
 
     fn refuse(&mut self, error: Error) {
-        self.push(Job::new(Err(error), 0, 0), Order::Keys(Default::default()));
+        self.push(Job::new(Err(error), 1, 0), Order::Keys(Default::default()));
     }
 
     fn push(&mut self, job: Job, order: Order) {
         self.job_bytes += job.bytes();
-        self.lanes += job.lanes;
+        self.weight += job.weight;
         self.pipeline.push(job, order);
     }
 
@@ -193,7 +198,7 @@ impl Connection {
         loop {
             while let Some(job) = self.pipeline.pop() {
                 self.job_bytes -= job.bytes();
-                self.lanes -= job.lanes;
+                self.weight -= job.weight;
                 let reply = job.reply.expect("a job finishes with its reply");
                 turn.stats.commands += 1;
                 if let Value::Error(error) = &reply {

@@ -85,8 +85,8 @@ pub struct Job {
     start: Option<Result<(Handler, Vec<Bytes>), Error>>,
     argument_bytes: usize,
     each: Option<Box<Each>>,
-    /// The most requests that it has in flight.
-    pub lanes: usize,
+    /// Its share of the connection's window.
+    pub weight: usize,
     /// When its first bytes were read.
     pub begun_us: u64,
     pub may_have_written: bool,
@@ -94,13 +94,13 @@ pub struct Job {
 }
 
 impl Job {
-    pub fn new(start: Result<(Handler, Vec<Bytes>), Error>, keys: usize, begun_us: u64) -> Job {
+    pub fn new(start: Result<(Handler, Vec<Bytes>), Error>, weight: usize, begun_us: u64) -> Job {
         let arguments = start.iter().flat_map(|it| &it.1);
         Job {
             argument_bytes: arguments.map(|it| size_of::<Bytes>() + it.len()).sum(),
             start: Some(start),
             each: None,
-            lanes: keys.clamp(1, LANES),
+            weight,
             begun_us,
             may_have_written: false,
             reply: None,

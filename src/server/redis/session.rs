@@ -13,7 +13,7 @@ use quorate_security::Stream;
 use std::sync::Arc;
 use tokio::sync::oneshot;
 
-/// The requests that a connection has in flight before further commands wait.
+/// The writes that a connection has in flight before further commands wait.
 const WINDOW: usize = 128;
 
 /// Enough for `HELLO` with all its options.
