@@ -43,7 +43,7 @@ expect n2 holds lock/count 4
 ---
     38.150 ms  n2 add lock/count 1: done (quorum, 2 of 3) after 2.050 ms
     41.250 ms  n1 add lock/count 1: done (quorum, 2 of 3) after 5.150 ms
-    42.350 ms  n1 add lock/count 1: done (quorum, 2 of 3) after 6.250 ms
+    41.250 ms  n1 add lock/count 1: done (quorum, 2 of 3) after 5.150 ms
     51.100 ms  n3 add lock/count 1: done (quorum, 2 of 3) after 15.000 ms
     56.100 ms  settled
     56.500 ms  n5 get lock/count: 4 (quorum, 2 of 3) after 0.400 ms

@@ -32,9 +32,9 @@ get n1 k
    151.205 ms  n5 hears n4
   1462.889 ms  n4 add k 1: done (quorum, 2 of 3) after 462.889 ms
   1883.348 ms  n1 add k 1: done (quorum, 2 of 3) after 883.348 ms
-  2191.021 ms  n1 add k 1: done (quorum, 2 of 3) after 1191.021 ms
-  2485.993 ms  n3 add k 1: done (quorum, 2 of 3) after 1485.993 ms
-  2791.563 ms  n2 add k 1: done (quorum, 2 of 3) after 1791.563 ms
-  3287.628 ms  n5 add k 1: done (quorum, 2 of 3) after 2287.628 ms
-  3290.000 ms  settled
-  3440.536 ms  n1 get k: 6 (quorum, 2 of 3) after 150.536 ms
+  1883.348 ms  n1 add k 1: done (quorum, 2 of 3) after 883.348 ms
+  2479.230 ms  n3 add k 1: done (quorum, 2 of 3) after 1479.230 ms
+  2791.900 ms  n2 add k 1: done (quorum, 2 of 3) after 1791.900 ms
+  3755.424 ms  n5 add k 1: done (quorum, 2 of 3) after 2755.424 ms
+  3760.000 ms  settled
+  3910.498 ms  n1 get k: 6 (quorum, 2 of 3) after 150.498 ms

@@ -45,12 +45,12 @@ get n4 k1 as=c3k1
    302.148 ms  n4 hears n1
    302.580 ms  n5 hears n1
    303.389 ms  n2 add k1 4: done (quorum, 3 of 5) after 2.489 ms
-   304.703 ms  n2 add k1 8: done (quorum, 3 of 5) after 3.323 ms
-   306.450 ms  n3 add k1 -6: done (quorum, 3 of 5) after 6.050 ms
-   307.750 ms  n3 add k1 -3: done (quorum, 3 of 5) after 6.850 ms
-   311.312 ms  n1 add k1 -4: done (quorum, 3 of 5) after 9.932 ms
-   316.415 ms  n5 add k1 -4: done (quorum, 3 of 5) after 16.415 ms
-   321.381 ms  n2 add k1 2: done (quorum, 3 of 5) after 16.678 ms
-   322.722 ms  n1 add k1 7: done (quorum, 3 of 5) after 1.341 ms
-   356.284 ms  n4 add k1 5: done (quorum, 3 of 5) after 56.284 ms
-   373.232 ms  n4 get k1: 9 (quorum, 3 of 5) after 0.510 ms
+   303.389 ms  n2 add k1 8: done (quorum, 3 of 5) after 2.009 ms
+   304.703 ms  n2 add k1 2: done (quorum, 3 of 5) after 1.314 ms
+   306.331 ms  n3 add k1 -6: done (quorum, 3 of 5) after 5.931 ms
+   306.331 ms  n3 add k1 -3: done (quorum, 3 of 5) after 5.431 ms
+   311.303 ms  n1 add k1 -4: done (quorum, 3 of 5) after 9.923 ms
+   311.303 ms  n1 add k1 7: done (quorum, 3 of 5) after 6.600 ms
+   316.368 ms  n5 add k1 -4: done (quorum, 3 of 5) after 16.368 ms
+   356.338 ms  n4 add k1 5: done (quorum, 3 of 5) after 56.338 ms
+   361.802 ms  n4 get k1: 9 (quorum, 3 of 5) after 0.499 ms
