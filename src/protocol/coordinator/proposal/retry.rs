@@ -5,6 +5,7 @@ use crate::Branch;
 use crate::coordinator::describe;
 use crate::step_context::StepContext;
 use crate::topology::OWN_TAG;
+use crate::wheel::TICK_US;
 use quorate_api::{Ballot, Failure, Message, Refused, Reply, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
@@ -143,9 +144,9 @@ impl Proposal {
         let most_us = rounds_us.max(1_000 << self.attempts.min(doublings));
         let random = xxh3_64(&(id ^ ctx.now.mono_us).to_le_bytes());
         let pause_us = if yields {
-            // The rival gets time for a few rounds.
+            // The rival gets time for a few rounds. Nodes that woke in the same tick would collide.
             let round_us = (2 * ctx.membership.majority_us[1]).min(ctx.attempt_us() / 8);
-            round_us + random % (4 * round_us).min(ctx.attempt_us() / 8).max(1)
+            round_us + random % (4 * round_us.max(TICK_US)).min(ctx.attempt_us() / 8).max(1)
         } else {
             random % most_us
         };
