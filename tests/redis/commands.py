@@ -4,7 +4,7 @@ import random
 import time
 
 MAX, MIN = 2**63 - 1, -(2**63)
-KEYS = [b"a", b"b", b"A", b"ab", b"a b", b"a*", b"k\r\n\x00\xff", b"\x00", b"\xfe\x80", "é".encode()]
+KEYS = [b"a", b"b", b"A", b"ab", b"a b", b"a*", b"k\r\n\x00\xff", b"\x00", b"\xfe\x80", "é"]
 INTEGERS = [0, 1, -1, 2, 7, -3, 100, -100, 2**31, MAX, MAX - 1, MIN, MIN + 1]
 MALFORMED = ["", "x", " 1", "1 ", "+1", "01", "-0", "1.0", "1e3", MAX + 1, MIN - 1, b"1\x00"]
 # Rounding depends on the reference's `long double`, so sums of these are exact.
@@ -22,6 +22,9 @@ FORMS = [
     *[f"{name} key value" for name in "SETNX GETSET APPEND DELIFEQ".split()],
     "SETEX key ex value",
     "PSETEX key px value",
+    "GETEX key getex_options",
+    "EXPIRETIME key",
+    "PEXPIRETIME key",
     "MSET pairs",
     "GETRANGE key integer integer",
     "INCRBY key integer",
@@ -32,6 +35,7 @@ FORMS = [
     "EXPIREAT key exat conditions",
     "PEXPIREAT key pxat conditions",
 ]
+EXPIRY = ["EX ex", "PX px", "EXAT exat", "PXAT pxat"]
 RARE = ["PING", "PING value", "ECHO value", "DBSIZE", "KEYS pattern", "FLUSHDB", "FLUSHALL SYNC"]
 NAMES = {form.split()[0] for form in FORMS + RARE}
 
@@ -86,8 +90,11 @@ class Commands:
         return self.pick(["", "", 1, 1, "$-1\r\n", self.integer(), binary])
 
     def set_options(self):
-        expiry = ["EX ex", "PX px", "EXAT exat", "PXAT pxat", "KEEPTTL"]
-        return self.several(["NX", "XX", "GET", "GET", "IFEQ value", *expiry], [0, 1, 1, 2, 2, 3])
+        options = ["NX", "XX", "GET", "GET", "IFEQ value", "KEEPTTL", *EXPIRY]
+        return self.several(options, [0, 1, 1, 2, 2, 3])
+
+    def getex_options(self):
+        return self.several(["PERSIST", *EXPIRY], [0, 1, 1, 2])
 
     def conditions(self):
         return self.several(["NX", "XX", "GT", "LT"], [0, 0, 1, 1, 2])

@@ -1,11 +1,13 @@
 """quorate nodes and Valkey servers on loopback, which end with their `with` block."""
 
+import contextlib
+import http.client
 import json
 import os
+import ssl
 import subprocess
 import sys
 import tempfile
-import urllib.request
 from pathlib import Path
 
 from wire import HANG_LIMIT_S, Connection
@@ -64,7 +66,7 @@ class Servers:
         check(self.processes[index].poll() is None, (self.folder / f"{index}.log").read_text())
         try:
             return self.probe(index)
-        except OSError:
+        except (OSError, http.client.HTTPException):
             return False
 
     def kill(self, indexes):
@@ -107,6 +109,20 @@ class Cluster(Servers):
         return [QUORATE, "serve", "--config=node.yaml", listen, *own]
 
     def probe(self, index):
-        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with direct.open(f"http://{self.members[index]['http']}/health/ready", timeout=10):
-            return True
+        self.get(index, "/health/ready")
+        # A new cluster activates atomic updates a moment after it is ready.
+        return "atomics" in json.loads(self.get(index, "/v1/status"))["features"]
+
+    def get(self, index, path):
+        address, certs = self.members[index]["http"], self.folder / "certs"
+        link = http.client.HTTPConnection(address, timeout=HANG_LIMIT_S)
+        if certs.exists():
+            tls = ssl.create_default_context(cafile=certs / "ca.crt")
+            tls.load_cert_chain(certs / "admin.crt", certs / "admin.key")
+            link = http.client.HTTPSConnection(address, timeout=HANG_LIMIT_S, context=tls)
+        with contextlib.closing(link):
+            link.request("GET", path)
+            response = link.getresponse()
+            if response.status != 200:
+                raise ConnectionError(f"{path}: {response.status}")
+            return response.read()

@@ -10,12 +10,13 @@ from servers import PATIENT, SEED, Cluster, Valkey, until
 from wire import OK, Connection
 
 COMMANDS = int(os.environ.get("COMMANDS", 3000))
+UNITS_PER_S = {"TTL": 1, "EXPIRETIME": 1, "PTTL": 1000, "PEXPIRETIME": 1000}
 
 
 def agree(name, ours, theirs, lag_s):
-    if name in ["TTL", "PTTL"] and all(kind == ":" and it >= 0 for kind, it in [ours, theirs]):
+    if name in UNITS_PER_S and all(kind == ":" and it >= 0 for kind, it in [ours, theirs]):
         # The servers set the deadline at different moments, read it at different ones, and round.
-        return abs(ours[1] - theirs[1]) <= 2 * lag_s * (1000 if name == "PTTL" else 1) + 2
+        return abs(ours[1] - theirs[1]) <= 2 * lag_s * UNITS_PER_S[name] + 2
     if name == "KEYS" and ours[0] == theirs[0] == "*":
         return sorted(ours[1]) == sorted(theirs[1])
     return ours == theirs
