@@ -121,10 +121,12 @@ fn each_keyspace_serves_its_commands_in_pipeline_order() {
     );
     assert!(cluster.log(1).contains("redis flushall"));
 
-    let status = |method| cluster.request(2, method, "/v1/kv/v:k", &[], b"sibling").status;
-    assert_eq!(["PUT", "PUT", "GET"].map(status), [200, 200, 300]);
-    client.expect("GET v:k => sibling; SET v:k a => +OK; SET v:k b => +OK");
-    assert_eq!(status("GET"), 200);
+    let status = |(method, body): (&str, &str)| {
+        cluster.request(2, method, "/v1/kv/v:k", &[], body.as_bytes()).status
+    };
+    assert_eq!([("PUT", "old"), ("PUT", "new"), ("GET", "")].map(status), [200, 200, 300]);
+    client.expect("GET v:k => new; SET v:k a => +OK; SET v:k b => +OK");
+    assert_eq!(status(("GET", "")), 200);
 }
 
 #[test]
@@ -189,7 +191,9 @@ fn errors_tell_an_unknown_outcome_from_a_refusal() {
     cluster.signal(2, Signal::STOP);
     until("a write times out", || client.ask("SET k v").starts_with("-UNCERTAIN"));
     assert_eq!(metric(&cluster, "errors_total{prefix=\"UNCERTAIN\"}"), 1.0);
-    cluster.kill(2);
+    cluster.signal(2, Signal::CONT);
+    until("n2 is back", || client.ask("SET k v") == "+OK");
+    cluster.signal(2, Signal::TERM);
     until("a write is refused", || client.ask("SET k v").starts_with("-TRYAGAIN too few"));
     client.expect("GET k => -TRYAGAIN…; QUORATE.LEVEL one => +OK; SET k w => +OK; GET k => w");
     cluster.signal(1, Signal::TERM);
