@@ -186,7 +186,9 @@ fn large_values_are_handed_off_a_few_at_a_time() {
 fn writes_to_a_linearizable_key_wait_for_their_turn_no_longer_than_the_cluster_allows() {
     let mut cluster = linearizable("lock");
     (1..=3).for_each(|node| cluster.process(node).save_gap_us = 10 * MS);
-    let patient = || Request { timeout_ms: Some(3_600_000), ..put("lock", "mine") };
+    // Each of these fills a round.
+    let large: &str = "x".repeat(1 << 20).leak();
+    let patient = || Request { timeout_ms: Some(3_600_000), ..put("lock", large) };
     let tags: Vec<ClientTag> = (0..1_000).map(|_| cluster.send(1, patient())).collect();
     cluster.run(3_000 * MS);
     assert_eq!(cluster.node(1).status().in_flight.writes, 0);

@@ -148,6 +148,6 @@ fn every_atomic_operation_comes_back() {
     let all: Vec<Operation> = pairs
         .map(|(update, it)| Atomic::new(update).only_if(it).returning_previous(true).into())
         .collect();
-    let frame = receive(&batch(Kind::Requests, &(), &all), 100).unwrap().remove(0);
-    assert_eq!(open::<(), Operation>(frame), Ok(((), all)));
+    let frame = receive(&batch(Kind::Requests, &7u64, &all), 100).unwrap().remove(0);
+    assert_eq!(open::<u64, Operation>(frame), Ok((7, all)));
 }

@@ -33,6 +33,6 @@ get n2 lock/a
   2003.500 ms  n1 hears n4, n2 hears n4, n3 hears n4, n5 hears n4
   2021.100 ms  n2 get lock/a: ann (quorum, 2 of 3) after 16.200 ms
   2022.400 ms  n3 put lock/a bob: not done after 20.400 ms: the key has another version than the one that was given
-  2060.550 ms  n1 put lock/a ann: done (quorum, 2 of 3) after 59.450 ms
-  2061.100 ms  settled
-  2061.500 ms  n2 get lock/a: ann (quorum, 2 of 3) after 0.400 ms
+  2075.550 ms  n1 put lock/a ann: done (quorum, 2 of 3) after 74.450 ms
+  2081.100 ms  settled
+  2081.500 ms  n2 get lock/a: ann (quorum, 2 of 3) after 0.400 ms

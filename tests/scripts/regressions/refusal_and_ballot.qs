@@ -11,5 +11,5 @@ settle
      0.400 ms  all nodes hear each other
     11.100 ms  n2 add k 1: done (quorum, 2 of 3) after 1.100 ms
     12.350 ms  n3 add k 1: done (quorum, 2 of 3) after 1.250 ms
-    21.100 ms  n2 add k 1: done (quorum, 2 of 3) after 10.000 ms
-    21.100 ms  settled
+    31.100 ms  n2 add k 1: done (quorum, 2 of 3) after 20.000 ms
+    31.100 ms  settled
