@@ -6,6 +6,7 @@
 //! | kind | Linux | elsewhere |
 //! |---|---|---|
 //! | performance hints | `fallocate`, `fadvise`, timer slack, thread priority | no effect |
+//! | reads from the page cache | `preadv2` with `RWF_NOWAIT` | always a miss |
 //! | clocks | not slewed by NTP | `CLOCK_MONOTONIC` |
 //! | exit with the parent | `PR_SET_PDEATHSIG` | a watchdog process |
 //! | hardware description | procfs, cgroups | sysinfo |

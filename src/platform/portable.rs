@@ -18,6 +18,10 @@ pub fn preallocate(_file: &File, _bytes: u64) {}
 
 pub fn read_ahead(_file: &File, _offset: u64, _bytes: u64) {}
 
+pub fn read_cached(_file: &File, _buffer: &mut [u8], _offset: u64) -> bool {
+    false
+}
+
 pub fn set_timer_slack(_nanoseconds: u64) {}
 
 /// No effect: POSIX would lower the priority of the whole process.

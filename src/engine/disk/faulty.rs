@@ -195,6 +195,13 @@ impl File for FaultyFile {
         self.file.read_new(bytes, offset)
     }
 
+    /// A fault applies to every read, also of cached pages.
+    fn read_cached(&self, buffer: &mut [u8], offset: u64) -> bool {
+        !self.trouble.active.load(Relaxed)
+            && !self.kept.has_any()
+            && self.file.read_cached(buffer, offset)
+    }
+
     fn write_at(&self, bytes: &[u8], offset: u64) -> io::Result<()> {
         if self.trouble.active.load(Relaxed) {
             let write_us = self.trouble.fault.lock().0.write_us(bytes.len());

@@ -167,6 +167,10 @@ impl Handle {
         self.file.read_new(bytes, offset).map_err(EngineError::io(&self.path))
     }
 
+    pub(crate) fn read_cached(&self, buffer: &mut [u8], offset: u64) -> bool {
+        self.file.read_cached(buffer, offset)
+    }
+
     pub fn read_all(&self) -> Result<Bytes, EngineError> {
         self.read_new(self.bytes()? as usize, 0).map(Bytes::from)
     }

@@ -95,6 +95,12 @@ pub trait File: Send + Sync {
         Ok(buffer)
     }
 
+    /// Fills the buffer if that needs no wait for the device. Otherwise, and on any error, returns
+    /// false: `read_at` then has the answer.
+    fn read_cached(&self, _buffer: &mut [u8], _offset: u64) -> bool {
+        false
+    }
+
     /// Writes all of the bytes; the file grows if need be.
     fn write_at(&self, bytes: &[u8], offset: u64) -> io::Result<()>;
 

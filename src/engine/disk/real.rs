@@ -109,6 +109,10 @@ impl File for fs::File {
         Ok(buffer)
     }
 
+    fn read_cached(&self, buffer: &mut [u8], offset: u64) -> bool {
+        quorate_platform::read_cached(self, buffer, offset)
+    }
+
     fn write_at(&self, bytes: &[u8], offset: u64) -> io::Result<()> {
         self.write_all_at(bytes, offset)
     }

@@ -5,7 +5,7 @@ use super::version_set::{SuperVersion, VersionSet};
 use crate::counter::Counter;
 use crate::entry::{Cursor, Found, Item, Kind, Rank};
 use crate::memtable::{Memtable, MemtableCursor};
-use crate::table::{self, Access, BlockCache, MergeCursor, RunCursor, Table};
+use crate::table::{self, Access, BlockCache, MergeCursor, RecordCache, RunCursor, Table, Wait};
 use bytes::Bytes;
 use quorate_storage::EngineError;
 use quorate_storage::bounds;
@@ -72,9 +72,15 @@ impl Cursor for Source {
     }
 }
 
-/// Reads keys. It has the block cache, and counts the reads.
+/// The block cache gets one part in so many of the cache: for indexes, scans and large values.
+const BLOCKS_PART: u64 = 4;
+
+/// Reads keys. It has the caches, and counts the reads.
 pub struct Reader {
     pub cache: Arc<BlockCache>,
+    records: RecordCache,
+    /// Shared by the record cache and the filters.
+    records_bytes: u64,
     reads: Counter,
     bloom_negatives: Counter,
     bloom_false_positives: Counter,
@@ -82,21 +88,48 @@ pub struct Reader {
 
 impl Reader {
     pub fn new(cache_bytes: u64, block_bytes: usize) -> Self {
+        let records_bytes = cache_bytes - cache_bytes / BLOCKS_PART;
         Reader {
-            cache: Arc::new(BlockCache::new(cache_bytes, block_bytes)),
+            cache: Arc::new(BlockCache::new(cache_bytes / BLOCKS_PART, block_bytes)),
+            records: RecordCache::new(records_bytes),
+            records_bytes,
             reads: Counter::default(),
             bloom_negatives: Counter::default(),
             bloom_false_positives: Counter::default(),
         }
     }
 
-    /// Reads a key without using the disk. If the disk is needed, this does not count the read,
-    /// because the caller then calls `get`.
+    /// Takes the memory of filters and pinned indexes out of the record cache.
+    pub fn tables_changed(&self, versions: &VersionSet) {
+        self.records.limit(self.records_bytes.saturating_sub(versions.table_memory_bytes()));
+    }
+
+    /// Reads a key without waiting for the disk.
     pub fn peek(&self, versions: &VersionSet, key: &[u8]) -> Result<Peek, EngineError> {
+        Ok(match self.find(&versions.current(), key, Wait::No)? {
+            Some(Some(Found { kind: Kind::Value, value, .. })) => Peek::Found(value),
+            Some(None | Some(Found { kind: Kind::Tombstone, .. })) => Peek::Absent,
+            None | Some(Some(Found { kind: Kind::Pointer, .. })) => Peek::OnDisk,
+        })
+    }
+
+    pub fn get(&self, versions: &VersionSet, key: &[u8]) -> Result<Option<Bytes>, EngineError> {
         let current = versions.current();
+        let found = self.find(&current, key, Wait::Yes)?.flatten();
+        found.map_or(Ok(None), |found| value_of(versions, &current, found.kind, found.value))
+    }
+
+    /// The newest entry of a key. The outer None: the read would have to wait. It is then not
+    /// counted, because the caller repeats it.
+    fn find(
+        &self,
+        current: &SuperVersion,
+        key: &[u8],
+        wait: Wait,
+    ) -> Result<Option<Option<Found>>, EngineError> {
         if let Some(found) = current.in_memory(key) {
             self.reads.add(1);
-            return Ok(peeked(found));
+            return Ok(Some(Some(found)));
         }
         let hash = table::hash(key);
         let (mut negatives, mut false_positives) = (0, 0);
@@ -105,60 +138,24 @@ impl Reader {
                 negatives += 1;
                 return None;
             }
-            match table.get_cached(key, hash, &self.cache) {
-                Err(error) => Some(Err(error)),
-                Ok(None) => Some(Ok(Peek::OnDisk)),
-                Ok(Some(Some(found))) => Some(Ok(peeked(found))),
+            match table.find(key, hash, (&self.records, &self.cache), wait) {
                 Ok(Some(None)) => {
                     false_positives += 1;
                     None
                 }
+                Ok(Some(Some(Found { kind: Kind::Pointer, .. }))) if wait == Wait::No => {
+                    Some(Ok(None))
+                }
+                found => Some(found),
             }
         };
-        let peeked = current.version.search(key, look).unwrap_or(Ok(Peek::Absent));
-        if !matches!(peeked, Ok(Peek::OnDisk)) {
+        let found = current.version.search(key, look).unwrap_or(Ok(Some(None)));
+        if !matches!(found, Ok(None)) {
             self.reads.add(1);
             self.bloom_negatives.add(negatives);
             self.bloom_false_positives.add(false_positives);
         }
-        peeked
-    }
-
-    pub fn get(&self, versions: &VersionSet, key: &[u8]) -> Result<Option<Bytes>, EngineError> {
-        self.reads.add(1);
-        let current = versions.current();
-        let found = match current.in_memory(key) {
-            Some(found) => Some(found),
-            None => self.in_tables(&current, key)?,
-        };
-        found.map_or(Ok(None), |found| value_of(versions, &current, found.kind, found.value))
-    }
-
-    fn in_tables(&self, current: &SuperVersion, key: &[u8]) -> Result<Option<Found>, EngineError> {
-        let hash = table::hash(key);
-        let look = |table: &Arc<Table>| {
-            if !self.passes(table, hash) {
-                return None;
-            }
-            let found = table.get(key, hash, &self.cache).transpose();
-            if found.is_none() {
-                self.count_false_positive();
-            }
-            found
-        };
-        current.version.search(key, look).transpose()
-    }
-
-    fn passes(&self, table: &Table, hash: u64) -> bool {
-        let passes = table.may_contain(hash);
-        if !passes {
-            self.bloom_negatives.add(1);
-        }
-        passes
-    }
-
-    fn count_false_positive(&self) {
-        self.bloom_false_positives.add(1);
+        found
     }
 
     pub fn scan(
@@ -267,9 +264,9 @@ impl Reader {
 
     pub fn add_stats(&self, stats: &mut Stats) {
         stats.reads = self.reads.get();
-        stats.cache_bytes = self.cache.usage_bytes();
-        stats.cache_hits = self.cache.hits();
-        stats.cache_misses = self.cache.misses();
+        stats.cache_bytes = self.cache.usage_bytes() + self.records.usage_bytes();
+        stats.cache_hits = self.cache.hits() + self.records.hits.get();
+        stats.cache_misses = self.cache.misses() + self.records.misses.get();
         stats.bloom_negatives = self.bloom_negatives.get();
         stats.bloom_false_positives = self.bloom_false_positives.get();
     }
@@ -312,13 +309,5 @@ fn value_of(
             })?;
             current.version.blobs.read(folder, &pointer).map(Some)
         }
-    }
-}
-
-fn peeked(found: Found) -> Peek {
-    match found.kind {
-        Kind::Value => Peek::Found(found.value),
-        Kind::Tombstone => Peek::Absent,
-        Kind::Pointer => Peek::OnDisk,
     }
 }

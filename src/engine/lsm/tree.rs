@@ -73,6 +73,7 @@ impl Tree {
             shared: SharedState { folder, options, versions, signals },
         };
         tree.throttle.adjust(&tree.shared);
+        tree.reader.tables_changed(&tree.shared.versions);
         tree
     }
 
@@ -126,6 +127,7 @@ impl Tree {
     pub fn flush(&self, memtable: &Arc<Memtable>) -> Result<(), EngineError> {
         self.flusher.flush(&self.shared, &self.commit_log.log, memtable)?;
         self.throttle.adjust(&self.shared);
+        self.reader.tables_changed(&self.shared.versions);
         self.compactor.tables_changed(&self.shared.signals);
         Ok(())
     }
@@ -135,6 +137,7 @@ impl Tree {
         let Some(compacted) = self.compactor.compact_once(&self.shared)? else { return Ok(false) };
         self.throttle.left_level0(compacted.level0_bytes, compacted.took);
         self.throttle.adjust(&self.shared);
+        self.reader.tables_changed(&self.shared.versions);
         Ok(true)
     }
 

@@ -23,6 +23,7 @@ use super::blob::{BlobFile, Pointer};
 use super::files;
 use super::output::LargeValues;
 use crate::disk::Folder;
+use crate::keys::head;
 use crate::table::Table;
 use bytes::Bytes;
 use quorate_storage::EngineError;
@@ -55,6 +56,8 @@ pub struct Run {
     /// The total size of the files.
     pub bytes: u64,
     pub entries: u64,
+    /// The first bytes of the last key of each SSTable. Most searches need nothing else.
+    last_heads: Vec<u64>,
     id: u64,
     max_sequence: u64,
 }
@@ -62,7 +65,10 @@ pub struct Run {
 impl Run {
     /// The only SSTable of the run that may have the key.
     fn candidate(&self, key: &[u8]) -> Option<&Arc<Table>> {
-        let at = self.tables.partition_point(|table| table.last_key() < key);
+        let wanted = head(key);
+        let low = self.last_heads.partition_point(|last| *last < wanted);
+        let equal = self.last_heads[low..].partition_point(|last| *last == wanted);
+        let at = low + self.tables[low..low + equal].partition_point(|it| it.last_key() < key);
         self.tables.get(at).filter(|table| table.first_key() <= key)
     }
 }
@@ -83,6 +89,7 @@ impl Level {
         });
         let run = |tables: &[(u64, Arc<Table>)]| Run {
             id: tables[0].0,
+            last_heads: tables.iter().map(|(_, table)| head(table.last_key())).collect(),
             bytes: tables.iter().map(|(_, table)| table.bytes()).sum(),
             entries: tables.iter().map(|(_, table)| table.entries()).sum(),
             max_sequence: tables.iter().map(|(_, t)| t.max_sequence()).max().unwrap_or_default(),

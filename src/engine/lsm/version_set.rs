@@ -140,6 +140,11 @@ impl VersionSet {
         self.current.load().version.bytes_per_level().iter().sum()
     }
 
+    /// The memory of all filters and pinned indexes.
+    pub fn table_memory_bytes(&self) -> u64 {
+        self.current().version.tables().map(|table| table.table.memory_bytes() as u64).sum()
+    }
+
     pub fn add_stats(&self, stats: &mut Stats) {
         let current = self.current();
         let version = &current.version;
@@ -153,8 +158,7 @@ impl VersionSet {
         stats.dead_value_bytes =
             stats.value_bytes.saturating_sub(version.live_blob_bytes().values().sum());
         stats.table_entries = version.entries_per_level().iter().sum();
-        stats.table_memory_bytes =
-            version.tables().map(|table| table.table.memory_bytes() as u64).sum();
+        stats.table_memory_bytes = self.table_memory_bytes();
         stats.spare_bytes = self.spares.bytes();
     }
 }

@@ -1,6 +1,10 @@
 //! Reads an SSTable. The top-level index and the filter are always in memory. All other blocks are
 //! read through the block cache.
 
+mod point;
+
+pub(crate) use point::Wait;
+
 use super::FORMAT_VERSION;
 use super::block::{Block, Malformed};
 use super::cache::{BlockCache, Cached};

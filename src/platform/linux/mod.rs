@@ -10,6 +10,7 @@ pub use machine::*;
 pub use process::*;
 
 use rustix::fs::{Advice, FallocateFlags, fadvise, fallocate};
+use rustix::io::{ReadWriteFlags, preadv2};
 use std::fs::File;
 use std::io;
 use std::num::NonZeroU64;
@@ -26,6 +27,13 @@ pub fn preallocate(file: &File, bytes: u64) {
 /// Starts reading a range into the page cache.
 pub fn read_ahead(file: &File, offset: u64, bytes: u64) {
     let _ = fadvise(file, offset, NonZeroU64::new(bytes), Advice::WillNeed);
+}
+
+/// Fills the buffer from the page cache. False if a page is missing, or if the file system cannot
+/// read without waiting.
+pub fn read_cached(file: &File, buffer: &mut [u8], offset: u64) -> bool {
+    let bytes = buffer.len();
+    preadv2(file, &mut [io::IoSliceMut::new(buffer)], offset, ReadWriteFlags::NOWAIT) == Ok(bytes)
 }
 
 /// Limits by how much the kernel may extend the calling thread's sleeps. The default is 50 µs.
