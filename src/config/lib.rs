@@ -21,6 +21,7 @@ mod deprecated;
 mod engine;
 mod keyspaces;
 mod limits;
+mod memory;
 mod node_file;
 mod replication;
 mod security;
@@ -357,6 +358,10 @@ fn field_prefix(field: &str) -> String {
 impl NodeConfig {
     /// Reads and checks a node's file. A relative `data` folder is relative to that file.
     pub fn load(path: &Path) -> Result<NodeConfig, ConfigError> {
+        NodeConfig::load_with_text(path).map(|(config, _)| config)
+    }
+
+    fn load_with_text(path: &Path) -> Result<(NodeConfig, String), ConfigError> {
         let shown = || path.display().to_string();
         let text = std::fs::read_to_string(path)
             .map_err(|source| ConfigError::Read { path: shown(), source })?;
@@ -364,7 +369,8 @@ impl NodeConfig {
             path: shown(),
             malformed: Malformed::new(&text, &error),
         })?;
-        config.checked(path).map_err(|refused| ConfigError::Invalid { path: shown(), refused })
+        let invalid = |refused| ConfigError::Invalid { path: shown(), refused };
+        Ok((config.checked(path).map_err(invalid)?, text))
     }
 
     /// Checks the settings of a file, and resolves the paths that are relative to it.

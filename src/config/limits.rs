@@ -1,5 +1,6 @@
 //! What a node refuses.
 
+use crate::memory::{LEAST_MIB, MOST_MIB};
 use crate::{IN_FLIGHT_MAX, RECORD_BYTES};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -40,6 +41,12 @@ pub struct Limits {
     /// Rate limit for streaming data to a node that gains ranges or has lost its disk.
     #[schemars(range(min = 1, max = 100_000_000))]
     pub stream_kib_per_s: u64,
+    /// Memory of a node, apart from requests in transit. It sizes the memtables and replaces
+    /// `cache_mib`. Default for `quorate serve` with `lsm`, unless the file sets those sizes: a
+    /// quarter of the machine or cgroup.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = LEAST_MIB, max = MOST_MIB))]
+    pub memory_mib: Option<u64>,
     /// Memory for the requests and replies that all connections are sending and receiving.
     #[serde(skip_serializing_if = "is::<BUFFER_MIB>")]
     #[schemars(range(min = 64, max = 1_000_000), extend("default" = BUFFER_MIB))]
@@ -79,6 +86,7 @@ impl Default for Limits {
             disk_reserve_mib: 256,
             hints_mib: 1_024,
             stream_kib_per_s: 50 << 10,
+            memory_mib: None,
             buffer_mib: BUFFER_MIB,
             connections: CONNECTIONS,
             record_bytes: RECORD_BYTES,

@@ -1,6 +1,6 @@
 //! A node's settings from an optional file, with overrides from flags and the environment.
 
-use crate::{ConfigError, NodeConfig};
+use crate::{ConfigError, EngineConfig, NodeConfig};
 use quorate_schema::OutOfRange;
 use quorate_schema::yaml::{self, Malformed};
 use serde_json::{Map, Value, json};
@@ -66,16 +66,27 @@ pub struct Sources {
 impl Sources {
     /// Reads, merges and checks the settings. Relative paths are relative to the file.
     pub fn load(&self) -> Result<NodeConfig, ConfigError> {
+        let (mut config, text) = self.load_with_text()?;
+        let document = yaml::read(&text).unwrap_or_default();
+        let default = crate::memory::default_mib(&document, quorate_platform::memory_bytes());
+        // `btree` needs a disk reserve that grows with its cache.
+        let default = default.filter(|_| matches!(config.cluster.engine, EngineConfig::Lsm(_)));
+        config.cluster.limits.memory_mib = config.cluster.limits.memory_mib.or(default);
+        Ok(config)
+    }
+
+    fn load_with_text(&self) -> Result<(NodeConfig, String), ConfigError> {
         let is_plain = self.overrides.is_empty() && self.member.is_empty();
         if let Some(file) = self.file.as_ref().filter(|_| is_plain) {
-            return NodeConfig::load(file);
+            return NodeConfig::load_with_text(file);
         }
         let text = self.merged()?;
         let config: NodeConfig = yaml::read(&text).map_err(|error| {
             let malformed = Malformed { line: None, ..Malformed::new(&text, &error) };
             ConfigError::Parse { path: self.name(), malformed }
         })?;
-        config.checked(self.file.as_deref().unwrap_or(Path::new(""))).map_err(|it| self.invalid(it))
+        let checked = config.checked(self.file.as_deref().unwrap_or(Path::new("")));
+        Ok((checked.map_err(|it| self.invalid(it))?, text))
     }
 
     /// Whether an override sets this path, or a block that contains it.

@@ -29,7 +29,11 @@ impl ClusterConfig {
     /// The doubtful settings of a valid cluster with `nodes` members.
     pub fn warnings(&self, nodes: usize) -> Vec<OutOfRange> {
         let all = [self.rare_heartbeats(nodes), self.long_keys(), self.large_siblings()];
-        all.into_iter().flatten().chain(self.small_buffers()).collect()
+        all.into_iter()
+            .flatten()
+            .chain(self.small_buffers())
+            .chain(self.replaced_cache_size())
+            .collect()
     }
 
     /// JSON can make a value six times as long, and bodies get half of the budget at most.

@@ -232,7 +232,7 @@ impl NodeHandle {
             detection: json(serde_json::to_string(&strategies.detection)),
             handoff: json(serde_json::to_string(&strategies.handoff)),
             repair: json(serde_json::to_string(&strategies.repair)),
-            engine: json(serde_json::to_string(&cluster.engine)),
+            engine: json(serde_json::to_string(&cluster.sized_engine())),
             version: env!("CARGO_PKG_VERSION").to_string(),
             data_bytes: stored.memtable_bytes
                 + stored.table_bytes

@@ -288,7 +288,7 @@ impl Running {
         let mut listeners = prepare(&config, &security).await?;
         let kept = origin::check_identity(&config)?;
         let identity = claim(&config, &mut listeners).await?;
-        let (engine_config, boot) = (&config.cluster.engine, identity.boot());
+        let (engine_config, boot) = (&config.cluster.sized_engine(), identity.boot());
         let mut settings = Settings::from_config(&config, boot.actor ^ boot.incarnation);
         identity.apply(&mut settings)?;
         let picker = config.cluster.strategies.compaction.build();

@@ -45,7 +45,8 @@ pub struct LsmConfig {
     /// Give small levels more Bloom filter bits and the largest level fewer, at equal total memory
     /// (Monkey, SIGMOD 2017).
     pub monkey: bool,
-    /// Block cache size; 0 disables it.
+    /// Memory for cached records and blocks, and for Bloom filters; 0 disables caching.
+    /// `limits.memory_mib` replaces it.
     #[schemars(range(min = 0, max = 1_048_576))]
     pub cache_mib: u64,
     /// Keep all table indexes in memory, outside the block cache.

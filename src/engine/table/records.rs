@@ -44,6 +44,8 @@ struct Shard {
 struct Generation {
     slots: HashTable<Slot>,
     entries: Vec<u8>,
+    /// The memory that it has kept from its last use.
+    kept_bytes: usize,
 }
 
 struct Slot {
@@ -103,7 +105,8 @@ impl RecordCache {
 
     pub fn usage_bytes(&self) -> u64 {
         let shards = self.shards.iter().map(|shard| shard.lock());
-        shards.map(|shard| (shard.young.bytes() + shard.old.bytes()) as u64).sum()
+        let bytes = |it: &Generation| it.bytes().max(it.kept_bytes) as u64;
+        shards.map(|shard| bytes(&shard.young) + bytes(&shard.old)).sum()
     }
 }
 
@@ -128,6 +131,7 @@ impl Generation {
 
     /// Keeps memory for at most so many bytes and entries.
     fn clear(&mut self, bytes: usize, count: usize) {
+        self.kept_bytes = self.bytes().min(bytes);
         self.entries.clear();
         self.entries.shrink_to(bytes);
         self.slots.clear();
@@ -182,7 +186,7 @@ mod tests {
             assert_eq!(cache.get(1, b"hot"), Some(entry(7)));
             assert!(cache.usage_bytes() <= 100_000);
         }
-        assert!(cache.usage_bytes() > 49_000);
+        assert!(cache.usage_bytes() > 98_000);
         assert_eq!(cache.get(1, &0_u64.to_le_bytes()), None);
     }
 

@@ -92,7 +92,7 @@ pub(super) fn owners(cluster: &ClusterSpec) -> Owners {
 
 /// What a node promises, whichever way it is asked.
 pub(super) fn promise(cluster: &ClusterSpec) -> Promise {
-    let memory = match &cluster.engine {
+    let memory = match cluster.config().sized_engine() {
         EngineConfig::Lsm(lsm) => format!("a cache of {} MiB", lsm.cache_mib),
         EngineConfig::Btree(btree) => format!("a cache of {} MiB", btree.cache_mib),
         EngineConfig::Hash(_) => "all keys".to_string(),

@@ -127,7 +127,8 @@ impl Plan {
 fn most_flushes(trial: &Planned, spec: &Spec) -> Option<f64> {
     /// More than a key, its version and its place in a memtable usually take.
     const OVERHEAD_BYTES: usize = 256;
-    let (Mode::Open { rate }, EngineConfig::Lsm(lsm)) = (trial.cell.mode, &trial.cluster.engine)
+    let (Mode::Open { rate }, EngineConfig::Lsm(lsm)) =
+        (trial.cell.mode, trial.cluster.config().sized_engine())
     else {
         return None;
     };

@@ -2,7 +2,7 @@
 
 /// How the paths of settings begin that only real processes take. Of an engine, the simulation
 /// takes when it syncs.
-const NOT_SIMULATED: [&str; 9] = [
+const NOT_SIMULATED: [&str; 10] = [
     "engine.",
     "strategies.compaction",
     "threads",
@@ -11,6 +11,7 @@ const NOT_SIMULATED: [&str; 9] = [
     "limits.buffer_mib",
     "limits.connections",
     "limits.disk_reserve_mib",
+    "limits.memory_mib",
     "load.connections",
 ];
 

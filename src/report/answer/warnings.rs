@@ -31,10 +31,11 @@ const TABLES: &[&str] = &[
 ];
 const MORE_DATA: &str = "write more data, or lower `engine.lsm.memtable_mib`";
 /// A setting, the counters that show it at work, and how to exercise it.
-const MECHANISMS: [(&str, &[&str], &str); 5] = [
+const MECHANISMS: [(&str, &[&str], &str); 6] = [
     ("compaction", &["quorate_engine_compactions_total"], MORE_DATA),
     ("bloom_bits", &["quorate_engine_bloom_negatives_total"], MORE_DATA),
     ("cache_mib", TABLES, MORE_DATA),
+    ("memory_mib", TABLES, MORE_DATA),
     ("compression", TABLES, MORE_DATA),
     (
         "strategies.repair",
@@ -215,7 +216,8 @@ fn of_setup(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'sta
     let is_cold = |trial: &Trial| {
         let [reads, misses, bytes] = ["reads_total", "cache_misses_total", "cache_bytes"]
             .map(|name| *trial.counters.get(&format!("quorate_engine_{name}")).unwrap_or(&0.0));
-        misses > 0.01 * reads && bytes > 2_048.0 * misses
+        // While the cache fills, each miss adds at least a small record.
+        misses > 0.01 * reads && bytes > 64.0 * misses
     };
     let has_label = |value: &str| {
         trials.iter().flat_map(|it| it.cell.labels.values()).any(|it| it.contains(value))
