@@ -1,7 +1,7 @@
 //! Keeps a client in its data centre, and changes the replication factor.
 
 use super::connection::Connection;
-use super::routing::{NoRoute, Routing};
+use super::routing::{NoRoute, Preference, Routing};
 use super::{Client, ClientError, Route};
 use quorate_api::cluster::REPLICATION;
 use quorate_api::factor::Factor;
@@ -108,10 +108,10 @@ impl Routing {
         locality: &Locality,
         key: &[u8],
         route: Route,
-        avoid: Option<NodeId>,
+        preference: Preference,
     ) -> Result<&Arc<Connection>, NoRoute> {
         if !matches!(route, Route::Replica | Route::NonReplica) {
-            return self.pick(key, route, avoid);
+            return self.pick(key, route, preference);
         }
         let (owners, mut center) = (self.owners(key), locality.data_center.as_str());
         let serves = |center: &str| {
@@ -131,6 +131,6 @@ impl Routing {
             let others = Vec::from_iter(nodes.filter(|id| !owners.contains(id)));
             chosen = if others.is_empty() { chosen } else { others };
         }
-        self.replica(&chosen, avoid)
+        self.replica(&chosen, preference)
     }
 }

@@ -23,7 +23,7 @@ use std::collections::VecDeque;
 use std::io;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 use tokio::io::AsyncWrite;
@@ -70,6 +70,8 @@ pub(super) struct Connection {
     silent: AtomicBool,
     /// Whether a small batch waits to be sent.
     has_open_batch: AtomicBool,
+    /// The requests that waited for a reply at the last `submit` or `sweep`.
+    in_flight: AtomicUsize,
 }
 
 struct State {
@@ -116,6 +118,11 @@ fn size(request: &Request) -> usize {
     request.key.len() + value
 }
 
+/// Whether a request costs little beside the system calls that carry it.
+pub(super) fn is_small(request: &Request) -> bool {
+    size(request) < ATTRACTS_BYTES / 8
+}
+
 impl Connection {
     pub fn new(node: NodeId, address: String, options: &Options) -> Self {
         let state = State {
@@ -130,8 +137,16 @@ impl Connection {
             pinged: false,
             avoids_slow: options.avoids_slow,
         };
-        let (up, silent, has_open_batch) = Default::default();
-        Connection { node, address, state: Mutex::new(state), up, silent, has_open_batch }
+        let (up, silent, has_open_batch, in_flight) = Default::default();
+        Connection {
+            node,
+            address,
+            state: Mutex::new(state),
+            up,
+            silent,
+            has_open_batch,
+            in_flight,
+        }
     }
 
     pub fn address(&self) -> &str {
@@ -155,6 +170,10 @@ impl Connection {
     /// Whether a further request would share its system calls with others.
     pub fn has_open_batch(&self) -> bool {
         self.has_open_batch.load(Ordering::Relaxed) && self.is_responsive()
+    }
+
+    pub fn in_flight(&self) -> usize {
+        self.in_flight.load(Ordering::Relaxed)
     }
 
     /// Queues a request. If that is impossible, returns the entry and the reason. The request was
@@ -183,6 +202,7 @@ impl Connection {
             let is_open =
                 state.queue.len() < ATTRACTS_REQUESTS && state.queued_bytes < ATTRACTS_BYTES;
             self.has_open_batch.store(is_open, Ordering::Relaxed);
+            self.in_flight.store(state.pending.len(), Ordering::Relaxed);
             state.task.take()
         };
         if let Some(task) = task {
@@ -207,6 +227,7 @@ impl Connection {
                 state.queue.retain(|(tag, _)| state.pending.is_waiting(*tag));
                 state.queued_bytes = state.queue.iter().map(|(_, request)| size(request)).sum();
             }
+            self.in_flight.store(state.pending.len(), Ordering::Relaxed);
             state.unheard += 1;
             let is_news = [PING_SWEEPS, DEAD_SWEEPS].contains(&state.unheard);
             let is_excused = !state.avoids_slow && state.unheard < 2 * PING_SWEEPS;

@@ -69,7 +69,7 @@ use quorate_api::{Failure, Reply, Request};
 use quorate_strategies::NodeId;
 use quorate_wire::{Ask, MembersChange, StatusReply};
 use retry::Budget;
-use routing::{ClusterLayout, NoRoute, Routing};
+use routing::{ClusterLayout, NoRoute, Preference, Routing, TURN_US};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -89,7 +89,7 @@ pub trait Sink: Send + Sync {
 pub enum Route {
     /// A replica of the key. The client takes turns among the replicas that are connected. It
     /// prefers those that have replied in time to earlier requests. Requests that are submitted
-    /// together share a turn.
+    /// together share a turn. With 8 to 128 small requests in flight, a turn lasts 20 ms.
     Replica,
     /// A node without a copy of the key, in turn. If every node has one, a replica.
     NonReplica,
@@ -207,6 +207,8 @@ struct Shared {
     fingerprint: u64,
     options: Options,
     clock: Clock,
+    /// Random, so that clients that start together favour different replicas.
+    first_turn: u16,
     routing: ArcSwap<Routing>,
     refusals: Mutex<Vec<Refusal>>,
     /// Unset: requests go to any data centre.
@@ -291,6 +293,7 @@ impl Client {
             fingerprint,
             budget: Budget::new(options.retry_share, seed),
             clock: Clock(Instant::now()),
+            first_turn: process_seed() as u16,
             routing: ArcSwap::from_pointee(Routing::new(layout, nodes)),
             refusals: Mutex::default(),
             has_scans: Default::default(),
@@ -462,9 +465,12 @@ impl Shared {
         if let Err(failure) = routing.adapt(&mut request.level) {
             return self.refuse(Refusal { tag, sink: sink.clone(), node: NodeId(0), failure });
         }
+        let now_us = self.clock.now_us();
+        let turn = usize::from(self.first_turn) + (now_us / TURN_US) as usize;
+        let preference = Preference { avoid, turn: connection::is_small(&request).then_some(turn) };
         let pick = |route| match self.locality.get() {
-            Some(locality) => routing.pick_in(locality, &request.key, route, avoid),
-            None => routing.pick(&request.key, route, avoid),
+            Some(locality) => routing.pick_in(locality, &request.key, route, preference),
+            None => routing.pick(&request.key, route, preference),
         };
         let other = |down| match route == Route::Replica && self.options.asks_non_replicas {
             true => pick(Route::NonReplica).map_err(|_| down),
@@ -484,7 +490,7 @@ impl Shared {
         let write = !request.operation.is_read();
         let wait_ms = request.timeout_ms.unwrap_or(self.options.timeout_ms);
         let wait_us = 1000 * (u64::from(wait_ms) + u64::from(self.options.grace_ms));
-        let deadline_us = self.clock.now_us() + wait_us;
+        let deadline_us = now_us + wait_us;
         let sink = sink.clone();
         let entry = Entry { caller_tag: tag, sink, deadline_us, write, sent: false };
         if let Err((entry, failure)) = connection.submit(entry, request) {

@@ -7,12 +7,30 @@ use quorate_api::cluster::REPLICATION;
 use quorate_api::factor::Factor;
 use quorate_strategies::partitioning::{Partitioner, Placement};
 use quorate_strategies::{Choice, Member, NodeId, Partitioning, Topology};
+use smallvec::SmallVec;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 use tokio_util::sync::CancellationToken;
 
 /// Five seconds.
 const AVOIDED_TICKS: u32 = 1_000;
+
+/// A client with so many requests in flight sends small ones to one replica at a time. With fewer
+/// there is nothing to batch, and with more each replica gets full batches anyway.
+const CONCENTRATED: RangeInclusive<usize> = 8..=128;
+
+/// How long one replica stays the favourite.
+pub(super) const TURN_US: u64 = 20_000;
+
+/// What a caller wants beside its route.
+#[derive(Clone, Copy)]
+pub(super) struct Preference {
+    /// Used only if no other replica is connected.
+    pub avoid: Option<NodeId>,
+    /// The number of the current turn of [`TURN_US`]. None: the request is large.
+    pub turn: Option<usize>,
+}
 
 /// A member and the connections to it.
 #[derive(Clone)]
@@ -152,13 +170,12 @@ impl Routing {
         }
     }
 
-    /// Chooses the connection for a request. Uses the node `avoid` only if no other replica is
-    /// connected.
+    /// Chooses the connection for a request.
     pub fn pick(
         &self,
         key: &[u8],
         route: Route,
-        avoid: Option<NodeId>,
+        preference: Preference,
     ) -> Result<&Arc<Connection>, NoRoute> {
         match route {
             Route::Node(id) => self.to_node(id),
@@ -166,12 +183,12 @@ impl Routing {
                 let owner = self.owners(key).get(usize::from(place)).copied();
                 self.to_node(owner.unwrap_or(NodeId(0)))
             }
-            Route::Replica => self.replica(self.owners(key), avoid),
+            Route::Replica => self.replica(self.owners(key), preference),
             Route::NonReplica => {
                 let owners = self.owners(key);
                 let ids = self.nodes.iter().map(|node| node.id);
                 let others: Vec<NodeId> = ids.filter(|id| !owners.contains(id)).collect();
-                self.replica(if others.is_empty() { owners } else { &others }, avoid)
+                self.replica(if others.is_empty() { owners } else { &others }, preference)
             }
         }
     }
@@ -186,18 +203,19 @@ impl Routing {
     }
 
     /// Adds to a batch that waits for one of the owners, like Kafka's sticky partitioner. New
-    /// batches take turns among the owners that serve, or else reply in time, or else are
-    /// connected.
+    /// batches go to the [`favourite`], or take turns among the owners that serve, or else reply in
+    /// time, or else are connected.
     pub fn replica(
         &self,
         owners: &[NodeId],
-        avoid: Option<NodeId>,
+        Preference { avoid, turn }: Preference,
     ) -> Result<&Arc<Connection>, NoRoute> {
         let nodes = owners.iter().filter(|id| Some(**id) != avoid).filter_map(|id| self.node(*id));
         let nodes = nodes.filter(|node| !node.is_avoided());
-        if let Some(open) = nodes.flat_map(|node| &node.connections).find(|it| it.has_open_batch())
-        {
-            return Ok(open);
+        let connections = nodes.flat_map(|node| &node.connections);
+        let open = connections.clone().find(|it| it.has_open_batch());
+        if let Some(chosen) = open.or_else(|| favourite(connections, turn?)) {
+            return Ok(chosen);
         }
         let turn = self.next_turn();
         let is_preferred =
@@ -234,4 +252,18 @@ impl Routing {
         let node = self.node(owners[candidates.trailing_zeros() as usize])?;
         node.connection(turn / count)
     }
+}
+
+/// The connection that gets all new batches of a busy client in this turn. If each batch went to
+/// another coordinator, batches would split at every hop and never merge again.
+fn favourite<'a>(
+    connections: impl Iterator<Item = &'a Arc<Connection>>,
+    turn: usize,
+) -> Option<&'a Arc<Connection>> {
+    let mut responsive: SmallVec<[_; 8]> = connections.filter(|it| it.is_responsive()).collect();
+    if !CONCENTRATED.contains(&responsive.iter().map(|it| it.in_flight()).sum()) {
+        return None;
+    }
+    responsive.sort_by_key(|it| it.node);
+    Some(responsive[turn % responsive.len()])
 }
