@@ -68,7 +68,7 @@ use axum::extract::{ConnectInfo, MatchedPath, Request, State};
 use axum::http::{Method, StatusCode, Version, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post, put};
+use axum::routing::{MethodRouter, get, post, put};
 pub use connections::{Connections, Origin};
 pub use error::Problem;
 use http_body_util::StreamBody;
@@ -83,9 +83,13 @@ const CLOSE: [(header::HeaderName, header::HeaderValue); 1] =
 
 /// All routes of a node.
 pub fn router(node: Arc<NodeHandle>) -> Router {
-    Router::new()
-        .nest("/v1", versioned(&node))
-        .nest("/api/v1", versioned(&node))
+    // `nest` would rewrite the URI of each request.
+    let both = ["/v1", "/api/v1"].into_iter().flat_map(|prefix| {
+        versioned(&node)
+            .into_iter()
+            .map(move |(path, methods)| (format!("{prefix}{path}"), methods))
+    });
+    both.fold(Router::new(), |router, (path, methods)| router.route(&path, methods))
         .route("/", get(page::html))
         .route("/openapi.json", get(openapi::document))
         .route("/health/live", get(live))
@@ -97,23 +101,24 @@ pub fn router(node: Arc<NodeHandle>) -> Router {
         .with_state(node)
 }
 
-fn versioned(node: &Arc<NodeHandle>) -> Router<Arc<NodeHandle>> {
+fn versioned(node: &Arc<NodeHandle>) -> Vec<(&'static str, MethodRouter<Arc<NodeHandle>>)> {
     let key = get(request::get).put(request::put).delete(request::delete);
-    Router::new()
-        .route("/kv", get(scan::page))
-        .route("/kv/{key}/record", put(scan::restore))
-        .route("/kv/", key.clone())
-        .route("/kv/{key}", key)
-        .route("/kv/{key}/increment", post(request::increment))
-        .route("/batch", post(batch::post))
-        .route("/sets/{key}", get(sets::get).post(sets::post))
-        .route("/keyspaces", get(keyspaces::list).post(keyspaces::create))
-        .route_layer(from_fn_with_state(Arc::clone(node), when_open))
-        .route("/status", get(status))
-        .route("/ring", get(page::ring))
-        .route("/faults", put(faults::put))
-        .route("/admin/compact", get(crate::compaction::get).post(crate::compaction::post))
-        .route("/replication", get(crate::factor::get).put(crate::factor::put))
+    let if_open = from_fn_with_state(Arc::clone(node), when_open);
+    vec![
+        ("/kv", get(scan::page)),
+        ("/kv/{key}/record", put(scan::restore)),
+        ("/kv/", key.clone()),
+        ("/kv/{key}", key),
+        ("/kv/{key}/increment", post(request::increment)),
+        ("/batch", post(batch::post)),
+        ("/sets/{key}", get(sets::get).post(sets::post)),
+        ("/keyspaces", get(keyspaces::list).post(keyspaces::create).route_layer(if_open)),
+        ("/status", get(status)),
+        ("/ring", get(page::ring)),
+        ("/faults", put(faults::put)),
+        ("/admin/compact", get(crate::compaction::get).post(crate::compaction::post)),
+        ("/replication", get(crate::factor::get).put(crate::factor::put)),
+    ]
 }
 
 /// Authorizes a request, and counts it until its client has read the response. One connection of
@@ -136,6 +141,7 @@ async fn count(State(node): State<Arc<NodeHandle>>, mut request: Request, next: 
     let is_read = [Method::PUT, Method::POST].contains(request.method());
     let access = node.authorize(&call, rule, &request);
     let response = match access {
+        Ok(()) if rule == Some(Rule::Keys) => when_open(State(node), request, next).await,
         Ok(()) => next.run(request).await,
         Err(denied) => (CLOSE, Problem::from(denied)).into_response(),
     };
