@@ -204,7 +204,7 @@ impl Read {
             unasked =
                 self.quorum.worth_asking(&self.owners, unasked, self.asked.minus(self.refused));
         }
-        let first = ctx.membership.first_choice(&self.owners, unasked, ctx.now.mono_us);
+        let first = ctx.membership.reader(&self.owners, unasked, ctx.now.mono_us);
         first.map(|position| self.ask(ctx, id, position)).is_some()
     }
 

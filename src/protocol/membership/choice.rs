@@ -5,6 +5,9 @@ use crate::routing::{Owners, Set};
 use crate::{Health, Settings};
 use quorate_strategies::NodeId;
 
+/// Reads within this time prefer the same peer, so that they share frames and wake-ups.
+const TOGETHER_US: u64 = 2_000;
+
 /// The members in other data centres than this node, ascending.
 pub(super) fn remote(settings: &Settings) -> Vec<NodeId> {
     let all = settings.next.iter().chain([&settings.topology]).flat_map(|it| &it.members);
@@ -81,5 +84,18 @@ impl Membership {
     /// data centre.
     pub fn first_choice(&self, owners: &Owners, among: Set, now_us: u64) -> Option<usize> {
         among.positions().min_by_key(|position| self.rank(owners.at(*position), now_us))
+    }
+
+    /// Like [`Self::first_choice`], but among equals it takes the peer that was just asked.
+    pub fn reader(&mut self, owners: &Owners, among: Set, now_us: u64) -> Option<usize> {
+        let recent = (now_us < self.reader.1).then_some(self.reader.0);
+        let chosen = among.positions().min_by_key(|position| {
+            let id = owners.at(*position);
+            (self.rank(id, now_us), Some(id) != recent)
+        })?;
+        if recent.is_none() && owners.at(chosen) != self.id {
+            self.reader = (owners.at(chosen), now_us + TOGETHER_US);
+        }
+        Some(chosen)
     }
 }

@@ -110,6 +110,8 @@ pub(super) struct Membership {
     stopped: bool,
     /// The longest time that it has lately taken to get a version from another member.
     pub issued_after_us: u64,
+    /// The peer that reads prefer, and until when.
+    reader: (NodeId, u64),
     /// The same for the answers of a majority about a linearizable key: to any request, and to
     /// a Prepare alone, which waits for disks.
     pub majority_us: [u64; 2],
@@ -225,6 +227,7 @@ impl Membership {
             starting: true,
             stopped: false,
             issued_after_us: 0,
+            reader: (settings.id, 0),
             majority_us: [0; 2],
             backoff_us: 0,
             phase_us: None,
