@@ -49,6 +49,9 @@ const ROUND: usize = 256;
 /// in memory: each costs time by its size, and one batch can ask for thousands.
 const ROUND_BYTES: usize = 32 << 20;
 
+/// So many loads take longer than an additional send.
+const MANY_LOADS: usize = 8;
+
 /// A request that has used up this part of its time before the node takes it is refused. Under
 /// overload the others are then answered in time, where all would be late.
 const SHED_PART: u32 = 2;
@@ -325,6 +328,7 @@ impl Driver {
         while !self.state.effects.is_empty() {
             let mut effects = std::mem::take(&mut self.state.spare);
             std::mem::swap(&mut effects, &mut self.state.effects);
+            self.send_before_loads(&mut effects);
             let mut keys = effects.iter().filter_map(|effect| match effect {
                 Effect::Load { key, .. } => Some(&key[..]),
                 _ => None,
@@ -336,6 +340,29 @@ impl Driver {
                 self.apply(effect);
             }
             self.state.spare = effects;
+        }
+    }
+
+    /// Lets the peers work on a batch while this node loads its own records. Leaves the loads.
+    fn send_before_loads(&mut self, effects: &mut Vec<Effect>) {
+        let is_load = |effect: &Effect| matches!(effect, Effect::Load { .. });
+        if effects.iter().filter(|it| is_load(it)).count() < MANY_LOADS
+            || !effects.iter().any(|it| matches!(it, Effect::Send { .. }))
+        {
+            return;
+        }
+        effects.extract_if(.., |it| !is_load(it)).for_each(|effect| self.apply(effect));
+        // No message of an epoch may leave unless its members are on disk.
+        if self.state.failed.is_none() && self.state.effects.is_empty() {
+            self.flush_peers();
+        }
+    }
+
+    fn flush_peers(&mut self) {
+        for peer in self.peers.flush(&self.node, self.clocks.now()) {
+            self.step(Input::Disconnected { peer });
+            // What follows from it leaves at once, in the next round.
+            self.state.at_once = true;
         }
     }
 
@@ -358,11 +385,7 @@ impl Driver {
         if self.state.failed.is_some() {
             return;
         }
-        for peer in self.peers.flush(&self.node, self.clocks.now()) {
-            self.step(Input::Disconnected { peer });
-            // What follows from it leaves at once, in the next round.
-            self.state.at_once = true;
-        }
+        self.flush_peers();
         // A message that a link delays must not wait for that commit as well.
         if !self.state.saves.is_empty() && self.peers.next_delayed_send().is_some() {
             self.storage.queue(&mut self.state.saves);

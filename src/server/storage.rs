@@ -1,7 +1,7 @@
 //! The threads that wait for the disk. The driver waits only for small commits to a quick one.
 //!
 //! ```text
-//!   driver ─ peek ──────────────► engine          memory answers at once, on the driver's thread
+//!   driver ─ peek ──────────────► engine          memory and the page cache answer at once
 //!          ─ OnDisk ─► readers ──► engine.get ──► inbox
 //!          ─ round's saves ─► writer: everything that is queued, one engine.commit ─► inbox
 //! ```
