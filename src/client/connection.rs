@@ -586,6 +586,23 @@ mod tests {
     }
 
     #[test]
+    fn only_a_moderately_busy_client_has_a_favourite_and_it_changes_with_the_turn() {
+        let new = |id| Arc::new(Connection::new(NodeId(id), String::new(), &Options::default()));
+        let (all, seen) = ([2, 3, 1].map(new), Arc::new(Seen::default()));
+        all.iter().for_each(|it| it.begin());
+        let after = |count| {
+            (0..count).for_each(|tag| submit(&all[0], tag, &seen, 1));
+            let turns = (0..3).filter_map(|turn| crate::routing::favourite(all.iter(), turn));
+            Vec::from_iter(turns.map(|it| it.node.0))
+        };
+        assert!(after(7).is_empty());
+        assert_eq!(after(1), [1, 2, 3]);
+        all[2].end();
+        assert_eq!(after(120), [2, 3, 2]);
+        assert!(after(1).is_empty());
+    }
+
+    #[test]
     fn large_values_close_a_batch_early() {
         let (connection, seen) = (connection(), Arc::new(Seen::default()));
         (0..5).for_each(|tag| submit(&connection, tag, &seen, BATCH_BYTES / 2));

@@ -256,7 +256,7 @@ impl Routing {
 
 /// The connection that gets all new batches of a busy client in this turn. If each batch went to
 /// another coordinator, batches would split at every hop and never merge again.
-fn favourite<'a>(
+pub(super) fn favourite<'a>(
     connections: impl Iterator<Item = &'a Arc<Connection>>,
     turn: usize,
 ) -> Option<&'a Arc<Connection>> {

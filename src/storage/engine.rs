@@ -59,7 +59,7 @@ pub struct Stats {
     pub table_entries: u64,
     /// The memory for filters and indexes, outside the block cache.
     pub table_memory_bytes: u64,
-    /// The current size of the block cache.
+    /// The current size of the record and block caches.
     pub cache_bytes: u64,
     pub cache_hits: u64,
     pub cache_misses: u64,

@@ -3,7 +3,7 @@
 //! ```text
 //!   commit ─► log ─ fdatasync ─► active ─ full ─► immutable ─ flush ─► level 0 ─┐
 //!                                memtable         memtables                     │
-//!   peek ───────────────────────────┴─────────────────┴── filters, cache        │
+//!   peek ───────────────────────────┴─────────────────┴── caches, page cache    │
 //!   get, scan ──────────────────────┴─────────────────┴── tables ◄──────────────┤
 //!                                                           ▲                   │
 //!   manifest: the tables and their levels, an atomic edit   └─ merge ◄─ Picker ─┘

@@ -240,3 +240,22 @@ fn half_of_the_room_is_free_again_after_the_usual_timeout() {
     cluster.run(6_000 * MS);
     assert_eq!(cluster.node(1).in_flight().writes, 32);
 }
+
+#[test]
+fn concurrent_reads_ask_one_peer_and_separate_ones_ask_both() {
+    for (pause_us, expected) in [(0, 1), (10 * MS, 2)] {
+        let mut cluster = Cluster::three();
+        let asked = std::rc::Rc::new(std::cell::RefCell::new(std::collections::BTreeSet::new()));
+        let seen = asked.clone();
+        cluster.lose(move |_, to, message| {
+            seen.borrow_mut().extend(matches!(message, Message::Read { .. }).then_some(to));
+            false
+        });
+        for key in ["a", "b", "c", "d", "e", "f", "g", "h"] {
+            cluster.send(1, get(key));
+            cluster.run(pause_us);
+        }
+        cluster.run(10 * MS);
+        assert_eq!(asked.borrow().len(), expected);
+    }
+}

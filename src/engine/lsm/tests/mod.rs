@@ -1,5 +1,6 @@
 #![allow(clippy::unwrap_used)]
 
+mod caches;
 mod compaction;
 mod concurrency;
 mod crash;
@@ -149,10 +150,16 @@ fn crash(lsm: &Lsm) -> tempfile::TempDir {
 #[test]
 fn a_read_that_goes_to_disk_is_counted_once() {
     let dir = tempfile::tempdir().unwrap();
-    let lsm =
-        open_with(Options { cache_bytes: 0, ..options() }, dir.path(), Box::new(Idle)).unwrap();
+    let lsm = open_with(
+        Options { cache_bytes: 0, compression: Default::default(), ..options() },
+        dir.path(),
+        Box::new(Idle),
+    )
+    .unwrap();
+    // Too large for a read from the page cache.
+    let large = "1".repeat(100_000);
     for table in ["a", "b"] {
-        lsm.commit(vec![put("0", "0"), put(table, "1"), put("z", "2")]).unwrap();
+        lsm.commit(vec![put("0", "0"), put(table, &large), put("z", "2")]).unwrap();
         lsm.flush().unwrap();
     }
     let before = lsm.stats();
