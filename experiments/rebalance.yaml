@@ -7,6 +7,8 @@
 # Expected: no failed requests and no lost writes. Both strategies spread the transfer over all
 # nodes, and `hash_slots` moves the minimum amount. The slowest request during a move shows any
 # stall.
+#
+# Duration: up to 14 minutes.
 name: rebalance
 question: How long do a join and a leave take, and how do they affect clients?
 answer: {lowest: moving_time_s, where: ["failed < 0.1%", durability, "moving_max_ms < 1000"]}

@@ -4,6 +4,8 @@
 #
 # Expected: both quorums acknowledge and keep every write, all reads return valid values, and
 # neither saturates. R = W = 1 is cheaper and slightly faster than R = W = 2.
+#
+# Duration: up to 1 minute.
 name: smoke
 question: Is every write kept, whether it waits for one copy or for two?
 expect: [durability]

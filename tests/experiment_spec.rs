@@ -797,12 +797,11 @@ fn every_experiment_of_the_repository_is_valid_and_says_what_it_asks() {
         assert!(source.text.starts_with("# Question: "), "{}", path.display());
         assert!(source.text.contains("\n# Expected: "), "{}", path.display());
         assert_eq!(Some(plan.spec.name.as_str()), path.file_stem().and_then(|stem| stem.to_str()));
-        let limit_s = match plan.spec.name.as_str() {
-            "smoke" => 60,
-            // Nodes join and leave in their own time.
-            "rebalance" => 840,
-            _ => 280,
-        };
+        // A file that takes longer than usual says so.
+        let stated = source.text.split_once("\n# Duration: up to ");
+        let minutes =
+            stated.map(|it| it.1.split_once(" minute").unwrap().0.parse::<u64>().unwrap());
+        let limit_s = minutes.map_or(280, |minutes| 60 * minutes);
         assert!(expected(&plan).as_secs() < limit_s, "{}", path.display());
         let cells = || plan.trials.iter().map(|trial| &trial.cell);
         let has_choices = cells().any(|cell| !same_choice(cell, &plan.trials[0].cell));

@@ -20,6 +20,7 @@ pub(super) const EXPERIMENTS: &[(&str, &str)] = embed![
     "engines",
     "gossip_scale",
     "gray",
+    "growth",
     "handoff",
     "kill",
     "node_cost",
