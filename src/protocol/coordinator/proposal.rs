@@ -65,6 +65,7 @@ pub(super) struct Proposal {
     /// Until when a write waits for its turn. One that begins later would hardly end in time, and
     /// keep the next one waiting as long. Nor may a client leave work for hours.
     turn_us: u64,
+    arrived_us: u64,
     /// Set for a handoff.
     repair: Option<Repair>,
     purpose: Purpose,
@@ -178,6 +179,7 @@ impl Proposal {
             quorum,
             deadline_us: ctx.now.mono_us + timeout_us,
             turn_us: ctx.now.mono_us + (timeout_us / 2).min(u64::from(default_ms) * 1_000),
+            arrived_us: ctx.now.mono_us,
             repair: None,
             purpose: Purpose::Reply,
             completion: None,
@@ -272,7 +274,8 @@ impl Proposal {
             let stamp = ctx.stamp();
             let follows = self.follows.take();
             self.current.yields = follows.is_some();
-            let number = follows.map_or(stamp.time, |won| won + 1).max(self.highest.number + 1);
+            let time = stamp.time.saturating_add(self.seniority(ctx));
+            let number = follows.map_or(time, |won| won + 1).max(self.highest.number + 1);
             let ballot = Ballot { number, actor: stamp.actor };
             (self.current.phase, self.current.ballot) = (Phase::Preparing, ballot);
             self.ask(ctx, id, |request| Message::Prepare { request, ballot });

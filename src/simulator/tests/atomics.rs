@@ -62,6 +62,17 @@ fn contended_increments_count_once_and_every_node_gets_its_share() {
 }
 
 #[test]
+fn a_distant_coordinator_is_not_starved() {
+    let mut world = world("exponential(2ms)");
+    let far = Link { delay: "constant(25ms)".parse().unwrap(), ..world.config().network };
+    for (from, to) in [(1, 3), (2, 3), (3, 1), (3, 2)] {
+        world.set_link(NodeId(from), NodeId(to), far).unwrap();
+    }
+    let applied = contend(&mut world, &add(), 10_000);
+    assert!(applied.iter().filter(|it| it.0 == NodeId(3)).count() > 100);
+}
+
+#[test]
 fn a_contended_lease_is_granted_again_soon_after_each_expiry() {
     let mut world = world("exponential(1ms)");
     let began_us = world.now_us();

@@ -8,7 +8,7 @@ use crate::topology::OWN_TAG;
 use crate::wheel::TICK_US;
 use quorate_api::{Ballot, Failure, Message, Refused, Reply, RequestId};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::Record;
+use quorate_strategies::conflict::{LOGICAL_BITS, Record};
 use xxhash_rust::xxh3::xxh3_64;
 
 const NO_TURN: &str = "timed out waiting for other operations on this linearizable key";
@@ -129,11 +129,29 @@ impl Proposal {
         self.conclude(ctx, Reply::Failed(failure));
     }
 
+    /// How far its ballot is dated ahead, once rivals have held it up for long. That reserves the
+    /// key: younger proposals are refused, and wait until the ballot's time.
+    pub(super) fn seniority(&self, ctx: &StepContext) -> u64 {
+        if self.highest == Ballot::default() {
+            return 0;
+        }
+        let overdue_us = ctx.now.mono_us.saturating_sub(self.arrived_us + ctx.attempt_us() / 16);
+        (overdue_us / 2).min(ctx.attempt_us() / 8) << LOGICAL_BITS
+    }
+
+    /// For how long a rival has reserved the key. A ballot further ahead is of a wrong clock.
+    fn reserved_us(&self, ctx: &StepContext) -> u64 {
+        let ahead = self.highest.number.saturating_sub(ctx.clock.peek(ctx.now.wall_us));
+        let (us, is_own) = (ahead >> LOGICAL_BITS, self.highest.actor == ctx.clock.actor());
+        if is_own || us > ctx.attempt_us() / 8 { 0 } else { us }
+    }
+
     /// Tries again, from the second time on after a random pause. So if two coordinators propose
     /// for the same key, one of them will succeed.
     pub(super) fn try_later(&mut self, ctx: &StepContext, id: RequestId) {
         let yields = self.current.yields && self.current.is_contended;
-        if self.attempts == 1 && !yields {
+        let reserved_us = self.reserved_us(ctx);
+        if self.attempts == 1 && !yields && reserved_us == 0 {
             self.follow_up = Some(FollowUp::AttemptAgain);
             return;
         }
@@ -150,7 +168,7 @@ impl Proposal {
         } else {
             random % most_us
         };
-        self.next_attempt_us = ctx.now.mono_us + pause_us;
+        self.next_attempt_us = ctx.now.mono_us + pause_us.max(reserved_us);
         self.follow_up = Some(FollowUp::LookAt(self.next_attempt_us));
     }
 
