@@ -64,6 +64,10 @@ pub struct Measurement {
     pub load_before: f64,
     /// The part of the machine that was busy elsewhere, the kernel's own threads included.
     pub others_percent: f64,
+    /// Allocated space at the end of the row, including logs and files kept for reuse.
+    pub disk_open_mib: f64,
+    /// Allocated space after the store was closed.
+    pub disk_closed_mib: f64,
 }
 
 pub fn run_as_child(json: &str) -> Outcome<()> {
@@ -86,6 +90,7 @@ impl Cell {
             _ => self.read()?,
         };
         measurement.load_before = load;
+        measurement.disk_closed_mib = process::disk_mib(&self.folder)?;
         Ok(measurement)
     }
 
@@ -129,6 +134,8 @@ impl Cell {
             peak_rss_mib: process::peak_rss_mib()?,
             load_before: 0.0,
             others_percent: now.others_percent_since(since),
+            disk_open_mib: process::disk_mib(&self.folder)?,
+            disk_closed_mib: 0.0,
         })
     }
 

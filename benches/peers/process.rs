@@ -3,7 +3,8 @@
 use crate::Outcome;
 use crate::cell::{Cell, Measurement};
 use std::fs;
-use std::io::{BufRead, BufReader};
+use std::io::{self, BufRead, BufReader, ErrorKind};
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -67,6 +68,22 @@ pub fn copy(from: &Path, to: &Path) -> Outcome<()> {
         }
     }
     Ok(())
+}
+
+/// Space allocated to a file or folder, as `du` counts it: with preallocation, without holes.
+pub fn disk_mib(path: &Path) -> io::Result<f64> {
+    let metadata = fs::symlink_metadata(path)?;
+    let mut mib = (metadata.blocks() * 512) as f64 / f64::from(1 << 20);
+    if metadata.is_dir() {
+        for entry in fs::read_dir(path)? {
+            match disk_mib(&entry?.path()) {
+                // A running compaction may delete a file after it was listed.
+                Err(error) if error.kind() == ErrorKind::NotFound => {}
+                size => mib += size?,
+            }
+        }
+    }
+    Ok(mib)
 }
 
 /// The number after `name` in a file of `/proc`.

@@ -23,13 +23,14 @@ pub fn save(folder: &Path, report: &str, cells: &[Measurement]) -> Outcome<()> {
     Ok(())
 }
 
-/// Both tables for each size of values, and below them what was set.
+/// The tables for each size of values, and below them what was set.
 pub fn render(flags: &Flags, machine: &str, cells: &[Measurement]) -> String {
     let mut text = String::new();
     for &bytes in flags.sizes() {
         let table = Table { flags, bytes: flags.settings(bytes).value_bytes, cells };
         text += &table.title();
         text += &table.ratios();
+        text += &table.resources();
         text += &table.details();
     }
     text += &foot(flags, machine, cells);
@@ -75,9 +76,10 @@ impl Table<'_> {
         let settings = self.flags.settings(self.bytes);
         let rounds = self.flags.rounds();
         format!(
-            "\n## Values of {} B, {} records, median of {rounds} round{}\n",
+            "\n## Values of {} B, {} records ({} MiB), median of {rounds} round{}\n",
             self.bytes,
             thousands(settings.records as f64),
+            thousands((settings.records * settings.record_bytes()) as f64 / f64::from(1 << 20)),
             if rounds == 1 { "" } else { "s" }
         )
     }
@@ -106,8 +108,7 @@ impl Table<'_> {
         text += &"---:|".repeat(stores.len() + 4);
         text.push('\n');
         for &row in self.flags.rows() {
-            let unit = if row.lower_is_better() { " (ms)" } else { "" };
-            let _ = write!(text, "| {}{unit} |", row.name());
+            let _ = write!(text, "| {} |", label(row));
             for &store in stores {
                 let figure = self.figure(row, store).map(|found| thousands(found.median));
                 let _ = write!(text, " {} |", figure.unwrap_or("-".into()));
@@ -128,10 +129,36 @@ impl Table<'_> {
         format!(" {median:.2} | {least:.2} to {most:.2} | {sign} {goal:.1} | {met} |\n")
     }
 
+    /// Speed beside the memory and disk space that it took, all as medians.
+    fn resources(&self) -> String {
+        let mut text = "\n| row | store | operations/s | peak RSS MiB | disk MiB, open | \
+            disk MiB, closed |\n|---|---|---:|---:|---:|---:|\n"
+            .to_string();
+        for &row in self.flags.rows() {
+            for &store in &self.flags.stores {
+                let median = |pick: fn(&Measurement) -> f64| {
+                    spread(self.of(row, store).map(pick))
+                        .map_or("-".into(), |found| thousands(found.median))
+                };
+                let _ = writeln!(
+                    text,
+                    "| {} | {} | {} | {} | {} | {} |",
+                    label(row),
+                    store.name(),
+                    median(|cell| cell.figure),
+                    median(|cell| cell.peak_rss_mib),
+                    median(|cell| cell.disk_open_mib),
+                    median(|cell| cell.disk_closed_mib),
+                );
+            }
+        }
+        text
+    }
+
     fn details(&self) -> String {
         let mut text = "\n| row | store | least to most | CPU µs | p50 µs | p99 µs | longest ms | \
             worst second / median | \
-            write amp. | of tables | settle s | peak RSS MiB | others' CPU % |\n\
+            write amp. | of tables | settle s | highest RSS MiB | others' CPU % |\n\
             |---|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n"
             .to_string();
         for &row in self.flags.rows() {
@@ -179,6 +206,11 @@ impl Table<'_> {
     }
 }
 
+/// The name of a row, with its unit unless that is operations per second.
+fn label(row: Row) -> String {
+    row.name() + if row.lower_is_better() { " (ms)" } else { "" }
+}
+
 fn foot(flags: &Flags, machine: &str, cells: &[Measurement]) -> String {
     let settings = flags.settings(flags.value_bytes[0]);
     let command: Vec<String> = std::env::args().skip(1).collect();
@@ -192,10 +224,13 @@ fn foot(flags: &Flags, machine: &str, cells: &[Measurement]) -> String {
          Durability: a put waits for `write(2)`, which `kill -9` cannot take back; in the `sync` \
          rows for `fdatasync`.\n\
          CPU is that of all threads of the process for each operation, compactions included.\n\
-         Rows by time take {} s after a warm-up of equally many reads. Longest, peak RSS and \
+         Rows by time take {} s after a warm-up of equally many reads. Longest, highest RSS and \
          others' CPU (what else kept the machine busy) are the most of all rounds, the worst \
          second is the least. Load averages before the cells, each counting the cells before: \
          {loads}.\n\
+         Peak RSS excludes the page cache. Disk space is allocated blocks, including logs and \
+         files kept for reuse, at the end of the row and after closing the store. Only `fill` \
+         and `overwrite` wait for compactions first.\n\
          Write amplification: bytes that the process made the system write to the disk, by pages \
          and with the log, until compactions rested, over the user's bytes.\n",
         command.join(" "),

@@ -22,7 +22,7 @@ pub struct Flags {
     #[arg(long, value_delimiter = ',', default_value = "100,1024")]
     pub value_bytes: Vec<usize>,
     /// Each cell is measured this many times; the median counts.
-    #[arg(long, default_value_t = 3)]
+    #[arg(long, default_value_t = 5)]
     pub rounds: u32,
     /// Length of the rows that are measured by time.
     #[arg(long, default_value_t = 5.0)]

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 pub const ABOUT: &str = "leveled compaction, filters and indexes whole and pinned, a hash index \
     in each block; synced puts are a batch each; everything else as it comes (its journals may \
-    reach 512 MiB)";
+    reach 512 MiB, and writes stop when 4 memtables wait for their flush)";
 
 /// fjall does not say when it will rest; it does once nothing has run for this long.
 const REST: Duration = Duration::from_millis(500);

@@ -12,6 +12,9 @@ use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
+/// The active memtable and two that wait for their flush. fjall has no such setting.
+const MEMTABLES: u8 = 3;
+
 /// Takes a key and its value.
 pub type Each<'a> = dyn FnMut(&[u8], &[u8]) -> Outcome<()> + 'a;
 

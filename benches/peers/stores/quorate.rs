@@ -1,6 +1,6 @@
 //! Our own engines, through their public door.
 
-use super::{Each, Store};
+use super::{Each, MEMTABLES, Store};
 use crate::Outcome;
 use crate::settings::{Compression, Settings};
 use bytes::Bytes;
@@ -11,7 +11,8 @@ use quorate_strategies::compaction::Compaction;
 use std::ops::{Bound, ControlFlow};
 use std::path::Path;
 
-pub const ABOUT: &str = "the default compaction strategy with its default settings";
+pub const ABOUT: &str = "the default compaction strategy with its default settings, 3 memtables, \
+    indexes pinned";
 
 pub struct Quorate(Lsm);
 
@@ -19,6 +20,7 @@ pub fn open(settings: &Settings, folder: &Path, synced: bool) -> Outcome<Quorate
     let config = LsmConfig {
         sync: if synced { SyncPolicy::Always } else { SyncPolicy::Never },
         memtable_mib: settings.memtable_mib,
+        memtables: MEMTABLES.into(),
         block_kib: settings.block_kib,
         bloom_bits: settings.bloom_bits,
         cache_mib: settings.cache_mib,

@@ -1,7 +1,7 @@
 //! RocksDB, as its own advice for a machine of two cores has it. Where a setting was in doubt, the
 //! one that measured faster here was taken.
 
-use super::{Each, Store};
+use super::{Each, MEMTABLES, Store};
 use crate::Outcome;
 use crate::settings::{Compression, Settings};
 use rocksdb::{
@@ -14,9 +14,6 @@ pub const ABOUT: &str = "leveled compaction with dynamic level sizes, 3 memtable
     increase_parallelism(2), pipelined writes, HyperClockCache, full Bloom filters, indexes and \
     filters on the heap and not in the cache, a hash index in each block, no statistics; \
     everything else as it comes";
-
-/// The active memtable and two that wait for their flush.
-const MEMTABLES: i32 = 3;
 
 pub struct RocksDb {
     db: DB,
@@ -39,7 +36,7 @@ pub fn open(settings: &Settings, folder: &Path, synced: bool) -> Outcome<RocksDb
     options.increase_parallelism(2);
     options.set_enable_pipelined_write(true);
     options.set_write_buffer_size((settings.memtable_mib << 20) as usize);
-    options.set_max_write_buffer_number(MEMTABLES);
+    options.set_max_write_buffer_number(MEMTABLES.into());
     options.set_compression_type(compression);
     options.set_block_based_table_factory(&table);
     let mut write = WriteOptions::default();
