@@ -70,7 +70,9 @@ pub(super) struct Connection {
     silent: AtomicBool,
     /// Whether a small batch waits to be sent.
     has_open_batch: AtomicBool,
-    /// The requests that waited for a reply at the last `submit` or `sweep`.
+    /// Whether a large one does.
+    has_full_batch: AtomicBool,
+    /// The requests that wait for a reply, or for its callback.
     in_flight: AtomicUsize,
 }
 
@@ -137,7 +139,7 @@ impl Connection {
             pinged: false,
             avoids_slow: options.avoids_slow,
         };
-        let (up, silent, has_open_batch, in_flight) = Default::default();
+        let (up, silent, has_open_batch, has_full_batch, in_flight) = Default::default();
         Connection {
             node,
             address,
@@ -172,6 +174,10 @@ impl Connection {
         self.has_open_batch.load(Ordering::Relaxed) && self.is_responsive()
     }
 
+    pub fn has_full_batch(&self) -> bool {
+        self.has_full_batch.load(Ordering::Relaxed)
+    }
+
     pub fn in_flight(&self) -> usize {
         self.in_flight.load(Ordering::Relaxed)
     }
@@ -202,6 +208,7 @@ impl Connection {
             let is_open =
                 state.queue.len() < ATTRACTS_REQUESTS && state.queued_bytes < ATTRACTS_BYTES;
             self.has_open_batch.store(is_open, Ordering::Relaxed);
+            self.has_full_batch.store(!is_open, Ordering::Relaxed);
             self.in_flight.store(state.pending.len(), Ordering::Relaxed);
             state.task.take()
         };
@@ -427,6 +434,8 @@ impl<'a> Exchange<'a> {
             return true;
         }
         self.connection.has_open_batch.store(false, Ordering::Relaxed);
+        self.connection.has_full_batch.store(false, Ordering::Relaxed);
+        self.connection.in_flight.store(state.pending.len(), Ordering::Relaxed);
         if state.queue.is_empty() {
             return false;
         }
@@ -598,7 +607,9 @@ mod tests {
         assert!(after(7).is_empty());
         assert_eq!(after(1), [1, 2, 3]);
         all[2].end();
-        assert_eq!(after(120), [2, 3, 2]);
+        assert!(after(119).is_empty(), "a full batch overflows to the next node");
+        fill(&all[0]);
+        assert_eq!(after(1), [2, 3, 2]);
         assert!(after(1).is_empty());
     }
 

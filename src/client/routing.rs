@@ -261,7 +261,9 @@ pub(super) fn favourite<'a>(
     turn: usize,
 ) -> Option<&'a Arc<Connection>> {
     let mut responsive: SmallVec<[_; 8]> = connections.filter(|it| it.is_responsive()).collect();
-    if !CONCENTRATED.contains(&responsive.iter().map(|it| it.in_flight()).sum()) {
+    if responsive.iter().any(|it| it.has_full_batch())
+        || !CONCENTRATED.contains(&responsive.iter().map(|it| it.in_flight()).sum())
+    {
         return None;
     }
     responsive.sort_by_key(|it| it.node);
