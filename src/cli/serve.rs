@@ -105,7 +105,8 @@ pub(super) fn run_node(file: &Path, log_json: bool, test: UnderTest) -> anyhow::
     serve(sources, log_json, test)
 }
 
-fn serve(sources: Sources, log_json: bool, test: UnderTest) -> anyhow::Result<ExitCode> {
+fn serve(mut sources: Sources, log_json: bool, test: UnderTest) -> anyhow::Result<ExitCode> {
+    sources.machine_bytes = quorate_platform::memory_bytes();
     let config = sources.load()?;
     let log = log::start(log::filter(config.cluster.log.as_deref())?, log_json);
     if config.cluster.huge_pages

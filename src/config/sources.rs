@@ -61,6 +61,8 @@ pub struct Sources {
     /// Fields of this node's entry in `members`. With them, a node that is not listed there joins
     /// those that are.
     pub member: Map<String, Value>,
+    /// The machine's memory. Without it, `limits.memory_mib` has no default.
+    pub machine_bytes: Option<u64>,
 }
 
 impl Sources {
@@ -68,7 +70,7 @@ impl Sources {
     pub fn load(&self) -> Result<NodeConfig, ConfigError> {
         let (mut config, text) = self.load_with_text()?;
         let document = yaml::read(&text).unwrap_or_default();
-        let default = crate::memory::default_mib(&document, quorate_platform::memory_bytes());
+        let default = crate::memory::default_mib(&document, self.machine_bytes);
         // `btree` needs a disk reserve that grows with its cache.
         let default = default.filter(|_| matches!(config.cluster.engine, EngineConfig::Lsm(_)));
         config.cluster.limits.memory_mib = config.cluster.limits.memory_mib.or(default);
@@ -185,7 +187,8 @@ cluster: {replication: {n: 2}, engine: lsm}
         let overrides =
             overrides.iter().map(|it| it.parse()).collect::<Result<Vec<Override>, String>>()?;
         let member = member.as_object().cloned().unwrap();
-        let sources = Sources { file: Some(file.path().into()), overrides, member };
+        let sources =
+            Sources { file: Some(file.path().into()), overrides, member, ..Sources::default() };
         sources.load().map_err(|error| error.to_string())
     }
 
