@@ -83,13 +83,7 @@ const CLOSE: [(header::HeaderName, header::HeaderValue); 1] =
 
 /// All routes of a node.
 pub fn router(node: Arc<NodeHandle>) -> Router {
-    // `nest` would rewrite the URI of each request.
-    let both = ["/v1", "/api/v1"].into_iter().flat_map(|prefix| {
-        versioned(&node)
-            .into_iter()
-            .map(move |(path, methods)| (format!("{prefix}{path}"), methods))
-    });
-    both.fold(Router::new(), |router, (path, methods)| router.route(&path, methods))
+    versioned(&node)
         .route("/", get(page::html))
         .route("/openapi.json", get(openapi::document))
         .route("/health/live", get(live))
@@ -101,24 +95,34 @@ pub fn router(node: Arc<NodeHandle>) -> Router {
         .with_state(node)
 }
 
-fn versioned(node: &Arc<NodeHandle>) -> Vec<(&'static str, MethodRouter<Arc<NodeHandle>>)> {
+/// Serves each route under both prefixes. `Router::nest` would rewrite the URI of every request.
+struct Versioned(Router<Arc<NodeHandle>>);
+
+impl Versioned {
+    fn route(self, path: &str, methods: MethodRouter<Arc<NodeHandle>>) -> Versioned {
+        let add = |all, prefix| Router::route(all, &format!("{prefix}{path}"), methods.clone());
+        Versioned(["/v1", "/api/v1"].into_iter().fold(self.0, add))
+    }
+}
+
+fn versioned(node: &Arc<NodeHandle>) -> Router<Arc<NodeHandle>> {
     let key = get(request::get).put(request::put).delete(request::delete);
     let if_open = from_fn_with_state(Arc::clone(node), when_open);
-    vec![
-        ("/kv", get(scan::page)),
-        ("/kv/{key}/record", put(scan::restore)),
-        ("/kv/", key.clone()),
-        ("/kv/{key}", key),
-        ("/kv/{key}/increment", post(request::increment)),
-        ("/batch", post(batch::post)),
-        ("/sets/{key}", get(sets::get).post(sets::post)),
-        ("/keyspaces", get(keyspaces::list).post(keyspaces::create).route_layer(if_open)),
-        ("/status", get(status)),
-        ("/ring", get(page::ring)),
-        ("/faults", put(faults::put)),
-        ("/admin/compact", get(crate::compaction::get).post(crate::compaction::post)),
-        ("/replication", get(crate::factor::get).put(crate::factor::put)),
-    ]
+    Versioned(Router::new())
+        .route("/kv", get(scan::page))
+        .route("/kv/{key}/record", put(scan::restore))
+        .route("/kv/", key.clone())
+        .route("/kv/{key}", key)
+        .route("/kv/{key}/increment", post(request::increment))
+        .route("/batch", post(batch::post))
+        .route("/sets/{key}", get(sets::get).post(sets::post))
+        .route("/keyspaces", get(keyspaces::list).post(keyspaces::create).route_layer(if_open))
+        .route("/status", get(status))
+        .route("/ring", get(page::ring))
+        .route("/faults", put(faults::put))
+        .route("/admin/compact", get(crate::compaction::get).post(crate::compaction::post))
+        .route("/replication", get(crate::factor::get).put(crate::factor::put))
+        .0
 }
 
 /// Authorizes a request, and counts it until its client has read the response. One connection of
