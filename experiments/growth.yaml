@@ -10,8 +10,9 @@
 # Duration: up to 70 minutes, most of it for loading. docs/performance.md shows a shorter way.
 name: growth
 question: How do throughput, CPU time and memory change as the data outgrows a node's memory?
-# Of all three nodes.
-expect: ["failed < 0.1%", "memory_mib < 1536"]
+answer: {cheapest: cpu_us_per_op, where: "failed < 0.1%"}
+# The metric `memory_mib` is the sum over the three nodes.
+expect: ["memory_mib < 1536"]
 seed: 12
 cluster:
   nodes: 3
@@ -24,11 +25,11 @@ phases: {settle_s: 1, warm_up_s: 1, measure_s: 5}
 repeats: 5
 matrix:
   workload:
-    - {name: a_100k, base: a, field_count: 1, field_length: 100, record_count: 100000}
-    - {name: c_100k, base: c, field_count: 1, field_length: 100, record_count: 100000}
-    - {name: a_1m, base: a, field_count: 1, field_length: 100, record_count: 1000000}
-    - {name: c_1m, base: c, field_count: 1, field_length: 100, record_count: 1000000}
-    - {name: a_10m, base: a, field_count: 1, field_length: 100, record_count: 10000000}
-    - {name: c_10m, base: c, field_count: 1, field_length: 100, record_count: 10000000}
-    - {name: a_10kb, base: a, field_count: 1, field_length: 10000, record_count: 100000}
-    - {name: c_10kb, base: c, field_count: 1, field_length: 10000, record_count: 100000}
+    - {name: a_100000, base: a, field_count: 1, field_length: 100, record_count: 100000}
+    - {name: c_100000, base: c, field_count: 1, field_length: 100, record_count: 100000}
+    - {name: a_1000000, base: a, field_count: 1, field_length: 100, record_count: 1000000}
+    - {name: c_1000000, base: c, field_count: 1, field_length: 100, record_count: 1000000}
+    - {name: a_10000000, base: a, field_count: 1, field_length: 100, record_count: 10000000}
+    - {name: c_10000000, base: c, field_count: 1, field_length: 100, record_count: 10000000}
+    - {name: a_large_values, base: a, field_count: 1, field_length: 10000, record_count: 100000}
+    - {name: c_large_values, base: c, field_count: 1, field_length: 10000, record_count: 100000}

@@ -114,6 +114,11 @@ fn serve(mut sources: Sources, log_json: bool, test: UnderTest) -> anyhow::Resul
     {
         tracing::warn!("continuing without huge pages: {error}");
     }
+    if let Some((set, bytes)) = config.cluster.limits.memory_mib.zip(sources.machine_bytes)
+        && set > bytes >> 20
+    {
+        tracing::warn!("`limits.memory_mib` is {set}, but this machine has {} MiB", bytes >> 20);
+    }
     let security = Security::load(&config)?;
     let (running, credentials) = (config.clone(), security.clone());
     on_hangup(move || {

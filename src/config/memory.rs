@@ -2,13 +2,13 @@
 
 use crate::{BtreeConfig, ClusterConfig, EngineConfig, LsmConfig};
 use quorate_schema::OutOfRange;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 pub(crate) const LEAST_MIB: u64 = 128;
 pub(crate) const MOST_MIB: u64 = 1_048_576;
 
 /// The program, the protocol's tables and the buffers of compactions.
-const BASE_MIB: u64 = 48;
+const BASE_MIB: u64 = 72;
 
 /// A file with one of these engine settings divides its memory itself.
 const SIZES: [&str; 3] = ["cache_mib", "memtable_mib", "memtables"];
@@ -18,14 +18,6 @@ pub(crate) fn default_mib(file: &Value, machine_bytes: Option<u64>) -> Option<u6
     let mut engines = file["cluster"]["engine"].as_object().into_iter().flatten();
     let has_sizes = engines.any(|(_, engine)| SIZES.iter().any(|it| engine.get(it).is_some()));
     machine_bytes.filter(|_| !has_sizes).map(|it| ((it >> 20) / 4).clamp(LEAST_MIB, MOST_MIB))
-}
-
-fn cache_mib(engine: &EngineConfig) -> Option<u64> {
-    match engine {
-        EngineConfig::Lsm(lsm) => Some(lsm.cache_mib),
-        EngineConfig::Btree(btree) => Some(btree.cache_mib),
-        EngineConfig::Hash(_) | EngineConfig::Memory => None,
-    }
 }
 
 impl ClusterConfig {
@@ -45,19 +37,23 @@ impl ClusterConfig {
         }
     }
 
-    pub(crate) fn replaced_cache_size(&self) -> Option<OutOfRange> {
-        let (name, found) = (self.engine.name(), cache_mib(&self.engine)?);
-        let is_set = cache_mib(&EngineConfig::named(name)?) != Some(found);
-        let allowed = "no such setting, because `limits.memory_mib` replaces it";
-        (is_set && self.limits.memory_mib.is_some())
-            .then(|| OutOfRange::new(format!("cluster.engine.{name}.cache_mib"), found, allowed))
+    /// The sizes that the file has changed, and that `limits.memory_mib` overrides.
+    pub(crate) fn overridden_sizes(&self) -> impl Iterator<Item = OutOfRange> {
+        let name = self.engine.name();
+        let all =
+            [json!(self.engine), json!(EngineConfig::named(name)), json!(self.sized_engine())];
+        SIZES.into_iter().filter_map(move |size| {
+            let [found, default, used] = all.each_ref().map(|it| &it[name][size]);
+            let allowed = format!("removing it, because `limits.memory_mib` changes it to {used}");
+            (found != default && found != used)
+                .then(|| OutOfRange::new(format!("cluster.engine.{name}.{size}"), found, allowed))
+        })
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
 
     #[test]
     fn the_default_follows_the_machine_unless_the_file_has_sizes() {
@@ -74,14 +70,18 @@ mod tests {
     fn memtables_and_cache_fit_the_setting() {
         let mut cluster = ClusterConfig::default();
         assert_eq!(cluster.sized_engine(), cluster.engine);
-        for (total, memtable_mib, cache_mib) in [(128, 10, 34), (512, 64, 208), (4_096, 64, 3_344)]
-        {
+        for (total, memtable_mib, cache_mib) in [(128, 6, 22), (512, 62, 190), (4_096, 64, 3_320)] {
             cluster.limits.memory_mib = Some(total);
             let expected = LsmConfig { memtable_mib, cache_mib, ..LsmConfig::default() };
             assert_eq!(cluster.sized_engine(), EngineConfig::Lsm(expected));
         }
         assert!(cluster.warnings(3).is_empty());
-        cluster.engine = EngineConfig::Lsm(LsmConfig { cache_mib: 8, ..LsmConfig::default() });
-        assert_eq!(cluster.warnings(3)[0].field, "cluster.engine.lsm.cache_mib");
+        cluster.engine = EngineConfig::Lsm(LsmConfig {
+            cache_mib: 8,
+            memtable_mib: 4_096,
+            ..LsmConfig::default()
+        });
+        let fields = Vec::from_iter(cluster.warnings(3).into_iter().map(|it| it.field));
+        assert_eq!(fields, ["cluster.engine.lsm.cache_mib", "cluster.engine.lsm.memtable_mib"]);
     }
 }

@@ -32,7 +32,7 @@ impl ClusterConfig {
         all.into_iter()
             .flatten()
             .chain(self.small_buffers())
-            .chain(self.replaced_cache_size())
+            .chain(self.overridden_sizes())
             .collect()
     }
 
