@@ -12,6 +12,8 @@ const DEFAULT_SEED: &str = "127.0.0.1:7101";
 #[derive(Clone, Copy)]
 pub enum Need {
     Atomicity,
+    /// To change the expiry of an existing value.
+    Expiry,
     Set,
 }
 
@@ -20,6 +22,12 @@ pub fn keyspace(cx: &Context, key: &[u8], need: Need) -> Error {
         Need::Atomicity => {
             ("linearizable", "--linearizable", "; `quorate dev --linearizable` covers all keys")
         }
+        Need::Expiry => (
+            "linearizable",
+            "--linearizable",
+            "; `quorate dev --linearizable` covers all keys; or write the value together with its \
+             expiry: `SET key value EX seconds`",
+        ),
         Need::Set => ("set", "--conflict or_set", ""),
     };
     let config = &cx.session.handle.config;
@@ -28,13 +36,18 @@ pub fn keyspace(cx: &Context, key: &[u8], need: Need) -> Error {
     let (all, prefix) = (cx.node.shared_settings().all_keyspaces(), prefix_of(key));
     let present = Keyspace::of(key, &all);
     let advice = match present.filter(|it| it.linearizable || it.prefix.len() >= prefix.len()) {
+        _ if all.iter().any(|it| it.linearizable && it.prefix.is_empty()) => format!(
+            "all keys of this cluster are linearizable, so it cannot have one; start a new cluster \
+             without `--linearizable` or an empty linearizable prefix, and there run \
+             `quorate keyspace create NAME {flag}`"
+        ),
         Some(Keyspace { name, .. }) => format!(
-            "the key belongs to the keyspace '{name}', so choose another prefix and run \
+            "the key belongs to the keyspace '{name}', so choose an unused prefix and run \
              `quorate keyspace create NAME {flag}{seed}`"
         ),
         None => format!(
-            "run `quorate keyspace create {} --prefix={} {flag}{seed}` before writing keys with \
-             that prefix",
+            "run `quorate keyspace create {} --prefix={} {flag}{seed}`; the prefix must be \
+             unused, so choose another if it has keys, even recently deleted ones",
             name_for(prefix, &all),
             quoted(prefix),
         ),

@@ -2,10 +2,11 @@
 
 use super::{strings, whether_applied};
 use crate::redis::arguments::{integer, keyword, shown};
-use crate::redis::context::Context;
+use crate::redis::context::{Context, Kind};
 use crate::redis::error::Error;
 use crate::redis::job::{Next, reply};
 use crate::redis::reply::Value;
+use crate::redis::suggestion::{self, Need};
 use bytes::Bytes;
 use quorate_api::atomic::{Atomic, Condition, Expiry, Update};
 
@@ -97,6 +98,9 @@ pub fn get(cx: &Context, arguments: &[Bytes], unit: Unit) -> Next {
 pub fn set(cx: &Context, arguments: &[Bytes], unit: Unit, command: &str) -> Next {
     let condition = condition(&arguments[2..])?;
     let expiry = unit.expiry(cx, integer(&arguments[1])?).ok_or_else(|| invalid(command))?;
+    if matches!(cx.kind(&arguments[0]), Kind::Register | Kind::Siblings) {
+        return Err(suggestion::keyspace(cx, &arguments[0], Need::Expiry));
+    }
     let atomic = Atomic::new(Update::Expire(expiry)).only_if(condition);
     cx.atomic(&arguments[0], atomic, whether_applied)
 }
