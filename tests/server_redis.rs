@@ -166,7 +166,8 @@ fn refused_commands_change_nothing_and_say_what_helps() {
         ("POST / HTTP/1.1".to_string(), "closed"),
         ("GET / HTTP/1.1\r\nHost: a".to_string(), "-ERR wrong number"),
         ("*1\r\n*1".to_string(), "-ERR Protocol error"),
-        (large_set(8 << 20), "-ERR Protocol error: invalid bulk length 8388608; allowed"),
+        ("*1\r\n$536870913".to_string(), "-ERR Protocol error: invalid bulk length"),
+        (large_set(8 << 20).replace("$3\r\nSET", "$4\r\nAUTH"), "-ERR Protocol error"),
         ("QUIT".to_string(), "+OK"),
     ] {
         let mut other = Client::new(ports[0]);
@@ -181,6 +182,39 @@ fn refused_commands_change_nothing_and_say_what_helps() {
         assert!(ran.unwrap().status.success(), "{error}");
         assert_eq!(client.ask(command), ":1");
     }
+    client.expect("SET session:1 x => +OK");
+    let error = client.ask("EXPIRE session:1 60");
+    assert!(error.contains("must be unused") && error.contains("`SET key value EX"), "{error}");
+    client.expect("SET session:1 x EX 60 => +OK");
+}
+
+#[test]
+fn a_wholly_linearizable_cluster_says_that_sets_need_another() {
+    let (_cluster, ports) = start(1, "keyspaces: [{name: all, prefix: '', linearizable: true}]");
+    let error = Client::new(ports[0]).ask("SADD s 1");
+    assert!(error.contains("start a new cluster without `--linearizable`"), "{error}");
+}
+
+#[test]
+fn an_oversized_request_fails_alone_in_its_pipeline() {
+    let (_cluster, ports) = start(1, &format!("{KEYSPACES}, limits: {{buffer_mib: 64}}"));
+    let mut client = Client::new(ports[0]);
+    let mset = |pairs: usize, bytes: usize| {
+        let pair = format!("\r\n$1\r\nk\r\n${bytes}\r\n{}", "v".repeat(bytes));
+        format!("*{}\r\n$4\r\nMSET{}", 1 + 2 * pairs, pair.repeat(pairs))
+    };
+    for (request, limit) in [
+        // More than the node may buffer.
+        (large_set(70 << 20), "(`limits.value_bytes`)"),
+        (mset(20, 1_000_000), "three times `limits.value_bytes`)"),
+        (mset(1 << 17, 1), "262145 arguments; allowed: at most 262144"),
+    ] {
+        assert_eq!(client.ask(&format!("INCR l:n\r\n{request}\r\nDECR l:n")), ":1");
+        let error = client.reply();
+        assert!(error.starts_with("-ERR ") && error.ends_with(limit), "{error}");
+        assert_eq!(client.reply(), ":0");
+    }
+    client.expect("EXISTS k => :0");
 }
 
 #[test]

@@ -7,31 +7,35 @@
 #[path = "../../src/server/redis/parser.rs"]
 mod parser;
 
-use bytes::Bytes;
 use libfuzzer_sys::fuzz_target;
-use parser::{Limits, Parser, ProtocolError};
+use parser::{Limits, Parser, ProtocolError, Received};
 
 /// The parser waits for the end of a header before it checks the size of the request.
 const HEADER_BYTES: usize = 23;
-const WIDE: Limits = Limits { arguments: 1 << 20, argument_bytes: 1 << 29, request_bytes: 1 << 30 };
+const WIDE: Limits =
+    Limits { arguments: 1 << 20, argument_bytes: 1 << 29, request_bytes: 1 << 30, discards: true };
 
 /// The requests in a stream, and the error that ends it.
-fn receive(
-    stream: &[u8],
-    piece: usize,
-    limits: Limits,
-) -> (Vec<Vec<Bytes>>, Option<ProtocolError>) {
+fn receive(stream: &[u8], piece: usize, limits: Limits) -> (Vec<Received>, Option<ProtocolError>) {
     let (mut parser, mut requests, mut start, mut end) = (Parser::default(), Vec::new(), 0, 0);
     loop {
-        match parser.parse(&stream[start..end], limits) {
-            Ok(Some((arguments, length))) => {
-                assert!(length > 0 && length <= limits.request_bytes.min(end - start));
+        let mut rest = &stream[start..end];
+        let parsed = parser.parse(&mut rest, limits);
+        let length = end - start - rest.len();
+        start += length;
+        match parsed {
+            Ok(Some(Ok(arguments))) => {
+                assert!(length > 0 && length <= limits.request_bytes);
                 assert!(arguments.len() <= limits.arguments);
                 assert!(arguments.iter().all(|it| it.len() <= limits.argument_bytes));
-                requests.push(arguments);
-                start += length;
+                requests.push(Ok(arguments));
+            }
+            Ok(Some(Err(excess))) => {
+                assert!(length > 0 && limits.discards && excess.found > excess.allowed);
+                requests.push(Err(excess));
             }
             Ok(None) => {
+                assert!(length == 0 || rest.len() < HEADER_BYTES, "discarded bytes are not kept");
                 assert!(end - start < limits.request_bytes + HEADER_BYTES);
                 if end == stream.len() {
                     return (requests, None);
@@ -46,9 +50,9 @@ fn receive(
     }
 }
 
-fn encode(requests: &[Vec<Bytes>]) -> Vec<u8> {
+fn encode(requests: &[Received]) -> Vec<u8> {
     let mut stream = Vec::new();
-    for arguments in requests {
+    for arguments in requests.iter().flatten() {
         stream.extend(format!("*{}\r\n", arguments.len()).bytes());
         for argument in arguments {
             stream.extend(
@@ -63,9 +67,13 @@ fuzz_target!(|input: &[u8]| {
     let Some((settings, stream)) = input.split_first_chunk::<4>() else { return };
     let [piece, arguments, argument_bytes, request_bytes] = settings.map(|it| usize::from(it) + 1);
     let request_bytes = request_bytes.max(HEADER_BYTES);
-    for limits in [Limits { arguments, argument_bytes, request_bytes }, WIDE] {
+    let narrow = |discards| Limits { arguments, argument_bytes, request_bytes, discards };
+    let [_, some, all] = [narrow(false), narrow(true), WIDE].map(|limits| {
         let whole = receive(stream, stream.len(), limits);
         assert_eq!(receive(stream, piece, limits), whole);
-        assert_eq!(receive(&encode(&whole.0), piece, WIDE), (whole.0, None));
-    }
+        whole.0
+    });
+    // Discarding a request does not move the start of the next.
+    assert!(some.iter().zip(&all).all(|(narrow, wide)| narrow.is_err() || narrow == wide));
+    assert_eq!(receive(&encode(&all), piece, WIDE), (all, None));
 });

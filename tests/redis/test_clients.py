@@ -101,6 +101,21 @@ class Plaintext(unittest.TestCase):
             client.eval("return redis.call('SET', KEYS[1], 1)", 1, "refused")
         self.assertIsNone(client.get("refused"))
 
+    def test_redis_py_sends_a_pipeline_with_an_oversized_value_once(self):
+        client = self.client()
+        pipeline = client.pipeline(transaction=False)
+        pipeline.incr("hits:z").set("large", b"x" * 2_000_000).set("after", 1)
+        with self.assertRaisesRegex(redis.ResponseError, "limits.value_bytes"):
+            pipeline.execute()
+        self.assertEqual(client.mget("hits:z", "large", "after"), [b"1", None, b"1"])
+
+    def test_redis_py_lock_is_released_only_by_delifeq(self):
+        client = self.client()
+        lock = client.lock("atomic:lock")
+        self.assertTrue(lock.acquire(token="mine"))
+        self.assertRaises(redis.ResponseError, lock.release)
+        self.assertEqual(client.execute_command("DELIFEQ", "atomic:lock", "mine"), 1)
+
     def test_redis_py_with_asyncio(self):
         async def count(port):
             async with redis.asyncio.Redis(host="127.0.0.1", port=port, **self.options) as client:

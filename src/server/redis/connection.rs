@@ -148,12 +148,14 @@ impl Connection {
                 return false;
             }
             let begun_us = self.begun_us.take().unwrap_or(received_us);
-            match self.parser.parse(self.input.contents(), self.session.limits()) {
+            let mut rest = self.input.contents();
+            let parsed = self.parser.parse(&mut rest, self.session.limits());
+            let taken = self.input.contents().len() - rest.len();
+            self.input.consume(taken);
+            match parsed {
                 Ok(None) => (self.needs_input, self.begun_us) = (true, Some(begun_us)),
-                Ok(Some((request, length))) => {
-                    self.input.consume(length);
-                    self.admit(request, begun_us);
-                }
+                Ok(Some(Ok(request))) => self.admit(request, begun_us),
+                Ok(Some(Err(excess))) => self.refuse(self.session.too_large(excess)),
                 Err(error) => {
                     self.session.is_closing = true;
                     self.refuse(Error::new(error.to_string()));

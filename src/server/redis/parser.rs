@@ -13,13 +13,36 @@ const INLINE_BYTES: usize = 64 << 10;
 const HEADER_BYTES: usize = 23;
 /// The arguments of a request up to this size share one allocation.
 const SHARED_BYTES: usize = 2 << 10;
+/// Redis takes longer arrays and bulk strings for malformed.
+const VALID_ARGUMENTS: usize = i32::MAX as usize;
+const VALID_BULK_BYTES: usize = 512 << 20;
 
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
     pub arguments: usize,
     pub argument_bytes: usize,
     pub request_bytes: usize,
+    /// An array above these limits is discarded, and the connection continues.
+    pub discards: bool,
 }
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Limit {
+    Arguments,
+    ArgumentBytes,
+    RequestBytes,
+}
+
+/// The first limit that a request exceeds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Excess {
+    pub limit: Limit,
+    pub found: usize,
+    pub allowed: usize,
+}
+
+/// The arguments of a request, or why it was discarded.
+pub type Received = Result<Vec<Bytes>, Excess>;
 
 /// Ends the connection, since the start of the next request is unknown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,7 +53,7 @@ pub enum ProtocolError {
     Unterminated,
     Quotes,
     LongInline,
-    TooLarge { what: &'static str, found: usize, allowed: usize },
+    TooLarge(Excess),
 }
 
 impl fmt::Display for ProtocolError {
@@ -43,7 +66,12 @@ impl fmt::Display for ProtocolError {
             Self::Unterminated => f.write_str("invalid CRLF in request"),
             Self::Quotes => f.write_str("unbalanced quotes in request"),
             Self::LongInline => f.write_str("too big inline request"),
-            Self::TooLarge { what, found, allowed } => {
+            Self::TooLarge(Excess { limit, found, allowed }) => {
+                let what = match limit {
+                    Limit::Arguments => "multibulk",
+                    Limit::ArgumentBytes => "bulk",
+                    Limit::RequestBytes => "request",
+                };
                 write!(f, "invalid {what} length {found}; allowed: at most {allowed}")
             }
         }
@@ -58,16 +86,18 @@ type Parsed<T> = Result<Option<T>, ProtocolError>;
 pub struct Parser {
     bytes: usize,
     arguments: usize,
+    discard: Option<Discard>,
 }
 
 impl Parser {
-    /// The arguments and the length of the request at the start of `input`. A blank line and an
-    /// empty array have no arguments. After None, the next input must begin with the same bytes.
-    pub fn parse(&mut self, input: &[u8], limits: Limits) -> Parsed<(Vec<Bytes>, usize)> {
-        let parsed = match input.first() {
-            None => Ok(None),
-            Some(b'*') => self.array(input, limits),
-            Some(_) => self.inline(input, limits),
+    /// Takes the next request off `input`. A blank line and an empty array have no arguments.
+    /// The next input must begin with what is left of this one, which may also shrink with None.
+    pub fn parse(&mut self, input: &mut &[u8], limits: Limits) -> Parsed<Received> {
+        let parsed = match (&mut self.discard, input.first()) {
+            (_, None) => Ok(None),
+            (Some(discard), _) => discard.advance(input),
+            (None, Some(b'*')) => self.array(input, limits),
+            (None, Some(_)) => self.inline(input, limits),
         };
         if !matches!(parsed, Ok(None)) {
             *self = Parser::default();
@@ -75,16 +105,25 @@ impl Parser {
         parsed
     }
 
-    fn array(&mut self, input: &[u8], limits: Limits) -> Parsed<(Vec<Bytes>, usize)> {
+    fn array(&mut self, input: &mut &[u8], limits: Limits) -> Parsed<Received> {
         let Some((count, mut at)) = header(input, ProtocolError::ArrayLength)? else {
             return Ok(None);
         };
         let count = usize::try_from(count.max(0)).unwrap_or(usize::MAX);
-        at_most("multibulk", count, limits.arguments)?;
         self.bytes = self.bytes.max(at);
-        while self.arguments < count {
-            let Some(range) = bulk(input, self.bytes, limits)? else { return Ok(None) };
-            (self.bytes, self.arguments) = (range.end + 2, self.arguments + 1);
+        match self.check(input, count, limits) {
+            Ok(Some(())) => {}
+            Ok(None) => return Ok(None),
+            Err(ProtocolError::TooLarge(excess))
+                if limits.discards
+                    && count <= VALID_ARGUMENTS
+                    && !is_login(&input[at..self.bytes]) =>
+            {
+                *input = &input[self.bytes..];
+                let discard = Discard { excess, arguments: count - self.arguments, bytes: None };
+                return self.discard.insert(discard).advance(input);
+            }
+            Err(error) => return Err(error),
         }
         let request = &input[..self.bytes];
         let shared = (request.len() <= SHARED_BYTES).then(|| Bytes::copy_from_slice(request));
@@ -96,30 +135,86 @@ impl Parser {
                 None => Bytes::copy_from_slice(&request[range]),
             });
         }
-        Ok(Some((arguments, request.len())))
+        *input = &input[self.bytes..];
+        Ok(Some(Ok(arguments)))
     }
 
-    fn inline(&mut self, input: &[u8], limits: Limits) -> Parsed<(Vec<Bytes>, usize)> {
+    /// Checks the arguments that have arrived since the last call.
+    fn check(&mut self, input: &[u8], count: usize, limits: Limits) -> Parsed<()> {
+        at_most(Limit::Arguments, count, limits.arguments)?;
+        while self.arguments < count {
+            let Some(range) = bulk(input, self.bytes, limits)? else { return Ok(None) };
+            (self.bytes, self.arguments) = (range.end + 2, self.arguments + 1);
+        }
+        Ok(Some(()))
+    }
+
+    fn inline(&mut self, input: &mut &[u8], limits: Limits) -> Parsed<Received> {
         let most = INLINE_BYTES.min(limits.request_bytes);
-        let input = &input[..input.len().min(most)];
-        let Some(end) = (self.bytes..input.len()).find(|at| input[*at] == b'\n') else {
-            self.bytes = input.len();
-            return if input.len() == most { Err(ProtocolError::LongInline) } else { Ok(None) };
+        let length = input.len().min(most);
+        let Some(end) = (self.bytes..length).find(|at| input[*at] == b'\n') else {
+            self.bytes = length;
+            return if length == most { Err(ProtocolError::LongInline) } else { Ok(None) };
         };
         let (mut line, mut arguments) = (input[..end].trim_ascii(), Vec::new());
         while !line.is_empty() {
-            at_most("multibulk", arguments.len() + 1, limits.arguments)?;
+            at_most(Limit::Arguments, arguments.len() + 1, limits.arguments)?;
             let (word, rest) = word(line).ok_or(ProtocolError::Quotes)?;
-            at_most("bulk", word.len(), limits.argument_bytes)?;
+            at_most(Limit::ArgumentBytes, word.len(), limits.argument_bytes)?;
             arguments.push(word.into());
             line = rest.trim_ascii_start();
         }
-        Ok(Some((arguments, end + 1)))
+        *input = &input[end + 1..];
+        Ok(Some(Ok(arguments)))
     }
 }
 
-fn at_most(what: &'static str, found: usize, allowed: usize) -> Result<(), ProtocolError> {
-    if found <= allowed { Ok(()) } else { Err(ProtocolError::TooLarge { what, found, allowed }) }
+/// What is still to come of a request that is too large.
+#[derive(Debug)]
+struct Discard {
+    excess: Excess,
+    arguments: usize,
+    /// Of the current argument, without its CRLF. None: its header is next.
+    bytes: Option<usize>,
+}
+
+impl Discard {
+    /// Until the request ends, leaves only an incomplete header or CRLF in `input`.
+    fn advance(&mut self, input: &mut &[u8]) -> Parsed<Received> {
+        while self.arguments > 0 {
+            let (left, taken) = match self.bytes {
+                None => match bulk_header(input)? {
+                    None => return Ok(None),
+                    Some((length @ ..=VALID_BULK_BYTES, head)) => (Some(length), head),
+                    Some(_) => return Err(ProtocolError::BulkLength),
+                },
+                Some(0) => {
+                    let Some(()) = terminator(input, 0)? else { return Ok(None) };
+                    self.arguments -= 1;
+                    (None, 2)
+                }
+                Some(_) if input.is_empty() => return Ok(None),
+                Some(left) => (Some(left.saturating_sub(input.len())), left.min(input.len())),
+            };
+            (self.bytes, *input) = (left, &input[taken..]);
+        }
+        Ok(Some(Err(self.excess)))
+    }
+}
+
+/// After a discarded login, the commands behind it would run as the previous user.
+fn is_login(arguments: &[u8]) -> bool {
+    ["$4\r\nauth", "$5\r\nhello"].iter().any(|name| {
+        arguments.get(..name.len()).is_some_and(|it| it.eq_ignore_ascii_case(name.as_bytes()))
+    })
+}
+
+fn at_most(limit: Limit, found: usize, allowed: usize) -> Result<(), ProtocolError> {
+    if found <= allowed {
+        Ok(())
+    } else {
+        Err(ProtocolError::TooLarge(Excess { limit, found, allowed }))
+    }
 }
 
 /// The number after a type byte, and the length of that line.
@@ -131,21 +226,30 @@ fn header(input: &[u8], invalid: ProtocolError) -> Parsed<(i64, usize)> {
     Ok(Some((number, end + 1)))
 }
 
-/// The contents of the bulk string that begins at `at`.
-fn bulk(input: &[u8], at: usize, limits: Limits) -> Parsed<Range<usize>> {
-    let head = match input.get(at) {
+/// The lengths of a bulk string and of its header.
+fn bulk_header(input: &[u8]) -> Parsed<(usize, usize)> {
+    let head = match input.first() {
         None => None,
-        Some(b'$') => header(&input[at..], ProtocolError::BulkLength)?,
+        Some(b'$') => header(input, ProtocolError::BulkLength)?,
         Some(other) => return Err(ProtocolError::NotBulk(*other)),
     };
     let Some((length, head)) = head else { return Ok(None) };
-    let length = usize::try_from(length).or(Err(ProtocolError::BulkLength))?;
-    at_most("bulk", length, limits.argument_bytes)?;
+    Ok(Some((usize::try_from(length).or(Err(ProtocolError::BulkLength))?, head)))
+}
+
+/// The contents of the bulk string that begins at `at`.
+fn bulk(input: &[u8], at: usize, limits: Limits) -> Parsed<Range<usize>> {
+    let Some((length, head)) = bulk_header(&input[at..])? else { return Ok(None) };
+    at_most(Limit::ArgumentBytes, length, limits.argument_bytes)?;
     let end = at + head + length;
-    at_most("request", end + 2, limits.request_bytes)?;
-    match input.get(end..end + 2) {
+    at_most(Limit::RequestBytes, end + 2, limits.request_bytes)?;
+    Ok(terminator(input, end)?.map(|()| at + head..end))
+}
+
+fn terminator(input: &[u8], at: usize) -> Parsed<()> {
+    match input.get(at..at + 2) {
         None => Ok(None),
-        Some(b"\r\n") => Ok(Some(at + head..end)),
+        Some(b"\r\n") => Ok(Some(())),
         Some(_) => Err(ProtocolError::Unterminated),
     }
 }

@@ -1,7 +1,7 @@
 //! The state of a connection that commands see: its user, settings and limits.
 
 use super::error::{Error, Prefix};
-use super::parser::Limits;
+use super::parser::{Excess, Limit, Limits};
 use super::reply::Protocol;
 use crate::access::{Caller, Denied, Remote};
 use crate::budget::{Class, Permit};
@@ -18,7 +18,7 @@ const WINDOW: usize = 128;
 
 /// Enough for `HELLO` with all its options.
 const UNAUTHENTICATED: Limits =
-    Limits { arguments: 10, argument_bytes: 16 << 10, request_bytes: 32 << 10 };
+    Limits { arguments: 10, argument_bytes: 16 << 10, request_bytes: 32 << 10, discards: false };
 
 pub struct Session {
     pub handle: Arc<NodeHandle>,
@@ -144,6 +144,22 @@ impl Session {
         let argument_bytes = self.handle.config.cluster.limits.value_bytes.max(64 << 10);
         // `SET IFEQ` has two values.
         let request_bytes = (3 * argument_bytes).max(16 << 20);
-        Limits { arguments: 1 << 18, argument_bytes, request_bytes }
+        Limits { arguments: 1 << 18, argument_bytes, request_bytes, discards: true }
+    }
+
+    pub fn too_large(&self, Excess { limit, found, allowed }: Excess) -> Error {
+        Error::new(match limit {
+            Limit::Arguments => {
+                format!("the request has {found} arguments; allowed: at most {allowed}")
+            }
+            Limit::ArgumentBytes => format!(
+                "an argument has {found} bytes; allowed: at most {} (`limits.value_bytes`)",
+                self.handle.config.cluster.limits.value_bytes
+            ),
+            Limit::RequestBytes => format!(
+                "the request has at least {found} bytes; allowed: at most {allowed} (the larger \
+                 of 16 MiB and three times `limits.value_bytes`)"
+            ),
+        })
     }
 }

@@ -4,7 +4,7 @@
 use super::buffer::Buffer;
 use super::error::Error;
 use super::glob::Glob;
-use super::parser::{Limits, Parser, ProtocolError, integer};
+use super::parser::{Limits, Parser, ProtocolError, Received, integer};
 use super::pipeline::{Order, Pipeline};
 use super::reply::{Protocol, Value};
 use super::suggestion::{prefix_of, quoted};
@@ -14,20 +14,28 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
 
-const LIMITS: Limits = Limits { arguments: 8, argument_bytes: 1_000, request_bytes: 9_000 };
+const LIMITS: Limits =
+    Limits { arguments: 8, argument_bytes: 1_000, request_bytes: 9_000, discards: true };
+const NARROW: Limits = Limits { arguments: 6, argument_bytes: 35, request_bytes: 99, ..LIMITS };
 
 /// The requests in a stream that arrives in parts of `cut` bytes.
-fn parse(stream: &[u8], cut: usize) -> (Vec<Vec<Bytes>>, Option<ProtocolError>) {
+fn parse(stream: &[u8], cut: usize, limits: Limits) -> (Vec<Received>, Option<ProtocolError>) {
     let (mut parser, mut input, mut requests) = (Parser::default(), Buffer::default(), Vec::new());
     for part in stream.chunks(cut) {
         input.end().extend_from_slice(part);
-        while let Some(parsed) = parser.parse(input.contents(), LIMITS).transpose() {
-            let Ok((request, length)) = parsed else { return (requests, parsed.err()) };
-            input.consume(length);
+        let mut rest = input.contents();
+        while let Some(parsed) = parser.parse(&mut rest, limits).transpose() {
+            let Ok(request) = parsed else { return (requests, parsed.err()) };
             requests.push(request);
         }
+        let taken = input.contents().len() - rest.len();
+        input.consume(taken);
     }
     (requests, None)
+}
+
+fn array(request: &[Bytes]) -> Vec<u8> {
+    encoded(&Value::Array(request.iter().cloned().map(Value::Bulk).collect()), Protocol::Resp2)
 }
 
 fn encoded(value: &Value, protocol: Protocol) -> Vec<u8> {
@@ -59,10 +67,22 @@ proptest! {
 
     #[test]
     fn arrays_survive_any_cut(sent in requests(700), cut in 1..2_000_usize) {
-        let array = |it: &Vec<Bytes>| Value::Array(it.iter().cloned().map(Value::Bulk).collect());
-        let stream = sent.iter().flat_map(|it| encoded(&array(it), Protocol::Resp2));
-        let stream = Vec::from_iter(stream);
-        prop_assert_eq!(parse(&stream, cut), (sent, None));
+        let stream = Vec::from_iter(sent.iter().flat_map(|it| array(it)));
+        let sent = Vec::from_iter(sent.into_iter().map(Ok));
+        prop_assert_eq!(parse(&stream, cut, LIMITS), (sent, None));
+    }
+
+    #[test]
+    fn exactly_the_oversized_arrays_are_discarded(sent in requests(40), cut in 1..99_usize) {
+        let stream = Vec::from_iter(sent.iter().flat_map(|it| array(it)));
+        let (found, error) = parse(&stream, cut, NARROW);
+        prop_assert_eq!((found.len(), error), (sent.len(), None));
+        for (found, sent) in found.into_iter().zip(sent) {
+            let fits = sent.len() <= NARROW.arguments
+                && sent.iter().all(|it| it.len() <= NARROW.argument_bytes)
+                && array(&sent).len() <= NARROW.request_bytes;
+            prop_assert_eq!(found.ok(), fits.then_some(sent));
+        }
     }
 
     #[test]
@@ -70,7 +90,8 @@ proptest! {
         let word = |it: &Bytes| format!("\"{}\" ", it.escape_ascii());
         let lines = sent.iter().map(|it| String::from_iter(it.iter().map(word)) + "\r\n");
         let stream = String::from_iter(lines);
-        prop_assert_eq!(parse(stream.as_bytes(), cut), (sent, None));
+        let sent = Vec::from_iter(sent.into_iter().map(Ok));
+        prop_assert_eq!(parse(stream.as_bytes(), cut, LIMITS), (sent, None));
     }
 
     #[test]
@@ -81,7 +102,9 @@ proptest! {
         ][..]), 0..30),
     ) {
         let stream = parts.concat().into_bytes();
-        prop_assert_eq!(parse(&stream, 1), parse(&stream, usize::MAX));
+        for limits in [LIMITS, Limits { arguments: 1, ..LIMITS }] {
+            prop_assert_eq!(parse(&stream, 1, limits), parse(&stream, usize::MAX, limits));
+        }
     }
 
     #[test]
@@ -127,7 +150,7 @@ proptest! {
 fn oversized_and_nested_requests_are_refused_before_allocation() {
     // So a parser that waits for the rest of a request holds no memory.
     assert!(!std::mem::needs_drop::<Parser>());
-    let limits = Limits { arguments: 8, argument_bytes: 40, request_bytes: 50 };
+    let limits = Limits { arguments: 8, argument_bytes: 40, request_bytes: 50, discards: false };
     for (head, said) in [
         ("*9\r\n", "invalid multibulk length 9; allowed: at most 8"),
         ("*9223372036854775807\r\n", "allowed: at most 8"),
@@ -142,19 +165,41 @@ fn oversized_and_nested_requests_are_refused_before_allocation() {
         ("a \"b\"c\n", "unbalanced quotes in request"),
         (&"a".repeat(50), "too big inline request"),
     ] {
-        let error = Parser::default().parse(head.as_bytes(), limits).unwrap_err();
+        let error = Parser::default().parse(&mut head.as_bytes(), limits).unwrap_err();
         assert!(error.to_string().ends_with(said), "{head:?}: {error}");
     }
     // No machine has the memory that these headers announce.
-    let limits = Limits { arguments: 1 << 62, argument_bytes: 1 << 62, request_bytes: usize::MAX };
+    let limits =
+        Limits { arguments: 1 << 62, argument_bytes: 1 << 62, request_bytes: usize::MAX, ..limits };
     let head = format!("*{0}\r\n${0}\r\n", 1_u64 << 62);
-    assert_eq!(Parser::default().parse(head.as_bytes(), limits), Ok(None));
+    assert_eq!(Parser::default().parse(&mut head.as_bytes(), limits), Ok(None));
+}
+
+#[test]
+fn a_discarded_request_is_not_buffered_but_must_be_well_formed() {
+    for start in ["*2147483647\r\n$1\r\na\r\n", "*2\r\n$1\r\na\r\n$536870912\r\nabc"] {
+        let mut input = start.as_bytes();
+        assert_eq!(Parser::default().parse(&mut input, NARROW), Ok(None));
+        assert!(input.is_empty(), "{start:?}");
+    }
+    for bad in [
+        "*2147483648\r\n",
+        "*1\r\n$536870913\r\n",
+        "*9\r\n*",
+        "*9\r\n$-1\r\n",
+        "*9\r\n$1\r\nabc",
+        "*2\r\n$4\r\nAuth\r\n$36\r\n",
+        "*5\r\n$5\r\nHELLO\r\n$1\r\n3\r\n$36\r\n",
+    ] {
+        let (requests, error) = parse(bad.as_bytes(), 1, NARROW);
+        assert!(requests.is_empty() && error.is_some(), "{bad:?}");
+    }
 }
 
 #[test]
 fn large_requests_are_not_kept_in_memory_by_a_key_or_an_idle_buffer() {
-    let request = Value::Array(vec![Value::bulk(vec![0; 1_000]); 3]);
-    assert!(parse(&encoded(&request, Protocol::Resp2), 100).0[0].iter().all(Bytes::is_unique));
+    let request = array(&vec![Bytes::from(vec![0; 1_000]); 3]);
+    assert!(parse(&request, 100, LIMITS).0.remove(0).unwrap().iter().all(Bytes::is_unique));
     let mut buffer = Buffer::default();
     buffer.end().resize(1 << 20, 0);
     buffer.consume((1 << 20) - 1);
