@@ -147,6 +147,7 @@ impl Connection {
             up,
             silent,
             has_open_batch,
+            has_full_batch,
             in_flight,
         }
     }
