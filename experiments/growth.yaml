@@ -5,7 +5,7 @@
 # of workloads has values of 10 KB. The run needs about 10 GB of disk.
 #
 # Expected: CPU time per operation grows by less than half from 1,000,000 to 10,000,000 records, and
-# memory stays within its setting.
+# memory stays within its setting. If the tables leave the page cache, the cost doubles or more.
 #
 # Duration: up to 70 minutes, most of it for loading. docs/performance.md shows a shorter way.
 name: growth

@@ -252,7 +252,7 @@ fn of_setup(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'sta
         ),
         (
             trials.iter().any(is_cold),
-            "The block cache was still filling: raise `phases.warm_up_s`.",
+            "The engine cache was still filling: raise `phases.warm_up_s`.",
         ),
         (
             has_label("vector_clock") && is_blind,
