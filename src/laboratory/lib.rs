@@ -64,6 +64,7 @@ pub mod simulation;
 // `cargo package` and other tools skip a folder that is named `target`.
 #[path = "stores/mod.rs"]
 pub mod target;
+mod transport;
 
 // From the question to the answer.
 pub mod error;

@@ -1,21 +1,26 @@
 //! Asks a node for its health, status and metrics. The load does not use this.
 
 use super::keyring;
+use crate::transport::Transport;
+use bytes::Bytes;
+use http_body_util::BodyExt;
+use hyper_util::client::legacy::{self, ResponseFuture};
 use parking_lot::Mutex;
 use quorate_security::Credentials;
 use std::collections::BTreeMap;
-use std::io::Error;
+use std::error::Error as _;
+use std::io::{Error, ErrorKind};
 use std::net::SocketAddr;
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, LazyLock, Weak, mpsc};
 use std::time::Duration;
-use ureq::http::{Method, Request};
-use ureq::tls::{Certificate, ClientCert, PrivateKey, RootCerts, TlsConfig};
+use tokio::runtime::{Builder, Runtime};
+use tonic::codegen::http::{Method, Request};
 
 pub(super) const PROBE_LIMIT: Duration = Duration::from_millis(500);
 
-/// Status code and body of `GET path`. `timeout` bounds each step: connect, send, receive.
+/// Status code and body of `GET path`. `timeout` bounds the wait for each part of the reply.
 pub fn get(address: SocketAddr, path: &str, timeout: Duration) -> Result<(u16, String), Error> {
-    ask(address, Method::GET, path, (), timeout).map_err(ureq::Error::into_io)
+    ask(address, Method::GET, path, "", timeout)
 }
 
 /// The same for `PUT path` with a body.
@@ -25,67 +30,63 @@ pub fn put(
     body: &str,
     timeout: Duration,
 ) -> Result<(u16, String), Error> {
-    ask(address, Method::PUT, path, body, timeout).map_err(ureq::Error::into_io)
+    ask(address, Method::PUT, path, body, timeout)
 }
 
 fn ask(
     address: SocketAddr,
     method: Method,
     path: &str,
-    body: impl ureq::AsSendBody,
+    body: &str,
     timeout: Duration,
-) -> Result<(u16, String), ureq::Error> {
-    let (scheme, agent) = match keyring::credentials(address) {
-        Some(credentials) => ("https", shared_agent(address, timeout, &credentials)?),
-        None => ("http", agent(timeout, TlsConfig::default())),
+) -> Result<(u16, String), Error> {
+    // A thread of its own, because a caller may be inside another runtime.
+    static RUNTIME: LazyLock<Result<Runtime, Error>> =
+        LazyLock::new(|| Builder::new_multi_thread().worker_threads(1).enable_all().build());
+    let runtime = RUNTIME.as_ref().map_err(Error::other)?;
+    let transport = transport(address).map_err(Error::other)?;
+    let (request, body) = (Request::builder().method(method), Bytes::from(body.to_string()));
+    let response = transport.send(request, address, path, body).map_err(Error::other)?;
+    let (done, outcome) = mpsc::channel();
+    runtime.spawn(async move { done.send(receive(response, timeout).await) });
+    outcome.recv().map_err(Error::other)?
+}
+
+async fn receive(response: ResponseFuture, limit: Duration) -> Result<(u16, String), Error> {
+    let mut response = tokio::time::timeout(limit, response).await?.map_err(root_cause)?;
+    let mut body = Vec::new();
+    while let Some(frame) = tokio::time::timeout(limit, response.frame()).await? {
+        body.extend_from_slice(&frame.map_err(Error::other)?.into_data().unwrap_or_default());
+    }
+    Ok((response.status().as_u16(), String::from_utf8_lossy(&body).into_owned()))
+}
+
+/// The client's own message names only the step that failed.
+fn root_cause(error: legacy::Error) -> Error {
+    match std::iter::successors(error.source(), |&it| it.source()).last() {
+        Some(cause) => {
+            let kind = cause.downcast_ref().map_or(ErrorKind::Other, Error::kind);
+            Error::new(kind, cause.to_string())
+        }
+        None => Error::other(error),
+    }
+}
+
+/// Keeps a TLS connection open. A handshake for each sample would slow down the measured node.
+fn transport(address: SocketAddr) -> Result<Transport, String> {
+    type Open = BTreeMap<SocketAddr, (Weak<Credentials>, Transport)>;
+    static OPEN: Mutex<Open> = Mutex::new(BTreeMap::new());
+    let Some(credentials) = keyring::credentials(address) else {
+        return Transport::new(&[address]);
     };
-    let request = Request::builder().method(method).uri(format!("{scheme}://{address}{path}"));
-    let mut response = agent.run(request.body(body)?)?;
-    Ok((response.status().as_u16(), response.body_mut().read_to_string()?))
-}
-
-fn agent(timeout: Duration, tls: TlsConfig) -> ureq::Agent {
-    ureq::Agent::config_builder()
-        .proxy(None)
-        .max_redirects(0)
-        .http_status_as_error(false)
-        .timeout_connect(Some(timeout))
-        .timeout_per_write(Some(timeout))
-        .timeout_per_read(Some(timeout))
-        .tls_config(tls)
-        .build()
-        .new_agent()
-}
-
-/// Keeps its connection open. A handshake for each sample would slow down the measured node.
-fn shared_agent(
-    address: SocketAddr,
-    timeout: Duration,
-    credentials: &Arc<Credentials>,
-) -> Result<ureq::Agent, ureq::Error> {
-    type Agents = BTreeMap<(SocketAddr, Duration), (Weak<Credentials>, ureq::Agent)>;
-    static AGENTS: Mutex<Agents> = Mutex::new(BTreeMap::new());
-    let (mut all, owner) = (AGENTS.lock(), Arc::downgrade(credentials));
+    let (mut all, owner) = (OPEN.lock(), Arc::downgrade(&credentials));
     all.retain(|_, it| it.0.strong_count() > 0);
-    if let Some((_, known)) = all.get(&(address, timeout)).filter(|it| it.0.ptr_eq(&owner)) {
+    if let Some((_, known)) = all.get(&address).filter(|it| it.0.ptr_eq(&owner)) {
         return Ok(known.clone());
     }
-    let new = agent(timeout, tls(credentials)?);
-    all.insert((address, timeout), (owner, new.clone()));
+    let new = Transport::new(&[address])?;
+    all.insert(address, (owner, new.clone()));
     Ok(new)
-}
-
-fn tls(credentials: &Credentials) -> Result<TlsConfig, ureq::Error> {
-    let roots = [Certificate::from_pem(credentials.ca.as_bytes())?];
-    let mut config = TlsConfig::builder()
-        .unversioned_rustls_crypto_provider(quorate_security::provider())
-        .root_certs(RootCerts::new_with_certs(&roots));
-    if let Some((chain, key)) = &credentials.certificate {
-        let chain = [Certificate::from_pem(chain.as_bytes())?];
-        let key = PrivateKey::from_pem(key.expose().as_bytes())?;
-        config = config.client_cert(Some(ClientCert::new_with_certs(&chain, key)));
-    }
-    Ok(config.build())
 }
 
 /// The counters of a Prometheus page, by name; samples of one name are summed over their labels.

@@ -4,14 +4,12 @@ use super::quorate::{Quorate, owners, promise};
 use super::tasks::{Ask, Lost, Tasks, failed, shown};
 use super::{Connecting, Owners, Servers, Target, check_servers, is_for_all};
 use crate::spec::ClusterSpec;
+use crate::transport::Transport;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full};
-use hyper_rustls::HttpsConnector;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::client::legacy::{self, Client};
-use hyper_util::rt::TokioExecutor;
+use http_body_util::BodyExt;
+use hyper_util::client::legacy;
 use quorate_api::{Failure, Operation, Reply, Request, token};
 use quorate_report::trial::Promise;
 use quorate_schema::of;
@@ -108,13 +106,6 @@ impl Target for Http {
     }
 }
 
-/// Disables Nagle's algorithm, as the clients of the other targets do.
-pub(super) fn connector() -> HttpConnector {
-    let mut connector = HttpConnector::new();
-    connector.set_nodelay(true);
-    connector
-}
-
 /// Levels, verdicts and the report rest on what the file says of a cluster that runs.
 fn is_as_described(status: &Value, cluster: &ClusterSpec) -> Result<(), String> {
     let said = [
@@ -140,23 +131,6 @@ fn is_as_described(status: &Value, cluster: &ClusterSpec) -> Result<(), String> 
 struct Node {
     address: SocketAddr,
     client: Transport,
-}
-
-#[derive(Clone)]
-pub(super) enum Transport {
-    Plain(Client<HttpConnector, Full<Bytes>>),
-    Tls(Client<HttpsConnector<HttpConnector>, Full<Bytes>>),
-}
-
-impl Transport {
-    fn new(addresses: &[SocketAddr]) -> Result<Transport, String> {
-        let (builder, mut tcp) = (Client::builder(TokioExecutor::new()), connector());
-        let Some(tls) = crate::cluster::keyring::connector(addresses)?.tls().cloned() else {
-            return Ok(Transport::Plain(builder.build(tcp)));
-        };
-        tcp.enforce_http(false);
-        Ok(Transport::Tls(builder.build(HttpsConnector::from((tcp, tls)))))
-    }
 }
 
 type Failed = Box<dyn std::error::Error + Send + Sync>;
@@ -186,13 +160,7 @@ impl Node {
         if let Some((name, value)) = header {
             request = request.header(name, value);
         }
-        let address = self.address;
-        let over =
-            |scheme: &str| request.uri(format!("{scheme}://{address}{path}")).body(Full::new(body));
-        let response = match &self.client {
-            Transport::Plain(client) => client.request(over("http")?),
-            Transport::Tls(client) => client.request(over("https")?),
-        };
+        let response = self.client.send(request, self.address, path, body)?;
         let (head, body) = response.await?.into_parts();
         Ok(Response::from_parts(head, body.collect().await?.to_bytes()))
     }
