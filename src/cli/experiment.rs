@@ -2,11 +2,11 @@
 
 use super::{FAILED, print, say};
 use quorate_laboratory::error::Error;
-use quorate_laboratory::matrix::{Plan, plan_with_warnings};
+use quorate_laboratory::extras::{Experiment, ExperimentPlan};
+use quorate_laboratory::matrix::plan_experiment;
 use quorate_laboratory::run;
 use quorate_laboratory::run::interrupt::{ENDED_BY_SIGINT, Interrupt};
 use quorate_laboratory::run::provenance::Build;
-use quorate_laboratory::spec::Spec;
 use quorate_report::answer::Outcome;
 use quorate_report::{Summary, read};
 use std::path::PathBuf;
@@ -72,14 +72,15 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     // A run's folder holds the experiment with every setting of the command line.
     let of_run = args.resume.as_ref().map(|dir| dir.join("spec.yaml"));
     let Some(file) = of_run.or(args.file).filter(|_| !args.schema) else {
-        super::print_json(quorate_schema::of::<Spec>().as_value())?;
+        super::print_json(quorate_schema::of::<Experiment>().as_value())?;
         return Ok(ExitCode::SUCCESS);
     };
     let source = super::shipped::source(&file)?;
     let mut settings = args.settings;
     settings.extend(args.seed.map(|seed| format!("seed={seed}")));
     settings.extend(args.machines.settings());
-    let (plan, warnings) = plan_with_warnings(&source, source.parse(&settings)?, &args.only)
+    let experiment = source.parse_experiment(&settings)?;
+    let (plan, warnings) = plan_experiment(&source, experiment, &args.only)
         .map_err(|error| error.with_settings(&settings))?;
     for warning in warnings {
         say(format!("quorate: warning: {}", warning.with_settings(&settings)));
@@ -109,12 +110,12 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
 /// Runs a plan until its end or Ctrl-C, and says with which code to exit. None: it was interrupted
 /// before anything was measured.
 pub(super) fn perform(
-    plan: &Plan,
+    plan: &ExperimentPlan,
     options: &run::Options,
 ) -> anyhow::Result<Option<(Summary, ExitCode)>> {
     let ending = "interrupted: ending the trial and reporting; once more to end at once";
     let interrupt = Interrupt::install(move || say(ending))?;
-    let summary = match run::run(plan, options, &interrupt) {
+    let summary = match run::run_experiment(plan, options, &interrupt) {
         Err(error @ Error::Interrupted) => {
             say(format!("quorate: {error}"));
             return Ok(None);

@@ -2,7 +2,7 @@
 
 use super::{say, serve};
 use anyhow::Context;
-use quorate_config::{Address, Listen, MemberConfig, NodeConfig};
+use quorate_config::{Address, Listen, MemberConfig, NodeConfig, NodeSetup, Sources};
 use quorate_server::ServeError;
 use quorate_strategies::{Member, NodeId};
 use std::fs;
@@ -59,10 +59,10 @@ fn address(text: &str) -> Result<Address, String> {
 pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
     let Args { id, like, grpc, http, data, listen_grpc, listen_http, place } = args;
     let Place { weight, rack, data_center } = place;
-    let like = NodeConfig::load(&like)?;
+    let NodeSetup { base: like, extras, .. } = Sources::from_file(like).load_setup()?;
     let others = like.members.into_iter().filter(|member| member.id != id);
     let file = format!("{id}.yaml");
-    let earlier = NodeConfig::load(file.as_ref()).ok();
+    let earlier = Sources::from_file(&file).load_setup().ok();
     let mut config = NodeConfig {
         id,
         data: data.unwrap_or_else(|| id.to_string().into()),
@@ -82,6 +82,7 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
             runtime.block_on(quorate_server::cluster_id(&config)).map_err(ServeError::Join)?
         }
     };
+    let config = NodeSetup::new(config, extras);
     let text = serde_yaml::to_string(&config)?;
     let again = format!("`quorate serve --config {file}`");
     let is_new = !fs::exists(&file)?;

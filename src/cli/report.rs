@@ -1,7 +1,7 @@
 //! `quorate report`: shows a finished run again, and redraws its tables and plots.
 
 use super::{print, text};
-use quorate_laboratory::matrix::plan;
+use quorate_laboratory::matrix::plan_experiment;
 use quorate_laboratory::parse::Source;
 use quorate_laboratory::run::machine::{bearable_lag_ms, disturbances};
 use quorate_laboratory::spec::Spec;
@@ -41,19 +41,21 @@ fn ask(dir: &Path, answer: &str) -> anyhow::Result<ExitCode> {
     );
     // What the trials cannot tell is refused as it would have been in the file.
     let source = Source::read(&dir.join("spec.yaml"))?;
-    let spec = source.parse(&[format!("answer={answer}")]);
-    let plan = spec.and_then(|spec| plan(&source, spec, &[])).map_err(|mut error| {
-        if error.file.starts_with("--set") || error.field.starts_with("answer") {
-            (error.file, error.line, error.field) = ("--answer".to_string(), None, String::new());
-        }
-        error
-    })?;
+    let spec = source.parse_experiment(&[format!("answer={answer}")]);
+    let (plan, _) =
+        spec.and_then(|it| plan_experiment(&source, it, &[])).map_err(|mut error| {
+            if error.file.starts_with("--set") || error.field.starts_with("answer") {
+                (error.file, error.line, error.field) =
+                    ("--answer".to_string(), None, String::new());
+            }
+            error
+        })?;
     // How late the load may be follows from the question.
     let lag_ms = bearable_lag_ms(&Spec { expect: None, ..plan.spec.clone() });
     for it in run.trials.iter_mut().filter(|trial| trial.machine.is_some()) {
         it.disturbed = disturbances(it.machine.as_ref(), &it.schedule, it.cell.mode, lag_ms);
     }
-    (run.info.question, run.info.answer) = (answer.to_string(), plan.spec.answer);
+    (run.info.question, run.info.answer) = (answer.to_string(), plan.base.spec.answer);
     run.info.expect = None;
     let summary = Summary::new(dir, run);
     print(summary.answer_text(width()))?;

@@ -4,7 +4,7 @@ mod log;
 mod overrides;
 
 use overrides::{Flags, Variables};
-use quorate_config::{Address, NodeConfig, Override, Sources};
+use quorate_config::{Address, NodeSetup, Override, Sources};
 use quorate_server::{Security, UnderTest};
 use rustix::process::{Pid, getppid};
 use std::env;
@@ -52,7 +52,7 @@ pub struct Args {
 /// Runs the node until it is asked to stop.
 pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
     if args.schema {
-        super::print_json(quorate_schema::of::<NodeConfig>().as_value())?;
+        super::print_json(quorate_schema::of::<NodeSetup>().as_value())?;
         return Ok(ExitCode::SUCCESS);
     }
     // The nodes of an experiment must not open the folder in the user's QUORATE_DATA.
@@ -61,20 +61,20 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
     let Args { allow_faults, power_cuts, first_start, .. } = args;
     let mut sources = args.settings.into_sources(&variables)?;
     if args.check {
-        return check(&sources.load()?);
+        return check(&sources.load_setup()?);
     }
     if let Some(parent) = args.die_with_parent {
         die_with_parent(parent)?;
     }
     if sources.file.is_none() && !sources.is_overridden("listen.redis") {
-        let address = default_redis(&sources.load()?);
+        let address = default_redis(&sources.load_setup()?);
         sources.overrides.push(Override::new("listen.redis", address.map(String::from)));
     }
     serve(sources, args.log_json, UnderTest { allow_faults, power_cuts, first_start })
 }
 
 /// Always on loopback, wherever the other ports are: a firewall may know only those.
-fn default_redis(config: &NodeConfig) -> Option<Address> {
+fn default_redis(config: &NodeSetup) -> Option<Address> {
     let (grpc, http) = config.listens_at()?;
     let host = grpc.to_string().parse::<SocketAddrV4>().ok().map(|it| *it.ip());
     let host = host.filter(Ipv4Addr::is_loopback).unwrap_or(Ipv4Addr::LOCALHOST);
@@ -82,7 +82,7 @@ fn default_redis(config: &NodeConfig) -> Option<Address> {
     (port != http.port()).then(|| SocketAddr::from((host, port)).into())
 }
 
-fn check(config: &NodeConfig) -> anyhow::Result<ExitCode> {
+fn check(config: &NodeSetup) -> anyhow::Result<ExitCode> {
     log::filter(config.cluster.log.as_deref())?;
     quorate_server::check(config)?;
     Security::load(config)?;
@@ -93,21 +93,19 @@ fn check(config: &NodeConfig) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn summary(config: &NodeConfig) -> String {
+fn summary(config: &NodeSetup) -> String {
     let ports = config.listens_at().map(|(grpc, http)| format!("grpc {grpc}, http {http}"));
     let redis = config.listen_redis().map(|it| format!(", redis {it}")).unwrap_or_default();
     format!("{}, {}{redis}, data {}", config.id, ports.unwrap_or_default(), config.data.display())
 }
 
 pub(super) fn run_node(file: &Path, log_json: bool, test: UnderTest) -> anyhow::Result<ExitCode> {
-    let mut sources = Sources::default();
-    sources.file = Some(file.into());
-    serve(sources, log_json, test)
+    serve(Sources::from_file(file), log_json, test)
 }
 
 fn serve(mut sources: Sources, log_json: bool, test: UnderTest) -> anyhow::Result<ExitCode> {
     sources.machine_bytes = quorate_platform::memory_bytes();
-    let config = sources.load()?;
+    let config = sources.load_setup()?;
     let log = log::start(log::filter(config.cluster.log.as_deref())?, log_json);
     if config.cluster.huge_pages
         && let Err(error) = use_huge_pages(&sources)
@@ -122,7 +120,8 @@ fn serve(mut sources: Sources, log_json: bool, test: UnderTest) -> anyhow::Resul
     let security = Security::load(&config)?;
     let (running, credentials) = (config.clone(), security.clone());
     on_hangup(move || {
-        let mut current = if can_reread(&sources) { sources.load()? } else { running.clone() };
+        let mut current =
+            if can_reread(&sources) { sources.load_setup()? } else { running.clone() };
         let filter = log::filter(current.cluster.log.as_deref())?;
         credentials.reload()?;
         log.reload(filter)?;
@@ -132,7 +131,7 @@ fn serve(mut sources: Sources, log_json: bool, test: UnderTest) -> anyhow::Resul
         }
         Ok(())
     })?;
-    quorate_server::run_with(config, test, security, Box::pin(stop_signal()))?;
+    quorate_server::run_setup(config, test, security, Box::pin(stop_signal()))?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -12,6 +12,8 @@
 //! `quorate serve --config node.yaml` reads a node's file; an experiment writes one for each of its
 //! processes. Unknown fields are errors that name the known ones, and every error says where it is.
 //!
+//! These structs are exhaustive, so they never gain a field. [`NodeSetup`] adds the later settings.
+//!
 //! # Caveats
 //!
 //! SIGHUP reloads certificates, tokens and the log filter. Other changes need a restart.
@@ -25,6 +27,7 @@ mod memory;
 mod node_file;
 mod replication;
 mod security;
+mod setup;
 mod sources;
 mod warnings;
 
@@ -37,7 +40,7 @@ pub use limits::Limits;
 use quorate_api::Level;
 use quorate_api::factor::Factor;
 use quorate_api::keyspace::Keyspace;
-use quorate_schema::yaml::{self, Malformed};
+use quorate_schema::yaml::Malformed;
 use quorate_schema::{OutOfRange, check};
 use quorate_strategies::{
     Choice, Compaction, Conflict, Detection, Handoff, Member, NodeId, Partitioning, Repair,
@@ -45,6 +48,10 @@ use quorate_strategies::{
 use schemars::JsonSchema;
 pub use security::{Tls, TlsMode};
 use serde::{Deserialize, Serialize};
+pub use setup::{
+    ClusterExtras, LimitsExtras, NodeExtras, NodeSetup, ReplicationExtras, StrategiesExtras,
+    TimingExtras,
+};
 pub use sources::{Override, Sources};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -358,29 +365,7 @@ fn field_prefix(field: &str) -> String {
 impl NodeConfig {
     /// Reads and checks a node's file. A relative `data` folder is relative to that file.
     pub fn load(path: &Path) -> Result<NodeConfig, ConfigError> {
-        NodeConfig::load_with_text(path).map(|(config, _)| config)
-    }
-
-    fn load_with_text(path: &Path) -> Result<(NodeConfig, String), ConfigError> {
-        let shown = || path.display().to_string();
-        let text = std::fs::read_to_string(path)
-            .map_err(|source| ConfigError::Read { path: shown(), source })?;
-        let config: NodeConfig = yaml::read(&text).map_err(|error| ConfigError::Parse {
-            path: shown(),
-            malformed: Malformed::new(&text, &error),
-        })?;
-        let invalid = |refused| ConfigError::Invalid { path: shown(), refused };
-        Ok((config.checked(path).map_err(invalid)?, text))
-    }
-
-    /// Checks the settings of a file, and resolves the paths that are relative to it.
-    fn checked(mut self, file: &Path) -> Result<NodeConfig, OutOfRange> {
-        self.check()?;
-        if let Some(folder) = file.parent() {
-            self.data = folder.join(&self.data);
-            self.cluster.resolve_paths(folder);
-        }
-        Ok(self)
+        Sources::from_file(path).load()
     }
 
     /// Refuses what no node can run with.

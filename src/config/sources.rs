@@ -1,6 +1,6 @@
 //! A node's settings from an optional file, with overrides from flags and the environment.
 
-use crate::{ConfigError, EngineConfig, NodeConfig};
+use crate::{ConfigError, EngineConfig, NodeConfig, NodeSetup};
 use quorate_schema::OutOfRange;
 use quorate_schema::yaml::{self, Malformed};
 use serde_json::{Map, Value, json};
@@ -66,8 +66,18 @@ pub struct Sources {
 }
 
 impl Sources {
-    /// Reads, merges and checks the settings. Relative paths are relative to the file.
+    /// Only this file.
+    pub fn from_file(file: impl Into<PathBuf>) -> Sources {
+        Sources { file: Some(file.into()), ..Sources::default() }
+    }
+
+    /// Like [`Sources::load_setup`], but refuses a setting that [`NodeConfig`] cannot hold.
     pub fn load(&self) -> Result<NodeConfig, ConfigError> {
+        self.load_setup()?.into_base("Sources::load_setup").map_err(|it| self.invalid(it))
+    }
+
+    /// Reads, merges and checks the settings. Relative paths are relative to the file.
+    pub fn load_setup(&self) -> Result<NodeSetup, ConfigError> {
         let (mut config, text) = self.load_with_text()?;
         let document = yaml::read(&text).unwrap_or_default();
         let default = crate::memory::default_mib(&document, self.machine_bytes);
@@ -77,18 +87,26 @@ impl Sources {
         Ok(config)
     }
 
-    fn load_with_text(&self) -> Result<(NodeConfig, String), ConfigError> {
-        let is_plain = self.overrides.is_empty() && self.member.is_empty();
-        if let Some(file) = self.file.as_ref().filter(|_| is_plain) {
-            return NodeConfig::load_with_text(file);
-        }
-        let text = self.merged()?;
-        let config: NodeConfig = yaml::read(&text).map_err(|error| {
-            let malformed = Malformed { line: None, ..Malformed::new(&text, &error) };
+    fn load_with_text(&self) -> Result<(NodeSetup, String), ConfigError> {
+        let text = self.plain_file().map_or_else(|| self.merged(), read_text)?;
+        let mut setup = NodeSetup::from_yaml(&text).map_err(|error| {
+            let mut malformed = Malformed::new(&text, &error);
+            // The user has never seen the merged text.
+            malformed.line = malformed.line.filter(|_| self.plain_file().is_some());
             ConfigError::Parse { path: self.name(), malformed }
         })?;
-        let checked = config.checked(self.file.as_deref().unwrap_or(Path::new("")));
-        Ok((checked.map_err(|it| self.invalid(it))?, text))
+        let checked = setup.extras.check().and_then(|()| setup.base.check());
+        checked.map_err(|it| self.invalid(it))?;
+        if let Some(folder) = self.file.as_deref().and_then(Path::parent) {
+            setup.data = folder.join(&setup.data);
+            setup.cluster.resolve_paths(folder);
+        }
+        Ok((setup, text))
+    }
+
+    /// The file, if nothing overrides it.
+    fn plain_file(&self) -> Option<&Path> {
+        self.file.as_deref().filter(|_| self.overrides.is_empty() && self.member.is_empty())
     }
 
     /// Whether an override sets this path, or a block that contains it.
@@ -130,6 +148,9 @@ impl Sources {
     }
 
     fn name(&self) -> String {
+        if let Some(file) = self.plain_file() {
+            return file.display().to_string();
+        }
         let with_file = |file: &PathBuf| format!("{} with flags and variables", file.display());
         self.file.as_ref().map_or("flags and variables".to_string(), with_file)
     }
@@ -155,13 +176,17 @@ fn stand_alone(document: &mut Value) -> Result<(), OutOfRange> {
     Override::new("cluster.replication.n", 1).apply(document)
 }
 
+fn read_text(file: &Path) -> Result<String, ConfigError> {
+    std::fs::read_to_string(file)
+        .map_err(|source| ConfigError::Read { path: file.display().to_string(), source })
+}
+
 /// Reads a file that may lack required fields. Other mistakes are reported with their lines.
 fn read_partial(file: &Path) -> Result<Value, ConfigError> {
     let path = || file.display().to_string();
-    let text = std::fs::read_to_string(file)
-        .map_err(|source| ConfigError::Read { path: path(), source })?;
+    let text = read_text(file)?;
     let malformed = |it| ConfigError::Parse { path: path(), malformed: Malformed::new(&text, &it) };
-    if let Err(error) = yaml::read::<NodeConfig>(&text)
+    if let Err(error) = NodeSetup::from_yaml(&text)
         && !matches!(error.without_snippet(), serde_yaml::Error::SerdeMissingField { .. })
     {
         return Err(malformed(error));

@@ -1,10 +1,12 @@
 //! The `matrix` of an experiment: a list of values for each axis, and the field that an axis sets.
 
 use super::error::SpecError;
+use super::extras::Experiment;
 use super::parse::{Source, path_of, unknown};
 use super::spec::Spec;
+use quorate_config::ClusterExtras;
 use quorate_report::trial::{BACKEND_LABEL, TARGET_LABEL};
-use quorate_schema::yaml;
+use quorate_schema::{fields, of, yaml};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{MapAccess, Visitor};
 use serde::ser::SerializeMap;
@@ -139,16 +141,18 @@ pub fn known_axis(source: &Source, axis: &str) -> Result<(), SpecError> {
         let message = format!("found the axis `{axis}`; allowed: `{own}`");
         return Err(source.error(&format!("matrix.{axis}"), message));
     }
-    if AXES.contains(&first.as_str()) {
+    let extra = fields(of::<ClusterExtras>().as_value()).into_iter().map(|it| it.name);
+    let known = Vec::from_iter(AXES.into_iter().chain(extra.filter(|it| !AXES.contains(it))));
+    if known.contains(&first.as_str()) {
         return Ok(());
     }
     let whole = path_of(&first).map(|path| inside(&path));
-    let message = match whole.filter(|path| AXES.contains(&root(path).as_str())) {
+    let message = match whole.filter(|path| known.contains(&root(path).as_str())) {
         _ if first == "seed" => "found the axis `seed`; allowed: `repeats`, each of which has a \
                                  seed of its own"
             .to_string(),
         Some(path) => format!("found the axis `{first}`; allowed: its whole path, `{path}`"),
-        None => unknown("axis", &first, &AXES),
+        None => unknown("axis", &first, &known),
     };
     Err(source.error(&format!("matrix.{axis}"), message))
 }
@@ -157,9 +161,17 @@ pub fn known_axis(source: &Source, axis: &str) -> Result<(), SpecError> {
 /// one of the `settings` or an earlier axis has named another.
 pub fn choose_strategies(
     source: &Source,
-    mut spec: Spec,
+    spec: Spec,
     settings: &[String],
 ) -> Result<Spec, SpecError> {
+    with_chosen_strategies(source, spec.into(), settings).map(|it| it.base)
+}
+
+pub(crate) fn with_chosen_strategies(
+    source: &Source,
+    mut spec: Experiment,
+    settings: &[String],
+) -> Result<Experiment, SpecError> {
     let file: Value = yaml::read(&source.text).unwrap_or_default();
     let axes = Vec::from_iter(spec.matrix.0.iter().map(|it| (it.0.clone(), path(&it.0))));
     for (place, (axis, field)) in axes.iter().enumerate() {
@@ -184,7 +196,7 @@ pub fn choose_strategies(
             return Err(source.error(&format!("matrix.{axis}"), message));
         }
         spec = source
-            .complete(value, "")
+            .experiment(value, "")
             .map_err(|it| source.error(&format!("matrix.{axis}"), it.message))?;
     }
     Ok(spec)
@@ -286,7 +298,7 @@ fn is_set(source: &Source, spec: &Value, pointer: &str) -> bool {
     let (parent, name) = pointer.rsplit_once('/').unwrap_or_default();
     let mut without = spec.clone();
     without.pointer_mut(parent).and_then(Value::as_object_mut).and_then(|map| map.remove(name));
-    source.complete(without, "").is_ok_and(|read| serde_json::json!(read) != *spec)
+    source.experiment(without, "").is_ok_and(|read| serde_json::json!(read) != *spec)
 }
 
 /// The field that an axis sets; for `quorum` without its last letter, for it sets two.

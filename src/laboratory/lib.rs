@@ -38,6 +38,7 @@
 pub mod axes;
 mod backends;
 pub mod capacity;
+pub mod extras;
 pub mod matrix;
 mod matrix_size;
 pub mod offer;

@@ -2,6 +2,7 @@
 
 use super::axes::{Matrix, check_nothing_is_lost, coordinates, known_axis, path, set_faults};
 use super::error::SpecError;
+use super::extras::{Experiment, ExperimentPlan, PlanExtras};
 pub use super::only::labels;
 use super::only::{keep, parts};
 use super::parse::{Source, set};
@@ -138,16 +139,31 @@ pub fn plan(source: &Source, spec: Spec, only: &[String]) -> Result<Plan, SpecEr
 /// or `expect`, such a flaw is an error.
 pub fn plan_with_warnings(
     source: &Source,
-    mut spec: Spec,
+    spec: Spec,
     only: &[String],
 ) -> Result<(Plan, Vec<SpecError>), SpecError> {
+    let (plan, warnings) = plan_experiment(source, spec.into(), only)?;
+    for trial in &plan.trials {
+        let cell = Experiment::new(plan.spec.clone(), plan.extras.of(trial).clone());
+        cell.into_base("plan_experiment").map_err(|it| source.error("matrix", it.to_string()))?;
+    }
+    Ok((plan.base, warnings))
+}
+
+/// Like [`plan_with_warnings`], with the settings that [`Spec`] and [`Plan`] cannot hold.
+pub fn plan_experiment(
+    source: &Source,
+    experiment: Experiment,
+    only: &[String],
+) -> Result<(ExperimentPlan, Vec<SpecError>), SpecError> {
+    let (mut spec, mut extras) = (experiment.base, PlanExtras::new(experiment.extras));
     let mut doubts = Doubts::of(&spec);
     validate::whole(source, &spec)?;
     matrix_size::check_product(source, &spec, only)?;
     workload::hold(source, &mut spec)?;
     other_build::hold(source, &mut spec)?;
     let drawn = faults::random::draw(source, &mut spec)?;
-    let cells = Planned::share_interval(cells(source, &spec, &mut doubts)?);
+    let cells = Planned::share_interval(cells(source, &spec, &mut extras, &mut doubts)?);
     let records = cells.first().map(|it| it.records);
     let records = records.filter(|_| cells.iter().all(|it| it.workload.trace.is_none()));
     spec.records = spec.records.or(records.filter(|it| cells.iter().all(|of| of.records == *it)));
@@ -189,7 +205,7 @@ pub fn plan_with_warnings(
         }
     }
     crate::rings::draw(&mut trials, draws_rings);
-    Ok((Plan { spec, trials, drawn, draws_rings }, doubts.warnings))
+    Ok((ExperimentPlan::new(Plan { spec, trials, drawn, draws_rings }, extras), doubts.warnings))
 }
 
 /// Adds the cells of the first choice once more, under another name.
@@ -228,8 +244,13 @@ fn group(cells: Vec<Planned>, is_shuffled: bool) -> Vec<Vec<Planned>> {
 }
 
 /// The product of the axes; the last one varies fastest.
-fn cells(source: &Source, spec: &Spec, doubts: &mut Doubts) -> Result<Vec<Planned>, SpecError> {
-    let mut base = spec.clone();
+fn cells(
+    source: &Source,
+    spec: &Spec,
+    extras: &mut PlanExtras,
+    doubts: &mut Doubts,
+) -> Result<Vec<Planned>, SpecError> {
+    let mut base = Experiment::new(spec.clone(), extras.experiment.clone());
     if spec.searches_rate() {
         base.load.rate = Some(search::FIRST);
     }
@@ -252,7 +273,7 @@ fn cells(source: &Source, spec: &Spec, doubts: &mut Doubts) -> Result<Vec<Planne
                 }
                 let mut value = value.clone();
                 apply(source, &mut value, axis, new)?;
-                source.complete(value.clone(), "").map_err(|e| source.error(&path, e.message))?;
+                source.experiment(value.clone(), "").map_err(|e| source.error(&path, e.message))?;
                 let mut labels: BTreeMap<String, String> = labels.clone();
                 labels.extend(coordinates(axis, new, values));
                 next.push((value, labels, path.clone()));
@@ -262,13 +283,22 @@ fn cells(source: &Source, spec: &Spec, doubts: &mut Doubts) -> Result<Vec<Planne
     }
     check_nothing_is_lost(source, &base, &spec.matrix)?;
     let finish = |(value, labels, at): (Value, BTreeMap<String, String>, String)| {
-        let resolved = source.complete(value, "").map_err(|e| source.error(&at, e.message))?;
+        let resolved = source.experiment(value, "").map_err(|e| source.error(&at, e.message))?;
         let faults = labels.get("faults").cloned();
-        resolve(source, resolved, &spec.matrix, labels, doubts)
+        resolve(source, resolved, &spec.matrix, labels, extras, doubts)
             .map_err(|error| of_faults(source, faults, error))
     };
     let cells = without_equals(source, partial.into_iter().map(finish).collect::<Result<_, _>>()?)?;
-    let settings: Vec<_> = cells.iter().map(setup::effective).collect();
+    check_distinct(source, &cells, extras)?;
+    Ok(cells)
+}
+
+fn check_distinct(
+    source: &Source,
+    cells: &[Planned],
+    extras: &PlanExtras,
+) -> Result<(), SpecError> {
+    let settings: Vec<_> = cells.iter().map(|it| setup::effective(it, extras.of(it))).collect();
     for (at, one) in cells.iter().enumerate() {
         let is_same = |(it, own): &(&Planned, &Vec<_>)| {
             it.cell == one.cell || it.is_like(one) && **own == settings[at]
@@ -287,7 +317,7 @@ fn cells(source: &Source, spec: &Spec, doubts: &mut Doubts) -> Result<Vec<Planne
         };
         return Err(source.error("matrix", message));
     }
-    Ok(cells)
+    Ok(())
 }
 
 /// Names the list of an axis of faults that an error is about.
@@ -386,12 +416,14 @@ fn waits(spec: &Spec, workload: &Workload) -> (u8, u8, u8) {
 
 fn resolve(
     source: &Source,
-    mut spec: Spec,
+    cell: Experiment,
     axes: &Matrix,
     labels: BTreeMap<String, String>,
+    all: &mut PlanExtras,
     doubts: &mut Doubts,
 ) -> Result<Planned, SpecError> {
-    validate::fields(source, &spec, axes)?;
+    validate::fields(source, &cell, axes)?;
+    let Experiment { base: mut spec, extras, .. } = cell;
     let mut workload = workload::resolve(source, &mut spec, axes)?;
     crate::keyspaces::apply(source, &mut spec, &mut workload, axes)?;
     if let Some(problem) = crate::load::cart::problem(&spec, &workload) {
@@ -419,7 +451,7 @@ fn resolve(
     let mut planned = Planned {
         cell,
         backend,
-        other_build,
+        other_build: other_build.map(|it| it.with_extras(&extras)),
         target,
         cluster,
         network,
@@ -441,6 +473,7 @@ fn resolve(
     } else if let Some(label) = planned.level_label().filter(|_| copies.is_none()) {
         planned.cell.labels.insert(LEVEL_LABEL.to_string(), label);
     }
+    all.insert(&planned, extras);
     Ok(planned)
 }
 

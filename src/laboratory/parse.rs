@@ -3,6 +3,7 @@
 
 use super::axes;
 use super::error::SpecError;
+use super::extras::{Experiment, ExperimentExtras};
 use super::spec::{ClusterSpec, Load, LoadMode, Phases, Spec};
 pub use quorate_schema::unknown;
 use quorate_schema::yaml::{self, Malformed, place};
@@ -50,9 +51,20 @@ impl Source {
         }
     }
 
-    /// Reads the whole specification; `settings` are `path=value`, applied in order.
+    /// Like [`Source::parse_experiment`], but refuses a setting that [`Spec`] cannot hold.
     pub fn parse(&self, settings: &[String]) -> Result<Spec, SpecError> {
-        let mut spec: Spec = yaml::read(&self.text).map_err(|error| self.malformed(&error))?;
+        self.spec_of(self.parse_experiment(settings)?)
+    }
+
+    fn spec_of(&self, experiment: Experiment) -> Result<Spec, SpecError> {
+        experiment.into_base("Source::parse_experiment").map_err(|it| {
+            self.error(&it.field, format!("found {}; allowed: {}", it.found, it.allowed))
+        })
+    }
+
+    /// Reads the whole experiment; `settings` are `path=value`, applied in order.
+    pub fn parse_experiment(&self, settings: &[String]) -> Result<Experiment, SpecError> {
+        let mut spec = Experiment::from_yaml(&self.text).map_err(|error| self.malformed(&error))?;
         // JSON, through which settings and axes go, would take it for a rate that is missing.
         if let Some(rate) = spec.load.rate.filter(|rate| !rate.is_finite()) {
             let message = format!("found {rate}; allowed: operations per second above 0");
@@ -72,17 +84,21 @@ impl Source {
         self.with_settings(spec, settings)
     }
 
-    fn with_settings(&self, spec: Spec, settings: &[String]) -> Result<Spec, SpecError> {
+    fn with_settings(
+        &self,
+        spec: Experiment,
+        settings: &[String],
+    ) -> Result<Experiment, SpecError> {
         if settings.is_empty() {
-            return super::axes::choose_strategies(self, spec, settings);
+            return super::axes::with_chosen_strategies(self, spec, settings);
         }
         let mut value = serde_json::to_value(&spec).expect("a specification has only string keys");
         for setting in settings {
             self.apply_setting(&mut value, setting)?;
         }
-        let spec = self.complete(value, "--set")?;
+        let spec = self.experiment(value, "--set")?;
         settings.iter().try_for_each(|setting| overruled(&spec, setting))?;
-        super::axes::choose_strategies(self, spec, settings)
+        super::axes::with_chosen_strategies(self, spec, settings)
     }
 
     fn apply_setting(&self, spec: &mut Value, setting: &str) -> Result<(), SpecError> {
@@ -118,7 +134,7 @@ impl Source {
         self.give_way(spec, &steps);
         within_lists(spec, &steps).map_err(refused)?;
         set(spec, &steps, new.clone());
-        self.complete(spec.clone(), "").map(|_| ()).map_err(|error| {
+        self.experiment(spec.clone(), "").map(|_| ()).map_err(|error| {
             let about = if path.starts_with(&error.field) { "" } else { error.field.as_str() };
             let gap = if about.is_empty() { "" } else { ": " };
             refused(format!("{about}{gap}{}", error.message))
@@ -127,7 +143,7 @@ impl Source {
 
     /// Takes a strategy or an engine off the path to another one, if it has only its defaults.
     fn give_way(&self, spec: &mut Value, steps: &[&str]) {
-        let read = |spec: &Value| self.complete(spec.clone(), "").ok().map(|it| json!(it));
+        let read = |spec: &Value| self.experiment(spec.clone(), "").ok().map(|it| json!(it));
         for (depth, step) in steps.iter().enumerate() {
             let found = spec.pointer(&format!("/{}", steps[..depth].join("/")));
             let other = found.and_then(Value::as_object).filter(|it| it.len() == 1);
@@ -162,9 +178,14 @@ impl Source {
 
     /// Reads a specification from its generic form. `origin` stands where a line number would.
     pub fn complete(&self, value: Value, origin: &str) -> Result<Spec, SpecError> {
+        self.spec_of(self.experiment(value, origin)?)
+    }
+
+    /// Like [`Source::complete`], with all settings.
+    pub(crate) fn experiment(&self, value: Value, origin: &str) -> Result<Experiment, SpecError> {
         // Through YAML, so that messages name fields and near names as they do for the file.
         let text = serde_yaml::to_string(&value).expect("a value tree is always YAML");
-        yaml::read(&text).map_err(|error| {
+        Experiment::from_yaml(&text).map_err(|error| {
             let Malformed { field, message, .. } = Malformed::new(&text, &error);
             let message = misplaced(&error).unwrap_or(message);
             let field = if field.is_empty() { origin.to_string() } else { field };
@@ -199,7 +220,8 @@ pub fn path_of(field: &str) -> Option<String> {
         "cluster": ClusterSpec::default(), "load": load, "phases": Phases::default(),
         "matrix": {"operations": []}
     });
-    let mut queue = VecDeque::from([(String::new(), &blocks)]);
+    let extras = json!(ExperimentExtras::default());
+    let mut queue = VecDeque::from([&blocks, &extras].map(|it| (String::new(), it)));
     while let Some((path, block)) = queue.pop_front() {
         for (name, value) in block.as_object().into_iter().flatten() {
             let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };

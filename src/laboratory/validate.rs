@@ -13,6 +13,7 @@ use super::error::SpecError;
 use super::matrix::Planned;
 use super::parse::{Source, unknown};
 use super::spec::{Backend, Fault, Load, LoadMode, MeasureKind, Spec};
+use crate::extras::Experiment;
 use crate::faults;
 use crate::faults::target::Node;
 use crate::target::Targets;
@@ -107,7 +108,7 @@ fn refuse(source: &Source, axes: &Matrix, refused: OutOfRange) -> SpecError {
 }
 
 /// Each field within its limits, and nothing that a node would refuse to start with.
-pub fn fields(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
+pub fn fields(source: &Source, spec: &Experiment, axes: &Matrix) -> Result<(), SpecError> {
     let nodes = spec.cluster.nodes;
     let most = spec.most_nodes();
     if !(1..=most).contains(&nodes) {

@@ -97,7 +97,7 @@ pub use delays::{DelayHistogram, Delays};
 pub use io::{ClientTag, Effect, Event, Input, Now, Space, Ticket, Timer};
 pub use readiness::{CLOCK_AHEAD, HAS_LEFT};
 pub use routing::Routing;
-pub use settings::{Address, BadSettings, Boot, Settings, keeps_copies};
+pub use settings::{Address, BadSettings, Boot, Settings, Setup, keeps_copies};
 pub use status::{
     Counters, Health, Histogram, InFlight, MemberChange, MemberStatus, Outcomes, Status,
 };
@@ -121,7 +121,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 /// The whole protocol state of one node.
 pub struct Node {
-    settings: Settings,
+    settings: Setup,
     boot: Boot,
     keyspaces: Keyspaces,
     verification: keyspaces::Verification,
@@ -188,9 +188,7 @@ impl Node {
         now: Now,
         out: &mut Vec<Effect>,
     ) -> Result<Node, BadSettings> {
-        settings.check()?;
-        let routing = Arc::new(Routing::new(&settings));
-        Node::sharing(routing, settings, boot, now, out)
+        Node::from_setup(settings.into(), None, boot, now, out)
     }
 
     /// Like `new`, but with an existing placement. The simulator uses this for many nodes with the
@@ -202,7 +200,19 @@ impl Node {
         now: Now,
         out: &mut Vec<Effect>,
     ) -> Result<Node, BadSettings> {
+        Node::from_setup(settings.into(), Some(routing), boot, now, out)
+    }
+
+    /// Like `new` or `sharing`, with the settings that [`Settings`] cannot hold.
+    pub fn from_setup(
+        settings: Setup,
+        routing: Option<Arc<Routing>>,
+        boot: Boot,
+        now: Now,
+        out: &mut Vec<Effect>,
+    ) -> Result<Node, BadSettings> {
         settings.check()?;
+        let routing = routing.unwrap_or_else(|| Arc::new(Routing::new(&settings)));
         let incarnation =
             [settings.id.0, boot.incarnation, boot.actor].map(u64::to_le_bytes).concat();
         let sequence = xxh3_64_with_seed(&incarnation, settings.seed);

@@ -33,7 +33,7 @@ impl Node {
     }
 
     pub fn why_not_ready(&self) -> Option<&'static str> {
-        let Settings { replication, topology, .. } = &self.settings;
+        let Settings { replication, topology, .. } = &self.settings.base;
         let is_alive = |id| self.membership.health(id).is_alive();
         let alive = || topology.members.iter().filter(|member| is_alive(member.id)).count();
         // A member that gains ranges serves meanwhile. When a node leaves, that may be all of them.

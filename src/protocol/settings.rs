@@ -1,13 +1,16 @@
 //! The settings of a node, and their checks.
 
-use quorate_config::{Limits, NodeConfig, Replication, Timing};
-use quorate_schema::{OutOfRange, check};
+use quorate_config::{ClusterExtras, Limits, NodeConfig, Replication, Timing};
+use quorate_schema::{Extended, OutOfRange, check};
 use quorate_strategies::handoff::Kept;
 use quorate_strategies::{
     Choice, Conflict, Detection, Handoff, NodeId, Partitioning, Repair, Topology,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// [`Settings`], and the later settings of the cluster.
+pub type Setup = Extended<Settings, ClusterExtras>;
 
 /// The settings of a node. They change only with the topology.
 #[derive(Clone, Debug, PartialEq)]

@@ -7,7 +7,7 @@ use super::membership::Membership;
 use super::routing::{Owners, Routing};
 use super::summary::RecordSummary;
 use super::topology::{OWN_TAG, SYSTEM_PREFIX};
-use super::{Branch, ClientTag, Counters, Effect, Event, Now, Settings};
+use super::{Branch, ClientTag, Counters, Effect, Event, Now, Setup};
 use bytes::Bytes;
 use quorate_api::{KeyRequest, Message, Reply, RequestId};
 use quorate_strategies::NodeId;
@@ -18,7 +18,7 @@ use std::collections::VecDeque;
 pub(super) struct StepContext<'a> {
     pub now: Now,
     pub incarnation: u64,
-    pub settings: &'a Settings,
+    pub settings: &'a Setup,
     pub routing: &'a Routing,
     pub keyspaces: &'a Keyspaces,
     pub hint_keeper: &'a dyn HintKeeper,

@@ -19,11 +19,13 @@
 //! others: types, limits, names to choose from, and alternatives.
 
 mod check;
+mod extended;
 mod fields;
 mod near;
 pub mod yaml;
 
 pub use check::{OutOfRange, allowed, check, check_as, check_value};
+pub use extended::Extended;
 pub use fields::{Field, fields};
 pub use near::{nearest, unknown};
 use schemars::generate::SchemaSettings;

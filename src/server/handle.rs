@@ -13,7 +13,7 @@ use super::storage::Storage;
 use quorate_api::cluster::portable_partitioning;
 use quorate_api::scan::Page;
 use quorate_api::{Failure, Reply, Request};
-use quorate_config::NodeConfig;
+use quorate_config::NodeSetup;
 use quorate_engine::Stats;
 use quorate_protocol::{Health, MemberChange};
 use quorate_strategies::Member;
@@ -31,7 +31,7 @@ pub const STOPPING: &str = "the node is stopping";
 pub struct NodeHandle {
     pub inbox: Sender,
     pub shared: Arc<Shared>,
-    pub config: NodeConfig,
+    pub config: NodeSetup,
     pub storage: Arc<Storage>,
     pub bodies: Budget,
     /// Large HTTP responses are made and large gRPC messages are decoded one at a time. Small ones
@@ -57,7 +57,7 @@ impl NodeHandle {
     pub fn new(
         inbox: &Sender,
         shared: &Arc<Shared>,
-        config: NodeConfig,
+        config: NodeSetup,
         clocks: Clocks,
         storage: &Arc<Storage>,
         security: Arc<Security>,

@@ -24,10 +24,10 @@ use super::{
     faults, http,
 };
 use quorate_api::cluster::supported_features;
-use quorate_config::{Address, EngineConfig, NodeConfig};
+use quorate_config::{Address, EngineConfig, NodeConfig, NodeSetup};
 use quorate_engine::EngineError;
 use quorate_protocol::topology::{ClusterState, EpochState};
-use quorate_protocol::{BadSettings, Node, Settings};
+use quorate_protocol::{BadSettings, Node, Settings, Setup};
 use quorate_security::SecurityError;
 use quorate_strategies::NodeId;
 use quorate_wire::keyspaces_server::KeyspacesServer;
@@ -128,6 +128,19 @@ pub fn run(
 /// Also if `security` was loaded from another configuration.
 pub fn run_with(
     config: NodeConfig,
+    test: UnderTest,
+    security: Arc<Security>,
+    stop: std::pin::Pin<Box<dyn Future<Output = ()> + '_>>,
+) -> Result<(), ServeError> {
+    run_setup(config.into(), test, security, stop)
+}
+
+/// Like [`run_with`], with the settings that [`NodeConfig`] cannot hold.
+///
+/// # Errors
+/// As [`run_with`].
+pub fn run_setup(
+    config: NodeSetup,
     test: UnderTest,
     security: Arc<Security>,
     mut stop: std::pin::Pin<Box<dyn Future<Output = ()> + '_>>,
@@ -264,7 +277,8 @@ fn negotiate(node: &mut Node, identity: &Identity, config: &NodeConfig) -> u64 {
 }
 
 /// Checks the settings, binds the ports and migrates the data folder.
-async fn prepare(config: &NodeConfig, security: &Arc<Security>) -> Result<Listeners, ServeError> {
+async fn prepare(config: &NodeSetup, security: &Arc<Security>) -> Result<Listeners, ServeError> {
+    config.extras.check().map_err(BadSettings::from)?;
     check(config)?;
     let mut listeners = Listeners::bind(config, security).await?;
     refuse_files(config)?;
@@ -281,7 +295,7 @@ fn log_addresses(config: &NodeConfig) {
 
 impl Running {
     async fn start(
-        config: NodeConfig,
+        config: NodeSetup,
         test: UnderTest,
         security: Arc<Security>,
     ) -> Result<Running, ServeError> {
@@ -305,8 +319,8 @@ impl Running {
         let addresses = settings.addresses.iter().map(|(id, at)| (*id, at.grpc.clone())).collect();
         tracing::info!(id = %config.id, boot.incarnation, seed = settings.seed, "starting");
         log_addresses(&config);
-        let mut effects = Vec::new();
-        let mut node = Node::new(settings, boot, clocks.now(), &mut effects)?;
+        let (setup, mut effects) = (Setup::new(settings, config.extras.cluster.clone()), vec![]);
+        let mut node = Node::from_setup(setup, None, boot, clocks.now(), &mut effects)?;
         node.follows(identity.starts());
         if test.first_start && config.join.is_empty() && identity.is_first {
             node.bootstrap_at_once(clocks.now(), &mut effects);

@@ -1,8 +1,8 @@
 //! The settings pages, from the JSON schemas that validate the files.
 
 use super::{publish, sentence, table};
-use quorate_config::{Engines, NodeConfig};
-use quorate_laboratory::spec::Spec;
+use quorate_config::{Engines, NodeSetup};
+use quorate_laboratory::extras::Experiment;
 use quorate_schema::{Field, fields, of};
 use quorate_strategies::{
     Compaction, Conflict, Detection, Entry, Family, Handoff, Partitioning, Repair,
@@ -93,7 +93,7 @@ fn family<F: Family>(heading: &str) -> String {
 fn node_settings_are_current() {
     let intro = "The file that `quorate serve --config` reads. See [Operations](../operations.md).";
     let elsewhere = [("cluster.strategies", "strategies.md"), ("cluster.engine", "engines.md")];
-    let tables = block(of::<NodeConfig>().as_value(), "", &elsewhere);
+    let tables = block(of::<NodeSetup>().as_value(), "", &elsewhere);
     publish("node", "Node settings", &format!("{intro}\n\n{tables}"));
 }
 
@@ -110,14 +110,15 @@ fn experiment_settings_are_current() {
         ("faults", "faults.md"),
         ("matrix", "../experiments.md#the-matrix"),
     ];
-    let tables = block(of::<Spec>().as_value(), "", &elsewhere);
+    let tables = block(of::<Experiment>().as_value(), "", &elsewhere);
     publish("experiment", "Experiment settings", &format!("{intro}\n\n{tables}"));
 }
 
 #[test]
 fn fault_settings_are_current() {
     let intro = "Entries of an experiment's `faults` list. See [Fault injection](../faults.md).";
-    let tables = block(&of::<Spec>().as_value()["properties"]["faults"], "", &[("stop", "#kill")]);
+    let tables =
+        block(&of::<Experiment>().as_value()["properties"]["faults"], "", &[("stop", "#kill")]);
     publish("faults", "Fault settings", &format!("{intro}\n\n{tables}"));
 }
 

@@ -1,7 +1,7 @@
 //! `quorate engine migrate`: upgrades a data folder without starting its node.
 
 use crate::cli::{print_result, serve};
-use quorate_config::NodeConfig;
+use quorate_config::Sources;
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -23,7 +23,7 @@ pub(super) struct Args {
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     serve::start_log(false)?;
-    let config = NodeConfig::load(&args.config)?;
+    let config = Sources::from_file(&args.config).load_setup()?;
     let data = config.data.display().to_string();
     anyhow::ensure!(config.data.is_dir(), "{data}: no such data folder");
     let migrated = quorate_server::migrate(&config, args.force)?;

@@ -6,7 +6,8 @@ use super::experiment::{BUILD, perform};
 use super::{print, say};
 use anyhow::Context;
 use clap::{CommandFactory, Parser};
-use quorate_laboratory::matrix::{Plan, plan_with_warnings};
+use quorate_laboratory::extras::ExperimentPlan;
+use quorate_laboratory::matrix::plan_experiment;
 use quorate_laboratory::parse::Source;
 use quorate_laboratory::run::interrupt::ENDED_BY_SIGINT;
 use quorate_laboratory::{capacity, run};
@@ -90,7 +91,7 @@ impl Options {
         Ok(all)
     }
 
-    fn plan(&self, workload: &Workload) -> anyhow::Result<Plan> {
+    fn plan(&self, workload: &Workload) -> anyhow::Result<ExperimentPlan> {
         let client = workload.client.clone().unwrap_or_default();
         let mut spec = json!({
             "name": "ycsb",
@@ -105,8 +106,9 @@ impl Options {
                 UNLIMITED_S.min(client.max_s.unwrap_or(UNLIMITED_S)).into();
         }
         let source = Source { file: "ycsb".to_string(), text: serde_yaml::to_string(&spec)? };
-        let planned =
-            source.parse(&self.settings).and_then(|it| plan_with_warnings(&source, it, &[]));
+        let planned = source
+            .parse_experiment(&self.settings)
+            .and_then(|it| plan_experiment(&source, it, &[]));
         let (plan, warnings) = planned.map_err(|mut error| {
             error.line = None;
             error.with_settings(&self.settings)

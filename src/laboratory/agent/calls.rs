@@ -9,6 +9,7 @@ use super::wire::encode;
 use crate::cluster::Member;
 use crate::cluster::resources::Usage;
 use crate::error::Error;
+use crate::extras::ExperimentExtras;
 use crate::hosts::clock::Reading;
 use crate::hosts::{Host, Reach};
 use crate::load::last_reads::Touched;
@@ -101,7 +102,8 @@ calls! {
     finish_load() -> Part;
     read_copies(members: Vec<Member>, touched: Touched) -> (Rows, Vec<String>);
 
-    simulate(id: String, plan: PackedPlan, phases: Phases) -> Option<PackedTrial>;
+    simulate(id: String, plan: PackedPlan, extras: ExperimentExtras, phases: Phases)
+        -> Option<PackedTrial>;
     run_job(job: Value) -> Result<Value, String>;
     cancel() -> ();
 }

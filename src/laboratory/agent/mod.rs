@@ -30,6 +30,7 @@ pub use serve::serve;
 
 use self::transfer::{PackedPlan, PackedTrial};
 use crate::error::Error;
+use crate::extras::ExperimentExtras;
 use crate::run::interrupt::Interrupt;
 use crate::run::provenance::Build;
 use crate::simulation::Bench;
@@ -66,9 +67,11 @@ impl Agent {
         &self,
         id: String,
         plan: PackedPlan,
+        extras: ExperimentExtras,
         phases: Phases,
     ) -> Result<Option<PackedTrial>, Error> {
-        let trial = Bench { phases, interrupt: &self.cancelled }.run(&id, &plan.unpack()?)?;
+        let bench = Bench { phases, interrupt: &self.cancelled };
+        let trial = bench.run_with(&id, &plan.unpack()?, &extras)?;
         Ok(trial.map(PackedTrial::new))
     }
 

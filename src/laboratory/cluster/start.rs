@@ -5,10 +5,11 @@ use super::security::Security;
 use super::{Cluster, Member};
 use crate::agent::processes::Launch;
 use crate::error::Error;
+use crate::extras::ExperimentExtras;
 use crate::hosts::{Fleet, Host};
 use crate::spec::ClusterSpec;
 use crate::target::Target;
-use quorate_config::{Listen, MemberConfig, NodeConfig};
+use quorate_config::{Listen, MemberConfig, NodeConfig, NodeSetup};
 use quorate_strategies::NodeId;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -49,6 +50,11 @@ impl Cluster {
         let mut cluster = Cluster::default();
         (cluster.fleet, cluster.dir) = (Arc::clone(fleet), dir.to_path_buf());
         Ok(cluster)
+    }
+
+    pub(crate) fn with_extras(mut self, extras: &ExperimentExtras) -> Cluster {
+        self.extras.cluster = extras.cluster.clone();
+        self
     }
 
     pub(crate) fn with_redis_ports(mut self, are_open: bool) -> Cluster {
@@ -146,7 +152,7 @@ impl Cluster {
     pub(super) fn add_node(&mut self, member: Member, config: &NodeConfig) -> Result<(), Error> {
         let host = self.fleet.host_of(member.id);
         let file = host.folder(&self.dir).join(format!("{}.yaml", member.id));
-        let mut config = config.clone();
+        let mut config = NodeSetup::new(config.clone(), self.extras.clone());
         config.set_listen_redis(self.redis_port(member.id).map(Into::into));
         if let Some(security) = &self.security {
             security.equip(member, &mut config.cluster)?;

@@ -2,6 +2,7 @@
 
 use super::launcher::Launcher;
 use crate::error::SpecError;
+use crate::extras::Experiment;
 use crate::parse::Source;
 use crate::spec::{Backend, Spec};
 use schemars::JsonSchema;
@@ -130,16 +131,20 @@ pub(crate) fn check(source: &Source, spec: &Spec) -> Result<(), SpecError> {
 }
 
 /// Removes `with_hosts` from an experiment, and returns the experiment that it describes.
-pub(crate) fn take_variant(source: &Source, spec: &mut Spec) -> Result<Option<Spec>, SpecError> {
+pub(crate) fn take_variant(
+    source: &Source,
+    spec: &mut Experiment,
+) -> Result<Option<Experiment>, SpecError> {
     let Some(changes) = spec.with_hosts.take() else { return Ok(None) };
     // The file as it was written: a default would be merged with another strategy's name.
     let written = quorate_schema::yaml::read(&source.text);
     let mut value: Value = written.unwrap_or_else(|_| serde_json::json!(spec));
     patch(&mut value, Value::Object(changes));
-    let variant = source.complete(value, "").map_err(|error| {
+    let mut variant = source.experiment(value, "").map_err(|error| {
         source.error(format!("with_hosts.{}", error.field).trim_end_matches('.'), error.message)
     })?;
-    Ok(Some(Spec { with_hosts: None, ..variant }))
+    variant.with_hosts = None;
+    Ok(Some(variant))
 }
 
 /// JSON Merge Patch: maps merge, null removes, and anything else replaces.

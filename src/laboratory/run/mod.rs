@@ -24,6 +24,7 @@ pub use self::estimate::expected;
 pub use self::listing::listing;
 use crate::cluster::Cluster;
 use crate::error::Error;
+use crate::extras::ExperimentPlan;
 use crate::faults;
 use crate::hosts::{Fleet, Host};
 use crate::matrix::{self, Plan, Planned};
@@ -67,6 +68,18 @@ pub struct Options {
 /// If nothing could be measured, and also if an error ends the run after some trials:
 /// those are then kept and drawn, and the record says that the run was interrupted.
 pub fn run(plan: &Plan, options: &Options, interrupt: &Interrupt) -> Result<Summary, Error> {
+    run_experiment(&plan.clone().into(), options, interrupt)
+}
+
+/// Like [`run`], with the settings that [`Plan`] cannot hold.
+///
+/// # Errors
+/// As [`run`].
+pub fn run_experiment(
+    plan: &ExperimentPlan,
+    options: &Options,
+    interrupt: &Interrupt,
+) -> Result<Summary, Error> {
     crate::capacity::check(plan, options.resume.as_ref().unwrap_or(&options.out))?;
     // The nodes of a resumed run use the disk that the earlier ones had.
     let beside = options.resume.as_ref().map(|dir| dir.join(".."));
@@ -122,7 +135,7 @@ fn needs_fresh(plan: &Plan, before: &Planned, next: &Planned) -> bool {
 }
 
 struct Runner<'a> {
-    plan: &'a Plan,
+    plan: &'a ExperimentPlan,
     /// The trials of the plan, and then those that are measured again.
     work: Vec<Planned>,
     /// Trials of an interrupted run, by their ids.
@@ -155,7 +168,7 @@ struct RunningCluster {
 
 impl<'a> Runner<'a> {
     fn new(
-        plan: &'a Plan,
+        plan: &'a ExperimentPlan,
         options: &'a Options,
         interrupt: &'a Interrupt,
         scratch: Scratch,
@@ -167,7 +180,7 @@ impl<'a> Runner<'a> {
             experiment: spec.name.clone(),
             question: spec.question.clone(),
             backend: setup::backends(plan),
-            setup: setup::describe(&plan.trials),
+            setup: setup::describe(plan),
             tuned: setup::tuned(plan),
             draws_rings: plan.draws_rings,
             targets: setup::targets(plan),
@@ -222,7 +235,7 @@ impl<'a> Runner<'a> {
     }
 
     fn announce(&self) {
-        let Plan { spec, trials, drawn, .. } = self.plan;
+        let Plan { spec, trials, drawn, .. } = &self.plan.base;
         let number = trials.len();
         let expected = length(expected(self.plan));
         let (one, many) =
@@ -263,7 +276,8 @@ impl<'a> Runner<'a> {
             }
             next += 1;
             let id = id(index);
-            if before.is_none_or(|before| needs_fresh(self.plan, &before, &planned)) {
+            let differs = |it: &Planned| self.plan.extras.of(it) != self.plan.extras.of(&planned);
+            if before.is_none_or(|it| needs_fresh(self.plan, &it, &planned) || differs(&it)) {
                 self.end_cluster();
                 match self.start(&id, &planned) {
                     Err(Error::Interrupted) => return Ok(false),
@@ -362,7 +376,8 @@ impl<'a> Runner<'a> {
             places.map(|index| (id(index), &plan.trials[index])).collect();
         self.progress.step("simulating");
         let (fleet, progress) = (Arc::clone(&self.fleet), self.progress.clone());
-        simulation::run_on(&fleet, &bench, &trials, &|it| progress.say(it), |place, trial| {
+        let warn = |it: &str| progress.say(it);
+        simulation::run_on(&fleet, &bench, &trials, &plan.extras, &warn, |place, trial| {
             let index = first + place;
             let title = title(index + 1, all, &plan.trials[index]);
             self.progress.say(&format!("{title}: {}", summary_line(&trial)));
@@ -386,7 +401,7 @@ impl<'a> Runner<'a> {
             true => format!("connecting to {name}"),
             false => format!("starting {nodes} node{plural} of {name}"),
         });
-        let empty = Cluster::on(&self.fleet, &dir)?;
+        let empty = Cluster::on(&self.fleet, &dir)?.with_extras(self.plan.extras.of(planned));
         let mut cluster = match target.program() {
             _ if target.is_external() => match self.fleet.is_remote() {
                 true => empty.with_named(target.running().iter().map(|_| None)),

@@ -7,6 +7,7 @@
 //! know newer fields, and each build keeps its own defaults.
 
 use crate::error::{Error, SpecError};
+use crate::extras::{Experiment, ExperimentExtras};
 use crate::matrix::Planned;
 use crate::parse::Source;
 use crate::run::interrupt::Interrupt;
@@ -17,7 +18,7 @@ use quorate_report::trial::{Provenance, Trial};
 use quorate_report::{Run, RunWriter};
 use quorate_workloads::Workload;
 use rustix::process::{Pid, Signal, kill_process};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::fs::{self, File};
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::process::CommandExt;
@@ -34,7 +35,7 @@ const LINES: usize = 12;
 pub struct OtherBuild {
     pub name: String,
     pub(super) program: PathBuf,
-    spec: Box<Spec>,
+    spec: Box<Experiment>,
     /// It is not told what the answer asks, so its trials are judged here.
     bearable_lag_ms: f64,
 }
@@ -139,9 +140,16 @@ impl OtherBuild {
         Some(OtherBuild {
             name: name.clone(),
             program: path.into(),
-            spec: Box::new(spec),
+            spec: Box::new(spec.into()),
             bearable_lag_ms: bearable_lag_ms(cell),
         })
+    }
+
+    /// Adds the extra settings of a trial. Those of the whole run stay with this build.
+    pub(crate) fn with_extras(mut self, extras: &ExperimentExtras) -> OtherBuild {
+        self.spec.extras.cluster = extras.cluster.clone();
+        self.spec.extras.load = extras.load.clone();
+        self
     }
 
     /// Asks the build whether it understands its trial, without running it.
@@ -230,8 +238,9 @@ impl OtherBuild {
     }
 
     /// The experiment that has only this trial, with its rate and its ring.
-    fn spec_of(&self, planned: &Planned) -> Spec {
-        let mut spec = Spec { seed: planned.seed, ..(*self.spec).clone() };
+    fn spec_of(&self, planned: &Planned) -> Experiment {
+        let mut spec = (*self.spec).clone();
+        spec.seed = planned.seed;
         spec.load.rate = planned.load.rate;
         spec.matrix.0.extend(
             planned.operations().map(|it| (crate::operations::AXIS.into(), vec![it.into()])),
@@ -247,7 +256,7 @@ impl OtherBuild {
     }
 }
 
-fn write(dir: &Path, spec: &Spec) -> Result<PathBuf, Error> {
+fn write(dir: &Path, spec: &Experiment) -> Result<PathBuf, Error> {
     let text = serde_yaml::to_string(&brief(spec)).expect("a value tree is always YAML");
     fs::create_dir_all(dir).map_err(Error::io("create", dir))?;
     let file = dir.join("trial.yaml");
@@ -261,10 +270,9 @@ fn run_in(of: &Path) -> Option<PathBuf> {
 }
 
 /// A specification without what stands at its default.
-fn brief(spec: &Spec) -> Value {
+fn brief(spec: &Experiment) -> Value {
     let silent: Spec = serde_yaml::from_str("{name: '', question: ''}").expect("all else may lack");
-    let value = |it: &Spec| serde_json::to_value(it).expect("a specification has only string keys");
-    let mut found = without(value(spec), &value(&silent));
+    let mut found = without(json!(spec), &json!(silent));
     // A workload's blocks are read whole or not at all.
     if let Some(Value::Object(workload)) = found.get_mut("workload")
         && !workload.contains_key("base")
@@ -308,7 +316,7 @@ mod tests {
                     workload: {base: a, field_count: 1}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
         let spec = source.parse(&[]).unwrap();
-        let told = brief(&spec);
+        let told = brief(&spec.clone().into());
         let expected = serde_json::json!({
             "name": "x",
             "question": "y",

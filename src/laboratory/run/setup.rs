@@ -1,6 +1,7 @@
 //! What all trials of a run have in common, for the report.
 
 use crate::axes;
+use crate::extras::{Experiment, ExperimentExtras, ExperimentPlan};
 use crate::matrix::{Plan, Planned};
 use crate::simulation::ONE_WAY_US;
 use crate::spec::{Backend, ClusterSpec, Fault, Load};
@@ -35,11 +36,12 @@ pub(super) fn targets(plan: &Plan) -> Vec<Target> {
 
 /// `5 nodes, N=3, 1,000 records, …`, and then each setting that is not the default. What
 /// only some workloads or lists of faults have follows under their names.
-pub(super) fn describe(trials: &[Planned]) -> String {
+pub(super) fn describe(plan: &ExperimentPlan) -> String {
+    let trials = &plan.trials;
     let some_sync = trials.iter().any(Planned::syncs_always);
     let of = |workload: Option<&String>| {
         let own = trials.iter().filter(|it| workload.is_none_or(|name| it.cell.workload == *name));
-        common(own.map(|it| facts(it, some_sync)))
+        common(own.map(|it| facts(it, plan.extras.of(it), some_sync)))
     };
     let mut shared = of(None);
     shared.extend(
@@ -83,8 +85,9 @@ fn unnamed_type(planned: &Planned) -> Option<String> {
 
 /// The experiment as `spec.yaml` has it. The values of an axis stay as they were written, since
 /// they name the trials; comments spell them out.
-pub(super) fn spelled_out(plan: &Plan) -> String {
-    let mut text = serde_yaml::to_string(&plan.spec).expect("a specification is YAML");
+pub(super) fn spelled_out(plan: &ExperimentPlan) -> String {
+    let experiment = Experiment::new(plan.spec.clone(), plan.extras.experiment.clone());
+    let mut text = serde_yaml::to_string(&experiment).expect("a specification is YAML");
     for (axis, values) in &plan.spec.matrix.0 {
         let pointer = format!("/{}", axes::path(axis).replace('.', "/"));
         for Planned { cluster, target, network, disk, .. } in &plan.trials {
@@ -98,7 +101,7 @@ pub(super) fn spelled_out(plan: &Plan) -> String {
     text
 }
 
-fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
+fn facts(planned: &Planned, extras: &ExperimentExtras, some_sync: bool) -> Vec<String> {
     let cluster = &planned.cluster;
     let mut facts = Vec::new();
     if super::provenance::is_started(&planned) {
@@ -146,8 +149,8 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
     if is_virtual && planned.cell.mode != Mode::Idle {
         facts.push(format!("clients {ONE_WAY_US} µs from every node"));
     }
-    let (network, disk) = (Link::default(), DiskSpeed::default());
-    let usual = settings(&ClusterSpec::default(), &network, &disk, &Load::default());
+    let (network, disk, no_extras) = Default::default();
+    let usual = settings(&ClusterSpec::default(), &network, &disk, &Load::default(), &no_extras);
     let tells = |setting: &(String, String)| match setting.0.as_str() {
         "network.delay" => is_virtual,
         "network.ordered" => is_virtual && !matches!(planned.network.delay, Delay::Constant { .. }),
@@ -155,7 +158,7 @@ fn facts(planned: &Planned, some_sync: bool) -> Vec<String> {
         "engine" | "strategies.conflict" => false,
         name => !SAID.contains(&name) && !usual.contains(setting),
     };
-    let own = effective(planned).into_iter().filter(tells);
+    let own = effective(planned, extras).into_iter().filter(tells);
     facts.extend(own.map(|(name, value)| match (&name[..], &value[..]) {
         ("network.ordered", "true") => "a slow packet holds up those behind it".to_string(),
         ("network.loss", _) => format!("{name} {value} (messages lost for good, above TCP)"),
@@ -185,9 +188,9 @@ fn of_faults(planned: &Planned) -> Vec<String> {
 }
 
 /// The settings that the backend of a trial takes.
-pub(crate) fn effective(planned: &Planned) -> Vec<(String, String)> {
+pub(crate) fn effective(planned: &Planned, extras: &ExperimentExtras) -> Vec<(String, String)> {
     let Planned { cluster, network, disk, load, .. } = planned;
-    let mut all = settings(cluster, network, disk, load);
+    let mut all = settings(cluster, network, disk, load, extras);
     let has_interval = matches!(cluster.engine.sync(), Some((SyncPolicy::Interval, _)));
     let is_taken = |path: &str| match planned.backend {
         Backend::Simulation => simulates(path),
@@ -216,9 +219,11 @@ fn settings(
     network: &Link,
     disk: &DiskSpeed,
     load: &Load,
+    extras: &ExperimentExtras,
 ) -> Vec<(String, String)> {
     let rest = json!({"network": network, "disk": disk, "load": load});
-    [json!(cluster), rest].iter().flat_map(|all| leaves("", all)).collect()
+    let blocks = [json!(cluster), json!(extras.cluster), rest, json!({"load": extras.load})];
+    blocks.iter().flat_map(|all| leaves("", all)).collect()
 }
 
 fn leaves(path: &str, value: &Value) -> Vec<(String, String)> {
@@ -252,8 +257,11 @@ mod tests {
             "{name: x, question: y, load: {rate: 9}, matrix: {strategies.conflict: [lww, crdt]}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
         let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
-        assert!(describe(&plan.trials).contains("crdt of type lww_register"));
-        assert_eq!(spelled_out(&plan).matches(r#"{"crdt":{"type":"lww_register""#).count(), 1);
+        assert!(describe(&plan.clone().into()).contains("crdt of type lww_register"));
+        assert_eq!(
+            spelled_out(&plan.clone().into()).matches(r#"{"crdt":{"type":"lww_register""#).count(),
+            1
+        );
     }
 
     #[test]
@@ -323,7 +331,7 @@ mod tests {
                     matrix: {engine.lsm.sync: [always, never]}}";
         let source = Source { file: "x.yaml".to_string(), text: text.to_string() };
         let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
-        let told = describe(&plan.trials);
+        let told = describe(&plan.clone().into());
         assert!(told.contains("disk.commit") && told.contains("clients 50 µs"), "{told}");
     }
 }

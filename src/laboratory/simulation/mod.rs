@@ -43,6 +43,7 @@ pub use trial::Bench;
 
 use crate::agent::transfer::PackedPlan;
 use crate::error::Error;
+use crate::extras::PlanExtras;
 use crate::hosts::{Fleet, Host};
 use crate::matrix::Planned;
 use crate::spec::{LoadMode, Phases};
@@ -58,6 +59,15 @@ use std::sync::mpsc;
 pub fn run(
     bench: &Bench,
     trials: &[(String, &Planned)],
+    keep: impl FnMut(usize, Trial) -> Result<(), Error>,
+) -> Result<bool, Error> {
+    run_here(bench, trials, &PlanExtras::default(), keep)
+}
+
+fn run_here(
+    bench: &Bench,
+    trials: &[(String, &Planned)],
+    extras: &PlanExtras,
     mut keep: impl FnMut(usize, Trial) -> Result<(), Error>,
 ) -> Result<bool, Error> {
     let (results, ended) = mpsc::channel();
@@ -68,7 +78,7 @@ pub fn run(
             scope.spawn_fifo(move |_| {
                 if !stop.load(Ordering::Relaxed) && !bench.interrupt.is_set() {
                     // Nobody listens any more once a trial has failed.
-                    let _ = results.send((place, bench.run(id, planned)));
+                    let _ = results.send((place, bench.run_with(id, planned, extras.of(planned))));
                 }
             });
         }
@@ -84,15 +94,17 @@ pub(crate) fn run_on(
     fleet: &Fleet,
     bench: &Bench,
     trials: &[(String, &Planned)],
+    extras: &PlanExtras,
     warn: &dyn Fn(&str),
     mut keep: impl FnMut(usize, Trial) -> Result<(), Error>,
 ) -> Result<bool, Error> {
     if !fleet.is_remote() {
-        return run(bench, trials, keep);
+        return run_here(bench, trials, extras, keep);
     }
     let simulate = |host: &Host, place: usize| {
         let (id, planned) = &trials[place];
-        let trial = host.simulate(id.clone(), PackedPlan::new(planned), bench.phases)?;
+        let (plan, extras) = (PackedPlan::new(planned), extras.of(planned).clone());
+        let trial = host.simulate(id.clone(), plan, extras, bench.phases)?;
         Ok(trial.map(|it| it.unpack()))
     };
     let keep = |place, it: Option<Trial>| it.map_or(Ok(false), |it| keep(place, it).map(|()| true));

@@ -9,6 +9,7 @@ use super::pacer::Pacer;
 use crate::centers::Links;
 use crate::convergence::Convergence;
 use crate::error::Error;
+use crate::extras::ExperimentExtras;
 use crate::faults::conditions::conditions;
 use crate::faults::detection_measures::grace_us;
 use crate::faults::dispatch::Dispatcher;
@@ -60,12 +61,26 @@ impl<'a> Bench<'a> {
     /// Settings that nodes refuse, nodes that do not find each other, records that cannot be
     /// written.
     pub fn run(&self, id: &str, planned: &Planned) -> Result<Option<Trial>, Error> {
-        let own = Bench { phases: planned.phases(self.phases), ..*self };
-        unless_interrupted(own.complete(id, planned))
+        self.run_with(id, planned, &ExperimentExtras::default())
     }
 
-    fn complete(&self, id: &str, planned: &Planned) -> Result<Trial, Error> {
-        let mut harness = self.harness(planned)?;
+    pub(crate) fn run_with(
+        &self,
+        id: &str,
+        planned: &Planned,
+        extras: &ExperimentExtras,
+    ) -> Result<Option<Trial>, Error> {
+        let own = Bench { phases: planned.phases(self.phases), ..*self };
+        unless_interrupted(own.complete(id, planned, extras))
+    }
+
+    fn complete(
+        &self,
+        id: &str,
+        planned: &Planned,
+        extras: &ExperimentExtras,
+    ) -> Result<Trial, Error> {
+        let mut harness = self.harness(planned, extras)?;
         // Records are loaded to all their owners, whatever the network loses later.
         let network = harness.world.config().network;
         harness.world.set_network(quorate_faults::Link { loss: 0.0, ..network });
@@ -80,7 +95,7 @@ impl<'a> Bench<'a> {
         phases::run(&mut backend, (id, planned), phases, faults)
     }
 
-    fn harness(&self, planned: &Planned) -> Result<Harness<'_>, Error> {
+    fn harness(&self, planned: &Planned, extras: &ExperimentExtras) -> Result<Harness<'_>, Error> {
         let mut disk = planned.disk;
         if !planned.syncs_always() {
             disk.commit = Delay::constant_us(0);
@@ -98,6 +113,7 @@ impl<'a> Bench<'a> {
         };
         let refused = |bad: &dyn std::fmt::Display| Error::Simulation(bad.to_string());
         let mut world = World::stopped(config, Log::Off).map_err(|bad| refused(&bad))?;
+        world.set_extras(extras.cluster.clone());
         if planned.cuts_power() {
             world.make_disks_volatile();
         }

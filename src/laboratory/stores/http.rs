@@ -257,7 +257,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_write_whose_connection_is_refused_was_not_sent() {
-        let client = Transport::new(&[]).unwrap();
+        let client = Transport::new(&[]).expect("it needs no certificate");
         let node = Node { address: ([127, 0, 0, 1], 1).into(), client };
         assert_eq!(node.ask(write()).await, Err(Lost::Unsent));
     }

@@ -6,7 +6,7 @@ use crate::disk::Durability;
 use crate::machine::Process;
 use quorate_faults::{Conditions, Delay, Link};
 use quorate_protocol::storage::BOOTSTRAPPED;
-use quorate_protocol::{Boot, Input, Node, Space};
+use quorate_protocol::{Boot, Input, Node, Setup, Space};
 use quorate_storage::Engine;
 use quorate_strategies::NodeId;
 use rand::Rng;
@@ -99,7 +99,8 @@ impl World {
         let (settings, is_formatted) = (machine.settings.clone(), machine.is_formatted);
         let (space, mut effects) = (machine.space, Vec::new());
         let routing = self.routing_for(&settings);
-        let mut node = Node::sharing(routing, settings, boot, now, &mut effects)
+        let setup = Setup::new(settings, self.extras.clone());
+        let mut node = Node::from_setup(setup, Some(routing), boot, now, &mut effects)
             .map_err(|error| cannot_start(error.to_string()))?;
         node.found_keyspaces(&self.config.cluster.keyspaces);
         node.negotiate(features, 0, agreement);

@@ -23,6 +23,7 @@ use quorate_api::cluster::{Agreement, supported_features};
 use quorate_api::factor::Factor;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Failure, Message, Reply, Request};
+use quorate_config::ClusterExtras;
 use quorate_protocol::topology::TopologyChange;
 use quorate_protocol::{
     BadSettings, Boot, ClientTag, Effect, Event, Input, Node, Now, Routing, Settings, Ticket, Timer,
@@ -114,6 +115,7 @@ struct Client {
 /// A simulated cluster. The same configuration and the same calls always give the same outputs.
 pub struct World {
     config: Config,
+    extras: ClusterExtras,
     now_us: u64,
     queue: EventQueue<SimEvent>,
     network: Network,
@@ -200,6 +202,7 @@ impl World {
             stats: SimStats::default(),
             late_until_us: 0,
             config,
+            extras: ClusterExtras::default(),
         })
     }
 
@@ -209,6 +212,11 @@ impl World {
 
     pub fn config(&self) -> &Config {
         &self.config
+    }
+
+    /// Sets what [`Config`] cannot hold, for the nodes that start from now on.
+    pub fn set_extras(&mut self, extras: ClusterExtras) {
+        self.extras = extras;
     }
 
     pub fn stats(&self) -> &SimStats {
