@@ -23,10 +23,12 @@
 //!
 //! # Caveats
 //!
-//! A node drops messages that it does not know, so a new one needs a feature: see [`cluster`].
+//! A new message is an [`extension`]. A node drops those that it does not know, so it also needs a
+//! feature: see [`cluster`].
 
 pub mod atomic;
 pub mod cluster;
+pub mod extension;
 pub mod factor;
 pub mod keyspace;
 mod level;
@@ -203,8 +205,7 @@ pub enum Message {
     /// All owners have the record with this hash, and it shows no value any more: the replica
     /// removes it, unless it has another one by now. There is no answer.
     Collect { request: KeyRequest, hash: u64 },
-    /// Sent to a peer with an older epoch of the topology. `state` has the members of the sender's
-    /// epoch. With a prefix before its JSON, it is a hello or an offer of features instead.
+    /// The envelope of an [`extension::Extension`]. Only that module reads or writes `state`.
     Topology { state: Bytes },
     /// Sent at each heartbeat interval, for the failure detectors: in a small cluster to all peers,
     /// else to some. `hears` is the incarnation of the receiver whose heartbeats arrive at the

@@ -2,6 +2,7 @@
 //! Otherwise one client with a few large keys could shut all others out.
 
 use crate::Message;
+use crate::extension::Class;
 use quorate_strategies::conflict::Change;
 
 /// Where the size classes begin, but for the first.
@@ -46,6 +47,7 @@ impl Message {
             Message::Listed { records, .. } => {
                 records.iter().map(|it| it.0.len() + it.1.len()).sum()
             }
+            Message::Topology { state } if self.class() != Class::Control => state.len(),
             _ => 0,
         }
     }

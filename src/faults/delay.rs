@@ -8,6 +8,7 @@
 
 use crate::duration::{format_duration, parse_duration};
 use quorate_api::Message;
+use quorate_api::extension::Class;
 use rand::{Rng, RngExt};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
@@ -70,19 +71,11 @@ pub enum MessageKind {
 impl MessageKind {
     /// Both phases of Paxos are writes: the replica saves before it answers.
     pub fn of(message: &Message) -> MessageKind {
-        match message {
-            Message::Apply { .. }
-            | Message::Merge { .. }
-            | Message::Relay { .. }
-            | Message::Prepare { .. }
-            | Message::Accept { .. } => MessageKind::Write,
-            Message::Applied { .. } | Message::Stored { .. } | Message::Relayed { .. } => {
-                MessageKind::Ack
-            }
-            Message::Read { .. } | Message::ReadSynced { .. } | Message::List(_) => {
-                MessageKind::Read
-            }
-            Message::Found { .. } | Message::Listed { .. } => MessageKind::Answer,
+        match message.class() {
+            Class::Write => MessageKind::Write,
+            Class::Ack => MessageKind::Ack,
+            Class::Read => MessageKind::Read,
+            Class::Answer => MessageKind::Answer,
             _ => MessageKind::Other,
         }
     }

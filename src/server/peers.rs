@@ -25,6 +25,7 @@ use super::inbox::{Inbound, Sender};
 use super::outbox::Outbox;
 use super::socket::{Socket, Stream};
 use quorate_api::cluster::Hello;
+use quorate_api::extension::Class;
 use quorate_api::room::{has_room, size_class};
 use quorate_api::{Header, Message, Refused};
 use quorate_protocol::{Node, Now};
@@ -216,11 +217,8 @@ impl Peers {
         {
             return faulty.hold(message);
         }
-        match message {
-            Message::Heartbeat { .. }
-            | Message::Gossip { .. }
-            | Message::GossipReply { .. }
-            | Message::Topology { .. } => link.outbox.push_urgent(&message),
+        match message.class() {
+            Class::Control => link.outbox.push_urgent(&message),
             _ if !has_room(link.outbox.bytes(), OUTBOX_BYTES, message.data_bytes()) => {
                 self.known.entry(to).or_default().dropped += 1;
                 // Otherwise the read would keep its place until its deadline.

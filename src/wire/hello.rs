@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   client and node   after the front of Ping, Pong, Ask and Told
-//!   node to node      a batch of its own: one Topology message with `hello ` and the JSON
+//!   node to node      a batch of its own: one `Extension::Hello`
 //! ```
 //!
 //! Release 0.1.0 ignores both places, so the exchange needs no round trip and no second attempt.
@@ -11,8 +11,7 @@ use crate::{Codec, Input, Malformed};
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_api::cluster::Hello;
-
-const PREFIX: &[u8] = b"hello ";
+use quorate_api::extension::{Extension, Kind};
 
 fn encode(hello: &Hello) -> Bytes {
     serde_json::to_vec(hello).unwrap_or_default().into()
@@ -34,7 +33,7 @@ impl Codec for Hello {
 
 /// The message that introduces a node to a peer.
 pub fn to_message(hello: &Hello) -> Message {
-    Message::Topology { state: [PREFIX, &encode(hello)].concat().into() }
+    Extension::Hello(Box::new(hello.clone())).into()
 }
 
 /// None: an ordinary batch.
@@ -42,6 +41,12 @@ pub fn to_message(hello: &Hello) -> Message {
 /// # Errors
 /// If the batch is a hello that cannot be read.
 pub fn from_batch(messages: &[Message]) -> Result<Option<Hello>, Malformed> {
-    let [Message::Topology { state }] = messages else { return Ok(None) };
-    state.strip_prefix(PREFIX).map(decode).transpose()
+    let [message] = messages else { return Ok(None) };
+    if Kind::of(message) != Some(Kind::Hello) {
+        return Ok(None);
+    }
+    match Extension::decode(message).map_err(|why| Malformed::new("hello", why))? {
+        Some(Extension::Hello(hello)) => Ok(Some(*hello)),
+        _ => Ok(None),
+    }
 }

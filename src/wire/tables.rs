@@ -1,8 +1,7 @@
 //! What stands in frames: the fields of each struct, and the number of each variant.
 //!
-//! To send a new message, add its line here. Numbers are never used again for something else: a
-//! node drops messages whose number it does not know. Existing lines never change: add a
-//! message, and send it only once its feature is active ([`quorate_api::cluster`]).
+//! Existing lines never change, and numbers are never used again for something else. A new message
+//! between nodes needs no line: see [`quorate_api::extension`].
 
 use crate::codec::{Codec, Input};
 use crate::{

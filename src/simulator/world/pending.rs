@@ -5,6 +5,7 @@ use super::{ProcessEvent, SimEvent, World, index};
 use crate::network::Packet;
 use crate::text::format_ms;
 use quorate_api::Message;
+use quorate_api::extension::{Class, Kind};
 use quorate_protocol::Timer;
 use quorate_protocol::storage::client_key;
 
@@ -99,6 +100,7 @@ fn describe_message(message: &Message) -> Option<String> {
         Message::Compare { .. } => "compare records".to_string(),
         Message::Records { lacks: true, .. } => "hashes of records that it lacks".to_string(),
         Message::Records { .. } => "hashes of records".to_string(),
+        Message::Topology { .. } if message.class() != Class::Control => format!("{:?}", Kind::of(message)?),
         Message::Heartbeat { .. }
         | Message::Gossip { .. }
         | Message::GossipReply { .. }

@@ -1,0 +1,243 @@
+//! The open set of messages between nodes.
+//!
+//! [`Message`] is exhaustive, so a new message is a variant of [`Extension`]. It travels in the
+//! envelope [`Message::Topology`], as a prefix and a body. Every release ignores a prefix that it
+//! does not know.
+
+use crate::Message;
+use crate::cluster::{Features, Hello};
+use bytes::Bytes;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+/// Each line has a variant, its prefix, and its class. A released prefix or body never changes,
+/// except that JSON may gain optional fields.
+macro_rules! extensions {
+    ($($(#[$about:meta])* $name:ident($body:ty) = $prefix:literal, $class:ident;)+) => {
+        /// A message between nodes. `into` puts it in its envelope.
+        #[derive(Clone, Debug, PartialEq)]
+        #[non_exhaustive]
+        pub enum Extension {
+            $($(#[$about])* $name($body),)+
+        }
+
+        /// An [`Extension`] without its body.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        #[non_exhaustive]
+        pub enum Kind {
+            $($name,)+
+        }
+
+        impl Kind {
+            /// Reads only the prefix. None: no extension, or one of a later release.
+            pub fn of(message: &Message) -> Option<Kind> {
+                match open(message)?.0 {
+                    $($prefix => Some(Kind::$name),)+
+                    _ => None,
+                }
+            }
+
+            fn class(self) -> Class {
+                match self {
+                    $(Kind::$name => Class::$class,)+
+                }
+            }
+        }
+
+        impl Extension {
+            /// None: no extension, or one of a later release.
+            ///
+            /// # Errors
+            /// If the body is malformed.
+            pub fn decode(message: &Message) -> Result<Option<Extension>, String> {
+                match open(message) {
+                    $(Some(($prefix, body)) => Ok(Some(Extension::$name(Body::decode(body)?))),)+
+                    _ => Ok(None),
+                }
+            }
+        }
+
+        impl From<Extension> for Message {
+            fn from(extension: Extension) -> Message {
+                let parts = match extension {
+                    $(Extension::$name(body) => [Bytes::from_static($prefix), body.encode()],)+
+                };
+                Message::Topology { state: parts.concat().into() }
+            }
+        }
+    };
+}
+
+extensions! {
+    /// Sent to a peer with an older epoch or agreement.
+    Epoch(EncodedEpoch) = b"", Control;
+    /// Begins a connection, in a batch of its own.
+    Hello(Box<Hello>) = b"hello ", Control;
+    /// Sent to all members while the sender supports a feature that is not active.
+    Offer(Offer) = b"offer ", Control;
+    /// Sent to all members while the prefix of a new keyspace is fenced.
+    Fenced(FenceProgress) = b"fenced ", Control;
+}
+
+/// Splits an envelope. A prefix is lower-case letters and `_`, followed by a space.
+fn open(message: &Message) -> Option<(&[u8], Bytes)> {
+    let Message::Topology { state } = message else { return None };
+    let word = state.iter().take_while(|it| matches!(it, b'a'..=b'z' | b'_')).count();
+    let end = if word == 0 { 0 } else { state.len().min(word + 1) };
+    Some((&state[..end], state.slice(end..)))
+}
+
+/// JSON, unless a type implements this itself.
+trait Body: Sized {
+    fn encode(self) -> Bytes;
+    fn decode(body: Bytes) -> Result<Self, String>;
+}
+
+impl<T: Serialize + DeserializeOwned> Body for T {
+    fn encode(self) -> Bytes {
+        serde_json::to_vec(&self).unwrap_or_default().into()
+    }
+
+    fn decode(body: Bytes) -> Result<T, String> {
+        serde_json::from_slice(&body).map_err(|error| error.to_string())
+    }
+}
+
+/// The members and the agreement of the sender's epoch, as the protocol's `EpochState` encodes
+/// them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct EncodedEpoch {
+    pub json: Bytes,
+}
+
+impl From<Bytes> for EncodedEpoch {
+    fn from(json: Bytes) -> Self {
+        EncodedEpoch { json }
+    }
+}
+
+impl Body for EncodedEpoch {
+    fn encode(self) -> Bytes {
+        self.json
+    }
+
+    fn decode(json: Bytes) -> Result<Self, String> {
+        Ok(json.into())
+    }
+}
+
+/// The features that a node supports.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Offer {
+    pub incarnation: u64,
+    pub epoch: u64,
+    /// Of the sender's agreement. 0: it has none.
+    pub revision: u64,
+    pub features: Features,
+    /// It has its data and can store an agreement.
+    pub is_ready: bool,
+}
+
+/// The sender is in a fenced epoch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct FenceProgress {
+    pub epoch: u64,
+    /// It has searched its disk, and has no key under the prefix.
+    pub is_clear: bool,
+}
+
+impl FenceProgress {
+    pub fn new(epoch: u64, is_clear: bool) -> Self {
+        FenceProgress { epoch, is_clear }
+    }
+}
+
+/// Selects the queue of a message, and the injected delays and faults that apply to it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Class {
+    /// Small, and needed under overload: it overtakes other messages and their size limit.
+    Control,
+    /// The replica saves before it answers, as in both phases of Paxos.
+    Write,
+    /// The answer to a write.
+    Ack,
+    Read,
+    /// The answer to a read.
+    Answer,
+    /// Streaming, anti-entropy, collection and refusals.
+    Other,
+}
+
+impl Message {
+    #[inline]
+    pub fn class(&self) -> Class {
+        use Message::*;
+        match self {
+            Heartbeat { .. } | Gossip { .. } | GossipReply { .. } => Class::Control,
+            Topology { .. } => Kind::of(self).map_or(Class::Other, Kind::class),
+            Apply { .. } | Merge { .. } | Relay { .. } => Class::Write,
+            Prepare { .. } | Accept { .. } => Class::Write,
+            Applied { .. } | Stored { .. } | Relayed { .. } => Class::Ack,
+            Read { .. } | ReadSynced { .. } | List(_) => Class::Read,
+            Found { .. } | Listed { .. } => Class::Answer,
+            _ => Class::Other,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn envelope(text: &str) -> Message {
+        Message::Topology { state: text.to_string().into() }
+    }
+
+    fn released() -> [(Extension, &'static str); 3] {
+        let features = ["scans".to_string()].into();
+        [
+            (Extension::Epoch(Bytes::from(r#"{"epoch":2}"#).into()), r#"{"epoch":2}"#),
+            (
+                Extension::Offer(Offer { incarnation: 1, epoch: 2, features, ..Offer::default() }),
+                concat!(
+                    r#"offer {"incarnation":1,"epoch":2,"revision":0,"#,
+                    r#""features":["scans"],"is_ready":false}"#
+                ),
+            ),
+            (
+                Extension::Fenced(FenceProgress::new(3, true)),
+                r#"fenced {"epoch":3,"is_clear":true}"#,
+            ),
+        ]
+    }
+
+    #[test]
+    fn released_extensions_keep_their_bytes() {
+        for (extension, text) in released() {
+            assert_eq!(Message::from(extension.clone()), envelope(text));
+            assert_eq!(Extension::decode(&envelope(text)), Ok(Some(extension)));
+            assert_eq!(envelope(text).class(), Class::Control);
+        }
+    }
+
+    #[test]
+    fn a_truncated_extension_is_never_taken() {
+        for (_, text) in &released()[1..] {
+            for length in 1..text.len() {
+                let found = Extension::decode(&envelope(&text[..length]));
+                assert!(!matches!(found, Ok(Some(_))), "{}", &text[..length]);
+            }
+        }
+    }
+
+    #[test]
+    fn a_later_extension_is_ignored_and_counts_against_the_queue() {
+        let later = envelope("offer_more {}");
+        assert_eq!(Extension::decode(&later), Ok(None));
+        assert_eq!((later.class(), later.data_bytes()), (Class::Other, 13));
+    }
+}
