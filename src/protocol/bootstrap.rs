@@ -51,7 +51,7 @@ use super::epoch_check::{Answer, EpochCheck};
 use super::membership::Membership;
 use super::overlap::Overlap;
 use super::routing::{Group, Routing};
-use super::topology::SYSTEM_PREFIX;
+use super::storage::SYSTEM_PREFIX;
 use super::{Effect, Now, Settings, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::Message;

@@ -13,7 +13,7 @@
 //!   believed.
 
 use super::routing::Routing;
-use super::topology::SYSTEM_PREFIX;
+use super::storage::SYSTEM_PREFIX;
 use super::{Effect, Node, Now};
 use quorate_api::Message;
 use quorate_strategies::NodeId;

@@ -1,7 +1,4 @@
-//! Finds the resolver and the defaults of a key.
-//!
-//! The prefixes of linearizable keyspaces are also added to `Settings::replication`, which is where
-//! the rest of the protocol looks for them.
+//! Finds the protocol, the resolver and the defaults of a key.
 
 mod creation;
 mod wishes;
@@ -9,7 +6,8 @@ mod wishes;
 pub(crate) use creation::{PROGRESS_PREFIX, Verification};
 pub(crate) use wishes::Wishes;
 
-use crate::topology::SYSTEM_PREFIX;
+use crate::key_protocol::KeyProtocol;
+use crate::storage::{self, SYSTEM_PREFIX};
 use crate::{Effect, Node, Now};
 use quorate_api::Failure;
 use quorate_api::cluster::SharedSettings;
@@ -20,6 +18,8 @@ pub(crate) struct Keyspaces {
     /// Longest prefix first, each with its resolver unless that is the default one.
     active: Vec<(Keyspace, Option<Box<dyn Resolver>>)>,
     default: Box<dyn Resolver>,
+    /// The prefixes of linearizable keys.
+    locks: Vec<String>,
     /// The keyspace that the cluster is creating. No replica changes its keys.
     fenced: Option<Keyspace>,
     /// Keyspaces that only the node file has so far. This node coordinates no request for them.
@@ -30,7 +30,15 @@ pub(crate) struct Keyspaces {
 
 impl Keyspaces {
     pub fn new(default: Box<dyn Resolver>, founding: SharedSettings) -> Keyspaces {
-        Keyspaces { active: Vec::new(), default, fenced: None, declared: Vec::new(), founding }
+        let locks = founding.linearizable.clone();
+        Keyspaces {
+            active: Vec::new(),
+            default,
+            locks,
+            fenced: None,
+            declared: Vec::new(),
+            founding,
+        }
     }
 
     #[inline]
@@ -46,6 +54,27 @@ impl Keyspaces {
     #[inline]
     pub fn resolver(&self, key: &[u8]) -> &dyn Resolver {
         self.entry(key).and_then(|it| it.1.as_deref()).unwrap_or(&*self.default)
+    }
+
+    #[inline]
+    pub fn protocol(&self, key: &[u8]) -> KeyProtocol<'_> {
+        let is_system = key.starts_with(SYSTEM_PREFIX);
+        if is_system || self.locks.iter().any(|prefix| key.starts_with(prefix.as_bytes())) {
+            return KeyProtocol::Paxos { is_system };
+        }
+        KeyProtocol::Quorum(self.resolver(key))
+    }
+
+    /// The same for the storage key of a record or a copy.
+    #[inline]
+    pub fn protocol_at(&self, storage_key: &[u8]) -> KeyProtocol<'_> {
+        self.protocol(&storage_key[storage::prefix_bytes(storage_key)..])
+    }
+
+    /// Whether a client's key with this prefix can be linearizable.
+    pub fn has_linearizable_keys(&self, prefix: &[u8]) -> bool {
+        let mut locks = self.locks.iter().map(String::as_bytes);
+        locks.any(|lock| lock.starts_with(prefix) || prefix.starts_with(lock))
     }
 
     /// Whether a key would move into a new keyspace.
@@ -86,7 +115,7 @@ impl Node {
     /// The conflict strategy of a client's key. None: the key is linearizable.
     #[inline]
     pub fn resolver_of(&self, key: &[u8]) -> Option<&dyn Resolver> {
-        (!self.settings.replication.is_linearizable(key)).then(|| self.keyspaces.resolver(key))
+        self.keyspaces.protocol(key).resolver()
     }
 
     /// Whether the prefix of a new keyspace is fenced.
@@ -97,7 +126,7 @@ impl Node {
     pub(crate) fn load_keyspaces(&mut self) {
         let mut all = self.shared_settings().all_keyspaces();
         let locks = all.iter().filter(|it| it.linearizable);
-        self.settings.replication.linearizable = locks.map(|it| it.prefix.clone()).collect();
+        self.keyspaces.locks = locks.map(|it| it.prefix.clone()).collect();
         all.sort_by_key(|it| std::cmp::Reverse(it.prefix.len()));
         let build = |it: Keyspace| (it.clone(), it.conflict.map(|choice| choice.build()));
         self.keyspaces.active = all.into_iter().map(build).collect();

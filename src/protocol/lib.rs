@@ -56,6 +56,7 @@
 //!   others have replaced it. That takes a key that is written faster than reads can repair it, or
 //!   a write that the newer one overtakes on its way to one owner while another one is silent.
 
+mod acceptor;
 mod agreement;
 mod bootstrap;
 mod branch;
@@ -66,9 +67,11 @@ mod delays;
 mod deprecated;
 mod epoch_check;
 mod io;
+mod key_protocol;
 mod keyspaces;
 mod locations;
 mod membership;
+mod notes;
 mod overlap;
 mod peer_clocks;
 mod quorum;
@@ -105,6 +108,7 @@ pub use status::{
 use bootstrap::Bootstrap;
 use clock::Clock;
 use coordinator::{Coordinator, HINTS};
+use key_protocol::KeyProtocol;
 use keyspaces::Keyspaces;
 use membership::{Membership, MembershipContext};
 use peer_clocks::{PeerClocks, Sender};
@@ -371,7 +375,7 @@ impl Node {
             && !inactive.waits_for().is_empty()
         {
             Failure::Refused { acks: 0, needed: 0, reason: inactive.to_string(), maybe_done: false }
-        } else if self.settings.replication.is_linearizable(&request.key)
+        } else if let KeyProtocol::Paxos { .. } = self.keyspaces.protocol(&request.key)
             && let Err(inactive) = self.require(quorate_api::atomic::ATOMICS)
             && let default_ms = self.keyspaces.of(&request.key).and_then(|it| it.ttl_ms)
             && coordinator::sets_expiry(&request.operation, default_ms.is_some())

@@ -2,7 +2,7 @@
 //! topology.
 
 use super::locations::{Locations, Sites};
-use super::topology::SYSTEM_PREFIX;
+use super::storage::SYSTEM_PREFIX;
 use super::{Settings, storage};
 use bytes::Bytes;
 use quorate_api::factor::Factor;

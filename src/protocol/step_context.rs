@@ -2,11 +2,11 @@
 
 use super::bootstrap::Bootstrap;
 use super::clock::Clock;
+use super::key_protocol::KeyProtocol;
 use super::keyspaces::Keyspaces;
 use super::membership::Membership;
 use super::routing::{Owners, Routing};
 use super::summary::RecordSummary;
-use super::topology::{OWN_TAG, SYSTEM_PREFIX};
 use super::{Branch, ClientTag, Counters, Effect, Event, Now, Setup};
 use bytes::Bytes;
 use quorate_api::{KeyRequest, Message, Reply, RequestId};
@@ -14,6 +14,9 @@ use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Resolver, Stamp};
 use quorate_strategies::handoff::HintKeeper;
 use std::collections::VecDeque;
+
+/// Replies with this tag are for the node itself.
+pub(super) const OWN_TAG: ClientTag = ClientTag::MAX;
 
 pub(super) struct StepContext<'a> {
     pub now: Now,
@@ -67,15 +70,15 @@ impl<'a> StepContext<'a> {
         }
     }
 
-    /// Whether a key is linearizable: its owners agree on each write by Paxos.
-    pub fn is_linearizable(&self, key: &[u8]) -> bool {
-        key.starts_with(SYSTEM_PREFIX) || self.settings.replication.is_linearizable(key)
+    #[inline]
+    pub fn protocol_of(&self, key: &[u8]) -> KeyProtocol<'a> {
+        self.keyspaces.protocol(key)
     }
 
-    /// Whether a client's key with this prefix can be linearizable.
-    pub fn has_linearizable_keys(&self, prefix: &[u8]) -> bool {
-        let mut locks = self.settings.replication.linearizable.iter().map(String::as_bytes);
-        locks.any(|lock| lock.starts_with(prefix) || prefix.starts_with(lock))
+    /// Whether the value of a register has expired. It lasts through its last millisecond, since
+    /// its start was rounded down.
+    pub fn is_past(&self, expires_at_ms: Option<u64>) -> bool {
+        expires_at_ms.is_some_and(|ms| ms < self.now.wall_us / 1_000)
     }
 
     /// A new, unique stamp for a version.
@@ -125,8 +128,8 @@ impl<'a> StepContext<'a> {
     /// are kept for them. With a sloppy quorum they also answer reads.
     pub fn participants(&self, key: &[u8]) -> Owners {
         let mut owners = self.owners(key);
-        let is_stable = self.settings.next.is_none() && !self.is_linearizable(key);
-        if self.keeps_copies && is_stable {
+        let is_stable = self.settings.next.is_none();
+        if self.keeps_copies && is_stable && self.protocol_of(key).has_stand_ins() {
             let members = &self.settings.topology.members;
             self.membership.stand_in(
                 &mut owners,

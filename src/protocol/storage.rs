@@ -11,10 +11,12 @@
 //! A hint has no data of its own. Records are sorted by token, so an owner can send a range of
 //! tokens to another node with one scan.
 
-use crate::topology::SYSTEM_PREFIX;
 use bytes::Bytes;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::{NodeId, Token};
+
+/// The prefix of keys that are reserved for the cluster. Requests of clients for them are refused.
+pub const SYSTEM_PREFIX: &[u8] = b"\0quorate/";
 
 const RECORDS: u8 = b'r';
 const COPIES: u8 = b's';

@@ -17,15 +17,10 @@
 //!
 //! The hash of a damaged record is unknown, so it cannot be taken out when the record is replaced.
 //! Then the summary begins anew.
-//!
-//! Of a linearizable key only the value counts. Its ballots may differ by the rules of Paxos.
 
-use super::replica::acceptor;
 use super::routing::Routing;
-use super::topology::SYSTEM_PREFIX;
 use super::{Node, Settings, storage};
 use bytes::Bytes;
-use quorate_strategies::conflict::Record;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::repair::{Comparison, Summary};
 use quorate_strategies::{Choice, NodeId, Repair};
@@ -35,20 +30,6 @@ use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 /// The hash of a record with its key. `record` is encoded.
 pub(super) fn hash(storage_key: &[u8], record: &[u8]) -> u64 {
     xxh3_64_with_seed(record, xxh3_64(storage_key))
-}
-
-/// The hash by which owners compare a record, or 0 if they do not.
-pub(super) fn compared(settings: &Settings, storage_key: &[u8], record: &Bytes) -> u64 {
-    let key = &storage_key[storage::prefix_bytes(storage_key)..];
-    if key.starts_with(SYSTEM_PREFIX) {
-        return 0;
-    } else if !settings.replication.is_linearizable(key) {
-        return hash(storage_key, record);
-    }
-    let record = Record::decode(record.clone()).ok();
-    let version =
-        record.as_ref().and_then(|it| acceptor::versions(it).get(..acceptor::VERSION_BYTES));
-    version.map_or(0, |version| hash(storage_key, version))
 }
 
 pub(super) struct RecordSummary {
@@ -155,7 +136,7 @@ impl Node {
         let mut right = RecordSummary::new(&self.settings, &self.routing);
         right.counted = None;
         for (key, record) in records {
-            right.change(key, 0, compared(&self.settings, key, record));
+            right.change(key, 0, self.keyspaces.protocol_at(key).digest(key, record));
         }
         let own = self.settings.id;
         is_settled && right.compare(own, None) != self.summary.compare(own, None)

@@ -22,6 +22,8 @@ use super::bootstrap::{Bootstrap, LOST_US};
 use super::overlap::Overlap;
 use super::summary::RecordSummary;
 use super::{Address, ClientTag, Effect, Event, Health, Node, Now, Settings};
+use crate::step_context::OWN_TAG;
+pub use crate::storage::SYSTEM_PREFIX;
 use bytes::Bytes;
 use quorate_api::cluster::Agreement;
 use quorate_api::factor::Factor;
@@ -30,12 +32,6 @@ use quorate_strategies::{Member, NodeId, Topology};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-
-/// The prefix of keys that are reserved for the cluster. Requests of clients for them are refused.
-pub const SYSTEM_PREFIX: &[u8] = b"\0quorate/";
-
-/// Replies with this tag are for the node itself.
-pub(super) const OWN_TAG: ClientTag = ClientTag::MAX;
 
 /// The members of one epoch.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,7 +1,7 @@
 //! When a node begins to read its data, what it does with the pages, and when it ends.
 
 use super::{Bootstrap, PROGRESS};
-use crate::topology::SYSTEM_PREFIX;
+use crate::storage::SYSTEM_PREFIX;
 use crate::{Branch, Effect, Event, Node, Now, storage};
 use bytes::Bytes;
 use quorate_strategies::NodeId;

@@ -21,7 +21,6 @@
 //! * A node whose disk cannot read all records does not compare them.
 
 use crate::step_context::StepContext;
-use crate::summary::compared;
 use crate::table::Table;
 use crate::{Effect, Ticket, storage};
 use bytes::{Buf, BufMut, Bytes, BytesMut};
@@ -234,7 +233,7 @@ impl AntiEntropy {
         let last = last.map(|(key, _)| key.clone());
         let mut own = begun.map_or_else(BTreeMap::new, |(_, own)| own);
         own.extend(found.into_iter().filter_map(|(storage_key, record)| {
-            let hash = compared(ctx.settings, &storage_key, &record);
+            let hash = ctx.keyspaces.protocol_at(&storage_key).digest(&storage_key, &record);
             (hash != 0).then(|| (salt.shorten(hash), storage::client_key(&storage_key)))
         }));
         while own.len() > MOST_RECORDS {

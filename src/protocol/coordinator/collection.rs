@@ -37,12 +37,13 @@
 use super::gather::Gathered;
 use super::pager::{Entries, Job, Pager};
 use super::{Purpose, UNTRACKED};
+use crate::notes::{Found, Note, ended_ms};
 use crate::step_context::StepContext;
 use crate::{Branch, Effect, storage, summary};
 use bytes::Bytes;
 use quorate_api::{KeyRequest, Message};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::{LOGICAL_BITS, Record, Resolver};
+use quorate_strategies::conflict::{LOGICAL_BITS, Record};
 use std::collections::BTreeMap;
 
 /// Keys that are read at the same time.
@@ -50,106 +51,6 @@ const AT_ONCE: usize = 512;
 const AT_ONCE_BYTES: u64 = 4 << 20;
 /// Notes that are looked at in one scan.
 const NOTES: usize = 4_096;
-
-/// What a replica notes of a record without a value, or with a long context.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Note {
-    /// When to look at the record, in milliseconds since 1970.
-    pub due_ms: u64,
-    /// The record does not expire earlier in the engine, in seconds since 1970.
-    pub expires_s: u64,
-    /// The size of the record.
-    bytes: u64,
-    found: Found,
-    /// When that was found: this node's incarnation, and its monotonic clock.
-    since: [u64; 2],
-}
-
-/// What the last read from all owners has found.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Found {
-    Nothing,
-    /// They had the tombstone with this hash.
-    Equal {
-        epoch: u64,
-        hash: u64,
-    },
-    /// They had a context that reaches this timestamp.
-    Reached {
-        epoch: u64,
-        time: u64,
-    },
-}
-
-impl Note {
-    /// For a record that is to be looked at one grace after this time, or after now.
-    pub(crate) fn after(ctx: &StepContext, at_ms: u64, record: &Record) -> Note {
-        let grace_ms = u64::from(ctx.settings.timing.grace_ms());
-        let due_ms = at_ms.max(ctx.wall_ms()).saturating_add(grace_ms);
-        let expires_s = (due_ms / 1_000).max(*ctx.expiry_floor_s + 1);
-        let bytes = record.bytes().len() as u64;
-        Note { due_ms, expires_s, bytes, found: Found::Nothing, since: [0; 2] }
-    }
-
-    pub(crate) fn save(self, ctx: &mut StepContext, place: &[u8]) {
-        let Note { due_ms, expires_s, bytes, found, .. } = self;
-        let (start, us) = (ctx.incarnation, ctx.now.mono_us);
-        let numbers: &[u64] = match found {
-            Found::Nothing => &[due_ms, expires_s, bytes],
-            Found::Equal { epoch, hash } => &[due_ms, expires_s, 1, epoch, hash, start, us, bytes],
-            Found::Reached { epoch, time } => {
-                &[due_ms, expires_s, 2, epoch, time, start, us, bytes]
-            }
-        };
-        let record = numbers.iter().flat_map(|number| number.to_be_bytes()).collect();
-        let key = storage::tombstone_key(place);
-        ctx.out.push(Effect::Save { ticket: 0, key, record, expires_s });
-    }
-
-    /// A damaged note is due at once, and says nothing.
-    fn decode(bytes: &[u8]) -> Note {
-        let numbers = bytes.as_chunks().0.iter().map(|number| u64::from_be_bytes(*number));
-        let numbers: Vec<u64> = numbers.collect();
-        let (found, since, bytes) = match numbers[..] {
-            [_, _, 1, epoch, hash, start, us, bytes] => {
-                (Found::Equal { epoch, hash }, [start, us], bytes)
-            }
-            [_, _, 2, epoch, time, start, us, bytes] => {
-                (Found::Reached { epoch, time }, [start, us], bytes)
-            }
-            [_, _, bytes] => (Found::Nothing, [0; 2], bytes),
-            _ => (Found::Nothing, [0; 2], 0),
-        };
-        let [due_ms, expires_s] = numbers.first_chunk().copied().unwrap_or_default();
-        Note { due_ms, expires_s, bytes, found, since }
-    }
-
-    /// The clock was set back since the first read. A value may be live again.
-    fn is_of_a_fast_clock(&self, ctx: &StepContext) -> bool {
-        let timing = &ctx.settings.timing;
-        let most_ms = u64::from(timing.grace_ms()) + u64::from(timing.max_clock_drift_ms);
-        self.found != Found::Nothing && self.due_ms > ctx.wall_ms().saturating_add(most_ms)
-    }
-
-    /// Wall clocks may step. After a restart, only the time since `started_us` is certain.
-    fn is_due(&self, ctx: &StepContext, started_us: u64) -> bool {
-        let [incarnation, us] = self.since;
-        let since_us = if incarnation == ctx.incarnation { us.max(started_us) } else { started_us };
-        // A hundredth more, for the clocks of others may be slower.
-        let grace_us = u64::from(ctx.settings.timing.grace_ms()) * 1_010;
-        let has_waited = ctx.now.mono_us.saturating_sub(since_us) >= grace_us;
-        let steps_ms = match self.found {
-            Found::Nothing => 0,
-            _ if has_waited => 0,
-            // Restarts are what makes contexts long, so pruning cannot wait for their end.
-            Found::Reached { .. } if incarnation != ctx.incarnation => {
-                2 * u64::from(ctx.settings.timing.max_clock_drift_ms)
-            }
-            _ => return false,
-        };
-        self.due_ms.saturating_add(steps_ms) <= ctx.wall_ms()
-    }
-}
 
 #[derive(Default)]
 pub(super) struct Collection {
@@ -211,7 +112,7 @@ impl Collection {
                 note.save(ctx, &record);
             }
             self.pager.after = Some(place);
-            if !ctx.is_linearizable(&key) {
+            if ctx.protocol_of(&key).is_removable() {
                 self.expired_s = self.expired_s.min(note.expires_s.saturating_sub(1));
             }
             let is_first = ctx.routing.owners(&key).first() == Some(&ctx.settings.id);
@@ -236,7 +137,7 @@ impl Collection {
         has_differed: bool,
     ) -> Option<Purpose> {
         let Purpose::Collect { epoch, .. } = purpose else { return None };
-        if ctx.is_linearizable(key) {
+        if !ctx.protocol_of(key).is_removable() {
             self.reading.remove(key);
             self.catch_up(ctx);
             return None;
@@ -288,15 +189,6 @@ impl Collection {
         };
         next.save(ctx, &place);
     }
-}
-
-/// Since when a record shows no value: the time of its latest version, or of the expiry if that is
-/// later. None: it has a value that stays.
-pub(crate) fn ended_ms(ctx: &StepContext, resolver: &dyn Resolver, record: &Record) -> Option<u64> {
-    let expires_ms = record.ends_at_ms()?;
-    let token = resolver.answer(record, ctx.wall_ms()).context;
-    let written_ms = (resolver.latest(&token) >> LOGICAL_BITS) / 1_000;
-    Some(expires_ms.max(written_ms))
 }
 
 /// All owners have a record with a long context. Prunes it as far as the read before allows, and

@@ -6,6 +6,7 @@
 use super::handoff::Delivery;
 use super::register::Action;
 use super::{ClientRequest, Coordinator, Kind, Pending, Proposal, Purpose, Read};
+use crate::key_protocol::KeyProtocol;
 use crate::routing::Set;
 use crate::step_context::StepContext;
 use bytes::Bytes;
@@ -100,7 +101,7 @@ impl Coordinator {
             purpose,
             Purpose::Handoff { .. } | Purpose::Scan { .. } | Purpose::Collect { .. }
         );
-        if may_be_register && ctx.is_linearizable(&request.key) {
+        if may_be_register && let KeyProtocol::Paxos { .. } = ctx.protocol_of(&request.key) {
             let request = ClientRequest { level: None, ..request };
             let proposal = Proposal::new(ctx, request, Action::Get, None)?;
             return Ok(Pending::Proposal(proposal.gathering(ctx, purpose)));

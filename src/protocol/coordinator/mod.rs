@@ -41,6 +41,7 @@ mod stand_ins;
 mod turns;
 mod write;
 
+use super::key_protocol::KeyProtocol;
 use super::peer_clocks::Sender;
 use super::step_context::StepContext;
 use super::table::Table;
@@ -55,8 +56,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use admission::Admission;
 use anti_entropy::AntiEntropy;
 use collection::Collection;
-pub use collection::Note;
-pub(crate) use collection::ended_ms;
 pub use handoff::HINTS;
 use handoff::Handoff;
 use pending::{ClientRequest, FollowUp, Kind, Pending, conclude};
@@ -146,8 +145,9 @@ impl Coordinator {
         kind: Kind,
         mut request: Request,
     ) -> Result<(), Failure> {
-        if tag != crate::topology::OWN_TAG {
-            request::check(ctx, &request)?;
+        let protocol = ctx.protocol_of(&request.key);
+        if tag != crate::step_context::OWN_TAG {
+            request::check(ctx, protocol, &request)?;
             if !matches!(kind, Kind::Scan) {
                 self.admission.count(ctx, &request.key)?;
             }
@@ -172,10 +172,10 @@ impl Coordinator {
         if writes && ctx.is_ahead {
             return Err(Failure::Overloaded { what: crate::readiness::CLOCK_AHEAD.to_string() });
         }
-        let pending = match operation {
-            Operation::Scan(query) => Pending::Scan(Box::new(Scan::new(ctx, asked, *query)?)),
-            Operation::Restore(record) => self.restore(ctx, asked, record)?,
-            operation if ctx.is_linearizable(&asked.key) => {
+        let pending = match (operation, protocol) {
+            (Operation::Scan(query), _) => Pending::Scan(Box::new(Scan::new(ctx, asked, *query)?)),
+            (Operation::Restore(record), _) => self.restore(ctx, asked, protocol, record)?,
+            (operation, KeyProtocol::Paxos { .. }) => {
                 let action = match operation {
                     Operation::Atomic(atomic) => Action::Atomic(atomic),
                     other => request::change(ctx, other).map_or(Action::Get, Action::Change),
@@ -183,7 +183,9 @@ impl Coordinator {
                 let proposal = Proposal::new(ctx, asked, action, context)?;
                 Pending::Proposal(proposal.admit(ctx, &mut self.admission)?)
             }
-            operation => return self.admit_for_key(ctx, asked, operation, context),
+            (operation, KeyProtocol::Quorum(_)) => {
+                return self.admit_for_key(ctx, asked, operation, context);
+            }
         };
         self.begin(ctx, pending);
         Ok(())

@@ -90,7 +90,7 @@ pub(super) fn conclude(ctx: &mut StepContext, tag: ClientTag, kind: Kind, reply:
     let outcomes = kind.outcomes(ctx.counters);
     match &reply {
         // The counters are of clients' requests.
-        _ if tag == crate::topology::OWN_TAG => {}
+        _ if tag == crate::step_context::OWN_TAG => {}
         Reply::Read(_) | Reply::Written { .. } => outcomes.done += 1,
         Reply::Failed(Failure::TooFewReplicas { .. }) => outcomes.too_few_replicas += 1,
         Reply::Failed(Failure::TimedOut { .. }) => outcomes.timed_out += 1,

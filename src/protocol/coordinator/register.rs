@@ -16,8 +16,8 @@ mod number;
 
 pub use command::{Action, Command};
 
+use crate::acceptor::{self, VERSION_BYTES};
 use crate::readiness::CLOCK_AHEAD;
-use crate::replica::acceptor::{self, VERSION_BYTES};
 use crate::step_context::StepContext;
 use bytes::{BufMut, Bytes, BytesMut};
 use quorate_api::Failure;
@@ -76,7 +76,7 @@ impl Register {
     }
 
     fn expire(&mut self, ctx: &mut StepContext) -> Result<(), Failure> {
-        if is_past(ctx, self.value.as_ref().and_then(|it| it.expires_at_ms)) {
+        if ctx.is_past(self.value.as_ref().and_then(|it| it.expires_at_ms)) {
             if ctx.is_ahead {
                 let what = format!("a value may only seem expired: {CLOCK_AHEAD}");
                 return Err(Failure::Overloaded { what });
@@ -102,13 +102,8 @@ impl Register {
 
     fn answer(&self) -> Answer {
         let version = Version(self.version.clone());
-        answer_with(self.value.clone().map(|payload| Shown { payload, version }))
+        acceptor::answer_with(self.value.clone().map(|payload| Shown { payload, version }))
     }
-}
-
-/// A value lasts through its last millisecond, since its start was rounded down.
-pub fn is_past(ctx: &StepContext, expires_at_ms: Option<u64>) -> bool {
-    expires_at_ms.is_some_and(|ms| ms < ctx.now.wall_us / 1_000)
 }
 
 /// A version that no other attempt has.
@@ -118,16 +113,4 @@ pub fn new_version(ctx: &mut StepContext) -> Bytes {
     version.put_u64(stamp.time);
     version.put_u64(stamp.actor);
     version.freeze()
-}
-
-/// The answer for a reader of a record whose expiry has been checked.
-pub fn answer(record: &Record) -> Answer {
-    answer_with(record.first().and_then(|it| record.show(it, 0)))
-}
-
-/// If the key has no value, the context is empty. A later write with this context succeeds only if
-/// the key still has no value.
-fn answer_with(shown: Option<Shown>) -> Answer {
-    let answer = |it: Shown| Answer { context: it.version.0.clone(), values: vec![it] };
-    shown.map(answer).unwrap_or_default()
 }

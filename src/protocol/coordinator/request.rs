@@ -1,5 +1,6 @@
 //! Checks the requests of clients, and finds out what they change.
 
+use crate::key_protocol::KeyProtocol;
 use crate::step_context::StepContext;
 use quorate_api::atomic::{Atomic, Expiry, Update};
 use quorate_api::{Failure, Operation, Request};
@@ -15,7 +16,7 @@ const CONTENT_TYPE_BYTES: usize = 256;
 const CONTEXT_AHEAD: u64 = (10 * 365 * 86_400_000_000) << LOGICAL_BITS;
 
 /// Checks the fields of a request. Everything that is stored or queued has a maximum size.
-pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
+pub fn check(ctx: &StepContext, protocol: KeyProtocol, request: &Request) -> Result<(), Failure> {
     let limits = &ctx.settings.limits;
     let (length, limit) = (request.key.len(), limits.longest_key());
     if (length == 0 && !matches!(request.operation, Operation::Scan(_))) || length > limit {
@@ -42,12 +43,8 @@ pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
     }
     if let Operation::Restore(record) = &request.operation {
         at_most("the record", record.bytes().len(), limits.record_bytes)?;
-        if !ctx.is_linearizable(&request.key) {
-            check_time(
-                ctx,
-                &request.key,
-                &ctx.resolver_of(&request.key).answer(record, 0).context,
-            )?;
+        if let Some(resolver) = protocol.resolver() {
+            check_time(ctx, &request.key, &resolver.answer(record, 0).context)?;
         }
     }
     if let Operation::Put { value, ttl_ms, content_type, .. } = &request.operation {
@@ -60,14 +57,14 @@ pub fn check(ctx: &StepContext, request: &Request) -> Result<(), Failure> {
         }
     }
     match &request.operation {
-        Operation::Set(change) => check_set(ctx, &request.key, change),
-        Operation::Atomic(atomic) => check_atomic(ctx, &request.key, atomic),
+        Operation::Set(change) => check_set(ctx, protocol, change),
+        Operation::Atomic(atomic) => check_atomic(ctx, protocol, atomic),
         _ => Ok(()),
     }
 }
 
-fn check_atomic(ctx: &StepContext, key: &[u8], atomic: &Atomic) -> Result<(), Failure> {
-    if !ctx.is_linearizable(key) {
+fn check_atomic(ctx: &StepContext, protocol: KeyProtocol, atomic: &Atomic) -> Result<(), Failure> {
+    if let KeyProtocol::Quorum(_) = protocol {
         let why = "it is not linearizable; create a linearizable keyspace for its prefix";
         return Err(Failure::RejectedByResolver(why.to_string()));
     }
@@ -80,7 +77,7 @@ pub fn sets_expiry(operation: &Operation, has_default: bool) -> bool {
     match operation {
         Operation::Put { ttl_ms, .. } => has_default || ttl_ms.is_some(),
         Operation::Increment(_) => has_default,
-        Operation::Restore(record) => crate::replica::acceptor::expires_at_ms(record).is_some(),
+        Operation::Restore(record) => crate::acceptor::expires_at_ms(record).is_some(),
         Operation::Atomic(atomic) => match atomic.update {
             Update::Put { expiry, .. } | Update::Expire(expiry) => {
                 has_default || matches!(expiry, Expiry::AfterMs(_) | Expiry::AtMs(_))
@@ -91,8 +88,8 @@ pub fn sets_expiry(operation: &Operation, has_default: bool) -> bool {
     }
 }
 
-fn check_set(ctx: &StepContext, key: &[u8], change: &SetChange) -> Result<(), Failure> {
-    if ctx.is_linearizable(key) || !ctx.resolver_of(key).is_set() {
+fn check_set(ctx: &StepContext, protocol: KeyProtocol, change: &SetChange) -> Result<(), Failure> {
+    if !protocol.resolver().is_some_and(|it| it.is_set()) {
         return Err(no_set());
     }
     let (count, most) = (change.add.len() + change.remove.len(), SetChange::MAX_ELEMENTS);

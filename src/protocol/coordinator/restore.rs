@@ -5,7 +5,8 @@
 
 use super::register::Action;
 use super::{ClientRequest, Coordinator, Pending, Proposal, Write};
-use crate::replica::acceptor::VERSION_BYTES;
+use crate::acceptor::VERSION_BYTES;
+use crate::key_protocol::KeyProtocol;
 use crate::step_context::StepContext;
 use quorate_api::Failure;
 use quorate_strategies::conflict::{Change, Payload, Record};
@@ -15,9 +16,10 @@ impl Coordinator {
         &mut self,
         ctx: &mut StepContext,
         client: ClientRequest,
+        protocol: KeyProtocol,
         record: Record,
     ) -> Result<Pending, Failure> {
-        if !ctx.is_linearizable(&client.key) {
+        if let KeyProtocol::Quorum(_) = protocol {
             // Admission control needs the size. The change itself is never applied.
             let size = Change::Put(Payload { value: record.bytes().clone(), ..Payload::default() });
             let write = Write::new(ctx, &mut self.admission, client, size, None)?;

@@ -16,8 +16,7 @@
 mod round;
 
 use super::gather::Gathered;
-use super::{ClientRequest, FollowUp, conclude, describe, register};
-use crate::readiness::CLOCK_AHEAD;
+use super::{ClientRequest, FollowUp, conclude, describe};
 use crate::step_context::StepContext;
 use crate::wheel::TICK_US;
 use crate::{cursor, storage};
@@ -286,13 +285,10 @@ impl Scan {
 
     fn add(&mut self, ctx: &StepContext, place: &Bytes, record: Record) -> Result<(), Failure> {
         let (key, bytes) = (storage::client_key(place), place.len() + record.bytes().len());
+        let protocol = ctx.protocol_of(&key);
         let entry = match self.query.detail {
-            // Ballots mean nothing in another cluster, and a mere promise is not data.
-            Detail::Records if ctx.is_linearizable(&key) => {
-                record.first().map(|_| Entry::of_record(key, record.with_context(&[])))
-            }
-            Detail::Records => Some(Entry::of_record(key, record)),
-            detail => match show(ctx, &key, &record)? {
+            Detail::Records => protocol.backed_up(record).map(|it| Entry::of_record(key, it)),
+            detail => match protocol.show(ctx, &record)? {
                 answer if answer.values.is_empty() => None,
                 _ if detail == Detail::Keys => Some(Entry::new(key, Answer::default())),
                 answer => Some(Entry::new(key, answer)),
@@ -375,17 +371,4 @@ impl Scan {
 
 fn usual_us(ctx: &StepContext) -> u64 {
     u64::from(ctx.settings.timing.read_timeout_ms) * 1_000
-}
-
-/// What a get of the key would return.
-fn show(ctx: &StepContext, key: &[u8], record: &Record) -> Result<Answer, Failure> {
-    if ctx.is_linearizable(key) {
-        return Ok(register::answer(record));
-    }
-    let now_ms = ctx.wall_ms();
-    if ctx.is_ahead && record.siblings().any(|it| it.payload != it.live_at(now_ms)) {
-        let what = format!("a value may only seem expired: {CLOCK_AHEAD}");
-        return Err(Failure::Overloaded { what });
-    }
-    Ok(ctx.resolver_of(key).answer(record, now_ms))
 }

@@ -2,12 +2,11 @@
 
 use super::arrivals::VersionId;
 use super::latch::{Job, Latch, Work};
-use super::{
-    Change, Confirmation, RESTORED, Save, Saves, acceptor, is_expired, refuse, tombstones,
-};
+use super::{Change, Confirmation, RESTORED, Save, Saves, is_expired, refuse, tombstones};
+use crate::key_protocol::KeyProtocol;
 use crate::step_context::StepContext;
 use crate::table::Table;
-use crate::{Effect, Event, storage, summary};
+use crate::{Effect, Event, acceptor, storage};
 use bytes::Bytes;
 use quorate_api::{Message, Refused, room};
 use quorate_strategies::conflict::{self, Attempt, Issued, Record, Resolver, Stamp};
@@ -44,15 +43,14 @@ pub(super) fn make_change(
         return refuse(ctx, from, id, Refused::Overloaded);
     }
     let client_key = &key[storage::prefix_bytes(key)..];
-    let (held, resolver) = (latch.record.as_ref(), ctx.resolver_of(client_key));
-    let version = |record: &Record| VersionId::of(resolver, record);
+    let (held, protocol) = (latch.record.as_ref(), ctx.protocol_of(client_key));
     let (mut token, mut newer_version, mut promises) = (None, None, false);
     // What replaces a lost disk or a damaged copy was written long before it comes.
     let is_old = id == RESTORED || matches!(job, Job::Merge { replaces: Some(_), .. });
     let brought = job.begins_a_write().then(|| job.bytes());
     let made = match job {
         Job::Apply { change, context, attempt } => {
-            issue(ctx, resolver, held, &change, context, attempt).map(|issued| {
+            issue(ctx, ctx.resolver_of(client_key), held, &change, context, attempt).map(|issued| {
                 token = Some(issued.token);
                 issued.record
             })
@@ -62,15 +60,14 @@ pub(super) fn make_change(
             acceptor::prepare(held, ballot)
         }
         Job::Accept { ballot, record } => acceptor::accept(held, ballot, record),
-        Job::Merge { record, .. } => Ok(match held {
-            _ if ctx.is_linearizable(client_key) => acceptor::merge(held, record),
-            None => record,
-            Some(held) => {
+        Job::Merge { record, .. } => {
+            if let Some((resolver, held)) = protocol.resolver().zip(held) {
+                let version = || VersionId::of(resolver, &record);
                 newer_version = resolver.newer_version(&record, held);
-                newer_version.take_if(|_| arrivals.are_concurrent(key, sent_us, version(&record)));
-                resolver.merge(held, &record)
+                newer_version.take_if(|_| arrivals.are_concurrent(key, sent_us, version()));
             }
-        }),
+            Ok(protocol.merge(held, record))
+        }
         Job::Collect { hash } => return tombstones::collect(ctx, latch, saves, key, hash),
     };
     let record = match made.and_then(|record| bounded(ctx, record, 1)) {
@@ -93,14 +90,14 @@ pub(super) fn make_change(
         ctx.counters.unchanged += 1;
         *wasted_until_us = ctx.now.mono_us.max(*wasted_until_us) + costs_us;
     } else {
-        if !resolver.needs_record() && !is_old {
-            arrivals.note(key, ctx.now.mono_us, held.and_then(version));
+        if let Some(resolver) = protocol.resolver().filter(|it| !it.needs_record() && !is_old) {
+            arrivals.note(key, ctx.now.mono_us, held.and_then(|it| VersionId::of(resolver, it)));
         }
         let bytes = record.bytes().len();
         let again = brought.map_or(0, |brought| bytes.saturating_sub(brought));
         (*unsaved, *rewritten) = (*unsaved + bytes, *rewritten + again);
         latch.last_save = saves.insert(Save { bytes, again, ..Save::unasked(key) });
-        save(ctx, latch, key, record, ctx.is_linearizable(client_key));
+        save(ctx, latch, key, record, protocol);
     }
     confirm(ctx, latch, saves, Change { from, id, answer }, syncs);
 }
@@ -132,19 +129,15 @@ fn save(
     latch: &mut Latch,
     key: &Bytes,
     record: Record,
-    is_linearizable: bool,
+    protocol: KeyProtocol,
 ) {
     let (encoded, mut expires_s) = (record.bytes().clone(), 0);
-    let before = std::mem::replace(&mut latch.hash, summary::compared(ctx.settings, key, &encoded));
+    let before = std::mem::replace(&mut latch.hash, protocol.digest(key, &encoded));
     if storage::is_copy(key) {
         ctx.counters.copied_bytes += (key.len() + encoded.len()) as u64;
     } else {
         ctx.summary.change(key, before, latch.hash);
-        if is_linearizable {
-            tombstones::note_register(ctx, key, latch.record.as_ref(), &record);
-        } else {
-            expires_s = tombstones::note(ctx, key, latch.record.as_ref(), &record);
-        }
+        expires_s = protocol.note(ctx, key, latch.record.as_ref(), &record);
     }
     let (ticket, key) = (latch.last_save, key.clone());
     ctx.out.push(Effect::Save { ticket, key, record: encoded, expires_s });

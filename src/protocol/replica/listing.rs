@@ -2,7 +2,7 @@
 
 use super::{Load, Replica, refuse};
 use crate::step_context::StepContext;
-use crate::topology::SYSTEM_PREFIX;
+use crate::storage::SYSTEM_PREFIX;
 use crate::{Effect, cursor, storage};
 use bytes::Bytes;
 use quorate_api::scan::ListRequest;

@@ -11,7 +11,7 @@
 //! are saved with one fsync.
 //!
 //! Requests for linearizable keys are handled in the same way, but by the rules of Paxos
-//! ([`acceptor`]).
+//! ([`crate::acceptor`]).
 //!
 //! # Invariants
 //!
@@ -27,7 +27,6 @@
 //! * After a damaged copy was replaced, this replica uses a new actor id for its versions. It no
 //!   longer knows which versions it has created for the key with the old id.
 
-pub mod acceptor;
 mod arrivals;
 mod change;
 mod damage;
@@ -43,9 +42,9 @@ pub use search::Search;
 use super::bootstrap::Page;
 use super::peer_clocks::Sender;
 use super::step_context::StepContext;
+use super::storage::SYSTEM_PREFIX;
 use super::table::Table;
-use super::topology::SYSTEM_PREFIX;
-use super::{Branch, Effect, InFlight, Space, Ticket, storage, summary};
+use super::{Branch, Effect, InFlight, Space, Ticket, storage};
 use arrivals::Arrivals;
 use bytes::Bytes;
 use change::{make_change, mark};
@@ -400,7 +399,7 @@ impl Replica {
         let waiting = std::iter::once(first).chain(std::mem::take(&mut latch.waiting));
         latch.loading = false;
         if let Ok(Some(record)) = &result {
-            latch.hash = summary::compared(ctx.settings, &key, record);
+            latch.hash = ctx.keyspaces.protocol_at(&key).digest(&key, record);
         }
         let hash = self.damage.hash(&key);
         match result.and_then(decode).inspect(|_| self.damage.was_whole(hash)) {

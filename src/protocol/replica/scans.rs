@@ -4,7 +4,7 @@
 use super::{Load, Replica, mark, refuse};
 use crate::bootstrap::Page;
 use crate::step_context::StepContext;
-use crate::topology::SYSTEM_PREFIX;
+use crate::storage::SYSTEM_PREFIX;
 use crate::{Branch, Effect, Ticket, storage, summary};
 use bytes::Bytes;
 use quorate_api::{Message, Refused};
@@ -183,7 +183,7 @@ fn kept(ctx: &mut StepContext, place: &Bytes, record: &Bytes) -> u64 {
         }
         return 0;
     }
-    summary::compared(ctx.settings, place, record)
+    ctx.keyspaces.protocol_at(place).digest(place, record)
 }
 
 fn is_owned(ctx: &StepContext, key: &[u8]) -> bool {

@@ -3,8 +3,7 @@
 use super::{CurrentAttempt, FollowUp, Phase, Proposal, QUICK_READS, usual_ms};
 use crate::Branch;
 use crate::coordinator::describe;
-use crate::step_context::StepContext;
-use crate::topology::OWN_TAG;
+use crate::step_context::{OWN_TAG, StepContext};
 use crate::wheel::TICK_US;
 use quorate_api::{Ballot, Failure, Message, Refused, Reply, RequestId};
 use quorate_strategies::NodeId;

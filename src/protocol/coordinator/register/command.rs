@@ -14,8 +14,8 @@
 
 use super::{Register, number};
 use crate::Branch;
+use crate::acceptor::{self, VERSION_BYTES};
 use crate::coordinator::request::no_set;
-use crate::replica::acceptor::{self, VERSION_BYTES};
 use crate::step_context::StepContext;
 use bytes::Bytes;
 use quorate_api::atomic::{Atomic, Condition, Update};

@@ -3,9 +3,7 @@
 //! Each node gets one request for all ranges, however many it owns. The listings are complete up
 //! to the earliest position at which one was cut, and are compared up to there.
 
-use crate::coordinator::register;
 use crate::quorum::Quorum;
-use crate::replica::acceptor;
 use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
 use crate::storage;
@@ -73,7 +71,7 @@ impl Round {
         level: Level,
         width: usize,
     ) -> Result<Round, Failure> {
-        let needs_majority = ctx.has_linearizable_keys(&request.prefix);
+        let needs_majority = ctx.keyspaces.has_linearizable_keys(&request.prefix);
         let mut spans = Vec::new();
         for (end, owners) in ctx.routing.spans(storage::token(&request.after)).take(width) {
             let owners = ctx.located(owners);
@@ -190,9 +188,9 @@ impl Round {
                 let Some((place, record, _)) = owned.next() else { continue };
                 let (place, record) = (std::mem::take(place), std::mem::take(record));
                 let equal = 1 + owned.filter(|other| other.1 == record).count();
-                let key = &place[storage::prefix_bytes(&place)..];
+                let protocol = ctx.keyspaces.protocol_at(&place);
                 let state = match Record::decode(record) {
-                    Ok(it) if ctx.is_linearizable(key) && needs_paxos(ctx, &it) => State::Disputed,
+                    Ok(it) if !protocol.is_conclusive(ctx, &it) => State::Disputed,
                     Ok(record) if are_fresh && equal == answers => State::Known(Some(record)),
                     _ => State::Disputed,
                 };
@@ -201,9 +199,4 @@ impl Round {
         }
         Listing { candidates, end, is_cut }
     }
-}
-
-/// A copy is not a vote, and only a majority can let a value expire.
-fn needs_paxos(ctx: &StepContext, record: &Record) -> bool {
-    acceptor::is_copy(record) || register::is_past(ctx, acceptor::expires_at_ms(record))
 }

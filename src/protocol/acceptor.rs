@@ -16,7 +16,7 @@
 //! it, and a higher ballot may have overruled it since. If copies counted, it would seem chosen.
 
 use quorate_api::{Ballot, Refused};
-use quorate_strategies::conflict::{Record, Sibling};
+use quorate_strategies::conflict::{Answer, Record, Shown, Sibling};
 
 /// The size of a version of a linearizable key.
 pub const VERSION_BYTES: usize = 16;
@@ -56,6 +56,18 @@ pub fn has_forgotten(record: &Record) -> bool {
 /// When the accepted value expires. None: never, or there is no value.
 pub fn expires_at_ms(record: &Record) -> Option<u64> {
     record.first()?.payload?.expires_at_ms
+}
+
+/// The answer for a reader of a record whose expiry has been checked.
+pub fn answer(record: &Record) -> Answer {
+    answer_with(record.first().and_then(|it| record.show(it, 0)))
+}
+
+/// If the key has no value, the context is empty. A later write with this context succeeds only if
+/// the key still has no value.
+pub fn answer_with(shown: Option<Shown>) -> Answer {
+    let answer = |it: Shown| Answer { context: it.version.0.clone(), values: vec![it] };
+    shown.map(answer).unwrap_or_default()
 }
 
 /// The record that a coordinator sends with an Accept: a new value, and the versions of the key.

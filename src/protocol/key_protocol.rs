@@ -1,0 +1,115 @@
+//! How the owners of a key agree on its value, and what its records therefore mean.
+
+use crate::readiness::CLOCK_AHEAD;
+use crate::step_context::StepContext;
+use crate::{acceptor, notes, summary};
+use bytes::Bytes;
+use quorate_api::Failure;
+use quorate_strategies::conflict::{Answer, Record, Resolver};
+
+/// `Keyspaces::protocol` finds that of a key.
+#[derive(Clone, Copy)]
+pub(crate) enum KeyProtocol<'a> {
+    /// Reads and writes wait for their level, and this conflict strategy merges the copies.
+    Quorum(&'a dyn Resolver),
+    /// The key is a linearizable register. A system key holds a decision of the cluster.
+    Paxos { is_system: bool },
+}
+
+impl<'a> KeyProtocol<'a> {
+    /// None: there are no concurrent versions to resolve.
+    #[inline]
+    pub fn resolver(self) -> Option<&'a dyn Resolver> {
+        match self {
+            KeyProtocol::Quorum(resolver) => Some(resolver),
+            KeyProtocol::Paxos { .. } => None,
+        }
+    }
+
+    /// Whether other nodes may store the key for owners that are down.
+    pub fn has_stand_ins(self) -> bool {
+        matches!(self, KeyProtocol::Quorum(_))
+    }
+
+    /// Whether a record without a value is removed in the end. A register also holds promises.
+    pub fn is_removable(self) -> bool {
+        matches!(self, KeyProtocol::Quorum(_))
+    }
+
+    /// Merges the record of another node into that of this one.
+    #[inline]
+    pub fn merge(self, held: Option<&Record>, other: Record) -> Record {
+        match (self, held) {
+            (KeyProtocol::Quorum(_), None) => other,
+            (KeyProtocol::Quorum(resolver), Some(held)) => resolver.merge(held, &other),
+            (KeyProtocol::Paxos { .. }, held) => acceptor::merge(held, other),
+        }
+    }
+
+    /// The hash by which owners compare an encoded record, or 0 if they do not. Of a register only
+    /// the value counts: its ballots may differ by the rules of Paxos.
+    #[inline]
+    pub fn digest(self, storage_key: &[u8], record: &Bytes) -> u64 {
+        match self {
+            KeyProtocol::Quorum(_) => summary::hash(storage_key, record),
+            KeyProtocol::Paxos { is_system: true } => 0,
+            KeyProtocol::Paxos { is_system: false } => {
+                let Ok(record) = Record::decode(record.clone()) else { return 0 };
+                let version = acceptor::versions(&record).get(..acceptor::VERSION_BYTES);
+                version.map_or(0, |version| summary::hash(storage_key, version))
+            }
+        }
+    }
+
+    /// Whether a record is the result of a read if a quorum has listed the same one.
+    pub fn is_conclusive(self, ctx: &StepContext, record: &Record) -> bool {
+        match self {
+            KeyProtocol::Quorum(_) => true,
+            // A copy is not a vote, and only a majority can let a value expire.
+            KeyProtocol::Paxos { .. } => {
+                !acceptor::is_copy(record) && !ctx.is_past(acceptor::expires_at_ms(record))
+            }
+        }
+    }
+
+    /// What a get would return for a conclusive record.
+    pub fn show(self, ctx: &StepContext, record: &Record) -> Result<Answer, Failure> {
+        let KeyProtocol::Quorum(resolver) = self else { return Ok(acceptor::answer(record)) };
+        let now_ms = ctx.wall_ms();
+        if ctx.is_ahead && record.siblings().any(|it| it.payload != it.live_at(now_ms)) {
+            let what = format!("a value may only seem expired: {CLOCK_AHEAD}");
+            return Err(Failure::Overloaded { what });
+        }
+        Ok(resolver.answer(record, now_ms))
+    }
+
+    /// What a backup keeps of a record.
+    pub fn backed_up(self, record: Record) -> Option<Record> {
+        match self {
+            KeyProtocol::Quorum(_) => Some(record),
+            // Ballots mean nothing in another cluster, and a mere promise is not data.
+            KeyProtocol::Paxos { .. } => record.first().map(|_| record.with_context(&[])),
+        }
+    }
+
+    /// Notes when a saved record is due for collection. Returns when it expires in the engine; 0:
+    /// never.
+    #[inline]
+    pub fn note(
+        self,
+        ctx: &mut StepContext,
+        storage_key: &Bytes,
+        before: Option<&Record>,
+        record: &Record,
+    ) -> u64 {
+        match self {
+            KeyProtocol::Quorum(resolver) => {
+                notes::note(ctx, resolver, storage_key, before, record)
+            }
+            KeyProtocol::Paxos { .. } => {
+                notes::note_register(ctx, storage_key, before, record);
+                0
+            }
+        }
+    }
+}

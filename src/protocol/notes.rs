@@ -1,0 +1,161 @@
+//! A replica notes which of its records show no value, so that `coordinator/collection.rs` finds
+//! them once they may be removed.
+
+use crate::step_context::StepContext;
+use crate::{Effect, acceptor, storage};
+use bytes::Bytes;
+use quorate_strategies::conflict::{LOGICAL_BITS, Record, Resolver};
+
+/// What a replica notes of a record without a value, or with a long context.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Note {
+    /// When to look at the record, in milliseconds since 1970.
+    pub due_ms: u64,
+    /// The record does not expire earlier in the engine, in seconds since 1970.
+    pub expires_s: u64,
+    /// The size of the record.
+    pub bytes: u64,
+    pub found: Found,
+    /// When that was found: this node's incarnation, and its monotonic clock.
+    pub since: [u64; 2],
+}
+
+/// What the last read from all owners has found.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Found {
+    Nothing,
+    /// They had the tombstone with this hash.
+    Equal {
+        epoch: u64,
+        hash: u64,
+    },
+    /// They had a context that reaches this timestamp.
+    Reached {
+        epoch: u64,
+        time: u64,
+    },
+}
+
+impl Note {
+    /// For a record that is to be looked at one grace after this time, or after now.
+    pub fn after(ctx: &StepContext, at_ms: u64, record: &Record) -> Note {
+        let grace_ms = u64::from(ctx.settings.timing.grace_ms());
+        let due_ms = at_ms.max(ctx.wall_ms()).saturating_add(grace_ms);
+        let expires_s = (due_ms / 1_000).max(*ctx.expiry_floor_s + 1);
+        let bytes = record.bytes().len() as u64;
+        Note { due_ms, expires_s, bytes, found: Found::Nothing, since: [0; 2] }
+    }
+
+    pub fn save(self, ctx: &mut StepContext, place: &[u8]) {
+        let Note { due_ms, expires_s, bytes, found, .. } = self;
+        let (start, us) = (ctx.incarnation, ctx.now.mono_us);
+        let numbers: &[u64] = match found {
+            Found::Nothing => &[due_ms, expires_s, bytes],
+            Found::Equal { epoch, hash } => &[due_ms, expires_s, 1, epoch, hash, start, us, bytes],
+            Found::Reached { epoch, time } => {
+                &[due_ms, expires_s, 2, epoch, time, start, us, bytes]
+            }
+        };
+        let record = numbers.iter().flat_map(|number| number.to_be_bytes()).collect();
+        let key = storage::tombstone_key(place);
+        ctx.out.push(Effect::Save { ticket: 0, key, record, expires_s });
+    }
+
+    /// A damaged note is due at once, and says nothing.
+    pub fn decode(bytes: &[u8]) -> Note {
+        let numbers = bytes.as_chunks().0.iter().map(|number| u64::from_be_bytes(*number));
+        let numbers: Vec<u64> = numbers.collect();
+        let (found, since, bytes) = match numbers[..] {
+            [_, _, 1, epoch, hash, start, us, bytes] => {
+                (Found::Equal { epoch, hash }, [start, us], bytes)
+            }
+            [_, _, 2, epoch, time, start, us, bytes] => {
+                (Found::Reached { epoch, time }, [start, us], bytes)
+            }
+            [_, _, bytes] => (Found::Nothing, [0; 2], bytes),
+            _ => (Found::Nothing, [0; 2], 0),
+        };
+        let [due_ms, expires_s] = numbers.first_chunk().copied().unwrap_or_default();
+        Note { due_ms, expires_s, bytes, found, since }
+    }
+
+    /// The clock was set back since the first read. A value may be live again.
+    pub fn is_of_a_fast_clock(&self, ctx: &StepContext) -> bool {
+        let timing = &ctx.settings.timing;
+        let most_ms = u64::from(timing.grace_ms()) + u64::from(timing.max_clock_drift_ms);
+        self.found != Found::Nothing && self.due_ms > ctx.wall_ms().saturating_add(most_ms)
+    }
+
+    /// Wall clocks may step. After a restart, only the time since `started_us` is certain.
+    pub fn is_due(&self, ctx: &StepContext, started_us: u64) -> bool {
+        let [incarnation, us] = self.since;
+        let since_us = if incarnation == ctx.incarnation { us.max(started_us) } else { started_us };
+        // A hundredth more, for the clocks of others may be slower.
+        let grace_us = u64::from(ctx.settings.timing.grace_ms()) * 1_010;
+        let has_waited = ctx.now.mono_us.saturating_sub(since_us) >= grace_us;
+        let steps_ms = match self.found {
+            Found::Nothing => 0,
+            _ if has_waited => 0,
+            // Restarts are what makes contexts long, so pruning cannot wait for their end.
+            Found::Reached { .. } if incarnation != ctx.incarnation => {
+                2 * u64::from(ctx.settings.timing.max_clock_drift_ms)
+            }
+            _ => return false,
+        };
+        self.due_ms.saturating_add(steps_ms) <= ctx.wall_ms()
+    }
+}
+
+/// Since when a record shows no value: the time of its latest version, or of the expiry if that is
+/// later. None: it has a value that stays.
+pub fn ended_ms(ctx: &StepContext, resolver: &dyn Resolver, record: &Record) -> Option<u64> {
+    let expires_ms = record.ends_at_ms()?;
+    let token = resolver.answer(record, ctx.wall_ms()).context;
+    let written_ms = (resolver.latest(&token) >> LOGICAL_BITS) / 1_000;
+    Some(expires_ms.max(written_ms))
+}
+
+/// Notes a record that shows no value from some time on, or whose context is long. Otherwise
+/// removes the note of the record before. Returns when it expires in the engine; 0: never.
+pub fn note(
+    ctx: &mut StepContext,
+    resolver: &dyn Resolver,
+    place: &Bytes,
+    before: Option<&Record>,
+    record: &Record,
+) -> u64 {
+    let long_before = before.filter(|it| resolver.wants_pruning(it));
+    if resolver.wants_pruning(record) {
+        // If each write began the note anew, a busy key would never be pruned.
+        let size = |record: &Record| record.context().len().checked_ilog2();
+        if long_before.is_none_or(|before| size(before) < size(record)) {
+            Note::after(ctx, 0, record).save(ctx, place);
+        }
+    } else if let Some(end_ms) = ended_ms(ctx, resolver, record) {
+        let note = Note::after(ctx, end_ms, record);
+        note.save(ctx, place);
+        return note.expires_s;
+    } else if long_before.is_some() || before.and_then(Record::ends_at_ms).is_some() {
+        ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) });
+    }
+    0
+}
+
+/// Notes when the value of a linearizable key expires. The engine never drops such a record, which
+/// also holds promises.
+pub fn note_register(
+    ctx: &mut StepContext,
+    place: &Bytes,
+    before: Option<&Record>,
+    record: &Record,
+) {
+    match acceptor::expires_at_ms(record) {
+        same if same == before.and_then(acceptor::expires_at_ms) => {}
+        Some(end_ms) => {
+            let mut note = Note::after(ctx, end_ms, record);
+            note.expires_s = 0;
+            note.save(ctx, place);
+        }
+        None => ctx.out.push(Effect::Remove { ticket: 0, key: storage::tombstone_key(place) }),
+    }
+}
