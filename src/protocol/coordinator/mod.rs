@@ -390,9 +390,12 @@ impl Coordinator {
                 self.admission.ended(ctx, write.admitted, write.is_done());
                 self.admission.release(id);
             }
-            if let Pending::Proposal(it) = pending {
-                it.admitted.inspect(|write| self.admission.ended(ctx, *write, it.is_decided));
-                ended = it.has_turn.then(|| (it.key().clone(), it.chosen.take()));
+            if let Pending::Proposal(it) = pending
+                && let Some(ending) = it.ending()
+            {
+                let (is_decided, chosen) = (ending.is_decided, ending.chosen.take());
+                it.admitted.inspect(|write| self.admission.ended(ctx, *write, is_decided));
+                ended = it.has_turn.then(|| (it.key().clone(), chosen));
             }
             completion = pending.completion(ctx);
         }

@@ -13,6 +13,7 @@ use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Issued;
 
 /// A request that this node coordinates.
+#[expect(clippy::large_enum_variant, reason = "a box would cost each write an allocation")]
 pub(super) enum Pending {
     Read(Read),
     Write(Write),
@@ -210,7 +211,7 @@ impl Pending {
     pub fn completion(&mut self, ctx: &StepContext) -> Option<Box<Completion>> {
         match self {
             Pending::Read(read) => read.completion(ctx),
-            Pending::Proposal(proposal) => proposal.completion.take(),
+            Pending::Proposal(proposal) => proposal.ending()?.completion.take(),
             Pending::Write(_) | Pending::Scan(_) => None,
         }
     }

@@ -32,19 +32,23 @@
 //! * An owner with a damaged copy of a linearizable key has lost its promises. It cannot vote on
 //!   this key until its disk is replaced.
 
+mod phase;
 mod retry;
+
+pub(super) use phase::Chosen;
 
 use super::admission::{Admission, Admitted};
 use super::gather::Completion;
 use super::handoff::Delivery;
 use super::register::{Action, Command, Register, new_version};
 use super::{ClientRequest, FollowUp, Purpose, conclude};
-use crate::acceptor::{self, ballots};
+use crate::acceptor::ballots;
 use crate::quorum::Quorum;
 use crate::routing::{Owners, Set};
 use crate::step_context::{OWN_TAG, StepContext};
 use crate::storage::SYSTEM_PREFIX;
 use bytes::Bytes;
+use phase::{Ending, Latest, Phase, Round};
 use quorate_api::{Ballot, Failure, KeyRequest, Level, Message, Reply, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
@@ -69,7 +73,6 @@ pub(super) struct Proposal {
     /// Set for a handoff.
     repair: Option<Repair>,
     purpose: Purpose,
-    pub completion: Option<Box<Completion>>,
     /// When the current attempt ends.
     pub ends_us: u64,
     /// When `sweep` has to begin the next attempt.
@@ -85,23 +88,13 @@ pub(super) struct Proposal {
     pub has_turn: bool,
     /// The ballot number of the round that this node has just won for the key.
     pub follows: Option<u64>,
-    pub chosen: Option<Box<Chosen>>,
     /// The highest ballot that an owner has promised to another coordinator.
     highest: Ballot,
     current: CurrentAttempt,
-    is_waiting: bool,
-    /// Of a write that has the turn; and whether the owners have decided it.
+    phase: Phase,
+    /// Of a write that has the turn.
     pub admitted: Option<Admitted>,
-    pub is_decided: bool,
     pub follow_up: Option<FollowUp>,
-}
-
-/// A round whose value a majority has accepted.
-pub(super) struct Chosen {
-    pub ballot: Ballot,
-    pub took_us: u64,
-    pub record: Option<Record>,
-    pub riders: Vec<(RequestId, Reply)>,
 }
 
 /// An owner is to get the present value of a key.
@@ -114,35 +107,12 @@ struct Repair {
 /// What the owners have answered to the current attempt.
 #[derive(Default)]
 struct CurrentAttempt {
-    phase: Phase,
     began_us: u64,
-    ballot: Ballot,
     asked: Set,
     answered: Set,
     refused: Set,
-    /// Of all values in the answers, the one that was accepted with the highest ballot.
-    latest: Option<Record>,
-    /// The owners that have accepted `latest`. A copy does not count.
-    holders: Set,
     /// Whether an owner has promised a higher ballot to another coordinator.
     is_contended: bool,
-    /// The reply to the client, once a quorum has accepted the value.
-    reply: Option<Reply>,
-    riders: Vec<(RequestId, Reply)>,
-    /// Whether its ballot gives way to rivals: see `turns.rs`.
-    yields: bool,
-    /// What the owners are to accept, and from when on it may be sent again.
-    proposed: Option<(Record, u64)>,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Phase {
-    /// The operation has not begun, or not begun again: another one has the turn.
-    #[default]
-    Queued,
-    Reading,
-    Preparing,
-    Accepting,
 }
 
 /// The timeout of an operation that names none.
@@ -182,7 +152,6 @@ impl Proposal {
             arrived_us: ctx.now.mono_us,
             repair: None,
             purpose: Purpose::Reply,
-            completion: None,
             ends_us: 0,
             next_attempt_us: 0,
             patience_us: (u64::from(timing.hedge_ms) * 1_000)
@@ -192,12 +161,10 @@ impl Proposal {
             unanswered: 0,
             has_turn: false,
             follows: None,
-            chosen: None,
             highest: Ballot::default(),
             current: CurrentAttempt::default(),
-            is_waiting: true,
+            phase: Phase::Queued,
             admitted: None,
-            is_decided: false,
             follow_up: None,
         })
     }
@@ -246,7 +213,12 @@ impl Proposal {
     }
 
     pub fn is_waiting(&self) -> bool {
-        self.is_waiting
+        !matches!(self.phase, Phase::Ended(_))
+    }
+
+    /// None: it still waits.
+    pub fn ending(&mut self) -> Option<&mut Ending> {
+        if let Phase::Ended(ending) = &mut self.phase { Some(ending) } else { None }
     }
 
     /// Begins an attempt. Returns when `sweep` must be called.
@@ -256,7 +228,7 @@ impl Proposal {
         self.attempts += 1;
         if self.epoch != ctx.routing.epoch() && self.key().starts_with(SYSTEM_PREFIX) {
             // That epoch is decided. Its committee may know nothing of it, and decide it again.
-            self.conclude(ctx, Reply::Failed(Failure::OtherVersion { context: Bytes::new() }));
+            self.fail(ctx, Failure::OtherVersion { context: Bytes::new() });
             return self.deadline_us;
         } else if self.epoch != ctx.routing.epoch() {
             self.epoch = ctx.routing.epoch();
@@ -264,7 +236,7 @@ impl Proposal {
             let all = Quorum::all(&self.owners);
             self.quorum = Quorum::new(Level::Quorum, &self.owners).unwrap_or(all);
         }
-        self.current.phase = Phase::Reading;
+        self.phase = Phase::Reading(Latest::default());
         if !self.quorum.is_met(ctx.membership.alive(&self.owners)) {
             // It would only load the owners that are left. The next attempt looks again.
         } else if !self.has_turn {
@@ -273,11 +245,11 @@ impl Proposal {
             self.expect_promises(ctx);
             let stamp = ctx.stamp();
             let follows = self.follows.take();
-            self.current.yields = follows.is_some();
             let time = stamp.time.saturating_add(self.seniority(ctx));
             let number = follows.map_or(time, |won| won + 1).max(self.highest.number + 1);
             let ballot = Ballot { number, actor: stamp.actor };
-            (self.current.phase, self.current.ballot) = (Phase::Preparing, ballot);
+            let round = Round { ballot, yields: follows.is_some() };
+            self.phase = Phase::Preparing { round, latest: Latest::default() };
             self.ask(ctx, id, |request| Message::Prepare { request, ballot });
         }
         self.next_attempt_us = self.ends_us.min(ctx.now.mono_us + self.patience_us);
@@ -306,7 +278,7 @@ impl Proposal {
         // These may use the reserve of a disk.
         let for_read = match self.is_write() {
             false => self.repair.is_none(),
-            true => self.command.is_delete() && self.current.phase == Phase::Preparing,
+            true => self.command.is_delete() && matches!(self.phase, Phase::Preparing { .. }),
         };
         for position in to.positions() {
             let (key, deadline_us) = (self.client.key.clone(), self.ends_us);
@@ -332,71 +304,61 @@ impl Proposal {
         record: Option<Record>,
     ) {
         let Some(position) = self.owners.position(from) else { return };
-        let phase = self.current.phase;
-        let asks = matches!(phase, Phase::Reading | Phase::Preparing);
-        let in_time = self.is_waiting && ctx.now.mono_us < self.ends_us;
+        let (Phase::Reading(latest) | Phase::Preparing { latest, .. }) = &mut self.phase else {
+            return;
+        };
         let had_majority = self.quorum.is_met(self.current.answered);
-        if !in_time || !asks || !self.current.answered.insert(position) {
+        if ctx.now.mono_us >= self.ends_us || !self.current.answered.insert(position) {
             return;
         }
         if let Some((repair, record)) = self.repair.as_mut().zip(record.as_ref()) {
             repair.bytes = repair.bytes.max(record.bytes().len());
         }
-        if !had_majority && self.quorum.is_met(self.current.answered) {
-            self.note_round_trip(ctx);
-        }
-        self.keep_latest(position, record);
-        if phase == Phase::Preparing {
-            if self.quorum.is_met(self.current.answered) {
-                self.follow_up = Some(FollowUp::Decide);
-            }
-        } else if self.quorum.is_met(self.current.holders) && !self.lacks_owner(ctx) {
-            let trial = Register::new(ctx, self.key(), self.current.latest.as_ref(), Bytes::new());
-            let Some(reply) = self.command.read(ctx, trial) else {
-                self.stop_reading();
-                self.follow_up = Some(FollowUp::AttemptAgain);
-                return;
-            };
-            let behind = self.current.answered.minus(self.current.holders);
-            self.current.answered = self.current.holders;
-            if !self.lacks_owner(ctx) {
-                return self.conclude(ctx, reply);
-            }
-            let record = self.current.latest.clone().unwrap_or_default();
-            let ballot = ballots(&record).1;
-            (self.current.phase, self.current.reply) = (Phase::Accepting, Some(reply));
-            self.send(ctx, id, behind, |request| Message::Accept {
-                request,
-                ballot,
-                record: record.clone(),
-            });
-        } else if self.current.answered.union(self.current.refused) == self.current.asked {
-            self.try_later(ctx, id);
-        }
-    }
-
-    /// Updates `latest` with the record of one owner.
-    fn keep_latest(&mut self, position: usize, record: Option<Record>) {
-        let accepted = |record: &Option<Record>| record.as_ref().map(ballots).unwrap_or_default().1;
-        let (new, held) = (accepted(&record), accepted(&self.current.latest));
-        let is_vote = new >= held && !record.as_ref().is_some_and(acceptor::is_copy);
-        if self.current.answered.len() == 1 || new > held {
-            (self.current.latest, self.current.holders) = (record, Set::default());
-        }
-        if is_vote {
-            self.current.holders.insert(position);
-        } else if new >= held && !self.has_turn {
+        if latest.add(position, record) && !self.has_turn {
             // Only a proposal makes a vote of a copy.
             self.stop_reading();
         }
+        let has_majority = self.quorum.is_met(self.current.answered);
+        if has_majority && !had_majority {
+            self.note_round_trip(ctx);
+        }
+        let have_all = self.current.answered.union(self.current.refused) == self.current.asked;
+        match &self.phase {
+            Phase::Preparing { .. } if has_majority => self.follow_up = Some(FollowUp::Decide),
+            Phase::Reading(it) if self.quorum.is_met(it.holders) && !self.lacks_owner(ctx) => {
+                self.read(ctx, id, it.record.clone(), it.holders);
+            }
+            Phase::Reading(_) if have_all => self.try_later(ctx, id),
+            _ => {}
+        }
+    }
+
+    /// A majority holds this record.
+    fn read(&mut self, ctx: &mut StepContext, id: RequestId, record: Option<Record>, holders: Set) {
+        let trial = Register::new(ctx, self.key(), record.as_ref(), Bytes::new());
+        let Some(reply) = self.command.read(ctx, trial) else {
+            self.stop_reading();
+            self.follow_up = Some(FollowUp::AttemptAgain);
+            return;
+        };
+        let behind = std::mem::replace(&mut self.current.answered, holders).minus(holders);
+        if !self.lacks_owner(ctx) {
+            return self.conclude(ctx, record, reply);
+        }
+        let record = record.unwrap_or_default();
+        let ballot = ballots(&record).1;
+        self.phase = Phase::Repairing { reply };
+        let accept = |request| Message::Accept { request, ballot, record: record.clone() };
+        self.send(ctx, id, behind, accept);
     }
 
     /// A majority has promised. Applies its own command to the current value.
-    pub fn open_round(&mut self, ctx: &mut StepContext) -> (Register, Reply) {
+    pub fn open_round(&mut self, ctx: &mut StepContext) -> Option<(Register, Reply)> {
+        let Phase::Preparing { latest, .. } = &self.phase else { return None };
         let round = new_version(ctx);
-        let mut register = Register::new(ctx, self.key(), self.current.latest.as_ref(), round);
+        let mut register = Register::new(ctx, self.key(), latest.record.as_ref(), round);
         let reply = self.command.run(ctx, &mut register);
-        (register, reply)
+        Some((register, reply))
     }
 
     /// Applies its command in the round of another proposal, if it may. The round of a get takes no
@@ -413,12 +375,6 @@ impl Proposal {
             .then(|| self.command.run(ctx, register))
     }
 
-    /// The round in which it rode has chosen this record.
-    pub fn arrive(&mut self, ctx: &mut StepContext, record: Option<Record>, reply: Reply) {
-        self.current.latest = record;
-        self.conclude(ctx, reply);
-    }
-
     /// Asks the owners to accept the result of the round.
     pub fn propose(
         &mut self,
@@ -428,44 +384,54 @@ impl Proposal {
         reply: Reply,
         riders: Vec<(RequestId, Reply)>,
     ) {
+        let Phase::Preparing { round, ref latest } = self.phase else { return };
         // Even a failure describes the current value, so a quorum must hold that value first.
         // Riders may have arrived after the promises, which then say nothing about their time.
         let is_settled = !register.is_changed() && !register.overrules && riders.is_empty();
-        if is_settled && self.repair.is_none() && self.quorum.is_met(self.current.holders) {
-            return self.conclude(ctx, reply);
+        if is_settled && self.repair.is_none() && self.quorum.is_met(latest.holders) {
+            return self.conclude(ctx, latest.record.clone(), reply);
         }
-        let (record, ballot) = (register.into_record(), self.current.ballot);
-        self.expect_votes(ctx, record.clone());
-        (self.current.latest, self.current.riders) = (Some(record.clone()), riders);
-        (self.current.phase, self.current.reply) = (Phase::Accepting, Some(reply));
+        let (record, ballot) = (register.into_record(), round.ballot);
+        let resend_us = self.expect_votes(ctx, &record);
+        self.phase = Phase::Accepting { round, record: record.clone(), resend_us, reply, riders };
         self.ask(ctx, id, |request| Message::Accept { request, ballot, record: record.clone() });
     }
 
     /// An owner has accepted the value and stored it durably.
     pub fn accepted(&mut self, ctx: &mut StepContext, from: NodeId) {
         let Some(position) = self.owners.position(from) else { return };
-        if self.current.phase != Phase::Accepting || !self.current.answered.insert(position) {
-            return;
-        }
-        if self.is_waiting
+        let is_enough = matches!(self.phase, Phase::Accepting { .. } | Phase::Repairing { .. })
+            && self.current.answered.insert(position)
             && ctx.now.mono_us < self.ends_us
             && self.quorum.is_met(self.current.answered)
-            && !self.lacks_owner(ctx)
-            && let Some(reply) = self.current.reply.take()
-        {
-            self.chosen = Some(Box::new(Chosen {
-                ballot: self.current.ballot,
-                took_us: ctx.now.mono_us - self.current.began_us,
-                record: self.current.latest.clone(),
-                riders: std::mem::take(&mut self.current.riders),
-            }));
-            self.conclude(ctx, reply);
+            && !self.lacks_owner(ctx);
+        if !is_enough {
+            return;
         }
+        self.phase = match std::mem::take(&mut self.phase) {
+            Phase::Repairing { reply } => Phase::Ended(self.answer(ctx, None, reply)),
+            Phase::Accepting { round: Round { ballot, .. }, record, reply, riders, .. } => {
+                let ending = self.answer(ctx, Some(record.clone()), reply);
+                let took_us = ctx.now.mono_us - self.current.began_us;
+                let chosen = Some(Box::new(Chosen { ballot, took_us, record, riders }));
+                Phase::Ended(Ending { chosen, ..ending })
+            }
+            other => other,
+        };
     }
 
-    fn conclude(&mut self, ctx: &mut StepContext, reply: Reply) {
-        self.is_waiting = false;
-        self.is_decided = matches!(
+    fn fail(&mut self, ctx: &mut StepContext, failure: Failure) {
+        self.conclude(ctx, None, Reply::Failed(failure));
+    }
+
+    /// Ends it. `record` is what a majority holds, by its own round or by one in which it rode.
+    pub fn conclude(&mut self, ctx: &mut StepContext, record: Option<Record>, reply: Reply) {
+        self.phase = Phase::Ended(self.answer(ctx, record, reply));
+    }
+
+    /// Replies to the client, or completes the read of a job.
+    fn answer(&self, ctx: &mut StepContext, record: Option<Record>, reply: Reply) -> Ending {
+        let is_decided = matches!(
             reply,
             Reply::Written { .. } | Reply::Read(_) | Reply::Failed(Failure::OtherVersion { .. })
         );
@@ -481,12 +447,12 @@ impl Proposal {
                 Completion::Scan { scan, index, result: Err(failure) }
             }
             (Purpose::Scan { scan, index }, _) => {
-                Completion::Scan { scan, index, result: Ok(self.current.latest.clone()) }
+                Completion::Scan { scan, index, result: Ok(record) }
             }
             (purpose @ Purpose::Collect { .. }, reply) => {
                 let result = match reply {
                     Reply::Failed(failure) => Err(failure),
-                    _ => Ok(self.current.latest.clone()),
+                    _ => Ok(record),
                 };
                 Completion::Collect {
                     key: self.key().clone(),
@@ -495,8 +461,11 @@ impl Proposal {
                     has_differed: false,
                 }
             }
-            (_, reply) => return conclude(ctx, self.client.tag, self.client.kind, reply),
+            (_, reply) => {
+                conclude(ctx, self.client.tag, self.client.kind, reply);
+                return Ending { is_decided, chosen: None, completion: None };
+            }
         };
-        self.completion = Some(Box::new(completion));
+        Ending { is_decided, chosen: None, completion: Some(Box::new(completion)) }
     }
 }

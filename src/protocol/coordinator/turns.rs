@@ -83,7 +83,7 @@ impl Coordinator {
     /// A majority has promised. Applies the commands of the proposal and of its riders.
     pub(super) fn decide(&mut self, ctx: &mut StepContext, id: RequestId) {
         let Some(Pending::Proposal(leader)) = self.pending.get_mut(id) else { return };
-        let (mut register, reply) = leader.open_round(ctx);
+        let Some((mut register, reply)) = leader.open_round(ctx) else { return };
         let (takes_writes, mut riders) = (leader.is_write(), Vec::new());
         if let Some(waiting) = self.turns.waiting.get(leader.key()).filter(|_| leader.shares()) {
             // A rider only moves forward in its queue, so it is also in all later rounds.
@@ -115,7 +115,7 @@ impl Coordinator {
             for (id, reply) in riders {
                 self.touch(ctx, id, |pending, ctx| {
                     if let Pending::Proposal(rider) = pending {
-                        rider.arrive(ctx, record.clone(), reply);
+                        rider.conclude(ctx, Some(record.clone()), reply);
                     }
                 });
             }

@@ -5,7 +5,7 @@ use crate::Branch;
 use crate::coordinator::describe;
 use crate::step_context::{OWN_TAG, StepContext};
 use crate::wheel::TICK_US;
-use quorate_api::{Ballot, Failure, Message, Refused, Reply, RequestId};
+use quorate_api::{Ballot, Failure, Message, Refused, RequestId};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{LOGICAL_BITS, Record};
 use xxhash_rust::xxh3::xxh3_64;
@@ -33,13 +33,14 @@ impl Proposal {
     /// When it fails, if nothing else happens.
     fn due_us(&self) -> u64 {
         let is_queued =
-            self.current.phase == Phase::Queued && self.is_write() && !self.command.maybe_done();
+            matches!(self.phase, Phase::Queued) && self.is_write() && !self.command.maybe_done();
         if is_queued { self.turn_us.min(self.deadline_us) } else { self.deadline_us }
     }
 
     /// It waits for its turn. Returns when `sweep` must be called.
     pub fn queue(&mut self) -> u64 {
         (self.current, self.next_attempt_us) = (CurrentAttempt::default(), u64::MAX);
+        self.phase = Phase::Queued;
         self.due_us()
     }
 
@@ -60,27 +61,29 @@ impl Proposal {
         self.patience_us = self.patience_us.max(2 * ctx.membership.majority_us[1]).max(backoff_us);
     }
 
-    /// The second round takes as long as the first one, and longer for a large value.
-    pub(super) fn expect_votes(&mut self, ctx: &StepContext, record: Record) {
+    /// The second round takes as long as the first one, and longer for a large value. Returns
+    /// from when on the value may be sent again.
+    pub(super) fn expect_votes(&mut self, ctx: &StepContext, record: &Record) -> u64 {
         let now_us = ctx.now.mono_us;
         let due_us = now_us + 2 * (now_us - self.current.began_us);
         self.next_attempt_us = self.next_attempt_us.max(self.ends_us.min(due_us));
         let storing_us = record.bytes().len() as u64 / SLOW_BYTES_PER_US;
-        self.current.proposed = Some((record, now_us + storing_us.min(ctx.attempt_us() / 4)));
+        now_us + storing_us.min(ctx.attempt_us() / 4)
     }
 
     /// Sends an Accept again that no rival has overtaken. A new attempt would make busy owners
     /// store the value again, and ignore their votes. Returns whether this attempt goes on.
     fn resend_accept(&mut self, ctx: &mut StepContext, id: RequestId) -> bool {
-        let (now_us, ballot) = (ctx.now.mono_us, self.current.ballot);
+        let Phase::Accepting { round, record, resend_us, .. } = &self.phase else { return false };
+        let (now_us, ballot) = (ctx.now.mono_us, round.ballot);
         let is_open = self.current.refused.is_empty()
             && self.current.asked == ctx.membership.alive(&self.owners)
             && self.epoch == ctx.routing.epoch()
             && now_us < self.ends_us;
-        let Some((record, due_us)) = self.current.proposed.as_ref().filter(|_| is_open) else {
+        if !is_open {
             return false;
-        };
-        if now_us >= *due_us {
+        }
+        if now_us >= *resend_us {
             let accept = |request| Message::Accept { request, ballot, record: record.clone() };
             self.send(ctx, id, self.current.asked.minus(self.current.answered), accept);
         }
@@ -100,7 +103,7 @@ impl Proposal {
 
     pub fn refused(&mut self, ctx: &mut StepContext, id: RequestId, from: NodeId, reason: Refused) {
         let Some(position) = self.owners.position(from) else { return };
-        if !self.is_waiting || !self.current.refused.insert(position) {
+        if !self.is_waiting() || !self.current.refused.insert(position) {
             return;
         }
         if let Refused::OtherBallot { promised } = reason {
@@ -125,7 +128,7 @@ impl Proposal {
             Refused::Overloaded if !maybe_done => Failure::Overloaded { what },
             _ => Failure::Refused { acks, needed, reason: what, maybe_done },
         };
-        self.conclude(ctx, Reply::Failed(failure));
+        self.fail(ctx, failure);
     }
 
     /// How far its ballot is dated ahead, once rivals have held it up for long. That reserves the
@@ -148,7 +151,12 @@ impl Proposal {
     /// Tries again, from the second time on after a random pause. So if two coordinators propose
     /// for the same key, one of them will succeed.
     pub(super) fn try_later(&mut self, ctx: &StepContext, id: RequestId) {
-        let yields = self.current.yields && self.current.is_contended;
+        let yields = match self.phase {
+            Phase::Preparing { round, .. } | Phase::Accepting { round, .. } => {
+                round.yields && self.current.is_contended
+            }
+            _ => false,
+        };
         let reserved_us = self.reserved_us(ctx);
         if self.attempts == 1 && !yields && reserved_us == 0 {
             self.follow_up = Some(FollowUp::AttemptAgain);
@@ -174,13 +182,13 @@ impl Proposal {
     /// Does what is due now. Returns when to call this again, or None if the request has ended.
     pub fn sweep(&mut self, ctx: &mut StepContext, id: RequestId) -> Option<u64> {
         let now_us = ctx.now.mono_us;
-        if !self.is_waiting {
+        if !self.is_waiting() {
             return None;
         }
         if now_us >= self.due_us() {
             let (acks, needed) = self.quorum.progress(self.current.answered);
             let maybe_done = self.command.maybe_done();
-            let failure = match self.current.phase {
+            let failure = match self.phase {
                 Phase::Queued if !maybe_done => Failure::Overloaded { what: NO_TURN.to_string() },
                 _ if !maybe_done && self.highest != Ballot::default() => {
                     Failure::Overloaded { what: OVERTAKEN.to_string() }
@@ -192,16 +200,16 @@ impl Proposal {
             if is_unanswered && self.has_turn && !self.inherited {
                 ctx.membership.backoff_us = self.patience_us.min(ctx.attempt_us() / 2);
             }
-            self.conclude(ctx, Reply::Failed(failure));
+            self.fail(ctx, failure);
             return None;
         }
-        if self.current.phase != Phase::Queued && now_us >= self.next_attempt_us {
+        if !matches!(self.phase, Phase::Queued) && now_us >= self.next_attempt_us {
             // Without another coordinator, the cause must be that answers took too long.
             let has_majority = self.quorum.is_met(self.current.answered);
             if !self.current.is_contended && !self.current.asked.is_empty() && !has_majority {
                 self.patience_us = (2 * self.patience_us).min(ctx.attempt_us());
             }
-            let is_reading = self.current.phase == Phase::Reading;
+            let is_reading = matches!(self.phase, Phase::Reading(_));
             if is_reading && self.repair.is_some() && !self.lacks_owner(ctx) {
                 // A third owner is silent, and a repair has no time to wait for it again.
                 self.stop_reading();
