@@ -45,7 +45,9 @@
 //! * Peers read all their records and send those that match. Reading by token range would be less
 //!   work where a cluster has many more nodes than copies.
 
-mod node;
+mod intake;
+
+pub(crate) use intake::{Intake, Next};
 
 use super::epoch_check::{Answer, EpochCheck};
 use super::membership::Membership;

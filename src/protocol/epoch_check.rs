@@ -14,7 +14,7 @@
 
 use super::routing::Routing;
 use super::storage::SYSTEM_PREFIX;
-use super::{Effect, Node, Now};
+use super::{Effect, Now};
 use quorate_api::Message;
 use quorate_strategies::NodeId;
 
@@ -77,18 +77,6 @@ impl EpochCheck {
             && (known.is_none() || !answer.is_undecided && !answer.is_new)
         {
             *known = Some(answer);
-        }
-    }
-}
-
-impl Node {
-    /// A node in another epoch is silent. Heartbeats bring the one that is behind up to date.
-    pub(super) fn tell_epoch(&self, to: NodeId, (id, epoch): (u64, u64), out: &mut Vec<Effect>) {
-        if let Some(is_undecided) = self.is_undecided().filter(|_| epoch == self.routing.epoch()) {
-            // Only the end of a move lets writes do without the owners of this epoch.
-            let is_undecided = is_undecided && self.settings.next.is_some();
-            let message = Message::InEpoch { id, is_new: self.has_empty_disk(), is_undecided };
-            out.push(Effect::Send { to, message });
         }
     }
 }

@@ -1,14 +1,7 @@
 //! Finds the protocol, the resolver and the defaults of a key.
 
-mod creation;
-mod wishes;
-
-pub(crate) use creation::{PROGRESS_PREFIX, Verification};
-pub(crate) use wishes::Wishes;
-
 use crate::key_protocol::KeyProtocol;
 use crate::storage::{self, SYSTEM_PREFIX};
-use crate::{Effect, Node, Now};
 use quorate_api::Failure;
 use quorate_api::cluster::SharedSettings;
 use quorate_api::keyspace::Keyspace;
@@ -24,21 +17,34 @@ pub(crate) struct Keyspaces {
     fenced: Option<Keyspace>,
     /// Keyspaces that only the node file has so far. This node coordinates no request for them.
     declared: Vec<Keyspace>,
-    /// What applies until the node has an agreement.
-    founding: SharedSettings,
 }
 
 impl Keyspaces {
-    pub fn new(default: Box<dyn Resolver>, founding: SharedSettings) -> Keyspaces {
-        let locks = founding.linearizable.clone();
-        Keyspaces {
-            active: Vec::new(),
-            default,
-            locks,
-            fenced: None,
-            declared: Vec::new(),
-            founding,
-        }
+    pub fn new(default: Box<dyn Resolver>, locks: Vec<String>) -> Keyspaces {
+        Keyspaces { active: Vec::new(), default, locks, fenced: None, declared: Vec::new() }
+    }
+
+    /// Takes the keyspaces of the cluster, and the one that it is creating.
+    pub fn load(&mut self, shared: &SharedSettings, fenced: Option<&Keyspace>) {
+        let mut all = shared.all_keyspaces();
+        self.locks = all.iter().filter(|it| it.linearizable).map(|it| it.prefix.clone()).collect();
+        all.sort_by_key(|it| std::cmp::Reverse(it.prefix.len()));
+        let build = |it: Keyspace| (it.clone(), it.conflict.map(|choice| choice.build()));
+        self.active = all.into_iter().map(build).collect();
+        self.fenced = fenced.cloned();
+    }
+
+    /// Refuses the keys of these keyspaces until [`Self::settle`].
+    pub fn declare(&mut self, keyspaces: Vec<Keyspace>) {
+        self.declared = keyspaces;
+    }
+
+    pub fn settle(&mut self, keyspaces: &[Keyspace]) {
+        self.declared.retain(|it| !keyspaces.contains(it));
+    }
+
+    pub fn has_declared(&self) -> bool {
+        !self.declared.is_empty()
     }
 
     #[inline]
@@ -78,7 +84,7 @@ impl Keyspaces {
     }
 
     /// Whether a key would move into a new keyspace.
-    fn would_take(&self, new: &Keyspace, key: &[u8]) -> bool {
+    pub fn would_take(&self, new: &Keyspace, key: &[u8]) -> bool {
         new.matches(key)
             && !key.starts_with(SYSTEM_PREFIX)
             && self.of(key).is_none_or(|it| it.prefix.len() < new.prefix.len())
@@ -97,51 +103,5 @@ impl Keyspaces {
             let what = format!("keyspace `{name}` is being created, which needs all members");
             Err(Failure::Overloaded { what })
         })
-    }
-}
-
-impl Node {
-    /// Sets the keyspaces that the cluster was founded with. Call it before [`Node::negotiate`].
-    pub fn found_keyspaces(&mut self, keyspaces: &[Keyspace]) {
-        self.keyspaces.founding = self.settings.shared().with_keyspaces(keyspaces);
-        self.load_keyspaces();
-    }
-
-    /// The agreed settings, or those that the first agreement will have.
-    pub fn shared_settings(&self) -> &SharedSettings {
-        self.agreement().map_or(&self.keyspaces.founding, |it| &it.settings)
-    }
-
-    /// The conflict strategy of a client's key. None: the key is linearizable.
-    #[inline]
-    pub fn resolver_of(&self, key: &[u8]) -> Option<&dyn Resolver> {
-        self.keyspaces.protocol(key).resolver()
-    }
-
-    /// Whether the prefix of a new keyspace is fenced.
-    pub fn is_creating_keyspace(&self) -> bool {
-        self.keyspaces.fenced.is_some()
-    }
-
-    pub(crate) fn load_keyspaces(&mut self) {
-        let mut all = self.shared_settings().all_keyspaces();
-        let locks = all.iter().filter(|it| it.linearizable);
-        self.keyspaces.locks = locks.map(|it| it.prefix.clone()).collect();
-        all.sort_by_key(|it| std::cmp::Reverse(it.prefix.len()));
-        let build = |it: Keyspace| (it.clone(), it.conflict.map(|choice| choice.build()));
-        self.keyspaces.active = all.into_iter().map(build).collect();
-        let creation = self.agreement().and_then(|it| it.creation.as_ref());
-        let fenced = creation.filter(|it| it.obstacle.is_none());
-        self.keyspaces.fenced = fenced.map(|it| it.keyspace.clone());
-    }
-
-    /// Applies a new agreement. Requests for keys that change their keyspace end first: a retry in
-    /// the new epoch would store a record of the former resolver.
-    pub(crate) fn follow_keyspaces(&mut self, now: Now, out: &mut Vec<Effect>) {
-        let all = self.shared_settings().all_keyspaces();
-        let (coordinator, _, mut ctx) = self.split(now, out);
-        let before = ctx.keyspaces;
-        coordinator.end_requests(&mut ctx, |key| all.iter().any(|it| before.would_take(it, key)));
-        self.load_keyspaces();
     }
 }

@@ -1,7 +1,8 @@
 //! Whether a node can serve clients, and why not.
 
-use crate::{Health, Node, Settings};
-use quorate_api::READ_ONLY;
+use crate::view::View;
+use crate::{Health, Now, Settings, membership};
+use quorate_api::{Header, READ_ONLY};
 
 /// Why a node that was removed is not ready.
 pub const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
@@ -18,16 +19,44 @@ const OUTDATED: &str = "nodes of a later epoch have called this one as their mem
     that has its data under `join`; start the others on empty folders, too. If `members` \
     was ever rewritten, each must join so";
 
-impl Node {
-    /// Whether the cluster can serve all keys, as far as this node knows: a majority of the owners
-    /// of every range is alive, or with sloppy quorums as many nodes of any. This node itself must
-    /// also accept writes. With replicas per data centre, a majority in its own is enough.
+/// What other nodes have shown this one about how current it is.
+#[derive(Default)]
+pub(crate) struct Hearsay {
+    newest_epoch: u64,
+    epoch_of_strangers: u64,
+    /// The latest incarnation of this node that a peer has heard. If that is a later one, the peer
+    /// ignores this one.
+    own_incarnation: u64,
+}
+
+impl Hearsay {
+    /// The newest epoch that a member has named.
+    pub fn newest_epoch(&self) -> u64 {
+        self.newest_epoch
+    }
+
+    /// A member has sent a batch.
+    pub fn heard(&mut self, header: &Header, now: Now) {
+        self.newest_epoch = self.newest_epoch.max(header.epoch);
+        if membership::is_plausible(header.heard.incarnation, now) {
+            self.own_incarnation = self.own_incarnation.max(header.heard.incarnation);
+        }
+    }
+
+    /// Until its members have changed, a node has its fingerprint from a file that may have been
+    /// rewritten. So it cannot tell a foreign caller from a member, and yields to it.
+    pub fn called(&mut self, epoch: u64, is_foreign: bool, own_epoch: u64) {
+        if !is_foreign || own_epoch <= 2 {
+            self.epoch_of_strangers = self.epoch_of_strangers.max(epoch);
+        }
+    }
+}
+
+impl View<'_> {
     pub fn is_ready(&self) -> bool {
         self.why_not_ready().is_none()
     }
 
-    /// Whether it has heard most owners of each range since its start, or given up on them. A
-    /// sloppy quorum is ready sooner, perhaps with peers whose clocks are as wrong as its own.
     pub fn knows_its_peers(&self) -> bool {
         self.routing.has_quorum(|id| self.health(id) != Health::Unheard)
     }
@@ -56,47 +85,23 @@ impl Node {
         } else if !has_quorum {
             Some("too few replicas of some range are alive")
         } else {
-            let reads = self.bootstrap.as_ref().is_some_and(|it| it.is_new || !is_member());
+            let reads = self.bootstrap.is_some_and(|it| it.is_new || !is_member());
             reads.then_some("this node still reads its data from the others")
         }
     }
 
-    /// A later incarnation of this node that a peer has heard. The next one must be above it.
     pub fn superseded_by(&self) -> Option<u64> {
-        Some(self.heard_incarnation).filter(|heard| *heard > self.boot.incarnation)
+        Some(self.hearsay.own_incarnation).filter(|heard| *heard > self.boot.incarnation)
     }
 
-    /// A whole change of the members has passed this node by. If all that it knows of are as empty
-    /// as it is, they would be a second cluster.
     pub fn outdated(&self) -> Option<&'static str> {
-        (self.epoch_of_strangers >= self.routing.epoch() + 2).then_some(OUTDATED)
-    }
-
-    /// Until its members have changed, a node has its fingerprint from a file that may have been
-    /// rewritten. So it cannot tell a foreign caller from a member, and yields to it.
-    pub(super) fn called(&mut self, epoch: u64, is_foreign: bool) {
-        if !is_foreign || self.routing.epoch() <= 2 {
-            self.epoch_of_strangers = self.epoch_of_strangers.max(epoch);
-        }
+        (self.hearsay.epoch_of_strangers >= self.routing.epoch() + 2).then_some(OUTDATED)
     }
 
     /// Why no request is taken. A node that has left coordinates for as long as it hears others.
-    pub(super) fn refusal(&self) -> Option<&'static str> {
+    pub fn refusal(&self) -> Option<&'static str> {
         let is_alone = self.settings.removed.contains(&self.settings.id)
             && !self.routing.has_quorum(|id| self.health(id).is_alive());
         if is_alone { Some(HAS_LEFT) } else { self.outdated() }
-    }
-
-    /// A stand-in may take the place of an owner: when one leaves, or when a join moves ranges
-    /// between members. If both have acknowledged a write, that makes one copy of two. So it hands
-    /// its copies back first. Any request may be sloppy.
-    pub(super) fn may_count_twice(&self) -> bool {
-        let settings = &self.settings;
-        let members = || settings.topology.members.iter().map(|it| it.id);
-        members().count() > settings.replication.n
-            && !settings.lost.is_forced
-            && members().any(|id| id == settings.id)
-            && !self.has_handed_back()
-            && (members().any(|id| settings.is_leaving(id)) || self.routing.gains(settings.id))
     }
 }

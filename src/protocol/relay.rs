@@ -12,7 +12,7 @@
 use crate::peer_clocks::Sender;
 use crate::routing::OWNERS_MAX;
 use crate::table::Table;
-use crate::{Effect, Node, Now};
+use crate::{Effect, Now, Settings};
 use quorate_api::{KeyRequest, Message, Refused, RequestId};
 use quorate_config::IN_FLIGHT_MAX;
 use quorate_strategies::NodeId;
@@ -59,23 +59,22 @@ impl Relays {
             }
         }
     }
-}
 
-impl Node {
-    pub(super) fn relay(
+    /// Sends a Merge to each of the `others`.
+    pub fn forward(
         &mut self,
+        settings: &Settings,
         now: Now,
         (from, sender): (NodeId, Sender),
-        (request, record): (KeyRequest, Record),
+        (request, record): (&KeyRequest, &Record),
         others: &[NodeId],
         out: &mut Vec<Effect>,
     ) {
         let deadline_us = sender.own_us(request.deadline_us);
-        let attempt_us = u64::from(self.settings.timing.write_timeout_ms) * 1_000;
+        let attempt_us = u64::from(settings.timing.write_timeout_ms) * 1_000;
         let expires_us = deadline_us.min(now.mono_us + attempt_us);
-        let limit = (self.settings.limits.in_flight * OWNERS_MAX).min(IN_FLIGHT_MAX);
-        let is_peer =
-            |id: &&NodeId| **id != self.settings.id && self.settings.addresses.contains_key(id);
+        let limit = (settings.limits.in_flight * OWNERS_MAX).min(IN_FLIGHT_MAX);
+        let is_peer = |id: &&NodeId| **id != settings.id && settings.addresses.contains_key(id);
         for &owner in others.iter().take(OWNERS_MAX).filter(is_peer) {
             let id = request.id;
             if !sender.knows_us {
@@ -83,13 +82,12 @@ impl Node {
                 let refused = Some(Refused::EarlierIncarnation);
                 let message = Message::Relayed { id, owner, newer_version: None, refused };
                 out.push(Effect::Send { to: from, message });
-            } else if self.relays.0.len() < limit && now.mono_us < deadline_us {
-                let id = self.relays.0.insert(Origin { coordinator: from, id, expires_us });
+            } else if self.0.len() < limit && now.mono_us < deadline_us {
+                let id = self.0.insert(Origin { coordinator: from, id, expires_us });
                 let request = KeyRequest { id, deadline_us, ..request.clone() };
                 let message = Message::Merge { request, record: record.clone(), replaces: None };
                 out.push(Effect::Send { to: owner, message });
             }
         }
-        self.message(now, from, sender, Message::Merge { request, record, replaces: None }, out);
     }
 }

@@ -1,5 +1,6 @@
 //! The settings of a node, and their checks.
 
+use quorate_api::cluster::{Agreement, SharedSettings};
 use quorate_config::{ClusterExtras, Limits, NodeConfig, Replication, Timing};
 use quorate_schema::{Extended, OutOfRange, check};
 use quorate_strategies::handoff::Kept;
@@ -119,6 +120,24 @@ impl Settings {
             handoff: strategies.handoff.clone(),
             repair: strategies.repair.clone(),
             seed: config.seed.unwrap_or(seed),
+        }
+    }
+
+    /// The part that must be equal on all members.
+    pub fn shared(&self) -> SharedSettings {
+        let Settings { replication, partitioning, conflict, handoff, .. } = self;
+        let mut shared = SharedSettings::new(replication.n, partitioning.clone(), conflict);
+        shared.set_factor(&replication.factor());
+        shared.linearizable.clone_from(&replication.linearizable);
+        shared.keeps_copies = keeps_copies(replication, handoff);
+        shared
+    }
+
+    /// Takes the replication factors from the agreement of this epoch.
+    pub fn follow_factor(&mut self, agreement: Option<&Agreement>) {
+        if let Some(agreement) = agreement {
+            self.replication.set_factor(&agreement.settings.factor());
+            self.replication.next_factor.clone_from(&agreement.next_factor);
         }
     }
 

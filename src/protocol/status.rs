@@ -236,33 +236,3 @@ impl Histogram {
         self.sum_us = self.sum_us.saturating_add(duration_us);
     }
 }
-
-impl crate::Node {
-    /// The status of the node. This is slow with many ranges, so do not call it for every request.
-    pub fn status(&self) -> Status {
-        self.status_at(self.stepped_us)
-    }
-
-    /// The same with ages as of this monotonic time. A quiet node's last step may be long ago.
-    pub fn status_at(&self, now_us: u64) -> Status {
-        Status {
-            id: self.settings.id,
-            incarnation: self.boot.incarnation,
-            epoch: self.routing.epoch(),
-            newest_epoch: self.newest_epoch,
-            ready: self.is_ready(),
-            replicas: self.settings.replication.n,
-            members: self.membership.status(&self.settings, self.routing.shares()),
-            in_flight: self.in_flight(),
-            behind: self.coordinator.behind(now_us),
-            unacknowledged: self.coordinator.unacknowledged(now_us),
-            unseen_copies_us: self.coordinator.stand_ins.unseen_us(&self.counters, now_us),
-            space: self.replica.space,
-            has_empty_disk: self.has_empty_disk(),
-            outdated: self.outdated(),
-            hints_paused: self.coordinator.handoff.is_paused,
-            is_comparing: self.coordinator.is_comparing(),
-            counters: self.counters.clone(),
-        }
-    }
-}

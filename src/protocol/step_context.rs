@@ -18,6 +18,14 @@ use std::collections::VecDeque;
 /// Replies with this tag are for the node itself.
 pub(super) const OWN_TAG: ClientTag = ClientTag::MAX;
 
+/// What this node has sent to itself. It is handled within the same step.
+#[derive(Default)]
+pub(super) struct Loopback {
+    pub messages: VecDeque<Message>,
+    /// To the request with [`OWN_TAG`].
+    pub reply: Option<Reply>,
+}
+
 pub(super) struct StepContext<'a> {
     pub now: Now,
     pub incarnation: u64,
@@ -33,16 +41,13 @@ pub(super) struct StepContext<'a> {
     pub counters: &'a mut Counters,
     /// What is saved from now on must expire later than this, in seconds since 1970.
     pub expiry_floor_s: &'a mut u64,
-    /// The reply to a request that this node has sent to itself.
-    pub decided: &'a mut Option<Reply>,
     /// None, unless this node still has to read data from the other owners.
     pub bootstrap: Option<&'a Bootstrap>,
     /// Set for a moment after this process was suspended: for how long it was.
     pub suspended_ms: Option<u64>,
     /// The wall clock is too far ahead of those of most other nodes.
     pub is_ahead: bool,
-    /// Messages of this node to itself. They are handled within the same step.
-    pub local: &'a mut VecDeque<Message>,
+    pub loopback: &'a mut Loopback,
     pub out: &'a mut Vec<Effect>,
 }
 
@@ -56,7 +61,7 @@ impl<'a> StepContext<'a> {
     /// Sends a message to a replica. A message to this node itself goes through a local queue.
     pub fn send(&mut self, to: NodeId, message: Message) {
         if to == self.settings.id {
-            self.local.push_back(message);
+            self.loopback.messages.push_back(message);
         } else {
             self.out.push(Effect::Send { to, message });
         }
@@ -64,7 +69,7 @@ impl<'a> StepContext<'a> {
 
     pub fn reply(&mut self, tag: ClientTag, reply: Reply) {
         if tag == OWN_TAG {
-            *self.decided = Some(reply);
+            self.loopback.reply = Some(reply);
         } else {
             self.out.push(Effect::Reply { tag, reply });
         }

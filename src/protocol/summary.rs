@@ -19,7 +19,7 @@
 //! Then the summary begins anew.
 
 use super::routing::Routing;
-use super::{Node, Settings, storage};
+use super::{Settings, storage};
 use bytes::Bytes;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::repair::{Comparison, Summary};
@@ -125,21 +125,17 @@ impl RecordSummary {
             owners.filter(|(_, (_, owners))| owners.contains(&peer)).map(|(at, _)| at).collect();
         (!shared.is_empty()).then(|| hashes.compare(&shared, message))
     }
-}
 
-impl Node {
-    /// Whether the summary is not that of the records on its disk, although nothing is being saved.
-    /// Anti-entropy would then see differences that are none, and miss others. For checks.
-    pub fn has_wrong_summary(&self, records: &[(Bytes, Bytes)]) -> bool {
-        let is_settled =
-            self.summary.has_read_all() && self.in_flight().saves == 0 && !self.replica.read_only;
-        let mut right = RecordSummary::new(&self.settings, &self.routing);
-        right.counted = None;
-        for (key, record) in records {
-            right.change(key, 0, self.keyspaces.protocol_at(key).digest(key, record));
-        }
-        let own = self.settings.id;
-        is_settled && right.compare(own, None) != self.summary.compare(own, None)
+    /// Whether it is the summary of these storage keys and digests.
+    pub fn matches<'a>(
+        &self,
+        settings: &Settings,
+        routing: &Routing,
+        digests: impl Iterator<Item = (&'a Bytes, u64)>,
+    ) -> bool {
+        let mut right = RecordSummary { counted: None, ..RecordSummary::new(settings, routing) };
+        digests.for_each(|(key, digest)| right.change(key, 0, digest));
+        right.compare(settings.id, None) == self.compare(settings.id, None)
     }
 }
 

@@ -46,7 +46,7 @@ use super::peer_clocks::Sender;
 use super::step_context::StepContext;
 use super::table::Table;
 use super::wheel::Wheel;
-use super::{ClientTag, InFlight};
+use super::{ClientTag, Effect, InFlight, Timer};
 use bytes::Bytes;
 use quorate_api::{Failure, Message, Operation, Refused, Reply, Request, RequestId};
 use quorate_strategies::NodeId;
@@ -83,6 +83,8 @@ const REBUILDS: usize = 64;
 pub(super) struct Coordinator {
     pending: Table<Pending>,
     wheel: Wheel,
+    /// When the `Sweep` timer fires, if it is set.
+    sweep_at_us: Option<u64>,
     admission: Admission,
     /// Requests whose client still waits, by kind.
     reads: usize,
@@ -116,6 +118,7 @@ impl Coordinator {
             pending: Table::new(sequence),
             wheel: Wheel::new(now_us, timing),
             admission: Admission::new(sequence),
+            sweep_at_us: None,
             reads: 0,
             writes: 0,
             lingering: VecDeque::new(),
@@ -320,6 +323,10 @@ impl Coordinator {
 
     /// Handles the requests that have reached their deadline, or should ask further replicas.
     pub fn sweep(&mut self, ctx: &mut StepContext) {
+        if self.sweep_at_us.take_if(|at_us| *at_us <= ctx.now.mono_us).is_none() {
+            // The request for which the timer was set has ended.
+            return;
+        }
         let mut due = std::mem::take(&mut self.due);
         self.wheel.take_due(ctx.now.mono_us, &mut due);
         for id in due.drain(..) {
@@ -362,9 +369,13 @@ impl Coordinator {
         }
     }
 
-    /// When to call `sweep` next. None while no request is pending.
-    pub fn next_sweep_us(&self) -> Option<u64> {
-        self.wheel.next_us()
+    /// Sets the timer for the next deadline, if a request is pending.
+    pub fn arm_sweep(&mut self, out: &mut Vec<Effect>) {
+        let next_us = self.wheel.next_us();
+        if next_us != self.sweep_at_us {
+            self.sweep_at_us = next_us;
+            out.extend(next_us.map(|at_us| Effect::Timer { at_us, timer: Timer::Sweep }));
+        }
     }
 
     /// Lets one pending request handle an event, and then updates the counts and tables.

@@ -37,8 +37,6 @@ mod scans;
 mod search;
 mod tombstones;
 
-pub use search::Search;
-
 use super::bootstrap::Page;
 use super::peer_clocks::Sender;
 use super::step_context::StepContext;
@@ -55,6 +53,7 @@ use quorate_strategies::KeyHash;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
 use reads::Asked;
+use search::Search;
 use std::collections::hash_map::{Entry, HashMap};
 
 pub(super) struct Replica {

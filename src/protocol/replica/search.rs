@@ -20,12 +20,6 @@ pub struct Search {
     pub moved_us: u64,
 }
 
-impl Search {
-    pub fn new(epoch: u64, moved_us: u64) -> Search {
-        Search { epoch, after: Some(storage::all_records().0), moved_us, ..Search::default() }
-    }
-}
-
 fn is_fenced(ctx: &StepContext, place: &Bytes) -> bool {
     let is_note = *place >= storage::all_tombstones().0;
     let record = if is_note { &storage::tombstone_record(place) } else { place };
@@ -33,6 +27,15 @@ fn is_fenced(ctx: &StepContext, place: &Bytes) -> bool {
 }
 
 impl Replica {
+    /// Starts from the first key, unless the search of this epoch has begun.
+    pub fn begin_search(&mut self, ctx: &StepContext) {
+        let (epoch, moved_us) = (ctx.routing.epoch(), ctx.now.mono_us);
+        if self.search.epoch != epoch {
+            let after = Some(storage::all_records().0);
+            self.search = Search { epoch, after, moved_us, ..Search::default() };
+        }
+    }
+
     /// Reads the next page, once the changes from before the fence are on disk.
     pub fn search(&mut self, ctx: &mut StepContext) {
         let Search { epoch, is_reading: false, has_found: false, .. } = self.search else { return };

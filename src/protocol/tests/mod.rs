@@ -18,12 +18,13 @@ mod writes;
 
 use super::*;
 use bytes::Bytes;
-use quorate_api::{Failure, LastHeard, Level, Operation};
+use quorate_api::{Failure, Header, LastHeard, Level, Message, Operation, Reply, Request};
 use quorate_config::{Limits, Replication, Timing};
 use quorate_strategies::conflict::{Answer, Record};
-use quorate_strategies::{Choice, Detection, Member, Topology};
+use quorate_strategies::{Choice, Detection, Member, NodeId, Topology};
 use std::collections::BTreeMap;
 use std::ops::Bound;
+use std::sync::Arc;
 
 const MS: u64 = 1_000;
 const NETWORK_US: u64 = 200;

@@ -8,57 +8,56 @@
 //!
 //! Both factors are part of the agreement, which is decided together with the epoch.
 
+use super::Epochs;
+use super::members::allowed_for;
 use crate::topology::{ClusterState, EpochState, TopologyChange};
-use crate::{ClientTag, Effect, Node, Now, Settings};
-use quorate_api::cluster::{Agreement, REPLICATION};
+use crate::view::View;
+use crate::{ClientTag, Effect};
+use quorate_api::cluster::REPLICATION;
 use quorate_api::factor::Factor;
 use quorate_api::{Failure, Reply};
 
-impl Settings {
-    /// Takes the replication factors from the agreement of this epoch.
-    pub fn follow_factor(&mut self, agreement: Option<&Agreement>) {
-        if let Some(agreement) = agreement {
-            self.replication.set_factor(&agreement.settings.factor());
-            self.replication.next_factor.clone_from(&agreement.next_factor);
-        }
-    }
-}
-
-impl Node {
-    pub(super) fn resize(
+impl Epochs {
+    pub fn resize(
         &mut self,
-        now: Now,
+        view: &View,
         tag: ClientTag,
         factor: Factor,
         change: TopologyChange,
         out: &mut Vec<Effect>,
     ) {
-        match self.resized(factor, change) {
-            Ok(state) => self.propose_state(now, state, Some(tag), out),
+        match self.resized(view, factor, change) {
+            Ok(state) => self.propose(view, state, Some(tag)),
             Err(failure) => out.push(Effect::Reply { tag, reply: Reply::Failed(failure) }),
         }
     }
 
     /// The state in which ranges begin to move for this factor, if it is allowed now.
-    fn resized(&self, factor: Factor, change: TopologyChange) -> Result<EpochState, Failure> {
-        self.require(REPLICATION).map_err(|it| Failure::Overloaded { what: it.to_string() })?;
-        let members = &self.settings.topology.members;
+    fn resized(
+        &self,
+        view: &View,
+        factor: Factor,
+        change: TopologyChange,
+    ) -> Result<EpochState, Failure> {
+        self.require(view, REPLICATION)
+            .map_err(|it| Failure::Overloaded { what: it.to_string() })?;
+        let members = &view.settings.topology.members;
         factor.check(members).map_err(|it| Failure::Invalid(it.to_string()))?;
-        let mut replication = self.settings.replication.clone();
+        let mut replication = view.settings.replication.clone();
         replication.set_factor(&factor);
         let fits = replication.check(members.len());
         fits.map_err(|it| Failure::Invalid(it.within("replication").to_string()))?;
         let named = self.agreement().into_iter().flat_map(|it| &it.settings.keyspaces);
         for keyspace in named {
-            let fits = keyspace.check(factor.total(), &self.settings.conflict);
+            let fits = keyspace.check(factor.total(), &view.settings.conflict);
             fits.map_err(|it| Failure::Invalid(format!("keyspace `{}`: {it}", keyspace.name)))?;
         }
         let is_repeated = replication.next_factor.as_ref() == Some(&factor);
-        if self.proposed.is_some() || self.settings.next.is_some() && !is_repeated {
+        if self.proposed.is_some() || view.settings.next.is_some() && !is_repeated {
             let what = "another change is in progress (run `quorate cluster wait`)".to_string();
             return Err(Failure::Overloaded { what });
         }
-        let members = self.allowed_for(TopologyChange { cancel: false, ..change }, &factor)?;
+        let members = allowed_for(view, TopologyChange { cancel: false, ..change }, &factor)?;
         let mut agreement = self.agreement().cloned();
         if let Some(agreement) = &mut agreement {
             agreement.revision += 1;

@@ -1,15 +1,13 @@
 //! Hands each message to the part of the node that it is for.
 
-use crate::bootstrap::Page;
 use crate::clock::Drift;
-use crate::epoch_check::Answer;
 use crate::membership::{self, Beat};
 use crate::peer_clocks::Sender;
-use crate::{Effect, Event, Node, Now, replica};
-use bytes::Bytes;
-use quorate_api::{Header, Message, Refused, RequestId};
+use crate::storage::SYSTEM_PREFIX;
+use crate::{Effect, Event, Node, Now, replica, suspension};
+use quorate_api::extension::Extension;
+use quorate_api::{Header, Message};
 use quorate_strategies::NodeId;
-use quorate_strategies::conflict::Record;
 
 impl Node {
     /// Handles a batch of a peer. If the peer's clock is too far ahead, the whole batch is dropped.
@@ -47,16 +45,15 @@ impl Node {
             out.push(Effect::Event(Event::ClockDrift { peer: header.from, ahead_ms }));
             return;
         }
-        if membership::is_plausible(header.heard.incarnation, now) {
-            self.heard_incarnation = self.heard_incarnation.max(header.heard.incarnation);
-        }
-        self.has_voted(now, header.heard.voted, out);
+        self.hearsay.heard(&header, now);
+        self.intake.has_voted(&self.routing, &self.settings, now, header.heard.voted, out);
         // Only a peer that has heard this node has been told of its earlier votes.
         if header.votes && header.heard.incarnation == self.boot.incarnation {
             self.peer_clocks.note_voter(header.from, header.incarnation);
         }
-        self.newest_epoch = self.newest_epoch.max(header.epoch);
-        self.notice_missed_time(now, &header, out);
+        if let Some(missed_us) = suspension::missed_us(&self.peer_clocks, &header, now) {
+            self.age(now, missed_us, out);
+        }
         let Some(sender) = self.peer_clocks.observe(header, self.boot.incarnation, now.mono_us)
         else {
             self.counters.copies_dropped += 1;
@@ -65,72 +62,20 @@ impl Node {
         if sender.newest {
             self.coordinator.handoff.heard(header.from, header.votes, now.mono_us);
         }
-        if self.is_ahead || now.wall_us.saturating_sub(header.wall_us) > self.clock.drift_max_us {
-            self.compare_wall_clocks(now);
+        if self.time.is_ahead()
+            || now.wall_us.saturating_sub(header.wall_us) > self.clock.drift_max_us
+        {
+            self.time.compare_wall_clocks(now, &self.settings, &mut self.peer_clocks);
         }
         let is_behind = header.epoch < self.routing.epoch()
             && messages.iter().any(|message| matches!(message, Message::Heartbeat { .. }));
         if is_behind {
-            self.tell_topology(header.from, out);
+            self.epochs.tell(&self.view(), header.from, out);
         }
         let delay_us = now.wall_us.saturating_sub(header.wall_us);
         for message in messages {
             self.counters.delays.record(&message, delay_us);
             self.message(now, header.from, sender, message, out);
-        }
-    }
-
-    fn fetched(
-        &mut self,
-        now: Now,
-        (from, id): (NodeId, RequestId),
-        records: Vec<(Bytes, Record)>,
-        (next, is_new): (Option<Bytes>, bool),
-        out: &mut Vec<Effect>,
-    ) {
-        // An older page may hold values whose tombstones are gone. It is asked for again.
-        let grace_us = i64::from(self.settings.timing.grace_ms()) * 1_000;
-        let (oldest_us, it) = (now.mono_us as i64 - grace_us, self.bootstrap.as_mut());
-        if it.is_some_and(|it| it.answered((from, id), next, is_new, oldest_us)) {
-            self.restore(now, from, records, out);
-        }
-    }
-
-    /// An operator waits for a repair, also of nodes that went down again and again.
-    pub(super) fn compare_records(&mut self) {
-        self.membership.end_damping();
-        let members = self.settings.topology.members.iter().map(|member| member.id);
-        self.coordinator.compare_all(members.filter(|id| *id != self.settings.id));
-    }
-
-    /// Handles a message about the data that a node reads from the other owners.
-    fn streaming(&mut self, now: Now, from: NodeId, message: Message, out: &mut Vec<Effect>) {
-        let settled = (now.mono_us >= self.settled_us).then_some(self.routing.epoch());
-        match message {
-            Message::Fetch { id, epoch, after, only_gained } if settled == Some(epoch) => {
-                let page = Page { peer: from, id, after, through: None, only_gained };
-                let (_, replica, mut ctx) = self.split(now, out);
-                replica.fetch(&mut ctx, page, Default::default());
-            }
-            Message::FetchMissing { id, epoch, after, through, known, only_gained }
-                if settled == Some(epoch) =>
-            {
-                let (_, replica, mut ctx) = self.split(now, out);
-                replica.fetch(
-                    &mut ctx,
-                    Page { peer: from, id, after, through, only_gained },
-                    known,
-                );
-            }
-            Message::Fetched { id, records, next, is_new } => {
-                self.fetched(now, (from, id), records, (next, is_new), out);
-            }
-            Message::AskEpoch { id, epoch } => self.tell_epoch(from, (id, epoch), out),
-            Message::InEpoch { id, is_new, is_undecided } => {
-                let answer = Answer { is_new, is_undecided };
-                self.bootstrap.iter_mut().for_each(|it| it.confirmed(from, id, answer));
-            }
-            _ => {}
         }
     }
 
@@ -143,7 +88,11 @@ impl Node {
         message: Message,
         out: &mut Vec<Effect>,
     ) {
-        self.notice_proposal(now, &message);
+        if let Message::Prepare { request, .. } | Message::Accept { request, .. } = &message
+            && request.key.starts_with(SYSTEM_PREFIX)
+        {
+            self.decide(now, out, |it, view, _| it.notice_proposal(view, &request.key));
+        }
         match message {
             Message::Apply { .. }
             | Message::Merge { .. }
@@ -157,15 +106,12 @@ impl Node {
                 replica.request(&mut ctx, (from, sender), message, copies_bytes);
             }
             Message::Stored { id: replica::RESTORED, .. }
-            | Message::Refused { id: replica::RESTORED, reason: Refused::OtherEpoch { .. } } => {
-                self.restoring = self.restoring.saturating_sub(1);
-            }
-            Message::Refused { id: replica::RESTORED, .. } => {
-                self.restoring = self.restoring.saturating_sub(1);
-                self.bootstrap.iter_mut().for_each(|bootstrap| bootstrap.start_over(now));
-            }
+            | Message::Refused { id: replica::RESTORED, .. } => self.intake.stored(now, &message),
             Message::Relay { request, record, others } => {
-                self.relay(now, (from, sender), (request, record), &others, out);
+                let write = (&request, &record);
+                self.relays.forward(&self.settings, now, (from, sender), write, &others, out);
+                let merge = Message::Merge { request, record, replaces: None };
+                self.message(now, from, sender, merge, out);
             }
             Message::Relayed { id, owner, newer_version, refused } => {
                 let refused = refused.map(|reason| Message::Refused { id, reason });
@@ -197,7 +143,7 @@ impl Node {
                 let (coordinator, _, mut ctx) = self.split(now, out);
                 coordinator.compared(&mut ctx, from, message);
             }
-            Message::Topology { state } => self.told(now, from, &state, out),
+            Message::Topology { .. } => self.extension(now, from, &message, out),
             Message::Heartbeat { incarnation, hears, unscheduled } => {
                 let (membership, mut ctx) = self.membership_context(now, out);
                 let beat = Beat { incarnation, hears, unscheduled, newest: sender.newest };
@@ -211,6 +157,25 @@ impl Node {
                 let (membership, mut ctx) = self.membership_context(now, out);
                 membership.on_gossip_reply(&mut ctx, from, members, &wanted);
             }
+        }
+    }
+
+    fn extension(&mut self, now: Now, from: NodeId, envelope: &Message, out: &mut Vec<Effect>) {
+        let Ok(Some(extension)) = Extension::decode(envelope) else { return };
+        match extension {
+            Extension::Epoch(state) => self.told_topology(now, &state.json, out),
+            Extension::Offer(offer) => {
+                self.decide(now, out, |it, view, out| it.offered(view, from, offer, out));
+            }
+            Extension::Fenced(progress) => {
+                let counts = self
+                    .decide(now, out, |it, view, out| it.told_progress(view, from, progress, out));
+                if counts {
+                    self.verify_fence(now, out);
+                }
+            }
+            // A hello is for the shell.
+            _ => {}
         }
     }
 }

@@ -2,8 +2,10 @@
 //!
 //! Only the agreement says what became of one, so a repeated or concurrent request is harmless.
 
-use super::creation::REPEAT_US;
-use crate::{ClientTag, Effect, Node, Now};
+use super::Epochs;
+use super::creation::{REPEAT_US, patience_us};
+use crate::view::View;
+use crate::{ClientTag, Effect};
 use bytes::Bytes;
 use quorate_api::cluster::Agreement;
 use quorate_api::keyspace::{Creation, KEYSPACES, Keyspace, Obstacle};
@@ -14,7 +16,7 @@ const MAX_WAITING: usize = 256;
 const RETRY_US: u64 = 5_000_000;
 
 #[derive(Default)]
-pub(crate) struct Wishes {
+pub(super) struct Wishes {
     open: Vec<Wish>,
     /// Why keyspaces of the node file were refused.
     refused: Vec<String>,
@@ -33,23 +35,13 @@ struct Wish {
     propose_at_us: u64,
 }
 
-impl Node {
-    /// Creates those keyspaces of the node file that the cluster lacks. Unless the engine
-    /// `suits_paxos`, this node vetoes linearizable keyspaces. Call it after [`Node::negotiate`].
-    pub fn declare_keyspaces(&mut self, mut keyspaces: Vec<Keyspace>, suits_paxos: bool) {
-        let existing = self.shared_settings().all_keyspaces();
-        keyspaces.retain(|it| it.exists_in(&existing) != Ok(true));
+impl Epochs {
+    /// Begins to create these keyspaces of the node file.
+    pub fn declare_keyspaces(&mut self, now_us: u64, keyspaces: &[Keyspace], suits_paxos: bool) {
         self.wishes.forgets = !suits_paxos;
-        self.wishes.open = keyspaces.iter().map(|it| self.wish(it.clone(), None, 0)).collect();
-        self.keyspaces.declared = keyspaces;
+        self.wishes.open = keyspaces.iter().map(|it| self.wish(it.clone(), None, now_us)).collect();
     }
 
-    /// Whether a keyspace of the node file is neither active nor refused yet.
-    pub fn awaits_keyspaces(&self) -> bool {
-        !self.keyspaces.declared.is_empty()
-    }
-
-    /// Why keyspaces of the node file were refused, oldest first.
     pub fn refused_keyspaces(&self) -> &[String] {
         &self.wishes.refused
     }
@@ -58,60 +50,55 @@ impl Node {
         !(keyspace.linearizable && self.wishes.forgets)
     }
 
-    fn wish(&self, keyspace: Keyspace, tag: Option<ClientTag>, pause_us: u64) -> Wish {
+    fn wish(&self, keyspace: Keyspace, tag: Option<ClientTag>, since_us: u64) -> Wish {
         let revision = self.agreement().map_or(0, |it| it.revision);
-        let since_us = self.stepped_us + pause_us;
         Wish { keyspace, tag, revision, since_us, propose_at_us: since_us }
     }
 
-    pub(crate) fn create_keyspace(
+    /// Queues an operator's request for [`Self::tend_wishes`].
+    pub fn create_keyspace(
         &mut self,
-        now: Now,
+        now_us: u64,
         tag: ClientTag,
         keyspace: Keyspace,
-        out: &mut Vec<Effect>,
-    ) {
+    ) -> Result<(), Failure> {
         if self.wishes.open.len() >= MAX_WAITING {
             let what = format!("{MAX_WAITING} keyspaces are waiting to be created");
-            return out
-                .push(Effect::Reply { tag, reply: Reply::Failed(Failure::Overloaded { what }) });
+            return Err(Failure::Overloaded { what });
         }
-        self.wishes.open.push(self.wish(keyspace, Some(tag), 0));
-        self.tend_keyspaces(now, out);
+        self.wishes.open.push(self.wish(keyspace, Some(tag), now_us));
+        Ok(())
     }
 
-    /// Does what is due for all keyspaces that are being created.
-    pub(crate) fn tend_keyspaces(&mut self, now: Now, out: &mut Vec<Effect>) {
-        self.verify_fence(now, out);
+    /// Does what is due for all keyspaces that are being created. Returns those of the node file
+    /// that are now active or refused.
+    pub fn tend_wishes(&mut self, view: &View, out: &mut Vec<Effect>) -> Vec<Keyspace> {
+        let mut settled = Vec::new();
         for mut wish in std::mem::take(&mut self.wishes.open) {
-            match (self.pursue(now, &mut wish, out), wish.tag) {
+            match (self.pursue(view, &mut wish), wish.tag) {
                 (Ok(false), _) => self.wishes.open.push(wish),
                 (result, Some(tag)) => {
                     let done = |_| Reply::Written { context: Bytes::new(), stand_ins: 0 };
                     out.push(Effect::Reply { tag, reply: result.map_or_else(Reply::Failed, done) });
                 }
                 (Err(Failure::Refused { .. }), None) => {
-                    self.wishes.open.push(self.wish(wish.keyspace, None, RETRY_US));
+                    self.wishes.open.push(self.wish(wish.keyspace, None, view.now_us + RETRY_US));
                 }
                 (result, None) => {
-                    self.keyspaces.declared.retain(|it| *it != wish.keyspace);
+                    settled.push(wish.keyspace);
                     if let Err(Failure::Invalid(why)) = result {
                         self.wishes.refused.push(why);
                     }
                 }
             }
         }
+        settled
     }
 
     /// Takes the next step. Returns whether the keyspace is active.
-    fn pursue(
-        &mut self,
-        now: Now,
-        wish: &mut Wish,
-        out: &mut Vec<Effect>,
-    ) -> Result<bool, Failure> {
+    fn pursue(&mut self, view: &View, wish: &mut Wish) -> Result<bool, Failure> {
         let keyspace = &wish.keyspace;
-        let valid = keyspace.check(self.settings.replication.n, &self.settings.conflict);
+        let valid = keyspace.check(view.settings.replication.n, &view.settings.conflict);
         valid.map_err(|it| Failure::Invalid(it.to_string()))?;
         if keyspace.exists_in(&self.shared_settings().all_keyspaces()).map_err(Failure::Invalid)? {
             return Ok(true);
@@ -132,32 +119,32 @@ impl Node {
             Some(passing) => return Err(unavailable(passing.to_string(), false)),
             None => {}
         }
-        let hindrance = self.hindrance();
-        if self.is_creating_keyspace() && hindrance.is_none() {
-            wish.since_us = wish.since_us.max(now.mono_us);
-        } else if wish.tag.is_some() && now.mono_us > wish.since_us + self.patience_us() {
-            let maybe_done = self.is_creating_keyspace() || wish.propose_at_us > wish.since_us;
+        let hindrance = self.hindrance(view);
+        if self.fenced().is_some() && hindrance.is_none() {
+            wish.since_us = wish.since_us.max(view.now_us);
+        } else if wish.tag.is_some() && view.now_us > wish.since_us + patience_us(view) {
+            let maybe_done = self.fenced().is_some() || wish.propose_at_us > wish.since_us;
             let why = hindrance.unwrap_or_else(|| "the members have not decided in time".into());
             return Err(unavailable(why, maybe_done));
         } else if hindrance.is_none()
             && self.proposed.is_none()
-            && now.mono_us >= wish.propose_at_us
+            && view.now_us >= wish.propose_at_us
         {
-            wish.propose_at_us = now.mono_us + REPEAT_US;
+            wish.propose_at_us = view.now_us + REPEAT_US;
             let fence = |it: &mut Agreement| {
                 it.creation = Some(Creation::new(keyspace.clone(), it.revision, None).into());
             };
-            self.revise(now, fence, out);
+            self.revise(view, fence);
         }
         Ok(false)
     }
 
     /// Why a fence would be in vain now.
-    fn hindrance(&self) -> Option<String> {
-        let down = self.peers().find(|id| !self.health(*id).is_alive()).map(Obstacle::Unavailable);
-        let obstacle = down.or(self.settings.next.as_ref().map(|_| Obstacle::Moving));
-        let inactive = self.require(KEYSPACES).err().map(|it| it.to_string());
-        let unready = || self.why_not_ready().map(str::to_string);
+    fn hindrance(&self, view: &View) -> Option<String> {
+        let down = view.peers().find(|id| !view.health(*id).is_alive()).map(Obstacle::Unavailable);
+        let obstacle = down.or(view.settings.next.as_ref().map(|_| Obstacle::Moving));
+        let inactive = self.require(view, KEYSPACES).err().map(|it| it.to_string());
+        let unready = || view.why_not_ready().map(str::to_string);
         inactive.or(obstacle.map(|it| it.to_string())).or_else(unready)
     }
 }

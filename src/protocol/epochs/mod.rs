@@ -1,0 +1,186 @@
+//! Decides what this node proposes for the next epoch, and finds out what became of it.
+//!
+//! ```text
+//!   operators, timers, peers ─► Epochs ─► take_request ─► the coordinator runs Paxos
+//!                                  ▲                               │
+//!   the node adopts it ◄─ Decision ┴─────────── decided ◄──────────┘
+//! ```
+//!
+//! [`Epochs`] only reads the rest of the node, through a [`View`]. It has one proposal at a time.
+//! [`crate::topology`] describes the protocol.
+
+mod agreement;
+mod creation;
+mod members;
+mod resize;
+mod undecided;
+mod wishes;
+
+pub(crate) use undecided::NEXT_EPOCH;
+
+use crate::storage::SYSTEM_PREFIX;
+use crate::topology::{EpochState, TopologyChange};
+use crate::view::View;
+use crate::{ClientTag, Effect};
+use bytes::Bytes;
+use quorate_api::cluster::SharedSettings;
+use quorate_api::extension::Extension;
+use quorate_api::{Failure, Operation, Reply, Request};
+use quorate_strategies::NodeId;
+
+pub(crate) struct Epochs {
+    /// What applies until the node has an agreement.
+    founding: SharedSettings,
+    negotiation: agreement::Negotiation,
+    proposed: Option<Proposed>,
+    /// The write or read of `proposed`, until the coordinator has it.
+    request: Option<Request>,
+    /// An operator's change that waits for the decision on the first agreement.
+    deferred: Option<(ClientTag, TopologyChange)>,
+    /// When to close the next epoch, which somebody has begun to decide.
+    undecided_us: Option<u64>,
+    settled_us: u64,
+    verification: creation::Verification,
+    wishes: wishes::Wishes,
+}
+
+/// The result of this node's proposal.
+pub(crate) struct Decision {
+    /// What the committee has decided, if that is news.
+    pub state: Option<EpochState>,
+    /// For the operator, once the node has adopted that.
+    pub reply: Option<(ClientTag, Reply)>,
+}
+
+/// A change that this node has proposed.
+struct Proposed {
+    state: EpochState,
+    /// The epoch whose committee decides.
+    in_epoch: u64,
+    /// The operator's request that waits for the result. None: nobody waits.
+    tag: Option<ClientTag>,
+}
+
+impl Proposed {
+    /// Only the first agreement is decided without a new epoch.
+    fn is_first_agreement(&self) -> bool {
+        self.state.members.epoch == self.in_epoch
+    }
+
+    fn key(&self) -> Bytes {
+        let epoch = self.state.members.epoch;
+        match self.is_first_agreement() {
+            true => [SYSTEM_PREFIX, format!("agreement/{epoch}").as_bytes()].concat().into(),
+            false => epoch_key(epoch),
+        }
+    }
+}
+
+fn epoch_key(epoch: u64) -> Bytes {
+    [SYSTEM_PREFIX, format!("epoch/{epoch}").as_bytes()].concat().into()
+}
+
+impl Epochs {
+    pub fn new(founding: SharedSettings) -> Epochs {
+        Epochs {
+            founding,
+            negotiation: Default::default(),
+            proposed: None,
+            request: None,
+            deferred: None,
+            undecided_us: None,
+            settled_us: 0,
+            verification: Default::default(),
+            wishes: Default::default(),
+        }
+    }
+
+    pub fn set_founding(&mut self, founding: SharedSettings) {
+        self.founding = founding;
+    }
+
+    pub fn shared_settings(&self) -> &SharedSettings {
+        self.agreement().map_or(&self.founding, |it| &it.settings)
+    }
+
+    /// The node has switched to a later epoch.
+    pub fn enter(&mut self, view: &View) {
+        let write_timeout_us = u64::from(view.settings.timing.write_timeout_ms) * 1_000;
+        (self.settled_us, self.undecided_us) = (view.now_us + write_timeout_us, None);
+    }
+
+    /// When all writes of the previous epoch have ended. New owners can read this node's data from
+    /// then on. Before that, they could miss a write in progress.
+    pub fn settled_us(&self) -> u64 {
+        self.settled_us
+    }
+
+    /// Tells a peer in an older epoch of this one.
+    pub fn tell(&self, view: &View, to: NodeId, out: &mut Vec<Effect>) {
+        let state = EpochState::new(view.cluster_state(), self.agreement().cloned());
+        out.push(Effect::Send { to, message: Extension::Epoch(state.encode().into()).into() });
+    }
+
+    fn propose(&mut self, view: &View, state: EpochState, tag: Option<ClientTag>) {
+        debug_assert!(self.proposed.is_none(), "one proposal at a time");
+        let proposed = Proposed { state, in_epoch: view.epoch(), tag };
+        let (key, value) = (proposed.key(), proposed.state.encode());
+        let operation =
+            Operation::Put { value, content_type: Bytes::new(), flags: 0, ttl_ms: None };
+        self.proposed = Some(proposed);
+        // An empty context: nothing must have been decided for this epoch.
+        self.ask(key, operation, Some(Bytes::new()));
+    }
+
+    fn ask(&mut self, key: Bytes, operation: Operation, context: Option<Bytes>) {
+        self.request =
+            Some(Request { key, operation, level: None, context, timeout_ms: None, sloppy: None });
+    }
+
+    /// A request for this node's coordinator. Its reply must be passed to [`Self::decided`].
+    pub fn take_request(&mut self) -> Option<Request> {
+        self.request.take()
+    }
+
+    /// Interprets that reply. [`Self::resume`] must follow once the decision is carried out.
+    pub fn decided(&mut self, view: &View, reply: Reply) -> Option<Decision> {
+        let proposed = self.proposed.take()?;
+        let tag = proposed.tag;
+        let (state, reply) = match reply {
+            Reply::Written { .. } => (Some(proposed.state), reply),
+            Reply::Read(ref answer) => {
+                let value = answer.values.first().map(|shown| &shown.payload.value);
+                (value.and_then(|value| serde_json::from_slice(value).ok()), reply)
+            }
+            // Another node has finished this proposal.
+            Reply::Failed(_)
+                if !proposed.is_first_agreement()
+                    && view.cluster_state() == proposed.state.members
+                    && self.agreement() == proposed.state.agreement.as_ref() =>
+            {
+                (None, Reply::Written { context: Bytes::new(), stand_ins: 0 })
+            }
+            Reply::Failed(Failure::OtherVersion { .. }) => {
+                // Another change won this epoch. Until this node has read it, it proposes nothing.
+                if view.epoch() == proposed.in_epoch {
+                    let key = proposed.key();
+                    self.proposed = Some(Proposed { tag: None, ..proposed });
+                    self.ask(key, Operation::Get, None);
+                }
+                // It may be an earlier attempt at the same one.
+                let what =
+                    "another membership change came first; check the members and retry".to_string();
+                (None, Reply::Failed(Failure::Overloaded { what }))
+            }
+            Reply::Failed(_) => (None, reply),
+        };
+        Some(Decision { state, reply: tag.map(|tag| (tag, reply)) })
+    }
+
+    /// Takes up the change that has waited for a decision.
+    pub fn resume(&mut self, view: &View, out: &mut Vec<Effect>) {
+        if let Some((tag, change)) = self.deferred.take() {
+            self.change(view, tag, change, out);
+        }
+    }
+}

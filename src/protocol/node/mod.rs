@@ -1,0 +1,129 @@
+//! A node is made of parts that own their state. This module passes inputs and results between
+//! them.
+
+mod queries;
+mod receive;
+mod start;
+mod step;
+mod streaming;
+mod transition;
+
+use crate::bootstrap::Intake;
+use crate::clock::Clock;
+use crate::coordinator::Coordinator;
+use crate::epochs::Epochs;
+use crate::keyspaces::Keyspaces;
+use crate::membership::{Membership, MembershipContext};
+use crate::peer_clocks::PeerClocks;
+use crate::readiness::Hearsay;
+use crate::relay::Relays;
+use crate::replica::Replica;
+use crate::step_context::{Loopback, OWN_TAG, StepContext};
+use crate::summary::RecordSummary;
+use crate::suspension::Timekeeper;
+use crate::view::View;
+use crate::{Boot, Counters, Effect, Now, Routing, Setup};
+use quorate_strategies::handoff::HintKeeper;
+use std::sync::Arc;
+
+/// The whole protocol state of one node.
+pub struct Node {
+    coordinator: Coordinator,
+    replica: Replica,
+    pub(crate) membership: Membership,
+    epochs: Epochs,
+    intake: Intake,
+    relays: Relays,
+    time: Timekeeper,
+    peer_clocks: PeerClocks,
+    hearsay: Hearsay,
+
+    // What the parts share through a `StepContext`.
+    pub(crate) settings: Setup,
+    boot: Boot,
+    pub(crate) routing: Arc<Routing>,
+    keyspaces: Keyspaces,
+    hint_keeper: Box<dyn HintKeeper>,
+    keeps_copies: bool,
+    clock: Clock,
+    pub(crate) summary: RecordSummary,
+    counters: Counters,
+    expiry_floor_s: u64,
+    loopback: Loopback,
+}
+
+/// A function would borrow all of the node, also its `epochs`.
+macro_rules! view {
+    ($node:ident) => {
+        View {
+            now_us: $node.time.stepped_us(),
+            boot: $node.boot,
+            settings: &$node.settings,
+            routing: &$node.routing,
+            membership: &$node.membership,
+            peer_clocks: &$node.peer_clocks,
+            replica: &$node.replica,
+            hearsay: &$node.hearsay,
+            bootstrap: $node.intake.bootstrap(),
+            is_ahead: $node.time.is_ahead(),
+        }
+    };
+}
+
+impl Node {
+    #[inline]
+    fn view(&self) -> View<'_> {
+        view!(self)
+    }
+
+    /// Lets the epochs handle an event, and the coordinator run what they propose.
+    fn decide<T>(
+        &mut self,
+        now: Now,
+        out: &mut Vec<Effect>,
+        event: impl FnOnce(&mut Epochs, &View, &mut Vec<Effect>) -> T,
+    ) -> T {
+        let result = event(&mut self.epochs, &view!(self), out);
+        if let Some(request) = self.epochs.take_request() {
+            let (coordinator, _, mut ctx) = self.split(now, out);
+            coordinator.client(&mut ctx, OWN_TAG, request);
+        }
+        result
+    }
+
+    /// Borrows the coordinator and the replica, together with all that they need.
+    fn split<'a>(
+        &'a mut self,
+        now: Now,
+        out: &'a mut Vec<Effect>,
+    ) -> (&'a mut Coordinator, &'a mut Replica, StepContext<'a>) {
+        let ctx = StepContext {
+            now,
+            incarnation: self.boot.incarnation,
+            settings: &self.settings,
+            routing: self.routing.as_ref(),
+            keyspaces: &self.keyspaces,
+            hint_keeper: self.hint_keeper.as_ref(),
+            keeps_copies: self.keeps_copies,
+            summary: &mut self.summary,
+            membership: &mut self.membership,
+            clock: &mut self.clock,
+            counters: &mut self.counters,
+            expiry_floor_s: &mut self.expiry_floor_s,
+            bootstrap: self.intake.bootstrap(),
+            suspended_ms: self.time.suspended_ms(),
+            is_ahead: self.time.is_ahead(),
+            loopback: &mut self.loopback,
+            out,
+        };
+        (&mut self.coordinator, &mut self.replica, ctx)
+    }
+
+    fn membership_context<'a>(
+        &'a mut self,
+        now: Now,
+        out: &'a mut Vec<Effect>,
+    ) -> (&'a mut Membership, MembershipContext<'a>) {
+        (&mut self.membership, MembershipContext { now, counters: &mut self.counters, out })
+    }
+}

@@ -1,0 +1,126 @@
+//! Creates a node, and tells it what its disk and its file hold.
+
+use super::{
+    Clock, Coordinator, Epochs, Intake, Keyspaces, Membership, RecordSummary, Relays, Replica,
+    Timekeeper,
+};
+use crate::{BadSettings, Boot, Effect, Node, Now, Routing, Settings, Setup, keeps_copies};
+use quorate_api::cluster::{Agreement, Features};
+use quorate_api::keyspace::Keyspace;
+use quorate_strategies::NodeId;
+use std::sync::Arc;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
+
+impl Node {
+    /// Creates a node. Adds its first effects to `out`: heartbeats to all peers, and the timers.
+    pub fn new(
+        settings: Settings,
+        boot: Boot,
+        now: Now,
+        out: &mut Vec<Effect>,
+    ) -> Result<Node, BadSettings> {
+        Node::from_setup(settings.into(), None, boot, now, out)
+    }
+
+    /// Like `new`, but with an existing placement. The simulator uses this for many nodes with the
+    /// same topology.
+    pub fn sharing(
+        routing: Arc<Routing>,
+        settings: Settings,
+        boot: Boot,
+        now: Now,
+        out: &mut Vec<Effect>,
+    ) -> Result<Node, BadSettings> {
+        Node::from_setup(settings.into(), Some(routing), boot, now, out)
+    }
+
+    /// Like `new` or `sharing`, with the settings that [`Settings`] cannot hold.
+    pub fn from_setup(
+        settings: Setup,
+        routing: Option<Arc<Routing>>,
+        boot: Boot,
+        now: Now,
+        out: &mut Vec<Effect>,
+    ) -> Result<Node, BadSettings> {
+        settings.check()?;
+        let routing = routing.unwrap_or_else(|| Arc::new(Routing::new(&settings)));
+        let incarnation =
+            [settings.id.0, boot.incarnation, boot.actor].map(u64::to_le_bytes).concat();
+        let sequence = xxh3_64_with_seed(&incarnation, settings.seed);
+        let drawn = settings.limits.stagger.then_some(sequence);
+        let members = settings.topology.members.len();
+        let ids: Vec<NodeId> = settings.topology.members.iter().map(|it| it.id).collect();
+        let mut node = Node {
+            keyspaces: Keyspaces::new(settings.conflict.build(), settings.shared().linearizable),
+            epochs: Epochs::new(settings.shared()),
+            keeps_copies: keeps_copies(&settings.replication, &settings.handoff),
+            hint_keeper: settings.handoff.build(),
+            summary: RecordSummary::new(&settings, &routing),
+            routing,
+            clock: Clock::new(settings.timing.max_clock_drift_ms, boot.actor),
+            membership: Membership::new(&settings, boot, now),
+            coordinator: Coordinator::new(now.mono_us, sequence, ids, &settings.timing),
+            replica: Replica::new(sequence, members, settings.limits.in_flight),
+            relays: Relays::new(sequence),
+            intake: Intake::new(),
+            expiry_floor_s: 0,
+            counters: Default::default(),
+            loopback: Default::default(),
+            peer_clocks: Default::default(),
+            hearsay: Default::default(),
+            time: Timekeeper::new(now),
+            settings,
+            boot,
+        };
+        let (membership, mut ctx) = node.membership_context(now, out);
+        membership.start(&mut ctx, drawn);
+        node.fetch_new_ranges(now, out);
+        node.intake.load_progress(out);
+        node.decide(now, out, Epochs::load_next_epoch);
+        let (coordinator, _, mut ctx) = node.split(now, out);
+        coordinator.survey(&mut ctx);
+        Ok(node)
+    }
+
+    /// Sets the keyspaces that the cluster was founded with. Call it before [`Node::negotiate`].
+    pub fn found_keyspaces(&mut self, keyspaces: &[Keyspace]) {
+        self.epochs.set_founding(self.settings.shared().with_keyspaces(keyspaces));
+        self.keyspaces.load(self.epochs.shared_settings(), self.epochs.fenced());
+    }
+
+    /// Makes the node take part in feature activation. `stored` is what [`Node::agreement`]
+    /// returned at the last [`Effect::Topology`].
+    pub fn negotiate(&mut self, supported: Features, fingerprint: u64, stored: Option<Agreement>) {
+        self.epochs.negotiate(supported, fingerprint, stored);
+        self.keyspaces.load(self.epochs.shared_settings(), self.epochs.fenced());
+    }
+
+    /// Creates those keyspaces of the node file that the cluster lacks. Unless the engine
+    /// `suits_paxos`, this node vetoes linearizable keyspaces. Call it after [`Node::negotiate`].
+    pub fn declare_keyspaces(&mut self, mut keyspaces: Vec<Keyspace>, suits_paxos: bool) {
+        let existing = self.shared_settings().all_keyspaces();
+        keyspaces.retain(|it| it.exists_in(&existing) != Ok(true));
+        self.epochs.declare_keyspaces(self.time.stepped_us(), &keyspaces, suits_paxos);
+        self.keyspaces.declare(keyspaces);
+    }
+
+    /// Must be called before the first step if the disk is empty, that is, without
+    /// [`crate::storage::BOOTSTRAPPED`]. The node then reads its data from the other owners before
+    /// it answers requests as a replica.
+    pub fn bootstrap(&mut self, now: Now, out: &mut Vec<Effect>) {
+        self.intake.begin(&self.routing, &self.settings, now);
+        self.go_on_bootstrapping(now, out);
+        self.intake.load_progress(out);
+    }
+
+    /// The same for a node that has never run, on any disk. No write can have counted on it.
+    pub fn bootstrap_at_once(&mut self, now: Now, out: &mut Vec<Effect>) {
+        self.intake.begin_at_once(&self.routing, &self.settings, now);
+        self.go_on_bootstrapping(now, out);
+    }
+
+    /// Tells a node which incarnations have run on its disk since that was empty, oldest first.
+    pub fn follows(&mut self, starts: Vec<u64>) {
+        self.intake.follows(starts);
+    }
+}

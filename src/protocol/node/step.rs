@@ -1,0 +1,201 @@
+//! Hands each input to the part of the node that it is for.
+
+use crate::bootstrap::PROGRESS;
+use crate::coordinator::{self, HINTS};
+use crate::epochs::{Epochs, NEXT_EPOCH};
+use crate::key_protocol::KeyProtocol;
+use crate::peer_clocks::Sender;
+use crate::storage::SYSTEM_PREFIX;
+use crate::{ClientTag, Effect, Input, Node, Now, Timer};
+use quorate_api::{Failure, Operation, Reply, Request};
+use quorate_strategies::NodeId;
+
+impl Node {
+    /// Handles one input. Adds the resulting effects to `out`, in order.
+    pub fn step(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
+        self.time.notice_suspension(now, self.membership.judge_due_us());
+        let jump = self.time.advance(now);
+        if let Some(frozen_us) = jump.frozen_us {
+            self.age(now, frozen_us, out);
+        }
+        if jump.needs_comparison {
+            self.time.compare_wall_clocks(now, &self.settings, &mut self.peer_clocks);
+        }
+        self.handle(now, input, out);
+        self.finish_step(now, out);
+    }
+
+    #[inline]
+    fn handle(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
+        match input {
+            Input::Client { tag, request } => self.client(now, tag, request, out),
+            Input::Change { tag, change } => {
+                self.decide(now, out, |it, view, out| it.change(view, tag, change, out))
+            }
+            Input::CreateKeyspace { tag, keyspace } => {
+                match self.epochs.create_keyspace(now.mono_us, tag, *keyspace) {
+                    Ok(()) => self.tend_keyspaces(now, out),
+                    Err(failure) => out.push(Effect::Reply { tag, reply: Reply::Failed(failure) }),
+                }
+            }
+            Input::Resize { tag, factor, change } => {
+                self.decide(now, out, |it, view, out| it.resize(view, tag, factor, change, out))
+            }
+            Input::CompareRecords => self.compare_records(),
+            Input::Scrub => self.coordinator.scrub.begin(),
+            Input::PauseHints(pause) => self.coordinator.handoff.is_paused = pause,
+            Input::Stop => self.stop(now, out),
+            Input::ReadOnly => self.replica.read_only = true,
+            Input::Space(space) => {
+                self.replica.space = space;
+                self.coordinator.handoff.space = space;
+            }
+            Input::Removed(_) if self.settings.removed.contains(&self.settings.id) => {}
+            Input::Removed(state) => self.told_topology(now, &state, out),
+            Input::Stranger { epoch, is_foreign } => {
+                self.hearsay.called(epoch, is_foreign, self.routing.epoch())
+            }
+            Input::Peer { header, messages } => self.peer(now, header, messages, out),
+            Input::Timer(timer) => self.timer(now, timer, out),
+            Input::Disconnected { peer } => self.disconnected(now, peer, out),
+            Input::Loaded { ticket: PROGRESS, result } => self.intake.resume(self.epoch(), result),
+            Input::Loaded { ticket: NEXT_EPOCH, result } => {
+                self.decide(now, out, |it, view, _| it.loaded_next(view, result))
+            }
+            Input::Loaded { ticket, result } => {
+                let (_, replica, mut ctx) = self.split(now, out);
+                replica.loaded(&mut ctx, ticket, result);
+            }
+            Input::Skipped { ticket } => {
+                let (_, replica, mut ctx) = self.split(now, out);
+                replica.skipped(&mut ctx, ticket);
+            }
+            Input::Scanned { ticket, result } if self.coordinator.has_asked(ticket) => {
+                let (coordinator, _, mut ctx) = self.split(now, out);
+                coordinator.scanned(&mut ctx, ticket, result);
+            }
+            Input::Scanned { ticket, result } => {
+                let (_, replica, mut ctx) = self.split(now, out);
+                replica.scanned(&mut ctx, ticket, result);
+                self.tell_complete();
+            }
+            Input::Saved { ticket: HINTS, result } => {
+                let is_lost = self.coordinator.handoff.saved() && result.is_err();
+                self.counters.hints_dropped += u64::from(is_lost);
+            }
+            Input::Saved { ticket, result } => {
+                let (_, replica, mut ctx) = self.split(now, out);
+                let was_marking = replica.unsaved_marks > 0;
+                replica.saved(&mut ctx, ticket, result);
+                if was_marking {
+                    self.tell_complete();
+                }
+            }
+        }
+    }
+
+    /// Handles what the node has sent to itself.
+    #[inline]
+    fn finish_step(&mut self, now: Now, out: &mut Vec<Effect>) {
+        loop {
+            if let Some(message) = self.loopback.messages.pop_front() {
+                self.message(now, self.settings.id, Sender::own(), message, out);
+            } else if let Some(reply) = self.loopback.reply.take() {
+                self.decided(now, reply, out);
+            } else {
+                break;
+            }
+        }
+        self.go_on_bootstrapping(now, out);
+        self.coordinator.arm_sweep(out);
+    }
+
+    fn stop(&mut self, now: Now, out: &mut Vec<Effect>) {
+        let (membership, mut ctx) = self.membership_context(now, out);
+        membership.stop(&mut ctx);
+    }
+
+    fn disconnected(&mut self, now: Now, peer: NodeId, out: &mut Vec<Effect>) {
+        self.membership.found_slow(peer, now.mono_us);
+        self.epochs.disconnected(peer);
+        let (coordinator, _, mut ctx) = self.split(now, out);
+        coordinator.disconnected(&mut ctx, peer);
+    }
+
+    fn client(&mut self, now: Now, tag: ClientTag, request: Request, out: &mut Vec<Effect>) {
+        let failure = if request.key.starts_with(SYSTEM_PREFIX) {
+            let why = "keys that begin with a zero byte and `quorate/` are reserved";
+            Failure::Invalid(why.to_string())
+        } else if let Some(why) = self.view().refusal() {
+            Failure::Refused { acks: 0, needed: 0, reason: why.to_string(), maybe_done: false }
+        } else if let Operation::Scan(_) = request.operation
+            && let Err(inactive) = self.require(quorate_api::cluster::SCANS)
+            // A scan stores nothing new, so it is enough that all members understand it.
+            && !inactive.waits_for().is_empty()
+        {
+            Failure::Refused { acks: 0, needed: 0, reason: inactive.to_string(), maybe_done: false }
+        } else if let KeyProtocol::Paxos { .. } = self.keyspaces.protocol(&request.key)
+            && let Err(inactive) = self.require(quorate_api::atomic::ATOMICS)
+            && let default_ms = self.keyspaces.of(&request.key).and_then(|it| it.ttl_ms)
+            && coordinator::sets_expiry(&request.operation, default_ms.is_some())
+        {
+            Failure::Refused { acks: 0, needed: 0, reason: inactive.to_string(), maybe_done: false }
+        } else {
+            let (coordinator, _, mut ctx) = self.split(now, out);
+            return coordinator.client(&mut ctx, tag, request);
+        };
+        out.push(Effect::Reply { tag, reply: Reply::Failed(failure) });
+    }
+
+    fn timer(&mut self, now: Now, timer: Timer, out: &mut Vec<Effect>) {
+        match timer {
+            Timer::Sweep => {
+                let (coordinator, _, mut ctx) = self.split(now, out);
+                coordinator.sweep(&mut ctx);
+            }
+            Timer::Heartbeat => {
+                let (membership, mut ctx) = self.membership_context(now, out);
+                membership.beat(&mut ctx);
+                self.relays.expire(now);
+                self.decide(now, out, |it, view, _| it.end_change(view));
+                let (coordinator, _, mut ctx) = self.split(now, out);
+                // Hints go with each round of gossip, but must not wait for a rare one.
+                if ctx.settings.timing.gossip_interval_ms > 1_000 {
+                    coordinator.hand_off(&mut ctx);
+                }
+            }
+            Timer::Gossip => {
+                let (membership, mut ctx) = self.membership_context(now, out);
+                membership.gossip_due(&mut ctx);
+                let (coordinator, _, mut ctx) = self.split(now, out);
+                coordinator.hand_off(&mut ctx);
+            }
+            Timer::Judge => {
+                let (membership, mut ctx) = self.membership_context(now, out);
+                membership.judgement_due(&mut ctx);
+                let (coordinator, replica, mut ctx) = self.split(now, out);
+                replica.summarize(&mut ctx);
+                coordinator.compare_records(&mut ctx);
+                coordinator.collect(&mut ctx);
+                self.tell_complete();
+                self.decide(now, out, Epochs::offer_features);
+                self.tend_keyspaces(now, out);
+            }
+        }
+    }
+
+    /// An operator waits for a repair, also of nodes that went down again and again.
+    fn compare_records(&mut self) {
+        self.membership.end_damping();
+        let members = self.settings.topology.members.iter().map(|member| member.id);
+        self.coordinator.compare_all(members.filter(|id| *id != self.settings.id));
+    }
+
+    /// The machine was frozen for so long.
+    pub(super) fn age(&mut self, now: Now, frozen_us: i64, out: &mut Vec<Effect>) {
+        self.peer_clocks.stood_still(frozen_us, now.mono_us);
+        self.intake.age(frozen_us);
+        let (coordinator, _, mut ctx) = self.split(now, out);
+        coordinator.age(&mut ctx, frozen_us as u64);
+    }
+}

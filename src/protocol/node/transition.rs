@@ -1,0 +1,123 @@
+//! Carries out what was decided: all parts of the node switch to an epoch in the same step.
+
+use crate::epochs::{Decision, Epochs};
+use crate::summary::RecordSummary;
+use crate::topology::{ClusterState, EpochState};
+use crate::{Effect, Event, Node, Now};
+use quorate_api::Reply;
+use quorate_strategies::Member;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+impl Node {
+    /// What was decided on this node's own proposal.
+    pub(super) fn decided(&mut self, now: Now, reply: Reply, out: &mut Vec<Effect>) {
+        let decision = self.decide(now, out, |it, view, _| it.decided(view, reply));
+        let Some(Decision { state, reply }) = decision else { return };
+        if let Some(state) = state {
+            self.learn(now, state, out);
+            let view = self.view();
+            view.peers().for_each(|id| self.epochs.tell(&view, id, out));
+        }
+        out.extend(reply.map(|(tag, reply)| Effect::Reply { tag, reply }));
+        self.decide(now, out, Epochs::resume);
+    }
+
+    pub(super) fn told_topology(&mut self, now: Now, state: &[u8], out: &mut Vec<Effect>) {
+        if let Ok(state) = serde_json::from_slice(state) {
+            self.learn(now, state, out);
+        }
+    }
+
+    /// Takes what is new in a decided state. An agreement that arrives from an earlier epoch is
+    /// ignored: this node may have told the present committee that there is none.
+    fn learn(&mut self, now: Now, state: EpochState, out: &mut Vec<Effect>) {
+        let EpochState { members, agreement } = state;
+        let is_news = members.epoch >= self.epoch()
+            && agreement.is_some_and(|agreement| self.epochs.learn(agreement));
+        if is_news && members.epoch == self.epoch() {
+            out.push(Effect::Topology(self.cluster_state()));
+        }
+        if is_news {
+            self.follow_keyspaces(now, out);
+        }
+        self.adopt(now, members, out);
+        self.tend_keyspaces(now, out);
+    }
+
+    /// Switches to the epoch of `state`. Does nothing if this node is in it or in a later one.
+    pub(crate) fn adopt(&mut self, now: Now, mut state: ClusterState, out: &mut Vec<Effect>) {
+        if state.epoch <= self.routing.epoch() {
+            return;
+        }
+        if state.epoch == self.routing.epoch() + 1 {
+            // The members may have moved since it was proposed.
+            for (id, at) in &mut state.addresses {
+                *at = self.settings.addresses.get(id).unwrap_or(at).clone();
+            }
+        }
+        self.decide(now, out, |it, view, _| it.enter(view));
+        let (topology, next) = (self.settings.topology.clone(), self.settings.next.clone());
+        let known = [
+            Some(self.settings.replication.factor()),
+            self.settings.replication.next_factor.clone(),
+        ];
+        let agreement = self.agreement().cloned();
+        self.settings.follow_factor(agreement.as_ref());
+        let missed_factor = !known.contains(&Some(self.settings.replication.factor()));
+        // No change ends without a node that stays. So this one has lost its disk since, even if it
+        // has read all that other empty nodes had.
+        let ids = |all: &[Member]| all.iter().map(|it| it.id).collect::<BTreeSet<_>>();
+        let has_forgotten = state.has(self.settings.id)
+            && !self.has_empty_disk()
+            && (missed_factor
+                || next
+                    .iter()
+                    .chain([&topology])
+                    .all(|it| ids(&it.members) != ids(&state.members)));
+        state.apply(&mut self.settings);
+        let routing = self.routing.following((&topology, next.as_ref()), &self.settings);
+        self.routing = Arc::new(routing);
+        self.summary = RecordSummary::new(&self.settings, &self.routing);
+        self.membership.follow(&self.settings, now);
+        out.push(Effect::Event(Event::TopologyChanged { epoch: state.epoch }));
+        out.push(Effect::Topology(state));
+        let (_, replica, mut ctx) = self.split(now, out);
+        replica.enter_epoch(&mut ctx);
+        if has_forgotten {
+            out.push(Effect::Remove { ticket: 0, key: crate::storage::BOOTSTRAPPED });
+            self.intake.begin(&self.routing, &self.settings, now);
+        }
+        self.fetch_new_ranges(now, out);
+        self.tell_complete();
+    }
+
+    /// Applies a new agreement. Requests for keys that change their keyspace end first: a retry in
+    /// the new epoch would store a record of the former resolver.
+    fn follow_keyspaces(&mut self, now: Now, out: &mut Vec<Effect>) {
+        let all = self.shared_settings().all_keyspaces();
+        let (coordinator, _, mut ctx) = self.split(now, out);
+        let before = ctx.keyspaces;
+        coordinator.end_requests(&mut ctx, |key| all.iter().any(|it| before.would_take(it, key)));
+        self.keyspaces.load(self.epochs.shared_settings(), self.epochs.fenced());
+    }
+
+    /// Does what is due for all keyspaces that are being created.
+    pub(super) fn tend_keyspaces(&mut self, now: Now, out: &mut Vec<Effect>) {
+        self.verify_fence(now, out);
+        let settled = self.decide(now, out, Epochs::tend_wishes);
+        self.keyspaces.settle(&settled);
+    }
+
+    pub(super) fn verify_fence(&mut self, now: Now, out: &mut Vec<Effect>) {
+        let Some(may_search) = self.decide(now, out, |it, view, _| it.enter_fence(view)) else {
+            return;
+        };
+        let (_, replica, mut ctx) = self.split(now, out);
+        replica.begin_search(&ctx);
+        if may_search {
+            replica.search(&mut ctx);
+        }
+        self.decide(now, out, Epochs::verify_fence);
+    }
+}
