@@ -47,6 +47,8 @@
 //!   its own write.
 //! * The size of all tables is limited. If one is full, the request fails as overloaded.
 //!
+//! `audit` asserts those that one node can check, in debug builds and in the simulator.
+//!
 //! # Caveats
 //!
 //! * A node connects to the addresses in its settings. If a peer gets a new address, gossip spreads
@@ -60,6 +62,7 @@
 //!   a write that the newer one overtakes on its way to one owner while another one is silent.
 
 mod acceptor;
+mod audit;
 mod bootstrap;
 mod branch;
 mod clock;

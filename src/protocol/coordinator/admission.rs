@@ -19,6 +19,7 @@
 //!   one again. It may take half of the timeout.
 //! * Large probes are rare. If they hit slow ranges, large writes to healthy ones are refused, too.
 
+use crate::audit::Balance;
 use crate::step_context::StepContext;
 use quorate_api::room::{SIZE_CLASSES, change_bytes, has_room, size_class};
 use quorate_api::{Failure, Level, Message, Refused, RequestId};
@@ -181,6 +182,20 @@ impl Admission {
     /// Whether a request holds a large record while room gets scarce.
     pub fn crowds(&self, id: RequestId) -> bool {
         self.held_bytes > HELD_BYTES / 4 && self.held.contains_key(&id)
+    }
+
+    /// Compares its counts with the writes that wait, and with the requests that exist.
+    pub fn balances(
+        &self,
+        waiting: impl Iterator<Item = Admitted>,
+        exists: impl Fn(RequestId) -> bool,
+    ) -> [Balance; 2] {
+        let admitted: u64 = self.queues.iter().flat_map(|it| it.bytes).sum();
+        let held = self.held.iter().filter(|(id, _)| exists(**id)).map(|(_, bytes)| bytes);
+        [
+            ("admitted bytes", admitted as usize, waiting.map(|it| it.bytes as usize).sum()),
+            ("held bytes", self.held_bytes, held.sum()),
+        ]
     }
 
     pub fn release(&mut self, id: RequestId) {

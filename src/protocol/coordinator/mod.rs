@@ -32,6 +32,7 @@ mod pending;
 mod proposal;
 mod purpose;
 mod read;
+mod recount;
 mod register;
 mod request;
 mod restore;

@@ -59,7 +59,7 @@ const QUICK_READS: u32 = 3;
 const ROUND_BYTES: usize = 1 << 20;
 
 pub(super) struct Proposal {
-    client: ClientRequest,
+    pub client: ClientRequest,
     command: Box<Command>,
     /// The epoch of the topology that the owners and quorums belong to.
     epoch: u64,

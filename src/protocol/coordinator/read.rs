@@ -45,7 +45,7 @@ use quorate_strategies::conflict::{Answer, Change, Record};
 const OVERTAKEN_MAX: u32 = 4;
 
 pub(super) struct Read {
-    client: ClientRequest,
+    pub client: ClientRequest,
     purpose: Purpose,
     /// The epoch of the topology that `owners` and `quorum` belong to.
     epoch: u64,

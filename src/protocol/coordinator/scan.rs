@@ -39,7 +39,7 @@ const BYTES_PER_RECORD: usize = 4 << 10;
 const GATHERS: usize = 128;
 
 pub(super) struct Scan {
-    client: ClientRequest,
+    pub client: ClientRequest,
     query: scan::Scan,
     level: Level,
     deadline_us: u64,

@@ -54,7 +54,7 @@ use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Attempt, Change, Issued, Record, Stamp};
 
 pub(super) struct Write {
-    client: ClientRequest,
+    pub client: ClientRequest,
     pub admitted: Admitted,
     change: Change,
     /// Names the versions that this write replaces: those that the client has seen, and those that

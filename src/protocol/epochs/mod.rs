@@ -177,6 +177,12 @@ impl Epochs {
         Some(Decision { state, reply: tag.map(|tag| (tag, reply)) })
     }
 
+    /// The operators' requests that have no reply yet.
+    pub fn open_tags(&self) -> impl Iterator<Item = ClientTag> {
+        let proposed = self.proposed.iter().filter_map(|it| it.tag);
+        proposed.chain(self.deferred.iter().map(|it| it.0)).chain(self.wishes.tags())
+    }
+
     /// Takes up the change that has waited for a decision.
     pub fn resume(&mut self, view: &View, out: &mut Vec<Effect>) {
         if let Some((tag, change)) = self.deferred.take() {

@@ -24,6 +24,12 @@ pub(super) struct Wishes {
     forgets: bool,
 }
 
+impl Wishes {
+    pub fn tags(&self) -> impl Iterator<Item = ClientTag> {
+        self.open.iter().filter_map(|it| it.tag)
+    }
+}
+
 struct Wish {
     keyspace: Keyspace,
     /// None: it is from the node file.

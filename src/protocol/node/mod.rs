@@ -8,6 +8,7 @@ mod step;
 mod streaming;
 mod transition;
 
+use crate::audit::Audit;
 use crate::bootstrap::Intake;
 use crate::clock::Clock;
 use crate::coordinator::Coordinator;
@@ -37,6 +38,7 @@ pub struct Node {
     time: Timekeeper,
     peer_clocks: PeerClocks,
     hearsay: Hearsay,
+    audit: Option<Box<Audit>>,
 
     // What the parts share through a `StepContext`.
     pub(crate) settings: Setup,

@@ -1,8 +1,8 @@
 //! Creates a node, and tells it what its disk and its file hold.
 
 use super::{
-    Clock, Coordinator, Epochs, Intake, Keyspaces, Membership, RecordSummary, Relays, Replica,
-    Timekeeper,
+    Audit, Clock, Coordinator, Epochs, Intake, Keyspaces, Membership, RecordSummary, Relays,
+    Replica, Timekeeper,
 };
 use crate::{BadSettings, Boot, Effect, Node, Now, Routing, Settings, Setup, keeps_copies};
 use quorate_api::cluster::{Agreement, Features};
@@ -68,6 +68,7 @@ impl Node {
             loopback: Default::default(),
             peer_clocks: Default::default(),
             hearsay: Default::default(),
+            audit: cfg!(debug_assertions).then(|| Box::new(Audit::new(settings.id.to_string()))),
             time: Timekeeper::new(now),
             settings,
             boot,
@@ -80,6 +81,12 @@ impl Node {
         let (coordinator, _, mut ctx) = node.split(now, out);
         coordinator.survey(&mut ctx);
         Ok(node)
+    }
+
+    /// Makes each step panic, with this name in the message, if it breaks an invariant of the
+    /// protocol. A debug build always does. Call it before the first step.
+    pub fn assert_invariants(&mut self, name: String) {
+        self.audit = Some(Box::new(Audit::new(name)));
     }
 
     /// Sets the keyspaces that the cluster was founded with. Call it before [`Node::negotiate`].

@@ -13,6 +13,23 @@ use quorate_strategies::NodeId;
 impl Node {
     /// Handles one input. Adds the resulting effects to `out`, in order.
     pub fn step(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
+        let Some(mut audit) = self.audit.take() else { return self.run(now, input, out) };
+        let position = |it: &Node| (it.epoch(), it.agreement().map_or(0, |it| it.revision));
+        let (before, first) = (position(self), out.len());
+        // A wrong count stays wrong, so not every step needs to pay for a recount.
+        let recounts = matches!(input, Input::Timer(Timer::Judge));
+        audit.input(&input);
+        self.run(now, input, out);
+        audit.effects(&self.keyspaces, &out[first..]);
+        audit.moved(before, position(self), &out[first..]);
+        if recounts {
+            let held = self.coordinator.open_tags().chain(self.epochs.open_tags());
+            audit.recount(held, self.coordinator.balances().chain(self.replica.balances()));
+        }
+        self.audit = Some(audit);
+    }
+
+    fn run(&mut self, now: Now, input: Input, out: &mut Vec<Effect>) {
         self.time.notice_suspension(now, self.membership.judge_due_us());
         let jump = self.time.advance(now);
         if let Some(frozen_us) = jump.frozen_us {

@@ -33,6 +33,7 @@ mod damage;
 mod latch;
 mod listing;
 mod reads;
+mod recount;
 mod scans;
 mod search;
 mod tombstones;

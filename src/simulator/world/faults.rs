@@ -102,6 +102,7 @@ impl World {
         let setup = Setup::new(settings, self.extras.clone());
         let mut node = Node::from_setup(setup, Some(routing), boot, now, &mut effects)
             .map_err(|error| cannot_start(error.to_string()))?;
+        node.assert_invariants(format!("{id} with seed {}", self.config.seed));
         node.found_keyspaces(&self.config.cluster.keyspaces);
         node.negotiate(features, 0, agreement);
         node.declare_keyspaces(Vec::new(), self.config.cluster.suits_paxos());

@@ -100,7 +100,9 @@ fn describe_message(message: &Message) -> Option<String> {
         Message::Compare { .. } => "compare records".to_string(),
         Message::Records { lacks: true, .. } => "hashes of records that it lacks".to_string(),
         Message::Records { .. } => "hashes of records".to_string(),
-        Message::Topology { .. } if message.class() != Class::Control => format!("{:?}", Kind::of(message)?),
+        Message::Topology { .. } if message.class() != Class::Control => {
+            format!("{:?}", Kind::of(message)?)
+        }
         Message::Heartbeat { .. }
         | Message::Gossip { .. }
         | Message::GossipReply { .. }
