@@ -49,7 +49,7 @@ impl<B: JsonSchema + 'static, E: JsonSchema + Serialize + Default + 'static> Ext
     {
         // Each part reads the text itself, so that its errors have their positions.
         let BaseOnly::<B, E>(base, _) = yaml::read(text)?;
-        Ok(Extended { base, extras: yaml::read(text)? })
+        Ok(Extended { base, extras: yaml::read_part(text)? })
     }
 
     /// For a function that returns the released type. `successor` is the one that returns `Self`.

@@ -17,7 +17,7 @@ macro_rules! settings {
 
 settings! {
     #[serde(deny_unknown_fields)]
-    Base { id: u8, timing: Timing }
+    Base { id: u8, rack: String, timing: Timing }
     #[serde(deny_unknown_fields)]
     Timing { old_ms: u32 }
 
@@ -29,7 +29,7 @@ settings! {
     }
 
     #[serde(deny_unknown_fields)]
-    Whole { id: u8, timing: WholeTiming, title: String }
+    Whole { id: u8, rack: String, timing: WholeTiming, title: String }
     #[serde(deny_unknown_fields)]
     WholeTiming { old_ms: u32, #[schemars(range(max = 9))] new_ms: u32 }
 }
@@ -42,6 +42,7 @@ fn documents() -> Vec<String> {
     let mut all = ["", "timing:", "timing: 3", "[]", "1: 2", "id: &a 4\ntiming: {new_ms: *a}"]
         .map(String::from)
         .to_vec();
+    all.extend(["1e999", ".inf", "no", "0x1f"].map(|it| format!("rack: {it}")));
     for (at, field) in fields.into_iter().enumerate() {
         let name = field.split(':').next().unwrap();
         let twice = format!("{field}\n{}{field}", if at < 2 { "" } else { "  " });
