@@ -61,6 +61,7 @@ mod hot_keys;
 mod http;
 mod identity;
 mod inbox;
+mod incarnation;
 mod join;
 mod keyspaces;
 mod layout;

@@ -299,6 +299,9 @@ impl Running {
         test: UnderTest,
         security: Arc<Security>,
     ) -> Result<Running, ServeError> {
+        if !test.first_start {
+            super::incarnation::wait_until_unused(&config.data).await;
+        }
         let mut listeners = prepare(&config, &security).await?;
         let kept = origin::check_identity(&config)?;
         let identity = claim(&config, &mut listeners).await?;
