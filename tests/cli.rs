@@ -1,6 +1,6 @@
 //! The command line as a person or a script meets it: what it prints where, and its exit codes.
 
-use crate::common::Cluster;
+use crate::common::{Cluster, free_addresses};
 use std::process::{Command, Output, Stdio};
 
 fn quorate(arguments: &[&str]) -> Command {
@@ -12,12 +12,6 @@ fn quorate(arguments: &[&str]) -> Command {
 fn run(arguments: &[&str]) -> (Option<i32>, String, String) {
     let Output { status, stdout, stderr } = quorate(arguments).output().unwrap();
     (status.code(), String::from_utf8(stdout).unwrap(), String::from_utf8(stderr).unwrap())
-}
-
-/// A port that nobody listens on, as long as nobody takes it meanwhile.
-fn closed_port() -> String {
-    let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-    listener.local_addr().unwrap().to_string()
 }
 
 #[test]
@@ -48,7 +42,7 @@ fn an_unknown_family_is_named_with_the_near_one() {
 
 #[test]
 fn a_cluster_that_is_not_there_could_not_be_asked() {
-    let address = closed_port();
+    let address = free_addresses(1)[0].to_string();
     // A token may begin like an option.
     let put = ["put", "k", "v", "--context", "-yVMbxz9eN1mN5Zo_9bgAQ"];
     for arguments in [&["get", "k"][..], &put, &["status"]] {
@@ -74,7 +68,7 @@ fn bad_flags_are_refused_with_what_is_allowed() {
 
 #[test]
 fn the_environment_names_the_cluster() {
-    let address = closed_port();
+    let address = free_addresses(1)[0].to_string();
     let output = quorate(&["get", "k"]).env("QUORATE_CLUSTER", &address).output().unwrap();
     assert!(String::from_utf8(output.stderr).unwrap().contains(&address));
 }

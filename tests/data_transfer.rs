@@ -1,6 +1,6 @@
 //! Scans, export, import, backup and restore on real nodes.
 
-use crate::common::{Cluster, until};
+use crate::common::{Cluster, output_with, until};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fs;
@@ -24,8 +24,9 @@ fn run(cluster: &Cluster, arguments: &[&str], input: &[u8]) -> (i32, String, Str
     file.write_all(input).unwrap();
     file.rewind().unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
-    command.args(arguments).args(["--cluster", &cluster.grpc(1).to_string()]).stdin(file);
-    let (output, text) = (command.output().unwrap(), |bytes| String::from_utf8(bytes).unwrap());
+    command.args(arguments).args(["--cluster", &cluster.grpc(1).to_string()]);
+    let (output, text) =
+        (output_with(&mut command, file), |bytes| String::from_utf8(bytes).unwrap());
     (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
 }
 

@@ -1,6 +1,6 @@
 //! Disk space returns after deletes, by itself and on demand.
 
-use crate::common::{Cluster, until};
+use crate::common::{Cluster, output, until};
 use rand::{Rng, SeedableRng};
 use std::process::Command;
 
@@ -42,7 +42,7 @@ fn the_command_returns_less_than_half_too() {
     let compact = |words: &[&str]| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
         command.args(["cluster", "compact", "--cluster", &cluster.grpc(1).to_string()]);
-        command.args(words).output().unwrap().status.code()
+        output(command.args(words)).status.code()
     };
     assert_eq!((compact(&[]), compact(&["n7"])), (Some(0), Some(1)));
     let report = cluster.request(1, "GET", "/v1/admin/compact", &[], b"").json();

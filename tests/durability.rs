@@ -1,6 +1,6 @@
 //! Writes that were acknowledged with `sync: always` survive kill -9.
 
-use crate::common::{Cluster, http};
+use crate::common::{Cluster, SetOnDrop, http, until};
 use std::fs::{self, File};
 use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
@@ -40,11 +40,10 @@ fn write_until_killed(cluster: &mut Cluster, kill_after: usize) -> Vec<String> {
                 })
             })
             .collect();
-        while count.load(Ordering::Relaxed) < kill_after {
-            thread::yield_now();
-        }
+        let stops = SetOnDrop(&stop);
+        until("writes are acknowledged", || count.load(Ordering::Relaxed) >= kill_after);
         cluster.kill(1);
-        stop.store(true, Ordering::Relaxed);
+        drop(stops);
         writers.into_iter().flat_map(|writer| writer.join().unwrap()).collect()
     })
 }

@@ -88,8 +88,8 @@ fn a_node_file_may_add_keyspaces_but_not_change_them() {
     edit(&cluster, 2, "n: 2}", "n: 2}, keyspaces: [{name: plain, prefix: 'lock:'}]");
     cluster.kill(2);
     cluster.spawn(2);
-    until("n2 refuses to start", || cluster.log(2).contains("a keyspace cannot be changed"));
-    assert!(!cluster.child(2).wait().unwrap().success());
+    assert!(!cluster.wait_exit(2).success());
+    assert!(cluster.log(2).contains("a keyspace cannot be changed"));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Linearizable keys on real processes that are killed and started again.
 
 use crate::common::http::try_request;
-use crate::common::{Cluster, until};
+use crate::common::{Cluster, SetOnDrop, until};
 use quorate::atomic::{Atomic, Update};
 use quorate::client::{CallOptions, Client, Options};
 use std::net::SocketAddr;
@@ -38,6 +38,7 @@ fn a_counter_has_every_acknowledged_increment_once_while_nodes_are_killed() {
     let nodes: Vec<SocketAddr> = (1..=5).map(|node| cluster.http(node)).collect();
     let (increments, ends) = (Increments::default(), AtomicBool::new(false));
     thread::scope(|scope| {
+        let _ends = SetOnDrop(&ends);
         for client in 0..CLIENTS {
             let (nodes, increments, ends) = (&nodes, &increments, &ends);
             scope.spawn(move || {
@@ -51,12 +52,9 @@ fn a_counter_has_every_acknowledged_increment_once_while_nodes_are_killed() {
         }
         for node in 1..=5 {
             let before = increments.done.load(Relaxed);
-            while increments.done.load(Relaxed) < before + 50 {
-                thread::yield_now();
-            }
+            until("the counter grows", || increments.done.load(Relaxed) >= before + 50);
             cluster.restart(node);
         }
-        ends.store(true, Relaxed);
     });
     (1..=5).for_each(|node| cluster.wait_complete(node));
     let read = cluster.request(1, "GET", COUNTER, &[], b"");

@@ -45,7 +45,7 @@ fn change_file(cluster: &Cluster, node: usize, change: impl FnOnce(String) -> St
 }
 
 fn quorate(arguments: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_quorate")).args(arguments).output().unwrap()
+    common::output(Command::new(env!("CARGO_BIN_EXE_quorate")).args(arguments))
 }
 
 fn write_all(cluster: &Cluster, node: usize, value: &str) {

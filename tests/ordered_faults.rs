@@ -2,14 +2,12 @@
 //! orders are not renewed, as after `kill -9` of whoever gave them.
 
 use crate::common::http::Response;
-use crate::common::{Cluster, until};
+use crate::common::{Cluster, output, until};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 
 /// Longer than any test takes.
 const FOR_GOOD_MS: u32 = 600_000;
-/// Long enough to see the fault, even on a busy machine.
-const SHORT_MS: u32 = 3_000;
 
 fn start(nodes: usize, cluster: &str) -> Cluster {
     let mut started = Cluster::prepare(nodes, cluster);
@@ -65,9 +63,11 @@ fn a_slow_link_delays_the_messages_that_it_names() {
 fn a_cut_link_is_whole_again_when_nobody_renews_the_order() {
     let cluster = start(3, "engine: memory");
     let cut = |to| link(to, None, json!({"loss": 1.0}));
-    order(&cluster, 1, SHORT_MS, json!({"links": [cut(2), cut(3)]}));
+    let conditions = json!({"links": [cut(2), cut(3)]});
+    order(&cluster, 1, FOR_GOOD_MS, conditions.clone());
     let refused = put(&cluster, 1, "a");
     assert!(refused.status >= 500, "{}", refused.text());
+    order(&cluster, 1, 1, conditions);
     until("the link is whole again", || put(&cluster, 1, "a").status == 200);
     (1..=3).for_each(|node| cluster.wait_complete(node));
 }
@@ -127,8 +127,10 @@ fn peers_ignore_a_node_whose_clock_is_far_ahead_until_it_is_right_again() {
         line.and_then(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).unwrap()
     };
     assert_eq!(dropped(), 0.0);
-    order(&cluster, 1, SHORT_MS, json!({"clock": {"ahead_ms": 3_600_000}}));
+    let conditions = json!({"clock": {"ahead_ms": 3_600_000}});
+    order(&cluster, 1, FOR_GOOD_MS, conditions.clone());
     until("batches of the fast clock are dropped", || dropped() > 0.0);
+    order(&cluster, 1, 1, conditions);
     until("the clock is right again", || cluster.log(1).contains("injected faults ended"));
     cluster.wait_complete(2);
 }
@@ -137,9 +139,11 @@ fn peers_ignore_a_node_whose_clock_is_far_ahead_until_it_is_right_again() {
 fn a_node_whose_disk_hangs_is_not_ready_until_it_answers() {
     let cluster = start(1, "replication: {n: 1, r: 1, w: 1}");
     let says = |words| cluster.request(1, "GET", "/health/ready", &[], b"").text().contains(words);
-    order(&cluster, 1, SHORT_MS, json!({"disk": {"slow": "constant(8s)"}}));
+    let conditions = json!({"disk": {"slow": "constant(8s)"}});
+    order(&cluster, 1, FOR_GOOD_MS, conditions.clone());
     assert_eq!(put(&cluster, 1, "a").status, 504);
     until("the node names its disk", || says("for its disk"));
+    order(&cluster, 1, 1, conditions);
     until("the node is ready again", || put(&cluster, 1, "b").status == 200 && says("ready"));
 }
 
@@ -174,6 +178,6 @@ fn hints_wait_sees_the_write_that_a_quiet_node_has_just_taken() {
     assert_eq!(cluster.request(1, "PUT", "/v1/kv/a", &[], b"value").status, 200);
     let mut wait = std::process::Command::new(env!("CARGO_BIN_EXE_quorate"));
     wait.args(["hints", "wait", "--cluster", &cluster.grpc(1).to_string()]);
-    assert!(wait.output().unwrap().status.success());
+    assert!(output(&mut wait).status.success());
     assert_eq!(cluster.request(3, "GET", "/v1/kv/a?r=one", &[], b"").status, 200);
 }

@@ -2,7 +2,7 @@
 
 use crate::common::experiment::{SHORT, experiment, stderr};
 use crate::common::load::Load;
-use crate::common::{Cluster, free_addresses, until};
+use crate::common::{Cluster, free_addresses, output, until};
 use quorate_client::{Connector, Credentials, Options};
 use rustix::process::Signal;
 use std::fs;
@@ -22,7 +22,7 @@ fn command(folder: &Path, line: &str) -> Command {
 
 /// Standard output, or all output of a command that fails.
 fn run(folder: &Path, line: &str) -> Result<String, String> {
-    let output = command(folder, line).output().unwrap();
+    let output = output(&mut command(folder, line));
     let [out, error] = [output.stdout, output.stderr].map(|it| String::from_utf8(it).unwrap());
     if output.status.success() { Ok(out) } else { Err(out + &error) }
 }
@@ -56,7 +56,7 @@ fn rolling_restarts_turn_on_tls_and_access_control_without_a_failed_request() {
             let file = format!("{}  tls: {{{TLS}, mode: {mode}}}\n  {users}\n", plain[node - 1]);
             fs::write(cluster.config_path(node), file).unwrap();
             cluster.signal(node, Signal::TERM);
-            assert!(cluster.child(node).wait().unwrap().success());
+            assert!(cluster.wait_exit(node).success());
             cluster.restart(node);
             for via in 1..=3 {
                 let read = format!("get early --level all --timeout-ms 2000 --node {via} {flags}");

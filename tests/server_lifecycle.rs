@@ -1,35 +1,20 @@
 //! Starting, stopping and losing real nodes.
 
 use crate::common;
-use crate::common::Cluster;
+use crate::common::{Cluster, until_some as until};
 use rustix::process::Signal;
 use std::fs;
 use std::io::Write;
 use std::net::TcpListener;
 use std::process::{Command, ExitStatus};
-use std::time::{Duration, Instant};
 
 const QUICK: &str = "timing: {heartbeat_interval_ms: 100, gossip_interval_ms: 100, \
     write_timeout_ms: 1000}\n  strategies: {detection: {heartbeat: {interval_ms: 100, \
     suspect_after_ms: 300, down_after_ms: 600}}}";
 
-/// A test that waits for longer has failed.
-const LIMIT: Duration = Duration::from_secs(30);
-
-fn until<T>(what: &str, mut condition: impl FnMut() -> Option<T>) -> T {
-    let started = Instant::now();
-    loop {
-        if let Some(found) = condition() {
-            return found;
-        }
-        assert!(started.elapsed() < LIMIT, "waited in vain for: {what}");
-        std::thread::sleep(Duration::from_millis(20));
-    }
-}
-
 fn terminate(cluster: &mut Cluster, node: usize) -> ExitStatus {
     cluster.signal(node, Signal::TERM);
-    until("the node ends", || cluster.child(node).try_wait().unwrap())
+    cluster.wait_exit(node)
 }
 
 fn put(cluster: &Cluster, node: usize, path: &str, value: &str) -> common::http::Response {
@@ -65,6 +50,37 @@ fn a_stopped_node_exits_in_order_and_comes_back_with_its_data() {
     assert_ne!(actor(&cluster), first_actor, "no actor has two lives");
     let read = cluster.request(2, "GET", "/v1/kv/k?r=1", &[], b"");
     assert_eq!((read.status, read.text().as_str()), (200, "kept"));
+}
+
+/// Peers ignore an incarnation that they have seen stop.
+#[test]
+fn quick_starts_on_restored_empty_and_earlier_folders_repeat_no_incarnation() {
+    let mut cluster = Cluster::prepare(1, "replication: {n: 1}");
+    let data = cluster.data_path(1);
+    let mut incarnations = Vec::new();
+    let mut start_and_move_to = |name: &str| {
+        cluster.spawn(1);
+        cluster.wait_for(1, "/v1/status", 200);
+        let status = cluster.request(1, "GET", "/v1/status", &[], b"").json();
+        incarnations.push(status["incarnation"].as_u64().unwrap());
+        cluster.kill(1);
+        fs::rename(&data, data.with_file_name(name)).unwrap();
+    };
+    let engine = |words: [&str; 3]| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
+        command.arg("engine").args(words).current_dir(data.parent().unwrap());
+        assert!(common::output(&mut command).status.success(), "{words:?}");
+    };
+    start_and_move_to("first");
+    engine(["snapshot", "first", "snapshot"]);
+    for name in ["restored", "restored again"] {
+        engine(["restore", "snapshot", "n1"]);
+        start_and_move_to(name);
+    }
+    start_and_move_to("empty");
+    fs::rename(data.with_file_name("first"), &data).unwrap();
+    start_and_move_to("earlier");
+    assert!(incarnations.is_sorted_by(|a, b| a < b), "{incarnations:?}");
 }
 
 #[test]
@@ -159,7 +175,7 @@ fn a_node_refuses_data_of_another_topology() {
     let mut refused = |changed: &str| {
         fs::write(&file, before.replace("cluster:\n", changed)).unwrap();
         cluster.spawn(1);
-        let status = until("the node refuses", || cluster.child(1).try_wait().unwrap());
+        let status = cluster.wait_exit(1);
         let log = cluster.log(1);
         assert_eq!(status.code(), Some(2), "{log}");
         log.lines().last().unwrap().to_string()
@@ -311,7 +327,7 @@ fn idle_clients_stop_neither_a_growing_engine_nor_the_operator() {
     let _http = [(); 35].map(|()| idle(cluster.http(1), b"GET / HTTP/1.1\r\nHost: x\r\n\r\n"));
     let mut repair = Command::new(env!("CARGO_BIN_EXE_quorate"));
     let repair = repair.args(["cluster", "repair", "--cluster", &cluster.grpc(1).to_string()]);
-    assert!(repair.output().unwrap().status.success());
+    assert!(common::output(repair).status.success());
     // They count like tables.
     for file in 0..150 {
         std::fs::write(cluster.data_path(1).join(format!("engine/other{file}")), "").unwrap();
@@ -478,8 +494,6 @@ fn a_node_that_gets_an_earlier_folder_back_reads_what_it_has_acknowledged_since(
     let (data, aside) = (cluster.data_path(3), cluster.data_path(3).with_extension("aside"));
     terminate(&mut cluster, 3);
     fs::rename(&data, &aside).unwrap();
-    // Starts on different folders are told apart by their second.
-    std::thread::sleep(Duration::from_secs(1));
     cluster.spawn(3);
     cluster.wait_ready(3);
     terminate(&mut cluster, 2);
@@ -521,7 +535,7 @@ fn a_node_whose_folder_is_gone_takes_no_more_writes() {
     assert_ne!(put(&cluster, 2, "/v1/kv/k?w=3", "lost").status, 200);
     let mut repair = Command::new(env!("CARGO_BIN_EXE_quorate"));
     repair.args(["cluster", "repair", "--cluster", &cluster.grpc(2).to_string()]);
-    let said = format!("{:?}", repair.output().unwrap());
+    let said = format!("{:?}", common::output(&mut repair));
     assert!(said.contains("n1 takes no writes since an error"), "{said}");
 
     // As in a copy that has taken the place of the folder.

@@ -1,6 +1,6 @@
 //! The Redis port of running nodes, through a plain socket.
 
-use crate::common::{Cluster, free_addresses, until};
+use crate::common::{Cluster, free_address_with, free_addresses, until};
 use rustix::process::Signal;
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -232,7 +232,7 @@ fn errors_tell_an_unknown_outcome_from_a_refusal() {
     client.expect("GET k => -TRYAGAIN…; QUORATE.LEVEL one => +OK; SET k w => +OK; GET k => w");
     cluster.signal(1, Signal::TERM);
     assert_eq!(client.reply(), "closed");
-    assert!(cluster.child(1).wait().unwrap().success());
+    assert!(cluster.wait_exit(1).success());
 }
 
 #[test]
@@ -275,10 +275,8 @@ fn connections_count_against_the_limit_of_all_ports() {
 
 #[test]
 fn a_taken_port_stops_a_node_only_if_it_was_asked_for() {
-    // Other tests use the ports from 8,000.
-    let bind = |port: u16| TcpListener::bind(("127.0.0.1", port)).ok();
-    let (grpc, taken) =
-        (5_000..5_200).find_map(|it| bind(it).map(|_| it).zip(bind(it + 200))).unwrap();
+    let grpc = free_address_with(&[200]).port();
+    let taken = TcpListener::bind(("127.0.0.1", grpc + 200)).unwrap();
     let (mut cluster, address) = (Cluster::prepare(1, "{}"), taken.local_addr().unwrap());
     let mut serve = Command::new(env!("CARGO_BIN_EXE_quorate"));
     serve.args(["serve", "--grpc", &format!("127.0.0.1:{grpc}"), "--first-start", "--data"]);
@@ -292,7 +290,8 @@ fn a_taken_port_stops_a_node_only_if_it_was_asked_for() {
     assert!(cluster.log(1).contains("is in use, so the Redis protocol is off"));
     cluster.kill(1);
     drop(taken);
-    until("the port is free", || bind(address.port()).is_some());
+    // A process that another test is starting may briefly hold a copy of the listener.
+    until("the port is free", || TcpStream::connect(address).is_err());
     cluster.adopt(1, serve.spawn().unwrap());
     cluster.wait_ready(1);
     Client::new(address).expect("PING => +PONG");

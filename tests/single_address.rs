@@ -1,6 +1,6 @@
 //! The command line with only one reachable address.
 
-use crate::common::{Cluster, free_addresses, until};
+use crate::common::{Cluster, free_addresses, output, until};
 use quorate_api::cluster::Hello;
 use quorate_wire::Ask;
 use quorate_wire::frame::{Kind, single};
@@ -11,7 +11,7 @@ use std::process::Command;
 fn quorate(cluster: &Cluster, line: &str) -> Result<String, String> {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
     command.args(line.split(' ')).env("QUORATE_CLUSTER", cluster.grpc(1).to_string());
-    let output = command.output().unwrap();
+    let output = output(&mut command);
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     if output.status.success() { Ok(text) } else { Err(text) }
 }

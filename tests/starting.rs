@@ -1,11 +1,11 @@
 //! Starting without a file, overrides, `quorate dev`, and signals.
 
 use crate::common::http::try_request;
-use crate::common::{Cluster, free_addresses, until};
+use crate::common::{Cluster, free_address_with, until};
 use rustix::process::Signal;
 use std::fs;
 use std::io::{BufRead, BufReader};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::process::{Command, Stdio};
 
 fn quorate(arguments: &[&str]) -> Command {
@@ -17,9 +17,9 @@ fn quorate(arguments: &[&str]) -> Command {
 #[test]
 fn a_node_without_a_file_keeps_its_data() {
     let (folder, mut cluster) = (tempfile::tempdir().unwrap(), Cluster::prepare(1, "{}"));
-    let mut serve = quorate(&["serve", "--grpc", &cluster.grpc(1).to_string()]);
+    let mut serve = quorate(&["serve", "--grpc", &free_address_with(&[200]).to_string()]);
     serve.env("QUORATE_HTTP", cluster.http(1).to_string());
-    serve.current_dir(&folder).stderr(Stdio::null());
+    serve.current_dir(&folder).stderr(fs::File::create(cluster.log_path(1)).unwrap());
     for (method, body) in [("PUT", &b"kept"[..]), ("GET", b"")] {
         cluster.adopt(1, serve.spawn().unwrap());
         cluster.wait_ready(1);
@@ -71,21 +71,19 @@ fn peers_learn_of_sigterm_without_their_detectors() {
     cluster.signal(3, Signal::TERM);
     let status = || cluster.request(1, "GET", "/v1/status", &[], b"").json();
     until("n3 is down", || status()["members"][2]["verdict"] == "down");
-    assert!(cluster.child(3).wait().unwrap().success());
+    assert!(cluster.wait_exit(3).success());
     cluster.spawn(3);
     cluster.wait_complete(1);
 }
 
 #[test]
 fn dev_runs_a_cluster_until_it_is_interrupted() {
-    // Other tests use the ports from 10,000.
     let at = |port: u16| SocketAddr::from(([127, 0, 0, 1], port));
-    let ports = |first: u16| [0, 1, 2, 100, 101, 102].map(|offset| at(first + offset));
-    let mut candidates = 8_000 + free_addresses(1)[0].port() % 1_500..9_800;
-    let first = candidates.find(|it| ports(*it).iter().all(|it| TcpListener::bind(it).is_ok()));
-    let (first, folder) = (first.unwrap(), tempfile::tempdir().unwrap());
+    let offsets = [0, 1, 2, 100, 101, 102, 200, 201, 202];
+    let (first, folder) = (free_address_with(&offsets[1..]).port(), tempfile::tempdir().unwrap());
     let mut dev = quorate(&["dev", "--port", &first.to_string()]);
     let mut owner = Cluster::prepare(1, "{}");
+    dev.stderr(fs::File::create(owner.log_path(1)).unwrap());
     owner.adopt(1, dev.env("TMPDIR", folder.path()).stdout(Stdio::piped()).spawn().unwrap());
     let mut lines = BufReader::new(owner.child(1).stdout.take().unwrap()).lines();
     assert!(lines.any(|line| line.unwrap().starts_with("ready")));
@@ -93,7 +91,7 @@ fn dev_runs_a_cluster_until_it_is_interrupted() {
     assert_eq!(put.status, 200);
     assert_eq!(dev.output().unwrap().status.code(), Some(2), "the ports are taken");
     owner.signal(1, Signal::INT);
-    assert!(owner.child(1).wait().unwrap().success());
-    assert!(ports(first).iter().all(|it| TcpStream::connect(it).is_err()));
+    assert!(owner.wait_exit(1).success());
+    assert!(offsets.iter().all(|it| TcpStream::connect(at(first + it)).is_err()));
     assert_eq!(fs::read_dir(&folder).unwrap().count(), 0);
 }

@@ -1,6 +1,6 @@
 //! Data that earlier releases wrote opens whole. `fixtures/make_data.py` describes the fixtures.
 
-use crate::common::{Cluster, until};
+use crate::common::{Cluster, assert_nodes_run, output, until};
 use quorate_config::NodeConfig;
 use quorate_engine::Write;
 use rustix::process::Signal;
@@ -57,14 +57,14 @@ impl Fixture {
     fn stop(&mut self) {
         for node in self.nodes() {
             self.cluster.signal(node, Signal::TERM);
-            assert!(self.cluster.child(node).wait().unwrap().success());
+            assert!(self.cluster.wait_exit(node).success());
         }
     }
 
     fn run(&self, line: &str) -> String {
         let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
         command.env("QUORATE_CLUSTER", self.cluster.grpc(1).to_string());
-        let output = command.args(line.split(' ')).current_dir(&self.root).output().unwrap();
+        let output = output(command.args(line.split(' ')).current_dir(&self.root));
         assert!(output.status.success(), "{line}: {output:?}");
         String::from_utf8(output.stdout).unwrap()
     }
@@ -263,7 +263,7 @@ fn a_migration_that_is_killed_in_each_phase_loses_nothing() {
             fs::write(it.cluster.log_path(1), "").unwrap();
             it.cluster.spawn(1);
             while ![phase, "starting"].iter().any(|word| it.cluster.log(1).contains(word)) {
-                assert!(it.cluster.child(1).try_wait().unwrap().is_none(), "{}", it.cluster.log(1));
+                assert_nodes_run();
                 std::thread::sleep(std::time::Duration::from_millis(1));
             }
             it.cluster.kill(1);

@@ -3,24 +3,22 @@
 import json
 import re
 import shutil
-import socket
 import subprocess
 import sys
 import threading
 from contextlib import ExitStack
+from itertools import islice
+from pathlib import Path
 
 from playwright.sync_api import expect, sync_playwright
 
 from common import HANG_LIMIT_S, QUORATE, SCRATCH, background, run
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tests" / "upgrade"))
+from nodes import free_addresses  # noqa: E402
+
 RACK = "<b>rack</b> & 1"
 POSITIVE = re.compile("[1-9]")
-
-
-def free_addresses(count):
-    with ExitStack() as stack:
-        held = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
-        return [f"127.0.0.1:{it.getsockname()[1]}" for it in held]
 
 
 def start(stack, number):
@@ -80,7 +78,7 @@ def drive(page, stack, nodes):
     expect(page.locator("#ready")).to_have_text("ready")
 
 
-addresses = free_addresses(6)
+addresses = list(islice(free_addresses(), 6))
 GRPC, HTTP = addresses[:3], addresses[3:]
 CLIENT = [f"--cluster={GRPC[0]}", f"--tls-ca={SCRATCH}/ca.crt"]
 CLIENT.append(f"--token-file={SCRATCH}/admin.token")

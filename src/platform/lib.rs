@@ -9,6 +9,7 @@
 //! | reads from the page cache | `preadv2` with `RWF_NOWAIT` | always a miss |
 //! | clocks | not slewed by NTP | `CLOCK_MONOTONIC` |
 //! | exit with the parent | `PR_SET_PDEATHSIG` | a watchdog process |
+//! | port reservation | a bound TCP socket | a UDP socket, below the ephemeral ports |
 //! | hardware description | procfs, cgroups | sysinfo |
 //! | resource usage | procfs, cgroups | `None` |
 //!
@@ -25,6 +26,9 @@ pub use linux::*;
 mod portable;
 #[cfg(any(not(target_os = "linux"), feature = "portable"))]
 pub use portable::*;
+
+mod port;
+pub use port::ReservedPort;
 
 use rustix::time::{ClockId, clock_gettime};
 use std::time::Duration;

@@ -3,7 +3,9 @@
 use crate::{CpuCounters, ProcessEntry, ProcessUsage, read_clock};
 use rustix::process::Pid;
 use rustix::time::ClockId;
+use socket2::{Domain, Socket, Type};
 use std::fs::File;
+use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::net::SocketAddr;
 use std::os::fd::OwnedFd;
@@ -20,6 +22,21 @@ pub fn read_ahead(_file: &File, _offset: u64, _bytes: u64) {}
 
 pub fn read_cached(_file: &File, _buffer: &mut [u8], _offset: u64) -> bool {
     false
+}
+
+/// Ephemeral ports begin at 10,000 on FreeBSD, and at 49,152 on macOS.
+pub(crate) fn candidate_ports() -> impl Iterator<Item = u16> {
+    let first = 7_500 + RandomState::new().hash_one(()) as u16 % 2_250;
+    (first..9_750).chain(7_500..first)
+}
+
+/// BSD lets no server share a bound TCP port, so the UDP port of that number serves as a lock.
+pub(crate) fn claim_port(address: SocketAddr) -> io::Result<Socket> {
+    let lock = std::net::UdpSocket::bind(address)?;
+    let probe = Socket::new(Domain::for_address(address), Type::STREAM, None)?;
+    probe.set_reuse_address(true)?;
+    probe.bind(&address.into())?;
+    Ok(lock.into())
 }
 
 pub fn set_timer_slack(_nanoseconds: u64) {}

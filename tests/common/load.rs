@@ -85,6 +85,7 @@ impl Load {
             {
                 return;
             }
+            super::assert_nodes_run();
             assert!(waited.elapsed() < Duration::from_secs(60), "{before:?} → {now:?}");
             std::thread::sleep(Duration::from_millis(5));
         }

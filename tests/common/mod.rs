@@ -1,42 +1,31 @@
-//! Clusters of node processes for tests. They use free ports, and stop when dropped.
+//! Clusters of node processes for tests. They use reserved ports, and stop when dropped.
+//! A test fails if a node exits unasked, and a failed test prints the logs of its nodes.
 
 pub mod experiment;
 pub mod http;
 pub mod load;
+mod ports;
+mod watch;
+
+pub use ports::{free_address_with, free_addresses};
+pub use watch::{assert_nodes_run, log_tail, output, output_with, until, until_some};
 
 use http::Response;
 use rustix::process::{Pid, Signal, kill_process};
 use std::fmt::Write as _;
 use std::fs::{self, File};
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering};
-use std::time::{Duration, Instant};
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
 
-const START_LIMIT: Duration = Duration::from_secs(30);
-/// Nothing that a test waits for takes that long, unless it hangs.
-const UNTIL_LIMIT: Duration = Duration::from_secs(60);
+/// Sets a flag when dropped, so that scoped threads also end if their test fails.
+pub struct SetOnDrop<'a>(pub &'a AtomicBool);
 
-/// Waits until something holds.
-pub fn until(what: &str, mut holds: impl FnMut() -> bool) {
-    let started = Instant::now();
-    while !holds() {
-        assert!(started.elapsed() < UNTIL_LIMIT, "not after {UNTIL_LIMIT:?}: {what}");
-        std::thread::sleep(Duration::from_millis(20));
+impl Drop for SetOnDrop<'_> {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
     }
-}
-
-/// Free addresses of the loopback interface. The ports are below those that systems give to
-/// outgoing connections, one of which could take the port before its node does.
-pub fn free_addresses(count: usize) -> Vec<SocketAddr> {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    let of_process = std::process::id() * 64;
-    let ports = std::iter::repeat_with(|| {
-        let number = of_process + u32::from(NEXT.fetch_add(1, Ordering::Relaxed));
-        SocketAddr::from(([127, 0, 0, 1], 10_000 + (number % 22_000) as u16))
-    });
-    ports.filter(|address| TcpListener::bind(address).is_ok()).take(count).collect()
 }
 
 /// Node processes of this build. Nodes are numbered from 1, as their ids are.
@@ -102,11 +91,12 @@ impl Cluster {
             .stderr(log)
             .spawn()
             .unwrap();
-        self.children[node - 1] = Some(child);
+        self.adopt(node, child);
     }
 
     /// Takes a process that was started in another way for this node.
     pub fn adopt(&mut self, node: usize, child: Child) {
+        watch::watch(self.log_path(node), &child);
         self.children[node - 1] = Some(child);
     }
 
@@ -121,31 +111,18 @@ impl Cluster {
 
     /// Waits until a node answers a GET with this status.
     pub fn wait_for(&mut self, node: usize, path: &str, status: u16) {
-        let started = Instant::now();
-        loop {
+        until(&format!("n{node} answers {path} with {status}"), || {
             let answer = http::try_request(self.http[node - 1], "GET", path, &[], b"");
-            if answer.is_ok_and(|response| response.status == status) {
-                return;
-            }
-            let ended = self.children[node - 1].as_mut().unwrap().try_wait().unwrap();
-            let late = started.elapsed() > START_LIMIT;
-            assert!(ended.is_none() && !late, "n{node} is not ready:\n{}", self.log(node));
-            std::thread::sleep(Duration::from_millis(20));
-        }
+            answer.is_ok_and(|response| response.status == status)
+        });
     }
 
     /// Waits until `node` has heard from every other one: ready asks for a quorum alone.
     pub fn wait_complete(&self, node: usize) {
-        let started = Instant::now();
-        loop {
+        until(&format!("n{node} hears all its peers"), || {
             let status = self.request(node, "GET", "/v1/status", &[], b"").json();
-            let members = status["members"].as_array().unwrap().clone();
-            if members.iter().all(|member| member["verdict"] == "up") {
-                return;
-            }
-            assert!(started.elapsed() < START_LIMIT, "n{node} misses a peer: {status}");
-            std::thread::sleep(Duration::from_millis(20));
-        }
+            status["members"].as_array().unwrap().iter().all(|member| member["verdict"] == "up")
+        });
     }
 
     /// Waits until a node has stored the agreed id, and returns it.
@@ -159,6 +136,12 @@ impl Cluster {
 
     /// Kills a node with SIGKILL.
     pub fn kill(&mut self, node: usize) {
+        assert_nodes_run();
+        self.end(node);
+    }
+
+    fn end(&mut self, node: usize) {
+        watch::unwatch(&self.log_path(node));
         if let Some(mut child) = self.children[node - 1].take() {
             child.kill().unwrap();
             child.wait().unwrap();
@@ -166,8 +149,18 @@ impl Cluster {
     }
 
     pub fn signal(&self, node: usize, signal: Signal) {
+        assert_nodes_run();
+        if [Signal::TERM, Signal::INT, Signal::KILL].contains(&signal) {
+            watch::unwatch(&self.log_path(node));
+        }
         let pid = self.children[node - 1].as_ref().unwrap().id();
         kill_process(Pid::from_raw(pid as i32).unwrap(), signal).unwrap();
+    }
+
+    /// Waits for a node that is expected to exit.
+    pub fn wait_exit(&mut self, node: usize) -> ExitStatus {
+        watch::unwatch(&self.log_path(node));
+        until_some(&format!("n{node} exits"), || self.child(node).try_wait().unwrap())
     }
 
     pub fn child(&mut self, node: usize) -> &mut Child {
@@ -188,9 +181,9 @@ impl Cluster {
         headers: &[(&str, &str)],
         body: &[u8],
     ) -> Response {
-        http::try_request(self.http[node - 1], method, path, headers, body).unwrap_or_else(
-            |error| panic!("{method} {path} at n{node}: {error}\n{}", self.log(node)),
-        )
+        assert_nodes_run();
+        http::try_request(self.http[node - 1], method, path, headers, body)
+            .unwrap_or_else(|error| panic!("{method} {path} at n{node}: {error}"))
     }
 
     pub fn grpc(&self, node: usize) -> SocketAddr {
@@ -219,9 +212,14 @@ impl Cluster {
 }
 
 impl Drop for Cluster {
+    #[allow(clippy::print_stderr)]
     fn drop(&mut self) {
-        for node in 1..=self.children.len() {
-            self.kill(node);
+        let (nodes, exit) = (1..=self.children.len(), watch::unexpected_exit());
+        nodes.clone().for_each(|node| self.end(node));
+        if std::thread::panicking() {
+            nodes.for_each(|node| eprint!("{}", log_tail(&self.log_path(node))));
+        } else if let Some(exit) = exit {
+            panic!("{exit}");
         }
     }
 }

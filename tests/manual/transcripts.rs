@@ -2,19 +2,23 @@
 //!
 //! A code block whose first line is `# NAME.EXT` is saved under that name. Each `$` command must
 //! succeed and print the lines below it. `…` matches any text; spacing, numbers and version tokens
-//! may differ. The manual's ports are replaced by free ones.
+//! may differ. The manual's ports are replaced by free ones. A node with a file `NAME.pid` must
+//! run until the transcript kills it.
 
-use crate::common::free_addresses;
-use rustix::process::{Pid, Signal, kill_process_group};
+use crate::common::{free_addresses, log_tail};
+use rustix::process::{Pid, Signal, kill_process_group, test_kill_process};
 use std::fs;
 use std::os::unix::process::CommandExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 const PORTS: [u16; 10] = [7101, 7102, 7103, 7104, 7105, 7201, 7202, 7203, 7204, 7205];
-/// Only a transcript that hangs takes this long.
-const HANG_LIMIT: Duration = Duration::from_secs(600);
+/// Only a command that hangs takes this long.
+const HANG_LIMIT: Duration = Duration::from_secs(300);
+const PRELUDE: &str = r#"PATH="$0:$PATH"
+kill() { for pid; do : > ".$pid.killed"; done; builtin kill "$@"; }
+"#;
 
 struct Step {
     command: String,
@@ -29,6 +33,39 @@ impl Drop for Shell {
         let _ = kill_process_group(Pid::from_child(&self.0), Signal::KILL);
         let _ = self.0.wait();
     }
+}
+
+impl Shell {
+    /// Waits for the end of the script, or says why it gave up.
+    fn finish(mut self, folder: &Path) -> Result<(), String> {
+        let (mut done, mut since) = (0, Instant::now());
+        while self.0.try_wait().unwrap().is_none() {
+            if let Some(node) = files(folder, "pid").iter().find(|it| has_exited_unasked(it)) {
+                return Err(format!("{} exited", node.file_stem().unwrap().display()));
+            }
+            let now = files(folder, "ok").len();
+            if now > done {
+                (done, since) = (now, Instant::now());
+            } else if since.elapsed() > HANG_LIMIT {
+                return Err(format!("hung for {HANG_LIMIT:?}"));
+            }
+            std::thread::sleep(Duration::from_millis(50));
+        }
+        Ok(())
+    }
+}
+
+fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
+    let all = folder.read_dir().unwrap().map(|it| it.unwrap().path());
+    all.filter(|path| path.extension().is_some_and(|it| it == extension)).collect()
+}
+
+fn has_exited_unasked(pid_file: &Path) -> bool {
+    // It is empty while the shell writes it.
+    fs::read_to_string(pid_file).unwrap().trim().parse().is_ok_and(|pid| {
+        test_kill_process(Pid::from_raw(pid).unwrap()).is_err()
+            && !pid_file.with_file_name(format!(".{pid}.killed")).exists()
+    })
 }
 
 fn steps(language: &str, code: &str) -> Vec<Step> {
@@ -83,7 +120,7 @@ fn follow(pages: &[&str]) {
         // curl is not a build requirement, so no other step may depend on these.
         all.retain(|step| !step.command.starts_with("curl "));
     }
-    let mut script = format!("PATH=\"$0:$PATH\"\nexport QUORATE_CLUSTER={}\n", addresses[0]);
+    let mut script = format!("{PRELUDE}export QUORATE_CLUSTER={}\n", addresses[0]);
     for (number, Step { command, .. }) in all.iter().enumerate() {
         script += &format!("{{ {command}\n}} > .{number}.out 2>&1 && : > .{number}.ok || exit\n");
     }
@@ -91,23 +128,30 @@ fn follow(pages: &[&str]) {
     let mut bash = Command::new("bash");
     bash.args(["-c", &script]).arg(Path::new(env!("CARGO_BIN_EXE_quorate")).parent().unwrap());
     bash.current_dir(&folder).env("no_proxy", "*").stdin(Stdio::null()).process_group(0);
-    let (mut shell, started) = (Shell(bash.spawn().unwrap()), Instant::now());
-    while shell.0.try_wait().unwrap().is_none() && started.elapsed() < HANG_LIMIT {
-        std::thread::sleep(Duration::from_millis(50));
-    }
-    drop(shell);
+    let gave_up = Shell(bash.spawn().unwrap()).finish(folder.path()).err();
+    let why = gave_up.as_deref().unwrap_or("failed");
+    let logs = String::from_iter(files(folder.path(), "log").iter().map(|it| log_tail(it)));
     let mut differences = String::new();
     for (number, Step { command, expected }) in all.iter().enumerate() {
         let file = |extension: &str| folder.path().join(format!(".{number}.{extension}"));
         let actual = fs::read_to_string(file("out")).unwrap_or_default();
-        assert!(file("ok").exists(), "{differences}\n$ {command}\nfailed or hung:\n{actual}");
+        assert!(file("ok").exists(), "{differences}\n$ {command}\n{actual}{why}\n{logs}");
         // Commands that wait print progress lines on a slow machine.
         let lines = actual.split_inclusive('\n').filter(|line| !line.starts_with("still "));
         if !matches(expected, &lines.collect::<String>()) {
             differences += &format!("\n$ {command}\n{expected}--- but it printed:\n{actual}");
         }
     }
-    assert!(differences.is_empty(), "{differences}");
+    assert!(gave_up.is_none() && differences.is_empty(), "{differences}{why}\n{logs}");
+}
+
+#[test]
+#[should_panic(expected = "n1 exited\n--- ")]
+fn a_transcript_whose_node_exits_fails_with_its_log() {
+    let page = tempfile::NamedTempFile::new().unwrap();
+    let start = "quorate serve --config missing.yaml 2> n1.log & echo $! > n1.pid";
+    fs::write(&page, format!("```console\n$ {start}\n$ quorate cluster wait\n```")).unwrap();
+    follow(&[page.path().to_str().unwrap()]);
 }
 
 #[test]

@@ -10,7 +10,7 @@ fn relocate(old: &Cluster, new: &Cluster, nodes: usize) {
 
 pub fn assert_refuses(cluster: &mut Cluster, node: usize, words: &str) {
     cluster.spawn(node);
-    common::until("it refuses", || cluster.child(node).try_wait().unwrap().is_some());
+    cluster.wait_exit(node);
     assert!(cluster.log(node).contains(words), "{}", cluster.log(node));
 }
 

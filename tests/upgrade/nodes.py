@@ -7,11 +7,13 @@ import json
 import random
 import socket
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
 IDS = (1, 2, 3)
+RESERVED: list[socket.socket] = []
 
 
 class Failed(Exception):
@@ -31,14 +33,22 @@ def until(what: str, holds: Callable[[], bool]) -> None:
 
 
 def free_addresses() -> Iterator[str]:
-    """Below the ephemeral ports, so that no connection takes the port of a stopped node."""
-    for port in range(random.randrange(10_000, 30_000), 32_000):
-        with socket.socket() as probe:
+    """Each is reserved until this process ends, in the same way as by `ReservedPort`."""
+    while True:
+        if sys.platform == "linux":
+            claim = socket.socket()
+            claim.bind(("127.0.0.1", 0))
+            claim.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        else:
+            claim = socket.socket(type=socket.SOCK_DGRAM)
             try:
-                probe.bind(("127.0.0.1", port))
+                claim.bind(("127.0.0.1", random.randrange(7_500, 9_750)))
+                socket.create_server(claim.getsockname()).close()
             except OSError:
+                claim.close()
                 continue
-        yield f"127.0.0.1:{port}"
+        RESERVED.append(claim)
+        yield f"127.0.0.1:{claim.getsockname()[1]}"
 
 
 class Nodes:

@@ -266,9 +266,8 @@ async fn nodes_without_a_copy_take_turns_and_where_there_are_none_a_replica_is_a
 #[tokio::test]
 async fn a_member_that_is_down_is_told_apart_from_one_that_is_no_member() {
     let nodes = fake::start(1).await;
-    let unused = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = unused.local_addr().unwrap().to_string();
-    drop(unused);
+    let unused = quorate_platform::ReservedPort::any([127, 0, 0, 1].into()).unwrap();
+    let address = unused.address().to_string();
     let down = quorate_wire::MemberStatus { id: 2, grpc: address, weight: 1, ..Default::default() };
     let seed = fake::serve(nodes[0].clone().with_status(|status| status.members.push(down))).await;
     let client = Client::connect(&[seed], Options::default()).await.unwrap();
@@ -290,9 +289,8 @@ async fn a_cluster_that_cannot_be_read_or_reached_is_one_clear_error() {
     let nodes = fake::start_with(1, |it| it.partitioning = "\"vnode\"".into()).await;
     let error = Client::connect(&[nodes[0].address], quick()).await.err().unwrap().to_string();
     assert!(error.contains("n1") && error.contains("did you mean `vnodes`"), "{error}");
-    let unused = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = unused.local_addr().unwrap();
-    drop(unused);
+    let unused = quorate_platform::ReservedPort::any([127, 0, 0, 1].into()).unwrap();
+    let address = unused.address();
     let error = Client::connect(&[address], quick()).await.err().unwrap().to_string();
     assert!(error.contains(&address.to_string()) && error.contains("refused"), "{error}");
 }

@@ -69,7 +69,7 @@ calls! {
     write_file(path: PathBuf, contents: Bytes) -> ();
 
     resolve(name: String) -> Vec<IpAddr>;
-    reserve_port(address: IpAddr) -> SocketAddr;
+    reserve_port(address: IpAddr, listens: bool) -> SocketAddr;
     release_ports(addresses: Vec<SocketAddr>) -> ();
     trust(client: Credentials, addresses: Vec<SocketAddr>) -> PathBuf;
     remove_keys(ca: String) -> ();

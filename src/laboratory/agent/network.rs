@@ -4,11 +4,12 @@ use super::Agent;
 use crate::cluster::http;
 use crate::error::Error;
 use crate::load::last_reads::has_handed_back;
+use quorate_platform::ReservedPort;
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
 use std::time::Duration;
 
-pub type Reserved = BTreeMap<SocketAddr, TcpListener>;
+pub type Reserved = BTreeMap<SocketAddr, (ReservedPort, Option<TcpListener>)>;
 
 fn failed(doing: &'static str, at: impl ToString) -> impl FnOnce(std::io::Error) -> Error {
     move |source| Error::Io { doing, path: at.to_string().into(), source }
@@ -20,11 +21,12 @@ impl Agent {
         Ok((name, 0).to_socket_addrs().into_iter().flatten().map(|it| it.ip()).collect())
     }
 
-    /// Holds a free port until it is released, so that no outgoing connection takes it.
-    pub(super) fn reserve_port(&self, address: IpAddr) -> Result<SocketAddr, Error> {
-        let bound = TcpListener::bind((address, 0)).and_then(|it| Ok((it.local_addr()?, it)));
-        let (address, listener) = bound.map_err(failed("listen on", address))?;
-        self.ports.lock().insert(address, listener);
+    /// Holds a free port until it is released. It `listens` for probes, or is left to a server.
+    pub(super) fn reserve_port(&self, host: IpAddr, listens: bool) -> Result<SocketAddr, Error> {
+        let port = ReservedPort::any(host).map_err(failed("listen on", host))?;
+        let address = port.address();
+        let listener = listens.then(|| TcpListener::bind(address)).transpose();
+        self.ports.lock().insert(address, (port, listener.map_err(failed("listen on", address))?));
         Ok(address)
     }
 

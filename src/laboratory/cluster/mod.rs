@@ -308,6 +308,10 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         self.shut_down(Signal::KILL);
+        self.per_host(|host, nodes| {
+            let ports = |it: Member| [Some(it.grpc), Some(it.http), self.redis_port(it.id)];
+            host.release_ports(nodes.iter().flat_map(|it| ports(it.member)).flatten().collect())
+        });
         self.per_host(|host, _| host.is_remote().then(|| host.remove_dir(host.folder(&self.dir))));
     }
 }

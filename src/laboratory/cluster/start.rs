@@ -15,9 +15,6 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Another process may take a port between our release of it and the node's bind.
-const ATTEMPTS: u32 = 3;
-
 impl Cluster {
     /// Starts the nodes with their files in `dir` (created) and waits until each one is ready.
     /// `fault_flag` lets them spoil their links, disks or clocks.
@@ -73,16 +70,8 @@ impl Cluster {
         if spec.tls.unwrap_or(self.fleet.is_remote()) {
             self.security = Some(Security::new(&self.fleet)?);
         }
-        let mut attempt = 1;
-        loop {
-            match self.found(spec, seed).and_then(|()| self.wait_ready(stop)) {
-                Err(Error::Node { log, .. }) if attempt < ATTEMPTS && log.contains("in use") => {
-                    attempt += 1;
-                    self.nodes.clear();
-                }
-                outcome => return outcome.map(|()| self),
-            }
-        }
+        self.found(spec, seed)?;
+        self.wait_ready(stop).map(|()| self)
     }
 
     fn found(&mut self, spec: &ClusterSpec, seed: u64) -> Result<(), Error> {
@@ -130,13 +119,13 @@ impl Cluster {
         self.wait_ready(stop).map(|()| self)
     }
 
-    /// The next members, with ports that are held until each one starts.
+    /// The next members, with ports that are held as long as the cluster exists.
     pub(super) fn reserve(&mut self, count: u16) -> Result<Vec<Member>, Error> {
         let member = |number: u16| {
             let id = NodeId(self.nodes.len() as u64 + u64::from(number));
             let host = self.fleet.host_of(id);
             host.create_dir(host.folder(&self.dir))?;
-            let port = || host.reserve_port(host.address);
+            let port = || host.reserve_port(host.address, false);
             if let Some(redis_ports) = &mut self.redis_ports {
                 redis_ports.insert(id, port()?);
             }
@@ -177,8 +166,6 @@ impl Cluster {
         let (host, name) = (self.fleet.host_of(member.id), format!("{}.log", member.id));
         let log = host.folder(&self.dir).join(&name);
         host.write_file(log.clone(), bytes::Bytes::new())?;
-        let ports = [member.grpc, member.http].into_iter().chain(self.redis_port(member.id));
-        host.release_ports(ports.collect())?;
         let process = Process::start(host, Launch::new(arguments, log))?;
         self.nodes.push(Node::new(member, process, self.dir.join(name), is_ours));
         Ok(&mut self.nodes[member.id.0 as usize - 1])

@@ -105,7 +105,7 @@ impl Fleet {
     fn check_route(&self, at: usize) -> Result<(), Error> {
         let host = &self.nodes[at];
         for from in self.load.iter().chain([&self.nodes[(at + 1) % self.nodes.len()]]) {
-            let port = host.reserve_port(host.address)?;
+            let port = host.reserve_port(host.address, true)?;
             from.probe(port, PROBE_LIMIT).map_err(|error| {
                 Error::Report(format!(
                     "{error}. That is host {0}: open its firewall to the other hosts, or give \
@@ -143,7 +143,7 @@ fn address(host: &Host, neighbour: &Host, name: &str) -> Result<IpAddr, Error> {
     let mut found = neighbour.resolve(name.to_string())?;
     found.sort_by_key(IpAddr::is_ipv6);
     let mut specific = found.iter().filter(|it| !it.is_unspecified());
-    let Some(port) = specific.find_map(|it| host.reserve_port(*it).ok()) else {
+    let Some(port) = specific.find_map(|it| host.reserve_port(*it, false).ok()) else {
         let why = if found.is_empty() { "does not resolve" } else { "is none of its addresses" };
         let advice = format!("give the address for its nodes, as in `{}=ADDRESS`", host.name);
         return Err(failure(&host.name, format!("`{name}` {why}; {advice}")));

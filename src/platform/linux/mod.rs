@@ -11,8 +11,10 @@ pub use process::*;
 
 use rustix::fs::{Advice, FallocateFlags, fadvise, fallocate};
 use rustix::io::{ReadWriteFlags, preadv2};
+use socket2::{Domain, Socket, Type};
 use std::fs::File;
 use std::io;
+use std::net::SocketAddr;
 use std::num::NonZeroU64;
 use std::time::Duration;
 
@@ -49,4 +51,18 @@ pub fn set_thread_nice(nice: i32) -> io::Result<()> {
 /// Closes a connection when sent data stays unacknowledged for this long.
 pub fn set_unacknowledged_timeout(socket: &socket2::Socket, limit: Duration) -> io::Result<()> {
     socket.set_tcp_user_timeout(Some(limit))
+}
+
+/// The ports to try for a reservation. With 0, the kernel chooses.
+pub(crate) fn candidate_ports() -> impl Iterator<Item = u16> {
+    std::iter::once(0)
+}
+
+/// A socket that reserves a port. It does not listen, and allows reuse only once it is bound: so a
+/// server can share the port, but no second claim.
+pub(crate) fn claim_port(address: SocketAddr) -> io::Result<Socket> {
+    let socket = Socket::new(Domain::for_address(address), Type::STREAM, None)?;
+    socket.bind(&address.into())?;
+    socket.set_reuse_address(true)?;
+    Ok(socket)
 }

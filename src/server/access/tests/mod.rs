@@ -8,6 +8,7 @@ use super::*;
 use crate::{UnderTest, run_with};
 use calls::Outcome;
 use quorate_config::NodeConfig;
+use quorate_platform::ReservedPort;
 use quorate_security::{Authority, Credentials, Grant, Users};
 use std::thread::JoinHandle;
 use std::time::Duration;
@@ -30,6 +31,7 @@ struct Node {
     stop: CancellationToken,
     thread: Option<JoinHandle<()>>,
     folder: tempfile::TempDir,
+    _ports: [ReservedPort; 3],
     /// Handshakes are slow without optimisation, so each caller keeps its HTTP/2 connections.
     channels: tokio::sync::Mutex<Vec<(calls::Who, String, tonic::transport::Channel)>>,
 }
@@ -49,8 +51,8 @@ impl Node {
         let (folder, authority) = (tempfile::tempdir().unwrap(), Authority::generate().unwrap());
         let own = authority.issue(&Subject::Node(NodeId(1)), &[], 1).unwrap();
         let (chain, key) = own.certificate.unwrap();
-        let ports = [(); 3].map(|()| std::net::TcpListener::bind("127.0.0.1:0").unwrap());
-        let [grpc, http, redis] = ports.map(|it| it.local_addr().unwrap());
+        let ports = [(); 3].map(|()| ReservedPort::any([127, 0, 0, 1].into()).unwrap());
+        let [grpc, http, redis] = ports.each_ref().map(ReservedPort::address);
         let yaml = format!(
             "{{id: 1, data: data, members: [{{id: 1, grpc: '{grpc}', http: '{http}'}}], cluster: \
              {{replication: {{n: 1}}, engine: memory, users: users, \
@@ -73,6 +75,7 @@ impl Node {
             stop,
             thread,
             folder,
+            _ports: ports,
             channels: Default::default(),
         };
         let admin = Some(node.token("admin"));
