@@ -2,11 +2,17 @@
 
 pub use quorate_laboratory::load::connection;
 pub use quorate_laboratory::run::{interrupt, progress, scratch};
-pub use quorate_laboratory::*;
+pub use quorate_laboratory::{
+    agent, axes, capacity, cluster, error, extras, faults, hosts, matrix, offer, parse, run,
+    simulation, target,
+};
 
 /// The load generator.
 pub mod load {
-    pub use quorate_laboratory::load::*;
+    pub use quorate_laboratory::load::{
+        CATCH_UP, LATE_US, LoadResult, OPEN_LIMIT, OfferedLoad, PACE, Parameters, Running, Store,
+        Tokens, batch, connection, history, last_reads, records,
+    };
 
     #[deprecated(note = "use `LoadResult`")]
     pub type Measured = LoadResult;
@@ -46,7 +52,7 @@ pub mod load {
 
 /// Metrics derived from the nodes' counters.
 pub mod measures {
-    pub use quorate_laboratory::run::measures::*;
+    pub use quorate_laboratory::run::measures::{GaugeSamples, Observed, measures};
 
     #[deprecated(note = "use `GaugeSamples`")]
     pub type Looks = GaugeSamples;
@@ -54,7 +60,7 @@ pub mod measures {
 
 /// The build and the machine of a run.
 pub mod provenance {
-    pub use quorate_laboratory::run::provenance::*;
+    pub use quorate_laboratory::run::provenance::{Build, durability, durability_of};
 
     use quorate_config::EngineConfig;
     use quorate_laboratory::run::provenance;
@@ -72,7 +78,9 @@ pub mod provenance {
 
 /// CPU time and memory of processes.
 pub mod resources {
-    pub use quorate_laboratory::cluster::resources::*;
+    pub use quorate_laboratory::cluster::resources::{
+        Usage, Usages, forget_peak, listener, other_program, used,
+    };
 
     use quorate_report::trial::ProcessUse;
 
@@ -105,7 +113,10 @@ pub mod resources {
 pub mod spec {
     pub use quorate_laboratory::axes::Matrix;
     pub use quorate_laboratory::faults::kinds::{Kill, Pause};
-    pub use quorate_laboratory::spec::*;
+    pub use quorate_laboratory::spec::{
+        Arrivals, Backend, Binary, ClusterSpec, ContextUse, Fault, Fresh, Levels, Load, LoadMode,
+        MeasureKind, Order, Phases, RouteSpec, Spec, WorkloadRef,
+    };
 
     #[deprecated(note = "use `MeasureKind`")]
     pub type Wanted = MeasureKind;
@@ -113,7 +124,7 @@ pub mod spec {
 
 /// Runs one trial on real processes.
 pub mod trial {
-    pub use quorate_laboratory::run::trial::*;
+    pub use quorate_laboratory::run::trial::{TrialRunner, parameters, realised_skew};
 
     #[deprecated(note = "use `TrialRunner`")]
     pub type Bench<'a> = TrialRunner<'a>;

@@ -1,6 +1,9 @@
 //! A cluster in virtual time.
 
-pub use quorate_simulator::*;
+pub use quorate_simulator::{
+    Change, Config, Crash, Delay, DiskSpeed, Event, InvalidAction, InvalidDelay, Link, Log, Model,
+    Purpose, SimOutput, SimStats, StartOptions, WALL_START_US, World, compaction_model, stream,
+};
 
 #[deprecated(note = "use `Crash`")]
 pub type End = Crash;
@@ -17,7 +20,11 @@ pub type Tally = SimStats;
 
 /// Searches random scenarios for violated invariants.
 pub mod explore {
-    pub use quorate_simulator::explore::*;
+    pub use quorate_simulator::explore::{
+        Checker, Fault, Faults, FoundViolation, Guided, Invariant, Outcomes, Plan, Run,
+        ScenarioOptions, Shrunk, Summary, Totals, UnknownFault, Violation, explore_seeds, generate,
+        play, shrink,
+    };
 
     use quorate_simulator::scenario::ScenarioError;
     use std::ops::Range;
@@ -51,7 +58,11 @@ pub mod explore {
 
 /// Parses and plays scenario scripts.
 pub mod scenario {
-    pub use quorate_simulator::scenario::*;
+    pub use quorate_simulator::scenario::{
+        Block, ClientRequest, DiskFault, Expect, HistoryEntry, Inspect, InvalidSetting, NoObserver,
+        Observer, ParseError, Player, ScenarioError, Script, ScriptError, SentRequest, Setup,
+        Statement,
+    };
     #[doc(hidden)]
     pub use quorate_simulator::scenario::{NoObserver as Silent, Observer as Watch};
 
@@ -75,7 +86,7 @@ pub mod scenario {
 
 /// Durations as scripts write them.
 pub mod text {
-    pub use quorate_simulator::text::*;
+    pub use quorate_simulator::text::{DURATION, format_duration, format_ms, parse_duration};
 
     #[deprecated(note = "use `parse_duration`")]
     pub fn duration(text: &str) -> Option<u64> {
