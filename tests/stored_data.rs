@@ -11,6 +11,7 @@ use std::process::Command;
 
 const FIRST: &str = "bdc3949";
 const SECOND: &str = "07a06158";
+const THIRD: &str = "04b50656";
 const JSON: (&str, &str) = ("content-type", "application/json");
 
 struct Fixture {
@@ -160,6 +161,11 @@ fn folders_of_format_3_open() {
 }
 
 #[test]
+fn folders_of_format_4_open() {
+    every_engine_and_resolver_opens(THIRD);
+}
+
+#[test]
 fn a_cluster_of_format_1_serves_every_key_with_a_node_down() {
     let mut it = Fixture::new(FIRST, "cluster-plain", 4);
     (1..=3).for_each(|node| it.cluster.spawn(node));
@@ -194,7 +200,16 @@ fn replicas_of_format_1_move_to_every_data_centre() {
 
 #[test]
 fn changed_members_locks_and_hints_of_format_3_survive() {
-    let mut it = Fixture::new(SECOND, "cluster-changed", 4);
+    changed_members_locks_and_hints_survive(SECOND);
+}
+
+#[test]
+fn changed_members_locks_and_hints_of_format_4_survive() {
+    changed_members_locks_and_hints_survive(THIRD);
+}
+
+fn changed_members_locks_and_hints_survive(release: &str) {
+    let mut it = Fixture::new(release, "cluster-changed", 4);
     let missed = 3 * 12 - it.copies("hinted:") as u64;
     assert!(missed > 0);
     it.cluster.start_all();
@@ -214,7 +229,7 @@ fn changed_members_locks_and_hints_of_format_3_survive() {
 
 #[test]
 fn restored_snapshots_open() {
-    for release in [FIRST, SECOND] {
+    for release in [FIRST, SECOND, THIRD] {
         for (removed, target) in [("n1", "n1"), ("n1", "n1/engine"), ("n1/engine", "n1")] {
             let mut it = Fixture::new(release, "lsm-vector_clock", 1);
             it.run("engine verify snapshot1");
@@ -304,7 +319,7 @@ fn writes_of_the_first_release_to_a_newer_btree_are_kept() {
 
 #[test]
 fn engine_commands_take_both_formats_and_client_keys() {
-    for release in [FIRST, SECOND] {
+    for release in [FIRST, SECOND, THIRD] {
         let it = Fixture::new(release, "lsm-lww", 1);
         assert!(it.run("engine verify n1").ends_with("no damage found\n"));
         it.run("engine snapshot n1 copy");
@@ -330,14 +345,17 @@ fn engine_commands_take_both_formats_and_client_keys() {
 
 #[test]
 fn keyspaces_and_sets_open() {
-    let mut it = Fixture::new("0.2.0", "keyspaces", 1);
-    it.cluster.start_all();
-    it.check("answers");
-    let listed: Value = serde_json::from_str(&it.run("keyspace list --json")).unwrap();
-    let names = listed["keyspaces"].as_array().unwrap().iter().map(|it| it["name"].clone());
-    assert_eq!(Vec::from_iter(names), ["cart", "lock", "note", "tag"]);
-    it.run("set add cart:1 jam");
-    assert_eq!(it.run("set read cart:1"), "jam\nphase 0\nphase 1\n");
-    let taken = it.cluster.request(1, "PUT", "/v1/kv/lock:held", &[("if-none-match", "*")], b"x");
-    assert_eq!(taken.status, 412);
+    for release in ["0.2.0", THIRD] {
+        let mut it = Fixture::new(release, "keyspaces", 1);
+        it.cluster.start_all();
+        it.check("answers");
+        let listed: Value = serde_json::from_str(&it.run("keyspace list --json")).unwrap();
+        let names = listed["keyspaces"].as_array().unwrap().iter().map(|it| it["name"].clone());
+        assert_eq!(Vec::from_iter(names), ["cart", "lock", "note", "tag"]);
+        it.run("set add cart:1 jam");
+        assert_eq!(it.run("set read cart:1"), "jam\nphase 0\nphase 1\n");
+        let taken =
+            it.cluster.request(1, "PUT", "/v1/kv/lock:held", &[("if-none-match", "*")], b"x");
+        assert_eq!(taken.status, 412);
+    }
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const RELEASES: [&str; 2] = ["bdc3949", "07a06158"];
+const RELEASES: [&str; 3] = ["bdc3949", "07a06158", "04b50656"];
 
 fn fixture(release: &str, name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(release).join(name)
@@ -49,7 +49,7 @@ fn node_files_keep_every_setting() {
 
 #[test]
 fn shipped_experiments_are_planned() {
-    for (release, count) in RELEASES.into_iter().zip([9, 25]) {
+    for (release, count) in RELEASES.into_iter().zip([9, 25, 32]) {
         let files = Vec::from_iter(fs::read_dir(fixture(release, "experiments")).unwrap());
         assert_eq!(files.len(), count);
         for file in files {
@@ -114,9 +114,10 @@ fn results_are_reported_and_compared() {
         assert_eq!(measurements(dir), before, "{release}");
         assert!(files.iter().all(|file| file.exists()), "{release}");
     }
-    let [old, new] = dirs.each_ref().map(|dir| dir.to_str().unwrap());
-    let (compared, _) = quorate(&["compare", old, new]);
-    assert!(compared.contains("p99"), "{compared}");
+    for pair in dirs.each_ref().map(|dir| dir.to_str().unwrap()).windows(2) {
+        let (compared, _) = quorate(&["compare", pair[0], pair[1]]);
+        assert!(compared.contains("p99"), "{compared}");
+    }
 }
 
 /// The counts and percentiles in `trials.csv`.
