@@ -55,7 +55,9 @@ fn a_stopped_node_exits_in_order_and_comes_back_with_its_data() {
 /// Peers ignore an incarnation that they have seen stop.
 #[test]
 fn quick_starts_on_restored_empty_and_earlier_folders_repeat_no_incarnation() {
-    let mut cluster = Cluster::prepare(1, "replication: {n: 1}");
+    // Scanning a large log would spread the starts over several seconds.
+    let settings = "{replication: {n: 1}, engine: {lsm: {wal_segment_mib: 1, wal_spares: 0}}}";
+    let mut cluster = Cluster::prepare(1, settings);
     let data = cluster.data_path(1);
     let mut incarnations = Vec::new();
     let mut start_and_move_to = |name: &str| {
