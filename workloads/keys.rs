@@ -98,6 +98,22 @@ impl KeyNames {
     }
 }
 
+impl Workload {
+    /// Says so if keys are longer than a constant `key_size`, which only pads them.
+    pub fn key_size_note(&self) -> Option<String> {
+        let Some(Size::Constant(size)) = self.key_size else { return None };
+        let mut names = self.key_names();
+        let longest =
+            (0..self.record_count).rev().take(100).map(|it| names.name(it).len()).max()?;
+        (longest > size as usize).then(|| {
+            format!(
+                "keys have up to {longest} bytes, not {size}, because they are never cut; the \
+                 insert order `ordered` and a short prefix give the shortest"
+            )
+        })
+    }
+}
+
 /// The most characters of a 64-bit number: twenty digits, or a sign and nineteen.
 const DIGITS: usize = 20;
 

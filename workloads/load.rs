@@ -86,7 +86,7 @@ pub struct Overrides {
     /// Distribution of field lengths (`fieldlengthdistribution`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub field_length_distribution: Option<FieldLengths>,
-    /// What an update writes (`writeallfields`). Default: `record`, unlike YCSB. Values are opaque,
+    /// What an update writes. Default: `record`. Values are opaque,
     /// so `field` replaces the whole value with one field and later reads return less data.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub update: Option<Update>,

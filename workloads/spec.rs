@@ -108,7 +108,7 @@ pub enum FieldLengths {
     Zipfian,
 }
 
-/// What an update writes (YCSB `writeallfields`), a real choice where the store has no fields.
+/// What an update writes, a real choice where the store has no fields.
 ///
 /// A record is one value of `field_count * field_length` bytes: 1,000 by default. YCSB's client
 /// sends 100 bytes for an update, one field of ten. With `field`, an update writes these
@@ -121,7 +121,7 @@ pub enum FieldLengths {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Update {
-    /// YCSB's default (`writeallfields=false`).
+    /// One field, which replaces the record.
     Field,
     /// The default; keeps the record size independent of the update rate.
     #[default]

@@ -1,7 +1,7 @@
 //! The first pass over a trace: its keys, which of them to preload, and its totals.
 
-use super::Trace;
 use super::rows::{Row, Rows};
+use super::{Format, Trace};
 use crate::error::WorkloadError;
 use crate::spec::KEY_BYTES;
 use crate::stream::Kind;
@@ -28,6 +28,7 @@ pub(crate) struct Index {
     /// Some time is not a whole second.
     pub has_fractions: bool,
     pub unsorted_line: Option<usize>,
+    pub format: &'static str,
     pub remarks: Vec<String>,
 }
 
@@ -89,8 +90,12 @@ impl Index {
         index.remarks.extend(
             (late > 0).then(|| format!("{late} rows are out of time order, and keep their place")),
         );
-        let ignored = rows.layout.ignored().join(", ");
-        index.remarks.extend((!ignored.is_empty()).then(|| format!("ignored columns: {ignored}")));
+        index.format = match rows.layout.format {
+            Format::Twitter => "twitter",
+            Format::Meta => "meta",
+            Format::Csv => "csv",
+        };
+        index.remarks.extend(rows.layout.remarks());
         index.remarks.extend(rows.has_more.then(|| "the rest is beyond `trace.limit`".into()));
         Ok(index)
     }

@@ -7,13 +7,16 @@
 //!
 //! Both passes stream the file, so memory depends on the number of keys and not on the rows.
 
+mod checksum;
 mod index;
 mod input;
 mod layout;
+mod operations;
 mod replay;
 mod rows;
 #[cfg(test)]
 mod tests;
+mod times;
 
 pub(crate) use index::Index;
 pub use replay::{Replay, TraceRequest};
@@ -48,6 +51,9 @@ pub struct Trace {
     /// The file's own names for columns, such as `{key: object_id}`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub columns: BTreeMap<String, String>,
+    /// The file's own words for operations, such as `{fetch: read, store: update}`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub operations: BTreeMap<String, String>,
     /// Unit of numeric times. Default: from the column's name or the size of a Unix time, else `s`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_unit: Option<TimeUnit>,
@@ -109,6 +115,7 @@ impl Trace {
     /// Reads the file. The other fields of the workload summarise it.
     pub(crate) fn workload(mut self, name: Option<String>) -> Result<Workload, WorkloadError> {
         quorate_schema::check(&self).map_err(|it| self.error(None, it.within("trace")))?;
+        self.check_operations().map_err(|it| self.error(None, it))?;
         self.file = Trace::locate(Path::new(""), &self.file);
         self.index = Index::cached(&self)?;
         let (index, requests) = (Arc::clone(&self.index), self.requests());
@@ -137,6 +144,11 @@ impl Trace {
         self.index.kinds.iter().sum()
     }
 
+    /// The name of the format in which it was read, once the workload is loaded.
+    pub fn format_name(&self) -> &'static str {
+        self.index.format
+    }
+
     /// The number of distinct keys, once the workload is loaded.
     pub fn keys(&self) -> u64 {
         self.index.keys.len() as u64
@@ -159,13 +171,15 @@ impl Trace {
 
     /// What was read, in one line.
     pub fn summary(&self) -> String {
-        let Index { kinds, preloaded, duration_s, remarks, .. } = &*self.index;
+        let Index { kinds, preloaded, duration_s, remarks, format, .. } = &*self.index;
         let kinds = kinds.iter().zip(crate::Kind::ALL).filter(|(count, _)| **count > 0);
         let kinds = Vec::from_iter(kinds.map(|(count, kind)| format!("{count} {}", kind.name())));
         let span = duration_s.map(|it| format!(" over {it:.3} s")).unwrap_or_default();
         let (requests, keys, kinds) = (self.requests(), self.keys(), kinds.join(", "));
-        let text =
-            format!("{requests} requests{span} ({kinds}), {keys} keys, {preloaded} preloaded");
+        let text = format!(
+            "{requests} requests{span} ({kinds}), {keys} keys, {preloaded} preloaded; \
+             format {format}"
+        );
         remarks.iter().fold(text, |text, remark| format!("{text}; {remark}"))
     }
 

@@ -2,29 +2,15 @@
 
 use super::input::{self, Input};
 use super::layout::{Column, Layout, NAMES};
-use super::{Format, TimeUnit, Trace};
+use super::{Format, TimeUnit, Trace, operations, times};
 use crate::error::WorkloadError;
 use crate::stream::Kind;
 use csv::ByteRecord;
 use std::io::{self, Read};
-use time::OffsetDateTime;
-use time::format_description::well_known::Rfc3339;
 
 const DEFAULT_LIMIT: u64 = 10_000_000;
 const DEFAULT_VALUE_SIZE: u32 = 100;
 const DEFAULT_SCAN_LENGTH: u32 = 100;
-
-const OPERATIONS: [(Kind, &[&str]); 6] = [
-    (Kind::Read, &["get", "gets", "read", "get_lease", "head"]),
-    (
-        Kind::Update,
-        &["set", "put", "write", "update", "add", "replace", "cas", "set_lease", "post"],
-    ),
-    (Kind::Delete, &["delete", "del", "remove"]),
-    (Kind::ReadModifyWrite, &["incr", "decr", "append", "prepend", "read_modify_write", "patch"]),
-    (Kind::Insert, &["insert"]),
-    (Kind::Scan, &["scan"]),
-];
 
 /// One row, apart from its key.
 #[derive(Clone, Copy, Debug)]
@@ -62,11 +48,6 @@ pub fn reader<R: Read>(separator: u8, input: R) -> csv::Reader<R> {
     let mut builder = csv::ReaderBuilder::new();
     builder.has_headers(false).flexible(true).buffer_capacity(64 * 1024);
     builder.delimiter(separator).terminator(csv::Terminator::Any(b'\n')).from_reader(input)
-}
-
-pub fn kind(word: &[u8]) -> Option<Kind> {
-    let is_it = |name: &&str| name.as_bytes().eq_ignore_ascii_case(word);
-    OPERATIONS.iter().find(|(_, names)| names.iter().any(is_it)).map(|it| it.0)
 }
 
 /// The number of fields, without empty ones at the end.
@@ -116,6 +97,8 @@ impl Rows {
             match self.reader.read_byte_record(&mut self.record) {
                 Ok(false) => break,
                 Ok(true) if width(&self.record) == 0 => continue,
+                // Without an operation to get wrong, these would pass for requests.
+                Ok(true) if !self.layout.has(Column::Operation) && self.is_no_request() => {}
                 _ if self.left == 0 => self.has_more = true,
                 Err(error) => return Err(self.error(format!("cannot read further: {error}"))),
                 Ok(true) => match self.parse() {
@@ -126,7 +109,7 @@ impl Rows {
                         return Ok(Some(Row { count, ..row }));
                     }
                     // Concatenated files repeat their header.
-                    Err(_) if self.is_header() || self.is_comment() => {}
+                    Err(_) if self.is_no_request() => {}
                     Err(message) => return Err(self.error(message)),
                 },
             }
@@ -140,8 +123,8 @@ impl Rows {
             || self.record[0].starts_with(b"#") && width(&self.record) == 1
     }
 
-    fn is_header(&self) -> bool {
-        self.layout.header.as_ref() == Some(&self.record)
+    fn is_no_request(&self) -> bool {
+        self.layout.header.as_ref() == Some(&self.record) || self.is_comment()
     }
 
     fn parse(&mut self) -> Result<Row, String> {
@@ -158,9 +141,11 @@ impl Rows {
             return Err(format!("found {found} fields; allowed: {expected}{or}"));
         }
         let fields = Fields { layout, record, extra: found.saturating_sub(expected) };
-        let kind = kind(fields.text(Column::Operation)).ok_or_else(|| {
-            fields.refuse(Column::Operation, &OPERATIONS.map(|it| it.1.join(", ")).join(", "))
-        })?;
+        let kind = match layout.has(Column::Operation) {
+            true => trace.kind(fields.text(Column::Operation)),
+            false => Some(Kind::Read),
+        };
+        let kind = kind.ok_or_else(|| fields.refuse(Column::Operation, operations::ALLOWED))?;
         key.clear();
         key.extend_from_slice(fields.text(Column::Key));
         for part in record.iter().skip(2).take(fields.extra) {
@@ -240,7 +225,8 @@ impl Fields<'_> {
         let Some(number) = number.filter(|it| it.is_finite()) else {
             let refused =
                 || self.refuse(Column::Time, "a number, or a time like 2025-01-31 09:30:00");
-            return Ok(Some((date_s(text).ok_or_else(refused)?, TimeUnit::S)));
+            let unit = self.layout.time_unit.unwrap_or(TimeUnit::S);
+            return Ok(Some((times::seconds(text).ok_or_else(refused)?, unit)));
         };
         // As seconds, these would be Unix times after the year 5000.
         let unit = self.layout.time_unit.unwrap_or(match number {
@@ -251,11 +237,4 @@ impl Fields<'_> {
         });
         Ok(Some((number / [1.0, 1e3, 1e6, 1e9][unit as usize], unit)))
     }
-}
-
-/// RFC 3339, where the zone is optional.
-fn date_s(text: &str) -> Option<f64> {
-    let parse = |text: &str| OffsetDateTime::parse(text, &Rfc3339).ok();
-    let date = parse(text).or_else(|| parse(&format!("{text}Z")))?;
-    Some(date.unix_timestamp() as f64 + f64::from(date.nanosecond()) / 1e9)
 }

@@ -73,6 +73,14 @@ fn times_come_in_several_units() {
         ("Time (ms)", ["0", "1500"], ""),
         ("ts", ["1700000000000", "1700000001500"], ""),
         ("when", ["0", "1500000"], "columns: {time: when}, time_unit: us"),
+        ("time_millis", ["0", "1500"], ""),
+        ("time", ["500ms", "2 s"], ""),
+        ("time", ["9:59:59", "10:00:00.5"], ""),
+        ("DateTime", ["2025-01-31 09:30", "2025-01-31 09:30:01,500"], ""),
+        ("time", ["2025-01-31 09:30:00 UTC", "2025-01-31 10:30:01.5+01"], ""),
+        ("time", ["2025/01/31 09:30:00", "2025-01-31T04:00:01.5-0530"], ""),
+        ("time", ["[31/Jan/2025:10:30:00 +0100]", "31.01.2025 09:30:01,5"], ""),
+        ("time", ["Fri, 31 Jan 2025 09:30:00 GMT", "20250131T093001.5Z"], ""),
         ("timestamp", ["2025-01-31 23:59:59", "2025-02-01T01:00:00.5+01:00"], ""),
     ] {
         let text = format!("{name};op;key\n{first};get;a\n{second};get;a");
@@ -94,6 +102,10 @@ fn errors_name_the_line_and_the_cause() {
         ("0,a,1,1,1,gte,0\n0,a,1,1,1,get,0", "", "line 1: op: found `gte`"),
         ("0,a,1,1,1,get,0\n0,a,1", "", "line 2: found 3 fields"),
         ("time,key,op\n#N/A,a,get", "", "line 2: time: found `#N/A`"),
+        ("time,key\n01/02/2025 09:30:00,a", "", "line 2: time: found `01/02/2025"),
+        ("key,action\na,GET\nb,PUT", "", "line 1: found operations in the column `action`"),
+        ("name,kind\na,door\nb,key\nc,door", "", "line 1: found `name,kind`"),
+        ("key,op\na,get", "operations: {x: raed}", "did you mean `read`?"),
         ("key,op,Key\n", "", "line 1: found the column `key` twice"),
         ("key,op\na,get", "columns: {ttl: life}", "line 1: the header lacks `life`"),
         ("key,op\na,get", "speed: 1", "found no times"),
@@ -102,6 +114,48 @@ fn errors_name_the_line_and_the_cause() {
     ] {
         let error = replay(text, settings).unwrap_err().to_string();
         assert!(error.contains(expected), "{text:?}: {error}");
+    }
+}
+
+#[test]
+fn a_header_is_not_dropped_because_the_rows_look_like_twitters() {
+    let text = "March\ntime,user,item,bytes,shard,method,status\n1,u1,3,900,3,PUT,201";
+    let error = replay(text, "").unwrap_err().to_string();
+    assert!(error.contains("line 2: found `time,") && error.contains("trace.columns"), "{error}");
+    assert_eq!(replay(text, "columns: {key: item}").unwrap()[1], ["0 update 3 900 0"]);
+    assert_eq!(replay(text, "format: twitter").unwrap()[1], ["0 update u1~ 900 201000"]);
+    assert_eq!(replay("March, 2025\n1,a,1,9,3,set,0", "").unwrap()[1], ["0 update a 9 0"]);
+    assert_eq!(replay("a,b,key,size,c,d,e\n1,2,3,4,5,6,7", "").unwrap()[1], ["0 read 3 4 0"]);
+}
+
+#[test]
+fn operations_may_be_short_mapped_or_absent() {
+    for (text, settings, second) in [
+        ("key,op\na,R\nb,W", "", "update"),
+        ("key,op\na,0\nb,R", "operations: {0: read, r: delete}", "delete"),
+        ("time;obj_id\n0;a\n1;b", "", "read"),
+        ("Keys\r\nkey\r\na\r\n# more\r\nkey\r\nb", "", "read"),
+    ] {
+        let expected = ["0 read a 100 0".to_string(), format!("0 {second} b 100 0")];
+        assert_eq!(replay(text, settings).unwrap()[1], expected, "{text}");
+    }
+}
+
+#[test]
+fn any_spelling_of_an_instant_gives_its_time_and_damage_never_panics() {
+    let random = &mut SplitMix64::seed_from_u64(1);
+    for _ in 0..2_000 {
+        let [day, hour, minute, second] = [28, 24, 60, 60].map(|it| random.random_range(1..it));
+        let dates = ["1970-01-D ", "1970-01-DT", "1970/01/D ", "D.01.1970 ", "D/Jan/1970:"];
+        let date = dates.choose(random).unwrap().replace('D', &format!("{day:02}"));
+        let zones =
+            [("", 0), ("Z", 0), (" UTC", 0), ("+02", 120), (" -0330", -210), ("+05:45", 345)];
+        let (zone, ahead) = *zones.choose(random).unwrap();
+        let mut text = format!("{date}{hour:02}:{minute:02}:{second:02}.25{zone}");
+        let expected = (((day - 1) * 24 + hour) * 60 + minute - ahead) * 60 + second;
+        assert_eq!(super::times::seconds(&text), Some(f64::from(expected) + 0.25), "{text}");
+        text.insert(random.random_range(0..text.len()), random.random_range(' '..'ÿ'));
+        assert!(super::times::seconds(&text).is_none_or(f64::is_finite), "{text}");
     }
 }
 

@@ -10,7 +10,7 @@ pub use properties::Properties;
 use crate::distribution::{Distribution, Zipfian};
 use crate::error::WorkloadError;
 use crate::size::Size;
-use crate::spec::{Proportions, Update, Workload};
+use crate::spec::{Proportions, Workload};
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -163,9 +163,6 @@ impl Properties {
 
     fn values(&mut self, workload: &mut Workload) -> Parsed {
         self.assign("fieldcount", &mut workload.field_count)?;
-        if self.parse("writeallfields")? == Some(false) {
-            workload.update = Update::Field;
-        }
         // A read returns the whole value, and always verifies it.
         if self.parse("readallfields")? == Some(false) && workload.field_count > 1 {
             self.ignore("readallfields");
@@ -206,11 +203,25 @@ impl Properties {
         Ok(Proportions { read, update, insert, scan, read_modify_write, delete })
     }
 
+    fn scans(&mut self, workload: &mut Workload) -> Parsed {
+        let (lengths, name) = (&mut workload.scan_length, "scanlengthdistribution");
+        self.assign("maxscanlength", &mut lengths.max)?;
+        if self.take(name).is_some_and(|it| it.eq_ignore_ascii_case("constant")) {
+            lengths.min = lengths.max;
+        } else {
+            self.assign("minscanlength", &mut lengths.min)?;
+            self.assign(name, &mut lengths.distribution)?;
+        }
+        // Files without scans often set their length to 0.
+        if workload.proportions.scan == 0.0 && !(1..=lengths.max).contains(&lengths.min) {
+            *lengths = Default::default();
+        }
+        Ok(())
+    }
+
     fn requests(&mut self, workload: &mut Workload) -> Parsed {
         workload.proportions = self.mix()?;
-        self.assign("minscanlength", &mut workload.scan_length.min)?;
-        self.assign("maxscanlength", &mut workload.scan_length.max)?;
-        self.assign("scanlengthdistribution", &mut workload.scan_length.distribution)?;
+        self.scans(workload)?;
         self.assign("requestdistribution", &mut workload.request_distribution)?;
         match &mut workload.request_distribution {
             Distribution::Hotspot { data_fraction, operation_fraction } => {
@@ -239,13 +250,17 @@ impl Properties {
             self.parse("operationcount")?.filter(|it| *it > 0)
         };
         workload.operation_count = operations.unwrap_or(workload.operation_count);
+        // YCSB keeps a record's other fields. An opaque value does so only if it is written whole.
+        let is_partial = self.parse("writeallfields")? == Some(false) && workload.field_count > 1;
+        let partial =
+            is_partial.then(|| "writeallfields (an update writes the whole record)".into());
         workload.client = Some(ClientSettings {
             threads: self.parse("threadcount")?,
             target: self.parse("target")?.filter(|it| *it > 0.0),
             operations,
             max_s: self.parse("maxexecutiontime")?.filter(|it| *it > 0.0),
             warm_up_s: self.parse("warmuptime")?,
-            ignored: self.ignored(),
+            ignored: self.ignored().into_iter().chain(partial).collect(),
         });
         Ok(())
     }

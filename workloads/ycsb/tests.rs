@@ -22,7 +22,9 @@ fn both_clients_name_the_core_workload() {
 fn properties_set_the_fields_of_the_same_meaning() {
     for (properties, yaml) in [
         ("readproportion=0.05", "proportions: {read: 0.5, update: 0.5}"),
-        ("writeallfields=FALSE\nfieldcount=010", "update: field"),
+        ("writeallfields=FALSE\nfieldcount=01", "field_count: 1"),
+        ("scanlengthdistribution=Constant\nmaxscanlength=020", "scan_length: {min: 20, max: 20}"),
+        ("scanproportion=0\nmaxscanlength=0", "{}"),
         (
             "hotspotdatafraction=.1\nrequestdistribution=hotspot",
             "request_distribution: {hotspot: {data_fraction: 0.1}}",
@@ -58,6 +60,22 @@ fn properties_without_effect_are_listed() {
     let workload = read("recordcount=5\nreadproportoin=1\nreadallfields=false\nredis.port=1");
     let expected = ["readallfields", "readproportoin (did you mean readproportion?)", "redis.port"];
     assert_eq!(workload.client.unwrap().ignored, expected);
+}
+
+#[test]
+fn an_update_of_one_field_keeps_the_size_of_its_record() {
+    let workload = read("writeallfields=false\nreadproportion=0");
+    let update = OperationStream::new(&workload, 10, 1, 0).next().unwrap();
+    assert_eq!(update.value.unwrap().len(), 1_000);
+    assert!(workload.client.unwrap().ignored[0].starts_with("writeallfields"));
+}
+
+#[test]
+fn a_key_length_holds_or_gets_a_note() {
+    assert!(read("keylength=16").key_size_note().unwrap().contains("up to 23 bytes"));
+    for (text, bytes) in [("keylength=16\ninsertorder=ordered", 16), ("keylength=23", 23)] {
+        assert_eq!((read(text).key_size_note(), read(text).record(1, 7).0.len()), (None, bytes));
+    }
 }
 
 #[test]

@@ -1,0 +1,55 @@
+//! Times in a trace that are more than a number, as logs and databases write them.
+
+use std::sync::LazyLock;
+use time::format_description::well_known::{Iso8601, Rfc2822, Rfc3339};
+use time::format_description::{OwnedFormatItem, parse_owned};
+use time::{OffsetDateTime, PrimitiveDateTime, Time};
+
+/// `01/02/2025` is not among them, because it does not tell the day from the month.
+const DATES: [&str; 4] = [
+    "[year]-[month]-[day][first [T][ ]]",
+    "[year]/[month]/[day] ",
+    "[day].[month].[year] ",
+    "[day]/[month repr:short case_sensitive:false]/[year]:",
+];
+const CLOCK: &str =
+    "[hour padding:none]:[minute][optional [:[second][optional [[first [.][,]][subsecond]]]]]";
+const ZONE: &str = "[optional [ ]][optional [[offset_hour sign:mandatory][optional [:]]\
+                    [optional [[offset_minute]]]]]";
+const UNITS: [(&str, f64); 5] = [("ns", 1e9), ("us", 1e6), ("µs", 1e6), ("ms", 1e3), ("s", 1.0)];
+
+fn format(description: &str) -> OwnedFormatItem {
+    parse_owned::<2>(description).expect("the descriptions are valid")
+}
+
+/// Seconds since 1970, since midnight, or of a duration such as `15ms`.
+pub fn seconds(text: &str) -> Option<f64> {
+    static OF_DAY: LazyLock<OwnedFormatItem> = LazyLock::new(|| format(CLOCK));
+    let text = text.trim_matches(['[', ']']);
+    let duration = |(unit, per_s): &(&str, f64)| {
+        let number: f64 = text.strip_suffix(unit)?.trim_end().parse().ok()?;
+        number.is_finite().then_some(number / per_s)
+    };
+    let since = || match Time::parse(text, &*OF_DAY) {
+        Ok(time) => Some(time - Time::MIDNIGHT),
+        Err(_) => Some(date(text)? - OffsetDateTime::UNIX_EPOCH),
+    };
+    UNITS.iter().find_map(duration).or_else(|| Some(since()?.as_seconds_f64()))
+}
+
+/// Without a zone it is in UTC.
+fn date(text: &str) -> Option<OffsetDateTime> {
+    static FORMATS: LazyLock<[OwnedFormatItem; 4]> =
+        LazyLock::new(|| DATES.map(|date| format(&format!("{date}{CLOCK}{ZONE}"))));
+    let bare =
+        ["UTC", "GMT", "Z"].iter().find_map(|it| text.strip_suffix(it)).unwrap_or(text).trim_end();
+    let parse = |format: &OwnedFormatItem| {
+        let zoned = OffsetDateTime::parse(bare, format).ok();
+        zoned.or_else(|| Some(PrimitiveDateTime::parse(bare, format).ok()?.assume_utc()))
+    };
+    (OffsetDateTime::parse(text, &Rfc3339).ok())
+        .or_else(|| OffsetDateTime::parse(&format!("{text}Z"), &Rfc3339).ok())
+        .or_else(|| FORMATS.iter().find_map(parse))
+        .or_else(|| OffsetDateTime::parse(text, &Rfc2822).ok())
+        .or_else(|| OffsetDateTime::parse(text, &Iso8601::PARSING).ok())
+}
