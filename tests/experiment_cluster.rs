@@ -117,7 +117,7 @@ fn a_run_leaves_its_record_and_nothing_else() {
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert!(said.starts_with("short: Does it run?\n") && said.contains("write p99"), "{said}");
-    assert!(said.contains("\nNo verdict between") && said.ends_with("/report.html\n"), "{said}");
+    assert!(said.contains("\nAcross 2 choices") && said.ends_with("/report.html\n"), "{said}");
     assert!(bench.nodes().is_empty());
     let run = bench.run_folder();
     for name in [

@@ -187,3 +187,28 @@ fn the_ycsb_command_takes_ycsbs_arguments_and_prints_its_summary() {
         assert!(lines.contains(expected), "{lines}");
     }
 }
+
+#[test]
+fn a_moved_run_replays_unless_its_trace_has_changed() {
+    let folder = tempfile::tempdir().unwrap();
+    let [old, new] = ["old", "new place"].map(|name| folder.path().join(name));
+    fs::create_dir_all(old.join("traces")).unwrap();
+    fs::write(old.join("traces/t.csv"), TRACE).unwrap();
+    let mut command = experiment(&old, &format!("{HEAD}backend: simulation"));
+    let output = command.args(["--set", "workload.trace.file=traces/t.csv"]).output().unwrap();
+    assert!(output.status.success() && stderr(&output).contains("format twitter"), "{output:?}");
+    fs::rename(old, &new).unwrap();
+    let run = run_in(&new, "x");
+    let replays = |code: i32, said: &str| {
+        let output =
+            Command::new(PROGRAM).arg("replay").arg(&run).current_dir(&folder).output().unwrap();
+        assert!(output.status.code() == Some(code) && stderr(&output).contains(said), "{output:?}");
+    };
+    replays(0, "6 requests");
+    fs::write(new.join("traces/t.csv"), TRACE.replace("70", "71")).unwrap();
+    replays(2, "has changed since the run");
+    fs::remove_dir_all(new.join("traces")).unwrap();
+    replays(2, "is missing");
+    fs::write(run.join("t.csv"), TRACE).unwrap();
+    replays(0, "6 requests");
+}

@@ -193,3 +193,46 @@ measure: [prediction]",
     let fresh = measure(&all[0], "fresh_at_once_share");
     assert!((0.26..0.41).contains(&fresh), "{fresh}");
 }
+
+const THREE_SITES: &str = "
+cluster:
+  nodes: 6
+  locations: [a, b, c]
+  links: {a-b: 150ms, a-c: 150ms, b-c: 150ms}
+  engine: memory
+  replication: {r: 1, w: 1, read_fanout: all}
+  timing: {hedge_ms: 1000}
+network: {delay: lnkd_disk, ordered: false}
+workload: {base: a, field_count: 1, request_distribution: uniform}
+records: 1000
+load: {rate: 1000, arrival: poisson, route: non_replica, read_back: 30}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 3}
+measure: [prediction]";
+
+/// Bailis et al. published 33 % for this case.
+#[test]
+fn the_prediction_for_three_sites_uses_the_delay_of_each_link() {
+    let trial = &simulated(THREE_SITES)[0];
+    let expected = |name: &str| {
+        trial.measures.iter().find(|it| it.name == name).unwrap().expected.as_ref().unwrap().value
+    };
+    assert!((expected("fresh_at_once_share") - 0.333).abs() < 0.01, "{:?}", trial.measures);
+    let ratio = expected("read_p99_ms") / measure(trial, "read_p99_ms");
+    assert!((0.7..1.4).contains(&ratio), "{ratio}");
+}
+
+#[test]
+fn a_run_that_the_model_does_not_describe_has_a_reason_and_no_prediction() {
+    let folder = tempfile::tempdir().unwrap();
+    let fault = "faults: [link: {node: 1, delay: 20ms, at_s: 0}]";
+    let yaml = format!("{HEAD}backend: simulation\n{fault}{THREE_SITES}");
+    let output = experiment(folder.path(), &yaml).output().unwrap();
+    assert!(
+        String::from_utf8_lossy(&output.stdout).contains("no PBS prediction, because"),
+        "{output:?}"
+    );
+    let run = quorate_report::listing::list(&folder.path().join("results")).unwrap().remove(0);
+    let trial = quorate_report::read(&run.dir).unwrap().trials.remove(0);
+    assert!(trial.visibility[0].fresh > 0.0 && trial.visibility[0].expected.is_nan());
+    assert!(trial.measures.iter().all(|it| it.expected.is_none()));
+}

@@ -99,8 +99,10 @@ matrix: {quorum: [[1, 3], [3, 1]]}";
     assert!(said.contains("R=3 W=1 has the lowest update p50"), "{said}");
     let said = ask("{lowest: lost_writes}");
     assert!(said.contains("measure") && !said.contains("question"), "{said}");
-    let said = ask("{lowest: read.max}");
-    assert!(said.contains("--answer: `max` is no percentile"), "{said}");
+    let said = ask("{lowest: read.mean}");
+    assert!(said.contains("R=1 W=3 has the lowest read mean"), "{said}");
+    let said = ask("{lowest: read.most}");
+    assert!(said.contains("--answer: `most` is no percentile"), "{said}");
 }
 
 #[test]

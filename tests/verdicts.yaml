@@ -3547,3 +3547,16 @@ the main table adds the metrics that are related to the named one:
   file: |
     load: {rate: 200}
     expect: write.p50 < 900ms
+a simulation searches for the highest rate if its nodes have a limit:
+- exit: 0
+  winner: R=1 W=1
+  file: |
+    phases: {warm_up_s: 0, measure_s: 1}
+    cluster: {cpu_us_per_message: 1500}
+    repeats: 3
+    matrix: {quorum: [[1, 1], [3, 3]]}
+    answer: {highest: rate, where: read.p50 < 8ms}
+- exit: 2
+  shows: would not end
+  file: |
+    answer: {highest: rate}

@@ -24,6 +24,10 @@ pub fn quantile(of: &Latencies, quantile: f64) -> u64 {
     of.value_at_quantile(quantile * (1.0 - 1e-14))
 }
 
+pub fn mean(of: &Latencies) -> f64 {
+    of.mean()
+}
+
 /// Returns the median, the 99th percentile and the maximum, and empties the histogram.
 pub fn drain(of: &mut Latencies) -> [u64; 3] {
     let found = [quantile(of, 0.5), quantile(of, 0.99), of.max()];

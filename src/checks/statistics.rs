@@ -85,6 +85,28 @@ pub fn against(values: &[f64], expected: f64) -> Option<f64> {
     Some(two_sided(mean(&cell) - expected, (variance / cell.len() as f64).sqrt(), freedom))
 }
 
+/// Student's 95 % confidence interval of a mean. None of fewer than two values.
+pub fn mean_interval(values: &[f64]) -> Option<(f64, f64)> {
+    let cell = Some(values.to_vec()).filter(|it| it.len() > 1)?;
+    let (variance, freedom) = pooled([&cell]);
+    let t = StudentsT::new(0.0, 1.0, freedom).ok()?.inverse_cdf(1.0 - ALPHA / 2.0);
+    let reach = t * (variance / cell.len() as f64).sqrt();
+    Some((mean(&cell) - reach, mean(&cell) + reach))
+}
+
+/// The two values that enclose the median of any distribution with a confidence of at least 95 %.
+/// None of fewer than six values.
+pub fn median_interval(values: &[f64]) -> Option<(f64, f64)> {
+    let (mut sorted, count, mut tail) = (values.to_vec(), values.len(), 0.0);
+    sorted.sort_by(f64::total_cmp);
+    let is_rare = |below: &usize| {
+        tail += (ways(count, *below) - count as f64 * 2_f64.ln()).exp();
+        tail <= ALPHA / 2.0
+    };
+    let outside = (0..count).take_while(is_rare).last()?;
+    Some((sorted[outside], sorted[count - 1 - outside]))
+}
+
 /// The p-value of a ratio of variances with these degrees of freedom (the F-test).
 pub fn f_tail(ratio: f64, freedom: [usize; 2]) -> f64 {
     let f = FisherSnedecor::new(freedom[0] as f64, freedom[1] as f64).ok();

@@ -3,7 +3,7 @@
 use super::{COULD_NOT_RUN, FAILED, print_result, say, text};
 use anyhow::anyhow;
 use quorate_report::compare::{Guard, difference, settings};
-use quorate_report::read;
+use quorate_report::{Selection, read};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -22,6 +22,9 @@ pub struct Args {
     /// significant regression, and with 2 if the runs are too noisy to rule one out
     #[arg(long, value_name = "FIGURE > RATIOx", value_parser = Guard::parse)]
     fail_if: Vec<Guard>,
+    /// Count every trial, also those that other programs disturbed
+    #[arg(long)]
+    all_trials: bool,
     /// Print JSON
     #[arg(long)]
     json: bool,
@@ -36,7 +39,8 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
             later.display()
         ));
     }
-    let (before, after) = (read(&earlier)?, read(&later)?);
+    let (mut before, mut after) = (read(&earlier)?, read(&later)?);
+    [&mut before, &mut after].into_iter().for_each(|it| Selection::of(args.all_trials).apply(it));
     let mut found =
         difference(&before, &after, &args.fail_if).map_err(|message| anyhow!(message))?;
     found.notes.splice(0..0, settings(&earlier, &later)?);

@@ -8,7 +8,7 @@ use quorate_laboratory::run;
 use quorate_laboratory::run::interrupt::{ENDED_BY_SIGINT, Interrupt};
 use quorate_laboratory::run::provenance::Build;
 use quorate_report::answer::Outcome;
-use quorate_report::{Summary, read};
+use quorate_report::{Presentation, Selection, Summary, read, render_with};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -60,6 +60,9 @@ pub struct Args {
     /// Print every table and warning, as in summary.txt
     #[arg(long)]
     verbose: bool,
+    /// Count every trial, also those that other programs disturbed
+    #[arg(long)]
+    all_trials: bool,
     /// Another seed than the file's
     #[arg(long, value_name = "NUMBER")]
     seed: Option<u64>,
@@ -93,7 +96,8 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     }
     let Args { out, keep_data, resume, .. } = args;
     let options = run::Options { out, keep_data, resume, build: BUILD };
-    let Some((summary, code)) = perform(&plan, &options)? else {
+    let Some((summary, code)) = perform_with(&plan, &options, Selection::of(args.all_trials))?
+    else {
         return Ok(ExitCode::from(ENDED_BY_SIGINT));
     };
     match args.json {
@@ -113,15 +117,28 @@ pub(super) fn perform(
     plan: &ExperimentPlan,
     options: &run::Options,
 ) -> anyhow::Result<Option<(Summary, ExitCode)>> {
+    perform_with(plan, options, Selection::default())
+}
+
+fn perform_with(
+    plan: &ExperimentPlan,
+    options: &run::Options,
+    selection: Selection,
+) -> anyhow::Result<Option<(Summary, ExitCode)>> {
     let ending = "interrupted: ending the trial and reporting; once more to end at once";
     let interrupt = Interrupt::install(move || say(ending))?;
-    let summary = match run::run_experiment(plan, options, &interrupt) {
+    let mut summary = match run::run_experiment(plan, options, &interrupt) {
         Err(error @ Error::Interrupted) => {
             say(format!("quorate: {error}"));
             return Ok(None);
         }
         outcome => outcome?,
     };
+    if selection != Selection::default() {
+        let mut shown = Presentation::default();
+        shown.selection = selection;
+        summary = render_with(&summary.dir, &shown)?;
+    }
     let asked = plan.spec.answer.is_some();
     let is_wrong = summary.invalid > 0 || !summary.answer.unmet.is_empty();
     let code = code(is_wrong, interrupt.is_set(), summary.answer.outcome, asked);

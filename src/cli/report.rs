@@ -3,9 +3,7 @@
 use super::{print, text};
 use quorate_laboratory::matrix::plan_experiment;
 use quorate_laboratory::parse::Source;
-use quorate_laboratory::run::machine::{bearable_lag_ms, disturbances};
-use quorate_laboratory::spec::Spec;
-use quorate_report::{self as report, Summary, listing::Listed};
+use quorate_report::{self as report, Presentation, Selection, Summary, listing::Listed};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -23,17 +21,25 @@ pub struct Args {
     /// Print every table and warning, as in summary.txt
     #[arg(long)]
     verbose: bool,
+    /// Count every trial, also those that other programs disturbed
+    #[arg(long)]
+    all_trials: bool,
+    /// Show 95 % confidence intervals in the main table and the plots
+    #[arg(long)]
+    intervals: bool,
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     let dir = newest(&args.run);
+    let mut shown = Presentation::default();
+    (shown.selection, shown.intervals) = (Selection::of(args.all_trials), args.intervals);
     match args.answer {
-        Some(answer) => ask(&dir, &answer),
-        None => show(&report::render(&dir)?, args.verbose).map(|()| ExitCode::SUCCESS),
+        Some(answer) => ask(&dir, &answer, &shown),
+        None => show(&report::render_with(&dir, &shown)?, args.verbose).map(|()| ExitCode::SUCCESS),
     }
 }
 
-fn ask(dir: &Path, answer: &str) -> anyhow::Result<ExitCode> {
+fn ask(dir: &Path, answer: &str, shown: &Presentation) -> anyhow::Result<ExitCode> {
     let mut run = report::read(dir)?;
     anyhow::ensure!(
         !run.info.searched,
@@ -50,15 +56,10 @@ fn ask(dir: &Path, answer: &str) -> anyhow::Result<ExitCode> {
             }
             error
         })?;
-    // How late the load may be follows from the question.
-    let lag_ms = bearable_lag_ms(&Spec { expect: None, ..plan.spec.clone() });
-    for it in run.trials.iter_mut().filter(|trial| trial.machine.is_some()) {
-        it.disturbed = disturbances(it.machine.as_ref(), &it.schedule, it.cell.mode, lag_ms);
-    }
     (run.info.question, run.info.answer) = (answer.to_string(), plan.base.spec.answer);
     run.info.expect = None;
-    let summary = Summary::new(dir, run);
-    print(summary.answer_text(width()))?;
+    let summary = Summary::with(dir, run, shown);
+    print(format!("{}\n{}", summary.answer_text(width()), summary.main_table(width())))?;
     Ok(super::experiment::code(summary.invalid > 0, false, summary.answer.outcome, true).into())
 }
 

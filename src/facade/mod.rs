@@ -57,8 +57,9 @@ pub mod node {
 /// Reads result folders, and renders their tables and plots.
 pub mod report {
     pub use quorate_report::{
-        ReportError, Run, RunWriter, Summary, Verdict, amplification, answer, compare, history,
-        hosts, intervals, judge, listing, number, read, render, run_directory, search, text,
+        Presentation, ReportError, Run, RunWriter, Selection, Summary, Verdict, amplification,
+        answer, compare, history, hosts, intervals, judge, listing, number, read, render,
+        render_with, run_directory, search, text,
     };
 
     /// The metrics of a trial besides its latencies.

@@ -60,6 +60,12 @@ impl Links {
         self.one_way_us.is_empty()
     }
 
+    /// The one-way delay that is added between two of the first members.
+    pub fn between_us(&self, from: NodeId, to: NodeId) -> f64 {
+        let ends = [from, to].map(|node| self.locations[node.0 as usize - 1].clone());
+        self.one_way_us.get(&ends.into()).copied().unwrap_or_default()
+    }
+
     fn parse(cluster: &ClusterSpec) -> Result<Links, OutOfRange> {
         let (centers, mut one_way_us) = (cluster.centers(), BTreeMap::new());
         for (pair, round_trip) in &cluster.links {

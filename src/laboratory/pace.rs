@@ -3,7 +3,7 @@
 //! The experiment's own `load` takes precedence, and `phases.measure_s` remains a time limit.
 
 use crate::matrix::{Plan, Planned};
-use crate::spec::{Load, LoadMode, Phases, Spec};
+use crate::spec::{Backend, Load, LoadMode, Phases, Spec};
 use quorate_workloads::{ClientSettings, Trace, Workload};
 
 /// Gives a cell without a load that of its workload, and leaves in the workload only the settings
@@ -102,6 +102,11 @@ impl Planned {
         self.workload.client.as_ref()?.threads
     }
 
+    /// Whether its nodes need time to compute, so that there is a rate which they cannot sustain.
+    pub(crate) fn has_cpu_cost(&self) -> bool {
+        self.backend == Backend::Processes || self.cluster.cpu_us_per_message > Some(0)
+    }
+
     /// The number of operations that the workload has.
     pub(crate) fn workload_operations(&self) -> Option<u64> {
         let Workload { trace, client, .. } = &self.workload;
@@ -145,6 +150,7 @@ pub fn notes(plan: &Plan) -> Vec<String> {
             parts.extend(operations.map(|it| format!("a trial ends after {it} operations")));
             parts.extend((!ignored.is_empty()).then(|| format!("ignored: {}", ignored.join(", "))));
         }
+        parts.extend(planned.workload.key_size_note());
         let note = format!("note: {name}: {}", parts.join("; "));
         if !parts.is_empty() && !notes.contains(&note) {
             notes.push(note);

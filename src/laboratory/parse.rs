@@ -164,7 +164,12 @@ impl Source {
         if let (["workload", _, ..], Some(name)) = (steps, spec["workload"].as_str()) {
             let workload = Workload::load_from(self.folder(), name).map_err(|e| e.to_string())?;
             let is_built_in = Workload::named(name).is_ok_and(|named| named == workload);
-            spec["workload"] = if is_built_in { json!({"base": name}) } else { json!(workload) };
+            spec["workload"] = match steps[1] {
+                // A trace replaces a generated workload.
+                "trace" if workload.trace.is_none() => json!({}),
+                _ if is_built_in => json!({"base": name}),
+                _ => json!(workload),
+            };
         }
         let has = |field| spec["workload"].get(field).is_some();
         let is_whole = !has("base") && has("proportions") && has("request_distribution");

@@ -94,7 +94,7 @@ pub struct Spec {
     /// Order of trials within a repeat. Default: `shuffled` if there are repeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<Order>,
-    /// Retries of a trial disturbed by other processes, CPU steal or a late load generator.
+    /// Retries of a trial disturbed by other processes or CPU steal.
     /// Disturbed trials stay in the results. Each retry extends the run by at most a sixth, or by
     /// one trial.
     #[serde(default = "two")]
@@ -137,11 +137,15 @@ impl Spec {
     pub fn searches_rate(&self) -> bool {
         let asked = self.answer.as_ref().and_then(|answer| answer.highest.as_deref());
         let given = self.load.rate.is_some() || self.matrix.place("load.rate") != "load.rate";
+        // Simulated nodes that need no time sustain every rate.
+        let cost = "cluster.cpu_us_per_message";
+        let has_limit =
+            self.cluster.cpu_us_per_message > Some(0) || self.matrix.place(cost) != cost;
         asked == Some("rate")
             && !given
             && self.load.mode == LoadMode::Open
             && !self.matrix.has_no_open_loop()
-            && self.backend == Backend::Processes
+            && (self.backend == Backend::Processes || has_limit)
     }
 }
 

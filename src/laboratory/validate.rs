@@ -330,10 +330,16 @@ fn load(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError> {
             return Err(source.error(&place, message));
         }
     }
+    let seeks_rate = spec.answer.as_ref().is_some_and(|it| it.highest.as_deref() == Some("rate"));
     let (field, what) = match mode {
         LoadMode::Open if rate.is_none() && outstanding.is_some() => {
             ("load.mode", "`outstanding` needs `mode: closed`, and an open loop a `rate`")
         }
+        LoadMode::Open if rate.is_none() && seeks_rate && spec.backend == Backend::Simulation => (
+            "load.rate",
+            "simulated nodes need no CPU time, so a search for the highest rate would not end; \
+             allowed: a list of rates, or a cost such as `cluster.cpu_us_per_message: 20`",
+        ),
         LoadMode::Open if rate.is_none() => {
             ("load.rate", "an open loop needs a rate: operations per second, above 0")
         }

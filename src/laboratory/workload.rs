@@ -6,7 +6,7 @@ use crate::parse::Source;
 use crate::spec::{MOST_RECORDS, Spec, WorkloadRef};
 use quorate_report::trial::Mode;
 use quorate_schema::yaml::{self, Malformed};
-use quorate_workloads::{Trace, Workload};
+use quorate_workloads::Workload;
 use serde_json::Value;
 
 /// Puts the contents of workloads that are files in the place of their paths.
@@ -26,11 +26,11 @@ pub fn hold(source: &Source, spec: &mut Spec) -> Result<(), SpecError> {
         spec.workload = WorkloadRef::Inline(map);
     }
     if let WorkloadRef::Inline(map) = &mut spec.workload {
-        locate(source, map.get_mut("trace"));
+        locate(source, map.get_mut("trace")).map_err(|it| source.error("workload", it))?;
     }
     let axes = spec.matrix.0.iter_mut().filter(|(axis, _)| axis == "workload");
     for value in axes.flat_map(|(_, values)| values) {
-        locate(source, value.get_mut("trace"));
+        locate(source, value.get_mut("trace")).map_err(|it| source.error("matrix.workload", it))?;
         if let Value::String(name) = value
             && let Some(workload) = held(name, "matrix.workload")?
         {
@@ -41,10 +41,11 @@ pub fn hold(source: &Source, spec: &mut Spec) -> Result<(), SpecError> {
 }
 
 /// Makes the path of a trace absolute, because a run is repeated from its own folder.
-fn locate(source: &Source, trace: Option<&mut Value>) {
+fn locate(source: &Source, trace: Option<&mut Value>) -> Result<(), String> {
     if let Some(Value::String(file)) = trace.and_then(|trace| trace.get_mut("file")) {
-        *file = Trace::locate(source.folder(), std::path::Path::new(file)).display().to_string();
+        *file = crate::run::traces::locate(source, file.as_ref())?.display().to_string();
     }
+    Ok(())
 }
 
 /// The cell as another build gets it. That build finds the load of a trace itself.
@@ -70,7 +71,7 @@ pub fn resolve(source: &Source, spec: &mut Spec, axes: &Matrix) -> Result<Worklo
             Workload::load_from(source.folder(), name).map_err(|e| refused(e.to_string()))?
         }
         WorkloadRef::Inline(map) => {
-            locate(source, map.get_mut("trace"));
+            locate(source, map.get_mut("trace")).map_err(refused)?;
             inline(map).map_err(refused)?
         }
     };

@@ -1,8 +1,9 @@
 //! The highest rate that a choice sustains. A run only brackets it, between an offered rate that
 //! was sustained and one that was missed.
 
-use super::answer::{ALPHA, check, fisher, is_uneven, may_be_own};
+use super::answer::{ALPHA, Reason, check, fisher, is_uneven, may_be_own};
 use super::group::{Group, deciding, distinct};
+use super::selection::LATE_MS;
 use super::trial::{Cell, Mode, RunInfo, Trial};
 
 pub(super) struct Capacity<'a> {
@@ -39,6 +40,10 @@ pub(super) fn offered(trial: &Trial) -> f64 {
     if let Mode::Open { rate } = trial.cell.mode { rate } else { 0.0 }
 }
 
+fn is_crowded(trial: &Trial) -> bool {
+    trial.is_disturbed() && !may_be_own(trial)
+}
+
 impl<'a> Capacity<'a> {
     /// From the trials at each rate.
     pub fn new<'b>(info: &'a RunInfo, cells: impl Iterator<Item = &'b [&'a Trial]>) -> Self
@@ -70,7 +75,27 @@ impl<'a> Capacity<'a> {
             trial.operations.iter_mut().for_each(|it| it.response = it.service.clone());
             trial
         };
-        !trial.disturbed.is_empty() && (!may_be_own(trial) || self.info.is_met_by(&punctual()))
+        let late_ms =
+            self.info.stated_limits().iter().map(|it| it.late_ms()).fold(LATE_MS, f64::min);
+        let was_held_up = trial.is_disturbed() || trial.sent_later_than(late_ms);
+        is_crowded(trial) || was_held_up && self.info.is_met_by(&punctual())
+    }
+
+    /// Whether a trial missed its rate even at its optimistic bound.
+    fn has_missed(&self, trial: &Trial) -> bool {
+        !self.info.is_met_by(trial) && !self.is_excused(trial)
+    }
+
+    /// Why it is not shown to be below `other`, although it missed a rate that `other` sustained.
+    pub fn doubt(&self, other: &Capacity<'_>) -> Option<Reason> {
+        let is_between = |it: &&&Trial| self.kept < offered(it) && offered(it) <= other.kept;
+        let mut between = self.trials.iter().filter(is_between).peekable();
+        between.peek()?;
+        Some(match self.doubtful_miss() {
+            _ if between.any(|it| it.is_disturbed()) => Reason::Disturbed,
+            Some(_) => Reason::LateSends,
+            None => Reason::FewMisses,
+        })
     }
 
     /// The next rate above the sustained one, if the machine may have caused that miss.
@@ -87,7 +112,7 @@ impl<'a> Capacity<'a> {
 
     /// The trials above the sustained rate that can bound it.
     fn above(&self) -> Vec<&'a Trial> {
-        let counts = |it: &&Trial| !it.cut && offered(it) > self.kept && !self.is_excused(it);
+        let counts = |it: &&Trial| !it.cut && offered(it) > self.kept && !is_crowded(it);
         self.trials.iter().copied().filter(counts).collect()
     }
 
@@ -96,15 +121,14 @@ impl<'a> Capacity<'a> {
     fn significant_miss(&self, other: &Capacity<'_>) -> f64 {
         let above = self.above();
         let rates = distinct(above.iter().map(|it| offered(it)));
-        let misses =
-            |all: &[&Trial]| (all.iter().filter(|it| !self.info.is_met_by(it)).count(), all.len());
         let is_significant = |rate: &f64| {
             let own = Vec::from_iter(above.iter().copied().filter(|it| offered(it) <= *rate));
             let range = rate.min(other.kept)..=other.kept;
             let others = Vec::from_iter(
                 other.trials.iter().copied().filter(|it| range.contains(&offered(it))),
             );
-            let (a, b) = (misses(&own), misses(&others));
+            let a = (own.iter().filter(|it| self.has_missed(it)).count(), own.len());
+            let b = (others.iter().filter(|it| !self.info.is_met_by(it)).count(), others.len());
             // Each rate is one more test, unless the trials separate completely.
             let tests = if a.0 == a.1 && b.0 == 0 { 1 } else { rates.len() };
             !is_uneven([&own, &others]) && fisher(a, b) * tests as f64 <= ALPHA * 1.001
@@ -122,7 +146,7 @@ impl<'a> Capacity<'a> {
         let above = self.above();
         let is_missed = |rate: &f64| {
             let mut at = above.iter().filter(|it| offered(it) == *rate);
-            at.clone().count() >= 2 && !at.any(|it| self.info.is_met_by(it))
+            at.clone().count() >= 2 && at.all(|it| self.has_missed(it))
         };
         let missed =
             above.iter().map(|it| offered(it)).filter(is_missed).fold(f64::INFINITY, f64::min);

@@ -618,12 +618,12 @@ mod tests {
         fast.for_each(|it| it.operations[0].outcomes.failed = 500);
         assert_eq!(guard(refusing), None, "it kept 100, and refused much of 1,000");
         let mut disturbed = search(500.0, 550.0);
-        disturbed.trials.iter_mut().for_each(|it| it.disturbed = vec!["a busy core".into()]);
+        disturbed.trials.iter_mut().for_each(sample::disturb);
         assert_eq!(guard(disturbed), None);
         let mut runs = [search(1_000.0, 1_100.0), search(500.0, 550.0)];
         let trials = runs.iter_mut().flat_map(|run| &mut run.trials);
         let lowest = trials.filter(|it| it.cell.mode == Mode::Open { rate: 100.0 });
-        lowest.for_each(|it| it.disturbed = vec!["a busy core".into()]);
+        lowest.for_each(sample::disturb);
         assert_eq!(fails("rate < 0.8x", &runs), Ok(true), "calm trials missed 550");
     }
 
@@ -631,7 +631,7 @@ mod tests {
     fn a_guard_does_not_blame_the_store_for_a_busy_machine() {
         let mut runs = [run(&[500.0], 1.0), run(&[500.0], 2.0)];
         assert_eq!(fails("cpu_us_per_op > 1.1x", &runs), Ok(true));
-        runs[1].trials.iter_mut().for_each(|it| it.disturbed = vec!["a busy core".into()]);
+        runs[1].trials.iter_mut().for_each(sample::disturb);
         assert!(
             fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains(Reason::Disturbed.advice())
         );
@@ -647,7 +647,7 @@ mod tests {
         for cpu in [1.01, 2.0] {
             let mut runs = [run(&[500.0], 1.0), run(&[500.0], cpu)];
             let trials = runs.iter_mut().flat_map(|run| &mut run.trials[1..]);
-            trials.for_each(|it| it.disturbed = vec!["a busy core".into()]);
+            trials.for_each(sample::disturb);
             let said = fails("cpu_us_per_op > 1.1x", &runs).unwrap_err();
             assert!(said.contains(Reason::FewRepeats.advice()), "{said}");
         }
@@ -658,7 +658,7 @@ mod tests {
         for cpu in [1.0, 2.0] {
             let mut runs = [run(&[500.0], 1.0), run(&[500.0], cpu)];
             let trials = runs.iter_mut().flat_map(|run| &mut run.trials);
-            trials.for_each(|it| it.disturbed = vec!["a busy core".into()]);
+            trials.for_each(sample::disturb);
             assert!(
                 fails("cpu_us_per_op > 1.1x", &runs)
                     .unwrap_err()
@@ -776,7 +776,7 @@ mod tests {
         runs[1].trials[0].processes[0].cpu_user_s *= 500.0;
         assert!(fails("cpu_us_per_op > 1.1x", &runs).unwrap_err().contains("Raise `repeats`"));
         runs[1].trials[0].measures[0].value = 1.0;
-        runs[1].trials[0].disturbed = vec!["a busy core".into()];
+        sample::disturb(&mut runs[1].trials[0]);
         assert_eq!(fails("lost_writes > 1.1x", &runs), Ok(true));
         runs[1].trials.retain(|trial| trial.cell.mode != first);
         assert!(fails("lost_writes > 1.1x", &runs).unwrap_err().contains("lacks some cells"));
@@ -917,7 +917,7 @@ mod tests {
         }
         assert_eq!(fails("stale_reads > 1x", &runs), Ok(false));
         runs[1].trials[0].measures[0].value = 0.03;
-        runs[1].trials[0].disturbed = vec!["a busy core".into()];
+        sample::disturb(&mut runs[1].trials[0]);
         assert!(fails("stale_reads > 1x", &runs).is_err());
     }
 

@@ -21,6 +21,7 @@ pub(super) fn cost_table(groups: &[Group<'_>], names: &Names) -> TextTable {
         Column::new("lag p50", "ms", Align::Right, 4),
         Column::new("lag p99", "ms", Align::Right, 0),
         Column::new("", "unsent", Align::Right, 1),
+        Column::new("", "trials", Align::Right, 1),
     ]);
     // Simulated nodes cost nothing that could be told.
     let groups: Vec<&Group<'_>> = groups.iter().filter(|group| has_processes(group)).collect();
@@ -55,5 +56,6 @@ fn costs(group: &Group<'_>) -> Vec<String> {
         middle(|trial| verdict::at(&trial.schedule.lag, 50.0), number::ms),
         middle(|trial| verdict::at(&trial.schedule.lag, 99.0), number::ms),
         middle(|trial| trial.schedule.unsent as f64, number::grouped),
+        group.trials.len().to_string(),
     ]
 }

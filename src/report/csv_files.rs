@@ -211,7 +211,7 @@ fn operation_columns<'a>() -> Columns<OperationRow<'a>> {
     };
     columns
         .with("cut", |it| it.trial.cut)
-        .with("disturbed", |it| it.trial.disturbed.join("; "))
+        .with("disturbed", |it| it.trial.disturbances().join("; "))
         .with("others_cpu_share", machine(|it| it.others))
         .with("stolen_cpu_share", machine(|it| it.stolen))
         .with("waiting_share", machine(|it| it.waiting))

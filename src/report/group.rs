@@ -1,5 +1,6 @@
 //! Trials put together: repeats of one cell, and the names that tell cells apart.
 
+pub(super) use super::selection::deciding;
 use super::trial::{BACKEND_LABEL, Cell, Latencies, Mode, OperationResult, Trial};
 use super::{number, verdict};
 use std::collections::BTreeMap;
@@ -32,46 +33,37 @@ pub(super) fn groups(trials: &[Trial]) -> Vec<Group<'_>> {
         }
     }
     for group in &mut groups {
-        group.disturbed = group.trials.iter().filter(|it| !it.disturbed.is_empty()).count();
+        group.disturbed = group.trials.iter().filter(|it| it.is_disturbed()).count();
         group.all = group.trials.clone();
         group.trials = deciding(&group.trials);
     }
     groups
 }
 
-/// The trials that decide: those that ran to their end, and of these the calm ones, where there are
-/// any.
-pub(super) fn deciding<'a>(trials: &[&'a Trial]) -> Vec<&'a Trial> {
-    let best = |trials: &[&'a Trial], is_good: fn(&Trial) -> bool| {
-        let good: Vec<&Trial> = trials.iter().copied().filter(|it| is_good(it)).collect();
-        if good.is_empty() { trials.to_vec() } else { good }
-    };
-    best(&best(trials, |it| !it.cut), |it| it.disturbed.is_empty())
-}
-
 /// Whether the trials that decide are disturbed ones.
 pub(super) fn is_disturbed(trials: &[&Trial]) -> bool {
-    deciding(trials).iter().any(|trial| !trial.disturbed.is_empty())
+    deciding(trials).iter().any(|trial| trial.is_disturbed())
 }
 
-/// How many trials were disturbed, and how many by each cause, the commonest first.
+/// How many trials were disturbed, and by what the first few were.
 pub(super) fn disturbances(trials: &[Trial]) -> Option<String> {
-    let mut causes = BTreeMap::new();
-    for (trial, cause) in trials.iter().flat_map(|it| it.disturbed.iter().map(move |why| (it, why)))
-    {
-        let words = cause.replace(|it: char| !it.is_alphabetic(), "");
-        causes.entry(words).or_insert((0, &trial.id, cause)).0 += 1;
-    }
-    let mut causes = Vec::from_iter(causes.into_values());
-    causes.sort_by_key(|it| std::cmp::Reverse(it.0));
-    let each = causes.iter().map(|(count, id, cause)| match count {
-        1 => format!(". Trial {id}: {cause}"),
-        _ => format!(". {count} had a cause of this kind (trial {id}): {cause}"),
-    });
-    let (all, each) =
-        (trials.iter().filter(|it| !it.disturbed.is_empty()).count(), String::from_iter(each));
-    let rule = "they count only in cells without other trials, and for violated guarantees";
-    (all > 0).then(|| format!("{all} of the trials; {rule}{each}"))
+    let all = Vec::from_iter(trials.iter().filter(|it| it.is_disturbed()));
+    let first =
+        all.iter().take(3).map(|it| format!(". Trial {}: {}", it.id, it.disturbances().join("; ")));
+    let rule = "without `--all-trials` they count only in cells that have no others, for \
+                violated guarantees, and for what follows from the placement";
+    (!all.is_empty())
+        .then(|| format!("{} of the trials; {rule}{}", all.len(), String::from_iter(first)))
+}
+
+/// `SATURATED` or `FAILING` for the trials of a cell, with a count unless it holds for all.
+pub(super) fn troubles(trials: &[&Trial]) -> Vec<String> {
+    let each = Vec::from_iter(deciding(trials).into_iter().map(Trial::trouble));
+    let counted = |word: &str| match each.iter().filter(|it| **it == Some(word)).count() {
+        count if count < each.len() => format!("{word} in {count} of {}", each.len()),
+        _ => word.to_string(),
+    };
+    distinct(each.iter().flatten().copied()).into_iter().map(counted).collect()
 }
 
 fn same_cell(a: &Cell, b: &Cell) -> bool {

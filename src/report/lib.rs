@@ -23,6 +23,8 @@
 //!   one, is refused.
 //! * **Histograms are kept whole**, in a format that other tools read. Percentiles are never
 //!   averaged: repeats show as median and spread.
+//! * **A metric has one value.** `selection` says which trials count, and `catalogue` what they
+//!   come to, for tables, figures and sentences alike.
 //! * **The three outcomes stay apart.** Only acknowledged operations have latencies; failed and
 //!   unknown ones are counted beside them.
 //!
@@ -34,10 +36,12 @@
 pub mod amplification;
 pub mod answer;
 mod capacity;
+mod catalogue;
 pub mod compare;
 mod cost_table;
 mod csv_files;
 mod deprecated;
+mod derived;
 mod error;
 mod export;
 mod fault_table;
@@ -48,6 +52,7 @@ mod hlog;
 pub mod hosts;
 pub mod intervals;
 mod judged;
+mod latex;
 mod ledger;
 pub mod listing;
 mod machine;
@@ -66,6 +71,7 @@ mod render;
 mod sample;
 mod seal;
 pub mod search;
+mod selection;
 mod stores;
 mod summary;
 #[cfg(test)]
@@ -73,6 +79,8 @@ mod tests;
 pub mod text;
 mod tradeoff;
 pub mod trial;
+#[cfg(test)]
+mod value_tests;
 mod variant;
 mod verdict;
 mod violations;
@@ -80,7 +88,8 @@ mod writer;
 
 pub use error::ReportError;
 pub use reader::{Run, read};
-pub use render::render;
-pub use summary::Summary;
+pub use render::{render, render_with};
+pub use selection::Selection;
+pub use summary::{Presentation, Summary};
 pub use verdict::{Verdict, judge};
 pub use writer::{RunWriter, run_directory};

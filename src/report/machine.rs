@@ -15,7 +15,7 @@ const DISK_MIB_PER_S: f64 = 2.0;
 pub struct MachineUse {
     /// Processor time of programs that are neither nodes nor the load.
     pub others: f64,
-    /// Time that the hypervisor or a container's CPU quota withheld.
+    /// Time that the hypervisor withheld.
     pub stolen: f64,
     /// The share of the time in which some task was ready and had no processor, ours included.
     /// NaN, and null in files, where the kernel does not report it.
@@ -29,7 +29,7 @@ pub struct MachineUse {
     pub round_trip_us: Option<f64>,
 }
 
-fn nan_if_null<'de, D: serde::Deserializer<'de>>(from: D) -> Result<f64, D::Error> {
+pub(crate) fn nan_if_null<'de, D: serde::Deserializer<'de>>(from: D) -> Result<f64, D::Error> {
     Ok(Option::deserialize(from)?.unwrap_or(f64::NAN))
 }
 
@@ -50,10 +50,7 @@ impl MachineUse {
             found.push(format!("other programs moved {disk:.0} MiB/s to or from disks"));
         }
         if stolen > STOLEN {
-            found.push(format!(
-                "the hypervisor or a CPU quota withheld {:.0} % of the CPU time",
-                stolen * 100.0
-            ));
+            found.push(format!("the hypervisor withheld {:.0} % of the CPU time", stolen * 100.0));
         }
         found
     }

@@ -84,6 +84,8 @@ fn measure_table(groups: &[Group<'_>], names: &Names, kinds: &[&Measure]) -> Tex
         columns.push(Column::headed(heading(kind), Align::Right));
         columns.push(Column::new("to the", "expected", Align::Right, 0));
     }
+    // It gives way only where not even one measure fits beside it.
+    columns.push(Column::new("", "trials", Align::Right, u8::from(kinds.len() == 1)));
     let mut table = TextTable::new(columns);
     for group in groups {
         let found: Vec<_> = kinds.iter().map(|kind| measured::of(group, &kind.name)).collect();
@@ -95,10 +97,12 @@ fn measure_table(groups: &[Group<'_>], names: &Names, kinds: &[&Measure]) -> Tex
             Some(found) => [found.number(), gap_to_expected(found)],
             None => [NONE.to_string(), String::new()],
         }));
+        cells.push(group.trials.len().to_string());
         table.row(cells);
         if found.iter().any(|found| !spread(found.as_ref()).is_empty()) {
             let mut cells = vec![String::new(); coordinate_columns(groups).len()];
             cells.extend(found.iter().flat_map(|found| [spread(found.as_ref()), String::new()]));
+            cells.push(String::new());
             table.row(cells);
         }
     }
@@ -112,8 +116,8 @@ fn coordinate_columns(groups: &[Group<'_>]) -> Vec<Column> {
     vec![
         Column::new("", "R,W", Align::Left, 0),
         Column::new("", "with", Align::Left, 0),
-        Column::new("", "workload", Align::Left, one_workload.into()),
-        Column::new("offered", "1/s", Align::Right, one_mode.into()),
+        Column::new("", "workload", Align::Left, 2 * u8::from(one_workload)),
+        Column::new("offered", "1/s", Align::Right, 2 * u8::from(one_mode)),
     ]
 }
 

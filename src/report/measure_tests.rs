@@ -174,7 +174,7 @@ fn repeats_of_a_measure_show_their_median_and_spread() {
         trials.push(trial);
     }
     let text = write(folder.path(), "processes", trials).to_string();
-    assert!(text.contains("8–9.5") && text.contains("  8.5\n"), "{text}");
+    assert!(text.contains("8–9.5") && text.contains("  8.5       3\n"), "{text}");
     assert!(text.contains("\nquorum: "), "everything was real: {text}");
 }
 

@@ -1,5 +1,6 @@
 //! Measures of a cell, put together over its repeats, and cells that ran on two backends.
 
+use super::catalogue::Estimate;
 use super::group::{Group, distinct};
 use super::measure::{self, Expected, Measure};
 use super::number;
@@ -12,6 +13,8 @@ pub(super) struct Measured<'a> {
     /// From the smallest repeat to the largest; of a single one the quartiles of its samples.
     pub spread: Option<(f64, f64)>,
     trials: usize,
+    /// The number of trials that its row states.
+    of_row: usize,
     /// Stands before a value that may be higher.
     least: &'static str,
     pub expected: Option<&'a Expected>,
@@ -19,7 +22,9 @@ pub(super) struct Measured<'a> {
 
 impl Measured<'_> {
     pub fn number(&self) -> String {
-        self.least.to_string() + &number::significant(self.value)
+        self.least.to_string()
+            + &number::significant(self.value)
+            + &number::own_count(self.trials, self.of_row)
     }
 
     /// `1 (0–3)`: with the lowest and the highest trial.
@@ -49,24 +54,27 @@ pub(super) fn kinds(trials: &[Trial]) -> Vec<&Measure> {
 
 /// A measure of a cell. None where no repeat has it.
 pub(super) fn of<'a>(group: &Group<'a>, name: &str) -> Option<Measured<'a>> {
-    // A disturbed trial breaks a promise, too.
-    let is_promise = measure::PROMISES.iter().any(|(_, it)| it.name == name);
-    let all = if is_promise { &group.all } else { &group.trials }
-        .iter()
-        .flat_map(|trial| &trial.measures);
+    let figure = crate::answer::Figure::parse(name).ok();
+    let trials = figure.as_ref().map_or_else(|| group.trials.clone(), |it| it.counted(&group.all));
+    let all = trials.iter().flat_map(|trial| &trial.measures);
     let all: Vec<&Measure> = all.filter(|measure| measure.name == name).collect();
     let values: Vec<f64> = all.iter().map(|measure| measure.value).collect();
+    let recorded =
+        figure.as_ref().map_or_else(|| Estimate::median(&values), |it| it.estimate_of(&values))?;
+    let is_unfinished = figure.iter().any(|of| trials.iter().any(|it| of.left_out(it).is_some()));
+    let found = figure.filter(|_| !is_unfinished).and_then(|it| it.estimate(&group.all));
+    let Estimate { value, trials, range, .. } = found.unwrap_or(recorded);
     let spread = match all.as_slice() {
         [only] => only.spread.filter(|_| group.all.len() == 1).map(|it| (it.p25, it.p75)),
-        _ => number::spread(&values),
+        _ => Some(range),
     };
     let expected = all.iter().find_map(|measure| measure.expected.as_ref());
-    // Mistakes are rare: the median trial may have none.
-    let mean = values.iter().sum::<f64>() / values.len() as f64;
-    let median = number::median(&values)?;
-    let value = if all[0].is_averaged() { mean } else { median };
-    let least = if name == measure::LOST_WRITES.name { group.lost_at_least() } else { "" };
-    Some(Measured { value, least, spread, trials: all.len(), expected })
+    let least = match name == measure::LOST_WRITES.name {
+        true => group.lost_at_least(),
+        false if is_unfinished => "≥ ",
+        false => "",
+    };
+    Some(Measured { value, least, spread, trials, of_row: group.trials.len(), expected })
 }
 
 /// Takes out the cells in which this mean lacks times, and is too low. Returns a note on them.

@@ -65,6 +65,11 @@ pub(super) fn difference(share: f64) -> String {
     }
 }
 
+/// Follows a value that is from another number of trials than its row.
+pub(super) fn own_count(trials: usize, of_row: usize) -> String {
+    if trials == of_row { String::new() } else { format!(" (n={trials})") }
+}
+
 /// A percentile as its name: `p50`, `p99.9`.
 pub(super) fn percentile(percentile: f64) -> String {
     format!("p{percentile}")

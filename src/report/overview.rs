@@ -2,12 +2,13 @@
 
 use crate::answer::{Answer, Condition, Figure, Outcome, Table, check};
 use crate::capacity::offered;
-use crate::group::{deciding, distinct, is_disturbed};
+use crate::group::{deciding, distinct, is_disturbed, troubles};
 use crate::measure::{SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION};
 use crate::number;
 use crate::reader::Run;
 use crate::text::{Align, Column, TextTable, wrap};
 use crate::trial::{RunInfo, Trial};
+use crate::{Presentation, Selection};
 
 /// More rows do not fit on one screen.
 const MOST_ROWS: usize = 24;
@@ -24,6 +25,7 @@ const TOPICS: [&[&str]; 5] = [
 
 pub(crate) struct Overview<'a> {
     info: &'a RunInfo,
+    presentation: Presentation,
     pub metrics: Vec<Figure>,
     pub rows: Vec<Row<'a>>,
 }
@@ -33,7 +35,7 @@ pub(crate) struct Row<'a> {
     /// Empty if the run has one load.
     pub load: String,
     pub trials: Vec<&'a Trial>,
-    /// For each metric, [`Figure::middle`] of the trials that count.
+    /// For each metric, the value of [`Figure::estimate`].
     pub values: Vec<Option<f64>>,
     note: String,
 }
@@ -97,11 +99,7 @@ impl<'a> Overview<'a> {
         for (place, load) in table.loads.iter().enumerate() {
             for choice in table.choices.iter().filter(|it| !it.at[place].is_empty()) {
                 let trials = choice.at[place].clone();
-                let value = |of: &Figure| {
-                    of.middle(&Vec::from_iter(
-                        of.counted(&trials).iter().filter_map(|it| of.of(it)),
-                    ))
-                };
+                let value = |of: &Figure| Some(of.estimate(&trials)?.value);
                 let (values, note) =
                     (metrics.iter().map(value).collect(), note(answer, &choice.name, &trials));
                 rows.push(Row {
@@ -125,24 +123,57 @@ impl<'a> Overview<'a> {
                 !all.iter().any(|it| it.0 == search && it.1 > own)
             });
         }
-        Overview { info, metrics, rows }
+        Overview { info, presentation: Presentation::default(), metrics, rows }
+    }
+
+    pub fn with(self, presentation: Presentation) -> Self {
+        Overview { presentation, ..self }
+    }
+
+    /// What the values are, and from how many trials.
+    pub fn caption(&self) -> String {
+        let counts = Vec::from_iter(self.rows.iter().map(|it| deciding(&it.trials).len() as f64));
+        let (least, most) = number::spread(&counts).unwrap_or_default();
+        let mut text = match most {
+            ..=1.0 => "One trial per row".to_string(),
+            _ if least == most => format!("Medians of {most} trials"),
+            _ => format!("Medians of {least} to {most} trials"),
+        };
+        if most > 1.0 {
+            let means = self.metrics.iter().filter(|it| it.is_averaged());
+            text.extend(means.map(|it| format!("; {} is a mean", it.title())));
+            text.extend(
+                self.presentation.intervals.then_some("; 95 % confidence intervals in brackets"),
+            );
+        }
+        let all: usize = self.rows.iter().map(|it| it.trials.len()).sum();
+        match all - counts.iter().sum::<f64>() as usize {
+            _ if self.presentation.selection == Selection::All => text + ". All trials count.",
+            0 => text + ".",
+            aside => format!("{text}. Set aside as disturbed or cut short: {aside} of {all}."),
+        }
     }
 
     /// For the columns of [`Overview::cells`], such as `read p99 (ms)`.
     pub fn headings(&self) -> Vec<String> {
         let metrics = self.metrics.iter().map(Figure::heading);
-        ["load".into(), "choice".into()].into_iter().chain(metrics).chain(["note".into()]).collect()
+        ["load".into(), "choice".into()]
+            .into_iter()
+            .chain(metrics)
+            .chain(["trials".into(), "note".into()])
+            .collect()
     }
 
     pub fn is_numeric(&self, column: usize) -> bool {
-        (2..2 + self.metrics.len()).contains(&column)
+        (2..=2 + self.metrics.len()).contains(&column)
     }
 
-    /// Load, choice, the metrics and a note; the first and the last may be empty in every row.
-    /// With targets, a last row gives them.
+    /// Load, choice, the metrics, the trials and a note; the first and the last may be empty in
+    /// every row. With targets, a last row gives them.
     pub fn cells(&self) -> Vec<Vec<String>> {
-        let line = |load: &str, choice: &str, values: Vec<String>, note: &str| {
-            [vec![load.to_string(), choice.to_string()], values, vec![note.to_string()]].concat()
+        let line = |load: &str, choice: &str, values: Vec<String>, trials: String, note: &str| {
+            [vec![load.to_string(), choice.to_string()], values, vec![trials, note.to_string()]]
+                .concat()
         };
         let limits = Condition::Targets.limits(&self.info.targets);
         let mut lines = Vec::from_iter(self.rows.iter().map(|row| {
@@ -150,9 +181,12 @@ impl<'a> Overview<'a> {
                 let misses = limits
                     .iter()
                     .any(|it| it.figure == *figure && check(it, &row.trials).is_missed());
-                format!("{}{}", if misses { "*" } else { "" }, cell(figure, *value, &row.trials))
+                let text = cell(figure, *value, &row.trials, self.presentation.intervals);
+                format!("{}{text}", if misses { "*" } else { "" })
             });
-            line(&row.load, &row.choice, values.collect(), &row.note)
+            let (used, all) = (deciding(&row.trials).len(), row.trials.len());
+            let trials = if used < all { format!("{used} of {all}") } else { all.to_string() };
+            line(&row.load, &row.choice, values.collect(), trials, &row.note)
         }));
         let target = |of: &Figure| {
             limits.iter().find(|it| it.figure == *of).map(|it| format!("< {}", it.value))
@@ -162,6 +196,7 @@ impl<'a> Overview<'a> {
                 "",
                 "target",
                 self.metrics.iter().map(|it| target(it).unwrap_or_default()).collect(),
+                String::new(),
                 "",
             ));
         }
@@ -191,23 +226,34 @@ impl<'a> Overview<'a> {
         for place in (1..all).filter(|it| self.rows[*it].load == self.rows[it - 1].load) {
             cells[place][0].clear();
         }
+        // An interval stands beneath its value.
+        for value in cells.iter_mut().flat_map(|row| &mut row[2..]) {
+            *value = value.replace(" [", "\n[");
+        }
         let omitted = cells.drain(if is_whole { all } else { all.min(MOST_ROWS) }..all).count();
         cells.into_iter().for_each(|it| table.row(it));
         let more = (omitted > 0).then(|| format!("({omitted} more rows with --verbose)\n"));
-        table.render(width) + &more.unwrap_or_default()
+        let caption = self.presentation.intervals.then(|| wrap(&self.caption(), 0, 0, width));
+        table.render(width) + &more.unwrap_or_default() + &caption.unwrap_or_default()
     }
 }
 
-fn cell(figure: &Figure, value: Option<f64>, trials: &[&Trial]) -> String {
+fn cell(figure: &Figure, value: Option<f64>, trials: &[&Trial], has_interval: bool) -> String {
     let most = trials.iter().filter_map(|it| figure.of(it)).fold(0.0, f64::max);
+    let basis = figure.estimate(trials).map_or(String::new(), |it| {
+        let ends = it.interval.filter(|_| has_interval);
+        let ends =
+            ends.map(|(low, high)| format!(" [{}, {}]", figure.number(low), figure.number(high)));
+        ends.unwrap_or_default() + &number::own_count(it.trials, deciding(trials).len())
+    });
     match value {
         _ if deciding(trials).iter().any(|it| figure.left_out(it).is_some()) => "unfinished".into(),
         None => number::NONE.into(),
         Some(_) if *figure == Figure::Overlap => {
             if figure.is_clean(trials) { "no" } else { "possible" }.into()
         }
-        Some(0.0) if most > 0.0 => format!("0 (max {})", figure.number(most)),
-        Some(value) => figure.number(value),
+        Some(0.0) if most > 0.0 => format!("0 (max {}){basis}", figure.number(most)),
+        Some(value) => figure.number(value) + &basis,
     }
 }
 
@@ -217,7 +263,7 @@ fn note(answer: &Answer, name: &str, trials: &[&Trial]) -> String {
         Some(0) if answer.outcome == Outcome::Best => Some("best"),
         place => place.filter(|it| answer.is_out(&answer.choices[*it])).map(|_| "ruled out"),
     };
-    let trouble = deciding(trials).into_iter().find_map(Trial::trouble);
-    let notes = [standing, trouble, is_disturbed(trials).then_some("disturbed")];
-    Vec::from_iter(notes.into_iter().flatten()).join(", ").to_lowercase()
+    let (troubles, disturbed) = (troubles(trials), is_disturbed(trials).then_some("disturbed"));
+    let notes = standing.into_iter().chain(troubles.iter().map(String::as_str)).chain(disturbed);
+    Vec::from_iter(notes).join(", ").to_lowercase()
 }

@@ -2,16 +2,21 @@
 
 use super::export::MainTable;
 use super::trial::{Cell, Mode, Trial};
-use super::{ReportError, Summary, csv_files, files, page, plot, reader};
+use super::{Presentation, ReportError, Summary, csv_files, files, page, plot, reader};
 use std::cmp::Ordering;
 use std::path::Path;
 
 /// Reads the run in `dir` and (re)makes its CSV files, `summary.txt` and plots from that alone.
 /// It deletes nothing.
 pub fn render(dir: &Path) -> Result<Summary, ReportError> {
+    render_with(dir, &Presentation::default())
+}
+
+/// The same with another selection of trials, or with intervals.
+pub fn render_with(dir: &Path, presentation: &Presentation) -> Result<Summary, ReportError> {
     let run = reader::read(dir)?;
     csv_files::write(dir, &run)?;
-    let mut summary = Summary::new(dir, run);
+    let mut summary = Summary::with(dir, run, presentation);
     let plots = plot::draw(dir, &summary)?;
     if let Some(warning) = plot::glyph_warning(&plots) {
         summary.warn(warning);

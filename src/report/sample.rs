@@ -216,3 +216,9 @@ pub(super) fn all_lost(mut trial: Trial) -> Trial {
     trial.by_node.clear();
     trial
 }
+
+/// Lets other programs take half of the CPU.
+pub(super) fn disturb(trial: &mut Trial) {
+    trial.machine = Some(MachineUse { others: 0.5, ..MachineUse::default() });
+    trial.disturbed = trial.disturbances();
+}

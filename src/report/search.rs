@@ -29,7 +29,7 @@ pub fn after(
     let at = |rate: f64| -> Vec<&Trial> {
         trials.iter().filter(|it| it.0 == rate).map(|it| it.1).collect()
     };
-    let tried = |(rate, it): &(f64, &Trial)| ((*rate, info.is_met_by(it)), it.disturbed.is_empty());
+    let tried = |(rate, it): &(f64, &Trial)| ((*rate, info.is_met_by(it)), !it.is_disturbed());
     let tried: Vec<_> = trials.iter().map(tried).collect();
     let rate = next(&counting(&tried, retries), repeats, |rate| info.is_rate_kept(&at(rate)))?;
     Some((rate, at(rate).len() as u32 + 1))

@@ -6,6 +6,7 @@ use super::fault_table;
 use super::group::{self, Group, Names};
 use super::overview::Overview;
 use super::reader::Run;
+use super::selection::Selection;
 use super::stores;
 use super::text::{Align, Column, TextTable, wrap};
 use super::trial::{
@@ -28,12 +29,24 @@ const WARNINGS: usize = 3;
 /// Notes begin behind their names.
 const NOTE_INDENT: usize = 11;
 
+/// How a report shows a run.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct Presentation {
+    pub selection: Selection,
+    /// Show 95 % confidence intervals.
+    pub intervals: bool,
+}
+
 /// What a run came to. Displays as text, 120 columns wide; [`Summary::text`] fits other widths.
 #[derive(Clone, Debug)]
 pub struct Summary {
     run: Run,
     warnings: Vec<String>,
     pub(crate) hosts: Hosts,
+    pub(crate) presentation: Presentation,
+    /// How many trials ran to their end.
+    finished: usize,
     /// The folder the run was read from.
     pub dir: std::path::PathBuf,
     /// Rows (trial and kind of operation) that missed a target or had no data for it.
@@ -47,14 +60,22 @@ pub struct Summary {
 
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let table = self.overview().text(WIDTH, true);
+        let table = self.main_table(WIDTH);
         write!(f, "{}\n{table}\n{}", self.answer_text(WIDTH), self.text(WIDTH))
     }
 }
 
 impl Summary {
     /// Judges a run that was read from `dir`. Writes nothing.
-    pub fn new(dir: &std::path::Path, mut run: Run) -> Self {
+    pub fn new(dir: &std::path::Path, run: Run) -> Self {
+        Self::with(dir, run, &Presentation::default())
+    }
+
+    /// The same with another selection of trials, or with intervals.
+    pub fn with(dir: &std::path::Path, mut run: Run, presentation: &Presentation) -> Self {
+        let finished = run.trials.iter().filter(|trial| !trial.cut).count();
+        let doubtful = run.trials.iter().filter(|it| it.cut || it.is_disturbed()).count();
+        presentation.selection.apply(&mut run);
         super::render::sort(&mut run.trials);
         let missed = verdict::count_missed(&run.trials, &run.info.targets);
         let operations = run.trials.iter().flat_map(|trial| &trial.operations);
@@ -62,14 +83,27 @@ impl Summary {
         let (mut answer, warnings) = answer::explain(&run.info, &run.trials);
         if run.info.interrupted {
             let dir = dir.display().to_string();
-            let dir = if dir.contains(' ') { format!("'{dir}'") } else { dir };
+            let dir = shlex::try_quote(&dir).unwrap_or_default();
             answer.next = Some(format!("To continue: `quorate experiment --resume {dir}`."));
         }
         let hosts = Hosts::read(dir, &run.trials);
         let warning = hosts.as_ref().map_or_else(|it| Some(format!("{it}.")), Hosts::warning);
         let (hosts, dir) = (hosts.unwrap_or_default(), dir.to_path_buf());
-        let mut summary = Self { run, warnings, hosts, dir, missed, invalid, answer };
+        let mut summary = Self {
+            run,
+            warnings,
+            hosts,
+            presentation: *presentation,
+            finished,
+            dir,
+            missed,
+            invalid,
+            answer,
+        };
         warning.into_iter().for_each(|it| summary.warn(it));
+        if presentation.selection == Selection::All && doubtful > 0 {
+            summary.warn(format!("All trials count, including {doubtful} disturbed or cut short."));
+        }
         summary
     }
 
@@ -85,7 +119,7 @@ impl Summary {
     }
 
     pub(crate) fn overview(&self) -> Overview<'_> {
-        Overview::new(&self.run, &self.answer)
+        Overview::new(&self.run, &self.answer).with(self.presentation)
     }
 
     /// One screen: the question, the main table, the result and the most important warnings.
@@ -114,9 +148,14 @@ impl Summary {
         text
     }
 
+    /// The main table alone, with all its rows.
+    pub fn main_table(&self, width: usize) -> String {
+        self.overview().text(width, true)
+    }
+
     /// Every table, and then the result with all its warnings.
     pub fn verbose(&self, width: usize) -> String {
-        let table = self.overview().text(width, true);
+        let table = self.main_table(width);
         format!("{}\n{table}\n{}", self.text(width), self.answer_text(width))
     }
 
@@ -194,7 +233,7 @@ impl Summary {
     fn heading(&self, width: usize) -> String {
         let info = &self.run.info;
         let trials = &self.run.trials;
-        let finished = trials.iter().filter(|trial| !trial.cut).count();
+        let finished = self.finished;
         let plural = if finished == 1 { "" } else { "s" };
         let mut text = String::new();
         let backend = info.backend_in_title().map_or(String::new(), |name| format!(" ({name})"));

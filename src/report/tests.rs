@@ -194,7 +194,7 @@ fn the_page_marks_what_rests_on_disturbed_trials() {
     let folder = tempfile::tempdir().unwrap();
     let mut trials = small();
     let of_one = trials.iter_mut().filter(|trial| trial.cell.r == 3);
-    of_one.for_each(|trial| trial.disturbed = vec!["a busy core".into()]);
+    of_one.for_each(sample::disturb);
     write(folder.path(), &trials, false);
     let page = fs::read_to_string(folder.path().join("report.html")).unwrap();
     for part in ["disturbed</td>", "offered, DISTURBED", "disturbed trials"] {

@@ -258,8 +258,8 @@ pub struct Trial {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub machine: Option<MachineUse>,
     pub schedule: ScheduleLag,
-    /// The offered rate was not reached, or the load fell behind its schedule: latencies of an open
-    /// loop then measure the backlog, not the store.
+    /// The offered rate was not reached, or the load stayed behind its schedule: latencies of an
+    /// open loop then measure the backlog, not the store.
     pub saturated: bool,
     pub faults: Vec<FaultWindow>,
     /// Selected counters of the nodes' /metrics over the measured phase, summed over nodes.
@@ -298,7 +298,8 @@ pub struct Visibility {
     pub reads: u64,
     /// The share that saw this write or a newer one.
     pub fresh: f64,
-    /// The share that a model predicts.
+    /// The share that a model predicts. NaN, and null in files, where it does not apply.
+    #[serde(deserialize_with = "super::machine::nan_if_null")]
     pub expected: f64,
 }
 

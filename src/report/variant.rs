@@ -4,7 +4,7 @@
 
 use crate::answer::same_choice;
 use crate::group::{distinct, labelled};
-use crate::trial::{Cell, TARGET_LABEL, Trial};
+use crate::trial::{Cell, Mode, TARGET_LABEL, Trial};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Variant {
@@ -26,6 +26,7 @@ pub(crate) struct Variants<'a> {
     cells: Vec<&'a Cell>,
     /// The labels that describe a choice, as opposed to a load, and vary.
     labels: Vec<&'a String>,
+    has_load: bool,
 }
 
 impl<'a> Variants<'a> {
@@ -39,7 +40,12 @@ impl<'a> Variants<'a> {
                 cells.iter().any(|it| it.labels.get(*label) != cells[0].labels.get(*label));
             varies && !same_choice(&changed, cells[0])
         });
-        Self { cells, labels }
+        Self { cells, labels, has_load: false }
+    }
+
+    /// Whether the offered load counts as a setting.
+    pub fn with_load(self, has_load: bool) -> Self {
+        Self { has_load, ..self }
     }
 
     pub fn get(&self, cell: &Cell) -> Variant {
@@ -63,6 +69,13 @@ impl<'a> Variants<'a> {
                 }
             }
         }
+        settings.extend(match cell.mode {
+            Mode::Open { rate } if self.has_load => Some(("rate".into(), rate.to_string())),
+            Mode::Closed { outstanding } if self.has_load => {
+                Some(("outstanding".into(), outstanding.to_string()))
+            }
+            _ => None,
+        });
         Variant { strategy: words.join(" "), settings }
     }
 

@@ -2,9 +2,8 @@
 
 use super::number;
 use super::trial::{Latencies, OperationResult, Target, Trial};
-use quorate_checks::latencies::{add, quantile};
+use quorate_checks::latencies::quantile;
 use rayon::prelude::*;
-use std::borrow::Cow;
 
 /// Whether one kind of operation of one trial met its targets.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,6 +28,9 @@ impl Verdict {
     }
 }
 
+/// Names all kinds of operation together.
+pub(crate) const ALL: &str = "all";
+
 /// Kinds that only read; a target named `write` holds for all others.
 const READING: [&str; 3] = ["read", "scan", "get"];
 
@@ -39,7 +41,7 @@ pub(super) fn targets_of<'a>(targets: &'a [Target], kind: &str) -> Vec<&'a Targe
 
 /// Whether `wanted` names operations of `kind`: itself, or `write` for every kind that writes.
 pub(super) fn is_kind(kind: &str, wanted: &str) -> bool {
-    kind == wanted || (wanted == "write" && !READING.contains(&kind))
+    kind == wanted || wanted == ALL || (wanted == "write" && !READING.contains(&kind))
 }
 
 /// Judges by response time: the promise is to the user, who waits from the intended start.
@@ -67,14 +69,6 @@ pub(super) fn of_all(operation: &OperationResult, percentile: f64) -> f64 {
         of_acknowledged @ ..=100.000_000_1 => at(&operation.response, of_acknowledged),
         _ => f64::INFINITY,
     }
-}
-
-/// Microseconds at a percentile of the acknowledged operations that `wanted` names.
-pub(super) fn of_kinds(trial: &Trial, wanted: &str, percentile: f64) -> Option<f64> {
-    let mut kinds = trial.operations.iter().filter(|all| is_kind(&all.kind, wanted));
-    let mut all = Cow::Borrowed(&kinds.next()?.response);
-    kinds.try_for_each(|kind| add(all.to_mut(), &kind.response)).ok()?;
-    (!all.is_empty()).then(|| at(&all, percentile))
 }
 
 /// Microseconds at a percentile from 0 to 100; not a number when the histogram is empty.

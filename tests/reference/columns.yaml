@@ -36,8 +36,8 @@ trials.csv:
   cut: Whether Ctrl-C ended the trial early. The row covers the part that was measured.
   disturbed: Why the trial counts as disturbed; empty if it does not.
   others_cpu_share: CPU time of other processes. In a container it is approximate and includes kernel threads.
-  stolen_cpu_share: CPU time lost to the hypervisor or to a cgroup quota.
-  waiting_share: Time in which some runnable task had no CPU. Needs Linux pressure stall information.
+  stolen_cpu_share: CPU time lost to the hypervisor.
+  waiting_share: Time in which some runnable task had no CPU, also because of a cgroup quota. Needs Linux pressure stall information.
   round_trip_us: CPU time of a socket round trip between two threads, a probe of system call cost.
   others_disk_mib_per_s: Disk traffic of other processes.
 series.csv:

@@ -101,7 +101,8 @@ impl Line<'_> {
     /// error, and not pass for a title.
     fn bare_format(&self, trace: &Trace) -> Option<(Format, Places, usize)> {
         let numbers = self.names.iter().filter(|it| it.parse::<u64>().is_ok()).count();
-        let is_twitter = numbers >= 4 && width(&self.row) >= 6 || self.is_operation(trace, 5);
+        let is_twitter =
+            numbers >= 4 && width(&self.row) >= 6 || numbers > 0 && self.is_operation(trace, 5);
         match trace.format {
             Some(Format::Meta) if self.is_operation(trace, 1) || numbers >= 3 => {
                 Some((Format::Meta, META, 6))

@@ -26,7 +26,9 @@
 //! * the same holds of the reads or the writes alone, and their waits grew in each quarter, or a
 //!   tenth of them is left
 //! * an operation that was due was never sent
-//! * 1 % of the operations were sent more than [`LATE_US`] late
+//! * half of the operations were sent more than [`LATE_US`] late
+//!
+//! A pause of a load generator that otherwise keeps its schedule is none of these.
 //!
 //! # Invariants
 //!
@@ -95,7 +97,7 @@ pub const OPEN_LIMIT: u32 = 32_768;
 pub const CATCH_UP: Duration = Duration::from_secs(5);
 /// The shortest sleep of the pacer.
 pub const PACE: Duration = Duration::from_micros(100);
-/// A lag above this at the 99th percentile makes a trial saturated.
+/// A median lag above this makes a trial saturated.
 pub const LATE_US: u64 = 50_000;
 
 /// Where requests go: the client of a cluster, or a fake in a test.

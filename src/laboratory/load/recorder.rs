@@ -102,6 +102,8 @@ pub struct Recorder {
     tenth: u64,
     /// Acknowledgements during the measured phase, also of what was asked before it.
     served: u64,
+    /// Answers that came after the measured phase only because their request was sent late.
+    held_back: u64,
     /// None: they are not kept.
     ended: Option<Ended>,
     /// That of the writes, and that of the reads.
@@ -139,6 +141,7 @@ impl Recorder {
             steps: Steps::default(),
             tenth: 0,
             served: 0,
+            held_back: 0,
             ended: None,
             backlogs: [warm_up_ns; 2].map(Backlog::new),
             intervals: None,
@@ -201,6 +204,9 @@ impl Recorder {
         let is_served = matches!(outcome, Outcome::Acknowledged { .. });
         self.served += meanwhile * u64::from(is_served);
         let is_read = matches!(done.kind, Kind::Read | Kind::Scan);
+        let punctual_ns = done.intended_ns + done.answered_ns.saturating_sub(done.sent_ns);
+        self.held_back +=
+            u64::from(is_served && punctual_ns < end_ns && end_ns <= done.answered_ns);
         let waited = done.intended_ns..done.answered_ns;
         self.backlogs[usize::from(is_read)].answered(waited, is_served, end_ns);
         let is_measured = self.is_measured(done.intended_ns, done.answered_ns, end_ns);
@@ -295,9 +301,12 @@ impl Recorder {
     /// `end_ns` as the trial really ended; `open` when operations had a schedule to keep.
     pub fn measured(mut self, end_ns: u64, paced: PacerStats, open: bool) -> LoadResult {
         self.close_interval();
-        let late = paced.lag.value_at_quantile(0.99) > LATE_US && !paced.lag.is_empty();
+        let late = paced.lag.value_at_quantile(0.5) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
-        let behind = backlog::has_built_up(&self.backlogs, paced.due, end_ns);
+        // What a short pause of the load generator has pushed beyond the end is no backlog.
+        let is_punctual = paced.lag.value_at_quantile(0.75) <= LATE_US / 5;
+        let due = paced.due.saturating_sub(if is_punctual { self.held_back } else { 0 });
+        let behind = backlog::has_built_up(&self.backlogs, due, end_ns);
         let seconds = self.kinds.iter_mut().flat_map(|(kind, it)| it.seconds.take(kind.name()));
         let seconds = seconds.collect();
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
@@ -753,6 +762,21 @@ mod tests {
         }
         let paced = PacerStats { due: 1_400, ..PacerStats::default() };
         assert!(!recorder.measured(NS_PER_S, paced, true).saturated);
+    }
+
+    #[test]
+    fn a_pause_of_the_load_generator_is_no_saturation_but_a_growing_lag_is() {
+        let saturated = |sent_ms: fn(u64) -> u64| {
+            let (mut recorder, mut paced) = (Recorder::new(0), PacerStats::default());
+            for (due, sent) in (0..1_000).map(|ms| (ms * MS, sent_ms(ms) * MS)) {
+                paced.sent(due, sent);
+                recorder.record(&done(Kind::Read, due, sent, sent + MS), ACKNOWLEDGED, NS_PER_S);
+            }
+            recorder.measured(NS_PER_S, paced, true).saturated
+        };
+        assert!(!saturated(|ms| if ms < 400 { ms } else { ms.max(600) }));
+        assert!(!saturated(|ms| if ms < 850 { ms } else { 1_020 }));
+        assert!(saturated(|ms| ms + ms / 25));
     }
 
     #[test]

@@ -8,16 +8,17 @@
 //!
 //! The model knows nothing but how long the messages of this trial took, and how many replicas
 //! requests wait for. What is left between both curves is chance, or something that the model
-//! leaves out.
+//! leaves out. Between data centres, `sites` gives it the delay of each link instead.
 
 mod delays;
+mod sites;
 mod wars;
 
 pub use delays::Delays;
 
 use crate::faults::kinds::Fault;
 use crate::matrix::Planned;
-use crate::spec::{Backend, RouteSpec};
+use crate::spec::{Backend, MeasureKind, RouteSpec};
 use quorate_checks::visibility::Seen;
 use quorate_faults::Delay;
 use quorate_report::measure::{
@@ -25,9 +26,10 @@ use quorate_report::measure::{
     VISIBILITY_P999_MS, WRITE_P99_MS,
 };
 use quorate_report::trial::{Latencies, OperationResult, Visibility, latencies};
+use sites::Sites;
 use wars::{Prediction, Quorum, quantile};
 
-const SOURCE: &str = "the model of PBS for the delays that the messages had (Bailis et al. 2012)";
+const SOURCE: &str = "the model of PBS for the delays of the links (Bailis et al. 2012)";
 const ROUNDS: usize = 200_000;
 /// Reads of a point of the curve. Chance moves it by less than 0.01 then.
 const POINT_READS: usize = 3_000;
@@ -60,9 +62,40 @@ pub fn compare(
     if reads.len() < *POINTS.start() || delays.least() == 0 {
         return Comparison::default();
     }
-    let client_us = delays.client_us;
-    let draw = |kind, random: &mut _| delays.draw(kind, random);
-    let prediction = wars::predict(quorum(planned), ROUNDS, planned.seed, draw);
+    let (sites, quorum, seed) = (Sites::of(planned), quorum(planned), planned.seed);
+    let prediction = match &sites {
+        Ok(Some(sites)) => wars::play(quorum, ROUNDS, seed, |random| sites.round(random)),
+        // Where the model does not apply, it only tells whether the reads came soon enough.
+        _ => wars::predict(quorum, ROUNDS, seed, |kind, random| delays.draw(kind, random)),
+    };
+    let mut found = beside(planned, reads, operations, prediction, delays.client_us);
+    if let Err(reason) = sites {
+        found.curve.iter_mut().for_each(|it| it.expected = f64::NAN);
+        let measured =
+            found.measures.into_iter().filter(|it| it.name != PREDICTION_ERROR_SHARE.name);
+        found.measures =
+            measured.map(|it| Measure { expected: None, ..it }.noting(&absent(reason))).collect();
+    }
+    found
+}
+
+fn absent(reason: &str) -> String {
+    format!("no PBS prediction, because {reason}")
+}
+
+/// Says before a run why some of its trials will have no prediction.
+pub(crate) fn note(trials: &[Planned]) -> Option<String> {
+    let mut asked = trials.iter().filter(|it| it.measure.contains(&MeasureKind::Prediction));
+    asked.find_map(|it| Some(format!("note: {}", absent(Sites::of(it).err()?))))
+}
+
+fn beside(
+    planned: &Planned,
+    reads: &[Seen],
+    operations: &[OperationResult],
+    prediction: Prediction,
+    client_us: f64,
+) -> Comparison {
     let curve = curve(reads, &prediction, client_us);
     let (of_reads, of_writes) = service_times(operations);
     let write_us = of_writes.value_at_quantile(0.99) as f64;

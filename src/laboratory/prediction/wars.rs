@@ -45,17 +45,23 @@ pub struct Prediction {
     pub write_us: Vec<f64>,
 }
 
-type Random = Xoshiro256PlusPlus;
+pub type Random = Xoshiro256PlusPlus;
 
-/// Plays `rounds` writes, each followed by one read. `delay` draws how long a message takes.
+/// The messages of a write, and those of a read.
+pub const KINDS: [[MessageKind; 2]; 2] =
+    [[MessageKind::Write, MessageKind::Ack], [MessageKind::Read, MessageKind::Answer]];
+
+/// Their delays, there and back, for each replica.
+pub type Round = [Vec<(f64, f64)>; 2];
+
+/// [`play`] on links that are all alike. `delay` draws how long a message takes.
 pub fn predict(
     quorum: Quorum,
     rounds: usize,
     seed: u64,
     delay: impl Fn(MessageKind, &mut Random) -> f64,
 ) -> Prediction {
-    let Quorum { n, r, w, local } = quorum;
-    let mut random = Random::seed_from_u64(seed);
+    let Quorum { n, local, .. } = quorum;
     // There and back, for each replica.
     let messages = |there: MessageKind, back: MessageKind, random: &mut Random| {
         let own = (random.random::<f64>() < local).then(|| random.random_range(0..n));
@@ -65,13 +71,23 @@ pub fn predict(
         };
         (0..n).map(both).collect::<Vec<(f64, f64)>>()
     };
+    play(quorum, rounds, seed, |random| KINDS.map(|[there, back]| messages(there, back, random)))
+}
+
+/// Plays `rounds` writes, each followed by one read.
+pub fn play(
+    quorum: Quorum,
+    rounds: usize,
+    seed: u64,
+    round: impl Fn(&mut Random) -> Round,
+) -> Prediction {
+    let (Quorum { r, w, .. }, mut random) = (quorum, Random::seed_from_u64(seed));
     let mut prediction = Prediction { visible_us: vec![], read_us: vec![], write_us: vec![] };
     for _ in 0..rounds {
-        let writes = messages(MessageKind::Write, MessageKind::Ack, &mut random);
+        let [writes, reads] = round(&mut random);
         let mut acks: Vec<f64> = writes.iter().map(|(there, back)| there + back).collect();
         acks.sort_by(f64::total_cmp);
         let acked_us = acks[w - 1];
-        let reads = messages(MessageKind::Read, MessageKind::Answer, &mut random);
         let answer =
             |(replica, (there, back)): (usize, &(f64, f64))| (there + back, *there, replica);
         let mut answers: Vec<(f64, f64, usize)> = reads.iter().enumerate().map(answer).collect();

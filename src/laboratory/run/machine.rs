@@ -74,10 +74,12 @@ impl Watch {
         let others = others_ticks(seen, has_strangers, rest, all);
         // The process table includes work on CPUs that this run may not use.
         let others = if end.is_pinned { others.min(rest) } else { others };
+        // The nodes use up a CPU quota themselves, so unlike steal time it disturbs no trial.
+        let throttled = (end.throttled - begin.throttled) / all;
         (all > 0.0).then(|| MachineUse {
             others: (others / all).clamp(0.0, 1.0),
-            stolen: ((stolen + end.throttled - begin.throttled) / all).clamp(0.0, 1.0),
-            waiting: (waited_s / lasted_s).clamp(0.0, 1.0),
+            stolen: (stolen / all).clamp(0.0, 1.0),
+            waiting: (waited_s / lasted_s).clamp(throttled.clamp(0.0, 1.0), 1.0),
             others_disk_mib_per_s: disk_bytes as f64 / f64::from(1 << 20) / lasted_s,
             round_trip_us,
         })
@@ -123,8 +125,7 @@ fn used_by_others(processes: &BTreeMap<u32, (u32, Used)>, ours: &[u32]) -> Used 
     })
 }
 
-/// How late the load may be, in milliseconds. That follows from what the experiment asks, never
-/// from what a trial measured: else only the trials of the quicker choice would be left out.
+/// The lag that is small beside the limits of an experiment, in milliseconds.
 pub fn bearable_lag_ms(spec: &Spec) -> f64 {
     let Ok(mut goal) = spec.answer.clone().unwrap_or_default().goal() else { return LATE_MS };
     let expected = spec.expect.iter().filter_map(|it| it.parse().ok()).flatten();
@@ -134,7 +135,7 @@ pub fn bearable_lag_ms(spec: &Spec) -> f64 {
     bearable.chain((!is_each_limited).then_some(LATE_MS)).reduce(f64::min).unwrap_or(LATE_MS)
 }
 
-/// Why a trial's figures are not the store's own, if they are not.
+/// What held a trial up, including late sends. Only [`MachineUse::disturbances`] set one aside.
 pub fn disturbances(
     machine: Option<&MachineUse>,
     schedule: &ScheduleLag,

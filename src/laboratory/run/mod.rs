@@ -17,6 +17,7 @@ pub mod provenance;
 pub mod reference;
 pub mod scratch;
 pub(crate) mod setup;
+pub(crate) mod traces;
 pub mod trial;
 mod utilisation;
 
@@ -320,7 +321,7 @@ impl<'a> Runner<'a> {
 
     /// Adds the trials that a result asks for.
     fn follow(&mut self, trial: &Trial, planned: &Planned) {
-        if self.plan.spec.searches_rate() {
+        if self.plan.spec.searches_rate() && planned.has_cpu_cost() {
             self.search(trial, planned);
         } else if planned.backend == Backend::Processes {
             self.repeat_disturbed(trial, planned);
@@ -356,7 +357,7 @@ impl<'a> Runner<'a> {
         let (all, retries) = (self.plan.trials.len(), self.plan.spec.retry_disturbed as usize);
         let runs = self.work.iter().filter(|other| other.cell == planned.cell).count();
         let most = all + retries.max(all * retries / 6);
-        if !trial.disturbed.is_empty() && runs <= retries && self.work.len() < most {
+        if trial.is_disturbed() && runs <= retries && self.work.len() < most {
             self.work.push(self.plan.afresh(planned.clone(), self.work.len()));
         }
     }
@@ -372,16 +373,17 @@ impl<'a> Runner<'a> {
         let (plan, interrupt, first) = (self.plan, self.interrupt, places.start);
         let all = self.work.len();
         let bench = simulation::Bench::new(&plan.spec, interrupt);
-        let trials: Vec<(String, &Planned)> =
-            places.map(|index| (id(index), &plan.trials[index])).collect();
+        let work = self.work[places.clone()].to_vec();
+        let trials: Vec<(String, &Planned)> = places.map(id).zip(&work).collect();
         self.progress.step("simulating");
         let (fleet, progress) = (Arc::clone(&self.fleet), self.progress.clone());
         let warn = |it: &str| progress.say(it);
         simulation::run_on(&fleet, &bench, &trials, &plan.extras, &warn, |place, trial| {
             let index = first + place;
-            let title = title(index + 1, all, &plan.trials[index]);
+            let title = title(index + 1, all, &work[place]);
             self.progress.say(&format!("{title}: {}", summary_line(&trial)));
             self.progress.at((place + 1) as f64 / trials.len() as f64, String::new);
+            self.follow(&trial, &work[place]);
             self.record(&trial, &[])
         })
     }
@@ -453,7 +455,6 @@ impl<'a> Runner<'a> {
             hosts: Vec::new(),
             phases: planned.phases(self.plan.spec.phases_on(planned.backend)),
             faults: &faults,
-            bearable_lag_ms: machine::bearable_lag_ms(&self.plan.spec),
             progress: &self.progress,
             interrupt: self.interrupt,
         };

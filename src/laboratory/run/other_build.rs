@@ -11,7 +11,6 @@ use crate::extras::{Experiment, ExperimentExtras};
 use crate::matrix::Planned;
 use crate::parse::Source;
 use crate::run::interrupt::Interrupt;
-use crate::run::machine::{bearable_lag_ms, disturbances};
 use crate::run::progress::Progress;
 use crate::spec::{Binary, Phases, Spec};
 use quorate_report::trial::{Provenance, Trial};
@@ -36,8 +35,6 @@ pub struct OtherBuild {
     pub name: String,
     pub(super) program: PathBuf,
     spec: Box<Experiment>,
-    /// It is not told what the answer asks, so its trials are judged here.
-    bearable_lag_ms: f64,
 }
 
 /// What a build left beside its trial.
@@ -137,12 +134,7 @@ impl OtherBuild {
             only: Vec::new(),
             ..cell.clone()
         };
-        Some(OtherBuild {
-            name: name.clone(),
-            program: path.into(),
-            spec: Box::new(spec.into()),
-            bearable_lag_ms: bearable_lag_ms(cell),
-        })
+        Some(OtherBuild { name: name.clone(), program: path.into(), spec: Box::new(spec.into()) })
     }
 
     /// Adds the extra settings of a trial. Those of the whole run stay with this build.
@@ -203,8 +195,7 @@ impl OtherBuild {
         })?;
         // One was planned, and a run without a trial is not read.
         let (trial, cell) = (trials.remove(0), planned.cell.clone());
-        let disturbed =
-            disturbances(trial.machine.as_ref(), &trial.schedule, cell.mode, self.bearable_lag_ms);
+        let disturbed = trial.disturbances();
         let trial = Trial { id: id.to_string(), cell, disturbed, ..trial };
         let (name, scratch) = (self.name.clone(), dir.to_path_buf());
         let left = Left { id: id.to_string(), name, provenance: info.provenance, run, scratch };

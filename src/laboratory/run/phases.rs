@@ -1,7 +1,6 @@
 //! One trial on any backend: settle, warm up, measure, read every copy, and judge.
 
 use super::judge::judge;
-use super::machine::disturbances;
 use super::placement;
 use super::trial::realised_skew;
 use crate::error::Error;
@@ -49,8 +48,6 @@ pub struct Observations {
     pub cut: bool,
     pub processes: Vec<ProcessUse>,
     pub machine: Option<MachineUse>,
-    /// None: nothing can disturb the trial.
-    pub bearable_lag_ms: Option<f64>,
     pub counters: BTreeMap<String, f64>,
     /// Of messages between the nodes.
     pub delays: Delays,
@@ -121,7 +118,6 @@ fn conclude(
     impact::judge(&mut seen.faults, ended, |it| ranges.number(it), &judgement.broken, measured_s);
     seen.measures.extend(judgement.measures);
     seen.measures.extend(placement::measures(planned, measure_s));
-    let disturbed = |ms| disturbances(seen.machine.as_ref(), &schedule, planned.cell.mode, ms);
     Trial {
         by_paxos: planned.is_by_paxos(),
         sloppy: planned.cluster.replication.sloppy,
@@ -133,7 +129,7 @@ fn conclude(
         records: planned.records,
         measured_s,
         cut: seen.cut,
-        disturbed: seen.bearable_lag_ms.map(disturbed).unwrap_or_default(),
+        disturbed: seen.machine.map(|it| it.disturbances()).unwrap_or_default(),
         operations,
         by_node,
         series,

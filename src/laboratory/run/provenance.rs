@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 use std::time::{SystemTime, UNIX_EPOCH};
+use time::OffsetDateTime;
 
 const MACHINE: &str = "the machine";
 
@@ -27,11 +28,8 @@ pub struct Build {
 
 /// As a shell needs it.
 pub(crate) fn quoted(argument: &str) -> String {
-    let is_plain = |c: char| c.is_alphanumeric() || "-_=+.,/:@%".contains(c);
-    match !argument.is_empty() && argument.chars().all(is_plain) {
-        true => argument.to_string(),
-        false => format!("'{}'", argument.replace('\'', r"'\''")),
-    }
+    let quoter = shlex::Quoter::new().allow_nul(true);
+    quoter.quote(argument).expect("only a NUL can be refused").into_owned()
 }
 
 /// Describes this program, this machine and the file system under `data`.
@@ -100,7 +98,7 @@ fn together(mut all: BTreeSet<String>) -> String {
     }
 }
 
-/// The builds and the machine of a run, so that it is not finished with other ones.
+/// The builds, traces and machine of a run, so that it is not finished with other ones.
 pub(super) fn made_with(own: &Provenance, trials: &[Planned]) -> BTreeMap<String, String> {
     let Provenance { version, commit, profile, compiler, cpu, cores, .. } = own;
     let mut build = format!("quorate {version} commit {commit} ({profile}, {compiler})");
@@ -111,6 +109,7 @@ pub(super) fn made_with(own: &Provenance, trials: &[Planned]) -> BTreeMap<String
     let mut all = BTreeMap::from([("the build".to_string(), build)]);
     let others = trials.iter().filter_map(|planned| planned.other_build.as_ref());
     all.extend(others.map(|it| (format!("the build `{}`", it.name), stamp(&it.program))));
+    all.extend(super::traces::checksums(trials));
     if trials.iter().any(|planned| planned.backend == Backend::Processes) {
         all.insert(MACHINE.to_string(), format!("{cpu} with {cores} cores"));
     }
@@ -169,31 +168,8 @@ fn memory_gib() -> Option<f64> {
 /// `2026-01-31T23:59:59Z`.
 fn utc(time: SystemTime) -> String {
     let seconds = time.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
-    let (year, month, day) = date(seconds / 86_400);
-    let (hour, minute, second) = (seconds / 3_600 % 24, seconds / 60 % 60, seconds % 60);
-    format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}Z")
-}
-
-/// Year, month and day of a day since 1970, in the Gregorian calendar.
-fn date(mut days: u64) -> (u64, u64, u64) {
-    let leap = |year: u64| {
-        year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400))
-    };
-    let mut year = 1970;
-    while days >= 365 + u64::from(leap(year)) {
-        days -= 365 + u64::from(leap(year));
-        year += 1;
-    }
-    let february = 28 + u64::from(leap(year));
-    let mut month = 1;
-    for length in [31, february, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31] {
-        if days < length {
-            break;
-        }
-        days -= length;
-        month += 1;
-    }
-    (year, month, days + 1)
+    let Ok(at) = OffsetDateTime::from_unix_timestamp(seconds as i64) else { return unknown() };
+    format!("{}T{:02}:{:02}:{:02}Z", at.date(), at.hour(), at.minute(), at.second())
 }
 
 #[cfg(test)]
@@ -204,7 +180,7 @@ mod tests {
     #[test]
     fn a_command_can_be_pasted() {
         let words = ["a.yaml", "delay=constant(5ms)", "it's"].map(quoted);
-        assert_eq!(words, ["a.yaml", "'delay=constant(5ms)'", r"'it'\''s'"]);
+        assert_eq!(words, ["a.yaml", "'delay=constant(5ms)'", "\"it's\""]);
     }
 
     #[test]

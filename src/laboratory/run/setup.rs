@@ -120,7 +120,9 @@ fn facts(planned: &Planned, extras: &ExperimentExtras, some_sync: bool) -> Vec<S
             facts.push("which an update replaces by one field".to_string());
         }
         let Workload { trace, hot_ranges, ttl_s, .. } = &planned.workload;
-        facts.extend(trace.as_ref().map(|it| format!("a trace of {} requests", it.requests())));
+        facts.extend(trace.as_ref().map(|it| {
+            format!("a trace of {} requests in format {}", it.requests(), it.format_name())
+        }));
         facts.extend(planned.threads().map(|it| format!("at most {it} in flight")));
         facts.extend(hot_ranges.map(|it| format!("{} key ranges of unequal popularity", it.count)));
         facts.extend(ttl_s.filter(|_| trace.is_none()).map(|it| format!("ttl_s {it}")));

@@ -48,6 +48,7 @@ pub struct TrialRunner<'a> {
     pub phases: Phases,
     pub faults: &'a [Fault],
     pub tokens: &'a Tokens,
+    /// Has no effect: late sends do not disturb a trial.
     pub bearable_lag_ms: f64,
     pub progress: &'a Progress,
     pub interrupt: &'a Interrupt,
@@ -59,14 +60,13 @@ impl TrialRunner<'_> {
     /// # Errors
     /// If a node ends that no fault killed: its last log lines are in the error.
     pub fn run(&mut self, id: &str, planned: &Planned) -> Result<Option<Trial>, Error> {
-        let TrialRunner { phases, faults, bearable_lag_ms, progress, interrupt, .. } = *self;
+        let TrialRunner { phases, faults, progress, interrupt, .. } = *self;
         let clients = Clients(self.cluster.fleet.load.clone());
         if let Reach::Local(agent) = &clients.0[0].reach {
             agent.adopt(Arc::clone(self.store), self.tokens.clone());
         }
         let (cluster, hosts) = (&mut *self.cluster, Vec::new());
-        Processes { cluster, planned, phases, faults, bearable_lag_ms, progress, interrupt, hosts }
-            .run(id)
+        Processes { cluster, planned, phases, faults, progress, interrupt, hosts }.run(id)
     }
 }
 
@@ -76,7 +76,6 @@ pub(super) struct Processes<'a> {
     pub planned: &'a Planned,
     pub phases: Phases,
     pub faults: &'a [Fault],
-    pub bearable_lag_ms: f64,
     pub progress: &'a Progress,
     pub interrupt: &'a Interrupt,
     /// Filled by the measured phase.
@@ -150,17 +149,8 @@ impl<'a> Backend for Processes<'a> {
         measures.extend(placement::latencies(&measured.ended.measured, &moves_s));
         measures.extend(of_clients);
         measures.extend(converged);
-        let (faults, bearable_lag_ms) = (faults.windows, Some(self.bearable_lag_ms));
-        let seen = Observations {
-            cut,
-            processes,
-            machine,
-            bearable_lag_ms,
-            counters,
-            delays,
-            faults,
-            measures,
-        };
+        let faults = faults.windows;
+        let seen = Observations { cut, processes, machine, counters, delays, faults, measures };
         Ok((measured, seen))
     }
 

@@ -15,8 +15,8 @@ use quorate_report::answer::{
 use quorate_report::measure::{
     BALANCE, DIVERGED_KEYS, LOST_UPDATES, LOST_UPDATES_SHARE, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
     MOVED_SHARE, MOVING_MAX_MS, MOVING_P99_MS, MOVING_TIME_S, NOT_FOUND_SHARE, OPERATIONS_LEFT,
-    Quantity, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE, STREAMED_MIB, UNENDED_MOVES,
-    WRITE_AMPLIFICATION,
+    QUANTITIES, Quantity, RECORDS_PER_SCAN, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE,
+    STREAMED_MIB, UNENDED_MOVES, WRITE_AMPLIFICATION,
 };
 use quorate_report::trial::{Mode, Target};
 use quorate_workloads::shape::Part;
@@ -76,6 +76,7 @@ impl Plan {
     /// What seems a slip, if that is known before the run begins.
     pub fn warning(&self) -> Option<String> {
         let mut notes = crate::pace::notes(self);
+        notes.extend(crate::prediction::note(&self.trials));
         notes.extend(Planned::idle_interval(&self.trials).or_else(|| self.cannot_choose()));
         (!notes.is_empty()).then(|| notes.join("\n"))
     }
@@ -89,7 +90,7 @@ impl Plan {
         let is_sought = self.spec.answer.as_ref()?.highest.as_deref() == Some("rate");
         if is_sought && is_fixed && !self.spec.searches_rate() {
             let note = "note: only one rate is offered, so the highest one stays unknown: list \
-                        several or, on processes, leave `rate` out to search for it";
+                        several, or leave `rate` out to search for it";
             return Some(note.to_string());
         }
         if !is_sought && !share_a_load(self.trials.iter().map(|it| &it.cell)) {
@@ -144,10 +145,10 @@ pub fn kinds(source: &Source, spec: &Spec, cells: &[Planned]) -> Result<(), Spec
     let expected = spec.expect.as_ref().and_then(|it| it.parse().ok());
     let targets = spec.targets.iter().enumerate();
     let mut asked: Vec<_> =
-        targets.map(|(at, it)| (format!("targets[{at}].kind"), &it.kind)).collect();
+        targets.map(|(at, it)| (format!("targets[{at}].kind"), &it.kind[..])).collect();
     for (field, conditions) in [("answer.where", &goal), ("expect", &expected)] {
         for figure in conditions.iter().flat_map(|it| figures(it)) {
-            if let Figure::Latency { kind, .. } = figure {
+            if let Some(kind) = figure.kind() {
                 asked.push((field.to_string(), kind));
             }
         }
@@ -315,6 +316,20 @@ fn rare_mistakes(
     Ok(())
 }
 
+/// An objective needs its kind of operation in every workload, and a condition only in some.
+fn has_operations(
+    source: &Source,
+    spec: &Spec,
+    workload: &Workload,
+    (field, figure): (&str, &Figure),
+) -> Result<(), SpecError> {
+    let is_condition = matches!(field, "expect" | "answer.where");
+    let lacking = figure.kind().filter(|it| !is_condition && !has_kind(workload, &spec.load, it));
+    let (Some(kind), name) = (lacking, &workload.name) else { return Ok(()) };
+    let message = format!("{name}, as it is set here, has no `{kind}`; allowed: workloads with it");
+    Err(source.error(field, message))
+}
+
 /// Only what is measured can be asked for.
 fn is_measured(
     source: &Source,
@@ -322,14 +337,9 @@ fn is_measured(
     workload: &Workload,
     (field, figure): (&str, &Figure),
 ) -> Result<(), SpecError> {
-    let is_condition = matches!(field, "expect" | "answer.where");
+    has_operations(source, spec, workload, (field, figure))?;
     let has_counts = counts(&spec.cluster.strategies) || shared_count::is_used_by(workload);
     let missing = match figure {
-        // For a condition it is enough that some workload has them.
-        Figure::Latency { kind, .. } if !is_condition && !has_kind(workload, &spec.load, kind) => {
-            let name = &workload.name;
-            format!("{name}, as it is set here, has no `{kind}`; allowed: workloads with it")
-        }
         Figure::Latency { kind, percentile } => {
             return has_samples(source, spec, workload, field, (kind, *percentile));
         }
@@ -377,7 +387,7 @@ fn is_measured(
         }
         // These depend on the axes: see `kinds`.
         Figure::Measure(BALANCE | OPERATIONS_LEFT) => return Ok(()),
-        Figure::Measure(NOT_FOUND_SHARE | MOVED_SHARE) => return Ok(()),
+        Figure::Measure(NOT_FOUND_SHARE | MOVED_SHARE | RECORDS_PER_SCAN) => return Ok(()),
         Figure::Measure(it) if OF_MOVES.contains(it) => {
             if spec.faults.iter().any(Fault::moves_data) {
                 return Ok(());
@@ -386,7 +396,9 @@ fn is_measured(
              `faults`"
                 .to_string()
         }
-        Figure::Measure(quantity) => return is_asked_for(source, spec, field, quantity),
+        Figure::Measure(it) if QUANTITIES.contains(it) => {
+            return is_asked_for(source, spec, field, it);
+        }
         _ => return Ok(()),
     };
     Err(source.error(field, missing))
@@ -421,6 +433,7 @@ fn share(workload: &Workload, kind: &str) -> f64 {
         "read_modify_write" => all.read_modify_write,
         "delete" => all.delete,
         "scan" => all.scan,
+        "all" => 1.0,
         _ => all.update + all.insert + all.read_modify_write + all.delete,
     })
 }

@@ -212,7 +212,7 @@ impl<'a> Table<'a> {
     }
 
     /// As [`Table::load_name`], but the same on every backend.
-    pub fn scenario_name(&self, load: &Load<'_>) -> String {
+    pub fn scenario_name(&self, load: &Load<'_>, names_rate: bool) -> String {
         let mut load = load.clone();
         load.world.remove(BACKEND_LABEL);
         // A list of faults has a name that speaks for itself, such as `jittery`.
@@ -221,18 +221,41 @@ impl<'a> Table<'a> {
             Some("none") => "no faults",
             name => name.unwrap_or_default(),
         };
-        format!("{faults}, {}", self.load_name(&load)).trim_matches([',', ' ']).to_string()
+        format!("{faults}, {}", self.name_with(&load, names_rate))
+            .trim_matches([',', ' '])
+            .to_string()
     }
 
     /// A load in words, without what all loads share: `ycsb_a at 8,000/s`. Empty where there is
     /// only one.
     pub fn load_name(&self, load: &Load<'_>) -> String {
+        self.name_with(load, true)
+    }
+
+    /// The numeric axis of the loads that has the most values.
+    pub fn swept_axis(&self) -> Option<&'a str> {
+        let count = |axis: &'a str| {
+            let all: Option<Vec<f64>> =
+                self.loads.iter().map(|it| it.world.get(axis)?.parse().ok()).collect();
+            Some((distinct(all?.into_iter()).len(), axis)).filter(|it| it.0 > 1)
+        };
+        self.loads.first()?.world.keys().filter_map(|it| count(it)).max().map(|it| it.1)
+    }
+
+    /// The name of a load apart from `axis`, and its place on that axis.
+    pub fn along(&self, axis: &str, load: usize, names_rate: bool) -> Option<(String, f64)> {
+        let mut load = self.loads[load].clone();
+        let place = load.world.remove(axis)?.parse().ok()?;
+        Some((self.name_with(&load, names_rate), place))
+    }
+
+    fn name_with(&self, load: &Load<'_>, names_rate: bool) -> String {
         let differs = |same: &dyn Fn(&Load<'_>) -> bool| !self.loads.iter().all(same);
         let mut parts = Vec::new();
         if differs(&|other| other.workload == load.workload) {
             parts.push(load.workload.to_string());
         }
-        if differs(&|other| other.mode == load.mode) {
+        if names_rate && differs(&|other| other.mode == load.mode) {
             parts.push(match load.mode {
                 Mode::Open { rate } => format!("at {}/s", number::count(rate)),
                 Mode::Closed { outstanding } => format!("with {outstanding} in flight"),

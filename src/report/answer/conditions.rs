@@ -7,6 +7,7 @@ use super::reason::Reason;
 use super::statistics::{ALPHA, against, heads};
 use super::wanted::{Limit, Relation};
 use crate::number;
+use crate::selection::LATE_MS;
 use crate::trial::Trial;
 
 /// A limit that this many trials all miss is violated.
@@ -28,6 +29,8 @@ pub(crate) struct Check {
     pub status: Status,
     /// The worst trial for an invariant; otherwise the median or mean.
     pub seen: Option<Bounds>,
+    /// The value in the tables, if some trial missed the limit.
+    pub shown: Option<f64>,
     /// Met, but too narrowly to prefer this choice to one that missed.
     pub is_marginal: bool,
     /// The experiment does not state it.
@@ -40,7 +43,17 @@ pub(crate) struct Check {
 impl Check {
     pub(super) fn new(limit: &Limit, status: Status) -> Check {
         let (seen, is_marginal, is_implied, load, missed, trials) = Default::default();
-        Check { limit: limit.clone(), status, seen, is_marginal, is_implied, load, missed, trials }
+        Check {
+            limit: limit.clone(),
+            status,
+            seen,
+            shown: None,
+            is_marginal,
+            is_implied,
+            load,
+            missed,
+            trials,
+        }
     }
 
     /// Whether the measured value misses the limit, conclusively or not.
@@ -116,13 +129,17 @@ fn check_one(limit: &Limit, trials: &[&Trial]) -> Check {
     let is_near =
         |it: Bounds| limit.figure.is_rare() || (it.value / limit.value - 1.0).abs() < NEAR;
     let is_marginal = missed > 0 && !is_clear && seen.is_some_and(is_near);
-    Check { seen, is_marginal, missed, trials: trials.len(), ..Check::new(limit, status) }
+    let shown = (missed > 0).then(|| limit.figure.estimate(&trials)).flatten().map(|it| it.value);
+    Check { seen, shown, is_marginal, missed, trials: trials.len(), ..Check::new(limit, status) }
 }
 
 /// Against a limit, a failed request is a slow one and a stale read in the warm-up is a stale read.
 fn sample(limit: &Limit, trials: &[&Trial]) -> Sample {
     let observe = |trial: &&Trial| {
-        let observed = Sample::of(&limit.figure, &[trial], 0.0).bounds.pop();
+        // `Limit::seen` has the failures of a percentile of response times.
+        let censored = f64::from(limit.figure.derived().is_some());
+        let mut observed = Sample::of(&limit.figure, &[trial], censored).bounds.pop();
+        observed.iter_mut().for_each(|it| it.allow_for_lag(&limit.figure, trial, limit.late_ms()));
         match (observed, limit.seen(trial)) {
             (Some(it), Some(value)) if value > it.value => {
                 Some(Bounds { value, low: value, high: it.high.max(value), ..it })
@@ -168,6 +185,14 @@ fn too_coarse(limit: &Limit, trials: &[&Trial]) -> Option<Reason> {
 }
 
 impl Limit {
+    /// From which lag on the load generator may be why it is missed.
+    pub(crate) fn late_ms(&self) -> f64 {
+        match self.figure {
+            Figure::Latency { percentile: 99.0.., .. } => LATE_MS.min(self.value / 10.0),
+            _ => LATE_MS,
+        }
+    }
+
     /// Whether one counterexample is conclusive.
     pub(super) fn is_guarantee(&self) -> bool {
         self.is_promise() && self.figure.is_of_promises()

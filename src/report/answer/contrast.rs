@@ -110,11 +110,12 @@ pub(super) struct Contrast {
     pub estimate: Option<Comparison>,
     /// The same without a model: from the closest to the farthest pair of trials, or rate brackets.
     pub range: Option<Ratio>,
+    pub is_of_brackets: bool,
 }
 
 impl Contrast {
     pub fn open(reason: Reason) -> Contrast {
-        Contrast { p: 1.0, reason, estimate: None, range: None }
+        Contrast { p: 1.0, reason, estimate: None, range: None, is_of_brackets: false }
     }
 
     /// `sides`: the cells of the leader and of the rival, load by load.
@@ -159,6 +160,7 @@ impl Contrast {
             reason: veto.unwrap_or(reason),
             estimate: figure.compare(&values[1], &values[0]).map(|it| it.with_shared_luck(shared)),
             range: range(&values[1], &values[0]),
+            is_of_brackets: false,
         }
     }
 
@@ -168,8 +170,7 @@ impl Contrast {
             let (low, high) = it.interval(level);
             Ratio { ratio: it.ratio(), low, high, is_real }
         });
-        let ratio =
-            modelled.or(self.range.filter(|_| is_real || self.reason == Reason::RateBracket))?;
+        let ratio = modelled.or(self.range.filter(|_| is_real || self.is_of_brackets))?;
         ratio.ratio.is_normal().then_some(Ratio {
             is_real,
             high: ratio.high.min(f64::MAX),

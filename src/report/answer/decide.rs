@@ -26,6 +26,8 @@ pub(super) enum Finding {
     Unbeaten(usize, Reason),
     /// The metric cannot rank the choices at all.
     Unranked(Reason),
+    /// The experiment has no objective, target or expectation. The rows keep their order.
+    Described,
     NoneMeets,
     AllFailed,
     NoCommonLoad,
@@ -66,6 +68,16 @@ pub(super) struct Decision {
 }
 
 impl Row {
+    fn unranked(choice: &Choice<'_>, figure: &Figure) -> Row {
+        Row {
+            name: choice.name.clone(),
+            loads: tried(choice),
+            values: choice.at.iter().filter_map(|it| Some(figure.estimate(it)?.value)).collect(),
+            trials: choice.at.iter().map(|it| deciding(it).len()).sum(),
+            ..Row::default()
+        }
+    }
+
     fn is_out(&self) -> bool {
         self.checks.iter().any(|it| it.status == Status::Violated)
     }
@@ -89,10 +101,9 @@ pub(super) fn decide(info: &RunInfo, trials: &[Trial]) -> Decision {
     decision
 }
 
-/// Whether a trial was disturbed, but not by other programs. A store that takes all cores makes
-/// the load late, and its fsyncs cause steal time.
+/// Whether a trial was disturbed, but not by other programs. A store's fsyncs can cause steal time.
 pub(crate) fn may_be_own(trial: &Trial) -> bool {
-    !trial.disturbed.is_empty() && trial.machine.is_some_and(|it| it.crowd() <= 1.0)
+    trial.is_disturbed() && trial.machine.is_some_and(|it| it.crowd() <= 1.0)
 }
 
 /// The trials with the disturbed ones counted, except those that other programs disturbed in a
@@ -100,7 +111,7 @@ pub(crate) fn may_be_own(trial: &Trial) -> bool {
 pub(crate) fn with_disturbed(trials: &[Trial]) -> Option<Vec<Trial>> {
     let groups = groups(trials);
     let counts = |group: &Group<'_>, it: &Trial| {
-        !it.disturbed.is_empty()
+        it.is_disturbed()
             && !group.is_disturbed()
             && (may_be_own(it) || group.trials.len() < ENOUGH)
     };
@@ -153,6 +164,10 @@ fn decide_once(info: &RunInfo, trials: &[Trial]) -> Decision {
     let mut table = Table::of(trials, goal.as_ref().is_some_and(Goal::seeks_rate));
     let (mut rows, mut floor) = (Vec::new(), None);
     let finding = match &goal {
+        Some(goal) if info.only_describes() => {
+            rows = table.choices.iter().map(|it| Row::unranked(it, &goal.figure)).collect();
+            Finding::Described
+        }
         Some(goal) if !table.loads.is_empty() => {
             let ranking = Ranking::new(info, goal, &mut table);
             (rows, floor) = (ranking.rows(), ranking.floor());
@@ -190,7 +205,7 @@ fn outcome(decision: &Decision, info: &RunInfo, trials: &[Trial]) -> Outcome {
         _ if has_skipped && info.answer.is_some() => Outcome::Undecided,
         Finding::NoneMeets | Finding::AllFailed => Outcome::NoneMeets,
         _ if is_test && !info.interrupted => Outcome::Passed,
-        Finding::NoMetric | Finding::NoCommonLoad => Outcome::NoData,
+        Finding::Described | Finding::NoMetric | Finding::NoCommonLoad => Outcome::NoData,
         Finding::Unproven if decision.rows[0].checks.iter().all(lacks_data) => Outcome::NoData,
         Finding::Winner if !info.interrupted && !has_skipped => Outcome::Best,
         _ => Outcome::Undecided,
@@ -204,8 +219,7 @@ fn goal(info: &RunInfo, trials: &[Trial]) -> Option<Goal> {
         return None;
     }
     let mut goal = info.answer.clone().unwrap_or_default().goal().ok()?;
-    let is_measured =
-        |of: &Figure| trials.iter().any(|it| of.of(it).is_some() || of.left_out(it).is_some());
+    let is_measured = |of: &Figure| trials.iter().any(|it| of.is_recorded(it));
     if !is_measured(&goal.figure) && info.answer.is_none() {
         let kind = trials.iter().flat_map(|trial| &trial.operations).next()?.kind.clone();
         (goal.figure, goal.order) = (Figure::Latency { kind, percentile: 50.0 }, Order::Lowest);
@@ -214,6 +228,11 @@ fn goal(info: &RunInfo, trials: &[Trial]) -> Option<Goal> {
 }
 
 impl RunInfo {
+    /// Whether the experiment gives nothing to rank or to test its choices by.
+    pub(crate) fn only_describes(&self) -> bool {
+        self.answer.is_none() && self.expect.is_none() && self.targets.is_empty()
+    }
+
     /// The limits of `expect`. Without an `answer`, every choice must meet the targets as well.
     pub(crate) fn expected_limits(&self) -> Vec<Limit> {
         let Some(expected) = &self.expect else { return Vec::new() };
@@ -240,6 +259,14 @@ fn check_choice(
     choice: &Choice<'_>,
     loads: &[usize],
 ) -> Option<Check> {
+    if table
+        .choices
+        .iter()
+        .flat_map(|it| it.at.iter().flatten())
+        .all(|it| limit.figure.is_unlisted(it))
+    {
+        return Some(Check::new(limit, Status::Unknown(Reason::NotMeasured)));
+    }
     let each = tried(choice).into_iter().filter_map(|load| {
         let own = &choice.at[load];
         let trials = if limit.is_promise() { table.with_twins(own, load) } else { own.clone() };
@@ -350,8 +377,7 @@ impl<'a> Ranking<'a> {
             row.missed += usize::from(is_behind || !limits.all(|it| it.holds(trial)));
             row.trials += 1;
         }
-        row.values =
-            cells.iter().filter_map(|it| figure.middle(&self.table.values(figure, it))).collect();
+        row.values = cells.iter().filter_map(|it| Some(figure.estimate(it)?.value)).collect();
         row.late_at = self.capacities(&row).iter().flatten().find_map(Capacity::doubtful_miss);
         row
     }
@@ -499,10 +525,14 @@ fn brackets(leader: &[Capacity<'_>], rival: &[Capacity<'_>]) -> Contrast {
     let (low, high) =
         (overall(|own, other| other.by(own).0), overall(|own, other| other.by(own).1));
     let is_reversed = loads().any(|(own, other)| own.is_below(other));
-    let wins = loads().any(|(own, other)| other.is_below(own)) && ratio * RATE_PRECISION < 1.0;
+    let is_apart = ratio * RATE_PRECISION < 1.0;
+    let wins = is_apart && loads().any(|(own, other)| other.is_below(own));
+    let doubt = loads().find_map(|(own, other)| other.doubt(own)).filter(|_| is_apart);
+    let reason = if is_reversed { Reason::Reversal } else { doubt.unwrap_or(Reason::RateBracket) };
     Contrast {
         p: if wins && !is_reversed { 0.0 } else { 1.0 },
         range: Some(Ratio { ratio, low, high, is_real: false }),
-        ..Contrast::open(if is_reversed { Reason::Reversal } else { Reason::RateBracket })
+        is_of_brackets: true,
+        ..Contrast::open(reason)
     }
 }

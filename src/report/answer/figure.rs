@@ -4,8 +4,8 @@ use super::implied::MOST_FAILED;
 use super::statistics::{Comparison, compare, compare_sums, zeros_agree};
 use crate::measure::{
     BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_WRITES, METADATA_BYTES, MISTAKES_PER_PEER_HOUR,
-    MOVED_SHARE, MOVING_P99_MS, NOT_FOUND_SHARE, OF_EVENTS, QUANTITIES, Quantity,
-    STALE_READ_VERSIONS, STALE_READS_SHARE, STREAMED_MIB, UNENDED_MISTAKES,
+    MOVED_SHARE, MOVING_P99_MS, NOT_FOUND_SHARE, OF_EVENTS, Quantity, STALE_READ_VERSIONS,
+    STALE_READS_SHARE, STREAMED_MIB, UNENDED_MISTAKES,
 };
 use crate::trial::{Mode, OperationResult, Trial};
 use crate::{group, number, verdict};
@@ -96,7 +96,7 @@ pub enum Figure {
     /// 1 if a read has a copy in common with the last write before it. 0 if R + W ≤ N, or if a
     /// stale read was seen all the same.
     Overlap,
-    /// What `measure` asks for.
+    /// Any other named quantity: what `measure` asks for, or such as `read.mean`.
     Measure(Quantity),
 }
 
@@ -106,11 +106,8 @@ pub const KINDS: [&str; 6] = ["read", "update", "insert", "read_modify_write", "
 pub const ALL_KINDS: &[&str] =
     &["read", "update", "insert", "read_modify_write", "delete", "write", "scan"];
 
-const ALLOWED: &str = "`rate`, `cpu_us_per_op`, `memory_mib`, `failed`, a latency such as \
-                       `read.p99` or `write.p50`, or a measure (docs/reference/measures.md)";
-
 /// What stands before `allowed:` where a name is wrong.
-pub(super) fn did_you_mean<'a>(found: &str, known: impl Iterator<Item = &'a str>) -> String {
+pub(crate) fn did_you_mean<'a>(found: &str, known: impl Iterator<Item = &'a str>) -> String {
     let known: Vec<&str> = known.collect();
     let longer = || known.iter().copied().find(|name| found.len() > 3 && name.contains(found));
     let near = quorate_schema::nearest(found, known.iter().copied()).or_else(longer);
@@ -122,56 +119,16 @@ impl Figure {
     pub fn is_hidden_in(&self, trials: &[&Trial]) -> bool {
         let hides = |it: &&Trial| it.cell.mode.is_closed() && !it.faults.is_empty();
         let has_some = |it: &&Trial| self.is_share() && self.of(it) > Some(0.0);
-        trials
-            .iter()
-            .any(|it| hides(it) && (matches!(self, Figure::Latency { .. }) || has_some(it)))
-    }
-
-    /// # Errors
-    /// A sentence that says what is allowed.
-    pub fn parse(name: &str) -> Result<Figure, String> {
-        if name != "failed" && name.split(['.', '_']).any(|word| word == "failed") {
-            let own = "`workload: {base: a, proportions: {update: 1}}`";
-            return Err(format!("found `{name}`; allowed: `failed`; for one kind, with {own}"));
-        }
-        if let Some((kind, percentile)) = name.split_once('.') {
-            let number = percentile.strip_prefix('p').and_then(|digits| digits.parse().ok());
-            return match number.filter(|it| (0.0..=100.0).contains(it)) {
-                Some(percentile) if ALL_KINDS.contains(&kind) => {
-                    Ok(Figure::Latency { kind: kind.to_string(), percentile })
-                }
-                Some(_) => Err(quorate_schema::unknown("kind", kind, ALL_KINDS)),
-                None => Err(format!("`{percentile}` is no percentile; allowed: such as `p99.9`")),
-            };
-        }
-        match name {
-            "rate" => Ok(Figure::Rate),
-            "cpu_us_per_op" => Ok(Figure::Cpu),
-            "memory_mib" => Ok(Figure::Memory),
-            "failed" => Ok(Figure::Failed),
-            _ if name.contains("outage") => Err(format!(
-                "`{name}` depends on how often each range is asked, and cannot rank choices; \
-                 allowed: `failed`, or a tail such as `write.p99` in an open loop"
-            )),
-            "not_found" => Ok(Figure::Measure(NOT_FOUND_SHARE)),
-            "stale_reads" => Ok(Figure::Measure(STALE_READS_SHARE)),
-            _ => match QUANTITIES.iter().find(|quantity| quantity.name == name) {
-                Some(quantity) => Ok(Figure::Measure(*quantity)),
-                None => {
-                    let known = QUANTITIES.iter().map(|quantity| quantity.name);
-                    let meant = did_you_mean(name, known.chain(["cpu_us_per_op", "memory_mib"]));
-                    Err(format!("`{name}` is no figure of a trial{meant} allowed: {ALLOWED}"))
-                }
-            },
-        }
+        trials.iter().any(|it| hides(it) && (self.timing().is_some() || has_some(it)))
     }
 
     /// None where the trial has nothing of the kind.
     pub fn of(&self, trial: &Trial) -> Option<f64> {
+        if let Some(derived) = self.derived() {
+            return derived.of(trial).filter(|it| it.is_finite());
+        }
         let value = match self {
-            Figure::Latency { kind, percentile } => {
-                verdict::of_kinds(trial, kind, *percentile)? / 1_000.0
-            }
+            Figure::Latency { .. } => self.timing()?.ms(trial)?,
             Figure::Rate if trial.cell.mode == Mode::Idle => return None,
             Figure::Rate => group::achieved(trial),
             Figure::Cpu => {
@@ -238,8 +195,7 @@ impl Figure {
 
     /// The failures that a latency leaves out.
     pub fn failures(&self) -> Option<Figure> {
-        let Figure::Latency { kind, .. } = self else { return None };
-        Some(Figure::FailedOf(kind.clone()))
+        Some(Figure::FailedOf(self.timing()?.kind.to_string()))
     }
 
     /// The share of operations that may fail before it says nothing. Those that fail may be the
@@ -255,7 +211,7 @@ impl Figure {
 
     /// A percentile jumps between quick and slow requests, so two trials may agree by chance.
     pub fn least_trials(&self) -> usize {
-        if matches!(self, Figure::Latency { .. }) { 3 } else { 1 }
+        if self.timing().is_some() { 3 } else { 1 }
     }
 
     /// [`compare`], if both sides have enough repeats for this figure. More loads are no repeats.
@@ -319,6 +275,7 @@ impl Figure {
             Figure::FailedOf(kind) => format!("failed {}s", kind.replace('_', " ")),
             Figure::Outage => "time in stalls".to_string(),
             Figure::Overlap => "fresh copies".to_string(),
+            Figure::Measure(it) if self.derived().is_some() => it.about.to_string(),
             Figure::Measure(STALE_READ_VERSIONS) => "mean lag of stale reads".to_string(),
             Figure::Measure(it) if self.is_of_events() => {
                 format!("mean {}", it.of(0.0, 0).words())
@@ -445,6 +402,11 @@ impl Figure {
             Figure::Failed | Figure::FailedOfKind | Figure::FailedOf(_) | Figure::Outage => {
                 share(value)
             }
+            Figure::Measure(Quantity { unit: "ms", .. }) if self.derived().is_some() => {
+                format!("{} ms", number::ms(value * 1_000.0))
+            }
+            Figure::Measure(Quantity { unit: "op/s", .. }) => Figure::Rate.show(value),
+            Figure::Measure(Quantity { unit: "", .. }) => number::significant(value),
             Figure::Measure(quantity) if quantity.unit == "share" => share(value),
             Figure::Measure(quantity) => {
                 let value = if self.counts_violations() { value } else { round(value, 3) };
@@ -467,8 +429,12 @@ impl Figure {
                 Some(1_000.0)
             }
             (Figure::Measure(Quantity { unit: "s", .. }), "ms") => Some(0.001),
-            (Figure::Latency { .. }, "us" | "µs") => Some(0.001),
-            (Figure::Rate, "/s") | (Figure::Memory, "MiB") => Some(1.0),
+            (
+                Figure::Latency { .. } | Figure::Measure(Quantity { unit: "ms", .. }),
+                "us" | "µs",
+            ) => Some(0.001),
+            (Figure::Rate | Figure::Measure(Quantity { unit: "op/s", .. }), "/s")
+            | (Figure::Memory, "MiB") => Some(1.0),
             (_, "%") if self.is_share() => Some(0.01),
             (Figure::Measure(Quantity { unit: own, .. }), _)
                 if *own == unit || own.strip_prefix('1') == Some(unit) =>

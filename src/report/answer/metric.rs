@@ -1,6 +1,7 @@
 //! Rule 1: the statistical properties of every metric, in one table.
 
 use super::figure::Figure;
+use crate::derived::Derived;
 use crate::measure::{
     BALANCE, BROKEN_LINEARIZABILITY, LEFT_OUT, LOST_UPDATES, MOVED_SHARE, MOVING_MAX_MS,
     MOVING_P99_MS, MeasureKind, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE,
@@ -71,6 +72,12 @@ impl Figure {
             Measure(STALE_READS_SHARE) => (Additive, ReadsAfterWrites, &[Failures]),
             Measure(MOVING_P99_MS | MOVING_MAX_MS) => (Ratio, Nothing, TIME),
             Measure(WRITE_AMPLIFICATION | SPACE_AMPLIFICATION) => (Ratio, Compactions, WORK),
+            Measure(it) if self.derived().is_some() => match (self.derived(), it.unit) {
+                (Some(Derived::Timing(_)), _) => (Ratio, Tail, TIME),
+                (_, "ms" | "µs" | "op/s" | "cores") => (Ratio, Nothing, TIME),
+                (_, "max/mean") => (Ratio, Nothing, WORK),
+                _ => (Additive, Nothing, WORK),
+            },
             Measure(it) => match MeasureKind::of(it) {
                 MeasureKind::Detection => (Additive, Nothing, &[]),
                 MeasureKind::Staleness => (Additive, ReadsAfterWrites, &[Failures]),
@@ -86,7 +93,9 @@ impl Figure {
     /// Its direction in a trade-off.
     pub(crate) fn higher_is_better(&self) -> bool {
         match self {
-            Figure::Measure(it) => ["balance", "fresh_at_once_share"].contains(&it.name),
+            Figure::Measure(it) => {
+                ["balance", "fresh_at_once_share"].contains(&it.name) || it.unit == "op/s"
+            }
             other => *other == Figure::Rate,
         }
     }

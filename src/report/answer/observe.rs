@@ -6,15 +6,17 @@
 use super::figure::{Figure, STALL_US, has_lost_writes};
 use super::metric::{LEAST_FLUSHES, Needs};
 use super::reason::Reason;
+use crate::derived::{FAULT_P99, Statistic, Timing};
 use crate::group::{self, deciding, distinct};
 use crate::measure::{
     BROKEN_LINEARIZABILITY, BROKEN_READ_YOUR_WRITES, DETECTED_BY_ALL_S, DETECTION_TIME_S,
-    DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES, MISTAKEN_OBSERVERS, NOT_FOUND_SHARE, Quantity,
-    SESSIONS, STALE_READS_SHARE, UNDETECTED_DEATHS,
+    DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES, MISTAKEN_OBSERVERS, MOVING_MAX_MS, MOVING_P99_MS,
+    NOT_FOUND_SHARE, Quantity, SESSIONS, STALE_READS_SHARE, UNDETECTED_DEATHS,
 };
 use crate::number;
+use crate::selection::LATE_MS;
 use crate::trial::{Hidden, Impact, Measure, Mode, OperationResult, Trial};
-use crate::verdict::{self, is_kind};
+use crate::verdict::is_kind;
 
 /// No upper bound. It is finite, so that it counts in a median.
 pub(super) const UNBOUNDED: f64 = 1e15;
@@ -36,6 +38,21 @@ pub(crate) struct Bounds {
 impl Bounds {
     pub fn exact(value: f64) -> Bounds {
         Bounds { value, low: value, high: value, reason: None }
+    }
+
+    /// After sends that were later than `late_ms`, a latency may be lower by the load's own delay.
+    pub(super) fn allow_for_lag(&mut self, figure: &Figure, trial: &Trial, late_ms: f64) {
+        let punctual = || match figure {
+            // These have no service time, so the longest lag is all that bounds them.
+            Figure::Measure(MOVING_P99_MS | MOVING_MAX_MS | Quantity { name: FAULT_P99, .. }) => {
+                Some((self.value - trial.schedule.lag.max() as f64 / 1e3).max(0.0))
+            }
+            _ => Timing { is_service: true, ..figure.timing()? }.ms(trial),
+        };
+        if figure.is_timed() && (trial.sent_later_than(late_ms) || trial.is_disturbed()) {
+            let low = punctual().map(|it| it.min(self.value));
+            self.widen(low, Reason::LateSends);
+        }
     }
 
     fn widen(&mut self, to: Option<f64>, reason: Reason) {
@@ -88,15 +105,13 @@ fn observe(figure: &Figure, trial: &Trial, censored: f64) -> Option<Bounds> {
     let mut bounds = Bounds::exact(figure.of(trial).or_else(|| at_least(figure, trial))?);
     bounds.widen(figure.left_out(trial).map(|_| UNBOUNDED), Reason::Unfinished);
     bounds.widen(if_open_loop(figure, trial, bounds.value), Reason::ClosedLoop);
+    if let Some(timing) = figure.timing() {
+        let failed = censored * figure.failures()?.of(trial)?;
+        bounds
+            .widen((failed > 0.0).then(|| with_failures(timing, trial, failed)), Reason::Failures);
+    }
+    bounds.allow_for_lag(figure, trial, LATE_MS);
     match figure {
-        Figure::Latency { kind, percentile } => {
-            let rank = percentile / (1.0 - censored * figure.failures()?.of(trial)?);
-            let us = if rank > 100.0 { f64::MAX } else { verdict::of_kinds(trial, kind, rank)? };
-            bounds.widen(Some(us / 1e3), Reason::Failures);
-            let late = of_kind(trial, kind).filter(|_| !trial.disturbed.is_empty());
-            let service = late.map(|it| verdict::at(&it.service, *percentile) / 1e3);
-            bounds.widen(Some(service.fold(bounds.value, f64::min)), Reason::LateSends);
-        }
         Figure::Measure(DETECTION_TIME_S | DETECTED_BY_ALL_S) => {
             let mistaken = measure(trial, &MISTAKEN_OBSERVERS);
             let timed = mistaken.map(|it| 1.0 - it.value / it.samples.max(1) as f64);
@@ -120,6 +135,14 @@ fn observe(figure: &Figure, trial: &Trial, censored: f64) -> Option<Bounds> {
     Some(bounds)
 }
 
+/// A latency, had this share of the operations been slower than all that were acknowledged.
+fn with_failures(timing: Timing<'_>, trial: &Trial, failed: f64) -> f64 {
+    let Statistic::Percentile(percentile) = timing.statistic else { return UNBOUNDED };
+    let rank = Some(percentile / (1.0 - failed)).filter(|it| *it <= 100.0);
+    rank.and_then(|it| Timing { statistic: Statistic::Percentile(it), ..timing }.ms(trial))
+        .unwrap_or(UNBOUNDED)
+}
+
 /// A lower bound on a metric of which the trial has no exact value.
 fn at_least(figure: &Figure, trial: &Trial) -> Option<f64> {
     let Figure::Measure(quantity) = figure else { return None };
@@ -139,12 +162,14 @@ fn at_least(figure: &Figure, trial: &Trial) -> Option<f64> {
 fn if_open_loop(figure: &Figure, trial: &Trial, value: f64) -> Option<f64> {
     let Mode::Closed { outstanding } = trial.cell.mode else { return None };
     let (stalled, has_faults) = (Figure::Outage.of(trial)?, !trial.faults.is_empty());
+    let is_latency = figure.timing().is_some()
+        || matches!(figure, Figure::Measure(Quantity { name: FAULT_P99, .. }));
     match figure {
-        Figure::Latency { .. } if has_faults => Some(UNBOUNDED),
-        Figure::Latency { .. } if stalled < MOST_OUTAGE => None,
-        Figure::Latency { .. } if Figure::Failed.of(trial) > Some(0.0) => Some(UNBOUNDED),
+        _ if is_latency && has_faults => Some(UNBOUNDED),
+        _ if is_latency && stalled < MOST_OUTAGE => None,
+        _ if is_latency && Figure::Failed.of(trial) > Some(0.0) => Some(UNBOUNDED),
         // A backlog makes requests wait longer than the stall itself: allow ten times as long.
-        Figure::Latency { .. } => {
+        _ if is_latency => {
             trial.operations.iter().map(|it| it.response.max()).max().map(|us| us as f64 / 100.0)
         }
         Figure::Rate => {
@@ -177,9 +202,9 @@ fn too_small(figure: &Figure, trials: &[&Trial]) -> Option<Reason> {
     let served = |kind: &str| {
         median(&|it| Some(of_kind(it, kind).map(|it| it.outcomes.acknowledged as f64).sum()))
     };
-    match (figure.metric().needs, figure) {
-        (Needs::Tail, Figure::Latency { kind, percentile }) => {
-            figure.by_kind(trials).first()?;
+    match (figure.metric().needs, figure.timing()) {
+        (Needs::Tail, Some(Timing { kind, statistic: Statistic::Percentile(percentile), .. })) => {
+            Figure::Latency { kind: kind.to_string(), percentile }.by_kind(trials).first()?;
             // With this many, the slowest lies beyond the percentile in half of the trials.
             let needed = (std::f64::consts::LN_2 * 100.0 / (100.0 - percentile)).floor().max(1.0);
             let needed = if needed.is_finite() { needed } else { 1.0 };
@@ -274,20 +299,22 @@ impl Figure {
     /// False if the trial has none of the operations or deaths that the metric is about.
     pub(crate) fn applies_to(&self, trial: &Trial) -> bool {
         match self {
-            Figure::Latency { kind, .. } | Figure::FailedOf(kind) => {
-                of_kind(trial, kind).count() > 0
-            }
             Figure::Measure(DETECTION_TIME_S | DETECTED_BY_ALL_S | UNDETECTED_DEATHS) => {
                 !trial.cell.labels.contains_key("faults")
                     || trial.faults.iter().any(|it| it.ends_a_node())
             }
-            _ => true,
+            _ => self.kind().is_none_or(|kind| of_kind(trial, kind).count() > 0),
         }
     }
 
-    /// The trials of a cell that count for this metric.
+    /// The trials of a cell that count for this metric. A busy machine neither changes a placement
+    /// nor excuses a violation.
     pub(crate) fn counted<'a>(&self, trials: &[&'a Trial]) -> Vec<&'a Trial> {
-        self.telling(if self.is_computed() { trials.to_vec() } else { deciding(trials) })
+        self.telling(if self.is_computed() || self.counts_violations() {
+            trials.to_vec()
+        } else {
+            deciding(trials)
+        })
     }
 
     /// Its arithmetic mean in the trials that count; 0 without any.
@@ -298,7 +325,7 @@ impl Figure {
     /// How many operations or events its values are computed from.
     pub(crate) fn population(&self, trials: &[&Trial]) -> f64 {
         let of = |trial: &&Trial| match self {
-            Figure::Measure(it) if *it != NOT_FOUND_SHARE => {
+            Figure::Measure(it) if *it != NOT_FOUND_SHARE && self.derived().is_none() => {
                 Some(measure(trial, it)?.samples as f64)
             }
             _ => Some(attempts(trial)),

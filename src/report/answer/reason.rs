@@ -1,5 +1,6 @@
 //! Why the trials leave something open, and what would settle it.
 
+use super::figure::Figure;
 use crate::number::grouped;
 use crate::trial::Hidden;
 use std::fmt;
@@ -19,6 +20,7 @@ pub(crate) enum Reason {
     Unsynced,
     WarmUp,
     RateBracket,
+    FewMisses,
     FewRepeats,
     Noise,
     NearLimit,
@@ -31,9 +33,10 @@ pub(crate) enum Reason {
 impl Reason {
     /// A clause that says what happened, and a sentence of advice.
     fn text(self) -> (&'static str, &'static str) {
-        const REPEAT: &str = "Raise `repeats` (5 or more) or `phases.measure_s`.";
+        const REPEAT: &str = "Raise `repeats` or `phases.measure_s`.";
         const SAMPLE: &str = "Run longer, or raise the rate of these operations per key.";
-        const QUIET: &str = "Use a quieter machine or a lower rate, or raise `retry_disturbed`.";
+        const QUIET: &str = "Use a quiet machine, or `backend: simulation`.";
+        const MORE: &str = "Raise `repeats`.";
         const ALLOW: &str = "Use milder faults, or accept failures with a limit on `failed`.";
         const INSERT: &str = "Only insert: `workload: {base: d, proportions: {insert: 1}}`.";
         match self {
@@ -49,7 +52,10 @@ impl Reason {
                 "a closed loop sends nothing while it stalls, which hides the effect",
                 "Use an open loop (`load.rate`), or shorter timeouts.",
             ),
-            Self::LateSends => ("the load generator sent requests late", QUIET),
+            Self::LateSends => (
+                "the load generator sent requests late",
+                "Lower the rate, give the load its own cores, or use `backend: simulation`.",
+            ),
             Self::Unfinished => (
                 "some events had not finished, so only a lower bound is known",
                 "Let faults last longer, and let the trial continue after the last one.",
@@ -67,9 +73,10 @@ impl Reason {
             Self::WarmUp => ("stale reads occurred only in the warm-up", REPEAT),
             Self::RateBracket => (
                 "the loads that were offered do not separate the highest sustained rates",
-                "Offer more rates, with 3 or more `repeats`; on processes, omit `rate` to search.",
+                "Offer more rates, or omit `rate` to search.",
             ),
-            Self::FewRepeats => ("there are too few repeats for a significance test", REPEAT),
+            Self::FewRepeats => ("there are too few repeats for a significance test", MORE),
+            Self::FewMisses => ("too few trials missed the higher rate to rule out chance", MORE),
             Self::Noise => ("the difference is not statistically significant", REPEAT),
             Self::NearLimit => ("the trials vary too much to tell the side of the limit", REPEAT),
             Self::NoiseFloor => ("two identical clusters differed by as much", REPEAT),
@@ -84,6 +91,26 @@ impl Reason {
 
     pub fn advice(self) -> &'static str {
         self.text().1
+    }
+
+    /// The advice for a run with so many `repeats`, in which `metric` is in question.
+    pub fn advice_for(self, metric: Option<&Figure>, repeats: u32, has_searched: bool) -> String {
+        let more =
+            format!("Raise `repeats` from {repeats} to {} or more", (repeats * 3 / 2).max(5));
+        match self {
+            Self::FewRepeats | Self::FewMisses => format!("{more}."),
+            Self::Noise | Self::NearLimit | Self::NoiseFloor => {
+                match metric.is_some_and(Figure::is_computed) {
+                    true => format!("{more}."),
+                    false => format!("{more}, or lengthen `phases.measure_s`."),
+                }
+            }
+            Self::RateBracket if has_searched => {
+                "A search cannot separate rates within 10 %: rank a latency at one rate.".into()
+            }
+            Self::RateBracket if repeats < 3 => format!("{} {more}.", self.advice()),
+            _ => self.advice().to_string(),
+        }
     }
 }
 

@@ -3,6 +3,7 @@
 use super::choices::Table;
 use super::conditions::{Check, Status};
 use super::decide::{Decision, Finding, Row};
+use super::describe;
 use super::effects::effects;
 use super::figure::Figure;
 use super::observe::UNBOUNDED;
@@ -10,8 +11,8 @@ use super::reason::Reason;
 use super::result::{Answer, Failure, Judged, Outcome};
 use super::wanted::{Goal, Limit, Order, Relation};
 use crate::measure::PROMISES;
-use crate::number;
 use crate::trial::{RunInfo, Trial};
+use crate::{catalogue, number};
 use std::fmt;
 
 /// A sentence names this many items and counts the rest.
@@ -42,10 +43,10 @@ pub(super) fn answer(
         }
         _ if info.interrupted => ("No verdict: the run was interrupted.".into(), None),
         Outcome::Passed => (format!("Passed: every choice met {met}."), None),
-        _ if info.skipped.is_empty() => finding(decision, info, &table),
+        _ if info.skipped.is_empty() => finding(decision, info, &table, trials),
         _ => {
             let (skipped, (rest, reason)) =
-                (list(info.skipped.keys()), finding(decision, info, &table));
+                (list(info.skipped.keys()), finding(decision, info, &table, trials));
             (format!("No verdict on {skipped}: not measured. {rest}"), reason)
         }
     };
@@ -60,7 +61,7 @@ pub(super) fn answer(
         outcome,
         sentence,
         sure: Vec::from_iter(floor.into_iter().chain(warnings.iter().cloned())).join(" "),
-        next: reason.map(|it| it.advice().to_string()),
+        next: advice(decision, reason, info, trials),
         invalid,
         expected: has_passed.then(|| format!("Every choice met {met}")),
         unmet,
@@ -73,7 +74,32 @@ pub(super) fn answer(
     }
 }
 
-fn finding(decision: &Decision, info: &RunInfo, table: &Table<'_>) -> (String, Option<Reason>) {
+fn advice(
+    decision: &Decision,
+    reason: Option<Reason>,
+    info: &RunInfo,
+    trials: &[Trial],
+) -> Option<String> {
+    if decision.finding == Finding::NoMetric && info.answer.is_some() && reason.is_none() {
+        let others = catalogue::metrics(trials).into_iter().filter(|it| it.kind().is_none());
+        return Some(format!(
+            "Besides latencies, the run has {}.",
+            list(others.map(|it| it.name()))
+        ));
+    }
+    let rows = decision.rows.iter().flat_map(|it| &it.checks);
+    let open = decision.unmet.iter().map(|it| &it.1).chain(rows).find(|it| it.reason() == reason);
+    let metric = open.map(|it| &it.limit.figure).or(decision.goal.as_ref().map(|it| &it.figure));
+    let repeats = trials.iter().map(|it| it.cell.repeat).max().unwrap_or(1);
+    Some(reason?.advice_for(metric, repeats, info.searched))
+}
+
+fn finding(
+    decision: &Decision,
+    info: &RunInfo,
+    table: &Table<'_>,
+    trials: &[Trial],
+) -> (String, Option<Reason>) {
     let (Some(goal), Some(leader)) = (&decision.goal, decision.rows.first()) else {
         let why = match decision.finding {
             Finding::AllFailed => "no operation succeeded; summary.txt lists the errors",
@@ -93,6 +119,7 @@ fn finding(decision: &Decision, info: &RunInfo, table: &Table<'_>) -> (String, O
         (format!("No verdict on {}: {}{why}.", row.name, missed(row)), Some(reason))
     };
     match decision.finding {
+        Finding::Described => (describe::run(trials), None),
         Finding::Winner => (winner(goal, &decision.rows, table), None),
         Finding::Unproven => open(leader),
         Finding::Unranked(reason) => (format!("No verdict on {metric}: {reason}."), Some(reason)),
@@ -148,7 +175,10 @@ fn winner(goal: &Goal, rows: &[Row], table: &Table<'_>) -> String {
     };
     let (name, metric, own) = (&rows[0].name, goal.figure.title(), value(&rows[0]));
     let rival = match rows.get(1) {
-        None => return format!("{name}: {metric} {own}."),
+        None => {
+            let trend = describe::trend(table, &goal.figure, &rows[0].loads, !goal.seeks_rate());
+            return format!("{name}: {}.", trend.unwrap_or(format!("{metric} {own}")));
+        }
         Some(it) if it.misses() > 0 => {
             return format!("{name} is the only choice that meets the conditions: {metric} {own}.");
         }
@@ -214,7 +244,16 @@ fn failure(check: &Check) -> Failure {
         }
         Some(it) => {
             let more = if it.high >= UNBOUNDED { " or more" } else { "" };
-            let when = if it.reason == Some(Reason::WarmUp) { " in the warm-up" } else { "" };
+            let when = match check
+                .shown
+                .filter(|shown| figure.number(*shown) != figure.number(it.value))
+            {
+                _ if it.reason == Some(Reason::WarmUp) => " in the warm-up",
+                Some(_) if limit.is_promise() => " in the worst trial",
+                Some(_) if figure.is_share() => " on average",
+                Some(_) if figure.timing().is_some() => " with failures counted as slow",
+                _ => "",
+            };
             format!("{}{more}{when}, {wanted}", figure.with_value(&figure.show(it.value)))
         }
     };
@@ -328,7 +367,7 @@ fn percent(share: f64) -> String {
     points(share) + " %"
 }
 
-fn first_few(all: &[String]) -> String {
+pub(super) fn first_few(all: &[String]) -> String {
     match all.len().saturating_sub(SHOWN) {
         0 => all.join("; "),
         more => format!("{}; and {more} more", all[..SHOWN].join("; ")),

@@ -42,7 +42,7 @@ pub enum Outcome {
     Undecided,
     /// No choice meets the conditions.
     NoneMeets,
-    /// There is nothing to compare.
+    /// There is nothing to compare, or no objective to compare by.
     NoData,
     /// What `expect` asks has held, and nothing else was asked.
     Passed,

@@ -39,10 +39,10 @@ fn cpu(it: &mut Trial, times: f64) {
     it.processes[0].cpu_system_s = 0.0;
 }
 
-/// Disturbs a trial, while other programs take this share of the CPU.
+/// Disturbs a trial by steal time, while other programs take this share of the CPU.
 fn busy(it: &mut Trial, others: f64) -> &mut Trial {
-    it.disturbed = vec!["late".into()];
-    it.machine = Some(MachineUse { others, ..MachineUse::default() });
+    it.machine = Some(MachineUse { others, stolen: 0.05, ..MachineUse::default() });
+    it.disturbed = it.disturbances();
     it
 }
 
@@ -101,6 +101,14 @@ const CASES: &[Case] = &[
     ("both fail alike", CPU, 1, Winner, |t, _, _| fail(t, 1, 50)),
     ("both fail nearly all writes", CPU, 1, Unproven, |t, _, _| fail(t, 1, 9_000)),
     ("the tail is among the failures", P99, 1, Unbeaten(1, Failures), |t, _, _| fail(t, 0, 20)),
+    ("a mean", "{lowest: read.mean, where: []}", 1, Winner, |_, _, _| {}),
+    ("a mean lacks its failures", "{lowest: read.mean, where: []}", 1, Unbeaten(1, Failures),
+        |t, r, _| if r == 1 { fail(t, 0, 1) }),
+    ("a limit on a mean lacks them", "{where: read.mean < 1s}", 1, Unproven,
+        |t, _, _| fail(t, 0, 1)),
+    ("a counter that one choice lacks", "{lowest: counter.hints}", 2, Winner,
+        |t, r, n| if r == 1 { t.counters.insert("hints".into(), f64::from(90 + n)); }),
+    ("a misspelt counter", "{where: counter.hnits = 0}", 1, Unproven, |_, _, _| {}),
     ("a tail is cut off", "{lowest: read.p99, where: failed < 50%}", 2, Winner,
         |t, r, _| if r == 1 { fail(t, 0, 20) }),
     ("cheap by losing records", CPU, 2, Winner,
@@ -136,9 +144,9 @@ const CASES: &[Case] = &[
     ("only one side was busy", CPU, 1, Unbeaten(1, Disturbed),
         |t, r, _| if r == 2 { busy(t, 0.5); }),
     ("a rate is always missed", RATE, 1, Winner, |t, r, _| t.saturated = r == 2 && is_high(t)),
-    ("a rate is missed by chance", RATE, 1, Unbeaten(1, RateBracket),
+    ("a rate is missed by chance", RATE, 1, Unbeaten(1, FewMisses),
         |t, r, n| t.saturated = r + n > 4 && is_high(t)),
-    ("a rate is missed on a busy machine", RATE, 1, Unbeaten(1, RateBracket),
+    ("a rate is missed on a busy machine", RATE, 1, Unbeaten(1, Disturbed),
         |t, r, _| if r == 2 && is_high(t) { busy(t, 0.5).saturated = true }),
     ("a rate is refused", RATE, 2, Winner, |t, r, _| if r == 1 && is_high(t) { fail(t, 1, 50) }),
     ("a rate was never offered", RATE, 1, Unbeaten(1, RateBracket),

@@ -3,14 +3,17 @@
 use super::choices::Table;
 use super::decide::Decision;
 use super::figure::Figure;
+use super::reason::Reason;
 use super::render::list;
 use super::result::Outcome;
 use super::wanted::Goal;
 use crate::group::{self, distinct, groups};
 use crate::measure::{
-    DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES, NOT_FOUND_SHARE, STALE_READS_SHARE, UNDETECTED_DEATHS,
+    DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES, NOT_FOUND_SHARE, READ_P99_MS, STALE_READS_SHARE,
+    UNDETECTED_DEATHS,
 };
 use crate::number;
+use crate::selection::LATE_MS;
 use crate::trial::{FaultWindow, RunInfo, SIMULATION, Trial};
 
 /// Harm that is reported unasked, above these values.
@@ -47,18 +50,22 @@ const MECHANISMS: [(&str, &[&str], &str); 6] = [
 /// The most important first.
 pub(super) fn of(decision: &Decision, info: &RunInfo, trials: &[Trial]) -> Vec<String> {
     let limits = info.stated_limits().into_iter().chain(info.expected_limits());
-    let ranked = decision.goal.iter().filter(|_| decision.outcome != Outcome::Passed);
+    let ranked = decision
+        .goal
+        .iter()
+        .filter(|_| decision.outcome != Outcome::Passed && !info.only_describes());
     let asked = distinct(ranked.map(|it| it.figure.clone()).chain(limits.map(|it| it.figure)));
     let seeks_rate = decision.goal.as_ref().is_some_and(Goal::seeks_rate);
     let table = Table::of(trials, seeks_rate);
     let mut all = Vec::from_iter(volatile_disk(info));
-    all.extend(idle_settings(trials));
+    all.extend(idle_settings(trials).chain(unpredicted(trials)));
     let endorsed = match decision.outcome {
         Outcome::Passed => decision.rows.len(),
+        Outcome::NoData if info.only_describes() => decision.rows.len(),
         outcome => usize::from(matches!(outcome, Outcome::Best | Outcome::Undecided)),
     };
     for row in decision.rows.iter().take(endorsed) {
-        let mut facts = of_choice(&row.cells(&table).concat(), &asked);
+        let mut facts = of_choice(&row.cells(&table), &asked);
         let mut cells = table.choices.iter().filter(|it| it.name == row.name).flat_map(|it| &it.at);
         if seeks_rate && table.is_open() && cells.all(|it| it.is_empty() || info.is_rate_kept(it)) {
             facts.push("sustained every offered rate, so its limit is unknown".into());
@@ -68,7 +75,7 @@ pub(super) fn of(decision: &Decision, info: &RunInfo, trials: &[Trial]) -> Vec<S
     let late = list(decision.rows.iter().filter(|it| it.late_at.is_some()).map(|it| &it.name));
     all.extend(
         (!late.is_empty())
-            .then(|| format!("The rate of {late} is a lower bound: the next one was disturbed.")),
+            .then(|| format!("The rate of {late} is a lower bound: the next one was held up.")),
     );
     all.extend(disturbed(decision, trials));
     let whole = Table::whole(trials);
@@ -76,8 +83,10 @@ pub(super) fn of(decision: &Decision, info: &RunInfo, trials: &[Trial]) -> Vec<S
         whole.loads.iter().filter(|it| !table.loads.contains(it)).map(|it| whole.load_name(it)),
     );
     all.extend(
-        (!omitted.is_empty() && decision.goal.as_ref().and_then(Goal::tradeoff).is_none())
-            .then(|| format!("Not compared, because some choice lacks it: {omitted}.")),
+        (!omitted.is_empty()
+            && !info.only_describes()
+            && decision.goal.as_ref().and_then(Goal::tradeoff).is_none())
+        .then(|| format!("Not compared, because some choice lacks it: {omitted}.")),
     );
     all.extend(
         info.provenance
@@ -87,9 +96,10 @@ pub(super) fn of(decision: &Decision, info: &RunInfo, trials: &[Trial]) -> Vec<S
     let notes = of_faults(info, trials, &asked).into_iter().chain(of_setup(info, trials, &asked));
     let steadied = (
         asked.iter().any(|it| table.is_steadied(it)),
-        "The comparison corrects CPU time for drift in machine speed; the tables do not.",
+        "The comparison corrects CPU time for drift in machine speed; the values shown do not.",
     );
     all.extend(notes.chain([steadied]).filter(|it| it.0).map(|it| it.1.to_string()));
+    all.extend(late_sends(trials));
     all
 }
 
@@ -101,6 +111,15 @@ fn volatile_disk(info: &RunInfo) -> Option<String> {
              disk. Point `--out` at one."
         )
     })
+}
+
+/// The reason is the remark on the measures that lack their prediction.
+fn unpredicted(trials: &[Trial]) -> Option<String> {
+    let all = trials.iter().flat_map(|it| &it.measures);
+    let bare =
+        Vec::from_iter(all.filter(|it| it.name == READ_P99_MS.name && it.expected.is_none()));
+    let (_, remark) = bare.first()?.about.split_once("; ")?;
+    Some(format!("In {} of {} trials there is {remark}.", bare.len(), trials.len()))
 }
 
 fn idle_settings(trials: &[Trial]) -> impl Iterator<Item = String> {
@@ -115,22 +134,46 @@ fn idle_settings(trials: &[Trial]) -> impl Iterator<Item = String> {
 }
 
 fn disturbed(decision: &Decision, trials: &[Trial]) -> Option<String> {
-    let count = trials.iter().filter(|it| !it.disturbed.is_empty()).count();
-    let effect = match groups(trials).iter().any(|it| it.is_disturbed()) {
-        _ if decision.is_sensitive => "the outcome depends on whether they count",
-        true => "some rows have no other trials",
-        false => return None,
+    let count = trials.iter().filter(|it| it.is_disturbed()).count();
+    let cells = groups(trials);
+    let effect = match cells.iter().filter(|it| it.is_disturbed()).count() {
+        _ if decision.is_sensitive => "the outcome depends on whether they count".to_string(),
+        0 => return None,
+        rows if rows == cells.len() => "no row has any others".to_string(),
+        rows => format!("in {rows} of {} rows there are no others", cells.len()),
     };
-    Some(format!("{count} of {} trials were disturbed by a busy machine; {effect}.", trials.len()))
+    let (all, advice) = (trials.len(), Reason::Disturbed.advice());
+    Some(format!("{count} of {all} trials were disturbed by a busy machine; {effect}. {advice}"))
+}
+
+/// Where the machine was busy, that explains them.
+fn late_sends(trials: &[Trial]) -> Option<String> {
+    let count = trials.iter().filter(|it| !it.is_disturbed() && it.sent_late()).count();
+    (count > 0).then(|| {
+        format!(
+            "In {count} of {} trials, 1 % of the requests were sent over {LATE_MS} ms late. These \
+             trials count, and their response times include the delay.",
+            trials.len()
+        )
+    })
 }
 
 const GUARANTEES: &str = "see docs/consistency.md";
 
 /// Predicates about a choice that the result recommends or passes.
-fn of_choice(trials: &[&Trial], asked: &[Figure]) -> Vec<String> {
+fn of_choice(cells: &[Vec<&Trial>], asked: &[Figure]) -> Vec<String> {
+    let (trials, counted) =
+        (&cells.concat(), Vec::from_iter(cells.iter().flat_map(|it| group::deciding(it))));
     let harms =
         list(HARMS.iter().filter(|it| !asked.contains(&it.0)).filter_map(|(figure, most)| {
-            let worst = trials.iter().filter_map(|it| figure.of(it)).fold(0.0, f64::max);
+            // Without a fault or a failure, a closed loop's long waits are its own queue.
+            let is_harm = |it: &&&Trial| {
+                *figure != Figure::Outage
+                    || !it.faults.is_empty()
+                    || Figure::Failed.of(it) > Some(0.0)
+            };
+            let worst =
+                trials.iter().filter(is_harm).filter_map(|it| figure.of(it)).fold(0.0, f64::max);
             let shown = if figure.is_share() || *figure == Figure::Outage {
                 figure.show(worst)
             } else {
@@ -152,7 +195,7 @@ fn of_choice(trials: &[&Trial], asked: &[Figure]) -> Vec<String> {
     );
     let impacts = trials.iter().flat_map(|it| &it.faults).filter_map(|it| it.impact.as_ref());
     let outage = impacts.flat_map(|it| it.failed_shares).fold(0.0, f64::max);
-    let behind = trials.iter().filter(|it| it.saturated && !it.is_failing()).count();
+    let behind = counted.iter().filter(|it| it.saturated && !it.is_failing()).count();
     let relies_on_dead = trials.iter().any(|trial| {
         let dead = trial.faults.iter().filter(|it| it.ends_a_node() && it.to_s >= trial.measured_s);
         trial.judged.ledger.is_some() && dead.count() >= trial.cell.w as usize
@@ -170,7 +213,7 @@ fn of_choice(trials: &[&Trial], asked: &[Figure]) -> Vec<String> {
         (relies_on_dead, "may rely on dead nodes, which were restarted for the final reads".into()),
         (
             behind > 0,
-            format!("did not reach the offered rate in {behind} of {} trials", trials.len()),
+            format!("did not reach the offered rate in {behind} of {} trials", counted.len()),
         ),
         (
             outage > 0.1,
@@ -190,6 +233,8 @@ fn of_faults(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'st
     let lost = Figure::Measure(LOST_WRITES);
     let is_lax = info.provenance.durability != "always"
         || trials.iter().any(|it| it.judged.dead_at_once.is_some());
+    // Then a ring decides only which replica is asked first, which can still tip a verdict.
+    let all_hold_all = trials.iter().all(|it| it.by_node.len() == it.cell.n as usize);
     [
         (met == Some(0), "No request met a fault."),
         (
@@ -202,7 +247,7 @@ fn of_faults(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'st
              with `loses_power`.",
         ),
         (
-            info.draws_rings == Some(false),
+            info.draws_rings == Some(false) && (!info.only_describes() || !all_hold_all),
             "Each choice ran on one ring, and another may differ: set `draw_rings: true`.",
         ),
     ]
@@ -228,7 +273,10 @@ fn of_setup(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'sta
     let is_foreign = trials.iter().flat_map(|it| &it.processes).any(|it| it.name.ends_with(')'));
     [
         (
-            trials.iter().any(|it| it.saturated && !it.is_failing())
+            groups(trials)
+                .iter()
+                .flat_map(|it| &it.trials)
+                .any(|it| it.saturated && !it.is_failing())
                 && !asked.contains(&Figure::Rate),
             "Some trials were saturated, so their latencies measure a backlog.",
         ),
@@ -238,7 +286,8 @@ fn of_setup(info: &RunInfo, trials: &[Trial], asked: &[Figure]) -> [(bool, &'sta
         ),
         (
             closed().count() > 0
-                && asked.iter().any(|it| *it != Figure::Rate && !it.counts_violations()),
+                && (info.only_describes()
+                    || asked.iter().any(|it| *it != Figure::Rate && !it.counts_violations())),
             "This is a closed loop, which sends less when the store is slow; results at a fixed \
              `rate` may differ.",
         ),

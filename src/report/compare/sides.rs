@@ -42,7 +42,7 @@ pub(super) fn pairs(
             // A busy machine excuses no violation.
             true if figure.counts_violations() || figure.is_clean(&it.trials) => it.all.clone(),
             _ if has_none => it.trials.clone(),
-            _ => figure.counted(&it.trials),
+            _ => figure.counted(&it.all),
         });
         let mut samples = samples(figure, [&before, &after], true);
         let choice = cells.iter().filter(|it| same_choice(it.0.cell, old.cell));
@@ -71,6 +71,13 @@ pub(super) fn pairs(
             biases,
         }
     };
+    if cells
+        .iter()
+        .flat_map(|(old, new)| old.all.iter().chain(&new.all))
+        .all(|it| figure.is_unlisted(it))
+    {
+        return Vec::new();
+    }
     cells.iter().map(pair).filter(|it| it.samples.iter().any(|it| !it.bounds.is_empty())).collect()
 }
 

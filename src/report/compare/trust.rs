@@ -49,7 +49,7 @@ pub fn difference(before: &Run, after: &Run, guards: &[Guard]) -> Result<Differe
     Ok(found)
 }
 
-/// The latencies that an experiment ranks or limits. All other figures are compared anyway.
+/// The metrics that an experiment ranks or limits, beyond those that are always compared.
 pub(super) fn asked(run: &Run) -> Vec<Figure> {
     let goal = run.info.answer.as_ref().and_then(|it| it.goal().ok());
     let expected = run.info.expect.as_ref().and_then(|it| it.parse().ok()).unwrap_or_default();
@@ -57,7 +57,11 @@ pub(super) fn asked(run: &Run) -> Vec<Figure> {
     let targets = run.info.targets.iter().filter(|it| ![50.0, 99.0].contains(&it.percentile));
     let targets =
         targets.map(|it| Figure::Latency { kind: it.kind.clone(), percentile: it.percentile });
-    named.filter(|it| matches!(it, Figure::Latency { .. })).cloned().chain(targets).collect()
+    named
+        .filter(|it| it.kind().is_some() || it.derived().is_some())
+        .cloned()
+        .chain(targets)
+        .collect()
 }
 
 impl Difference {

@@ -1,7 +1,7 @@
 //! What the page says in tables: the comparisons, the setup, and every cell.
 
 use crate::answer::{Answer, Failure, Judged};
-use crate::group::{self, Group, Names, deciding, distinct};
+use crate::group::{self, Group, Names, distinct};
 use crate::hosts::Hosts;
 use crate::reader::Run;
 use crate::stores::{self, Promises};
@@ -117,11 +117,11 @@ pub fn hosts(hosts: &Hosts) -> Sheet {
 /// Each trial that something disturbed.
 pub fn disturbed(run: &Run) -> Vec<Fact> {
     let names = Names::of(&run.trials);
-    let trials = run.trials.iter().filter(|trial| !trial.disturbed.is_empty());
+    let trials = run.trials.iter().filter(|trial| trial.is_disturbed());
     let line = |trial: &Trial| {
         let load = group::load_name(trial.cell.mode);
         let cell = format!("{}, {} {load}", names.line(&trial.cell), trial.cell.workload);
-        fact(&format!("Trial {}", trial.id), trial.disturbed.join("; "), cell)
+        fact(&format!("Trial {}", trial.id), trial.disturbances().join("; "), cell)
     };
     trials.map(line).collect()
 }
@@ -140,14 +140,9 @@ pub fn promises(run: &Run) -> Sheet {
 }
 
 fn load_name(group: &Group<'_>) -> String {
-    let marks = marks(&deciding(&group.trials));
-    marks.iter().fold(group::load_name(group.cell.mode), |name, mark| name + ", " + mark)
-}
-
-/// What a reader must know of trials before he takes their latencies.
-fn marks(trials: &[&Trial]) -> Vec<&'static str> {
-    let troubles = trials.iter().filter_map(|trial| trial.trouble());
-    distinct(group::is_disturbed(trials).then_some("DISTURBED").into_iter().chain(troubles))
+    let disturbed = group.is_disturbed().then(|| "DISTURBED".to_string());
+    let marks = disturbed.into_iter().chain(group::troubles(&group.all));
+    marks.fold(group::load_name(group.cell.mode), |name, mark| name + ", " + &mark)
 }
 
 /// Medians of every cell, with the smallest and the largest repeat.
@@ -174,11 +169,13 @@ pub fn cells(run: &Run) -> Sheet {
                 kind.replace('_', " "),
                 at(50.0),
                 at(99.0),
+                all.len().to_string(),
             ]
         };
         group.kinds().into_iter().map(row).collect::<Vec<_>>()
     });
-    let headings = ["choice", "workload", "load", "served/s", "operation", "p50 (ms)", "p99 (ms)"];
+    let headings =
+        ["choice", "workload", "load", "served/s", "operation", "p50 (ms)", "p99 (ms)", "trials"];
     Sheet { rows: rows.collect(), headings: headings.map(str::to_string).into() }
 }
 
@@ -201,11 +198,11 @@ pub fn measures(run: &Run) -> Sheet {
             (Mode::Idle, load) => load,
             (_, load) => format!("{} {load}", group.cell.workload),
         };
-        let cell = [names.line(group.cell), load];
+        let cell = [names.line(group.cell), load, group.trials.len().to_string()];
         cell.into_iter().chain(kinds.iter().map(|kind| value(group, &kind.name))).collect()
     };
     let heading = |kind: &&crate::measure::Measure| format!("{} ({})", kind.words(), kind.unit);
-    let headings = ["choice".to_string(), "load".to_string()];
+    let headings = ["choice".to_string(), "load".to_string(), "trials".to_string()];
     let headings: Vec<String> = headings.into_iter().chain(kinds.iter().map(heading)).collect();
     let rows = if kinds.is_empty() { Vec::new() } else { groups.iter().map(row).collect() };
     Sheet { headings, rows }

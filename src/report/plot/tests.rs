@@ -137,7 +137,7 @@ fn every_figure_says_where_disturbed_trials_count() {
     let is_marked =
         |figure: &Figure| figure.draw().texts().any(|text| text.content.contains("disturbed"));
     let mut run = long_named();
-    run.trials.iter_mut().for_each(|trial| trial.disturbed = vec!["a busy core".into()]);
+    run.trials.iter_mut().for_each(sample::disturb);
     assert!(figures(&run).iter().all(is_marked));
     run.trials.iter_mut().for_each(|trial| trial.faults.clear());
     run.trials.iter_mut().filter(|it| it.cell.repeat == 11).for_each(|it| it.disturbed.clear());

@@ -144,7 +144,7 @@ fn rate_panel(trial: &Trial, kinds: &[String]) -> Panel {
     };
     let trouble =
         trial.trouble().map(|word| format!(", {}", word.to_lowercase())).unwrap_or_default();
-    let disturbed = if trial.disturbed.is_empty() { "" } else { ", disturbed" };
+    let disturbed = if trial.is_disturbed() { ", disturbed" } else { "" };
     let load = group::load_name(trial.cell.mode);
     let mut panel = panel(trial, format!("{load}{repeat}{trouble}{disturbed}"), series);
     for (span, fault) in panel.spans.iter_mut().zip(&trial.faults) {

@@ -10,11 +10,11 @@ pub(crate) mod tests;
 mod words;
 
 use crate::answer::{Answer, Figure, Outcome, Sample, Table, bias, check, same_load};
+use crate::group;
 use crate::group::distinct;
 use crate::measured::backend;
 use crate::trial::{BACKEND_LABEL, Cell, RunInfo, SIMULATION, Trial};
 use crate::variant::{Variant, Variants};
-use crate::{group, number};
 
 pub(crate) struct Tradeoff {
     /// x and y.
@@ -79,12 +79,16 @@ impl Tradeoff {
     ) -> Self {
         let (table, variants) = (Table::whole(trials), Variants::of(trials));
         let cells: Vec<&Cell> = trials.iter().map(|trial| &trial.cell).collect();
+        // Throughput is traded by offering more, so the offered load is then a setting.
+        let follows_load =
+            metrics.contains(&Figure::Rate) && cells.iter().any(|it| it.mode != cells[0].mode);
+        let variants = variants.with_load(follows_load);
         let (mut scenarios, mut omitted) = (Vec::<Scenario>::new(), Vec::new());
         for (load, choice) in
             (0..table.loads.len()).flat_map(|load| table.choices.iter().map(move |it| (load, it)))
         {
             let Some(Trial { cell, .. }) = choice.at[load].first() else { continue };
-            let name = table.scenario_name(&table.loads[load]);
+            let name = table.scenario_name(&table.loads[load], !follows_load);
             let estimates =
                 metrics.each_ref().map(|it| Estimate::of(it, &choice.at[load], &table, load));
             let at = match (estimates, missed(&choice.at[load])) {
@@ -198,10 +202,10 @@ impl Estimate {
         {
             return Err(reason.to_string());
         }
-        let values: Vec<f64> = trials.iter().filter_map(|it| metric.of(it)).collect();
+        let found = metric.estimate(&trials).ok_or_else(|| format!("no {}", metric.title()))?;
         Ok(Self {
-            value: metric.middle(&values).ok_or_else(|| format!("no {}", metric.title()))?,
-            spread: number::spread(&values).filter(|(low, high)| low < high),
+            value: found.value,
+            spread: Some(found.range).filter(|(low, high)| low < high),
             low: sample.each(|it| it.low),
             high: sample.bounded(|it| it.high).unwrap_or_default(),
             higher_is_better: metric.higher_is_better(),

@@ -4,6 +4,7 @@
 use super::*;
 use crate::answer::Wanted;
 use crate::measure::{DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR, UNDETECTED_DEATHS};
+use crate::number;
 use crate::sample::{self, Matrix};
 use crate::trial::{Mode, PROCESSES};
 use crate::{Run, Summary};
