@@ -792,8 +792,11 @@ fn every_experiment_of_the_repository_is_valid_and_says_what_it_asks() {
             continue;
         }
         let source = Source::read(&path).unwrap();
-        let plan = plan(&source, source.parse(&[]).unwrap(), &[])
-            .unwrap_or_else(|error| panic!("{error}"));
+        let experiment = source.parse_experiment(&[]).unwrap();
+        let (plan, warnings) =
+            quorate_laboratory::matrix::plan_experiment(&source, experiment, &[])
+                .unwrap_or_else(|error| panic!("{error}"));
+        assert!(warnings.is_empty(), "{warnings:?}");
         assert!(source.text.starts_with("# Question: "), "{}", path.display());
         assert!(source.text.contains("\n# Expected: "), "{}", path.display());
         assert_eq!(Some(plan.spec.name.as_str()), path.file_stem().and_then(|stem| stem.to_str()));

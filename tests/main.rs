@@ -30,6 +30,7 @@ mod manual;
 mod members;
 mod node_faults;
 mod ordered_faults;
+mod plot;
 mod reference;
 mod releases;
 mod scripts;

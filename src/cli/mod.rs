@@ -8,7 +8,7 @@
 //!                   ├─► serve ─────► one node, until it is stopped
 //!                   ├─► list ──────► the strategies and workloads
 //!                   ├─► engine ────► the folder of an engine that is not open
-//!                   ├─► report, results, compare ─► the files of runs
+//!                   ├─► report, plot, results, compare ─► the files of runs
 //!                   ├─► sim ───────► a cluster in virtual time
 //!                   ├─► compaction ► compaction strategies on the metadata of tables
 //!                   ├─► check ─────► the history of an experiment, or of somebody else
@@ -51,6 +51,7 @@ mod keyspace;
 mod list;
 mod man;
 mod plan;
+mod plot;
 mod put;
 mod redis_port;
 mod replace;
@@ -97,6 +98,7 @@ enum Command {
     Init(init::Args),
     Results(results::Args),
     Report(report::Args),
+    Plot(plot::Args),
     Compare(compare::Args),
     Replay(replay::Args),
     List(list::Args),
@@ -154,6 +156,7 @@ impl Cli {
             Command::List(args) => list::run(args),
             Command::Engine(args) => engine::run(args),
             Command::Report(args) => report::run(args),
+            Command::Plot(args) => plot::run(args),
             Command::Results(args) => results::run(args),
             Command::Compare(args) => compare::run(args),
             Command::Replay(args) => replay::run(args),

@@ -58,7 +58,7 @@ pub mod node {
 pub mod report {
     pub use quorate_report::{
         Presentation, ReportError, Run, RunWriter, Selection, Summary, Verdict, amplification,
-        answer, compare, history, hosts, intervals, judge, listing, number, read, render,
+        answer, compare, history, hosts, intervals, judge, listing, number, plot, read, render,
         render_with, run_directory, search, text,
     };
 

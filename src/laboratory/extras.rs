@@ -3,6 +3,7 @@
 use crate::matrix::{Plan, Planned};
 use crate::spec::Spec;
 use quorate_config::ClusterExtras;
+use quorate_report::plot::Description;
 use quorate_report::trial::TWIN_LABEL;
 use quorate_schema::Extended;
 use schemars::JsonSchema;
@@ -21,6 +22,8 @@ pub type Experiment = Extended<Spec, ExperimentExtras>;
 pub struct ExperimentExtras {
     pub cluster: ClusterExtras,
     pub load: LoadExtras,
+    /// Figures to draw before the automatic ones, with the options of `quorate plot`.
+    pub figures: Vec<Description>,
 }
 
 /// More fields of `load`.

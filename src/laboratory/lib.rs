@@ -59,6 +59,7 @@ mod centers;
 pub mod cluster;
 mod convergence;
 pub mod faults;
+mod figures;
 pub mod load;
 mod prediction;
 pub mod simulation;

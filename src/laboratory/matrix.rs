@@ -205,6 +205,7 @@ pub fn plan_experiment(
         }
     }
     crate::rings::draw(&mut trials, draws_rings);
+    doubts.warnings.extend(crate::figures::check(source, &spec, &extras.experiment, &trials)?);
     Ok((ExperimentPlan::new(Plan { spec, trials, drawn, draws_rings }, extras), doubts.warnings))
 }
 

@@ -99,14 +99,14 @@ pub fn write_csv(path: &Path, lines: &[Line]) -> Result<(), ReportError> {
     files::write_whole(path, &bytes)
 }
 
-/// Writes `amplification.csv`, `.svg` and `.png` into the folder; `about` says what the load was.
+/// Writes `amplification.csv`, `.svg`, `.png` and `.pdf` into the folder; `about` names the load.
 ///
 /// # Errors
 /// The folder cannot be made or written into.
 pub fn draw(dir: &Path, about: &str, lines: &[Line]) -> Result<(), ReportError> {
     std::fs::create_dir_all(dir).map_err(ReportError::io("create", dir))?;
     write_csv(&dir.join("amplification.csv"), lines)?;
-    plot::draw_amplification(dir, about, lines)
+    plot::amplification::draw(dir, about, lines)
 }
 
 #[cfg(test)]

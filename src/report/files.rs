@@ -16,6 +16,7 @@ pub(super) const BY_NODE: &str = "by_node.hlog";
 pub(super) const LAG: &str = "lag.hlog";
 pub(super) const HISTORY: &str = "history.csv.gz";
 pub(super) const LOGS: &str = "logs";
+pub(super) const TIDY: &str = "tidy";
 pub(super) const PLOTS: &str = "plots";
 pub(super) const ANSWER: &str = "answer.json";
 pub(super) const PAGE: &str = "report.html";

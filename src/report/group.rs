@@ -111,11 +111,6 @@ impl<'a> Group<'a> {
         if self.all.iter().any(|trial| trial.judged.hidden.is_some()) { "≥ " } else { "" }
     }
 
-    /// Whether some trial is SATURATED or FAILING.
-    pub fn has_trouble(&self) -> bool {
-        self.trials.iter().any(|trial| trial.trouble().is_some())
-    }
-
     pub fn saturated(&self) -> usize {
         self.trials.iter().filter(|trial| trial.saturated).count()
     }
@@ -188,13 +183,6 @@ impl Names {
         format!("{n}R={} W={}{gap}{labels}", cell.r, cell.w)
     }
 
-    /// The same for a cell on whatever backend.
-    pub fn line_without_backend(&self, cell: &Cell) -> String {
-        let n = if self.several_n { format!("N={} ", cell.n) } else { String::new() };
-        let labels = self.labels_without_backend(cell);
-        format!("{n}R={} W={} {labels}", cell.r, cell.w).trim_end().to_string()
-    }
-
     /// The offered load, with the workload where that varies.
     pub fn load(&self, cell: &Cell) -> String {
         let load = load_name(cell.mode);
@@ -228,7 +216,8 @@ pub(super) fn labelled(label: &str, value: &str) -> String {
     let name = label.rsplit('.').next().unwrap_or(label);
     let is_bare = value.parse::<f64>().is_ok() || value.parse::<bool>().is_ok();
     let words = ["none", "all", "needed", "always", "never", "interval"];
-    let is_bare = is_bare || words.contains(&value) || value.starts_with('[') || name == "faults";
+    let is_bare = is_bare || words.contains(&value) || value.starts_with('[');
+    let is_bare = is_bare || name == "faults" && !value.contains(' ');
     if (name, value) == ("linearizable", "[]") {
         return "plain keys".to_string();
     }
@@ -334,28 +323,8 @@ pub(super) fn kinds_of(trials: &[&Trial]) -> Vec<String> {
     distinct(operations.map(|operation| operation.kind.clone()))
 }
 
-/// The kinds of operation of these groups, in the order of first appearance.
-pub(super) fn kinds<'a>(groups: &[&Group<'a>]) -> Vec<&'a str> {
-    distinct(groups.iter().flat_map(|group| group.kinds()))
-}
-
 pub(super) fn workloads<'a>(groups: &[Group<'a>]) -> Vec<&'a str> {
     distinct(groups.iter().map(|group| group.cell.workload.as_str()))
-}
-
-/// The offered loads: closed loops first, then open ones, each from low to high.
-pub(super) fn modes(groups: &[&Group<'_>]) -> Vec<Mode> {
-    let mut modes = distinct(groups.iter().map(|group| group.cell.mode));
-    let order = |mode: &Mode| match *mode {
-        Mode::Closed { outstanding } => (0, f64::from(outstanding)),
-        Mode::Open { rate } => (1, rate),
-        Mode::Idle => (2, 0.0),
-    };
-    modes.sort_by(|a, b| {
-        let (a, b) = (order(a), order(b));
-        a.0.cmp(&b.0).then(a.1.total_cmp(&b.1))
-    });
-    modes
 }
 
 pub(super) fn distinct<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
@@ -366,44 +335,4 @@ pub(super) fn distinct<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
         }
     }
     seen
-}
-
-/// The lines of the plots: stores that differ in N, R, W or labels, numbered over the whole run, so
-/// that a cell looks the same in every figure.
-pub(super) struct Lines<'a> {
-    cells: Vec<&'a Cell>,
-    names: Names,
-}
-
-impl<'a> Lines<'a> {
-    pub fn of(trials: &'a [Trial]) -> Self {
-        let mut cells: Vec<&Cell> = Vec::new();
-        for trial in trials {
-            if !cells.iter().any(|cell| same_line(cell, &trial.cell)) {
-                cells.push(&trial.cell);
-            }
-        }
-        Self { cells, names: Names::of(trials) }
-    }
-
-    /// The number of the line that the cell belongs to.
-    pub fn index(&self, cell: &Cell) -> usize {
-        self.cells.iter().position(|other| same_line(other, cell)).unwrap_or(0)
-    }
-
-    /// One cell of each line.
-    pub fn cells(&self) -> impl Iterator<Item = &'a Cell> {
-        self.cells.iter().copied()
-    }
-
-    pub fn names(&self) -> Vec<String> {
-        self.cells.iter().map(|cell| self.names.line(cell)).collect()
-    }
-
-    /// Number and name of the lines that have a point among these groups.
-    pub fn used_by(&self, groups: &[&Group<'_>]) -> Vec<(usize, String)> {
-        let used = |index: &usize| groups.iter().any(|group| self.index(group.cell) == *index);
-        let all = (0..self.cells.len()).filter(used);
-        all.map(|index| (index, self.names.line(self.cells[index]))).collect()
-    }
 }

@@ -58,19 +58,54 @@ pub(super) fn read(path: &Path) -> Result<BTreeMap<String, Latencies>, ReportErr
     let text = std::fs::read(path).map_err(ReportError::io("read", path))?;
     let mut histograms = BTreeMap::new();
     for (index, line) in text.split_inclusive(|byte| *byte == b'\n').enumerate() {
-        let damaged = |found: String| ReportError::Damaged {
-            path: path.to_path_buf(),
-            line: Some(index + 1),
-            found,
-            expected: "a line `Tag=<name>,<start>,<length>,<max>,<base64 of a V2 histogram>`"
-                .into(),
-        };
+        let damaged = |found: String| damaged(path, index, found);
         let Some((tag, histogram)) = decode_line(line).map_err(damaged)? else { continue };
         let sum = histograms.entry(tag).or_insert_with(latencies);
         add(sum, &histogram)
             .map_err(|error| damaged(format!("a histogram of other bounds ({error})")))?;
     }
     Ok(histograms)
+}
+
+fn damaged(path: &Path, index: usize, found: String) -> ReportError {
+    ReportError::Damaged {
+        path: path.to_path_buf(),
+        line: Some(index + 1),
+        found,
+        expected: "a line `Tag=<name>,<start>,<length>,<max>,<base64 of a V2 histogram>`".into(),
+    }
+}
+
+/// A log whose histograms are decoded on demand.
+#[derive(Default)]
+pub(super) struct Lines {
+    path: std::path::PathBuf,
+    /// By the second at which each starts, and its index.
+    lines: BTreeMap<(u64, usize), Vec<u8>>,
+}
+
+impl Lines {
+    pub fn read(path: &Path) -> Result<Self, ReportError> {
+        let text = std::fs::read(path).map_err(ReportError::io("read", path))?;
+        let mut lines = BTreeMap::new();
+        for (index, line) in text.split_inclusive(|byte| *byte == b'\n').enumerate() {
+            if let Some(Ok(LogEntry::Interval(it))) = IntervalLogIterator::new(line).next() {
+                lines.insert((it.start_timestamp().as_secs(), index), line.to_vec());
+            } else {
+                decode_line(line).map_err(|found| damaged(path, index, found))?;
+            }
+        }
+        Ok(Self { path: path.to_path_buf(), lines })
+    }
+
+    /// The tagged histograms that start within these seconds.
+    pub fn decode(&self, seconds: Range<u64>) -> Result<Vec<(String, Latencies)>, ReportError> {
+        let lines = self.lines.range((seconds.start, 0)..(seconds.end, 0));
+        let decoded = lines.filter_map(|((_, index), line)| {
+            decode_line(line).map_err(|found| damaged(&self.path, *index, found)).transpose()
+        });
+        decoded.collect()
+    }
 }
 
 /// One line of a log; None for a comment.

@@ -2,11 +2,11 @@
 //!
 //! ```text
 //!              RunWriter                                    render
-//!   Trial ──► trials/<id>/trial.json, *.hlog ──► Run ──┬──► *.csv          every number
+//!   Trial ──► trials/<id>/trial.json, *.hlog ──► Run ──┬──► *.csv, tidy/   every number
 //! RunInfo ──► run.json                                 ├──► summary.txt    for people
 //!    spec ──► spec.yaml                                ├──► answer.json    the verdict
 //!              (written once)                           ├──► report.html    one page about it
-//!                                                       └──► plots/*        SVG, PNG, caption
+//!                                                       └──► plots/*        SVG, PNG, PDF, CSV
 //!                                                            (can be made again)
 //! ```
 //!
@@ -64,7 +64,7 @@ mod measured;
 pub mod number;
 mod overview;
 mod page;
-mod plot;
+pub mod plot;
 mod reader;
 mod render;
 #[cfg(test)]
@@ -77,6 +77,7 @@ mod summary;
 #[cfg(test)]
 mod tests;
 pub mod text;
+mod tidy;
 mod tradeoff;
 pub mod trial;
 #[cfg(test)]

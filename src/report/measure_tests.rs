@@ -104,11 +104,11 @@ fn a_measure_is_drawn_against_what_varies_with_the_closed_form_beside_it() {
         assert!(plot.contains(text), "the figure lacks `{text}`");
     }
     let trade_off = svg(folder.path(), "detection-time-by-mistakes");
-    for text in ["false-positive rate (1/h per peer), log scale", "Loss 0.05"] {
+    for text in ["false-positive rate (1/h per peer)", "are logarithmic", "Loss 0.05"] {
         assert!(trade_off.contains(text), "the figure lacks `{text}`");
     }
     // The main table, two figures of measures and the trade-off; there was no load to draw.
-    assert_eq!(fs::read_dir(folder.path().join("plots")).unwrap().count(), 3 * 4);
+    assert_eq!(fs::read_dir(folder.path().join("plots")).unwrap().count(), 5 * 4);
 }
 
 #[test]

@@ -77,15 +77,6 @@ pub(super) fn of<'a>(group: &Group<'a>, name: &str) -> Option<Measured<'a>> {
     Some(Measured { value, least, spread, trials, of_row: group.trials.len(), expected })
 }
 
-/// Takes out the cells in which this mean lacks times, and is too low. Returns a note on them.
-pub(super) fn drop_cut_off(groups: &mut Vec<Group<'_>>, name: &str) -> Option<String> {
-    let (figure, all) = (crate::answer::Figure::parse(name).ok()?, groups.len());
-    let cause = |group: &Group<'_>| group.trials.iter().find_map(|it| figure.left_out(it));
-    let words = groups.iter().find_map(cause)?.title();
-    groups.retain(|it| cause(it).is_none());
-    Some(format!("Not drawn because of {words}: {} of {all} cells.", all - groups.len()))
-}
-
 /// A cell that ran on two backends.
 pub(super) struct Pair<'a, 'b> {
     pub reference: &'b Group<'a>,

@@ -2,7 +2,7 @@
 
 use super::export::MainTable;
 use super::trial::{Cell, Mode, Trial};
-use super::{Presentation, ReportError, Summary, csv_files, files, page, plot, reader};
+use super::{Presentation, ReportError, Summary, csv_files, files, page, plot, reader, tidy};
 use std::cmp::Ordering;
 use std::path::Path;
 
@@ -17,10 +17,12 @@ pub fn render_with(dir: &Path, presentation: &Presentation) -> Result<Summary, R
     let run = reader::read(dir)?;
     csv_files::write(dir, &run)?;
     let mut summary = Summary::with(dir, run, presentation);
-    let plots = plot::draw(dir, &summary)?;
-    if let Some(warning) = plot::glyph_warning(&plots) {
-        summary.warn(warning);
-    }
+    let (plots, warnings) = {
+        let tidy = tidy::Table::of(vec![tidy::Source::new(dir, summary.run())?]);
+        tidy::write(dir, &tidy)?;
+        plot::draw_run(&tidy, &summary)?
+    };
+    warnings.into_iter().for_each(|it| summary.warn(it));
     let table = MainTable::of(&summary.overview());
     table.write(dir)?;
     files::write_whole(&dir.join(files::SUMMARY), summary.to_string().as_bytes())?;

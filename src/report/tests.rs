@@ -263,7 +263,9 @@ fn nothing_acknowledged_is_shown_as_such() {
     let text = write(folder.path(), &[lost], true);
     assert!(text.contains("missed (no data)"), "{text}");
     let plot = folder.path().join("plots/latency-percentiles-ycsb_a-read.svg");
-    assert!(fs::read_to_string(plot).unwrap().contains("no acknowledged operation"));
+    assert!(!plot.exists(), "no empty picture");
+    let drawn = fs::read_to_string(folder.path().join("plots/answer.csv")).unwrap();
+    assert!(drawn.contains(",failed,%,100,"), "{drawn}");
 }
 
 #[test]
@@ -311,19 +313,20 @@ fn columns_of_the_csv_files_are_stable() {
 }
 
 #[test]
-fn every_figure_is_there_twice_and_names_its_axes() {
+fn every_figure_is_there_in_each_format_and_names_its_axes() {
     let folder = tempfile::tempdir().unwrap();
     write(folder.path(), &small(), false);
     let plots = folder.path().join("plots");
     let figures = [
-        ("latency-percentiles-ycsb_a-read", "percentile"),
-        ("latency-percentiles-ycsb_a-update", "percentile"),
-        ("latency-by-rate-ycsb_a", "offered rate (ops/s)"),
-        ("timeline-ycsb_a-r1-w1", "time (s)"),
+        ("latency-percentiles-ycsb_a-read", ["percentile", "read latency"]),
+        ("latency-percentiles-ycsb_a-update", ["percentile", "update latency"]),
+        ("latency-by-rate-ycsb_a", ["offered rate (op/s)", "read p99 (ms)"]),
+        ("latency-by-throughput-ycsb_a", ["throughput (op/s)", "read p99 (ms)"]),
+        ("timeline-ycsb_a-r1-w1", ["time (s)", "latency (ms)"]),
     ];
-    for (name, axis) in figures {
+    for (name, axes) in figures {
         let svg = fs::read_to_string(plots.join(format!("{name}.svg"))).unwrap();
-        for text in [axis, "latency (ms)"] {
+        for text in axes {
             assert!(svg.contains(text), "{name}.svg lacks `{text}`");
         }
         let caption = fs::read_to_string(plots.join(format!("{name}.txt"))).unwrap();
@@ -336,8 +339,8 @@ fn every_figure_is_there_twice_and_names_its_axes() {
         fs::read_to_string(plots.join("timeline-ycsb_a-r1-w1.svg")).unwrap().contains("stop n2")
     );
     let cpu = fs::read_to_string(plots.join("cpu-by-rate.svg")).unwrap();
-    assert!(cpu.contains("node CPU per operation (µs)"));
-    assert_eq!(fs::read_dir(&plots).unwrap().count(), 3 * (figures.len() + 2));
+    assert!(cpu.contains("CPU per operation (µs)"));
+    assert_eq!(fs::read_dir(&plots).unwrap().count(), 5 * (figures.len() + 3));
 }
 
 #[test]

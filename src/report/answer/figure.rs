@@ -376,11 +376,6 @@ impl Figure {
         it.unit.is_empty() || it.name.ends_with("_amplification")
     }
 
-    /// A value in [`Figure::unit`].
-    pub(crate) fn in_unit(&self, value: f64) -> f64 {
-        if self.unit() == "%" { value * 100.0 } else { value }
-    }
-
     /// A value for a sentence that has named the metric.
     pub(crate) fn brief(&self, value: f64) -> String {
         if self.is_factor() { self.number(value) } else { self.show(value) }

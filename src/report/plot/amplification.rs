@@ -1,57 +1,65 @@
-//! What compaction strategies cost, over the data written.
+//! The chart of the compaction model, whose numbers come from no run.
 
-use super::axis::Axis;
-use super::figure::{Figure, Sample};
-use super::palette;
-use super::panel::{DataPoint, Panel, Series, share_y};
-use super::style::LineStyle;
+use super::chart::{Chart, Dimension, Mark, Reading};
+use super::{Description, Kind, Scale, folder, layout};
+use crate::ReportError;
 use crate::amplification::{Line, Point};
+use crate::tidy::Quantity;
+use std::path::Path;
 
-const WIDTH: f64 = 1.8;
 const GIB: f64 = 1_073_741_824.0;
 
-/// The heading of a panel, the name of its y axis, and the value of a point.
-type Plotted = (&'static str, &'static str, fn(&Point) -> f64);
+/// The name of a panel's y axis, and the value of a point.
+type Plotted = (&'static str, fn(&Point) -> f64);
 
 const PANELS: [Plotted; 4] = [
-    ("Writes", "write amplification", Point::writes),
-    ("Reads", "sorted runs per scan", |point| point.runs),
-    ("Space, mean", "space amplification", |point| point.space),
-    ("Space, peak", "space amplification", |point| point.worst_space),
+    ("write amplification", Point::writes),
+    ("sorted runs per scan", |point| point.runs),
+    ("mean space amplification", |point| point.space),
+    ("peak space amplification", |point| point.worst_space),
 ];
 
 const NOTE: &str = "Write amplification is the bytes flushed and compacted per byte written by \
                     clients. Space amplification is the size of the tables divided by that of the \
                     live data; its peak includes running compactions.";
 
-/// Four panels: writing, reading, and space in the mean and at worst.
-pub(super) fn figure(about: &str, lines: &[Line]) -> Figure {
-    let styles = palette::by_name(&lines.iter().map(|it| it.label.clone()).collect::<Vec<_>>());
-    let end = lines.iter().flat_map(|line| &line.points).map(|point| point.user_bytes / GIB);
-    let x = Axis::linear_to("data written (GiB)", end.fold(0.0, f64::max), 5);
-    let panel = |(index, (heading, name, value)): (usize, &Plotted)| {
-        let series =
-            lines.iter().enumerate().map(|(number, line)| series(styles[number], line, *value));
-        let mut panel = Panel::new(heading.to_string(), x.clone(), series.collect());
-        share_y(std::slice::from_mut(&mut panel), |values| Axis::fitting(name, values));
-        Panel { empty: "nothing was written".into(), show_x: index >= 2, ..panel }
-    };
-    let entry =
-        |(number, line): (usize, &Line)| (line.label.clone(), Sample::Plain(styles[number], WIDTH));
-    Figure {
-        name: "amplification".into(),
-        title: "Amplification by compaction strategy".into(),
-        on_page: false,
-        source: format!("quorate {}; compaction model.", env!("CARGO_PKG_VERSION")),
-        panels: PANELS.iter().enumerate().map(panel).collect(),
-        columns: 2,
-        panel_height: 130.0,
-        legend: lines.iter().enumerate().map(entry).collect(),
-        notes: vec![format!("{about}."), NOTE.into()],
-    }
+/// Draws what compaction strategies cost into `dir`.
+pub(crate) fn draw(dir: &Path, about: &str, lines: &[Line]) -> Result<(), ReportError> {
+    let chart = chart(about, lines);
+    let description =
+        Description { columns: Some(2), x_scale: Some(Scale::Linear), ..Description::default() };
+    let figure = layout::figure(&chart, &description)
+        .map_err(|error| ReportError::Draw { path: dir.into(), reason: error.to_string() })?;
+    let source = format!("quorate {}; compaction model.", env!("CARGO_PKG_VERSION"));
+    folder::write(dir, "amplification".into(), &chart, &figure, &source).map(drop)
 }
 
-fn series(style: LineStyle, line: &Line, value: fn(&Point) -> f64) -> Series {
-    let point = |it: &Point| DataPoint::at(it.user_bytes / GIB, value(it));
-    Series::new(style, line.points.iter().map(point).collect(), WIDTH)
+pub(super) fn chart(about: &str, lines: &[Line]) -> Chart {
+    let dimension = |title, unit| Dimension {
+        quantity: Quantity::new(title, title, unit),
+        targets: Vec::new(),
+    };
+    let mut marks = Vec::new();
+    for line in lines {
+        for (metric, (_, value)) in PANELS.iter().enumerate() {
+            // A gap first, so that a strategy without points is in the legend.
+            let gap = Mark { series: line.label.clone(), metric, ..Mark::default() };
+            marks.push(gap.clone());
+            marks.extend(line.points.iter().map(|point| Mark {
+                x: Some(Reading::exact(point.user_bytes / GIB)),
+                y: Some(Reading::exact(value(point))),
+                ..gap.clone()
+            }));
+        }
+    }
+    Chart {
+        kind: Kind::Timeline,
+        title: "Amplification by compaction strategy".into(),
+        x: dimension("data written", "GiB"),
+        y: PANELS.iter().map(|it| dimension(it.0, "")).collect(),
+        marks,
+        series: lines.iter().map(|it| (it.label.clone(), it.label.clone())).collect(),
+        notes: vec![format!("{about}."), NOTE.into()],
+        ..Chart::default()
+    }
 }

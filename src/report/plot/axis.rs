@@ -18,7 +18,7 @@ pub(super) enum Scale {
     Percentile,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) struct Axis {
     pub name: String,
     pub scale: Scale,
@@ -74,8 +74,13 @@ impl Axis {
     /// As [`Axis::fitting`], but a 0 among values that span decades gets a place of its own.
     pub fn with_zero(name: &str, values: &[f64]) -> Self {
         let others: Vec<f64> = values.iter().copied().filter(|value| *value != 0.0).collect();
-        let mut axis = Self::fitting(name, &others);
-        if axis.scale == Scale::Log && others.len() < values.len() {
+        let axis = Self::fitting(name, &others);
+        if axis.scale == Scale::Log { Self::log_with_zero(name, values) } else { axis }
+    }
+
+    pub fn log_with_zero(name: &str, values: &[f64]) -> Self {
+        let mut axis = Self::log(name, values);
+        if values.contains(&0.0) {
             let span = axis.to / axis.from;
             let zero = axis.from / span.powf(0.12);
             (axis.scale, axis.from) = (Scale::LogWithZero(zero), zero / span.powf(0.05));
@@ -100,21 +105,49 @@ impl Axis {
         Self { from: first * step, to: last * step, ticks, ..axis }
     }
 
-    /// With a tick at each value: on a log scale if they are positive and span a factor of 4.
-    pub fn at(name: &str, values: &[f64]) -> Self {
-        let (from, to) = number::spread(values).unwrap_or((0.0, 1.0));
-        let scale = if from > 0.0 && to >= 4.0 * from { Scale::Log } else { Scale::Linear };
-        let ticks = crate::group::distinct(values.iter().map(|it| (*it, number::significant(*it))));
-        let axis = Self { name: name.into(), scale, from, to, ticks, fine: Vec::new() };
-        Self { from: axis.shifted(from, -0.12), to: axis.shifted(to, 0.12), ..axis }
+    /// For the values of a setting: logarithmic if the lowest would crowd on a linear axis.
+    pub fn of_settings(values: &[f64]) -> Self {
+        let mut values = values.to_vec();
+        values.sort_by(f64::total_cmp);
+        values.dedup();
+        let (low, high) = number::spread(&values).unwrap_or((0.0, 1.0));
+        let is_crowded = values.len() > 2 && values[(values.len() - 1) / 2] < high / 9.5;
+        if low < 0.0 || !is_crowded {
+            let mut axis = Self::from_zero("", &values);
+            let are_whole = values.iter().all(|it| it.fract() == 0.0);
+            axis.ticks.retain(|it| !are_whole || it.0.fract() == 0.0);
+            return axis;
+        }
+        let mut axis = Self::log_with_zero("", &values);
+        if low > 0.0 {
+            let margin = (high / low).powf(0.06);
+            let (from, to) = (low / margin, high * margin);
+            axis.ticks.retain(|it| (from..=to).contains(&it.0));
+            axis.fine.retain(|it| (from..=to).contains(it));
+            (axis.from, axis.to) = (from, to);
+            let is_apart = |it: &[f64]| axis.position(it[1]) - axis.position(it[0]) > 0.12;
+            if values.windows(2).all(is_apart) {
+                axis.fine.extend(axis.ticks.iter().map(|it| it.0));
+                axis.ticks = values.iter().map(|it| (*it, number::significant(*it))).collect();
+            }
+        }
+        axis
     }
 
-    /// The value that lies a share of the axis further along.
-    pub fn shifted(&self, value: f64, share: f64) -> f64 {
-        match self.scale {
-            Scale::Log => value * (self.to / self.from).powf(share),
-            _ => value + (self.to - self.from) * share,
-        }
+    /// Linear, with exactly these ends.
+    pub fn between(from: f64, to: f64) -> Self {
+        let to = if to > from { to } else { from + 1.0 };
+        let step = step_above((to - from) / 8.0);
+        let ticks = ((from / step).ceil() as u64..=(to / step) as u64).map(|it| it as f64 * step);
+        let ticks = ticks.map(|value| (value, number::significant(value))).collect();
+        Self { name: String::new(), scale: Scale::Linear, from, to, ticks, fine: Vec::new() }
+    }
+
+    /// A place for each label, at 0, 1, 2 … from the left.
+    pub fn categories(labels: Vec<String>) -> Self {
+        let (from, to) = (-0.5, labels.len() as f64 - 0.5);
+        let ticks = (0..).map(f64::from).zip(labels).collect();
+        Self { name: String::new(), scale: Scale::Linear, from, to, ticks, fine: Vec::new() }
     }
 
     /// The position of the break between 0 and the logarithmic part.
@@ -147,8 +180,14 @@ impl Axis {
     pub fn fitting(name: &str, values: &[f64]) -> Self {
         let (low, high) = number::spread(values).unwrap_or((0.0, 1.0));
         if low > 0.0 && (high / low).log10() > LOG_FROM_DECADES {
-            return Self::log(format!("{name}, log scale").trim_start_matches(", "), values);
+            return Self::log(name, values);
         }
+        Self::from_zero(name, values)
+    }
+
+    /// Linear, and holds 0 and all values.
+    pub fn from_zero(name: &str, values: &[f64]) -> Self {
+        let (low, high) = number::spread(values).unwrap_or((0.0, 1.0));
         if low >= 0.0 {
             return Self::linear_to(name, high * 1.08, 6);
         }
@@ -203,7 +242,7 @@ impl Axis {
 
     /// From below the median, which so stands free of the axis, to 99.99 %.
     pub fn percentiles(name: &str) -> Self {
-        let ticks = super::percentiles::MARKED.map(|value| (value, value.to_string()));
+        let ticks = crate::tidy::TAIL_TICKS.map(|value| (value, value.to_string()));
         Self {
             name: name.into(),
             scale: Scale::Percentile,

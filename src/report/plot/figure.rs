@@ -1,10 +1,9 @@
-//! The chart model: a title, panels in a grid and a legend, with a caption that stays text.
+//! The page: a title, panels in a grid and a legend, with a caption that stays text.
 
 use super::drawing::{Colour, Drawing, Text};
 use super::panel::{Frame, Panel};
 use super::style::{self, LineStyle};
-use super::wrap;
-use crate::trial::{RunInfo, SIMULATION};
+use super::{PlotError, wrap};
 
 /// The label of a legend's entry, and a sample of what it names.
 pub(super) type Entry = (String, Sample);
@@ -18,23 +17,17 @@ pub(super) enum Sample {
     Limit,
     Hollow,
     Crossed,
-    Fault,
+    Marker(LineStyle),
     /// A part of a bar.
     Area(Colour),
     /// What a formula predicts.
     Expected,
 }
 
-pub(super) fn lines_legend(names: &[String], styles: &[LineStyle]) -> Vec<Entry> {
-    names.iter().cloned().zip(styles.iter().copied().map(Sample::Line)).collect()
-}
-
 pub(super) struct Figure {
-    /// Of the files, without extension.
-    pub name: String,
     pub title: String,
-    /// Where the numbers come from.
-    pub source: String,
+    /// In logical pixels.
+    pub width: f64,
     /// Row by row.
     pub panels: Vec<Panel>,
     pub columns: usize,
@@ -42,55 +35,64 @@ pub(super) struct Figure {
     pub legend: Vec<Entry>,
     /// The sentences of the caption.
     pub notes: Vec<String>,
-    /// False for a further repeat, which gets only its files.
-    pub on_page: bool,
 }
 
-const CROSSED: &str = "disturbed trials";
-
-/// Logical pixels across. Printed 8.5 cm wide, text of 11 to 13 pixels measures 6 to 7 points.
-pub(super) const WIDTH: f64 = 440.0;
+/// Text of 11 to 13 logical pixels prints at 6 to 7 points.
+pub(super) const PIXELS_PER_CM: f64 = 440.0 / 8.5;
+/// In a narrower frame, nothing can be read.
+const LEAST_FRAME: f64 = 30.0;
+/// It bounds the memory that a bitmap takes.
+const MOST_HEIGHT_CM: f64 = 200.0;
 const MARGIN: f64 = 6.0;
 const GAP: f64 = 10.0;
 const LEGEND_LINE: f64 = 17.0;
 const TITLE: f64 = 13.5;
 const TITLE_LINE: f64 = 17.0;
 
-/// The caption of a figure whose points have whiskers.
-pub(super) const MEDIANS: &str =
-    "Markers are medians of the trials; whiskers span the lowest and the highest trial.";
-
 impl Figure {
-    /// A figure of a run, in one column and without a legend.
-    pub fn new(info: &RunInfo, name: String, title: &str, panels: Vec<Panel>) -> Self {
-        let backend = if info.backend == SIMULATION { " (simulated)" } else { "" };
-        Self {
-            name,
-            title: format!("{title}{backend}"),
-            source: provenance(info),
-            panels,
-            columns: 1,
-            panel_height: 200.0,
-            legend: Vec::new(),
-            notes: Vec::new(),
-            on_page: true,
+    /// Gives the panels the height that is left, which must be at least `least` pixels each.
+    pub fn fitted(mut self, height_cm: Option<f64>, least: f64) -> Result<Self, PlotError> {
+        let rows = self.panels.len().div_ceil(self.columns) as f64;
+        let too_small = |field, pixels: f64| {
+            let needed = (pixels / PIXELS_PER_CM * 10.0).ceil() / 10.0;
+            PlotError::unsuited(field, format!("the panels do not fit; allowed: {needed} or more"))
+        };
+        // A lower panel wraps the name of its axis, which may in turn wrap other texts.
+        for height in [height_cm; 3].into_iter().flatten().map(|it| it * PIXELS_PER_CM) {
+            let rest = self.draw().height - rows * self.panel_height;
+            self.panel_height = (height - rest) / rows;
+            if self.panel_height < least {
+                return Err(too_small("height_cm", rest + rows * least));
+            }
+        }
+        let lacking = (LEAST_FRAME - self.margins().1) * self.columns as f64;
+        if lacking > 0.0 {
+            return Err(too_small("width_cm", self.width + lacking));
+        }
+        match self.draw().height / PIXELS_PER_CM {
+            ..=MOST_HEIGHT_CM => Ok(self),
+            found => {
+                let message = format!("it would be {found:.0} cm high; allowed: {MOST_HEIGHT_CM}");
+                Err(PlotError::unsuited("panels", message))
+            }
         }
     }
 
     pub fn draw(&self) -> Drawing {
-        let mut page = Drawing { width: WIDTH, height: 0.0, shapes: Vec::new() };
+        let mut page = Drawing { width: self.width, height: 0.0, shapes: Vec::new() };
         let mut y = MARGIN;
-        for line in wrap::lines(&self.title, WIDTH - 2.0 * MARGIN, TITLE, true) {
+        for line in wrap::lines(&self.title, self.width - 2.0 * MARGIN, TITLE, true) {
             page.text(Text::new(line, (MARGIN, y + TITLE / 2.0), TITLE, style::INK).bold());
             y += TITLE_LINE;
         }
         y = self.draw_panels(&mut page, y);
         y = self.draw_legend(&mut page, y + 12.0);
-        page.height = y.ceil();
+        page.height = y;
         page
     }
 
-    fn draw_panels(&self, page: &mut Drawing, top: f64) -> f64 {
+    /// The pixels left and right of each column's frames, and the width of a frame.
+    fn margins(&self) -> (Vec<(f64, f64)>, f64) {
         let margin = |column: usize| {
             let panels = || self.panels.iter().skip(column).step_by(self.columns);
             let left = panels().map(|it| it.left_margin(self.panel_height)).fold(0.0, f64::max);
@@ -98,7 +100,11 @@ impl Figure {
         };
         let margins: Vec<(f64, f64)> = (0..self.columns).map(margin).collect();
         let taken: f64 = margins.iter().map(|(left, right)| left + right + GAP).sum();
-        let width = (WIDTH - 2.0 * MARGIN + GAP - taken) / self.columns as f64;
+        (margins, (self.width - 2.0 * MARGIN + GAP - taken) / self.columns as f64)
+    }
+
+    fn draw_panels(&self, page: &mut Drawing, top: f64) -> f64 {
+        let (margins, width) = self.margins();
         let mut y = top;
         for row in self.panels.chunks(self.columns) {
             let mut x = MARGIN;
@@ -117,10 +123,7 @@ impl Figure {
     fn draw_legend(&self, page: &mut Drawing, top: f64) -> f64 {
         const SIZE: f64 = 12.0;
         let (mut x, mut y) = (MARGIN, top);
-        let series = self.panels.iter().flat_map(|panel| &panel.series);
-        let is_crossed = series.flat_map(|series| &series.points).any(|point| point.disturbed);
-        let crossed = is_crossed.then(|| (CROSSED.to_string(), Sample::Crossed));
-        for (label, sample) in self.legend.iter().chain(&crossed) {
+        for (label, sample) in &self.legend {
             let length = match sample {
                 Sample::Line(_) | Sample::Plain(..) => 34.0,
                 Sample::Limit | Sample::Expected => 22.0,
@@ -174,28 +177,6 @@ fn draw_sample(page: &mut Drawing, sample: Sample, (x, y): (f64, f64), width: f6
         Sample::Area(colour) => {
             page.rectangle((x, y - 7.0), (x + width, y + 7.0), colour, 1.0);
         }
-        Sample::Fault => {
-            page.rectangle((x, y - 7.0), (x + width, y + 7.0), style::FAULT, 0.3);
-        }
+        Sample::Marker(style) => style::marker(page, style, middle, false),
     }
-}
-
-/// Where the numbers come from, in one line.
-fn provenance(info: &RunInfo) -> String {
-    let p = &info.provenance;
-    let state = if info.interrupted { " (interrupted)" } else { "" };
-    format!(
-        "Experiment {}{state}; quorate {} commit {}; {}, {} cores, {:.1} GiB; backend {}; \
-         fsync {}; seed {}; {}.",
-        info.experiment,
-        p.version,
-        p.commit,
-        p.cpu,
-        p.cores,
-        p.memory_gib,
-        info.backend,
-        p.durability,
-        p.seed,
-        p.started_utc
-    )
 }

@@ -1,154 +1,158 @@
-//! Draws the figures of a run, for the files in `plots/` and for the page.
+//! Draws any figure from saved runs. docs/plots.md is its manual.
 //!
 //! ```text
-//!                                                  ┌─► NAME.svg, also inlined in report.html
-//! Run ─► Figure (panels, legend) ─► Drawing (shapes) ─► NAME.png
-//!           └─► NAME.txt: the caption and the provenance
+//! Description ─► query ─► marks ─► Chart ─► layout ─► Figure ─► Drawing ─► SVG, PNG, PDF
+//!                  ▲                 └─► CSV, caption
+//!              tidy table
 //! ```
 //!
-//! Plotters supplies the two backends, shapes and text. The layout is ours, because its charts have
-//! no percentile axis, no wrapped titles, and only legends that cover data.
+//! `quorate plot`, an experiment's `figures` and the automatic figures (`defaults`) all take this
+//! path. Plotters draws SVG and PNG, and pdf-writer encodes the PDF. The layout is ours, because
+//! plotters' charts have no percentile axis, no wrapped titles, and only legends that cover data.
 //!
-//! * Every figure is 8.5 cm wide. Long texts wrap, and crowded ticks are thinned.
+//! * A mark combines the repeats of one cell, and has the value that the text tables have.
+//! * Text has one size in every figure. Long texts wrap, and crowded ticks are thinned.
 //! * A strategy has one colour and one marker. Markers and dashes identify it in greyscale, and the
 //!   colours suit colour-blind readers (Okabe and Ito, "Color Universal Design", 2008).
-//! * SVG text uses the viewer's fonts. PNG text uses an embedded font with Latin letters and some
+//! * SVG text uses the viewer's fonts. PNG and PDF use an embedded font with Latin letters and some
 //!   symbols; any other character gives a warning.
 
-mod amplification;
+pub(crate) mod amplification;
+mod annotations;
 mod axis;
+mod caption;
+mod chart;
+mod defaults;
+mod description;
 mod drawing;
+mod error;
 mod figure;
-mod ledger;
-mod measures;
-mod metrics;
+mod filter;
+mod folder;
+mod layout;
+mod marks;
+mod names;
 mod output;
 mod palette;
 mod panel;
-mod percentiles;
-mod rates;
+mod pdf;
+mod query;
+mod series;
 mod style;
-mod sweep;
 #[cfg(test)]
 mod tests;
-mod timeline;
-mod tradeoff;
-mod visibility;
 mod wrap;
 
-use super::tradeoff::Tradeoff;
-use super::{ReportError, Summary, files};
-use figure::Figure;
-use rayon::prelude::*;
-use serde::Serialize;
-use std::collections::BTreeSet;
-use std::path::Path;
+pub use description::{Description, Kind, Scale, Whiskers};
+pub use error::PlotError;
+pub(crate) use folder::{Plot, draw_run};
 
-/// A figure that has been written.
-#[derive(Serialize)]
-pub(super) struct Plot {
-    /// The name of its files, without extension.
-    name: String,
-    title: String,
-    svg: String,
-    caption: String,
-    on_page: bool,
-    missing_glyphs: Vec<char>,
+use crate::tidy::{Place, Settings, Source, Table};
+use crate::trial::Cell;
+use crate::{ReportError, Selection, files};
+use std::io::Read;
+use std::path::{Path, PathBuf};
+
+/// Bytes of a file name without extension: with it, and under a hidden name, it stays below the 255
+/// that file systems allow.
+const NAME_LENGTH: usize = 160;
+
+/// What [`draw`] says about its figure.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Drawn {
+    pub caption: String,
+    /// The CSV file with the plotted numbers.
+    pub numbers: PathBuf,
+    pub warnings: Vec<String>,
 }
 
-/// Draws the figures of the run into `dir/plots`, the main one first. Other files there are kept.
-pub(super) fn draw(dir: &Path, summary: &Summary) -> Result<Vec<Plot>, ReportError> {
-    let folder = dir.join(files::PLOTS);
-    std::fs::create_dir_all(&folder).map_err(ReportError::io("create", &folder))?;
-    figures(summary).into_par_iter().map(|figure| write(&folder, figure)).collect()
+/// Draws one figure from the runs in these folders. The extension of `out` selects SVG, PNG or PDF.
+///
+/// # Errors
+/// Nothing is written if the description is wrong or would give an empty picture, or if the CSV
+/// file would replace one that is not from a figure.
+pub fn draw(
+    runs: &[PathBuf],
+    description: &Description,
+    selection: Selection,
+    out: &Path,
+) -> Result<Drawn, PlotError> {
+    description.validate()?;
+    let extension = out.extension().unwrap_or_default().to_string_lossy().to_lowercase();
+    let write: fn(&drawing::Drawing, &Path) -> Result<(), ReportError> = match extension.as_str() {
+        "svg" => |drawing, path| output::svg(drawing, path).map(drop),
+        "png" => output::png,
+        "pdf" => pdf::write,
+        _ => {
+            let message = format!("found {}; allowed: a .svg, .png or .pdf file", out.display());
+            return Err(PlotError::invalid("out", message));
+        }
+    };
+    let numbers = out.with_extension("csv");
+    check_replaceable(&numbers)?;
+    let mut read = Vec::new();
+    for same in crate::tidy::grouped(runs, |it| it.canonicalize().unwrap_or(it.to_path_buf())) {
+        let mut run = crate::read(same[0])?;
+        selection.apply(&mut run);
+        crate::render::sort(&mut run.trials);
+        read.push((same[0], run));
+    }
+    if read.is_empty() {
+        return Err(PlotError::invalid("runs", "found none; allowed: one or more folders"));
+    }
+    let sources = read.iter().map(|(dir, run)| Source::new(dir, run));
+    let chart = marks::chart(&Table::of(sources.collect::<Result<_, _>>()?), description)?;
+    let figure = layout::figure(&chart, description)?;
+    let (drawing, folder) = (figure.draw(), out.parent().unwrap_or(out));
+    std::fs::create_dir_all(folder).map_err(ReportError::io("create", folder))?;
+    write(&drawing, out)?;
+    files::write_whole(&numbers, &chart.csv())?;
+    let glyphs = output::glyph_warning(output::missing_glyphs(&drawing));
+    let warnings =
+        chart.warnings.into_iter().chain(glyphs.filter(|_| extension != "svg")).collect();
+    Ok(Drawn { caption: format!("{}. {}", chart.title, figure.notes.join(" ")), numbers, warnings })
 }
 
-fn write(folder: &Path, figure: Figure) -> Result<Plot, ReportError> {
-    output::register_fonts();
-    let drawing = figure.draw();
-    let Figure { name, title, source, notes, on_page, .. } = figure;
-    let at = |extension: &str| folder.join(format!("{name}.{extension}"));
-    let (svg, caption) = (output::svg(&drawing, &at("svg"))?, notes.join(" "));
-    output::png(&drawing, &at("png"))?;
-    files::write_whole(&at("txt"), format!("{title}. {caption}\n\n{source}\n").as_bytes())?;
-    Ok(Plot {
-        name,
-        title,
-        svg,
-        caption,
-        on_page,
-        missing_glyphs: output::missing_glyphs(&drawing),
-    })
+/// The user names only the picture, so `--out trace.pdf` must not destroy `trace.csv`.
+fn check_replaceable(numbers: &Path) -> Result<(), PlotError> {
+    let mut start = [0; chart::CSV_HEADER.len()];
+    let read = std::fs::File::open(numbers).and_then(|mut file| file.read_exact(&mut start));
+    if !numbers.exists() || read.is_ok() && start == chart::CSV_HEADER.as_bytes() {
+        return Ok(());
+    }
+    let found = format!("the plotted numbers would replace {}", numbers.display());
+    Err(PlotError::invalid("out", format!("{found}, which has other data; allowed: another name")))
 }
 
-/// Names the characters that the PNG files cannot show.
-pub(super) fn glyph_warning(plots: &[Plot]) -> Option<String> {
-    const LISTED: usize = 10;
-    let missing: BTreeSet<&char> = plots.iter().flat_map(|plot| &plot.missing_glyphs).collect();
-    let more = if missing.len() > LISTED { " and others" } else { "" };
-    let listed: String = missing.into_iter().take(LISTED).collect();
-    (!listed.is_empty()).then(|| {
-        format!(
-            "The PNG plots lack glyphs for `{listed}`{more}. Use the SVG files, or Latin names."
-        )
-    })
+/// Checks an experiment's figures before it runs, given its file as JSON and each planned cell
+/// with its number of records. Returns each flaw with the index of its figure.
+pub fn check(
+    figures: &[Description],
+    spec: &serde_json::Value,
+    cells: &[(&Cell, u64)],
+) -> Vec<(usize, PlotError)> {
+    if figures.is_empty() {
+        return Vec::new();
+    }
+    let ids = Vec::from_iter((1..=cells.len()).map(|number| format!("{number:03}")));
+    let places =
+        cells.iter().zip(&ids).map(|(&(cell, records), id)| Place { run: 0, id, cell, records });
+    let name = spec["name"].as_str().unwrap_or_default().to_string();
+    let settings = Settings::of(&[(name, spec)], &Vec::from_iter(places));
+    let (columns, mut names) = (query::Columns { settings: &settings, sources: &[] }, Vec::new());
+    let flaws = figures.iter().enumerate().filter_map(|(index, figure)| {
+        let name = figure.file_name(index);
+        let message = format!("two figures are called `{name}`; allowed: a name for each");
+        let twice = names.contains(&name).then(|| PlotError::invalid("name", message));
+        names.push(name);
+        Some((index, twice.or(columns.resolve(figure).err())?))
+    });
+    flaws.collect()
 }
 
 /// The text with its first letter in upper case.
 pub(super) fn sentence_case(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
-}
-
-/// The most figures of one kind.
-const MOST: usize = 12;
-
-/// The figures of the run, each under a file name of its own.
-fn figures(summary: &Summary) -> Vec<Figure> {
-    let (run, overview) = (summary.run(), summary.overview());
-    let main = match Tradeoff::asked(&run.info, &run.trials).filter(|it| !it.scenarios.is_empty()) {
-        Some(it) => [
-            Some(tradeoff::figure(run, &it, "answer")),
-            metrics::figure(run, &overview, "metrics").filter(|_| overview.metrics != it.metrics),
-        ],
-        None => [metrics::figure(run, &overview, "answer"), tradeoff::of_detectors(run)],
-    };
-    let mut figures: Vec<Figure> = main.into_iter().flatten().collect();
-    for kind in [
-        rates::figures,
-        ledger::figures,
-        visibility::figures,
-        measures::figures,
-        percentiles::figures,
-    ] {
-        figures.extend(kind(run).into_iter().take(MOST));
-    }
-    figures.extend(timeline::figures(run).into_iter().take(2 * MOST));
-    let mut taken = BTreeSet::new();
-    for figure in &mut figures {
-        figure.name = free_name(&figure.name, &taken);
-        taken.insert(figure.name.clone());
-    }
-    figures
-}
-
-/// Bytes of a file name without extension: with it, and under a hidden name, it stays below the 255
-/// that file systems allow.
-const NAME_LENGTH: usize = 160;
-
-/// The name cut to what a file system takes, with a number where another figure has it already.
-fn free_name(name: &str, taken: &BTreeSet<String>) -> String {
-    let short: String = name.chars().take(NAME_LENGTH).collect();
-    let numbered = (2..).map(|number| format!("{short}-{number}"));
-    let mut names = std::iter::once(short.clone()).chain(numbered);
-    names.find(|name| !taken.contains(name)).unwrap_or(short)
-}
-
-/// Draws what compaction strategies cost into `dir`.
-pub(super) fn draw_amplification(
-    dir: &Path,
-    about: &str,
-    lines: &[super::amplification::Line],
-) -> Result<(), ReportError> {
-    write(dir, amplification::figure(about, lines)).map(drop)
 }

@@ -1,6 +1,7 @@
 //! Turns a drawing into SVG and PNG through plotters' backends.
 
 use super::drawing::{Anchor, Drawing, Shape, Text};
+use super::figure::PIXELS_PER_CM;
 use crate::{ReportError, files};
 use ab_glyph::{Font, FontRef};
 use plotters::backend::{BitMapBackend, SVGBackend};
@@ -15,11 +16,8 @@ use std::sync::Once;
 /// font registered under it.
 const FONT: &str = "DejaVu Sans, Verdana, sans-serif";
 
-const REGULAR: &[u8] = include_bytes!("../assets/dejavu-sans.subset.ttf");
-const BOLD: &[u8] = include_bytes!("../assets/dejavu-sans-bold.subset.ttf");
-
-/// The printed width of a figure: one column of a two-column paper.
-const PRINTED_MM: f64 = 85.0;
+pub(super) const REGULAR: &[u8] = include_bytes!("../assets/dejavu-sans.subset.ttf");
+pub(super) const BOLD: &[u8] = include_bytes!("../assets/dejavu-sans-bold.subset.ttf");
 
 /// What a backend makes of a length and of a font's size. The size of a text is its em.
 #[derive(Clone, Copy)]
@@ -78,6 +76,17 @@ pub(super) fn missing_glyphs(drawing: &Drawing) -> Vec<char> {
     missing
 }
 
+/// Names the characters that PNG and PDF files cannot show.
+pub(super) fn glyph_warning(missing: impl IntoIterator<Item = char>) -> Option<String> {
+    const LISTED: usize = 10;
+    let missing = std::collections::BTreeSet::from_iter(missing);
+    let more = if missing.len() > LISTED { " and others" } else { "" };
+    let listed: String = missing.into_iter().take(LISTED).collect();
+    (!listed.is_empty()).then(|| {
+        format!("PNG and PDF plots lack glyphs for `{listed}`{more}. Use SVG, or Latin names.")
+    })
+}
+
 fn font(size: f64, bold: bool) -> FontDesc<'static> {
     let style = if bold { FontStyle::Bold } else { FontStyle::Normal };
     FontDesc::new(FontFamily::Name(FONT), size, style)
@@ -93,8 +102,9 @@ pub(super) fn svg(drawing: &Drawing, path: &Path) -> Result<String, ReportError>
     drop(area);
     // The canvas keeps its fine units; the picture gets its size on the page.
     let fine = format!("width=\"{}\" height=\"{}\"", size.0, size.1);
-    let height_mm = PRINTED_MM * drawing.height / drawing.width;
-    let printed = format!("width=\"{PRINTED_MM}mm\" height=\"{height_mm:.2}mm\"");
+    let [width_mm, height_mm] =
+        [drawing.width, drawing.height].map(|it| (1_000.0 * it / PIXELS_PER_CM).round() / 100.0);
+    let printed = format!("width=\"{width_mm}mm\" height=\"{height_mm}mm\"");
     let text = text.replacen(&fine, &printed, 1);
     files::write_whole(path, text.as_bytes())?;
     Ok(text)
@@ -116,7 +126,7 @@ pub(super) fn png(drawing: &Drawing, path: &Path) -> Result<(), ReportError> {
     let mut file = Vec::new();
     let mut encoder = ::png::Encoder::new(&mut file, size.0, size.1);
     encoder.set_color(::png::ColorType::Rgb);
-    let per_metre = pixels(f64::from(size.0) * 1_000.0 / PRINTED_MM);
+    let per_metre = pixels(PNG_SCALE * PIXELS_PER_CM * 100.0);
     let unit = ::png::Unit::Meter;
     encoder.set_pixel_dims(Some(::png::PixelDimensions { xppu: per_metre, yppu: per_metre, unit }));
     if cfg!(debug_assertions) {

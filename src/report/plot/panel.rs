@@ -10,7 +10,7 @@ use super::wrap;
 pub(super) struct DataPoint {
     pub x: f64,
     pub y: f64,
-    /// Smallest and largest over the repeats.
+    /// The ends of its whisker.
     pub spread: Option<(f64, f64)>,
     pub x_spread: Option<(f64, f64)>,
     pub marker: bool,
@@ -34,11 +34,13 @@ pub(super) struct Series {
     pub width: f64,
     /// What a formula predicts: drawn as a fine dotted line with rings instead of markers.
     pub expected: bool,
+    /// The spreads are drawn as a band instead of whiskers.
+    pub banded: bool,
 }
 
 impl Series {
     pub fn new(style: LineStyle, points: Vec<DataPoint>, width: f64) -> Self {
-        Self { style, points, width, expected: false }
+        Self { style, points, width, expected: false, banded: false }
     }
 }
 
@@ -47,7 +49,6 @@ impl Series {
 pub(super) struct Limit {
     pub y: f64,
     pub x: Option<f64>,
-    pub label: String,
 }
 
 /// A span of the x axis in which something was broken.
@@ -87,12 +88,10 @@ pub(super) struct Panel {
     pub labels: Vec<(Point, String)>,
     /// A column of numbers to the right of the frame, each at its y.
     pub values: Vec<(f64, String)>,
-    /// The ticks of the y axis that name a group of rows.
-    pub row_headings: Vec<f64>,
     pub spans: Vec<Span>,
     pub moments: Vec<Moment>,
-    /// Stands in the middle when there is no line to draw.
-    pub empty: String,
+    /// Whether the names of spans and moments stand above the frame.
+    pub names_events: bool,
     /// Axis names and labels are left out where the neighbour's serve.
     pub show_x: bool,
     pub show_y: bool,
@@ -116,41 +115,48 @@ const LABEL_SIZE: f64 = 11.0;
 const EDGE: f64 = 4.0;
 
 impl Panel {
-    /// With both axes labelled; the y axis is still to be fitted, see [`share_y`].
-    pub fn new(heading: String, x: Axis, series: Vec<Series>) -> Self {
+    pub fn new(heading: String, x: Axis, y: Axis) -> Self {
         Self {
             heading,
             x,
-            y: Axis::log("", &[]),
-            series,
+            y,
+            series: Vec::new(),
             bars: Vec::new(),
             limits: Vec::new(),
             x_limits: Vec::new(),
             labels: Vec::new(),
             values: Vec::new(),
-            row_headings: Vec::new(),
             spans: Vec::new(),
             moments: Vec::new(),
-            empty: "no data".to_string(),
+            names_events: true,
             show_x: true,
             show_y: true,
         }
     }
 
-    /// Everything that the y axis has to hold.
-    fn y_values(&self) -> impl Iterator<Item = f64> {
-        let points = self.series.iter().flat_map(|series| &series.points);
-        let values = points.flat_map(|point| {
-            let (low, high) = point.spread.unwrap_or((point.y, point.y));
-            [point.y, low, high]
-        });
-        values.chain(self.limits.iter().map(|limit| limit.y))
+    /// Swaps the axes.
+    pub fn transpose(&mut self) {
+        std::mem::swap(&mut self.x, &mut self.y);
+        for it in self.series.iter_mut().flat_map(|series| &mut series.points) {
+            *it = DataPoint { x: it.y, y: it.x, spread: it.x_spread, x_spread: it.spread, ..*it };
+        }
+        self.bars.iter_mut().for_each(|it| std::mem::swap(&mut it.x, &mut it.y));
+        self.x_limits = self.limits.drain(..).map(|it| it.y).collect();
+    }
+
+    /// The lines of names above the frame, from the lowest: each name with its x.
+    fn event_names(&self) -> Vec<Vec<(f64, &str)>> {
+        let moments = self.moments.iter().map(|it| (it.x, it.label));
+        let mut lines = crate::tidy::grouped(moments, |it| it.1);
+        lines.push(self.spans.iter().map(|it| (it.from, it.label.as_str())).collect());
+        lines.retain(|it| self.names_events && !it.is_empty());
+        lines
     }
 
     /// Pixels left of the frame that labels and name of the y axis take.
     pub fn left_margin(&self, height: f64) -> f64 {
         let labels = self.y.ticks.iter().flat_map(|it| it.1.lines());
-        let name = name_lines(&self.y, height).len() as f64 * (HEADING_LINE + 2.0);
+        let name = name_lines(&self.y, height).len() as f64 * (HEADING_LINE + 3.0);
         if self.show_y { labels.map(tick_width).fold(0.0, f64::max) + 7.0 + name } else { 8.0 }
     }
 
@@ -163,7 +169,7 @@ impl Panel {
 
     /// Pixels above a frame of this width that the heading takes.
     pub fn above(&self, width: f64) -> f64 {
-        10.0 + HEADING_LINE * self.heading_lines(width).len() as f64
+        10.0 + HEADING_LINE * (self.heading_lines(width).len() + self.event_names().len()) as f64
     }
 
     /// Pixels below a frame of this width that the labels and the name of the x axis take.
@@ -197,32 +203,42 @@ impl Panel {
                 style::LIMIT,
             );
         }
+        self.series.iter().filter(|it| it.banded).for_each(|it| draw_band(page, it, &at));
         for series in &self.series {
             draw_line(page, series, &at);
         }
         // Markers come last: a label may be hidden by data, but not data by a label.
-        self.label_spans(page, frame);
-        self.draw_moments(page, frame);
+        self.draw_events(page, frame);
         self.label_points(page, frame);
         self.limits.iter().for_each(|limit| self.draw_limit(page, frame, limit));
-        for series in &self.series {
-            let points = series.points.iter().filter(|point| point.marker);
-            for point in points {
-                let at = at(point.x, point.y);
+        self.draw_markers(page, frame);
+        if self.bars.is_empty() && self.series.iter().all(|series| series.points.is_empty()) {
+            let middle = ((frame.left + frame.right) / 2.0, (frame.top + frame.bottom) / 2.0);
+            let text = Text::new("no data", middle, NAME_SIZE, style::QUIET)
+                .within(frame.right - frame.left);
+            labelled(page, text.anchored(Anchor::Middle));
+        }
+    }
+
+    fn draw_markers(&self, page: &mut Drawing, frame: Frame) {
+        let markers = self.series.iter().flat_map(|series| {
+            let marked = series.points.iter().filter(|point| point.marker);
+            marked.map(move |point| (series, point, self.place(frame, point.x, point.y)))
+        });
+        for pile in crate::tidy::grouped(markers, |(.., at)| (at.0 as i64, at.1 as i64)) {
+            for (index, &(series, point, at)) in pile.iter().enumerate() {
                 if point.disturbed {
                     style::cross(page, series.style.colour, at);
                 }
+                let above =
+                    pile[index..].iter().filter(|it| !it.0.expected && it.0.style != series.style);
                 match series.expected {
                     true => style::ring(page, series.style, at),
-                    false => style::marker(page, series.style, at, point.hollow),
+                    false => {
+                        style::marker_behind(page, series.style, at, point.hollow, above.count())
+                    }
                 }
             }
-        }
-        if self.bars.is_empty() && self.series.iter().all(|series| series.points.is_empty()) {
-            let middle = ((frame.left + frame.right) / 2.0, (frame.top + frame.bottom) / 2.0);
-            let text = Text::new(self.empty.clone(), middle, NAME_SIZE, style::QUIET)
-                .within(frame.right - frame.left);
-            labelled(page, text.anchored(Anchor::Middle));
         }
     }
 
@@ -298,7 +314,7 @@ impl Panel {
     fn draw_labels(&self, page: &mut Drawing, frame: Frame) {
         let lines = self.heading_lines(frame.right - frame.left);
         for (above, line) in lines.into_iter().rev().enumerate() {
-            let y = frame.top - 10.0 - HEADING_LINE * above as f64;
+            let y = frame.top - 10.0 - HEADING_LINE * (above + self.event_names().len()) as f64;
             page.text(Text::new(line, (frame.left, y), NAME_SIZE, style::INK).bold());
         }
         let right = frame.right + self.right_margin();
@@ -322,8 +338,7 @@ impl Panel {
             for (number, line) in label.lines().enumerate() {
                 let at = (frame.left - 7.0, first + TICK_LINE * number as f64);
                 let text = Text::new(line, at, TICK_SIZE, style::INK).anchored(Anchor::End);
-                let bold = self.row_headings.contains(value);
-                page.text(Text { bold, ..text }.within(at.0 - frame.outer));
+                page.text(text.within(at.0 - frame.outer));
             }
         }
         for (index, line) in name_lines(&self.y, height).into_iter().enumerate() {
@@ -354,58 +369,31 @@ impl Panel {
             None => (frame.left, frame.right),
         };
         page.dashed(vec![(from, y), (to, y)], style::INK, 1.3, style::LIMIT);
-        if limit.label.is_empty() {
-            return;
-        }
-        let y = if y - 14.0 < frame.top { y + 9.0 } else { y - 8.0 };
-        let text = Text::new(limit.label.clone(), (0.0, y), LABEL_SIZE, style::INK);
-        let text = text.within(frame.right - frame.left - 4.0);
-        let width = text.width();
-        let left = if limit.x.is_some() { middle - width / 2.0 } else { from };
-        let left = left.min(page.width - EDGE - width).max(frame.left + 4.0);
-        labelled(page, Text { at: (left, text.at.1), ..text });
     }
 
     fn draw_span(&self, page: &mut Drawing, frame: Frame, span: &Span) {
         let from = self.place(frame, span.from, self.y.from).0;
         let to = self.place(frame, span.to, self.y.from).0.max(from + 1.0);
-        page.rectangle((from, frame.top), (to, frame.bottom), style::FAULT, 0.22);
+        page.rectangle((from, frame.top), (to, frame.bottom), style::FAULT, 1.0);
     }
 
-    /// Fine lines, with names beside their lower ends, as far as these do not run into each other.
-    fn draw_moments(&self, page: &mut Drawing, frame: Frame) {
-        let mut moments: Vec<&Moment> = self.moments.iter().collect();
-        moments.sort_by(|a, b| a.x.total_cmp(&b.x));
-        let (mut free_from, mut names) = ([frame.left; 2], Vec::new());
-        for moment in moments {
-            let x = self.place(frame, moment.x, self.y.from).0;
-            page.rectangle((x, frame.top), (x + 1.0, frame.bottom), style::INK, 0.5);
-            // Different names get different rows.
-            let row = usize::from(moment.label != self.moments[0].label);
-            let y = frame.bottom - [8.0, 22.0][row];
-            let text = Text::new(moment.label.to_string(), (0.0, y), 11.0, style::INK);
-            let left = (x + 4.0).min(frame.right - text.width() - 2.0);
-            if left >= free_from[row] {
-                free_from[row] = left + text.width() + 6.0;
-                names.push(Text { at: (left, y), ..text });
-            }
+    /// A fine line for each moment, and the names as far as they do not run into each other.
+    fn draw_events(&self, page: &mut Drawing, frame: Frame) {
+        let across = |x: f64| self.place(frame, x, self.y.from).0;
+        for x in self.moments.iter().map(|it| across(it.x)) {
+            page.line(vec![(x, frame.top), (x, frame.bottom)], style::QUIET, 0.8);
         }
-        names.into_iter().for_each(|name| labelled(page, name));
-    }
-
-    /// Names the spans above their beginning, as far as the names do not run into each other.
-    fn label_spans(&self, page: &mut Drawing, frame: Frame) {
-        let mut free_from = frame.left;
-        for span in self.spans.iter().filter(|span| !span.label.is_empty()) {
-            let from = self.place(frame, span.from, self.y.from).0;
-            let to = self.place(frame, span.to, self.y.from).0;
-            let text = Text::new(span.label.clone(), (0.0, frame.top + 9.0), 11.0, style::INK);
-            let width = text.width();
-            let left = ((from + to - width) / 2.0).min(from + 3.0).max(frame.left + 3.0);
-            let left = left.min(frame.right - width - 2.0);
-            if left >= free_from {
-                free_from = left + width + 6.0;
-                labelled(page, Text { at: (left, text.at.1), ..text });
+        for (line, names) in self.event_names().into_iter().enumerate() {
+            let (y, mut free_from) = (frame.top - 8.0 - HEADING_LINE * line as f64, 0.0);
+            for (x, name) in names {
+                let lines = wrap::lines(name, frame.right - frame.left - 12.0, LABEL_SIZE, false);
+                let name = if lines.len() > 1 { format!("{}…", lines[0]) } else { name.into() };
+                let text = Text::new(name, (0.0, y), LABEL_SIZE, style::INK);
+                let left = across(x).min(frame.right - text.width());
+                if left >= free_from {
+                    free_from = left + text.width() + 6.0;
+                    page.text(Text { at: (left, y), ..text });
+                }
             }
         }
     }
@@ -436,7 +424,7 @@ fn labelled(page: &mut Drawing, text: Text) {
 
 fn draw_line(page: &mut Drawing, series: &Series, at: &impl Fn(f64, f64) -> Point) {
     let colour = series.style.colour;
-    for point in series.points.iter().filter(|point| point.marker) {
+    for point in series.points.iter().filter(|_| !series.banded) {
         let upright = point.spread.map(|it| ([at(point.x, it.0), at(point.x, it.1)], (2.5, 0.0)));
         let level = point.x_spread.map(|it| ([at(it.0, point.y), at(it.1, point.y)], (0.0, 2.5)));
         for (ends, (dx, dy)) in upright.into_iter().chain(level) {
@@ -453,14 +441,17 @@ fn draw_line(page: &mut Drawing, series: &Series, at: &impl Fn(f64, f64) -> Poin
     }
 }
 
-/// Gives all panels the same y axis, one that holds the values of all of them.
-pub(super) fn share_y(panels: &mut [Panel], fit: impl Fn(&[f64]) -> Axis) {
-    let values: Vec<f64> = panels.iter().flat_map(Panel::y_values).collect();
-    let axis = fit(&values);
-    panels.iter_mut().for_each(|panel| panel.y = axis.clone());
-}
-
-/// The same for response times in milliseconds.
-pub(super) fn share_latency_axis(panels: &mut [Panel]) {
-    share_y(panels, |values| Axis::log("latency (ms)", values));
+fn draw_band(page: &mut Drawing, series: &Series, at: &impl Fn(f64, f64) -> Point) {
+    let ends = series.points.iter().map(|it| {
+        let (x, y) = (it.x_spread.unwrap_or((it.x, it.x)), it.spread.unwrap_or((it.y, it.y)));
+        (at(x.0, y.0), at(x.1, y.1))
+    });
+    let (low, high): (Vec<Point>, Vec<Point>) = ends.unzip();
+    if low != high {
+        page.area(
+            low.into_iter().chain(high.into_iter().rev()).collect(),
+            series.style.colour,
+            0.18,
+        );
+    }
 }

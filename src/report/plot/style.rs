@@ -6,8 +6,7 @@ pub(super) const INK: Colour = (0x22, 0x22, 0x22);
 pub(super) const QUIET: Colour = (0x66, 0x66, 0x66);
 pub(super) const GRID: Colour = (0xdd, 0xdd, 0xdd);
 pub(super) const PAPER: Colour = (0xff, 0xff, 0xff);
-pub(super) const FAULT: Colour = (0xe6, 0x9f, 0x00);
-pub(super) const LOST: Colour = (0x00, 0x00, 0x00);
+pub(super) const FAULT: Colour = (0xfb, 0xf0, 0xd9);
 
 /// Okabe and Ito's palette without yellow, which is lost on white.
 const PALETTE: [Colour; 7] = [
@@ -55,16 +54,6 @@ pub(super) struct LineStyle {
     pub marker: Marker,
 }
 
-impl LineStyle {
-    /// The style of a strategy's `index`th line: other dashes, then other markers.
-    pub fn variation(self, index: usize) -> Self {
-        let dash = DASHES.iter().position(|it| *it == self.dash).unwrap_or(0) + index;
-        let marker = MARKERS.iter().position(|it| *it == self.marker).unwrap_or(0);
-        let marker = MARKERS[(marker + index / DASHES.len()) % MARKERS.len()];
-        Self { dash: DASHES[dash % DASHES.len()], marker, ..self }
-    }
-}
-
 /// The style of the line of this number. 7 colours, 5 dashes, 6 markers: 210 before one repeats.
 pub(super) fn line(index: usize) -> LineStyle {
     LineStyle {
@@ -76,7 +65,18 @@ pub(super) fn line(index: usize) -> LineStyle {
 
 /// Draws a marker.
 pub(super) fn marker(drawing: &mut Drawing, style: LineStyle, at: Point, hollow: bool) {
-    let outline = outline(style.marker, at, 4.2);
+    marker_behind(drawing, style, at, hollow, 0);
+}
+
+/// Draws a marker large enough to show behind so many others at the same place.
+pub(super) fn marker_behind(
+    drawing: &mut Drawing,
+    style: LineStyle,
+    at: Point,
+    hollow: bool,
+    others: usize,
+) {
+    let outline = outline(style.marker, at, 4.2 + 2.4 * others.min(2) as f64);
     drawing.area(outline.clone(), if hollow { PAPER } else { style.colour }, 1.0);
     let edge = if hollow { style.colour } else { PAPER };
     let mut closed = outline;

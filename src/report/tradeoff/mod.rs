@@ -10,7 +10,6 @@ pub(crate) mod tests;
 mod words;
 
 use crate::answer::{Answer, Figure, Outcome, Sample, Table, bias, check, same_load};
-use crate::group;
 use crate::group::distinct;
 use crate::measured::backend;
 use crate::trial::{BACKEND_LABEL, Cell, RunInfo, SIMULATION, Trial};
@@ -40,18 +39,16 @@ pub(crate) struct Curve {
 
 /// One setting of a strategy.
 pub(crate) struct Point {
+    pub cell: Cell,
     pub variant: Variant,
     /// x and y.
     pub at: [Estimate; 2],
-    pub is_disturbed: bool,
 }
 
 /// One metric of one point.
 pub(crate) struct Estimate {
     /// The number in the main table.
     pub value: f64,
-    /// The lowest and the highest trial.
-    pub spread: Option<(f64, f64)>,
     /// Each trial's lower and upper bound. They differ if the trial is censored, and `high` is
     /// empty if some trial has no upper bound.
     low: Vec<f64>,
@@ -99,11 +96,7 @@ impl Tradeoff {
                     continue;
                 }
             };
-            let point = Point {
-                variant: variants.get(cell),
-                at,
-                is_disturbed: group::is_disturbed(&choice.at[load]),
-            };
+            let point = Point { cell: cell.clone(), variant: variants.get(cell), at };
             let index = scenarios.iter().position(|it| it.name == name).unwrap_or_else(|| {
                 scenarios.push(Scenario { name, curves: Vec::new() });
                 scenarios.len() - 1
@@ -205,7 +198,6 @@ impl Estimate {
         let found = metric.estimate(&trials).ok_or_else(|| format!("no {}", metric.title()))?;
         Ok(Self {
             value: found.value,
-            spread: Some(found.range).filter(|(low, high)| low < high),
             low: sample.each(|it| it.low),
             high: sample.bounded(|it| it.high).unwrap_or_default(),
             higher_is_better: metric.higher_is_better(),

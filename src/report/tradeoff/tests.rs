@@ -111,10 +111,10 @@ fn random_grids(random: &mut Random, factors: [f64; 2], settings: usize) -> Scen
         let at = [x, factor / x].map(|mean| {
             let low: Vec<f64> = (0..5).map(|_| mean * random.random_range(0.9..1.1)).collect();
             let value = number::median(&low).unwrap();
-            Estimate { value, spread: None, high: low.clone(), low, higher_is_better: false }
+            Estimate { value, high: low.clone(), low, higher_is_better: false }
         });
         let variant = Variant { strategy: strategy.into(), settings: Vec::new() };
-        scenario.add(Point { variant, at, is_disturbed: false }, false);
+        scenario.add(Point { variant, at, cell: any_cell() }, false);
     }
     scenario
 }
@@ -138,13 +138,13 @@ fn more_throughput_is_better() {
     let rate = |value: f64| {
         let low = vec![value - 1.0, value, value + 1.0];
         let higher_is_better = Figure::Rate.higher_is_better();
-        Estimate { value, spread: None, high: low.clone(), low, higher_is_better }
+        Estimate { value, high: low.clone(), low, higher_is_better }
     };
     let mut scenario = Scenario { name: String::new(), curves: Vec::new() };
     for (strategy, value) in [("a", 100.0), ("b", 200.0)] {
         let variant = Variant { strategy: strategy.into(), settings: Vec::new() };
         let at = [rate(value), rate(value)];
-        scenario.add(Point { variant, at, is_disturbed: false }, false);
+        scenario.add(Point { variant, at, cell: any_cell() }, false);
     }
     assert_eq!(winners(&scenario), ["b"]);
 }
@@ -166,4 +166,9 @@ fn the_field_is_written_as_it_was_read_and_bad_ones_are_refused() {
         let error = read.and_then(|it| it.goal().map_err(|error| error.message)).unwrap_err();
         assert!(error.contains(said), "{yaml}: {error}");
     }
+}
+
+fn any_cell() -> Cell {
+    let (workload, labels) = Default::default();
+    Cell { workload, n: 3, r: 2, w: 2, mode: crate::trial::Mode::Idle, repeat: 1, labels }
 }

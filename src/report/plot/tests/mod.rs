@@ -1,12 +1,16 @@
 //! Whatever a run and its parts are called, every text stands on the page whole.
 #![allow(clippy::unwrap_used)]
 
+mod described;
+
 use super::drawing::{Anchor, Drawing, Text};
+use super::folder::{Prepared, free_name};
 use super::*;
-use crate::Run;
 use crate::measure::{DETECTION_TIME_S, MISTAKES_PER_PEER_HOUR};
 use crate::sample::{self, Matrix};
 use crate::trial::{FaultWindow, Mode, Trial};
+use crate::{Run, Summary};
+use std::collections::BTreeSet;
 
 /// A strategy with this many settings, the last of which tells it from the others.
 fn long_label(settings: u32, last: u32) -> String {
@@ -55,8 +59,14 @@ fn rename(index: u32, trial: &mut Trial) {
     ];
 }
 
-fn figures(run: &Run) -> Vec<Figure> {
-    super::figures(&Summary::new("run".as_ref(), run.clone()))
+fn figures(run: &Run) -> Vec<Prepared> {
+    let summary = Summary::new("run".as_ref(), run.clone());
+    let table = Table::of(vec![Source::new(&summary.dir, summary.run()).unwrap()]);
+    folder::prepare(&table, &summary).unwrap().0
+}
+
+fn timelines(run: &Run) -> Vec<Prepared> {
+    figures(run).into_iter().filter(|it| it.name.starts_with("timeline-")).collect()
 }
 
 /// Left, top, right and bottom of a text on the page.
@@ -107,7 +117,7 @@ fn no_text_is_cut_however_long_the_names_are() {
         assert!(figures.iter().any(|figure| figure.name.starts_with(kind)), "no figure {kind}");
     }
     for figure in &figures {
-        let drawing = figure.draw();
+        let drawing = figure.figure.draw();
         assert_whole(&figure.name, &drawing);
         assert_apart(&figure.name, &drawing);
     }
@@ -116,7 +126,7 @@ fn no_text_is_cut_however_long_the_names_are() {
 #[test]
 fn a_timeline_counts_what_failed_after_its_end() {
     let mut run = long_named();
-    let notes = |run: &Run| timeline::figures(run)[0].notes.concat();
+    let notes = |run: &Run| timelines(run)[0].figure.notes.concat();
     assert!(!notes(&run).contains("after the end"));
     run.trials.iter_mut().for_each(|trial| trial.operations[0].outcomes.unknown += 1_234);
     assert!(notes(&run).contains("after the end (at least 1,234)"), "{}", notes(&run));
@@ -126,16 +136,17 @@ fn a_timeline_counts_what_failed_after_its_end() {
 fn a_long_label_stands_in_the_title_whole() {
     let run = long_named();
     let figures = figures(&run);
-    let timeline = figures.iter().find(|figure| figure.name.starts_with("timeline")).unwrap();
-    let drawing = timeline.draw();
+    let timeline = figures.iter().find(|figure| figure.name.starts_with("timeline-")).unwrap();
+    let drawing = timeline.figure.draw();
     let all: Vec<&str> = drawing.texts().map(|text| text.content.as_str()).collect();
     assert!(all.join(" ").contains(&long_label(12, 1)), "{all:?}");
 }
 
 #[test]
 fn every_figure_says_where_disturbed_trials_count() {
-    let is_marked =
-        |figure: &Figure| figure.draw().texts().any(|text| text.content.contains("disturbed"));
+    let is_marked = |figure: &Prepared| {
+        figure.figure.draw().texts().any(|text| text.content.contains("disturbed"))
+    };
     let mut run = long_named();
     run.trials.iter_mut().for_each(sample::disturb);
     assert!(figures(&run).iter().all(is_marked));
@@ -153,7 +164,8 @@ fn the_model_of_compaction_has_a_legend_as_long_as_its_strategies() {
         points: Vec::new(),
     };
     let lines: Vec<_> = (0..5).map(line).collect();
-    let drawing = amplification::figure(&"a load of many words ".repeat(30), &lines).draw();
+    let chart = amplification::chart(&"a load of many words ".repeat(30), &lines);
+    let drawing = layout::figure(&chart, &Description::default()).unwrap().draw();
     assert_whole("amplification", &drawing);
     assert_apart("amplification", &drawing);
 }
@@ -166,8 +178,8 @@ fn files_have_names_that_a_file_system_takes_and_no_two_the_same() {
     assert_eq!(names.len(), figures.len());
     let folder = tempfile::tempdir().unwrap();
     let longest = figures.into_iter().max_by_key(|figure| figure.name.len()).unwrap();
-    write(folder.path(), longest).unwrap();
-    assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 3);
+    folder::write(folder.path(), longest.name, &longest.chart, &longest.figure, "").unwrap();
+    assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 4);
 }
 
 #[test]
@@ -187,27 +199,28 @@ fn quorums(rates: &[f64]) -> Run {
 #[test]
 fn the_first_figure_has_the_numbers_and_targets_of_the_main_table() {
     let summary = Summary::new("run".as_ref(), quorums(&[500.0]));
-    let (figure, table) = (super::figures(&summary).remove(0), summary.overview());
-    assert_eq!((&*figure.name, figure.panels.len()), ("answer", table.metrics.len()));
-    for (column, panel) in figure.panels.iter().enumerate() {
+    let (figure, table) = (figures(summary.run()).remove(0), summary.overview());
+    assert_eq!((&*figure.name, figure.figure.panels.len()), ("answer", table.metrics.len()));
+    for (column, panel) in figure.figure.panels.iter().enumerate() {
         for row in 0..2 {
             assert_eq!(Some(panel.series[row].points[0].x), table.rows[row].values[column]);
             assert_eq!(panel.values[row].1, table.cells()[row][2 + column]);
         }
         assert!(panel.x_limits.iter().all(|it| (0.0..1.0).contains(&panel.x.position(*it))));
     }
-    let targets = figure.panels.iter().flat_map(|panel| panel.x_limits.clone());
+    let targets = figure.figure.panels.iter().flat_map(|panel| panel.x_limits.clone());
     assert_eq!(targets.collect::<Vec<_>>(), [1.0, 10.0, 5.0, 50.0]);
 }
 
 #[test]
 fn a_choice_looks_the_same_in_every_figure_and_text_prints_at_six_points() {
     let all = figures(&quorums(&[100.0, 200.0, 400.0]));
-    assert_eq!(all[0].panels[0].series[0].points.len(), 3, "a line through the rates");
-    let styles = |it: &Figure| it.panels[0].series.iter().map(|it| it.style).collect::<Vec<_>>();
+    assert_eq!(all[0].figure.panels[0].series[0].points.len(), 3, "a line through the rates");
+    let styles =
+        |it: &Prepared| it.figure.panels[0].series.iter().map(|it| it.style).collect::<Vec<_>>();
     for figure in &all {
         assert_eq!(styles(figure), styles(&all[0]), "{}", figure.name);
-        let drawing = figure.draw();
+        let drawing = figure.figure.draw();
         assert!(drawing.texts().all(|it| it.size / drawing.width * 8.5 / 2.54 * 72.0 >= 6.0));
         assert_eq!(output::missing_glyphs(&drawing), []);
     }
@@ -217,21 +230,21 @@ fn a_choice_looks_the_same_in_every_figure_and_text_prints_at_six_points() {
 fn one_very_bad_trial_leaves_the_others_readable() {
     let mut run = quorums(&[500.0]);
     run.trials[5].operations[0].response.record_n(748_000, 1_000).unwrap();
-    let panel = &figures(&run)[0].panels[0];
+    let panel = &figures(&run)[0].figure.panels[0];
     assert!(panel.x.scale == axis::Scale::Log && panel.x.to > 748.0, "{:?}", panel.x);
 }
 
 #[test]
 fn the_page_gets_the_timeline_of_the_median_trial() {
     let mut run = quorums(&[500.0]);
-    assert!(timeline::figures(&run).is_empty());
+    assert!(timelines(&run).is_empty());
     for trial in &mut run.trials {
         let (what, node) = ("kill".into(), format!("n{}", trial.cell.repeat));
         trial.faults = vec![FaultWindow { what, node, from_s: 1.0, to_s: 2.0, impact: None }];
         trial.operations[0].outcomes.failed = [90, 1, 5][trial.cell.repeat as usize - 1];
     }
-    let shown = timeline::figures(&run).into_iter().filter(|figure| figure.on_page);
-    let faults: Vec<String> = shown.map(|it| it.panels[0].spans[0].label.clone()).collect();
+    let shown = timelines(&run).into_iter().filter(|figure| figure.wanted.on_page);
+    let faults: Vec<String> = shown.map(|it| it.figure.panels[0].spans[0].label.clone()).collect();
     assert_eq!(faults, ["kill n3"; 2]);
 }
 
@@ -240,16 +253,17 @@ fn a_trade_off_comes_first_and_its_line_skips_dominated_settings() {
     let points = [(0.0, 4.0), (1.0, 2.0), (10.0, 3.0), (900.0, 1.0)];
     let all = figures(&crate::tradeoff::tests::run(&[("a", &points)]));
     assert_eq!(all[0].name, "answer");
-    let panel = &all[0].panels[0];
-    assert_eq!([0, 1].map(|series| panel.series[series].points.len()), [3, 4]);
+    let panel = &all[0].figure.panels[0];
+    assert_eq!([0, 1].map(|series| panel.series[series].points.len()), [3, 1]);
     assert!(0.0 < panel.x.position(0.0) && panel.x.gap().unwrap() < panel.x.position(1.0));
-    assert_apart("answer", &all[0].draw());
+    assert_apart("answer", &all[0].figure.draw());
 }
 
 #[test]
 fn a_report_warns_of_missing_glyphs_escapes_names_and_keeps_other_files() {
     let (folder, mut run) = (tempfile::tempdir().unwrap(), quorums(&[100.0]));
     run.info.experiment = "<i>读".into();
+    run.trials[0].cell.workload = "<i>读".into();
     let mut writer = crate::RunWriter::create(folder.path(), &run.info, "").unwrap();
     writer.add(&run.trials[0]).unwrap();
     std::fs::create_dir(folder.path().join("plots")).unwrap();

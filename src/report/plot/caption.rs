@@ -1,0 +1,177 @@
+//! The title and the caption of a chart: what its numbers are, and what they leave out.
+
+use super::chart::Chart;
+use super::marks::{Marker, unfinished};
+use super::query::X;
+use super::{Kind, Whiskers, sentence_case};
+use crate::answer::Figure;
+use crate::group::distinct;
+use crate::number;
+use crate::tidy::{Grain, Metric, Source, grouped};
+use crate::trial::{RunInfo, Trial};
+
+pub(super) fn write(marker: &Marker<'_>, chart: &mut Chart) {
+    let is_simulated = marker.table.sources.iter().all(Source::is_simulated);
+    let backend = if is_simulated { " (simulated)" } else { "" };
+    chart.title = sentence_case(&title(marker, chart)) + backend;
+    let mut notes = vec![statistics(marker, chart)];
+    let rows = Vec::from_iter(marker.cells.iter().flat_map(|it| marker.table.counted(it)));
+    let trials = marker.table.trials(&rows);
+    match marker.query.grain {
+        Grain::Trial => notes.extend(marker.query.y.iter().flat_map(|it| of_metric(marker, it))),
+        Grain::Seconds(width) => {
+            notes.push(format!("Intervals are {width} s wide. Operations count when they end."));
+            let has_gap = chart.marks.iter().any(|it| it.y.is_none());
+            notes.extend(has_gap.then(|| "A gap has no recorded value.".into()));
+            notes.extend(failed_later(&trials));
+        }
+        Grain::Cdf | Grain::Tail => {
+            notes.push("Latency of acknowledged requests from their scheduled start.".into());
+            notes.extend(failures(marker, chart));
+        }
+        Grain::Node | Grain::NodeRank => {
+            notes.push("An acknowledged request counts for the node that coordinated it.".into());
+            let is_relative = chart.y.iter().any(|it| it.quantity.name == "relative_load");
+            notes.extend(
+                is_relative.then(|| "A relative load of 1 is the mean of the nodes.".into()),
+            );
+        }
+        Grain::Visibility => {
+            notes.push("Time counts from the acknowledgement.".into());
+            let model = "The prediction applies the model of probabilistically bounded staleness \
+                         (PBS) to the message delays.";
+            notes.extend(chart.marks.iter().any(|it| it.predicted.is_some()).then(|| model.into()));
+        }
+    }
+    if let (X::Metric(_), Kind::Line, [along]) =
+        (&marker.query.x, chart.kind, &marker.query.along[..])
+    {
+        notes.push(format!("The {} grows along each line.", along.quantity().title));
+    }
+    if let Some(run) = marker.table.settings.get("run").filter(|_| marker.table.sources.len() > 1) {
+        let names = distinct(rows.iter().filter_map(|row| Some(run.at(*row)?.text.as_str())));
+        notes.push(format!("Runs: {}.", names.join(", ")));
+    }
+    chart.notes.splice(0..0, distinct(notes.into_iter()));
+}
+
+fn title(marker: &Marker<'_>, chart: &Chart) -> String {
+    let is_latency = |it: &Metric| {
+        it.quantity.unit == "ms"
+            && it.figure.as_ref().is_none_or(|it| matches!(it, Figure::Latency { .. }))
+    };
+    let subjects = chart.y.iter().zip(&marker.query.y).map(|(it, metric)| {
+        if chart.y.len() > 1 && is_latency(metric) { "latency" } else { &it.quantity.title }
+    });
+    let y = match distinct(subjects)[..] {
+        [one] => one.to_string(),
+        [one, other] => format!("{one} and {other}"),
+        _ => format!("{}: results", marker.table.sources[0].run.info.experiment.replace('_', " ")),
+    };
+    let x = &chart.x.quantity.title;
+    match (chart.kind, &marker.query.x) {
+        (Kind::Ledger, _) => "outcome of acknowledged writes".into(),
+        (Kind::Cdf, _) => format!("distribution of {y}"),
+        (Kind::Timeline, _) => format!("{y} over time"),
+        (_, X::Cells) => y,
+        _ if matches!(marker.query.grain, Grain::Node | Grain::NodeRank) => format!("{y} per node"),
+        (_, X::Metric(_)) => format!("{y} against {x}"),
+        _ => format!("{y} by {x}"),
+    }
+}
+
+fn statistics(marker: &Marker<'_>, chart: &Chart) -> String {
+    let drawn = || chart.marks.iter().filter(|it| it.y.is_some());
+    let count = match number::spread(&Vec::from_iter(drawn().map(|it| it.trials as f64))) {
+        None | Some((_, 1.0)) => return "Each value is from 1 trial.".into(),
+        Some((low, high)) if low == high => format!("{low} trials"),
+        Some((low, high)) => format!("{low} to {high} trials"),
+    };
+    if chart.kind == Kind::Ledger {
+        return format!("Each bar has the writes of {count}.");
+    }
+    let x = if let X::Metric(x) = &marker.query.x { Some(x) } else { None };
+    let figures = marker.query.y.iter().chain(x).filter_map(|it| it.figure.as_ref());
+    let means =
+        Vec::from_iter(figures.filter(|it| it.is_averaged()).map(Figure::title)).join(" and ");
+    let means = if means.is_empty() { means } else { format!(" (means for {means})") };
+    let shape = if chart.is_dense() { "bands" } else { "whiskers" };
+    let spread = match marker.whiskers {
+        Whiskers::Range => format!("; {shape} span the lowest and the highest trial"),
+        Whiskers::Ci => format!("; {shape} are 95 % confidence intervals"),
+        Whiskers::None => String::new(),
+    };
+    format!("Values are medians of {count}{means}{spread}.")
+}
+
+/// The sources of a metric's predictions, and the cells in which it is not drawn.
+fn of_metric(marker: &Marker<'_>, metric: &Metric) -> Vec<String> {
+    let cells = Vec::from_iter(marker.cells.iter().map(|rows| marker.table.trials(rows)));
+    let sources =
+        distinct(cells.iter().flatten().filter_map(|it| Some(&metric.predicted(it)?.source)));
+    let sources = sources.into_iter().filter(|_| marker.query.kind != Kind::Tradeoff);
+    let causes = grouped(cells.iter().filter_map(|it| unfinished(metric, it)), String::clone);
+    let causes = causes.iter().map(|it| {
+        format!("Not drawn because of {}: {} of {} cells.", it[0], it.len(), cells.len())
+    });
+    sources.map(|it| format!("Prediction: {it}.")).chain(causes).collect()
+}
+
+/// A distribution has only acknowledged requests, so the legend says how many it lacks.
+fn failures(marker: &Marker<'_>, chart: &mut Chart) -> Option<String> {
+    let mut most = std::collections::BTreeMap::<String, f64>::new();
+    let cells =
+        std::collections::HashMap::<_, _>::from_iter(marker.cells.iter().map(|it| (it[0], it)));
+    for curve in chart.marks.chunk_by(|a, b| (a.row, a.metric) == (b.row, b.metric)) {
+        let failed = match marker.query.y[curve[0].metric].quantity.name.as_str() {
+            "all" => Figure::Failed,
+            kind => Figure::FailedOf(kind.into()),
+        };
+        let trials = marker.table.trials(&marker.table.counted(cells[&curve[0].row]));
+        let share = most.entry(curve[0].series.clone()).or_default();
+        *share = trials.iter().filter_map(|it| failed.value(it)).fold(*share, f64::max);
+    }
+    most.retain(|_, share| *share >= 0.001);
+    let names = chart.marks.iter_mut().map(|it| &mut it.series);
+    for name in names.chain(chart.series.iter_mut().map(|it| &mut it.1)) {
+        if let Some(share) = most.get(name) {
+            *name = format!("{name} (up to {} failed)", Figure::Failed.show(*share)).trim().into();
+        }
+    }
+    (!most.is_empty()).then(|| "Failed requests are not in the curves.".into())
+}
+
+/// Operations that were still waiting at the end are in no interval. Their count is a lower bound,
+/// since the intervals also include failed requests of the warm-up.
+fn failed_later(trials: &[&Trial]) -> Option<String> {
+    let later = |trial: &&Trial| {
+        let kinds = trial.operations.iter().map(|all| {
+            let drawn = trial.series.iter().filter(|it| it.kind == all.kind);
+            let drawn = drawn.map(|it| it.failed + it.unknown).sum();
+            (all.outcomes.failed + all.outcomes.unknown).saturating_sub(drawn)
+        });
+        kinds.sum::<u64>()
+    };
+    let most = number::grouped(trials.iter().map(later).max().filter(|it| *it > 0)? as f64);
+    Some(format!("Failures after the end (at least {most}) are not shown."))
+}
+
+/// Where the numbers come from, in one line.
+pub(super) fn provenance(info: &RunInfo) -> String {
+    let p = &info.provenance;
+    let state = if info.interrupted { " (interrupted)" } else { "" };
+    format!(
+        "Experiment {}{state}; quorate {} commit {}; {}, {} cores, {:.1} GiB; backend {}; \
+         fsync {}; seed {}; {}.",
+        info.experiment,
+        p.version,
+        p.commit,
+        p.cpu,
+        p.cores,
+        p.memory_gib,
+        info.backend,
+        p.durability,
+        p.seed,
+        p.started_utc
+    )
+}

@@ -1,0 +1,134 @@
+//! The numbers of a figure, before they have a place on the page.
+
+use super::drawing::Colour;
+use super::panel::{Moment, Span};
+use super::{Kind, Whiskers};
+use crate::catalogue::Estimate;
+use crate::tidy::{Quantity, digits, encode};
+use std::collections::BTreeMap;
+
+/// A value in the unit of its axis.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Reading {
+    pub value: f64,
+    pub whisker: Option<(f64, f64)>,
+}
+
+impl Reading {
+    pub fn exact(value: f64) -> Self {
+        Self { value, whisker: None }
+    }
+
+    pub fn of(estimate: &Estimate, whiskers: Whiskers, scale: f64) -> Self {
+        let ends = match whiskers {
+            Whiskers::Range => Some(estimate.range).filter(|_| estimate.trials > 1),
+            Whiskers::Ci => estimate.interval,
+            Whiskers::None => None,
+        };
+        let ends = ends.filter(|it| it.0.is_finite() && it.1.is_finite());
+        Self { value: estimate.value * scale, whisker: ends.map(|it| (it.0 * scale, it.1 * scale)) }
+    }
+
+    /// Everything that an axis must hold.
+    pub fn extent(self) -> [f64; 3] {
+        let (low, high) = self.whisker.unwrap_or((self.value, self.value));
+        [low, self.value, high]
+    }
+}
+
+/// One point or bar.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Mark {
+    /// One of its trials, as a row of the tidy table.
+    pub row: usize,
+    pub panel: String,
+    pub series: String,
+    /// An index into [`Chart::y`].
+    pub metric: usize,
+    /// Its category, or its setting if x is a metric.
+    pub point: String,
+    /// Orders the categories.
+    pub rank: Vec<Option<usize>>,
+    pub x: Option<Reading>,
+    /// None leaves a gap.
+    pub y: Option<Reading>,
+    /// The value as the text tables round it.
+    pub shown: String,
+    pub predicted: Option<f64>,
+    pub trials: usize,
+    /// Why its marker is hollow.
+    pub hollow: Option<&'static str>,
+    pub is_disturbed: bool,
+    /// The line of its series passes it by.
+    pub is_off_line: bool,
+}
+
+/// What an axis shows.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Dimension {
+    pub quantity: Quantity,
+    /// Each limit, with the x at which it holds if that is not everywhere.
+    pub targets: Vec<(f64, Option<f64>)>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Spacing {
+    /// Names, each of which must be readable.
+    Categories,
+    /// Categories in a known order, so that labels may be skipped.
+    Sequence,
+    /// Numbers that the experiment chose.
+    Settings,
+    #[default]
+    Measured,
+}
+
+#[derive(Default)]
+pub(super) struct Chart {
+    pub kind: Kind,
+    pub title: String,
+    pub x: Dimension,
+    pub spacing: Spacing,
+    pub y: Vec<Dimension>,
+    pub overlays_metrics: bool,
+    /// By panel, then by series, then along the line.
+    pub marks: Vec<Mark>,
+    /// The series before filtering and renaming, each with its final name. It decides their styles.
+    pub series: Vec<(String, String)>,
+    /// The series whose colour has a meaning.
+    pub colours: BTreeMap<String, Colour>,
+    /// The faults of each panel, and what followed them.
+    pub events: BTreeMap<String, (Vec<Span>, Vec<Moment>)>,
+    /// The sentences of the caption.
+    pub notes: Vec<String>,
+    pub warnings: Vec<String>,
+}
+
+pub(super) const CSV_HEADER: &str = "panel,series,point,x_column,x_unit,x,x_low,x_high,\
+                                     y_column,y_unit,y,y_low,y_high,predicted,trials,note";
+
+impl Chart {
+    /// Whether its series are dense curves, which have bands instead of markers and whiskers.
+    pub fn is_dense(&self) -> bool {
+        matches!(self.kind, Kind::Cdf | Kind::Timeline)
+    }
+
+    /// The plotted numbers.
+    pub fn csv(&self) -> Vec<u8> {
+        let number = |it: Option<f64>| it.map(digits).unwrap_or_default();
+        let axis = |of: &Dimension, at: Option<Reading>| {
+            let (low, high) = at.and_then(|it| it.whisker).unzip();
+            let names = [of.quantity.name.clone(), of.quantity.unit.clone()];
+            Vec::from_iter(names.into_iter().chain([at.map(|it| it.value), low, high].map(number)))
+        };
+        let rows = self.marks.iter().map(|it| {
+            let (x, y) = (axis(&self.x, it.x), axis(&self.y[it.metric], it.y));
+            let (x, y) = if self.kind == Kind::Cdf { (y, x) } else { (x, y) };
+            let notes = it.hollow.into_iter().chain(it.is_disturbed.then_some("disturbed"));
+            let names = vec![it.panel.clone(), it.series.clone(), it.point.clone()];
+            let notes = Vec::from_iter(notes).join(", ");
+            [names, x, y, vec![number(it.predicted), it.trials.to_string(), notes]].concat()
+        });
+        encode([CSV_HEADER.split(',').map(String::from).collect()].into_iter().chain(rows))
+    }
+}

@@ -1,0 +1,215 @@
+//! Arranges a chart as panels with axes and a legend.
+//!
+//! The *key* axis has x, and the *value* axis has y. They swap places in a CDF, and where
+//! categories are rows.
+
+use super::axis::{Axis, TICK_LINE, TICK_SIZE};
+use super::chart::{Chart, Mark, Reading, Spacing};
+use super::figure::{Figure, PIXELS_PER_CM};
+use super::panel::{Limit, Panel};
+use super::series::Painter;
+use super::{Description, Kind, PlotError, Scale, output, sentence_case};
+use crate::group::distinct;
+use crate::tidy::grouped;
+use crate::{number, plot::axis};
+
+const COLUMN_CM: f64 = 8.5;
+const MOST_PANELS: usize = 24;
+const MOST_ROWS: usize = 120;
+
+struct Layout<'a> {
+    chart: &'a Chart,
+    description: &'a Description,
+    painter: Painter<'a>,
+    /// The pixels across that a panel has, with its labels.
+    room: f64,
+}
+
+pub(super) fn figure(chart: &Chart, description: &Description) -> Result<Figure, PlotError> {
+    let width = description.width_cm.unwrap_or(COLUMN_CM) * PIXELS_PER_CM;
+    let facets = grouped(&chart.marks, |it| it.panel.clone());
+    let metrics = grouped(0..chart.y.len(), |it| {
+        (chart.y[*it].quantity.unit.clone(), (!chart.overlays_metrics).then_some(*it))
+    });
+    let count = facets.len() * metrics.len();
+    let columns = description.columns.unwrap_or_else(|| columns(chart, width, facets.len(), count));
+    let (columns, mut painter) = (columns.min(count).max(1), Painter::new(chart));
+    let room = width / columns as f64;
+    painter.has_rows = has_rows(chart, &painter.categories, room);
+    let rows = if painter.has_rows { painter.categories.len() * painter.slots() } else { 0 };
+    for (field, what, found, most) in
+        [("panels", "panels", count, MOST_PANELS), ("x", "rows", rows, MOST_ROWS)]
+    {
+        if found > most {
+            let message = format!("found {found} {what}; allowed: up to {most}, so add a filter");
+            return Err(PlotError::unsuited(field, message));
+        }
+    }
+    let (layout, mut panels) = (Layout { chart, description, painter, room }, Vec::new());
+    let key = layout.key_axis()?;
+    for metrics in &metrics {
+        let value = layout.value_axis(metrics)?;
+        panels.extend(facets.iter().map(|marks| layout.panel(marks, metrics, &key, &value)));
+    }
+    share_labels(&mut panels, columns, layout.painter.has_rows);
+    let panel_height = match count.div_ceil(columns) {
+        _ if layout.painter.has_rows => key.height().max((TICK_LINE + 3.0) * rows as f64).max(32.0),
+        1 => (room * 0.6).clamp(130.0, 200.0),
+        _ if chart.kind == Kind::Tradeoff => 160.0,
+        _ => 115.0,
+    };
+    let mut notes = chart.notes.clone();
+    let is_log = |it: &Axis| matches!(it.scale, axis::Scale::Log | axis::Scale::LogWithZero(_));
+    if panels.iter().any(|it| is_log(&it.x) || is_log(&it.y)) {
+        notes.push("Axes with minor ticks are logarithmic.".into());
+    }
+    let title = description.title.clone().unwrap_or_else(|| chart.title.clone());
+    let legend = layout.painter.legend();
+    let figure = Figure { title, width, panels, columns, panel_height, legend, notes };
+    figure.fitted(description.height_cm, if rows > 0 { panel_height * 0.85 } else { 30.0 })
+}
+
+fn columns(chart: &Chart, width: f64, facets: usize, panels: usize) -> usize {
+    let is_wide =
+        matches!(chart.kind, Kind::Timeline | Kind::Tradeoff | Kind::Ledger) && facets <= 3;
+    let most = ((width / if is_wide { 400.0 } else { 205.0 }) as usize).max(1);
+    match facets {
+        1 if chart.kind == Kind::Timeline => 1,
+        // A row for each metric.
+        2.. if facets < panels && facets as f64 * 140.0 <= width => facets,
+        _ => panels.div_ceil(panels.div_ceil(most).max(1)),
+    }
+}
+
+/// Categories stand side by side if their names fit there.
+fn has_rows(chart: &Chart, categories: &[&str], room: f64) -> bool {
+    let each = (room - 75.0) / categories.len() as f64 - 6.0;
+    let are_long = categories.iter().any(|it| output::text_width(it, TICK_SIZE, false) > each);
+    chart.spacing == Spacing::Categories
+        && (are_long || matches!(chart.kind, Kind::Points | Kind::Ledger))
+}
+
+/// Leaves out the labels that the panel to the left, below or above has.
+fn share_labels(panels: &mut [Panel], columns: usize, has_rows: bool) {
+    for index in (0..panels.len()).rev() {
+        let own = &panels[index];
+        let show_y = index % columns == 0 || panels[index - 1].y != own.y;
+        let show_x = has_rows || panels.get(index + columns).is_none_or(|it| it.x != own.x);
+        let repeats = index >= columns && panels[index - columns].heading == own.heading;
+        let own = &mut panels[index];
+        (own.show_x, own.show_y) = (show_x, show_y);
+        if repeats {
+            own.heading.clear();
+            own.names_events = false;
+        }
+    }
+}
+
+/// What a description says of one axis.
+struct Wishes<'a> {
+    field: &'static str,
+    scale: Option<Scale>,
+    label: Option<&'a str>,
+}
+
+impl Wishes<'_> {
+    fn axis(&self, values: &[f64], usual: impl FnOnce() -> Axis) -> Result<Axis, PlotError> {
+        match self.scale {
+            None => Ok(usual()),
+            Some(Scale::Linear) => Ok(Axis::from_zero("", values)),
+            Some(Scale::Log) if values.iter().any(|it| *it < 0.0) => {
+                Err(PlotError::unsuited(self.field, "some values are negative; allowed: `linear`"))
+            }
+            Some(Scale::Log) => Ok(Axis::log_with_zero("", values)),
+        }
+    }
+}
+
+impl Layout<'_> {
+    /// For the key axis or the value axis. The x of a CDF is its latency.
+    fn wishes(&self, is_key: bool) -> Wishes<'_> {
+        let it = self.description;
+        match is_key == (self.chart.kind == Kind::Cdf) {
+            false => Wishes { field: "x_scale", scale: it.x_scale, label: it.x_label.as_deref() },
+            true => Wishes { field: "y_scale", scale: it.y_scale, label: it.y_label.as_deref() },
+        }
+    }
+
+    fn key_axis(&self) -> Result<Axis, PlotError> {
+        let (chart, wishes) = (self.chart, self.wishes(true));
+        let name = wishes.label.unwrap_or(&chart.x.quantity.heading).to_string();
+        let labels = Vec::from_iter(self.painter.categories.iter().map(|it| it.to_string()));
+        if !labels.is_empty() && wishes.scale == Some(Scale::Log) {
+            let message = "x has categories; allowed: `log` for a line or points over numbers";
+            return Err(PlotError::unsuited(wishes.field, message));
+        } else if self.painter.has_rows {
+            let name = wishes.label.map(String::from).or(chart.marks[0].x.map(|_| name));
+            return Ok(Axis {
+                name: name.unwrap_or_default(),
+                ..Axis::rows(labels, self.room * 0.55)
+            });
+        } else if !labels.is_empty() {
+            return Ok(Axis { name, ..Axis::categories(labels) });
+        }
+        let values = chart.marks.iter().filter_map(|it| it.x).flat_map(Reading::extent);
+        let values = Vec::from_iter(values.chain(chart.x.targets.iter().map(|it| it.0)));
+        let usual = || match chart.kind {
+            Kind::Cdf => Axis::linear("", 1.0, 5),
+            Kind::Tail => Axis::percentiles(""),
+            Kind::Timeline => {
+                let (first, last) = number::spread(&values).unwrap_or_default();
+                let half = (f64::from(self.description.bin_s.unwrap_or(1)) / 2.0).min(first);
+                Axis::between(first - half, last + half)
+            }
+            Kind::Tradeoff => Axis::around("", &values),
+            _ if chart.spacing == Spacing::Settings => Axis::of_settings(&values),
+            _ => Axis::with_zero("", &values),
+        };
+        Ok(Axis { name, ..wishes.axis(&values, usual)? })
+    }
+
+    fn value_axis(&self, metrics: &[usize]) -> Result<Axis, PlotError> {
+        let (chart, wishes) = (self.chart, self.wishes(false));
+        let marks = || chart.marks.iter().filter(|it| metrics.contains(&it.metric));
+        let mut values = Vec::from_iter(marks().filter_map(|it| it.y).flat_map(Reading::extent));
+        values.extend(marks().filter_map(|it| it.predicted));
+        values.extend(metrics.iter().flat_map(|it| &chart.y[*it].targets).map(|it| it.0));
+        let quantity = &chart.y[metrics[0]].quantity;
+        let is_wide = number::spread(&values).is_some_and(|it| it.0 > 0.0 && it.1 > 10.0 * it.0);
+        let usual = || match (chart.kind, quantity.unit.as_str()) {
+            (Kind::Ledger, _) => Axis::linear("", 100.0, 5),
+            (Kind::Tradeoff, _) => Axis::around("", &values),
+            (Kind::Bars, _) | (_, "op/s" | "%") => Axis::from_zero("", &values),
+            // On a linear axis, one slow trial would squeeze all the others.
+            (_, "ms") if is_wide => Axis::log("", &values),
+            _ => Axis::with_zero("", &values),
+        };
+        let name = match (metrics.len(), quantity.unit.as_str()) {
+            (1, _) => quantity.heading.as_str(),
+            (_, "ms") => "latency (ms)",
+            (_, "op/s") => "operations/s",
+            (_, unit) => unit,
+        };
+        Ok(Axis { name: wishes.label.unwrap_or(name).into(), ..wishes.axis(&values, usual)? })
+    }
+
+    fn panel(&self, marks: &[&Mark], metrics: &[usize], key: &Axis, value: &Axis) -> Panel {
+        let (chart, name) = (self.chart, &marks[0].panel);
+        let mut panel = Panel::new(name.clone(), key.clone(), value.clone());
+        let targets = distinct(metrics.iter().flat_map(|it| &chart.y[*it].targets));
+        panel.limits = targets.into_iter().map(|&(y, x)| Limit { y, x }).collect();
+        panel.x_limits = chart.x.targets.iter().map(|it| it.0).collect();
+        (panel.spans, panel.moments) = chart.events.get(name).cloned().unwrap_or_default();
+        panel.spans.retain(|it| it.to >= key.from && it.from <= key.to);
+        panel.moments.retain(|it| (key.from..=key.to).contains(&it.x));
+        let own = marks.iter().copied().filter(|it| metrics.contains(&it.metric));
+        self.painter.paint(&mut panel, own.collect());
+        if self.painter.has_rows || chart.kind == Kind::Cdf {
+            panel.transpose();
+        }
+        if self.painter.has_rows && name.is_empty() && chart.y.len() > metrics.len() {
+            panel.heading = sentence_case(&std::mem::take(&mut panel.x.name));
+        }
+        panel
+    }
+}

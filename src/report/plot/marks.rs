@@ -1,0 +1,298 @@
+//! Combines the repeats of each cell into the marks of a chart.
+
+use super::chart::{Chart, Dimension, Mark, Reading, Spacing};
+use super::filter::Filter;
+use super::names::Names;
+use super::query::{Columns, Query, X};
+use super::{Description, Kind, PlotError, Whiskers, annotations, caption};
+use crate::catalogue::Estimate;
+use crate::group::distinct;
+use crate::tidy::{Grain, Level, Metric, Quantity, Row, Setting, Table, amount, grouped};
+use crate::trial::Trial;
+use crate::{ReportError, number};
+use rayon::prelude::*;
+use std::collections::BTreeMap;
+
+const MOST_SERIES: usize = 60;
+
+pub(super) struct Marker<'a> {
+    pub table: &'a Table<'a>,
+    pub query: Query<'a>,
+    pub names: Names<'a>,
+    pub whiskers: Whiskers,
+    /// The trials of each cell that has a place on the x axis, in the order of drawing.
+    pub cells: Vec<Vec<usize>>,
+}
+
+/// The numbers that a description asks of a table.
+pub(super) fn chart(table: &Table<'_>, description: &Description) -> Result<Chart, PlotError> {
+    let columns = Columns { settings: &table.settings, sources: &table.sources };
+    let query = columns.resolve(description)?;
+    let series = Setting::count(&query.by, &query.rows);
+    if series > MOST_SERIES && query.kind != Kind::Tradeoff {
+        let message =
+            format!("found {series} series; allowed: up to {MOST_SERIES}, so add a filter");
+        return Err(PlotError::unsuited("by", message));
+    }
+    let placed = query.placed();
+    let mut cells = grouped(query.rows.iter().copied(), |row| Setting::key(&placed, *row));
+    cells.sort_by_cached_key(|rows| Setting::key(&placed, rows[0]));
+    let (all, mut notes) = (cells.len(), Vec::new());
+    if let X::Setting(x) = query.x {
+        check_scale(table, x, &query.rows)?;
+        cells.retain(|rows| x.at(rows[0]).is_some());
+        let lacking = all - cells.len();
+        notes
+            .extend((lacking > 0).then(|| format!("{lacking} of {all} cells have no {}.", x.name)));
+    }
+    let (names, whiskers) = (Names::new(&description.rename), description.whiskers);
+    let marker = Marker { table, query, names, whiskers: whiskers.unwrap_or_default(), cells };
+    let mut chart = Chart { notes, ..marker.frame() };
+    let marks: Result<Vec<_>, ReportError> =
+        marker.cells.par_iter().map(|it| marker.marks(it)).collect();
+    chart.marks = marks?.concat();
+    match chart.kind {
+        Kind::Timeline => annotations::faults(&marker, &mut chart),
+        Kind::Tradeoff => annotations::fronts(&marker, description, &mut chart),
+        Kind::Ledger => annotations::fates(&marker, &mut chart),
+        _ => {}
+    }
+    marker.check_values(&chart)?;
+    marker.check_names()?;
+    caption::write(&marker, &mut chart);
+    chart.warnings = marker.names.unused();
+    Ok(chart)
+}
+
+/// Refuses runs that lack the setting on x, or whose numbers are on different scales.
+fn check_scale(table: &Table<'_>, x: &Setting, rows: &[usize]) -> Result<(), PlotError> {
+    let mut scales = Vec::new();
+    for rows in grouped(rows.iter().copied(), |row| table.records[*row].source) {
+        let dir = table.sources[table.records[rows[0]].source].dir.display();
+        let levels = Vec::from_iter(rows.iter().filter_map(|row| x.at(*row)));
+        let Some(first) = levels.first() else {
+            let message = format!(
+                "no selected trial of {dir} has `{}`; allowed: a column that all runs have",
+                x.name
+            );
+            return Err(PlotError::unsuited("x", message));
+        };
+        let forms = levels.iter().map(|it| amount(&it.text).map(|it| (it.unit, it.distribution)));
+        if let [Some(form)] = distinct(forms)[..]
+            && Setting::count(&[x], &rows) > 1
+        {
+            scales.push((form, format!("`{}` in {dir}", first.text)));
+        }
+    }
+    match scales.iter().find(|it| it.0 != scales[0].0) {
+        None => Ok(()),
+        Some((_, other)) => {
+            let message = format!(
+                "{} and {other} cannot share an axis; allowed: numbers of one kind",
+                scales[0].1
+            );
+            Err(PlotError::unsuited("x", message))
+        }
+    }
+}
+
+impl Marker<'_> {
+    /// The chart without its marks.
+    fn frame(&self) -> Chart {
+        let Query { kind, grain, overlays_metrics, .. } = self.query;
+        let plain =
+            |it: Quantity| Dimension { quantity: self.names.quantity(&it), targets: vec![] };
+        let measured = |it: &Metric| Dimension {
+            targets: annotations::targets(self.table, grain, it),
+            ..plain(it.quantity.clone())
+        };
+        let (x, spacing) = match &self.query.x {
+            X::Cells => (Dimension::default(), Spacing::Categories),
+            X::Setting(it) if it.is_numeric && kind != Kind::Bars => {
+                (plain(it.quantity()), Spacing::Settings)
+            }
+            X::Setting(it) => (plain(it.quantity()), Spacing::Categories),
+            X::Metric(it) => (measured(it), Spacing::Measured),
+            X::Key if kind == Kind::Bars || matches!(grain, Grain::Node | Grain::NodeRank) => {
+                (plain(grain.key()), Spacing::Sequence)
+            }
+            X::Key => (plain(grain.key()), Spacing::Measured),
+        };
+        let y = self.query.y.iter().map(measured).collect();
+        Chart { kind, x, spacing, y, overlays_metrics, series: self.styled(), ..Chart::default() }
+    }
+
+    /// See [`Chart::series`]. Without series, the categories have the styles.
+    fn styled(&self) -> Vec<(String, String)> {
+        let Query { by, along, y, overlays_metrics, .. } = &self.query;
+        let columns = if by.is_empty() && !overlays_metrics { along } else { by };
+        let rows = (0..self.table.records.len()).map(|row| (Setting::key(columns, row), row));
+        let none = BTreeMap::new();
+        let (plain, mut all) = (Names::new(&none), Vec::new());
+        for row in BTreeMap::from_iter(rows).into_values() {
+            for metric in y.iter().take(if *overlays_metrics { y.len() } else { 1 }) {
+                all.push((plain.of(columns, row), self.series(columns, row, metric)));
+            }
+        }
+        all
+    }
+
+    fn series(&self, columns: &[&Setting], row: usize, metric: &Metric) -> String {
+        let (name, title) =
+            (self.names.of(columns, row), self.names.quantity(&metric.quantity).title);
+        match self.query.overlays_metrics {
+            false => name,
+            true if name.is_empty() => title,
+            true => self.names.text(&format!("{name}, {title}")),
+        }
+    }
+
+    /// What all marks of a cell have in common.
+    pub fn blank(&self, rows: &[usize]) -> Mark {
+        let (row, Query { x, along, panels, .. }) = (rows[0], &self.query);
+        let group = self.table.group(rows);
+        let troubled = group.trials.iter().filter(|it| it.trouble().is_some()).count();
+        let number = match x {
+            X::Setting(it) if it.is_numeric => it.at(row).and_then(|it| it.number),
+            _ => None,
+        };
+        Mark {
+            row,
+            panel: self.names.of(panels, row),
+            point: number
+                .map_or_else(|| self.names.of(along, row), |it| self.names.text(&it.to_string())),
+            rank: Setting::key(along, row),
+            x: number.map(Reading::exact),
+            hollow: (2 * troubled >= group.trials.len()).then_some("saturated or failing"),
+            is_disturbed: group.has_too_few_calm(),
+            ..Mark::default()
+        }
+    }
+
+    fn marks(&self, rows: &[usize]) -> Result<Vec<Mark>, ReportError> {
+        let (Query { grain, y, by, .. }, blank) = (&self.query, self.blank(rows));
+        let blanks = y.iter().enumerate().map(|(metric, it)| Mark {
+            metric,
+            series: self.series(by, rows[0], it),
+            ..blank.clone()
+        });
+        if *grain == Grain::Trial {
+            return Ok(blanks.map(|it| self.of_trials(it, &self.table.trials(rows))).collect());
+        }
+        let (counted, mut parts) = (self.table.counted(rows), Vec::new());
+        for row in &counted {
+            let own = grain.rows(self.table, *row, y)?.into_iter().enumerate();
+            parts.extend(own.filter(|(place, it)| *place == 0 || !it.is_partial).map(|it| it.1));
+        }
+        let unit = grain.key().unit;
+        parts.retain(|it| {
+            let level =
+                Level { text: it.key.clone(), label: String::new(), number: Some(it.at), rank: 0 };
+            Filter::all_pass(&self.query.key_filters, Some(&level), &unit)
+        });
+        let (parts, mut marks) = (grouped(parts, |it| it.key.clone()), Vec::new());
+        for blank in blanks {
+            // Beyond its last operation, a tail would only repeat the maximum.
+            let last = |it| Grain::last_percentile(it, &y[blank.metric].quantity.name);
+            let last = self.table.trials(&counted).into_iter().map(last).fold(0.0, f64::max);
+            let reached = parts.iter().filter(|it| *grain != Grain::Tail || it[0].at <= last);
+            marks.extend(reached.map(|it| self.of_parts(blank.clone(), it)));
+        }
+        Ok(marks)
+    }
+
+    fn of_trials(&self, mut mark: Mark, trials: &[&Trial]) -> Mark {
+        let estimate = |it: &Metric| {
+            let estimate = it.figure.as_ref()?.estimate(trials)?;
+            let reading = Reading::of(&estimate, self.whiskers, it.quantity.scale());
+            unfinished(it, trials).is_none().then_some((reading, estimate))
+        };
+        if let X::Metric(x) = &self.query.x {
+            let Some((x, _)) = estimate(x) else { return mark };
+            mark.x = Some(x);
+        }
+        let metric = &self.query.y[mark.metric];
+        if let Some(((y, estimate), figure)) = estimate(metric).zip(metric.figure.as_ref()) {
+            (mark.y, mark.trials, mark.shown) =
+                (Some(y), estimate.trials, figure.number(estimate.value));
+            let counted = figure.counted(trials);
+            let predicted = counted.iter().filter_map(|it| Some(metric.predicted(it)?.value));
+            let predicted = number::median(&Vec::from_iter(predicted));
+            mark.predicted = predicted.map(|it| it * metric.quantity.scale());
+        }
+        mark
+    }
+
+    /// `parts` are the same node, interval or percentile in each repeat.
+    fn of_parts(&self, mark: Mark, parts: &[Row]) -> Mark {
+        let scale = self.query.y[mark.metric].quantity.scale();
+        let all = |of: &dyn Fn(&Row) -> Option<f64>| Vec::from_iter(parts.iter().filter_map(of));
+        let estimate = Estimate::median(&all(&|it| it.values[mark.metric]));
+        let middle = match self.query.grain {
+            Grain::Seconds(width) => {
+                f64::from(width).min(self.table.records[mark.row].trial.measured_s) / 2.0
+            }
+            _ => 0.0,
+        };
+        let key = &parts[0].key;
+        Mark {
+            point: if self.query.grain == Grain::Node { self.names.text(key) } else { key.clone() },
+            rank: vec![Some(parts[0].at as usize)],
+            x: number::median(&all(&|it| Some(it.at + middle))).map(Reading::exact),
+            y: estimate.as_ref().map(|it| Reading::of(it, self.whiskers, scale)),
+            trials: estimate.map_or(0, |it| it.trials),
+            predicted: number::median(&all(&|it| it.predicted)).map(|it| it * scale),
+            ..mark
+        }
+    }
+
+    /// Refuses a chart in which a metric or a run would be silently absent.
+    fn check_values(&self, chart: &Chart) -> Result<(), PlotError> {
+        let source = |row: usize| self.table.records[row].source;
+        for run in distinct(self.query.rows.iter().map(|row| source(*row))) {
+            let marks = || chart.marks.iter().filter(|it| source(it.row) == run);
+            let is_absent =
+                |metric: &usize| !marks().any(|it| it.metric == *metric && it.y.is_some());
+            let Some(absent) = (0..chart.y.len()).find(is_absent) else { continue };
+            if let Some(filter) = self.query.key_filters.last().filter(|_| marks().count() == 0) {
+                let message = format!("`{}` leaves nothing to draw", filter.text);
+                return Err(PlotError::unsuited("where", message));
+            }
+            let lacks_x = matches!(self.query.x, X::Metric(_)) && marks().all(|it| it.x.is_none());
+            let (field, of) = if lacks_x { ("x", &chart.x) } else { ("y", &chart.y[absent]) };
+            let (name, sources) = (&of.quantity.name, &self.table.sources[run..=run]);
+            let mut others =
+                Columns { settings: &self.table.settings, sources }.metrics(self.query.grain);
+            others.retain(|it| it != name && marks().count() > 0);
+            let others = if others.is_empty() {
+                String::new()
+            } else {
+                format!("; other columns: {}", others.join(", "))
+            };
+            let dir = sources[0].dir.display();
+            let message = format!("no selected trial of {dir} has a value of `{name}`{others}");
+            return Err(PlotError::unsuited(field, message));
+        }
+        Ok(())
+    }
+
+    /// Refuses names that would put two cells in one place.
+    fn check_names(&self) -> Result<(), PlotError> {
+        for columns in [&self.query.panels, &self.query.by, &self.query.along] {
+            let rows = self.cells.iter().map(|rows| rows[0]);
+            let alike = grouped(rows, |row| self.names.of(columns, *row));
+            let names = alike.iter().filter(|rows| Setting::count(columns, rows) > 1);
+            if let Some(name) = names.map(|rows| self.names.of(columns, rows[0])).next() {
+                let message = format!("two values are called `{name}`; allowed: a name for each");
+                return Err(PlotError::unsuited("rename", message));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// What had not ended in some trial, if that makes the metric too low.
+pub(super) fn unfinished(metric: &Metric, trials: &[&Trial]) -> Option<String> {
+    let figure = metric.figure.as_ref()?;
+    figure.counted(trials).iter().find_map(|it| figure.left_out(it)).map(|it| it.title())
+}

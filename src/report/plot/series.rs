@@ -1,0 +1,191 @@
+//! Turns marks into the lines, markers and bars of a panel, and names them in the legend.
+
+use super::chart::{Chart, Mark, Spacing};
+use super::figure::{Entry, Sample};
+use super::panel::{Bar, DataPoint, Panel, Series};
+use super::style::{self, LineStyle};
+use super::{Kind, palette};
+use crate::group::distinct;
+use crate::number;
+use crate::tidy::{TAIL_TICKS, grouped};
+use std::collections::HashMap;
+
+const LINE: f64 = 1.7;
+/// How much of its place a category fills.
+const FILLED: f64 = 0.84;
+/// In a panel with more points, their labels would hide the curves.
+const MOST_LABELS: usize = 12;
+
+pub(super) struct Painter<'a> {
+    chart: &'a Chart,
+    /// The series that have marks, in the order of the legend.
+    series: Vec<&'a str>,
+    /// Empty if x is a number.
+    pub categories: Vec<&'a str>,
+    pub has_rows: bool,
+    places: HashMap<&'a str, usize>,
+    styles: HashMap<&'a str, LineStyle>,
+}
+
+impl<'a> Painter<'a> {
+    pub fn new(chart: &'a Chart) -> Self {
+        let names = || chart.series.iter().map(|it| it.1.as_str());
+        let styles = palette::by_name(&Vec::from_iter(chart.series.iter().map(|it| it.0.clone())));
+        let order = HashMap::<_, _>::from_iter(names().zip(0_usize..));
+        let series = grouped(chart.marks.iter().map(|it| it.series.as_str()), |it| *it);
+        let mut series = Vec::from_iter(series.iter().map(|it| it[0]));
+        series.sort_by_key(|it| order.get(it));
+        let has_categories = matches!(chart.spacing, Spacing::Categories | Spacing::Sequence);
+        let mut alike =
+            grouped(chart.marks.iter().filter(|_| has_categories), |it| it.point.clone());
+        alike.sort_by(|a, b| a[0].rank.cmp(&b[0].rank));
+        let categories = Vec::from_iter(alike.iter().map(|it| it[0].point.as_str()));
+        let (places, styles) =
+            (categories.iter().copied().zip(0..).collect(), names().zip(styles).collect());
+        Self { chart, series, categories, has_rows: false, places, styles }
+    }
+
+    fn has_bars(&self) -> bool {
+        matches!(self.chart.kind, Kind::Bars | Kind::Ledger)
+    }
+
+    /// How many marks stand side by side in a category.
+    pub fn slots(&self) -> usize {
+        if matches!(self.chart.kind, Kind::Bars | Kind::Points) { self.series.len() } else { 1 }
+    }
+
+    fn style(&self, name: &str) -> LineStyle {
+        let style = self.styles.get(name).copied().unwrap_or(style::line(0));
+        self.chart.colours.get(name).map_or(style, |&colour| LineStyle { colour, ..style })
+    }
+
+    /// Where a mark stands on the key axis.
+    fn key(&self, mark: &Mark) -> Option<f64> {
+        let Some(place) = self.places.get(mark.point.as_str()) else { return Some(mark.x?.value) };
+        let slot = self.series.iter().position(|it| *it == mark.series)? % self.slots();
+        Some(*place as f64 + FILLED * ((slot as f64 + 0.5) / self.slots() as f64 - 0.5))
+    }
+
+    fn point(&self, mark: &Mark) -> Option<DataPoint> {
+        let (x, y) = (self.key(mark)?, mark.y?);
+        let is_marked = self.chart.kind != Kind::Tail || TAIL_TICKS.contains(&x);
+        let is_shown = |it: &(f64, f64)| is_marked && it.0 < it.1;
+        Some(DataPoint {
+            spread: y.whisker.filter(is_shown),
+            x_spread: mark.x.and_then(|it| it.whisker).filter(is_shown),
+            marker: is_marked && !self.chart.is_dense() && !self.has_bars(),
+            hollow: mark.hollow.is_some(),
+            disturbed: mark.is_disturbed,
+            ..DataPoint::at(x, y.value)
+        })
+    }
+
+    pub fn paint(&self, panel: &mut Panel, marks: Vec<&Mark>) {
+        let kind = self.chart.kind;
+        if kind == Kind::Tradeoff && marks.len() <= MOST_LABELS {
+            let label = |it: &&Mark| Some(((it.x?.value, it.y?.value), it.point.clone()));
+            panel.labels =
+                marks.iter().filter(|it| !it.point.is_empty()).filter_map(label).collect();
+        }
+        if self.has_rows && matches!(kind, Kind::Points | Kind::Bars) {
+            let shown = |it: &Mark| it.y.map_or(number::NONE.into(), |_| it.shown.clone());
+            panel.values = marks.iter().filter_map(|it| Some((self.key(it)?, shown(it)))).collect();
+        }
+        // Without series, each category has the style that it has as a series of other figures.
+        let by_category =
+            self.series == [""] && self.chart.spacing == Spacing::Categories && kind != Kind::Line;
+        let name = |it: &Mark| if by_category { it.point.clone() } else { it.series.clone() };
+        let mut lines = grouped(marks, |it| (name(it), it.metric));
+        lines.sort_by_key(|line| self.series.iter().position(|it| *it == line[0].series));
+        for line in lines {
+            let style = self.style(&name(line[0]));
+            match self.has_bars() {
+                true => self.bars(panel, &line, style),
+                false => self.line(panel, &line, style),
+            }
+            let predicted = line.iter().filter_map(|it| {
+                Some(DataPoint { marker: true, ..DataPoint::at(self.key(it)?, it.predicted?) })
+            });
+            let width = if kind == Kind::Line { 1.4 } else { 0.0 };
+            panel
+                .series
+                .push(Series { expected: true, ..Series::new(style, predicted.collect(), width) });
+        }
+        panel.series.retain(|it| !it.points.is_empty());
+    }
+
+    fn line(&self, panel: &mut Panel, marks: &[&Mark], style: LineStyle) {
+        let width = if self.chart.kind == Kind::Points { 0.0 } else { LINE };
+        let (apart, joined): (Vec<&Mark>, Vec<&Mark>) = marks.iter().partition(|it| it.is_off_line);
+        let points = |marks: &[&Mark]| Vec::from_iter(marks.iter().filter_map(|it| self.point(it)));
+        for part in joined.split(|it| it.y.is_none()) {
+            let mut series = Series::new(style, points(part), width);
+            match &mut series.points[..] {
+                // A single point makes no line.
+                [only] => only.marker = true,
+                _ => series.banded = self.chart.is_dense(),
+            }
+            panel.series.push(series);
+        }
+        panel.series.push(Series::new(style, points(&apart), 0.0));
+    }
+
+    fn bars(&self, panel: &mut Panel, marks: &[&Mark], style: LineStyle) {
+        let half = FILLED / self.slots() as f64 / 2.0;
+        let points = Vec::from_iter(marks.iter().filter_map(|it| self.point(it)));
+        for point in &points {
+            let x = (point.x - half, point.x + half);
+            let below = || panel.bars.iter().rfind(|it| it.x == x).map_or(0.0, |it| it.y.1);
+            let base = if self.chart.kind == Kind::Ledger { below() } else { 0.0 };
+            panel.bars.push(Bar { x, y: (base, base + point.y), colour: style.colour });
+        }
+        // The whiskers, and a marker where the trials call for one.
+        let tips =
+            points.into_iter().map(|it| DataPoint { marker: it.hollow || it.disturbed, ..it });
+        panel.series.push(Series::new(
+            LineStyle { colour: style::INK, ..style::line(0) },
+            tips.collect(),
+            0.0,
+        ));
+    }
+
+    pub fn legend(&self) -> Vec<Entry> {
+        let chart = self.chart;
+        let drawn = || chart.marks.iter().filter(|it| it.y.is_some());
+        let entries = self.series.iter().map(|name| {
+            let (style, mut label) = (self.style(name), name.to_string());
+            let own = || drawn().filter(|it| it.series == *name);
+            // A curve has no markers that could show these.
+            let flags = [
+                own().next().is_none().then_some("no data"),
+                own().find_map(|it| it.hollow).filter(|_| chart.kind == Kind::Cdf),
+                (chart.is_dense() && own().any(|it| it.is_disturbed)).then_some("disturbed"),
+            ];
+            label.extend(flags.into_iter().flatten().map(|it| format!(" ({it})")));
+            let sample = match chart.kind {
+                Kind::Bars | Kind::Ledger => Sample::Area(style.colour),
+                Kind::Cdf | Kind::Timeline => Sample::Plain(style, LINE),
+                Kind::Points => Sample::Marker(style),
+                _ => Sample::Line(style),
+            };
+            (label, sample)
+        });
+        let mut entries = Vec::from_iter(entries.filter(|it| !it.0.is_empty()));
+        if drawn().any(|it| it.predicted.is_some()) {
+            entries.push(("predicted".into(), Sample::Expected));
+        }
+        let targets = chart.y.iter().chain([&chart.x]).flat_map(|of| {
+            let text = |value| format!("{} {}", number::significant(value), of.quantity.unit);
+            of.targets.iter().map(move |it| text(it.0).trim().to_string())
+        });
+        let targets = distinct(targets).join(", ");
+        entries
+            .extend((!targets.is_empty()).then(|| (format!("target ({targets})"), Sample::Limit)));
+        if !chart.is_dense() {
+            entries.extend(drawn().find_map(|it| it.hollow).map(|it| (it.into(), Sample::Hollow)));
+            let is_disturbed = drawn().any(|it| it.is_disturbed);
+            entries.extend(is_disturbed.then(|| ("disturbed trials".into(), Sample::Crossed)));
+        }
+        entries
+    }
+}

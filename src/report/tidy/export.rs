@@ -1,0 +1,123 @@
+//! Writes the tidy table of a run as CSV files, with one that gives the unit of each column.
+
+use super::{Grain, Metric, Quantity, Role, Row, Setting, Table, grouped};
+use crate::csv_files::as_text;
+use crate::trial::Trial;
+use crate::{ReportError, files};
+use rayon::prelude::*;
+use std::collections::BTreeSet;
+use std::path::Path;
+
+const FILES: [(&str, Grain); 3] = [
+    ("trials.csv", Grain::Trial),
+    ("nodes.csv", Grain::Node),
+    ("intervals.csv", Grain::Seconds(1)),
+];
+
+type Flag = (&'static str, &'static str, fn(&Trial) -> bool);
+
+const FLAGS: [Flag; 4] = [
+    ("disturbed", "other processes or the hypervisor affected the trial", Trial::is_disturbed),
+    ("saturated", "the offered rate was not sustained", |it| it.saturated),
+    ("failing", "many operations were not acknowledged", Trial::is_failing),
+    ("cut", "the trial was interrupted", |it| it.cut),
+];
+
+struct Column<'a> {
+    role: &'static str,
+    quantity: Quantity,
+    field: Box<Field<'a>>,
+}
+
+/// The text of a column, given a trial of the table and one of its rows.
+type Field<'a> = dyn Fn(usize, &Row) -> Option<String> + Sync + 'a;
+
+/// Writes `tidy/` in the folder of the table's only run.
+pub(crate) fn write(dir: &Path, table: &Table<'_>) -> Result<(), ReportError> {
+    let folder = dir.join(files::TIDY);
+    std::fs::create_dir_all(&folder).map_err(ReportError::io("create", &folder))?;
+    let cells = grouped(0..table.records.len(), |row| table.records[*row].cell);
+    let counted = BTreeSet::from_iter(cells.iter().flat_map(|rows| table.counted(rows)));
+    let mut index = vec![["file", "column", "role", "unit", "description"].map(String::from)];
+    for (file, grain) in FILES {
+        let metrics = grain.metrics(&table.sources[0].run.trials);
+        let columns = columns(table, grain, &metrics, &counted);
+        let lines = |trial: usize| {
+            let fields = |row: &Row| {
+                Vec::from_iter(columns.iter().map(|it| (it.field)(trial, row).unwrap_or_default()))
+            };
+            Ok(encode(grain.rows(table, trial, &metrics)?.iter().map(fields)))
+        };
+        let lines: Result<Vec<_>, ReportError> =
+            (0..table.records.len()).into_par_iter().map(lines).collect();
+        let header = encode([columns.iter().map(|it| it.quantity.name.clone())]);
+        files::write_whole(&folder.join(file), &[header, lines?.concat()].concat())?;
+        index.extend(columns.iter().map(|Column { role, quantity: it, .. }| {
+            let unit = if it.scale() == 1.0 { it.unit.as_str() } else { "share" };
+            [file, &it.name, role, unit, &it.title].map(String::from)
+        }));
+    }
+    files::write_whole(&folder.join("columns.csv"), &encode(index))
+}
+
+fn columns<'a>(
+    table: &'a Table<'_>,
+    grain: Grain,
+    metrics: &'a [Metric],
+    counted: &'a BTreeSet<usize>,
+) -> Vec<Column<'a>> {
+    let mut all = Vec::<Column<'a>>::new();
+    let mut add = |role, quantity: Quantity, field: Box<Field<'a>>| {
+        if all.iter().all(|it| it.quantity.name != quantity.name) {
+            all.push(Column { role, quantity, field });
+        }
+    };
+    let trial = move |row: usize| table.records[row].trial;
+    for setting in &table.settings.0 {
+        add("setting", setting.quantity(), Box::new(move |row, _| level(setting, row)));
+    }
+    let counts = Quantity::new("counted", "the trial counts in tables and figures", "");
+    add("flag", counts, Box::new(move |row, _| Some(counted.contains(&row).to_string())));
+    if grain == Grain::Trial {
+        for (name, about, of) in FLAGS {
+            let field = move |row, _: &Row| Some(of(trial(row)).to_string());
+            add("flag", Quantity::new(name, about, ""), Box::new(field));
+        }
+    } else {
+        add("key", grain.key(), Box::new(|_, row| Some(row.key.clone())));
+    }
+    if matches!(grain, Grain::Seconds(_)) {
+        let partial = Quantity::new("partial", "the trial ended within the interval", "");
+        add("flag", partial, Box::new(|_, row| Some(row.is_partial.to_string())));
+    }
+    for (place, metric) in metrics.iter().enumerate() {
+        add("metric", metric.quantity.clone(), Box::new(move |_, it| it.values[place].map(digits)));
+        if table.records.iter().any(|it| metric.predicted(it.trial).is_some()) {
+            let Quantity { name, title, unit, .. } = &metric.quantity;
+            let field = move |row, _: &Row| Some(digits(metric.predicted(trial(row))?.value));
+            let quantity = Quantity::new(&format!("{name}.predicted"), title, unit);
+            add("prediction", quantity, Box::new(field));
+        }
+    }
+    all
+}
+
+fn level(setting: &Setting, row: usize) -> Option<String> {
+    let level = setting.at(row)?;
+    let number = level.number.filter(|_| setting.is_numeric && setting.role != Role::Repeat);
+    Some(number.map_or_else(|| level.text.clone(), |it| it.to_string()))
+}
+
+/// Twelve significant digits, which hides the rounding of binary fractions.
+pub(crate) fn digits(value: f64) -> String {
+    (format!("{value:.11e}").parse().unwrap_or(value) + 0.0).to_string()
+}
+
+/// Rows of equal length as CSV, in which no text is a formula.
+pub(crate) fn encode(rows: impl IntoIterator<Item = impl IntoIterator<Item = String>>) -> Vec<u8> {
+    let mut writer = csv::Writer::from_writer(Vec::new());
+    for row in rows {
+        writer.write_record(row.into_iter().map(as_text)).expect("the rows are equally long");
+    }
+    writer.into_inner().expect("writing to memory does not fail")
+}

@@ -1,0 +1,132 @@
+//! The tidy table: a row for each trial, a column for each setting and each metric.
+//!
+//! `tidy/*.csv` and all figures are made from it. A trial has further rows for each of its nodes,
+//! seconds or percentiles; [`Grain`] selects them. Settings are computed for all rows at once, and
+//! metrics on demand. A trial's metrics come from the catalogue, like those of the text tables.
+
+mod export;
+mod grain;
+mod label;
+mod nodes;
+mod seconds;
+mod settings;
+mod spec;
+
+pub(crate) use export::{digits, encode, write};
+pub(crate) use grain::{Grain, Metric, Quantity, Row, TAIL_TICKS};
+pub(crate) use label::amount;
+pub(crate) use settings::{Level, Place, Role, Setting, Settings};
+
+use crate::group::{Group, deciding};
+use crate::trial::{SIMULATION, Trial};
+use crate::{ReportError, Run};
+use serde_json::Value;
+use std::collections::HashMap;
+use std::path::Path;
+
+/// A run with its folder and its experiment file.
+pub(crate) struct Source<'a> {
+    pub dir: &'a Path,
+    pub run: &'a Run,
+    pub spec: Value,
+}
+
+/// One trial.
+pub(crate) struct Record<'a> {
+    /// Its run, as an index into [`Table::sources`].
+    pub source: usize,
+    /// The same for all repeats of a cell in one run.
+    pub cell: usize,
+    pub trial: &'a Trial,
+}
+
+pub(crate) struct Table<'a> {
+    pub sources: Vec<Source<'a>>,
+    pub records: Vec<Record<'a>>,
+    pub settings: Settings,
+}
+
+impl<'a> Source<'a> {
+    pub fn new(dir: &'a Path, run: &'a Run) -> Result<Self, ReportError> {
+        Ok(Self { dir, run, spec: spec::read(dir)? })
+    }
+
+    pub fn is_simulated(&self) -> bool {
+        self.run.info.backend == SIMULATION
+    }
+
+    /// The first of its experiment, its folder and its path that no other run has.
+    fn name(&self, all: &[Self]) -> String {
+        let folder = self.dir.file_name();
+        let experiment = &self.run.info.experiment;
+        let name = if all.iter().filter(|it| it.run.info.experiment == *experiment).count() == 1 {
+            experiment.clone()
+        } else if all.iter().filter(|it| it.dir.file_name() == folder).count() == 1 {
+            folder.unwrap_or(self.dir.as_os_str()).display().to_string()
+        } else {
+            self.dir.display().to_string()
+        };
+        let stands_out = self.is_simulated() && !all.iter().all(Self::is_simulated);
+        if stands_out { format!("{name} (simulated)") } else { name }
+    }
+}
+
+impl<'a> Table<'a> {
+    pub fn of(sources: Vec<Source<'a>>) -> Self {
+        let trials = sources.iter().enumerate();
+        let trials = Vec::from_iter(
+            trials.flat_map(|(source, it)| it.run.trials.iter().map(move |trial| (source, trial))),
+        );
+        let places = Vec::from_iter(trials.iter().map(|&(run, trial)| Place {
+            run,
+            id: &trial.id,
+            cell: &trial.cell,
+            records: trial.records,
+        }));
+        let runs = Vec::from_iter(sources.iter().map(|it| (it.name(&sources), &it.spec)));
+        let settings = Settings::of(&runs, &places);
+        let (axes, mut cells) = (Vec::from_iter(settings.axes()), HashMap::new());
+        let records = Vec::from_iter(trials.iter().enumerate().map(|(row, &(source, trial))| {
+            let next = cells.len();
+            let cell = *cells.entry(Setting::key(&axes, row)).or_insert(next);
+            Record { source, cell, trial }
+        }));
+        Self { sources, records, settings }
+    }
+
+    pub fn trials(&self, rows: &[usize]) -> Vec<&'a Trial> {
+        rows.iter().map(|row| self.records[*row].trial).collect()
+    }
+
+    /// The rows of one cell, as the text tables group them.
+    pub fn group(&self, rows: &[usize]) -> Group<'a> {
+        let all = self.trials(rows);
+        let disturbed = all.iter().filter(|it| it.is_disturbed()).count();
+        Group { cell: &all[0].cell, trials: deciding(&all), all, disturbed }
+    }
+
+    /// Of the rows of one cell, those that count.
+    pub fn counted(&self, rows: &[usize]) -> Vec<usize> {
+        let mut kept = deciding(&self.trials(rows)).into_iter().peekable();
+        let is_kept = |row: &usize| {
+            kept.next_if(|trial| std::ptr::eq(*trial, self.records[*row].trial)).is_some()
+        };
+        rows.iter().copied().filter(is_kept).collect()
+    }
+}
+
+/// Groups items with equal keys, in the order of first appearance and in linear time.
+pub(crate) fn grouped<T, K: std::hash::Hash + Eq>(
+    items: impl IntoIterator<Item = T>,
+    key: impl Fn(&T) -> K,
+) -> Vec<Vec<T>> {
+    let (mut places, mut groups) = (HashMap::new(), Vec::<Vec<T>>::new());
+    for item in items {
+        let place = *places.entry(key(&item)).or_insert(groups.len());
+        if place == groups.len() {
+            groups.push(Vec::new());
+        }
+        groups[place].push(item);
+    }
+    groups
+}

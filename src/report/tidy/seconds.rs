@@ -1,0 +1,122 @@
+//! A row for each interval of a trial, all of one width.
+//!
+//! A trial records tenths of a second near a fault. Their counts add up, but their percentiles do
+//! not, so those come from the histograms of whole seconds. A run without these has none there.
+
+use super::grain::{includes, of_kind, sum};
+use super::{Quantity, Row};
+use crate::derived::is_kind_name;
+use crate::hlog::Lines;
+use crate::trial::{Interval, Trial};
+use crate::verdict::ALL;
+use crate::{ReportError, files, intervals, number, verdict};
+use std::collections::BTreeMap;
+use std::path::Path;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Statistic {
+    Rate,
+    FailedRate,
+    FailedShare,
+    Max,
+    Mean,
+    Percentile(f64),
+}
+
+/// Reads `rate`, `read.rate` or `all.p99` as a kind of operation and a statistic.
+fn parse(name: &str) -> Option<(&str, Statistic)> {
+    let (kind, rest) = name.split_once('.').filter(|it| is_kind_name(it.0)).unwrap_or((ALL, name));
+    let statistic = match rest {
+        "rate" => Statistic::Rate,
+        "failed_rate" => Statistic::FailedRate,
+        "failed" => Statistic::FailedShare,
+        "max" => Statistic::Max,
+        "mean" => Statistic::Mean,
+        _ => {
+            let percentile = rest.strip_prefix('p')?.parse().ok();
+            Statistic::Percentile(percentile.filter(|it| (0.0..=100.0).contains(it))?)
+        }
+    };
+    Some((kind, statistic))
+}
+
+pub(super) fn names(kind: &str) -> Vec<String> {
+    let prefix = if kind == ALL { String::new() } else { format!("{kind}.") };
+    let counts = ["rate", "failed_rate", "failed"].map(|it| format!("{prefix}{it}"));
+    [counts, ["p50", "p99", "max"].map(|it| format!("{kind}.{it}"))].concat()
+}
+
+pub(super) fn quantity(name: &str) -> Option<Quantity> {
+    let (kind, statistic) = parse(name)?;
+    let (what, unit) = match statistic {
+        Statistic::Rate if kind == ALL => ("total throughput".into(), "op/s"),
+        Statistic::Rate => ("throughput".into(), "op/s"),
+        Statistic::FailedRate => ("failures".into(), "op/s"),
+        Statistic::FailedShare => ("failed".into(), "%"),
+        Statistic::Max => ("max latency".into(), "ms"),
+        Statistic::Mean => ("mean latency".into(), "ms"),
+        Statistic::Percentile(it) => (number::percentile(it), "ms"),
+    };
+    Some(Quantity::new(name, &of_kind(kind, &what), unit))
+}
+
+pub(super) fn rows(
+    dir: &Path,
+    trial: &Trial,
+    width_s: u32,
+    metrics: &[&str],
+) -> Result<Vec<Row>, ReportError> {
+    let (width, mut bins) = (u64::from(width_s), BTreeMap::<u64, Vec<&Interval>>::new());
+    for interval in trial.series.iter().filter(|it| it.second < trial.measured_s) {
+        bins.entry(interval.second as u64 / width * width).or_default().push(interval);
+    }
+    let path = dir.join(files::TRIALS).join(&trial.id).join(intervals::FILES[0]);
+    let log = if path.is_file() { Lines::read(&path)? } else { Lines::default() };
+    let mut rows = Vec::new();
+    for (start, parts) in bins {
+        let length_s = (trial.measured_s - start as f64).min(width as f64);
+        let (mut decoded, mut values) = (None, Vec::new());
+        for (kind, statistic) in metrics.iter().filter_map(|name| parse(name)) {
+            let value = match recorded(&parts, length_s, kind, statistic) {
+                Some(value) => value,
+                None => {
+                    if decoded.is_none() {
+                        decoded = Some(log.decode(start..start + width)?);
+                    }
+                    let own = decoded.iter().flatten().filter(|it| includes(kind, &it.0));
+                    let all = sum(own.map(|it| &it.1));
+                    match statistic {
+                        _ if all.is_empty() => f64::NAN,
+                        Statistic::Percentile(it) => verdict::at(&all, it) / 1e3,
+                        _ => all.mean() / 1e3,
+                    }
+                }
+            };
+            values.push(value.is_finite().then_some(value));
+        }
+        let (key, is_partial) = (start.to_string(), length_s < 0.99 * width as f64);
+        rows.push(Row { key, at: start as f64, values, predicted: None, is_partial });
+    }
+    Ok(rows)
+}
+
+/// The value from the trial's own series; NaN if there is none. None: it takes the histograms.
+fn recorded(parts: &[&Interval], length_s: f64, kind: &str, statistic: Statistic) -> Option<f64> {
+    let mut own = Vec::from_iter(parts.iter().filter(|it| it.kind == kind));
+    if own.is_empty() {
+        own.extend(parts.iter().filter(|it| includes(kind, &it.kind)));
+    }
+    let served = own.iter().map(|it| it.acknowledged).sum::<u64>() as f64;
+    let failed = own.iter().map(|it| it.failed + it.unknown).sum::<u64>() as f64;
+    Some(match (statistic, &own[..]) {
+        (_, []) => f64::NAN,
+        (Statistic::Rate, _) => served / length_s,
+        (Statistic::FailedRate, _) => failed / length_s,
+        (Statistic::FailedShare, _) => failed / (served + failed),
+        _ if served == 0.0 => f64::NAN,
+        (Statistic::Max, _) => own.iter().map(|it| it.response_max_us).max()? as f64 / 1e3,
+        (Statistic::Percentile(50.0), [one]) => one.response_p50_us as f64 / 1e3,
+        (Statistic::Percentile(99.0), [one]) => one.response_p99_us as f64 / 1e3,
+        _ => return None,
+    })
+}
