@@ -37,3 +37,5 @@ faults:
   - kill: {node: 2, at_s: 0, restart_after_s: 11}
 matrix:
   rate: [0.2, 10, 1000]
+figures:
+  - {x: differing_keys, y: [comparison_bytes, repaired_records]}

@@ -28,3 +28,5 @@ matrix:
 measure: [messages, staleness, detection]
 faults:
   - kill: {node: 3, at_s: 1, restart_after_s: 3, every_s: 7, jitter_s: 0.2}
+figures:
+  - {y: [messages_per_operation, bytes_per_operation, detection_time_s, stale_reads], by: backend}

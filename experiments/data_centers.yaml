@@ -32,3 +32,5 @@ matrix:
     - [local_quorum, each_quorum]
     - [quorum, quorum]
     - [each_quorum, each_quorum]
+figures:
+  - {y: [read.p50, write.p50, stale_reads, failed]}

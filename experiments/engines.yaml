@@ -37,3 +37,5 @@ matrix:
       request_distribution: uniform
       field_count: 1
       field_length: 100
+figures:
+  - {kind: bars, x: workload, y: [rate, memory_mib], columns: 1}

@@ -27,3 +27,7 @@ faults:
   - kill: {node: 1, at_s: 1, restart_after_s: 15, every_s: 30, jitter_s: 1}
 matrix:
   nodes: [10, 30, 100, 300, 1000]
+figures:
+  - x: nodes
+    y: [membership_messages_per_node_s, bytes_per_node_s, detected_by_all_s, rounds_to_inform_all]
+    rename: {membership_messages_per_node_s: messages per node, bytes_per_node_s: traffic per node}

@@ -23,3 +23,5 @@ faults:
 repeats: 3
 matrix:
   quorum: [[2, 2], [1, 3]]
+figures:
+  - {kind: timeline, y: [write.p50, write.p90]}

@@ -33,3 +33,5 @@ matrix:
     - {name: c_10000000, base: c, field_count: 1, field_length: 100, record_count: 10000000}
     - {name: a_large_values, base: a, field_count: 1, field_length: 10000, record_count: 100000}
     - {name: c_large_values, base: c, field_count: 1, field_length: 10000, record_count: 100000}
+figures:
+  - {x: records, y: [rate, cpu_us_per_op, memory_mib], x_scale: log, columns: 1}

@@ -28,3 +28,5 @@ faults:
 repeats: 2
 matrix:
   strategies.handoff: [coordinator, neighbour, none]
+figures:
+  - {y: [diverged_keys, stale_reads, lost_writes, cpu_us_per_op]}

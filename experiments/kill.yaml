@@ -27,3 +27,5 @@ matrix:
   strategies.detection:
     - heartbeat: {interval_ms: 100, suspect_after_ms: 500, down_after_ms: 1000}
     - phi_accrual: {threshold: 8, min_interval_ms: 20, first_interval_ms: 100}
+figures:
+  - {y: [detection_time_s, failed, read.p99, write.p99]}

@@ -21,3 +21,5 @@ measure: [storage]
 repeats: 3
 matrix:
   workload.field_length: [1000, 10000]
+figures:
+  - {kind: bars, y: [cpu_us_per_op, rate]}

@@ -23,3 +23,5 @@ faults:
   - disk: {node: 3, bytes_per_s: 2000000, at_s: 0}
 matrix:
   rate: [1500, 3000, 4500]
+figures:
+  - {x: offered_per_s, y: [rate, failed, write.p99, memory_mib]}

@@ -26,3 +26,5 @@ faults:
 repeats: 2
 matrix:
   quorum: [[1, 1], [2, 2], [1, 3]]
+figures:
+  - {y: [read.failed, write.failed, stale_reads, broken_linearizability]}

@@ -5,7 +5,8 @@
 #
 # Expected: more tokens or more slots per node give better balance. `balance: all` deals every
 # replica evenly, so 256 slots are enough. Each strategy moves about a ninth of the replicas; with few
-# vnodes that share varies from ring to ring. `quorate plan` computes placements of larger clusters.
+# vnodes that share varies from ring to ring.
+# `quorate cluster plan` previews a join or a leave of a running cluster.
 name: partitioning
 question: Which partitioning spreads data most evenly, and what does a join cost?
 answer: {highest: balance}

@@ -34,3 +34,5 @@ matrix:
 measure: [prediction]
 faults:
   - link: {delay: lnkd_disk * 30, ordered: false, at_s: 0}
+figures:
+  - {x: after_ms, y: fresh, x_scale: log, title: Write visibility}

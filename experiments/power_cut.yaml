@@ -18,3 +18,5 @@ faults:
 matrix:
   engine.lsm.sync: [always, interval, never]
 repeats: 5
+figures:
+  - {y: [insert.p50, lost_writes]}

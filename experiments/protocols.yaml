@@ -30,3 +30,5 @@ matrix:
     - http
     - redis_cluster: {replicas: 2, wait_replicas: 1, wait_aof: true, pipeline: false}
     - redis_cluster: {replicas: 1, wait_replicas: 1, wait_aof: true}
+figures:
+  - {kind: bars, y: rate}

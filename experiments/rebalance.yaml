@@ -31,3 +31,5 @@ faults:
 repeats: 3
 matrix:
   strategies.partitioning: [vnodes, hash_slots]
+figures:
+  - {y: [moving_time_s, streamed_mib, moving_p99_ms, moving_max_ms]}

@@ -26,3 +26,5 @@ faults:
   - kill: {node: 2, at_s: 2, restart_after_s: 2, every_s: 7}
   - partition: {shape: halves, at_s: 6, for_s: 2}
   - partition: {shape: node, node: 4, at_s: 13, for_s: 2}
+figures:
+  - {y: [broken_linearizability, lost_updates, lost_writes, failed]}

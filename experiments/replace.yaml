@@ -25,3 +25,5 @@ faults:
 repeats: 3
 matrix:
   quorum: [[3, 1], [2, 2], [1, 3]]
+figures:
+  - {y: [read.failed, write.failed, lost_writes, cpu_us_per_op]}

@@ -30,3 +30,5 @@ with_hosts:
   network: null
   disk: null
   phases: {settle_s: 1, warm_up_s: 3, measure_s: 20}
+figures:
+  - {x: nodes, y: [rate, read.p99], columns: 1}

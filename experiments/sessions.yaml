@@ -24,3 +24,5 @@ faults:
 repeats: 3
 matrix:
   quorum: [[1, 1], [1, 2], [2, 1], [2, 2], [1, 3], [3, 1]]
+figures:
+  - {y: [broken_read_your_writes, broken_monotonic_reads, stale_reads, rate]}

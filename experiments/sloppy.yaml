@@ -27,3 +27,5 @@ faults:
 repeats: 3
 matrix:
   replication.sloppy: [false, true]
+figures:
+  - {y: [write.failed, read.failed, stale_reads, lost_writes]}

@@ -25,3 +25,5 @@ matrix:
     - {mode: closed, outstanding: 32}
 faults:
   - pause: {node: 1, at_s: 2, every_s: 5, for_s: 0.5}
+figures:
+  - {kind: tail, y: read}

@@ -24,3 +24,5 @@ phases: {settle_s: 0.5, warm_up_s: 1, measure_s: 5}
 repeats: 3
 matrix:
   target: [quorate, redis, etcd]
+figures:
+  - {kind: bars, y: [cpu_us_per_op, rate]}

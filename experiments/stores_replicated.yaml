@@ -30,3 +30,5 @@ matrix:
     - redis_cluster: {replicas: 2, wait_replicas: 1, wait_aof: true}
     - redis_cluster: {replicas: 2, sync: interval}
     - etcd
+figures:
+  - {kind: bars, y: rate}
