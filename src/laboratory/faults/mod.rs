@@ -47,6 +47,7 @@ pub struct Timeline<'a> {
     faults: &'a [Fault],
     steps: Vec<Step>,
     next: usize,
+    measure_s: f64,
     /// Faults that are there, by their place in the list, and their windows.
     active: Vec<(usize, FaultWindow)>,
     ended: Vec<FaultWindow>,
@@ -79,6 +80,7 @@ impl<'a> Timeline<'a> {
             faults,
             steps: schedule::steps(faults, measure_s, seed),
             next: 0,
+            measure_s,
             active: Vec::new(),
             ended: Vec::new(),
             dispatcher: Dispatcher::new(faults),
@@ -106,15 +108,17 @@ impl<'a> Timeline<'a> {
     }
 
     /// Injects the faults of links, disks, clocks and processors that are there from the start and
-    /// for a second or more. They take some milliseconds to arrive. A closed loop would meanwhile
-    /// make more requests than in all the slow rest of the trial. False if there is none.
+    /// for a second or to the end. They take some milliseconds to arrive, or longer on a busy
+    /// machine. A closed loop would meanwhile make more requests than in all the slow rest of the
+    /// trial. False if there is none.
     ///
     /// # Errors
     /// If a node does not follow an order.
     pub fn begin_early(&mut self, cluster: &mut Cluster) -> Result<bool, Error> {
+        let soon_s = self.measure_s.min(1.0);
         let is_early = |step: &Step| {
             let fault = &self.faults[step.fault];
-            let ends_soon = |it: &Step| it.fault == step.fault && !it.begins && it.at_s < 1.0;
+            let ends_soon = |it: &Step| it.fault == step.fault && !it.begins && it.at_s < soon_s;
             let is_condition = fault.needs_orders() || matches!(fault, Fault::Cpu(_));
             step.at_s == 0.0 && is_condition && !self.steps.iter().any(ends_soon)
         };

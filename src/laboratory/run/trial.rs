@@ -38,7 +38,7 @@ const SKEW_DRAWS: u64 = 2_000_000;
 /// More than the client waits after the deadline of a request.
 const ANSWER_GRACE: Duration = Duration::from_secs(2);
 
-/// So long before a closed loop is measured, its faults at 0 s begin.
+/// Faults at 0 s begin so long before a closed loop, or a load without a warm-up, is measured.
 const LEAD_S: f64 = 0.05;
 
 /// What a trial needs besides its plan.
@@ -103,7 +103,8 @@ impl<'a> Backend for Processes<'a> {
         timeline.convergence = Convergence::new(self.planned, self.faults, measure_s);
         let before = (warm_up_s == 0.0).then(|| self.cluster.counters());
         let is_closed = self.planned.cell.mode.is_closed();
-        if is_closed && warm_up_s < LEAD_S && timeline.begin_early(self.cluster)? {
+        let has_load = self.planned.cell.mode != Mode::Idle;
+        if has_load && warm_up_s < LEAD_S && timeline.begin_early(self.cluster)? {
             std::thread::sleep(Duration::from_secs_f64(LEAD_S));
         }
         let load = Generators::start(self.cluster, self.planned, self.phases, &edges_s)?;
