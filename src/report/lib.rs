@@ -31,7 +31,7 @@
 //! # Caveats: what is left out, and what it would take
 //!
 //! * Results of two backends are compared by their medians alone.
-//! * A run is read into memory whole, about 200 KiB per trial.
+//! * A run is read into memory whole, about 200 KiB for each histogram of each trial.
 
 pub mod amplification;
 pub mod answer;

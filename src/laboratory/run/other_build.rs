@@ -262,7 +262,7 @@ fn run_in(of: &Path) -> Option<PathBuf> {
 
 /// A specification without what stands at its default.
 fn brief(spec: &Experiment) -> Value {
-    let silent: Spec = serde_yaml::from_str("{name: '', question: ''}").expect("all else may lack");
+    let silent = Experiment::from_yaml("{name: '', question: ''}").expect("all else may lack");
     let mut found = without(json!(spec), &json!(silent));
     // A workload's blocks are read whole or not at all.
     if let Some(Value::Object(workload)) = found.get_mut("workload")
