@@ -5,7 +5,7 @@ mod overrides;
 
 use overrides::{Flags, Variables};
 use quorate_config::{Address, NodeSetup, Override, Sources};
-use quorate_server::{Security, UnderTest};
+use quorate_server::{Security, StartOptions, UnderTest};
 use rustix::process::{Pid, getppid};
 use std::env;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
@@ -41,6 +41,9 @@ pub struct Args {
     /// For experiments and tests: this node has never run, so it need not wait for open writes.
     #[arg(long, hide = true)]
     first_start: bool,
+    /// For experiments: this node last ran on the same data folder, or started over a second ago.
+    #[arg(long, hide = true)]
+    at_once: bool,
     /// Exit when the parent process exits. Given a process id, refuse to start unless it is still
     /// the parent, and take no settings from the variables inherited from it.
     #[arg(long, value_name = "PID", num_args = 0..=1, require_equals = true)]
@@ -70,7 +73,9 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
         let address = default_redis(&sources.load_setup()?);
         sources.overrides.push(Override::new("listen.redis", address.map(String::from)));
     }
-    serve(sources, args.log_json, UnderTest { allow_faults, power_cuts, first_start })
+    let mut start = StartOptions::from(UnderTest { allow_faults, power_cuts, first_start });
+    start.at_once |= args.at_once;
+    serve(sources, args.log_json, start)
 }
 
 /// Always on loopback, wherever the other ports are: a firewall may know only those.
@@ -99,11 +104,15 @@ fn summary(config: &NodeSetup) -> String {
     format!("{}, {}{redis}, data {}", config.id, ports.unwrap_or_default(), config.data.display())
 }
 
-pub(super) fn run_node(file: &Path, log_json: bool, test: UnderTest) -> anyhow::Result<ExitCode> {
-    serve(Sources::from_file(file), log_json, test)
+pub(super) fn run_node(
+    file: &Path,
+    log_json: bool,
+    start: StartOptions,
+) -> anyhow::Result<ExitCode> {
+    serve(Sources::from_file(file), log_json, start)
 }
 
-fn serve(mut sources: Sources, log_json: bool, test: UnderTest) -> anyhow::Result<ExitCode> {
+fn serve(mut sources: Sources, log_json: bool, start: StartOptions) -> anyhow::Result<ExitCode> {
     sources.machine_bytes = quorate_platform::memory_bytes();
     let config = sources.load_setup()?;
     let log = log::start(log::filter(config.cluster.log.as_deref())?, log_json);
@@ -131,7 +140,7 @@ fn serve(mut sources: Sources, log_json: bool, test: UnderTest) -> anyhow::Resul
         }
         Ok(())
     })?;
-    quorate_server::run_setup(config, test, security, Box::pin(stop_signal()))?;
+    quorate_server::run_setup(config, start, security, Box::pin(stop_signal()))?;
     Ok(ExitCode::SUCCESS)
 }
 

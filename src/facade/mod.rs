@@ -116,10 +116,10 @@ pub mod report {
 /// A node with its sockets, threads and storage.
 pub mod server {
     pub use quorate_server::{
-        BOOTSTRAPPED, CHECKPOINT, ENGINE, IdentityError, STREAMED, Security, ServeError, UnderTest,
-        check, check_location, checkpoint_of, client_key, cluster_id, copy_identity,
-        holds_first_format, is_first_format, mark_incomplete, mark_restored, migrate, run_setup,
-        run_with,
+        BOOTSTRAPPED, CHECKPOINT, ENGINE, IdentityError, STREAMED, Security, ServeError,
+        StartOptions, UnderTest, check, check_location, checkpoint_of, client_key, cluster_id,
+        copy_identity, holds_first_format, is_first_format, mark_incomplete, mark_restored,
+        migrate, run_setup, run_with,
     };
 
     /// Runs a node on the calling thread until `stop` completes.

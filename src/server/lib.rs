@@ -91,7 +91,7 @@ pub use migration::migrate;
 pub use migration::{holds_first_format, is_first_format, mark_restored};
 pub use quorate_protocol::storage::{BOOTSTRAPPED, CHECKPOINT, STREAMED, client_key};
 pub use security::Security;
-pub use start::{ServeError, UnderTest, check, run, run_setup, run_with};
+pub use start::{ServeError, StartOptions, UnderTest, check, run, run_setup, run_with};
 
 use std::time::Duration;
 

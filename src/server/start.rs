@@ -108,6 +108,22 @@ pub struct UnderTest {
     pub first_start: bool,
 }
 
+/// What the program that starts a node knows about this start.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct StartOptions {
+    pub test: UnderTest,
+    /// The node last ran on this same data folder, or started over a second ago. So it need not
+    /// wait for the next second to get a new incarnation.
+    pub at_once: bool,
+}
+
+impl From<UnderTest> for StartOptions {
+    fn from(test: UnderTest) -> Self {
+        StartOptions { test, at_once: test.first_start }
+    }
+}
+
 /// Runs a node until `stop` completes, then stops it gracefully. Blocks, with a runtime of its own.
 ///
 /// # Errors
@@ -132,7 +148,7 @@ pub fn run_with(
     security: Arc<Security>,
     stop: std::pin::Pin<Box<dyn Future<Output = ()> + '_>>,
 ) -> Result<(), ServeError> {
-    run_setup(config.into(), test, security, stop)
+    run_setup(config.into(), test.into(), security, stop)
 }
 
 /// Like [`run_with`], with the settings that [`NodeConfig`] cannot hold.
@@ -141,7 +157,7 @@ pub fn run_with(
 /// As [`run_with`].
 pub fn run_setup(
     config: NodeSetup,
-    test: UnderTest,
+    options: StartOptions,
     security: Arc<Security>,
     mut stop: std::pin::Pin<Box<dyn Future<Output = ()> + '_>>,
 ) -> Result<(), ServeError> {
@@ -164,7 +180,7 @@ pub fn run_setup(
     let result = runtime.block_on(async {
         // A node that joins may have to wait for the others.
         let running = tokio::select! {
-            running = Running::start(config, test, security) => running?,
+            running = Running::start(config, options, security) => running?,
             () = &mut stop => return Ok(()),
         };
         running.until(stop).await
@@ -296,10 +312,10 @@ fn log_addresses(config: &NodeConfig) {
 impl Running {
     async fn start(
         config: NodeSetup,
-        test: UnderTest,
+        StartOptions { test, at_once }: StartOptions,
         security: Arc<Security>,
     ) -> Result<Running, ServeError> {
-        if !test.first_start {
+        if !at_once {
             super::incarnation::wait_until_unused(&config.data).await;
         }
         let mut listeners = prepare(&config, &security).await?;

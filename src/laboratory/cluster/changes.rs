@@ -102,7 +102,7 @@ impl Cluster {
         host.wait(lost.process.number)?;
         host.remove_dir(host.folder(&self.dir).join(lost.member.id.to_string()))?;
         let offset = host.file_length(lost.process.launch.log.clone())?;
-        lost.restart()?;
+        lost.restart(false)?;
         Ok(Moving::To { log: lost.log.clone(), offset })
     }
 

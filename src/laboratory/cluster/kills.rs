@@ -57,6 +57,7 @@ impl Cluster {
             let node = &mut self.nodes[id.0 as usize - 1];
             add(&mut node.earlier, &counted);
             (node.spent, node.killed, node.last) = (spent, true, None);
+            node.started_by.get_or_insert_with(Instant::now);
             dead.push(id);
         }
         dead

@@ -115,6 +115,7 @@ impl Cluster {
         for index in 0..self.nodes.len() {
             loop {
                 if self.nodes[index].has_left || self.nodes[index].is_ready() {
+                    self.nodes[index].started_by.get_or_insert_with(Instant::now);
                     break;
                 }
                 self.check()?;
@@ -255,7 +256,7 @@ impl Cluster {
     /// Starts a node that was ended, counted from 1, again on its data. No effect on one that runs.
     pub fn restart(&mut self, node: u16) -> Result<(), Error> {
         match self.nodes.get_mut(node as usize - 1) {
-            Some(node) if node.killed => node.restart(),
+            Some(node) if node.killed => node.restart(true),
             _ => Ok(()),
         }
     }
@@ -270,7 +271,7 @@ impl Cluster {
             self.end(id.0 as u16, Signal::KILL);
         }
         for node in self.nodes.iter_mut().filter(|node| node.killed && !node.has_left) {
-            node.restart()?;
+            node.restart(true)?;
         }
         match self.wait_ready(stop) {
             // All run, but one still receives data. The trial counts.

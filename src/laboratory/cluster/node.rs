@@ -10,11 +10,20 @@ use rustix::process::Signal;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 /// As many lines of a dead node's log go into the error message.
 const LOG_LINES: usize = 12;
 /// They are looked for in this many bytes at its end.
 const LOG_BYTES: u64 = 64 << 10;
+
+/// Keeps a node from delaying its start by up to a second, which would count as recovery time.
+const AT_ONCE: &str = "--at-once";
+
+/// Whether a restart cannot repeat the incarnation of a process that had started so long ago.
+fn may_start_at_once(keeps_disk: bool, ago: Option<Duration>) -> bool {
+    keeps_disk || ago.is_some_and(|it| it >= Duration::from_secs(1))
+}
 
 /// A process on some host. Dropping it kills it and waits for its end.
 #[derive(Debug)]
@@ -75,13 +84,27 @@ pub(super) struct Node {
     pub last: Option<(BTreeMap<String, f64>, Usage)>,
     /// What processes of this node that were killed had used.
     pub spent: Usage,
+    /// When its latest process was first known to be past its start.
+    pub started_by: Option<Instant>,
 }
 
 impl Node {
     pub fn new(member: Member, process: Process, log: PathBuf, is_ours: bool) -> Node {
         let (earlier, spent) = (BTreeMap::new(), Usage::default());
         let (ended, killed, has_left, last) = (None, false, false, None);
-        Node { member, process, log, is_ours, ended, killed, has_left, earlier, last, spent }
+        Node {
+            member,
+            process,
+            log,
+            is_ours,
+            ended,
+            killed,
+            has_left,
+            earlier,
+            last,
+            spent,
+            started_by: None,
+        }
     }
 
     pub fn host(&self) -> &Arc<Host> {
@@ -103,7 +126,13 @@ impl Node {
         }
     }
 
-    pub fn restart(&mut self) -> Result<(), Error> {
+    pub fn restart(&mut self, keeps_disk: bool) -> Result<(), Error> {
+        let ago = self.started_by.take().map(|it| it.elapsed());
+        if self.is_ours {
+            let arguments = &mut self.process.launch.arguments;
+            arguments.retain(|it| it != AT_ONCE);
+            arguments.extend(may_start_at_once(keeps_disk, ago).then(|| AT_ONCE.into()));
+        }
         self.process.restart()?;
         (self.ended, self.killed) = (None, false);
         Ok(())
@@ -143,5 +172,17 @@ pub(super) fn metrics(host: &Host, member: Member) -> String {
     match host.http_get(member.http, "/metrics".into(), PROBE_LIMIT) {
         Ok((200, page)) => page,
         _ => String::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_disk_that_is_lost_right_after_a_start_delays_the_restart() {
+        let ages = [None, Some(999), Some(1_000)].map(|ms| ms.map(Duration::from_millis));
+        assert_eq!(ages.map(|ago| may_start_at_once(true, ago)), [true; 3]);
+        assert_eq!(ages.map(|ago| may_start_at_once(false, ago)), [false, false, true]);
     }
 }
