@@ -19,6 +19,8 @@ pub struct Backlog {
     failed: Flow,
     /// Operations of the measured phase that got no answer at all.
     unanswered: u64,
+    /// Answers that came after the measured phase only because their request was sent late.
+    pub held_back: u64,
     /// How many failed ones were still in flight at the end, and the sum of their waits.
     doomed: (u64, u64),
     /// The same of the acknowledged ones that were due in each slice.
@@ -64,6 +66,7 @@ fn judge(parts: &[Backlog], mut due: u64, end_ns: u64) -> (bool, bool) {
     for part in parts {
         measured_ns = end_ns.saturating_sub(part.from_ns);
         all.add(&part.served);
+        due = due.saturating_sub(part.held_back);
         if part.may_queue(measured_ns) {
             all.add(&part.failed);
             all.errors += part.unanswered;
@@ -79,7 +82,17 @@ impl Backlog {
     pub fn new(from_ns: u64) -> Backlog {
         let (served, failed, unanswered, doomed, longest, near_failure) = Default::default();
         let slices = [(0, 0); SLICES];
-        Backlog { from_ns, served, failed, unanswered, doomed, slices, longest, near_failure }
+        Backlog {
+            from_ns,
+            held_back: 0,
+            served,
+            failed,
+            unanswered,
+            doomed,
+            slices,
+            longest,
+            near_failure,
+        }
     }
 
     /// `waited`: from the intended start until the answer.

@@ -102,8 +102,6 @@ pub struct Recorder {
     tenth: u64,
     /// Acknowledgements during the measured phase, also of what was asked before it.
     served: u64,
-    /// Answers that came after the measured phase only because their request was sent late.
-    held_back: u64,
     /// None: they are not kept.
     ended: Option<Ended>,
     /// That of the writes, and that of the reads.
@@ -141,7 +139,6 @@ impl Recorder {
             steps: Steps::default(),
             tenth: 0,
             served: 0,
-            held_back: 0,
             ended: None,
             backlogs: [warm_up_ns; 2].map(Backlog::new),
             intervals: None,
@@ -205,7 +202,7 @@ impl Recorder {
         self.served += meanwhile * u64::from(is_served);
         let is_read = matches!(done.kind, Kind::Read | Kind::Scan);
         let punctual_ns = done.intended_ns + done.answered_ns.saturating_sub(done.sent_ns);
-        self.held_back +=
+        self.backlogs[usize::from(is_read)].held_back +=
             u64::from(is_served && punctual_ns < end_ns && end_ns <= done.answered_ns);
         let waited = done.intended_ns..done.answered_ns;
         self.backlogs[usize::from(is_read)].answered(waited, is_served, end_ns);
@@ -303,10 +300,11 @@ impl Recorder {
         self.close_interval();
         let late = paced.lag.value_at_quantile(0.5) > LATE_US && !paced.lag.is_empty();
         let measured_ns = end_ns.saturating_sub(self.warm_up_ns);
-        // What a short pause of the load generator has pushed beyond the end is no backlog.
-        let is_punctual = paced.lag.value_at_quantile(0.75) <= LATE_US / 5;
-        let due = paced.due.saturating_sub(if is_punctual { self.held_back } else { 0 });
-        let behind = backlog::has_built_up(&self.backlogs, due, end_ns);
+        // Only a short pause of the load generator excuses what it has pushed beyond the end.
+        if paced.lag.value_at_quantile(0.75) > LATE_US / 5 {
+            self.backlogs.iter_mut().for_each(|it| it.held_back = 0);
+        }
+        let behind = backlog::has_built_up(&self.backlogs, paced.due, end_ns);
         let seconds = self.kinds.iter_mut().flat_map(|(kind, it)| it.seconds.take(kind.name()));
         let seconds = seconds.collect();
         let operation = |(kind, record): (Kind, KindRecord)| OperationResult {
