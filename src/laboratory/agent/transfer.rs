@@ -222,7 +222,8 @@ mod tests {
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../experiments");
         for name in ["data_centers", "kill", "pbs", "stores", "trace"] {
             let source = Source::read(format!("{folder}/{name}.yaml").as_ref()).unwrap();
-            let plan = crate::matrix::plan(&source, source.parse(&[]).unwrap(), &[]).unwrap();
+            let experiment = source.parse_experiment(&[]).unwrap();
+            let (plan, _) = crate::matrix::plan_experiment(&source, experiment, &[]).unwrap();
             for sent in plan.trials.iter().filter(|it| it.cell.repeat == 1) {
                 let arrived: PackedPlan = decode(&encode(&PackedPlan::new(sent))).unwrap();
                 assert_eq!(format!("{:?}", arrived.unpack().unwrap()), format!("{sent:?}"));
