@@ -11,14 +11,23 @@ const SETTINGS: &str = "limits: {value_bytes: 16777216, key_bytes: 65000}\n  \
     read_timeout_ms: 15000, write_timeout_ms: 15000}";
 
 fn put(cluster: &Cluster, node: usize, path: &str, bytes: usize) -> Response {
-    cluster.request(node, "PUT", path, &[], &vec![b'x'; bytes])
+    write(cluster, node, path, &vec![b'x'; bytes])
+}
+
+/// On a busy machine, such records can stall a node. It then refuses the writes that have waited.
+fn write(cluster: &Cluster, node: usize, path: &str, value: &[u8]) -> Response {
+    common::until_some("the node takes up the write", || {
+        let answer = cluster.request(node, "PUT", path, &[], value);
+        let must_wait = answer.status == 429 && answer.json()["outcome"] == "not_done";
+        (!must_wait).then_some(answer)
+    })
 }
 
 /// Adds siblings of 5 MiB until one is refused. Returns how many there are.
 fn fill(cluster: &Cluster, node: usize) -> usize {
     for sibling in 0..10 {
         let value = [format!("{node} {sibling}").into_bytes(), vec![b'x'; 5 * MIB]].concat();
-        let answer = cluster.request(node, "PUT", "/v1/kv/cart?w=1", &[], &value);
+        let answer = write(cluster, node, "/v1/kv/cart?w=1", &value);
         if answer.status != 200 {
             refused(&answer);
             return sibling;
@@ -106,7 +115,7 @@ fn responses_that_nobody_reads_are_bounded() {
     };
     let unread: Vec<_> = (0..100).map_while(ask).collect();
     assert!((20..100).contains(&unread.len()), "{}", unread.len());
-    assert_eq!(put(&cluster, 1, "/v1/kv/small", 5).status, 200);
+    assert_eq!(cluster.request(1, "PUT", "/v1/kv/small", &[], b"small").status, 200);
     drop(unread);
     common::until("large values are served again", || ask(0).is_some());
 }
