@@ -114,7 +114,13 @@ matrix:
     - 1
   - - 3
     - 3
-repeats: 8
+  faults:
+  - no link delay: []
+  - 1 ms link delay:
+    - link:
+        delay: uniform(0.5ms, 1.5ms)
+        at_s: 0
+repeats: 4
 retry_disturbed: 1
 targets:
 - kind: read
@@ -126,3 +132,10 @@ targets:
 faults: []
 measure:
 - staleness
+figures:
+- x: quorum
+  "y":
+  - read.p50
+  - stale_reads
+  - read.p99
+  - write.p99
