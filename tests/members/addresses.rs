@@ -141,8 +141,8 @@ fn a_client_writes_nothing_into_another_cluster_at_the_address_of_a_member() {
         format!("join: [\"{a}\", \"{b}\"]\n{alone}")
     });
     cluster.spawn(3);
-    common::until("n3 asks which", || cluster.log(3).contains("as `cluster_id`"));
-    cluster.kill(3);
+    assert!(!cluster.wait_exit(3).success());
+    assert!(cluster.log(3).contains("as `cluster_id`"));
     let status = quorate(&["status", "--cluster", &cluster.grpc(2).to_string()]).stdout;
     let status = String::from_utf8(status).unwrap();
     let id = status.lines().find_map(|it| it.strip_prefix("cluster_id")).unwrap();
