@@ -53,7 +53,7 @@ impl Malformed {
     pub fn new(text: &str, error: &serde_yaml::Error) -> Malformed {
         let place = error.location().map(|at| (at.line() as usize, at.column() as usize));
         let (line, column) = place.filter(|(line, _)| *line > 0).unzip();
-        let at = line.zip(column);
+        let at = line.zip(column).map(|(line, column)| (line, value_column(text, line, column)));
         let found = || at.map_or(String::new(), |(line, column)| token(text, line, column));
         let error = error.without_snippet();
         let names_field = matches!(
@@ -126,6 +126,14 @@ fn words(allowed: &str) -> &str {
     }
 }
 
+/// The reader places an empty value at the colon of its key.
+fn value_column(text: &str, line: usize, column: usize) -> usize {
+    let mut rest = text.lines().nth(line - 1).unwrap_or("").chars().skip(column.saturating_sub(1));
+    let is_empty = rest.next() == Some(':')
+        && rest.next().is_none_or(|next| next.is_whitespace() || ",}".contains(next));
+    column + usize::from(is_empty)
+}
+
 /// The value that stands at a place, both counted from 1.
 fn token(text: &str, line: usize, column: usize) -> String {
     let line = text.lines().nth(line - 1).unwrap_or("");
@@ -183,6 +191,9 @@ mod tests {
                 "cluster.nodes",
                 "found `-1`; allowed: a whole number from 0",
             ),
+            ("cluster:\n  nodes:\n  names: []", "cluster.nodes", "found nothing; allowed: a whole"),
+            ("cluster:\n  nodes: # later", "cluster.nodes", "found nothing; allowed: a whole"),
+            ("cluster: {nodes: , names: []}", "cluster.nodes", "found nothing; allowed: a whole"),
             ("cluster: 3", "cluster", "found `3`; allowed: a map of fields"),
             ("cluster: {nodes: 1, names: x}", "cluster.names", "found `x`; allowed: a list"),
             ("cluster: {nodes: 1, nodes: 2}", "", "duplicate key `nodes`"),
