@@ -68,8 +68,9 @@ impl<S: ?Sized> Clone for Entry<S> {
 impl<S: ?Sized> Copy for Entry<S> {}
 
 fn defaults(schema: &Schema) -> Settings {
-    let fields = fields(schema.as_value()).into_iter();
-    fields.filter_map(|field| Some((field.name.to_string(), field.default?.clone()))).collect()
+    settings(schema)
+        .filter_map(|(name, it)| Some((name.clone(), it.get("default")?.clone())))
+        .collect()
 }
 
 /// A family of strategies: their trait, their list, and the default.
@@ -194,8 +195,13 @@ fn find<F: Family>(name: &str) -> Result<&'static Entry<F::Strategy>, Invalid> {
     found.ok_or_else(|| Invalid(unknown(F::KIND, name, &names::<F>())))
 }
 
+/// Unlike [`fields`], this words no descriptions, which would take most of the time of parsing.
+fn settings(schema: &Schema) -> impl Iterator<Item = (&String, &Value)> {
+    schema.as_value()["properties"].as_object().into_iter().flatten()
+}
+
 fn setting_names(schema: &Schema) -> Vec<&str> {
-    fields(schema.as_value()).iter().map(|field| field.name).collect()
+    settings(schema).map(|(name, _)| name.as_str()).collect()
 }
 
 fn check_name(strategy: &str, schema: &Schema, name: &str) -> Result<(), Invalid> {

@@ -12,6 +12,7 @@ use serde::de::DeserializeOwned;
 use serde::ser::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::borrow::Cow;
+use std::cell::Cell;
 use std::marker::PhantomData;
 use std::ops::{Deref, DerefMut};
 
@@ -48,8 +49,9 @@ impl<B: JsonSchema + 'static, E: JsonSchema + Serialize + Default + 'static> Ext
         E: DeserializeOwned,
     {
         // Each part reads the text itself, so that its errors have their positions.
-        let BaseOnly::<B, E>(base, _) = yaml::read(text)?;
-        Ok(Extended { base, extras: yaml::read_part(text)? })
+        let BaseOnly::<B, E> { base, has_extras, .. } = yaml::read(text)?;
+        let extras = if has_extras { yaml::read_part(text)? } else { E::default() };
+        Ok(Extended { base, extras })
     }
 
     /// For a function that returns the released type. `successor` is the one that returns `Self`.
@@ -115,7 +117,11 @@ impl<B: JsonSchema + 'static, E: JsonSchema + 'static> JsonSchema for Extended<B
 }
 
 /// Reads `B` from a document that may also have the settings of `E`.
-struct BaseOnly<B, E>(B, PhantomData<E>);
+struct BaseOnly<B, E> {
+    base: B,
+    has_extras: bool,
+    extras: PhantomData<E>,
+}
 
 impl<'de, B, E> Deserialize<'de> for BaseOnly<B, E>
 where
@@ -123,7 +129,8 @@ where
     E: JsonSchema + 'static,
 {
     fn deserialize<D: Deserializer<'de>>(document: D) -> Result<Self, D::Error> {
-        let base = B::deserialize(skip::Skipping(document, Layout::of::<B, E>()))?;
-        Ok(BaseOnly(base, PhantomData))
+        let has_extras = Cell::new(false);
+        let base = B::deserialize(skip::Skipping(document, Layout::of::<B, E>(), &has_extras))?;
+        Ok(BaseOnly { base, has_extras: has_extras.get(), extras: PhantomData })
     }
 }

@@ -4,12 +4,14 @@ use super::layout::Layout;
 use serde::de::value::StrDeserializer;
 use serde::de::{DeserializeSeed, Error, IgnoredAny, MapAccess, Visitor};
 use serde::{Deserializer, forward_to_deserialize_any};
+use std::cell::Cell;
 use std::fmt;
 
-/// Wraps the deserializer, the seed or the visitor of one block.
-pub(super) struct Skipping<T>(pub T, pub &'static Layout);
+/// Wraps the deserializer, the seed or the visitor of one block. The flag is set when a setting is
+/// skipped.
+pub(super) struct Skipping<'a, T>(pub T, pub &'static Layout, pub &'a Cell<bool>);
 
-impl<'de, D: Deserializer<'de>> Deserializer<'de> for Skipping<D> {
+impl<'de, D: Deserializer<'de>> Deserializer<'de> for Skipping<'_, D> {
     type Error = D::Error;
 
     fn deserialize_struct<V: Visitor<'de>>(
@@ -18,11 +20,11 @@ impl<'de, D: Deserializer<'de>> Deserializer<'de> for Skipping<D> {
         fields: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, D::Error> {
-        self.0.deserialize_struct(name, fields, Skipping(visitor, self.1))
+        self.0.deserialize_struct(name, fields, Skipping(visitor, self.1, self.2))
     }
 
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, D::Error> {
-        self.0.deserialize_map(Skipping(visitor, self.1))
+        self.0.deserialize_map(Skipping(visitor, self.1, self.2))
     }
 
     forward_to_deserialize_any! {
@@ -31,15 +33,15 @@ impl<'de, D: Deserializer<'de>> Deserializer<'de> for Skipping<D> {
     }
 }
 
-impl<'de, S: DeserializeSeed<'de>> DeserializeSeed<'de> for Skipping<S> {
+impl<'de, S: DeserializeSeed<'de>> DeserializeSeed<'de> for Skipping<'_, S> {
     type Value = S::Value;
 
     fn deserialize<D: Deserializer<'de>>(self, block: D) -> Result<S::Value, D::Error> {
-        self.0.deserialize(Skipping(block, self.1))
+        self.0.deserialize(Skipping(block, self.1, self.2))
     }
 }
 
-impl<'de, V: Visitor<'de>> Visitor<'de> for Skipping<V> {
+impl<'de, V: Visitor<'de>> Visitor<'de> for Skipping<'_, V> {
     type Value = V::Value;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -47,18 +49,19 @@ impl<'de, V: Visitor<'de>> Visitor<'de> for Skipping<V> {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<V::Value, A::Error> {
-        self.0.visit_map(Fields { map, layout: self.1, inner: None })
+        self.0.visit_map(Fields { map, layout: self.1, has_skipped: self.2, inner: None })
     }
 }
 
-struct Fields<A> {
+struct Fields<'a, A> {
     map: A,
     layout: &'static Layout,
+    has_skipped: &'a Cell<bool>,
     /// The layout of the next value, if that is a shared block.
     inner: Option<&'static Layout>,
 }
 
-impl<'de, A: MapAccess<'de>> MapAccess<'de> for Fields<A> {
+impl<'de, A: MapAccess<'de>> MapAccess<'de> for Fields<'_, A> {
     type Error = A::Error;
 
     fn next_key_seed<K: DeserializeSeed<'de>>(
@@ -73,6 +76,7 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for Fields<A> {
                 }
                 Key::Extra(unused) => seed = unused,
             }
+            self.has_skipped.set(true);
             self.map.next_value::<IgnoredAny>()?;
         }
         Ok(None)
@@ -80,7 +84,7 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for Fields<A> {
 
     fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value, A::Error> {
         match self.inner {
-            Some(layout) => self.map.next_value_seed(Skipping(seed, layout)),
+            Some(layout) => self.map.next_value_seed(Skipping(seed, layout, self.has_skipped)),
             None => self.map.next_value_seed(seed),
         }
     }
