@@ -10,6 +10,28 @@ pub(super) type Colour = (u8, u8, u8);
 /// The length of strokes and gaps in logical pixels. None is a solid line.
 pub(super) type Dash = Option<(f64, f64)>;
 
+/// The visible parts of a line.
+pub(super) fn strokes(line: &[Point], dash: Dash) -> Vec<Vec<Point>> {
+    let (Some((stroke, gap)), Some(&start)) = (dash, line.first()) else {
+        return vec![line.to_vec()];
+    };
+    // Strokes and gaps alternate.
+    let (mut parts, mut part, mut left) = (Vec::new(), vec![start], stroke);
+    for (&from, &to) in line.iter().zip(&line[1..]) {
+        let length = (to.0 - from.0).hypot(to.1 - from.1);
+        while left < length && length.is_finite() {
+            let share = left / length;
+            let cut = (from.0 + share * (to.0 - from.0), from.1 + share * (to.1 - from.1));
+            part.push(cut);
+            parts.push(std::mem::replace(&mut part, vec![cut]));
+            left += if parts.len() % 2 == 1 { gap } else { stroke };
+        }
+        left -= length;
+        part.push(to);
+    }
+    parts.into_iter().chain([part]).step_by(2).collect()
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Anchor {
     Start,

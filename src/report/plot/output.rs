@@ -1,11 +1,10 @@
 //! Turns a drawing into SVG and PNG through plotters' backends.
 
-use super::drawing::{Anchor, Drawing, Shape, Text};
+use super::drawing::{Anchor, Drawing, Shape, Text, strokes};
 use super::figure::PIXELS_PER_CM;
 use crate::{ReportError, files};
 use ab_glyph::{Font, FontRef};
 use plotters::backend::{BitMapBackend, SVGBackend};
-use plotters::element::DashedPathElement;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use plotters::style::{FontTransform, register_font};
@@ -35,11 +34,12 @@ struct Backend {
 /// Fine units, because coordinates are whole numbers in plotters.
 const SVG: Backend = Backend { scale: 8.0, size_per_em: 1.24, drop_em: 0.0915 };
 
-/// Pixels of the PNG per logical pixel: about 400 dpi in print.
-const PNG_SCALE: f64 = 3.0;
+/// Pixels of the PNG per logical pixel: about 400 dpi in print. An unoptimised build draws a draft,
+/// or pictures would be most of a small experiment's time.
+const PNG_SCALE: f64 = if cfg!(debug_assertions) { 1.0 } else { 3.0 };
 
 /// Drawn this much larger than the PNG and averaged down, because plotters does not smooth the
-/// edges of thick lines. Without optimisation that would be most of a small experiment's time.
+/// edges of thick lines.
 const SUPERSAMPLING: u32 = if cfg!(debug_assertions) { 1 } else { 2 };
 
 const PNG: Backend =
@@ -183,17 +183,12 @@ fn paint<B: DrawingBackend>(drawing: &Drawing, area: &Area<B>, to: Backend) -> P
             Shape::Line { points: line, colour, width, dash } => {
                 let colour = RGBColor(colour.0, colour.1, colour.2);
                 let style = colour.stroke_width(pixels(width * scale).max(1));
-                match *dash {
-                    // At a sharp bend a wide path reaches far beyond its point.
-                    None if to.scale != SVG.scale => {
-                        for ends in points(line).windows(2) {
-                            area.draw(&PathElement::new(ends, style))?;
-                        }
-                    }
-                    None => area.draw(&PathElement::new(points(line), style))?,
-                    Some((stroke, gap)) => {
-                        let (stroke, gap) = (whole(stroke * scale), whole(gap * scale));
-                        area.draw(&DashedPathElement::new(points(line), stroke, gap, style))?;
+                for stroke in strokes(line, *dash) {
+                    let stroke = points(&stroke);
+                    // At a sharp bend a wide path in a bitmap reaches far beyond its point.
+                    let joined = if to.scale == SVG.scale { stroke.len().max(2) } else { 2 };
+                    for part in stroke.windows(joined) {
+                        area.draw(&PathElement::new(part, style))?;
                     }
                 }
             }
@@ -241,6 +236,13 @@ fn draw_error<E: std::fmt::Display>(path: &Path) -> impl FnOnce(E) -> ReportErro
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_dash_continues_around_a_bend() {
+        let found = strokes(&[(0.0, 0.0), (4.0, 0.0), (4.0, 4.0)], Some((2.0, 1.0)));
+        let bent = vec![(3.0, 0.0), (4.0, 0.0), (4.0, 1.0)];
+        assert_eq!(found, [vec![(0.0, 0.0), (2.0, 0.0)], bent, vec![(4.0, 2.0), (4.0, 4.0)]]);
+    }
 
     #[test]
     fn a_pixel_is_the_mean_of_its_square() {
