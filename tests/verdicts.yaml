@@ -1010,14 +1010,33 @@ a choice must do what is asked with each list of faults:
     load: {rate: 100}
     phases: {warm_up_s: 0, measure_s: 4}
     matrix: {faults: [[]]}
+
+an axis of faults adds to those of the file:
+- exit: 1
+  file: |
+    cluster: {nodes: 3}
+    load: {rate: 100}
+    phases: {warm_up_s: 0, measure_s: 4}
+    expect: failed < 20%
+    matrix:
+      faults: [none: [], dead: [kill: {node: 1, at_s: 1}]]
+    faults: [kill: {node: 2, at_s: 1}]
 - exit: 2
-  shows: "one of the two"
+  shows: "matrix.faults: dead[0].kill"
+  file: |
+    load: {rate: 100}
+    phases: {warm_up_s: 0, measure_s: 4}
+    matrix:
+      faults: [none: [], dead: [kill: {node: 9, at_s: 1}]]
+    faults: [kill: {node: 2, at_s: 1}]
+- exit: 2
+  shows: ": faults[0].kill"
   file: |
     load: {rate: 100}
     phases: {warm_up_s: 0, measure_s: 4}
     matrix:
       faults: [none: [], dead: [kill: {node: 1, at_s: 1}]]
-    faults: [kill: {node: 2, at_s: 1}]
+    faults: [kill: {node: 9, at_s: 1}]
 
 stale reads of one forgetful node are no lost writes:
 - exit: 0

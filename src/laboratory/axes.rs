@@ -202,20 +202,18 @@ pub(crate) fn with_chosen_strategies(
     Ok(spec)
 }
 
-/// Sets the faults of a cell.
+/// Adds the faults of a cell after those that all cells have.
 pub fn set_faults(source: &Source, spec: &mut Value, named: &Value) -> Result<(), SpecError> {
     let list = named.as_object().filter(|it| it.len() == 1).and_then(|it| it.values().next());
     let message = match list.and_then(Value::as_array) {
         None => format!("found {named}; allowed: {NAMED_FAULTS}"),
-        Some(_) if spec["faults"].get(0).is_some() => {
-            "replaces `faults`; allowed: one of the two".to_string()
-        }
         Some(list) if list.iter().any(|fault| fault.get("random").is_some()) => {
             "found `random`; allowed: under `faults` alone, where `--dry-run` lists its faults"
                 .to_string()
         }
         Some(list) => {
-            spec["faults"] = list.clone().into();
+            let common = spec["faults"].as_array().into_iter().flatten();
+            spec["faults"] = common.chain(list).cloned().collect();
             return Ok(());
         }
     };

@@ -287,7 +287,7 @@ fn cells(
         let resolved = source.experiment(value, "").map_err(|e| source.error(&at, e.message))?;
         let faults = labels.get("faults").cloned();
         resolve(source, resolved, &spec.matrix, labels, extras, doubts)
-            .map_err(|error| of_faults(source, faults, error))
+            .map_err(|error| of_faults(source, faults, spec.faults.len(), error))
     };
     let cells = without_equals(source, partial.into_iter().map(finish).collect::<Result<_, _>>()?)?;
     check_distinct(source, &cells, extras)?;
@@ -321,11 +321,25 @@ fn check_distinct(
     Ok(())
 }
 
-/// Names the list of an axis of faults that an error is about.
-fn of_faults(source: &Source, faults: Option<String>, error: SpecError) -> SpecError {
+/// Names the list of an axis of faults that an error is about. The file's `common` faults come first.
+fn of_faults(
+    source: &Source,
+    faults: Option<String>,
+    common: usize,
+    error: SpecError,
+) -> SpecError {
     let Some(name) = faults else { return error };
+    let in_axis =
+        |rest: &str| source.error("matrix.faults", format!("{name}{rest}: {}", error.message));
     match error.field.strip_prefix("faults") {
-        Some(rest) => source.error("matrix.faults", format!("{name}{rest}: {}", error.message)),
+        Some(rest) => {
+            let entry = rest.strip_prefix('[').and_then(|it| it.split_once(']'));
+            match entry.and_then(|(index, rest)| Some((index.parse::<usize>().ok()?, rest))) {
+                Some((index, _)) if index < common => error,
+                Some((index, rest)) => in_axis(&format!("[{}]{rest}", index - common)),
+                None => in_axis(rest),
+            }
+        }
         None if error.message.contains("`faults`") => {
             source.error(&error.field, format!("with the faults `{name}`, {}", error.message))
         }
