@@ -212,3 +212,13 @@ fn a_moved_run_replays_unless_its_trace_has_changed() {
     fs::write(run.join("t.csv"), TRACE).unwrap();
     replays(0, "6 requests");
 }
+
+#[test]
+fn the_command_line_can_map_the_columns_of_a_trace_that_is_unreadable_without() {
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("access.csv"), "Time,URL,Method\n1,/a,GET\n2,/b,PUT\n").unwrap();
+    let mut command = experiment(folder.path(), &format!("{HEAD}workload: access.csv"));
+    assert!(stderr(&command.arg("--dry-run").output().unwrap()).contains("`trace.columns`"));
+    let output = command.args(["--set", "workload.trace.columns={key: URL}"]).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+}

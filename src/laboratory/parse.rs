@@ -8,6 +8,7 @@ use super::spec::{ClusterSpec, Load, LoadMode, Phases, Spec};
 pub use quorate_schema::unknown;
 use quorate_schema::yaml::{self, Malformed, place};
 use quorate_workloads::Workload;
+use quorate_workloads::trace::Trace;
 use serde_json::{Value, json};
 use std::collections::VecDeque;
 use std::path::Path;
@@ -162,7 +163,14 @@ impl Source {
     /// others stay as they are.
     pub fn spell_out_workload(&self, spec: &mut Value, steps: &[&str]) -> Result<(), String> {
         if let (["workload", _, ..], Some(name)) = (steps, spec["workload"].as_str()) {
-            let workload = Workload::load_from(self.folder(), name).map_err(|e| e.to_string())?;
+            let workload = match Workload::load_from(self.folder(), name) {
+                // The field may be what makes the trace readable.
+                Err(_) if steps[1] == "trace" && self.may_be_trace(name) => {
+                    spec["workload"] = json!({"trace": {"file": name}});
+                    return Ok(());
+                }
+                loaded => loaded.map_err(|e| e.to_string())?,
+            };
             let is_built_in = Workload::named(name).is_ok_and(|named| named == workload);
             spec["workload"] = match steps[1] {
                 // A trace replaces a generated workload.
@@ -179,6 +187,12 @@ impl Source {
             return Err(message.to_string());
         }
         Ok(())
+    }
+
+    fn may_be_trace(&self, name: &str) -> bool {
+        let file = Trace::locate(self.folder(), name.as_ref());
+        let extension = file.extension().unwrap_or_default().to_ascii_lowercase();
+        file.is_file() && ["yaml", "yml", "json", "properties"].iter().all(|it| extension != *it)
     }
 
     /// Reads a specification from its generic form. `origin` stands where a line number would.
