@@ -175,6 +175,7 @@ fn quorums_and_loads_that_do_not_fit_are_refused() {
             "x.yaml:6: matrix.quorum: found w = 4; allowed: a level that needs 1 to 3 replicas",
         ),
         ("matrix: {quorum: [[1]]}", "matrix.quorum: invalid quorum [1]; allowed: [r, w]"),
+        ("matrix: {quorum: [{Weak: [1, 1]}]}", "To name it in a figure, use `rename`"),
         ("matrix: {quorum: []}", "matrix.quorum: the list is empty"),
         ("matrix: {quorum: [[1, most]]}", "unknown consistency level `most`; allowed: strong"),
         ("load: {mode: open}", "load.rate: missing; an open loop needs a rate"),

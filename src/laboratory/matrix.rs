@@ -321,7 +321,8 @@ fn check_distinct(
     Ok(())
 }
 
-/// Names the list of an axis of faults that an error is about. The file's `common` faults come first.
+/// Names the list of an axis of faults that an error is about. The file's `common` faults come
+/// first.
 fn of_faults(
     source: &Source,
     faults: Option<String>,
@@ -368,7 +369,11 @@ fn apply(source: &Source, spec: &mut Value, axis: &str, new: &Value) -> Result<(
     match axis {
         "quorum" => {
             let (r, w) = pair(&new).ok_or_else(|| {
-                let message = format!("invalid quorum {new}; allowed: [r, w] or {{r: .., w: ..}}");
+                let is_named =
+                    new.as_object().is_some_and(|it| it.values().any(|it| pair(it).is_some()));
+                let hint = if is_named { ". To name it in a figure, use `rename`" } else { "" };
+                let message =
+                    format!("invalid quorum {new}; allowed: [r, w] or {{r: .., w: ..}}{hint}");
                 source.error("matrix.quorum", message)
             })?;
             set(spec, &["cluster", "replication", "r"], r);
