@@ -73,7 +73,11 @@ fn constant_delays_give_the_latencies_that_are_their_sums() {
         // The last answer comes after the measured phase, and so in no second of it.
         let in_time = seconds.map(|second| second.acknowledged).sum::<u64>();
         assert!((398..=400).contains(&in_time), "{in_time}");
-        assert_eq!(trial.by_node.len(), 3, "replicas take turns");
+        assert_eq!(
+            trial.by_node.values().filter(|it| !it.is_empty()).count(),
+            3,
+            "replicas take turns"
+        );
     }
 }
 

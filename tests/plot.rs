@@ -75,6 +75,7 @@ fn a_wrong_figure_is_reported_before_the_run() {
     let folder = tempfile::tempdir().unwrap();
     for (right, wrong, code, said) in [
         ("y: read.p50", "y: raed.p50", 2, "figures[0].y"),
+        ("y: read.p50", "y: stale_reads", 0, "with `measure: [staleness]`"),
         ("by: quorum", "bye: quorum", 2, "did you mean `by`"),
         ("by: quorum", "by: quorom", 0, "did you mean `quorum`"),
     ] {
@@ -112,4 +113,16 @@ fn runs_of_earlier_releases_can_be_drawn_and_no_other_file_is_replaced() {
     }
     assert_eq!(fs::read_to_string(dir.join("trace.csv")).unwrap(), "mine");
     assert_eq!(fs::read_dir(dir).unwrap().count(), 3);
+}
+
+#[test]
+fn idle_nodes_count_in_the_imbalance_which_another_objective_can_draw() {
+    let folder = tempfile::tempdir().unwrap();
+    let (dir, head) = (folder.path(), FILE.split("matrix").next().unwrap());
+    fs::write(dir.join("x.yaml"), format!("{head}cluster: {{nodes: 5, replication: {{n: 1}}}}"))
+        .unwrap();
+    quorate(dir, "experiment x.yaml --set records=1", 0);
+    let said = quorate(dir, "report results/x --answer '{lowest: request_imbalance}'", 0);
+    quorate(dir, said.split_once("To draw it: quorate").unwrap().1, 0);
+    assert_eq!(rows(&dir.join("answer.csv"))[0]["y"], "5");
 }

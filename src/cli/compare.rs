@@ -40,10 +40,12 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         ));
     }
     let (mut before, mut after) = (read(&earlier)?, read(&later)?);
-    [&mut before, &mut after].into_iter().for_each(|it| Selection::of(args.all_trials).apply(it));
+    let admitted = [("earlier", &mut before), ("later", &mut after)].map(|(name, run)| {
+        Some(format!("the {name} run: {}", Selection::of(args.all_trials).apply(run)?))
+    });
     let mut found =
         difference(&before, &after, &args.fail_if).map_err(|message| anyhow!(message))?;
-    found.notes.splice(0..0, settings(&earlier, &later)?);
+    found.notes.splice(0..0, admitted.into_iter().flatten().chain(settings(&earlier, &later)?));
     let width = text::terminal_width().unwrap_or(120).max(80);
     let document = || serde_json::to_value(&found).unwrap_or_default();
     print_result(args.json, document, || found.text(width))?;

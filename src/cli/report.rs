@@ -1,6 +1,6 @@
 //! `quorate report`: shows a finished run again, and redraws its tables and plots.
 
-use super::{print, text};
+use super::{print, say, text};
 use quorate_laboratory::matrix::plan_experiment;
 use quorate_laboratory::parse::Source;
 use quorate_report::{self as report, Presentation, Selection, Summary, listing::Listed};
@@ -60,6 +60,7 @@ fn ask(dir: &Path, answer: &str, shown: &Presentation) -> anyhow::Result<ExitCod
     run.info.expect = None;
     let summary = Summary::with(dir, run, shown);
     print(format!("{}\n{}", summary.answer_text(width()), summary.main_table(width())))?;
+    summary.plot_command().into_iter().for_each(|it| say(format!("To draw it: {it}")));
     Ok(super::experiment::code(summary.invalid > 0, false, summary.answer.outcome, true).into())
 }
 

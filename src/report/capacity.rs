@@ -27,6 +27,11 @@ impl RunInfo {
         is_kept(trials, |trial| self.is_met_by(trial))
             && !self.stated_limits().iter().any(|it| check(it, trials).is_missed())
     }
+
+    /// Highest for the result of a search: the highest rate sustained, or else the lowest tried.
+    pub(crate) fn search_merit(&self, trials: &[&Trial]) -> f64 {
+        offered(trials[0]) * if self.is_rate_kept(trials) { 1.0 } else { -1.0 }
+    }
 }
 
 impl Cell {

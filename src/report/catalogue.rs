@@ -1,9 +1,9 @@
 //! The metrics of a run: their names, and the one value that tables and figures show for a cell.
 
 use crate::answer::{ALL_KINDS, Figure, did_you_mean};
-use crate::derived::{COUNTER, Derived, SCALARS, is_kind_name};
+use crate::derived::{COUNTER, Derived, LONGEST_OUTAGE, SCALARS, is_kind_name};
 use crate::group::distinct;
-use crate::measure::{NOT_FOUND_SHARE, QUANTITIES, STALE_READS_SHARE};
+use crate::measure::{MeasureKind, NOT_FOUND_SHARE, QUANTITIES, STALE_READS_SHARE};
 use crate::trial::Trial;
 use crate::{number, verdict};
 use quorate_checks::statistics::{mean_interval, median_interval};
@@ -45,6 +45,26 @@ pub(crate) fn metrics(trials: &[Trial]) -> Vec<Figure> {
     let counters = BTreeSet::from_iter(trials.iter().flat_map(|it| it.counters.keys()));
     names.extend(counters.iter().map(|it| format!("{COUNTER}{it}")));
     let all = distinct(names.iter().filter_map(|name| Figure::parse(name).ok())).into_iter();
+    all.filter(|metric| trials.iter().any(|it| metric.is_recorded(it))).collect()
+}
+
+/// The main metrics of each value of `measure` that the trials have.
+pub(crate) fn headlines(trials: &[Trial]) -> Vec<Figure> {
+    use crate::measure::*;
+    let all = [
+        FRESH_AT_ONCE_SHARE,
+        VISIBILITY_P99_MS,
+        STALE_READS_SHARE,
+        LOST_WRITES,
+        DETECTION_TIME_S,
+        MISTAKES_PER_PEER_HOUR,
+        ROUNDS_TO_INFORM_ALL,
+        WRITE_AMPLIFICATION,
+        SPACE_AMPLIFICATION,
+        COMPARISON_BYTES,
+        MESSAGES_PER_OPERATION,
+    ];
+    let all = all.into_iter().map(Figure::Measure);
     all.filter(|metric| trials.iter().any(|it| metric.is_recorded(it))).collect()
 }
 
@@ -91,7 +111,9 @@ impl Figure {
             measures.chain([("not_found", NOT_FOUND_SHARE), ("stale_reads", STALE_READS_SHARE)]);
         let known = measures.map(|(name, it)| (name, Figure::Measure(it))).chain(NAMED);
         let found = known.clone().find(|it| it.0 == name).map(|it| it.1);
-        if let Some(figure) = found.or_else(|| Some(Derived::parse(name)?.figure(name))) {
+        let derived =
+            || Some(Derived::parse(name).filter(|_| name != LONGEST_OUTAGE)?.figure(name));
+        if let Some(figure) = found.or_else(derived) {
             return Ok(figure);
         }
         match name.split_once('.') {
@@ -138,6 +160,19 @@ impl Figure {
     /// Whether it is a counter that this trial does not name, and so perhaps a misspelt one.
     pub(crate) fn is_unlisted(&self, trial: &Trial) -> bool {
         matches!(self.derived(), Some(Derived::Counter(name)) if !trial.counters.contains_key(name))
+    }
+
+    /// The value of `measure` that records it. None if it takes none.
+    pub(crate) fn recorded_by(&self) -> Option<MeasureKind> {
+        use crate::measure::*;
+        match self {
+            Figure::Measure(
+                BALANCE | OPERATIONS_LEFT | NOT_FOUND_SHARE | RECORDS_PER_SCAN | MOVED_SHARE
+                | MOVING_TIME_S | UNENDED_MOVES | MOVING_P99_MS | MOVING_MAX_MS | STREAMED_MIB,
+            ) => None,
+            Figure::Measure(it) => QUANTITIES.contains(it).then(|| MeasureKind::of(it)),
+            _ => None,
+        }
     }
 
     /// Whether the trial has a value or a lower bound.

@@ -3,7 +3,7 @@
 use crate::answer::{ALL_KINDS, Figure};
 use crate::measure::Quantity;
 use crate::trial::{Impact, Latencies, OperationResult, Trial};
-use crate::{group, number, verdict};
+use crate::{group, tidy, verdict};
 use quorate_checks::latencies::{add, mean};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -12,12 +12,14 @@ use std::sync::{Mutex, PoisonError};
 /// Precedes the name of a counter of the nodes.
 pub(crate) const COUNTER: &str = "counter.";
 pub(crate) const FAULT_P99: &str = "fault_p99_ms";
+/// It can be drawn, but not ranked.
+pub(crate) const LONGEST_OUTAGE: &str = "longest_outage_s";
 
 /// A name, a unit, the name in words, and the value of a trial.
 type Scalar = (&'static str, &'static str, &'static str, fn(&Trial) -> Option<f64>);
 
 pub(crate) const SCALARS: &[Scalar] = &[
-    ("request_imbalance", "max/mean", "request imbalance", request_imbalance),
+    ("request_imbalance", "max/mean", "request imbalance", tidy::request_imbalance),
     ("cpu_cores", "cores", "server CPU", |it| positive(group::server_cpu_s(it) / it.measured_s)),
     ("load_cpu_cores", "cores", "load CPU", |it| positive(group::load_cpu_s(it) / it.measured_s)),
     ("load_cpu_us_per_op", "µs", "load CPU per operation", |it| {
@@ -29,6 +31,7 @@ pub(crate) const SCALARS: &[Scalar] = &[
     (FAULT_P99, "ms", "p99 during a fault", |it| {
         worst_fault(it, |of| positive(of.during.response_p99_us as f64 / 1e3))
     }),
+    (LONGEST_OUTAGE, "s", "longest outage", |it| worst_fault(it, |of| Some(of.longest_outage_s))),
     ("recovered_s", "s", "recovery time", |it| worst_fault(it, |of| of.recovered_s)),
     ("noticed_s", "s", "time to notice a fault", |it| worst_fault(it, |of| of.noticed_s)),
     ("share_top_key", "share", "requests for the top key", |it| Some(it.realised_skew?[0])),
@@ -52,12 +55,6 @@ pub(crate) const SCALARS: &[Scalar] = &[
 
 fn positive(value: f64) -> Option<f64> {
     (value > 0.0).then_some(value)
-}
-
-/// Among the nodes that coordinated any request.
-fn request_imbalance(trial: &Trial) -> Option<f64> {
-    let counts = Vec::from_iter(trial.by_node.values().map(|it| it.len() as f64));
-    Some(number::spread(&counts)?.1 / number::mean(&counts))
 }
 
 /// None unless every fault has a value.

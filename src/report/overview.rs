@@ -1,7 +1,6 @@
 //! The main table of a run: a row for each choice and load, a column for each metric it is about.
 
-use crate::answer::{Answer, Condition, Figure, Outcome, Table, check};
-use crate::capacity::offered;
+use crate::answer::{Answer, Condition, Figure, Outcome, Table, check, same_choice, same_load};
 use crate::group::{deciding, distinct, is_disturbed, troubles};
 use crate::measure::{SPACE_AMPLIFICATION, STALE_READS_SHARE, WRITE_AMPLIFICATION};
 use crate::number;
@@ -75,15 +74,18 @@ fn metrics_of(Run { info, trials }: &Run) -> Vec<Figure> {
             [50.0, 99.0].map(|percentile| Figure::Latency { kind: kind.into(), percentile }),
         );
     }
+    let mut asked = Vec::new();
     if info.answer.is_none() && info.expect.is_none() {
+        asked = crate::catalogue::headlines(trials);
         let measures = trials.iter().flat_map(|it| &it.measures);
         usual.push(Figure::Cpu);
+        usual.extend(asked.clone());
         usual.extend(distinct(measures.filter_map(|it| Figure::parse(&it.name).ok())));
     }
     let count = named.len().max(USUAL_METRICS);
     let mut all = distinct(named.into_iter().chain(usual.into_iter().filter(is_measured)));
     all.truncate(count);
-    all
+    distinct(all.into_iter().chain(asked))
 }
 
 fn topic_of(metric: &Figure) -> Option<Vec<Figure>> {
@@ -112,15 +114,17 @@ impl<'a> Overview<'a> {
             }
         }
         if info.searched {
-            // Of each search, show the highest rate that it sustained, or else the lowest it tried.
-            let merit = |it: &Row<'_>| {
-                offered(it.trials[0]) * if info.is_rate_kept(&it.trials) { 1.0 } else { -1.0 }
-            };
+            let merit = |it: &Row<'_>| info.search_merit(&it.trials);
             let all =
                 Vec::from_iter(rows.iter().map(|it| (it.trials[0].cell.at_any_rate(), merit(it))));
             rows.retain(|row| {
                 let (search, own) = (row.trials[0].cell.at_any_rate(), merit(row));
                 !all.iter().any(|it| it.0 == search && it.1 > own)
+            });
+            rows.sort_by_cached_key(|row| {
+                let own = row.trials[0].cell.at_any_rate();
+                [same_load, same_choice]
+                    .map(|same| run.trials.iter().position(|it| same(&it.cell.at_any_rate(), &own)))
             });
         }
         Overview { info, presentation: Presentation::default(), metrics, rows }

@@ -1,7 +1,7 @@
 //! Reads the record of a run back from its files.
 
 use super::trial::{FORMAT, Latencies, RunInfo, Trial, latencies};
-use super::{ReportError, files, hlog, seal};
+use super::{ReportError, files, hlog, seal, tidy};
 use rayon::prelude::*;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -36,10 +36,15 @@ pub fn read(dir: &Path) -> Result<Run, ReportError> {
         return Err(ReportError::NoTrials { path: dir.to_path_buf() });
     }
     seal::check(dir)?;
-    let trials = folders
+    let mut trials = folders
         .par_iter()
         .map(|folder| read_trial(folder, &info))
         .collect::<Result<Vec<_>, _>>()?;
+    // `cluster` does not give the size of another store.
+    if info.stores.is_empty() {
+        let spec = tidy::spec::read(dir)?;
+        trials.iter_mut().for_each(|it| tidy::add_idle_nodes(it, &spec));
+    }
     Ok(Run { info, trials })
 }
 

@@ -18,7 +18,8 @@ pub fn render_with(dir: &Path, presentation: &Presentation) -> Result<Summary, R
     csv_files::write(dir, &run)?;
     let mut summary = Summary::with(dir, run, presentation);
     let (plots, warnings) = {
-        let tidy = tidy::Table::of(vec![tidy::Source::new(dir, summary.run())?]);
+        let tidy =
+            tidy::Table::of(vec![tidy::Source::new(dir, summary.run(), summary.admitted.clone())?]);
         tidy::write(dir, &tidy)?;
         plot::draw_run(&tidy, &summary)?
     };

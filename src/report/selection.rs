@@ -7,6 +7,7 @@
 use crate::reader::Run;
 use crate::trial::{Mode, Trial};
 use crate::verdict;
+use std::collections::BTreeSet;
 
 /// A load generator is late if it sent 1 % of its requests later than this.
 pub(crate) const LATE_MS: f64 = 2.0;
@@ -29,11 +30,43 @@ impl Selection {
     }
 
     /// Makes everything that is computed from `run` follow this selection. No file changes.
-    pub fn apply(self, run: &mut Run) {
+    /// Returns a warning if that makes disturbed or interrupted trials count.
+    pub fn apply(self, run: &mut Run) -> Option<String> {
+        self.admit(run).warning()
+    }
+
+    /// Takes the marks off the trials that are to count like all others.
+    pub(crate) fn admit(self, run: &mut Run) -> Admitted {
+        let mut admitted = Admitted::default();
         for trial in run.trials.iter_mut().filter(|_| self == Selection::All) {
+            admitted.disturbed.extend(trial.is_disturbed().then(|| trial.id.clone()));
+            admitted.cut.extend(trial.cut.then(|| trial.id.clone()));
             trial.disturbed.clear();
             trial.cut = false;
         }
+        admitted
+    }
+}
+
+/// The marks that a selection took off, by trial. Whatever reports a mark must ask here.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Admitted {
+    disturbed: BTreeSet<String>,
+    cut: BTreeSet<String>,
+}
+
+impl Admitted {
+    pub fn was_disturbed(&self, trial: &Trial) -> bool {
+        trial.is_disturbed() || self.disturbed.contains(&trial.id)
+    }
+
+    pub fn was_cut(&self, trial: &Trial) -> bool {
+        trial.cut || self.cut.contains(&trial.id)
+    }
+
+    pub fn warning(&self) -> Option<String> {
+        let count = self.disturbed.union(&self.cut).count();
+        (count > 0).then(|| format!("All trials count, including {count} disturbed or cut short."))
     }
 }
 

@@ -6,7 +6,7 @@ use super::fault_table;
 use super::group::{self, Group, Names};
 use super::overview::Overview;
 use super::reader::Run;
-use super::selection::Selection;
+use super::selection::{Admitted, Selection};
 use super::stores;
 use super::text::{Align, Column, TextTable, wrap};
 use super::trial::{
@@ -45,6 +45,7 @@ pub struct Summary {
     warnings: Vec<String>,
     pub(crate) hosts: Hosts,
     pub(crate) presentation: Presentation,
+    pub(crate) admitted: Admitted,
     /// How many trials ran to their end.
     finished: usize,
     /// The folder the run was read from.
@@ -74,8 +75,7 @@ impl Summary {
     /// The same with another selection of trials, or with intervals.
     pub fn with(dir: &std::path::Path, mut run: Run, presentation: &Presentation) -> Self {
         let finished = run.trials.iter().filter(|trial| !trial.cut).count();
-        let doubtful = run.trials.iter().filter(|it| it.cut || it.is_disturbed()).count();
-        presentation.selection.apply(&mut run);
+        let admitted = presentation.selection.admit(&mut run);
         super::render::sort(&mut run.trials);
         let missed = verdict::count_missed(&run.trials, &run.info.targets);
         let operations = run.trials.iter().flat_map(|trial| &trial.operations);
@@ -94,22 +94,41 @@ impl Summary {
             warnings,
             hosts,
             presentation: *presentation,
+            admitted,
             finished,
             dir,
             missed,
             invalid,
             answer,
         };
-        warning.into_iter().for_each(|it| summary.warn(it));
-        if presentation.selection == Selection::All && doubtful > 0 {
-            summary.warn(format!("All trials count, including {doubtful} disturbed or cut short."));
-        }
+        warning.into_iter().chain(summary.admitted.warning()).for_each(|it| summary.warn(it));
         summary
     }
 
     /// The run that it sums up.
     pub fn run(&self) -> &Run {
         &self.run
+    }
+
+    /// The `quorate plot` command that draws the metrics of its objective.
+    pub fn plot_command(&self) -> Option<String> {
+        let goal = self.run.info.answer.as_ref()?.goal().ok()?;
+        let mut words = vec![self.dir.display().to_string()];
+        words.extend(match goal.tradeoff() {
+            Some([x, y]) => vec![
+                "--kind".into(),
+                "tradeoff".into(),
+                "--x".into(),
+                x.name(),
+                "--y".into(),
+                y.name(),
+            ],
+            None => vec!["--y".into(), goal.figure.name()],
+        });
+        words
+            .extend((self.presentation.selection == Selection::All).then(|| "--all-trials".into()));
+        let words = shlex::try_join(words.iter().map(String::as_str)).ok()?;
+        Some(format!("quorate plot {words} --out answer.pdf"))
     }
 
     /// Adds a warning before the others.

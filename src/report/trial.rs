@@ -244,7 +244,7 @@ pub struct Trial {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disturbed: Vec<String>,
     pub operations: Vec<OperationResult>,
-    /// Response times by node that coordinated, all kinds together.
+    /// Response times by node that coordinated, all kinds together. An idle node's may be empty.
     #[serde(skip)]
     pub by_node: BTreeMap<String, Latencies>,
     #[serde(alias = "seconds")]

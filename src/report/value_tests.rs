@@ -176,3 +176,15 @@ fn intervals_cover_the_true_median_in_95_of_100_runs() {
     }
     assert_eq!(Estimate::median(&[1.0]).unwrap().interval, None);
 }
+
+#[test]
+fn a_run_without_an_objective_shows_what_it_measured_even_if_that_is_zero() {
+    let found = summary(run("null", |it, _, _| {
+        it.measures.push(crate::measure::MESSAGES_PER_OPERATION.of(2.0, 200));
+        it.measures.push(crate::measure::STALE_READS_SHARE.of(0.0, 200));
+    }));
+    assert_eq!(column(&found, "stale reads (%)"), ["0", "0"]);
+    assert_eq!(column(&found, "messages per operation"), ["2", "2"]);
+    let said = "stale reads 0 %, messages per operation 2,";
+    assert!(found.answer.sentence.contains(said), "{}", found.answer.sentence);
+}

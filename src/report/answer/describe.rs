@@ -4,21 +4,28 @@ use super::choices::Table;
 use super::figure::Figure;
 use super::render::{first_few, list};
 use crate::group::distinct;
-use crate::number;
 use crate::trial::Trial;
+use crate::{catalogue, number};
 
-/// The result of a run without an objective: the range of its main metrics.
+/// The result of a run without an objective: the range of what `measure` asks for, and of the
+/// main metrics.
 pub(super) fn run(trials: &[Trial]) -> String {
     let (table, metrics) = (Table::whole(trials), main_metrics(trials));
+    let asked = catalogue::headlines(trials);
     let range = |metric: &Figure| {
         let cells = table.choices.iter().flat_map(|it| &it.at);
         let values = Vec::from_iter(cells.filter_map(|it| Some(metric.estimate(it)?.value)));
-        let (low, high) = number::spread(&values).filter(|it| it.1 > 0.0)?;
+        if trials.iter().any(|it| metric.left_out(it).is_some()) {
+            return Some(format!("{} unfinished", metric.title()));
+        }
+        let (low, high) =
+            number::spread(&values).filter(|it| it.1 > 0.0 || asked.contains(metric))?;
         let from = Some(metric.number(low)).filter(|it| *it != metric.number(high));
         let from = from.map(|it| it + " to ").unwrap_or_default();
-        Some(format!("{} {from}{}", metric.words(), metric.show(high)))
+        let seldom = metric.seldom(&values, &Vec::from_iter(trials));
+        Some(metric.with_value(&seldom.unwrap_or_else(|| from + &metric.brief(high))))
     };
-    let ranges = list(metrics.iter().filter_map(range));
+    let ranges = list(asked.iter().chain(&metrics).filter_map(range));
     let [only] = &table.choices[..] else {
         return format!(
             "Across {} choices: {ranges}. None is ranked without an `answer` or `targets`.",
@@ -27,6 +34,8 @@ pub(super) fn run(trials: &[Trial]) -> String {
     };
     let loads = Vec::from_iter(0..table.loads.len());
     let trend = metrics.first().and_then(|it| trend(&table, it, &loads, true));
+    let measured = list(asked.iter().filter_map(range));
+    let trend = trend.map(|it| if measured.is_empty() { it } else { format!("{measured}; {it}") });
     format!("{}: {}.", only.name, trend.unwrap_or(ranges))
 }
 

@@ -34,7 +34,7 @@ impl Reason {
     /// A clause that says what happened, and a sentence of advice.
     fn text(self) -> (&'static str, &'static str) {
         const REPEAT: &str = "Raise `repeats` or `phases.measure_s`.";
-        const SAMPLE: &str = "Run longer, or raise the rate of these operations per key.";
+        const SAMPLE: &str = "Run longer, or raise the rate of these operations.";
         const QUIET: &str = "Use a quiet machine, or `backend: simulation`.";
         const MORE: &str = "Raise `repeats`.";
         const ALLOW: &str = "Use milder faults, or accept failures with a limit on `failed`.";
@@ -104,6 +104,9 @@ impl Reason {
                     true => format!("{more}."),
                     false => format!("{more}, or lengthen `phases.measure_s`."),
                 }
+            }
+            Self::TooFew { .. } if metric.is_some_and(Figure::is_of_promises) => {
+                "Run longer, raise the rate, or use fewer `records`.".into()
             }
             Self::RateBracket if has_searched => {
                 "A search cannot separate rates within 10 %: rank a latency at one rate.".into()

@@ -106,6 +106,9 @@ fn finding(
             Finding::NoCommonLoad => "no load was offered to all choices",
             _ if info.answer.is_some() => "no trial measured the metric that `answer` names",
             _ if info.has_both_backends() => "the run compares backends; summary.txt has the gaps",
+            _ if info.only_describes() && !catalogue::headlines(trials).is_empty() => {
+                return (describe::run(trials), None);
+            }
             _ => "the experiment has no `answer`, such as `{lowest: detection_time_s}`",
         };
         return (format!("No verdict: {why}."), None);

@@ -139,8 +139,8 @@ fn disturbed(decision: &Decision, trials: &[Trial]) -> Option<String> {
     let effect = match cells.iter().filter(|it| it.is_disturbed()).count() {
         _ if decision.is_sensitive => "the outcome depends on whether they count".to_string(),
         0 => return None,
-        rows if rows == cells.len() => "no row has any others".to_string(),
-        rows => format!("in {rows} of {} rows there are no others", cells.len()),
+        rows if rows == cells.len() => "no row has an undisturbed trial".to_string(),
+        rows => format!("in {rows} of {} rows, all trials were", cells.len()),
     };
     let (all, advice) = (trials.len(), Reason::Disturbed.advice());
     Some(format!("{count} of {all} trials were disturbed by a busy machine; {effect}. {advice}"))

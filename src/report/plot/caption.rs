@@ -5,18 +5,26 @@ use super::marks::{Marker, unfinished};
 use super::query::X;
 use super::{Kind, Whiskers, sentence_case};
 use crate::answer::Figure;
+use crate::derived::LONGEST_OUTAGE;
 use crate::group::distinct;
 use crate::number;
 use crate::tidy::{Grain, Metric, Source, grouped};
 use crate::trial::{RunInfo, Trial};
 
-pub(super) fn write(marker: &Marker<'_>, chart: &mut Chart) {
+pub(super) fn write(marker: &Marker<'_>, filters: &[String], chart: &mut Chart) {
     let is_simulated = marker.table.sources.iter().all(Source::is_simulated);
     let backend = if is_simulated { " (simulated)" } else { "" };
-    chart.title = sentence_case(&title(marker, chart)) + backend;
+    let filters = filters.join(", ");
+    let comma = if filters.is_empty() { "" } else { ", " };
+    chart.title = format!("{}{comma}{filters}{backend}", sentence_case(&title(marker, chart)));
     let mut notes = vec![statistics(marker, chart)];
     let rows = Vec::from_iter(marker.cells.iter().flat_map(|it| marker.table.counted(it)));
     let trials = marker.table.trials(&rows);
+    notes.extend((!filters.is_empty()).then(|| format!("Filter: {filters}.")));
+    let found = "Each cell is shown at the highest rate that its search sustained.";
+    notes.extend(marker.query.has_found_rates.then(|| found.into()));
+    chart.warnings = caveats(marker, chart, &rows);
+    notes.extend(chart.warnings.clone());
     match marker.query.grain {
         Grain::Trial => notes.extend(marker.query.y.iter().flat_map(|it| of_metric(marker, it))),
         Grain::Seconds(width) => {
@@ -51,8 +59,46 @@ pub(super) fn write(marker: &Marker<'_>, chart: &mut Chart) {
     if let Some(run) = marker.table.settings.get("run").filter(|_| marker.table.sources.len() > 1) {
         let names = distinct(rows.iter().filter_map(|row| Some(run.at(*row)?.text.as_str())));
         notes.push(format!("Runs: {}.", names.join(", ")));
+        let settings = marker.table.settings.between_runs(&rows);
+        let settings = Vec::from_iter(settings.iter().map(|it| it.name.as_str())).join(", ");
+        notes.extend((!settings.is_empty()).then(|| format!("They differ in {settings}.")));
     }
     chart.notes.splice(0..0, distinct(notes.into_iter()));
+}
+
+/// What a reader must know before trusting the figure. `rows` are the trials that count.
+fn caveats(marker: &Marker<'_>, chart: &Chart, rows: &[usize]) -> Vec<String> {
+    let (table, mut all) = (marker.table, Vec::new());
+    for rows in grouped(rows.iter().copied(), |row| table.records[*row].source) {
+        let info = table.info(rows[0]);
+        let name = table.settings.get("run").and_then(|it| it.at(rows[0]));
+        all.extend(
+            name.filter(|_| info.interrupted)
+                .map(|it| format!("The run {} was interrupted, so trials are missing.", it.text)),
+        );
+        all.extend(info.skipped.keys().map(|it| format!("Not measured: {it}.")));
+    }
+    let records = || rows.iter().map(|row| &table.records[*row]);
+    for (what, count) in [
+        ("Disturbed by a busy machine", records().filter(|it| it.was_disturbed).count()),
+        ("Cut short", records().filter(|it| it.was_cut).count()),
+    ] {
+        all.extend((count > 0).then(|| format!("{what}: {count} of {} trials shown.", rows.len())));
+    }
+    let drawn = || chart.marks.iter().filter(|it| it.y.is_some());
+    if let count @ 1.. = drawn().filter(|it| it.exceeds_sample).count() {
+        all.push(format!(
+            "For {count} of {} values there are too few operations, so the percentile is the \
+             maximum.",
+            drawn().count()
+        ));
+    }
+    let mut impacts = records().flat_map(|it| &it.trial.faults).flat_map(|it| &it.impact);
+    let has_outage = chart.y.iter().chain([&chart.x]).any(|it| it.quantity.name == LONGEST_OUTAGE);
+    if has_outage && impacts.any(|it| it.outage_goes_on) {
+        all.push("Some outages outlasted their trial, so their lengths are lower bounds.".into());
+    }
+    all
 }
 
 fn title(marker: &Marker<'_>, chart: &Chart) -> String {

@@ -56,11 +56,20 @@ pub(super) struct Mark {
     pub shown: String,
     pub predicted: Option<f64>,
     pub trials: usize,
-    /// Why its marker is hollow.
+    /// What sets its trials apart.
     pub hollow: Option<&'static str>,
     pub is_disturbed: bool,
+    /// It is a percentile that no operation lies beyond in most of its trials.
+    pub exceeds_sample: bool,
     /// The line of its series passes it by.
     pub is_off_line: bool,
+}
+
+impl Mark {
+    /// Why its marker is hollow, if it is.
+    pub fn caveats(&self) -> impl Iterator<Item = &'static str> {
+        self.hollow.into_iter().chain(self.exceeds_sample.then_some("too few operations"))
+    }
 }
 
 /// What an axis shows.
@@ -124,7 +133,7 @@ impl Chart {
         let rows = self.marks.iter().map(|it| {
             let (x, y) = (axis(&self.x, it.x), axis(&self.y[it.metric], it.y));
             let (x, y) = if self.kind == Kind::Cdf { (y, x) } else { (x, y) };
-            let notes = it.hollow.into_iter().chain(it.is_disturbed.then_some("disturbed"));
+            let notes = it.caveats().chain(it.is_disturbed.then_some("disturbed"));
             let names = vec![it.panel.clone(), it.series.clone(), it.point.clone()];
             let notes = Vec::from_iter(notes).join(", ");
             [names, x, y, vec![number(it.predicted), it.trials.to_string(), notes]].concat()

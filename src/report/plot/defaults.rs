@@ -39,7 +39,7 @@ pub(super) fn of(table: &Table<'_>, summary: &Summary) -> (Vec<Description>, Vec
         let is_choice = !same_choice(&changed, first) || axis.name.ends_with("replication.n");
         !is_choice && axis.name != crate::trial::TWIN_LABEL && Setting::count(&[axis], &rows) > 1
     };
-    let loads = table.settings.axes().filter(is_load).collect();
+    let loads = table.settings.axes().filter(|it| is_load(it) && !is_searched(run, it)).collect();
     let has_choices = run.trials.iter().any(|it| !same_choice(&it.cell, first));
     let it = Defaults { table, run, rows, loads, has_choices };
     let kinds =
@@ -47,6 +47,11 @@ pub(super) fn of(table: &Table<'_>, summary: &Summary) -> (Vec<Description>, Vec
     let others = kinds.into_iter().flat_map(|all| all.into_iter().take(MOST));
     let others = others.map(|description| Wanted { description, on_page: true });
     (it.main(summary), others.chain(it.trial_timelines()).collect())
+}
+
+/// Whether a rate search chose its values.
+fn is_searched(run: &Run, setting: &Setting) -> bool {
+    run.info.searched && setting.axis == "load"
 }
 
 fn named<T: ToString>(name: &str, y: impl IntoIterator<Item = T>) -> Description {
@@ -105,13 +110,14 @@ impl Defaults<'_> {
 
     /// Lines over the longest numeric sweep, or else a row for each choice.
     fn over_matrix(&self, plain: Description) -> Description {
-        let Some(x) = sweeps(&self.table.settings, &self.rows).into_iter().next() else {
+        let is_given = |it: &&Setting| !is_searched(self.run, it);
+        let Some(x) = sweeps(&self.table.settings, &self.rows).into_iter().find(is_given) else {
             let loads = self.loads_but(&[]);
             let by = if Setting::count(&loads, &self.rows) <= 6 { names(&loads) } else { vec![] };
             return Description { by, ..plain };
         };
         let loads = self.loads_but(&[&x.axis]);
-        let axes = Vec::from_iter(self.table.settings.axes());
+        let axes = Vec::from_iter(self.table.settings.axes().filter(is_given));
         let is_crowded = Setting::count(&axes, &self.rows) > 6 * Setting::count(&[x], &self.rows);
         let fits = Setting::count(&loads, &self.rows) * plain.y.len() <= 2 * MOST;
         let panels = if is_crowded && fits { names(&loads) } else { vec![] };
@@ -237,8 +243,11 @@ impl Defaults<'_> {
         };
         let mut y = vec!["rate".to_string()];
         y.extend(trials.iter().any(|it| failed(it) > 0).then(|| "failed".into()));
-        let is_served = Figure::parse("all.max").is_ok_and(|it| self.has(&it));
-        y.extend(is_served.then(|| format!("all.{}", self.latencies_over_time(first)[0])));
+        // Pooled, the latency would seem to improve while the slower kind fails.
+        for kind in ["read", "scan", "write"] {
+            let is_served = Figure::parse(&format!("{kind}.max")).is_ok_and(|it| self.has(&it));
+            y.extend(is_served.then(|| format!("{kind}.{}", self.latencies_over_time(first)[0])));
+        }
         let (kind, panels) = (Some(Kind::Timeline), names(&self.loads_but(&[])));
         vec![Description { kind, panels, ..named("timeline", y) }]
     }

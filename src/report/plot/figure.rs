@@ -1,6 +1,7 @@
 //! The page: a title, panels in a grid and a legend, with a caption that stays text.
 
-use super::drawing::{Colour, Drawing, Text};
+use super::drawing::{Drawing, Text};
+use super::hatch::Fill;
 use super::panel::{Frame, Panel};
 use super::style::{self, LineStyle};
 use super::{PlotError, wrap};
@@ -19,7 +20,7 @@ pub(super) enum Sample {
     Crossed,
     Marker(LineStyle),
     /// A part of a bar.
-    Area(Colour),
+    Area(Fill),
     /// What a formula predicts.
     Expected,
 }
@@ -174,9 +175,7 @@ fn draw_sample(page: &mut Drawing, sample: Sample, (x, y): (f64, f64), width: f6
             page.dashed(ends, black.colour, 1.4, style::DOTS);
             style::ring(page, black, middle);
         }
-        Sample::Area(colour) => {
-            page.rectangle((x, y - 7.0), (x + width, y + 7.0), colour, 1.0);
-        }
+        Sample::Area(fill) => fill.draw(page, (x, y - 7.0), (x + width, y + 7.0)),
         Sample::Marker(style) => style::marker(page, style, middle, false),
     }
 }

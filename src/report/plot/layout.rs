@@ -203,7 +203,7 @@ impl Layout<'_> {
         panel.spans.retain(|it| it.to >= key.from && it.from <= key.to);
         panel.moments.retain(|it| (key.from..=key.to).contains(&it.x));
         let own = marks.iter().copied().filter(|it| metrics.contains(&it.metric));
-        self.painter.paint(&mut panel, own.collect());
+        self.painter.paint(&mut panel, own.collect(), metrics);
         if self.painter.has_rows || chart.kind == Kind::Cdf {
             panel.transpose();
         }

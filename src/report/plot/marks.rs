@@ -7,7 +7,10 @@ use super::query::{Columns, Query, X};
 use super::{Description, Kind, PlotError, Whiskers, annotations, caption};
 use crate::catalogue::Estimate;
 use crate::group::distinct;
-use crate::tidy::{Grain, Level, Metric, Quantity, Row, Setting, Table, amount, grouped};
+use crate::tidy::{
+    Grain, Level, Metric, Quantity, Row, Setting, Table, amount, grouped, last_percentile,
+    operations,
+};
 use crate::trial::Trial;
 use crate::{ReportError, number};
 use rayon::prelude::*;
@@ -26,7 +29,8 @@ pub(super) struct Marker<'a> {
 
 /// The numbers that a description asks of a table.
 pub(super) fn chart(table: &Table<'_>, description: &Description) -> Result<Chart, PlotError> {
-    let columns = Columns { settings: &table.settings, sources: &table.sources };
+    let columns =
+        Columns { settings: &table.settings, sources: &table.sources, records: &table.records };
     let query = columns.resolve(description)?;
     let series = Setting::count(&query.by, &query.rows);
     if series > MOST_SERIES && query.kind != Kind::Tradeoff {
@@ -59,8 +63,8 @@ pub(super) fn chart(table: &Table<'_>, description: &Description) -> Result<Char
     }
     marker.check_values(&chart)?;
     marker.check_names()?;
-    caption::write(&marker, &mut chart);
-    chart.warnings = marker.names.unused();
+    caption::write(&marker, &description.filters, &mut chart);
+    chart.warnings.extend(marker.names.unused());
     Ok(chart)
 }
 
@@ -152,6 +156,11 @@ impl Marker<'_> {
         let (row, Query { x, along, panels, .. }) = (rows[0], &self.query);
         let group = self.table.group(rows);
         let troubled = group.trials.iter().filter(|it| it.trouble().is_some()).count();
+        let info = self.table.info(row);
+        let found_none =
+            self.query.has_found_rates && info.searched && !info.is_rate_kept(&group.all);
+        let has_disturbed =
+            self.table.counted(rows).iter().any(|it| self.table.records[*it].was_disturbed);
         let number = match x {
             X::Setting(it) if it.is_numeric => it.at(row).and_then(|it| it.number),
             _ => None,
@@ -163,8 +172,10 @@ impl Marker<'_> {
                 .map_or_else(|| self.names.of(along, row), |it| self.names.text(&it.to_string())),
             rank: Setting::key(along, row),
             x: number.map(Reading::exact),
-            hollow: (2 * troubled >= group.trials.len()).then_some("saturated or failing"),
-            is_disturbed: group.has_too_few_calm(),
+            hollow: (2 * troubled >= group.trials.len())
+                .then_some("saturated or failing")
+                .or(found_none.then_some("no rate sustained")),
+            is_disturbed: has_disturbed || group.has_too_few_calm(),
             ..Mark::default()
         }
     }
@@ -193,7 +204,7 @@ impl Marker<'_> {
         let (parts, mut marks) = (grouped(parts, |it| it.key.clone()), Vec::new());
         for blank in blanks {
             // Beyond its last operation, a tail would only repeat the maximum.
-            let last = |it| Grain::last_percentile(it, &y[blank.metric].quantity.name);
+            let last = |it| last_percentile(operations(it, &y[blank.metric].quantity.name));
             let last = self.table.trials(&counted).into_iter().map(last).fold(0.0, f64::max);
             let reached = parts.iter().filter(|it| *grain != Grain::Tail || it[0].at <= last);
             marks.extend(reached.map(|it| self.of_parts(blank.clone(), it)));
@@ -208,13 +219,14 @@ impl Marker<'_> {
             unfinished(it, trials).is_none().then_some((reading, estimate))
         };
         if let X::Metric(x) = &self.query.x {
-            let Some((x, _)) = estimate(x) else { return mark };
-            mark.x = Some(x);
+            let Some((reading, _)) = estimate(x) else { return mark };
+            (mark.x, mark.exceeds_sample) = (Some(reading), exceeds_sample(x, trials));
         }
         let metric = &self.query.y[mark.metric];
         if let Some(((y, estimate), figure)) = estimate(metric).zip(metric.figure.as_ref()) {
             (mark.y, mark.trials, mark.shown) =
                 (Some(y), estimate.trials, figure.number(estimate.value));
+            mark.exceeds_sample |= exceeds_sample(metric, trials);
             let counted = figure.counted(trials);
             let predicted = counted.iter().filter_map(|it| Some(metric.predicted(it)?.value));
             let predicted = number::median(&Vec::from_iter(predicted));
@@ -234,8 +246,10 @@ impl Marker<'_> {
             }
             _ => 0.0,
         };
+        let samples = parts.iter().filter_map(|it| it.samples.get(mark.metric).copied());
         let key = &parts[0].key;
         Mark {
+            exceeds_sample: mostly_exceeds(&self.query.y[mark.metric], samples),
             point: if self.query.grain == Grain::Node { self.names.text(key) } else { key.clone() },
             rank: vec![Some(parts[0].at as usize)],
             x: number::median(&all(&|it| Some(it.at + middle))).map(Reading::exact),
@@ -258,11 +272,12 @@ impl Marker<'_> {
                 let message = format!("`{}` leaves nothing to draw", filter.text);
                 return Err(PlotError::unsuited("where", message));
             }
+            self.query.check_measured(&self.table.sources[run].spec)?;
             let lacks_x = matches!(self.query.x, X::Metric(_)) && marks().all(|it| it.x.is_none());
             let (field, of) = if lacks_x { ("x", &chart.x) } else { ("y", &chart.y[absent]) };
             let (name, sources) = (&of.quantity.name, &self.table.sources[run..=run]);
-            let mut others =
-                Columns { settings: &self.table.settings, sources }.metrics(self.query.grain);
+            let mut others = Columns { settings: &self.table.settings, sources, records: &[] }
+                .metrics(self.query.grain);
             others.retain(|it| it != name && marks().count() > 0);
             let others = if others.is_empty() {
                 String::new()
@@ -289,6 +304,18 @@ impl Marker<'_> {
         }
         Ok(())
     }
+}
+
+fn exceeds_sample(metric: &Metric, trials: &[&Trial]) -> bool {
+    let Some(figure) = &metric.figure else { return false };
+    let counted = figure.counted(trials);
+    mostly_exceeds(metric, counted.iter().filter_map(|it| Some(operations(it, figure.kind()?))))
+}
+
+/// `samples` has the number of operations in each repeat.
+fn mostly_exceeds(metric: &Metric, samples: impl Iterator<Item = u64>) -> bool {
+    let samples = Vec::from_iter(samples.filter(|it| *it > 0).map(|it| it as f64));
+    number::median(&samples).is_some_and(|it| metric.exceeds(it as u64))
 }
 
 /// What had not ended in some trial, if that makes the metric too low.

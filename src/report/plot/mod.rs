@@ -29,6 +29,7 @@ mod error;
 mod figure;
 mod filter;
 mod folder;
+mod hatch;
 mod layout;
 mod marks;
 mod names;
@@ -94,14 +95,14 @@ pub fn draw(
     let mut read = Vec::new();
     for same in crate::tidy::grouped(runs, |it| it.canonicalize().unwrap_or(it.to_path_buf())) {
         let mut run = crate::read(same[0])?;
-        selection.apply(&mut run);
+        let admitted = selection.admit(&mut run);
         crate::render::sort(&mut run.trials);
-        read.push((same[0], run));
+        read.push((same[0], run, admitted));
     }
     if read.is_empty() {
         return Err(PlotError::invalid("runs", "found none; allowed: one or more folders"));
     }
-    let sources = read.iter().map(|(dir, run)| Source::new(dir, run));
+    let sources = read.iter().map(|(dir, run, admitted)| Source::new(dir, run, admitted.clone()));
     let chart = marks::chart(&Table::of(sources.collect::<Result<_, _>>()?), description)?;
     let figure = layout::figure(&chart, description)?;
     let (drawing, folder) = (figure.draw(), out.parent().unwrap_or(out));
@@ -140,13 +141,15 @@ pub fn check(
         cells.iter().zip(&ids).map(|(&(cell, records), id)| Place { run: 0, id, cell, records });
     let name = spec["name"].as_str().unwrap_or_default().to_string();
     let settings = Settings::of(&[(name, spec)], &Vec::from_iter(places));
-    let (columns, mut names) = (query::Columns { settings: &settings, sources: &[] }, Vec::new());
+    let (columns, mut names) =
+        (query::Columns { settings: &settings, sources: &[], records: &[] }, Vec::new());
     let flaws = figures.iter().enumerate().filter_map(|(index, figure)| {
         let name = figure.file_name(index);
         let message = format!("two figures are called `{name}`; allowed: a name for each");
         let twice = names.contains(&name).then(|| PlotError::invalid("name", message));
         names.push(name);
-        Some((index, twice.or(columns.resolve(figure).err())?))
+        let checked = columns.resolve(figure).and_then(|it| it.check_measured(spec));
+        Some((index, twice.or(checked.err())?))
     });
     flaws.collect()
 }

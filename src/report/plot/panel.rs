@@ -1,7 +1,8 @@
 //! One pair of axes with lines in it.
 
 use super::axis::{Axis, TICK_LINE, TICK_SIZE};
-use super::drawing::{Anchor, Colour, Drawing, Point, Text};
+use super::drawing::{Anchor, Drawing, Point, Text};
+use super::hatch::Fill;
 use super::style::{self, LineStyle};
 use super::wrap;
 
@@ -71,7 +72,7 @@ pub(super) struct Moment {
 pub(super) struct Bar {
     pub x: (f64, f64),
     pub y: (f64, f64),
-    pub colour: Colour,
+    pub fill: Fill,
 }
 
 #[derive(Clone, Debug)]
@@ -81,6 +82,8 @@ pub(super) struct Panel {
     pub y: Axis,
     pub series: Vec<Series>,
     pub bars: Vec<Bar>,
+    /// What stands in the place of a bar without height, with that part of the x axis.
+    pub stubs: Vec<((f64, f64), &'static str)>,
     pub limits: Vec<Limit>,
     /// Targets on the x axis, drawn as vertical lines.
     pub x_limits: Vec<f64>,
@@ -122,6 +125,7 @@ impl Panel {
             y,
             series: Vec::new(),
             bars: Vec::new(),
+            stubs: Vec::new(),
             limits: Vec::new(),
             x_limits: Vec::new(),
             labels: Vec::new(),
@@ -189,11 +193,19 @@ impl Panel {
         }
         self.draw_grid(page, frame);
         self.draw_labels(page, frame);
-        for Bar { x, y, colour } in &self.bars {
-            page.rectangle(at(x.0, y.0), at(x.1, y.1), *colour, 1.0);
-            // The outline separates neighbours that print in the same grey.
-            let corners = [(x.0, y.0), (x.1, y.0), (x.1, y.1), (x.0, y.1), (x.0, y.0)];
-            page.line(corners.map(|(x, y)| at(x, y)).to_vec(), style::INK, 0.5);
+        for Bar { x, y, fill } in &self.bars {
+            fill.draw(page, at(x.0, y.0), at(x.1, y.1));
+        }
+        for &(x, words) in self.stubs.iter().filter(|_| !self.bars.is_empty()) {
+            let [left, right] = [x.0, x.1].map(|x| at(x, self.y.from).0);
+            let size = LABEL_SIZE.min(right - left);
+            let text = Text::new(words, (0.0, 0.0), size, style::QUIET).anchored(Anchor::Middle);
+            let fits = text.width() < right - left;
+            let (height, text) = if fits { (size, text) } else { (text.width(), text.upward()) };
+            page.text(Text {
+                at: (left.midpoint(right), frame.bottom - 6.0 - height / 2.0),
+                ..text
+            });
         }
         for x in &self.x_limits {
             page.dashed(

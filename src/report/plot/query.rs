@@ -6,7 +6,10 @@
 use super::filter::Filter;
 use super::{Description, Kind, PlotError};
 use crate::group::distinct;
-use crate::tidy::{Grain, Metric, Role, Setting, Settings, Source, grouped};
+use crate::measure::MeasureKind;
+use crate::tidy::{Grain, Metric, Record, Role, Setting, Settings, Source, grouped};
+use serde::Deserialize;
+use serde_json::{Value, json};
 
 /// In `by`, it stands for the metrics of `y`.
 pub(super) const METRIC: &str = "metric";
@@ -34,6 +37,8 @@ pub(super) struct Query<'a> {
     pub rows: Vec<usize>,
     /// The filters on the key of the grain.
     pub key_filters: Vec<Filter<'a>>,
+    /// Whether each rate search has only the rate that it found.
+    pub has_found_rates: bool,
 }
 
 /// The columns that a description may name.
@@ -41,6 +46,7 @@ pub(super) struct Columns<'a> {
     pub settings: &'a Settings,
     /// Empty before the run.
     pub sources: &'a [Source<'a>],
+    pub records: &'a [Record<'a>],
 }
 
 impl<'a> Columns<'a> {
@@ -79,7 +85,7 @@ impl<'a> Columns<'a> {
 
     /// Any name is valid for a counter, so some trial must list it.
     fn known(&self, grain: Grain, name: &str) -> Option<Metric> {
-        let metric = grain.metric(name)?;
+        let metric = grain.metric(if name == "throughput" { "rate" } else { name })?;
         let mut trials = self.sources.iter().flat_map(|it| &it.run.trials);
         let is_unlisted =
             metric.figure.as_ref().is_some_and(|of| trials.all(|it| of.is_unlisted(it)));
@@ -173,7 +179,14 @@ impl<'a> Columns<'a> {
         };
         let filters = it.filters.iter().map(|it| Filter::parse(it));
         let filters = filters.collect::<Result<Vec<_>, _>>()?.into_iter();
-        let (key_filters, filters) = filters.partition(|it| it.column == grain.key().name);
+        let (key_filters, filters): (_, Vec<_>) =
+            filters.partition(|it| it.column == grain.key().name);
+        let names = it.x.iter().chain(&it.by).chain(&it.panels).map(String::as_str);
+        let mut named = names
+            .chain(filters.iter().map(|it| it.column))
+            .flat_map(|it| self.settings.matching(it));
+        let has_all_rates =
+            matches!(x, X::Metric(_)) || named.any(|it| it.axis == "load" || it.name == "trial");
         let mut query = Query {
             kind,
             grain,
@@ -185,8 +198,18 @@ impl<'a> Columns<'a> {
             along: Vec::new(),
             rows: self.filtered(filters)?,
             key_filters,
+            has_found_rates: !has_all_rates && self.sources.iter().any(|it| it.run.info.searched),
         };
-        query.separate(self.settings);
+        if query.has_found_rates {
+            query.rows.retain(|row| !self.records[*row].is_probe);
+            if query.rows.is_empty() {
+                return Err(PlotError::unsuited(
+                    "where",
+                    "it leaves no trial at a rate that a search found",
+                ));
+            }
+        }
+        query.separate(self);
         Ok(query)
     }
 }
@@ -222,10 +245,40 @@ impl<'a> Query<'a> {
         [&self.panels[..], &self.by, &self.along].concat()
     }
 
+    /// Refuses a metric that takes a value of `measure` which this experiment lacks.
+    pub fn check_measured(&self, spec: &Value) -> Result<(), PlotError> {
+        let asked = Vec::<MeasureKind>::deserialize(&spec["measure"]).unwrap_or_default();
+        let x = if let X::Metric(x) = &self.x { Some(("x", x)) } else { None };
+        for (field, metric) in x.into_iter().chain(self.y.iter().map(|it| ("y", it))) {
+            let needed = match &metric.figure {
+                Some(figure) => figure.recorded_by(),
+                None => (self.grain == Grain::Visibility).then_some(MeasureKind::Prediction),
+            };
+            let Some(needed) = needed else { continue };
+            if !asked
+                .iter()
+                .any(|it| *it == needed || needed == MeasureKind::Staleness && it.judges_reads())
+            {
+                let (name, needed) = (&metric.quantity.name, json!(needed));
+                let needed = needed.as_str().unwrap_or_default();
+                let message =
+                    format!("`{name}` is not measured; allowed: with `measure: [{needed}]`");
+                return Err(PlotError::unsuited(field, message));
+            }
+        }
+        Ok(())
+    }
+
     /// Gives every setting that varies a place.
-    fn separate(&mut self, settings: &'a Settings) {
+    fn separate(&mut self, &Columns { settings, sources, records }: &Columns<'a>) {
+        let has_found_rates = self.has_found_rates;
         let splits = |known: &[&Setting], it: &Setting, rows: &[usize]| {
-            Setting::count(&[known, &[it]].concat(), rows) > Setting::count(known, rows)
+            let mut rows = rows.to_vec();
+            if has_found_rates && it.axis == "load" {
+                // The rate that a search found is a result, and no setting.
+                rows.retain(|row| !sources[records[*row].source].run.info.searched);
+            }
+            Setting::count(&[known, &[it]].concat(), &rows) > Setting::count(known, &rows)
         };
         let along = match self.x {
             X::Setting(setting) => Some(setting),
@@ -239,13 +292,19 @@ impl<'a> Query<'a> {
         let mut rows = self.rows.clone();
         rows.retain(|row| along.is_none_or(|it| it.at(*row).is_some()));
         let is_related = |it: &&Setting| along.is_some_and(|along| along.axis == it.axis);
-        // A series joins neither two runs nor two strategies, even if they share no x.
+        // A series joins neither unlike runs nor two strategies, even if they share no x.
+        let runs = match sources.windows(2).all(|it| it[0].is_like(&it[1])) {
+            true => settings.between_runs(&rows),
+            false => Vec::from_iter(settings.get("run")),
+        };
         let spans_runs = along.is_some_and(|it| it.role == Role::Detail || it.name == "run");
         let is_swept = along.is_some_and(|it| it.is_numeric || matches!(self.x, X::Metric(_)));
         let words =
             settings.0.iter().filter(|it| is_swept && it.role == Role::Piece && !it.is_numeric);
-        for it in
-            settings.get("run").filter(|_| !spans_runs).into_iter().chain(words.filter(is_related))
+        for it in runs
+            .into_iter()
+            .filter(|it| !spans_runs && !is_related(it))
+            .chain(words.filter(is_related))
         {
             if splits(&self.placed(), it, &rows) {
                 self.by.push(it);
@@ -259,6 +318,11 @@ impl<'a> Query<'a> {
             if splits(&self.placed(), it, &rows) {
                 if matches!(self.x, X::Cells) { &mut self.along } else { &mut self.by }.push(it);
             }
+        }
+        if matches!(self.x, X::Cells) && self.placed().is_empty() {
+            // A single cell needs a name, too.
+            let store = settings.axes().find(|it| it.name == crate::trial::TARGET_LABEL);
+            self.along.extend(store.or(settings.get("quorum")));
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::chart::{Chart, Mark, Spacing};
 use super::figure::{Entry, Sample};
+use super::hatch::Fill;
 use super::panel::{Bar, DataPoint, Panel, Series};
 use super::style::{self, LineStyle};
 use super::{Kind, palette};
@@ -15,6 +16,7 @@ const LINE: f64 = 1.7;
 const FILLED: f64 = 0.84;
 /// In a panel with more points, their labels would hide the curves.
 const MOST_LABELS: usize = 12;
+const NO_BAR: &str = "n/a";
 
 pub(super) struct Painter<'a> {
     chart: &'a Chart,
@@ -62,8 +64,51 @@ impl<'a> Painter<'a> {
     /// Where a mark stands on the key axis.
     fn key(&self, mark: &Mark) -> Option<f64> {
         let Some(place) = self.places.get(mark.point.as_str()) else { return Some(mark.x?.value) };
-        let slot = self.series.iter().position(|it| *it == mark.series)? % self.slots();
-        Some(*place as f64 + FILLED * ((slot as f64 + 0.5) / self.slots() as f64 - 0.5))
+        Some(self.middle(*place, self.series.iter().position(|it| *it == mark.series)?))
+    }
+
+    fn middle(&self, category: usize, series: usize) -> f64 {
+        let slot = series % self.slots();
+        category as f64 + FILLED * ((slot as f64 + 0.5) / self.slots() as f64 - 0.5)
+    }
+
+    /// The edges of the bar at this key.
+    fn edges(&self, key: f64) -> (f64, f64) {
+        let half = FILLED / self.slots() as f64 / 2.0;
+        (key - half, key + half)
+    }
+
+    fn fill(&self, style: LineStyle) -> Fill {
+        if self.slots() > 1 { Fill::hatched(style) } else { Fill::plain(style.colour) }
+    }
+
+    /// Tells a bar of zero from a missing one, also where its cell has no trial.
+    fn label_bars(&self, panel: &mut Panel, marks: &[&Mark], metrics: &[usize]) {
+        let marks = marks.iter().filter(|it| it.y.is_some());
+        let marks = HashMap::<_, _>::from_iter(marks.map(|it| ((&*it.series, &*it.point), *it)));
+        for (slot, series) in self.series.iter().enumerate() {
+            if !self
+                .chart
+                .marks
+                .iter()
+                .any(|it| it.series == *series && metrics.contains(&it.metric))
+            {
+                continue;
+            }
+            for (place, category) in self.categories.iter().enumerate() {
+                let key = self.middle(place, slot);
+                match (marks.get(&(*series, *category)), self.has_rows) {
+                    (mark, true) => {
+                        panel.values.push((key, mark.map_or(NO_BAR, |it| &it.shown).into()))
+                    }
+                    (None, _) => panel.stubs.push((self.edges(key), NO_BAR)),
+                    (Some(Mark { y: Some(y), .. }), _) if y.value == 0.0 => {
+                        panel.stubs.push((self.edges(key), "0"))
+                    }
+                    _ => {}
+                }
+            }
+        }
     }
 
     fn point(&self, mark: &Mark) -> Option<DataPoint> {
@@ -74,20 +119,22 @@ impl<'a> Painter<'a> {
             spread: y.whisker.filter(is_shown),
             x_spread: mark.x.and_then(|it| it.whisker).filter(is_shown),
             marker: is_marked && !self.chart.is_dense() && !self.has_bars(),
-            hollow: mark.hollow.is_some(),
+            hollow: mark.caveats().next().is_some(),
             disturbed: mark.is_disturbed,
             ..DataPoint::at(x, y.value)
         })
     }
 
-    pub fn paint(&self, panel: &mut Panel, marks: Vec<&Mark>) {
+    pub fn paint(&self, panel: &mut Panel, marks: Vec<&Mark>, metrics: &[usize]) {
         let kind = self.chart.kind;
         if kind == Kind::Tradeoff && marks.len() <= MOST_LABELS {
             let label = |it: &&Mark| Some(((it.x?.value, it.y?.value), it.point.clone()));
             panel.labels =
                 marks.iter().filter(|it| !it.point.is_empty()).filter_map(label).collect();
         }
-        if self.has_rows && matches!(kind, Kind::Points | Kind::Bars) {
+        if kind == Kind::Bars {
+            self.label_bars(panel, &marks, metrics);
+        } else if self.has_rows && kind == Kind::Points {
             let shown = |it: &Mark| it.y.map_or(number::NONE.into(), |_| it.shown.clone());
             panel.values = marks.iter().filter_map(|it| Some((self.key(it)?, shown(it)))).collect();
         }
@@ -131,13 +178,12 @@ impl<'a> Painter<'a> {
     }
 
     fn bars(&self, panel: &mut Panel, marks: &[&Mark], style: LineStyle) {
-        let half = FILLED / self.slots() as f64 / 2.0;
         let points = Vec::from_iter(marks.iter().filter_map(|it| self.point(it)));
         for point in &points {
-            let x = (point.x - half, point.x + half);
+            let x = self.edges(point.x);
             let below = || panel.bars.iter().rfind(|it| it.x == x).map_or(0.0, |it| it.y.1);
             let base = if self.chart.kind == Kind::Ledger { below() } else { 0.0 };
-            panel.bars.push(Bar { x, y: (base, base + point.y), colour: style.colour });
+            panel.bars.push(Bar { x, y: (base, base + point.y), fill: self.fill(style) });
         }
         // The whiskers, and a marker where the trials call for one.
         let tips =
@@ -163,7 +209,7 @@ impl<'a> Painter<'a> {
             ];
             label.extend(flags.into_iter().flatten().map(|it| format!(" ({it})")));
             let sample = match chart.kind {
-                Kind::Bars | Kind::Ledger => Sample::Area(style.colour),
+                Kind::Bars | Kind::Ledger => Sample::Area(self.fill(style)),
                 Kind::Cdf | Kind::Timeline => Sample::Plain(style, LINE),
                 Kind::Points => Sample::Marker(style),
                 _ => Sample::Line(style),
@@ -182,7 +228,8 @@ impl<'a> Painter<'a> {
         entries
             .extend((!targets.is_empty()).then(|| (format!("target ({targets})"), Sample::Limit)));
         if !chart.is_dense() {
-            entries.extend(drawn().find_map(|it| it.hollow).map(|it| (it.into(), Sample::Hollow)));
+            let caveats = distinct(drawn().flat_map(Mark::caveats)).join(", or ");
+            entries.extend((!caveats.is_empty()).then_some((caveats, Sample::Hollow)));
             let is_disturbed = drawn().any(|it| it.is_disturbed);
             entries.extend(is_disturbed.then(|| ("disturbed trials".into(), Sample::Crossed)));
         }

@@ -1,8 +1,7 @@
 //! Writes the tidy table of a run as CSV files, with one that gives the unit of each column.
 
-use super::{Grain, Metric, Quantity, Role, Row, Setting, Table, grouped};
+use super::{Grain, Metric, Quantity, Record, Role, Row, Setting, Table, grouped};
 use crate::csv_files::as_text;
-use crate::trial::Trial;
 use crate::{ReportError, files};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
@@ -14,13 +13,14 @@ const FILES: [(&str, Grain); 3] = [
     ("intervals.csv", Grain::Seconds(1)),
 ];
 
-type Flag = (&'static str, &'static str, fn(&Trial) -> bool);
+type Flag = (&'static str, &'static str, fn(&Record<'_>) -> bool);
 
-const FLAGS: [Flag; 4] = [
-    ("disturbed", "other processes or the hypervisor affected the trial", Trial::is_disturbed),
-    ("saturated", "the offered rate was not sustained", |it| it.saturated),
-    ("failing", "many operations were not acknowledged", Trial::is_failing),
-    ("cut", "the trial was interrupted", |it| it.cut),
+const FLAGS: [Flag; 5] = [
+    ("disturbed", "other processes or the hypervisor affected the trial", |it| it.was_disturbed),
+    ("saturated", "the offered rate was not sustained", |it| it.trial.saturated),
+    ("failing", "many operations were not acknowledged", |it| it.trial.is_failing()),
+    ("cut", "the trial was interrupted", |it| it.was_cut),
+    ("probe", "a rate search tried this rate, and found another", |it| it.is_probe),
 ];
 
 struct Column<'a> {
@@ -80,7 +80,7 @@ fn columns<'a>(
     add("flag", counts, Box::new(move |row, _| Some(counted.contains(&row).to_string())));
     if grain == Grain::Trial {
         for (name, about, of) in FLAGS {
-            let field = move |row, _: &Row| Some(of(trial(row)).to_string());
+            let field = move |row, _: &Row| Some(of(&table.records[row]).to_string());
             add("flag", Quantity::new(name, about, ""), Box::new(field));
         }
     } else {

@@ -2,7 +2,7 @@
 
 use super::{Table, nodes, seconds};
 use crate::answer::Figure;
-use crate::derived::is_kind_name;
+use crate::derived::{Derived, LONGEST_OUTAGE, Statistic, is_kind_name};
 use crate::group::distinct;
 use crate::trial::{Latencies, Trial, latencies};
 use crate::verdict::ALL;
@@ -63,6 +63,19 @@ impl Metric {
         Self { quantity: Quantity { heading: figure.heading(), ..quantity }, figure: Some(figure) }
     }
 
+    /// Whether it is a percentile that none of so many operations lies beyond.
+    pub fn exceeds(&self, operations: u64) -> bool {
+        let percentile = match &self.figure {
+            Some(figure) => figure.timing().and_then(|it| match it.statistic {
+                Statistic::Percentile(percentile) => Some(percentile),
+                Statistic::Mean => None,
+            }),
+            None => seconds::percentile(&self.quantity.name),
+        };
+        operations > 0
+            && percentile.is_some_and(|it| last_percentile(operations) < it && it < 100.0)
+    }
+
     /// What a model predicts for a whole trial.
     pub fn predicted<'a>(&self, trial: &'a Trial) -> Option<&'a crate::measure::Expected> {
         trial.measures.iter().find(|it| it.name == self.quantity.name)?.expected.as_ref()
@@ -78,6 +91,8 @@ pub(crate) struct Row {
     pub at: f64,
     /// For each metric that was asked for.
     pub values: Vec<Option<f64>>,
+    /// The operations behind each value of a node or an interval.
+    pub samples: Vec<u64>,
     pub predicted: Option<f64>,
     /// An interval that the end of the trial cut short.
     pub is_partial: bool,
@@ -99,7 +114,10 @@ impl Grain {
 
     pub fn metric(self, name: &str) -> Option<Metric> {
         let quantity = match self {
-            Self::Trial => return Figure::parse(name).ok().map(Metric::of),
+            Self::Trial => {
+                let unranked = || Some(Derived::parse(name)?.figure(name));
+                return Figure::parse(name).ok().or_else(unranked).map(Metric::of);
+            }
             Self::Node | Self::NodeRank => nodes::quantity(name)?,
             Self::Seconds(_) => seconds::quantity(name)?,
             Self::Cdf | Self::Tail if is_kind_name(name) => {
@@ -119,7 +137,16 @@ impl Grain {
         let mut kinds = distinct([ALL].into_iter().chain(operations.map(|it| it.kind.as_str())));
         kinds.extend(kinds[1..].iter().any(|it| verdict::is_kind(it, "write")).then_some("write"));
         let names: Vec<String> = match self {
-            Self::Trial => return catalogue::metrics(trials).into_iter().map(Metric::of).collect(),
+            Self::Trial => {
+                let has_faults =
+                    trials.iter().flat_map(|it| &it.faults).any(|it| it.impact.is_some());
+                let outage = self.metric(LONGEST_OUTAGE).filter(|_| has_faults);
+                return catalogue::metrics(trials)
+                    .into_iter()
+                    .map(Metric::of)
+                    .chain(outage)
+                    .collect();
+            }
             Self::Node | Self::NodeRank => nodes::names().map(String::from).collect(),
             Self::Seconds(_) => kinds.into_iter().flat_map(seconds::names).collect(),
             Self::Cdf | Self::Tail => kinds.into_iter().map(String::from).collect(),
@@ -142,10 +169,7 @@ impl Grain {
                 let values = metrics.iter().map(|it| it.figure.as_ref()?.value(trial)).collect();
                 vec![Row { values, ..Row::default() }]
             }
-            Self::Node | Self::NodeRank => {
-                let count = table.settings.get("nodes").and_then(|it| it.at(row)?.number);
-                nodes::rows(trial, count.unwrap_or(0.0) as usize, &names, self == Self::NodeRank)
-            }
+            Self::Node | Self::NodeRank => nodes::rows(trial, &names, self == Self::NodeRank),
             Self::Seconds(width) => seconds::rows(dir, trial, width, &names)?,
             Self::Cdf | Self::Tail => self.percentiles(trial, &names),
             Self::Visibility => {
@@ -154,7 +178,7 @@ impl Grain {
                     at: it.after_ms,
                     values: vec![Some(it.fresh); names.len()],
                     predicted: Some(it.expected).filter(|it| it.is_finite()),
-                    is_partial: false,
+                    ..Row::default()
                 }))
             }
         })
@@ -181,13 +205,16 @@ impl Grain {
         });
         rows.collect()
     }
+}
 
-    /// The highest percentile of a kind that some operation of the trial lies beyond.
-    pub fn last_percentile(trial: &Trial, kind: &str) -> f64 {
-        let own = trial.operations.iter().filter(|it| includes(kind, &it.kind));
-        let count: u64 = own.map(|it| it.response.len()).sum();
-        100.0 * (1.0 - 1.0 / count.max(2) as f64) + 1e-9
-    }
+/// The acknowledged operations of a kind.
+pub(crate) fn operations(trial: &Trial, kind: &str) -> u64 {
+    trial.operations.iter().filter(|it| includes(kind, &it.kind)).map(|it| it.response.len()).sum()
+}
+
+/// The highest percentile that one of so many operations lies beyond.
+pub(crate) fn last_percentile(operations: u64) -> f64 {
+    100.0 * (1.0 - 1.0 / operations.max(2) as f64) + 1e-9
 }
 
 /// Whether `wanted` names operations of `kind`.

@@ -10,15 +10,17 @@ mod label;
 mod nodes;
 mod seconds;
 mod settings;
-mod spec;
+pub(crate) mod spec;
 
 pub(crate) use export::{digits, encode, write};
-pub(crate) use grain::{Grain, Metric, Quantity, Row, TAIL_TICKS};
+pub(crate) use grain::{Grain, Metric, Quantity, Row, TAIL_TICKS, last_percentile, operations};
 pub(crate) use label::amount;
+pub(crate) use nodes::{add_idle_nodes, request_imbalance};
 pub(crate) use settings::{Level, Place, Role, Setting, Settings};
 
 use crate::group::{Group, deciding};
-use crate::trial::{SIMULATION, Trial};
+use crate::selection::Admitted;
+use crate::trial::{RunInfo, SIMULATION, Trial};
 use crate::{ReportError, Run};
 use serde_json::Value;
 use std::collections::HashMap;
@@ -29,6 +31,7 @@ pub(crate) struct Source<'a> {
     pub dir: &'a Path,
     pub run: &'a Run,
     pub spec: Value,
+    pub admitted: Admitted,
 }
 
 /// One trial.
@@ -38,6 +41,11 @@ pub(crate) struct Record<'a> {
     /// The same for all repeats of a cell in one run.
     pub cell: usize,
     pub trial: &'a Trial,
+    /// Under any selection of trials.
+    pub was_disturbed: bool,
+    pub was_cut: bool,
+    /// A rate search tried this rate, and its result is another one.
+    pub is_probe: bool,
 }
 
 pub(crate) struct Table<'a> {
@@ -47,12 +55,21 @@ pub(crate) struct Table<'a> {
 }
 
 impl<'a> Source<'a> {
-    pub fn new(dir: &'a Path, run: &'a Run) -> Result<Self, ReportError> {
-        Ok(Self { dir, run, spec: spec::read(dir)? })
+    pub fn new(dir: &'a Path, run: &'a Run, admitted: Admitted) -> Result<Self, ReportError> {
+        Ok(Self { dir, run, spec: spec::read(dir)?, admitted })
     }
 
     pub fn is_simulated(&self) -> bool {
         self.run.info.backend == SIMULATION
+    }
+
+    /// Whether the two runs agree in what no column tells.
+    pub fn is_like(&self, other: &Self) -> bool {
+        let [own, others] = [self, other].map(|Self { run: Run { info, .. }, spec, .. }| {
+            let machine = (&info.provenance.cpu, info.provenance.cores, &spec["hosts"]);
+            (&info.experiment, &info.provenance.commit, machine, &spec["faults"])
+        });
+        own == others
     }
 
     /// The first of its experiment, its folder and its path that no other run has.
@@ -89,9 +106,30 @@ impl<'a> Table<'a> {
         let records = Vec::from_iter(trials.iter().enumerate().map(|(row, &(source, trial))| {
             let next = cells.len();
             let cell = *cells.entry(Setting::key(&axes, row)).or_insert(next);
-            Record { source, cell, trial }
+            let admitted = &sources[source].admitted;
+            let (was_disturbed, was_cut) = (admitted.was_disturbed(trial), admitted.was_cut(trial));
+            Record { source, cell, trial, was_disturbed, was_cut, is_probe: false }
         }));
-        Self { sources, records, settings }
+        let mut table = Self { sources, records, settings };
+        table.probes().into_iter().for_each(|row| table.records[row].is_probe = true);
+        table
+    }
+
+    fn probes(&self) -> Vec<usize> {
+        let axes = Vec::from_iter(self.settings.axes().filter(|it| it.name != "load"));
+        let rows = (0..self.records.len()).filter(|row| self.info(*row).searched);
+        let searches = grouped(rows, |row| Setting::key(&axes, *row)).into_iter();
+        let probes = searches.flat_map(|rows| {
+            let merit = |rows: &[usize]| self.info(rows[0]).search_merit(&self.trials(rows));
+            let mut rates = grouped(rows, |row| self.records[*row].cell);
+            rates.sort_by(|a, b| merit(b).total_cmp(&merit(a)));
+            rates[1..].concat()
+        });
+        probes.collect()
+    }
+
+    pub fn info(&self, row: usize) -> &'a RunInfo {
+        &self.sources[self.records[row].source].run.info
     }
 
     pub fn trials(&self, rows: &[usize]) -> Vec<&'a Trial> {

@@ -3,6 +3,7 @@
 use super::{Quantity, Row};
 use crate::trial::{Latencies, ProcessUse, Trial};
 use crate::{group, verdict};
+use serde_json::Value;
 use std::collections::{BTreeSet, HashMap};
 
 struct Node<'a> {
@@ -37,15 +38,28 @@ pub(super) fn quantity(name: &str) -> Option<Quantity> {
     COLUMNS.iter().find(|it| it.0 == name).map(|it| Quantity::new(it.0, it.1, it.2))
 }
 
-/// `configured` is the size of the cluster: a node that coordinated nothing has a row, too.
-pub(super) fn rows(trial: &Trial, configured: usize, metrics: &[&str], by_rank: bool) -> Vec<Row> {
-    let processes = trial.processes.iter().filter(|it| it.name != group::LOAD);
-    let processes = HashMap::<_, _>::from_iter(processes.map(|it| (&it.name, it)));
-    let mut names = BTreeSet::from_iter(trial.by_node.keys().cloned());
-    names.extend(processes.keys().map(|it| it.to_string()));
-    if !names.is_empty() {
-        names.extend((1..=configured).map(|number| format!("n{number}")));
+/// Gives each node of the cluster that coordinated nothing an empty histogram. A trial's files
+/// have none for it, and a simulated node has no process either.
+pub(crate) fn add_idle_nodes(trial: &mut Trial, spec: &Value) {
+    let own = trial.cell.labels.get("nodes").and_then(|it| it.parse().ok());
+    let count = own.or(spec["cluster"]["nodes"].as_u64()).filter(|_| !trial.by_node.is_empty());
+    for number in 1..=count.and_then(|it| u16::try_from(it).ok()).unwrap_or(0) {
+        let empty = || Latencies::new(0).expect("0 is a valid precision");
+        trial.by_node.entry(format!("n{number}")).or_insert_with(empty);
     }
+}
+
+/// The highest `relative_load`.
+pub(crate) fn request_imbalance(trial: &Trial) -> Option<f64> {
+    rows(trial, &["relative_load"], true).first()?.values[0]
+}
+
+pub(super) fn rows(trial: &Trial, metrics: &[&str], by_rank: bool) -> Vec<Row> {
+    let processes = trial.processes.iter().filter(|it| it.name != group::LOAD);
+    // The name of a process may end in that of its program.
+    let processes = processes.filter_map(|it| Some((it.name.split(' ').next()?.to_string(), it)));
+    let processes = HashMap::<_, _>::from_iter(processes);
+    let names = BTreeSet::from_iter(trial.by_node.keys().chain(processes.keys()).cloned());
     let requests = |name: &String| trial.by_node.get(name).map_or(0, Latencies::len);
     let mut names = Vec::from_iter(names);
     names.sort_by_key(|it| (by_rank.then(|| std::cmp::Reverse(requests(it))), it.len()));
@@ -57,7 +71,8 @@ pub(super) fn rows(trial: &Trial, configured: usize, metrics: &[&str], by_rank: 
         let value = |name: &&str| COLUMNS.iter().find(|it| it.0 == *name)?.3(&node);
         let values = metrics.iter().map(|it| value(it).filter(|it| it.is_finite())).collect();
         let key = if by_rank { place.to_string() } else { name.clone() };
-        Row { key, at: place.into(), values, ..Row::default() }
+        let samples = vec![requests(name); metrics.len()];
+        Row { key, at: place.into(), values, samples, ..Row::default() }
     });
     rows.collect()
 }

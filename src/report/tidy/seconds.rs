@@ -40,6 +40,10 @@ fn parse(name: &str) -> Option<(&str, Statistic)> {
     Some((kind, statistic))
 }
 
+pub(super) fn percentile(name: &str) -> Option<f64> {
+    if let Statistic::Percentile(it) = parse(name)?.1 { Some(it) } else { None }
+}
+
 pub(super) fn names(kind: &str) -> Vec<String> {
     let prefix = if kind == ALL { String::new() } else { format!("{kind}.") };
     let counts = ["rate", "failed_rate", "failed"].map(|it| format!("{prefix}{it}"));
@@ -75,7 +79,7 @@ pub(super) fn rows(
     let mut rows = Vec::new();
     for (start, parts) in bins {
         let length_s = (trial.measured_s - start as f64).min(width as f64);
-        let (mut decoded, mut values) = (None, Vec::new());
+        let (mut decoded, mut values, mut samples) = (None, Vec::new(), Vec::new());
         for (kind, statistic) in metrics.iter().filter_map(|name| parse(name)) {
             let value = match recorded(&parts, length_s, kind, statistic) {
                 Some(value) => value,
@@ -92,20 +96,26 @@ pub(super) fn rows(
                     }
                 }
             };
+            samples.push(own(&parts, kind).iter().map(|it| it.acknowledged).sum());
             values.push(value.is_finite().then_some(value));
         }
         let (key, is_partial) = (start.to_string(), length_s < 0.99 * width as f64);
-        rows.push(Row { key, at: start as f64, values, predicted: None, is_partial });
+        rows.push(Row { key, at: start as f64, values, samples, predicted: None, is_partial });
     }
     Ok(rows)
 }
 
-/// The value from the trial's own series; NaN if there is none. None: it takes the histograms.
-fn recorded(parts: &[&Interval], length_s: f64, kind: &str, statistic: Statistic) -> Option<f64> {
-    let mut own = Vec::from_iter(parts.iter().filter(|it| it.kind == kind));
+fn own<'a>(parts: &[&'a Interval], kind: &str) -> Vec<&'a Interval> {
+    let mut own = Vec::from_iter(parts.iter().copied().filter(|it| it.kind == kind));
     if own.is_empty() {
         own.extend(parts.iter().filter(|it| includes(kind, &it.kind)));
     }
+    own
+}
+
+/// The value from the trial's own series; NaN if there is none. None: it takes the histograms.
+fn recorded(parts: &[&Interval], length_s: f64, kind: &str, statistic: Statistic) -> Option<f64> {
+    let own = own(parts, kind);
     let served = own.iter().map(|it| it.acknowledged).sum::<u64>() as f64;
     let failed = own.iter().map(|it| it.failed + it.unknown).sum::<u64>() as f64;
     Some(match (statistic, &own[..]) {

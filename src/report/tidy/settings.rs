@@ -188,6 +188,23 @@ impl Settings {
         self.0.iter().filter(|it| it.role == Role::Axis)
     }
 
+    /// The settings whose values differ from run to run, without those that follow from another.
+    pub fn between_runs(&self, rows: &[usize]) -> Vec<&Setting> {
+        let run = Vec::from_iter(self.get("run"));
+        let runs = super::grouped(rows.iter().copied(), |row| Setting::key(&run, *row));
+        let differs = |it: &Setting| {
+            let values = |rows: &[usize]| {
+                BTreeSet::from_iter(rows.iter().map(|row| Setting::key(&[it], *row)))
+            };
+            it.name != "run" && runs.windows(2).any(|pair| values(&pair[0]) != values(&pair[1]))
+        };
+        let is_own = |it: &Setting| {
+            it.role == Role::Axis
+                || it.role == Role::Detail && !self.get(&it.axis).is_some_and(differs)
+        };
+        self.0.iter().filter(|it| is_own(it) && differs(it)).collect()
+    }
+
     pub fn get(&self, name: &str) -> Option<&Setting> {
         self.0.iter().find(|it| it.name == name)
     }

@@ -12,17 +12,21 @@ use std::path::Path;
 pub(super) type Fields = BTreeMap<String, String>;
 
 /// A cell has these itself, with the values that applied.
-const IN_THE_CELL: [&str; 6] = [
+const IN_THE_CELL: [&str; 10] = [
     "load.mode",
     "load.rate",
     "load.outstanding",
     "replication.n",
     "replication.r",
     "replication.w",
+    "workload.name",
+    "workload.record_count",
+    "workload.client.threads",
+    "workload.client.target",
 ];
 
 /// Null without a YAML file: a program that writes its own runs may put any text there.
-pub(super) fn read(dir: &Path) -> Result<Value, ReportError> {
+pub(crate) fn read(dir: &Path) -> Result<Value, ReportError> {
     let path = dir.join(files::SPEC);
     match std::fs::read_to_string(&path) {
         Ok(text) => Ok(quorate_schema::yaml::read(&text).unwrap_or_default()),
@@ -62,8 +66,7 @@ pub(super) fn workloads<'a>(
         flatten("workload", &serde_json::json!(workload), &mut fields);
         let read = workload.proportions.read / workload.proportions.sum();
         fields.insert(READS.into(), super::digits(read));
-        let is_said = |name: &str| ["workload.name", "workload.record_count"].contains(&name);
-        fields.retain(|name, _| !is_said(name) && !is_varied(spec, name));
+        fields.retain(|name, _| !IN_THE_CELL.contains(&name.as_str()) && !is_varied(spec, name));
         // A built-in workload with another mix is called by that mix.
         let shares = workload.proportions.named().into_iter().filter(|it| it.1 > 0.0);
         let mix = shares.map(|(kind, share)| format!("{kind}{}", (share * 1e6).round() / 1e4));

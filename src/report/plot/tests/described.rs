@@ -15,6 +15,7 @@ fn chart_of(runs: &[(&Run, &str)], yaml: &str) -> Result<Chart, PlotError> {
     let sources = runs.iter().zip(["one", "two"]).map(|((run, spec), dir)| Source {
         dir: dir.as_ref(),
         run,
+        admitted: Default::default(),
         spec: quorate_schema::yaml::read(spec).unwrap(),
     });
     let chart = marks::chart(&Table::of(sources.collect()), &description(yaml))?;
@@ -133,6 +134,8 @@ fn a_node_without_requests_counts_in_the_mean() {
         all.record_n(1, requests).unwrap();
         trial.by_node.insert(node.into(), all);
     }
+    crate::tidy::add_idle_nodes(trial, &serde_json::Value::Null);
+    assert_eq!(values(&chart(&run, "{y: request_imbalance}")), [3.0]);
     assert_eq!(values(&chart(&run, "{x: node, y: relative_load}")), [1.0, 0.0, 3.0, 0.0]);
     assert_eq!(values(&chart(&run, "{x: node_rank, y: requests}")), [30.0, 10.0, 0.0, 0.0]);
 }
@@ -155,7 +158,7 @@ fn tenths_of_a_second_join_into_whole_seconds_with_true_percentiles() {
     trial.judged.seconds = recorder.take("read");
     let folder = tempfile::tempdir().unwrap();
     crate::RunWriter::create(folder.path(), &run.info, "").unwrap().add(trial).unwrap();
-    let table = Table::of(vec![Source::new(folder.path(), &run).unwrap()]);
+    let table = Table::of(vec![Source::new(folder.path(), &run, Default::default()).unwrap()]);
     let drawn = |yaml| values(&marks::chart(&table, &description(yaml)).unwrap());
     assert_eq!(drawn("{kind: timeline, y: [rate, read.p99]}"), [100.0, 100.0, 0.99, 0.99]);
     assert_eq!(drawn("{x: second, y: [rate, all.p50], bin_s: 2}"), [100.0, 0.5]);
@@ -169,7 +172,18 @@ fn several_runs_are_series_or_points_but_never_pooled() {
     let runs = [(&run, "cluster: {nodes: 3}"), (&run, "cluster: {nodes: 6}")];
     assert_eq!(places(&chart_of(&runs, "{x: nodes, y: rate}").unwrap()), [("", 3.0), ("", 6.0)]);
     let apart = chart_of(&runs, "{x: offered_per_s, y: rate}").unwrap();
-    assert_eq!(places(&apart), [("one", 50.0), ("two", 50.0)]);
+    assert_eq!(places(&apart), [("nodes 3", 50.0), ("nodes 6", 50.0)]);
+    let mut faster = run.clone();
+    faster.trials[0].cell.mode = Mode::Open { rate: 80.0 };
+    for (other, spec, series) in [
+        (&faster, "cluster: {nodes: 3}", ["", ""]),
+        (&faster, "cluster: {nodes: 6}", ["nodes 3", "nodes 6"]),
+        (&faster, "{cluster: {nodes: 3}, faults: [kill]}", ["one", "two"]),
+        (&run, "cluster: {nodes: 3}", ["one", "two"]),
+    ] {
+        let chart = chart_of(&[runs[0], (other, spec)], "{x: throughput, y: read.p50}").unwrap();
+        assert_eq!(Vec::from_iter(chart.marks.iter().map(|it| &it.series)), series, "{spec}");
+    }
 
     let constant = swept("network.delay", &["1ms", "2ms"]);
     let random = swept("network.delay", &["exponential(1ms)", "exponential(2ms)"]);
@@ -188,6 +202,7 @@ fn a_mistake_gets_an_error_instead_of_a_picture() {
         ("{y: counter.misspelt}", "counter.wal_syncs_total"),
         ("{y: [rate, balance]}", "has a value of `balance`"),
         ("{x: balance, y: rate}", "x: no selected trial"),
+        ("{y: stale_reads}", "with `measure: [staleness]`"),
         ("{x: quorum}", "y: missing"),
         ("{y: rate, where: 'quorum=2,2'}", "leaves no trial; `quorum` has `R=1 W=1`, `R=3 W=3`"),
         ("{y: rate, where: [r=1, w=3]}", "`w=3` leaves no trial"),
@@ -228,4 +243,84 @@ fn any_combination_of_fields_gives_a_picture_or_an_error() {
         chart_of(&[(&run, "{}")], &chosen.join("\n")).is_ok()
     });
     assert!(drawn.count() > 40);
+}
+
+#[test]
+fn a_search_shows_the_rates_that_it_found_unless_the_load_is_asked_for() {
+    let mut run = quorums(&[100.0, 200.0, 400.0]);
+    (run.info.searched, run.info.targets) = (true, Vec::new());
+    run.info.answer = quorate_schema::yaml::read("highest: rate").unwrap();
+    for trial in &mut run.trials {
+        let (rate, nodes) = (crate::capacity::offered(trial), trial.cell.repeat.min(2));
+        trial.cell.labels.insert("nodes".into(), nodes.to_string());
+        trial.served = Some(2 * rate as u64);
+        trial.saturated = rate > f64::from(nodes * 300 / trial.cell.r);
+    }
+    let found = chart(&run, "{x: nodes, y: rate}");
+    assert_eq!((values(&found), found.series.len()), (vec![200.0, 400.0, 100.0, 200.0], 2));
+    let mut first = figures(&run).remove(0).chart;
+    first.marks.retain(|it| it.metric == 0);
+    assert_eq!(values(&first), values(&found));
+    for yaml in ["{x: rate, y: read.p50}", "{y: rate, by: load}", "{y: rate, where: rate>0}"] {
+        assert_eq!(chart(&run, yaml).marks.len(), 12, "{yaml}");
+    }
+    let summary = Summary::new("run".as_ref(), run);
+    let rates = Vec::from_iter(summary.overview().rows.iter().filter_map(|it| it.values[0]));
+    assert_eq!(rates, [200.0, 100.0, 400.0, 200.0]);
+}
+
+fn bars(run: &Run, yaml: &str) -> panel::Panel {
+    layout::figure(&chart(run, yaml), &description(yaml)).unwrap().panels.remove(0)
+}
+
+#[test]
+fn a_missing_bar_differs_from_zero_and_each_series_from_the_others() {
+    let mut run = quorums(&[20.0, 40.0]);
+    run.trials.truncate(9);
+    let stubs = bars(&run, "{kind: bars, x: quorum, y: failed}").stubs;
+    assert_eq!(Vec::from_iter(stubs.iter().map(|it| it.1)), ["0", "0", "0", "n/a"]);
+    let all = bars(&run, "{kind: bars, x: workload, y: rate, by: trial}").bars;
+    assert_eq!(crate::group::distinct(all.iter().map(|it| it.fill)).len(), 9);
+}
+
+#[test]
+fn a_percentile_beyond_the_sample_is_marked() {
+    let run = quorums(&[500.0]);
+    for (yaml, is_marked) in [
+        ("{y: [read.p99, read.max, read.mean]}", false),
+        ("{y: read.p99.9}", true),
+        ("{x: read.service.p99.9, y: rate}", true),
+        ("{kind: timeline, y: read.p99}", false),
+    ] {
+        let chart = chart(&run, yaml);
+        assert!(chart.marks.iter().all(|it| it.exceeds_sample == is_marked), "{yaml}");
+        assert_eq!(chart.notes.concat().contains("too few operations"), is_marked, "{yaml}");
+    }
+    assert!(chart(&quorums(&[50.0]), "{kind: timeline, y: read.p99}").marks[0].exceeds_sample);
+}
+
+#[test]
+fn the_title_and_the_caption_name_the_filter() {
+    let chart = chart(&quorums(&[50.0]), "{y: rate, where: r=1}");
+    assert!(chart.title == "Throughput, r=1" && chart.notes.contains(&"Filter: r=1.".into()));
+}
+
+#[test]
+fn an_outage_is_drawn_but_not_ranked() {
+    let mut run = swept("nodes", &["3"]);
+    let impact =
+        crate::trial::Impact { longest_outage_s: 0.5, outage_goes_on: true, ..Default::default() };
+    let (what, node, impact) = ("kill".into(), "n1".into(), Some(impact));
+    run.trials[0].faults.push(FaultWindow { what, node, from_s: 1.5, to_s: 2.0, impact });
+    let chart = chart(&run, "{y: longest_outage_s}");
+    assert!(values(&chart) == [0.5] && chart.warnings[0].contains("lower bounds"));
+    assert!(Metric::parse("longest_outage_s").unwrap_err().contains("cannot rank"));
+}
+
+#[test]
+fn the_only_store_that_ran_is_named_and_so_are_the_others() {
+    let mut run = swept("target", &["quorate"]);
+    run.info.skipped.insert("etcd".into(), String::new());
+    let chart = chart(&run, "{kind: bars, y: rate}");
+    assert_eq!([&chart.marks[0].point, &chart.warnings[0]], ["quorate", "Not measured: etcd."]);
 }

@@ -61,7 +61,9 @@ fn rename(index: u32, trial: &mut Trial) {
 
 fn figures(run: &Run) -> Vec<Prepared> {
     let summary = Summary::new("run".as_ref(), run.clone());
-    let table = Table::of(vec![Source::new(&summary.dir, summary.run()).unwrap()]);
+    let table = Table::of(vec![
+        Source::new(&summary.dir, summary.run(), summary.admitted.clone()).unwrap(),
+    ]);
     folder::prepare(&table, &summary).unwrap().0
 }
 
@@ -274,4 +276,46 @@ fn a_report_warns_of_missing_glyphs_escapes_names_and_keeps_other_files() {
     let page = read("report.html");
     assert!(page.contains(&read("plots/answer.svg")) && !page.contains("<i>"));
     assert!(read("table.md").contains("| R=1 W=1 |") && read("table.tex").contains("R=1 W=1 &"));
+}
+
+#[test]
+fn the_timeline_keeps_reads_and_writes_apart() {
+    let mut run = quorums(&[50.0]);
+    run.info.shaped = true;
+    let chart = figures(&run).into_iter().find(|it| it.name == "timeline").unwrap().chart;
+    assert_eq!(
+        Vec::from_iter(chart.y.iter().map(|it| &it.quantity.name)),
+        ["rate", "read.max", "write.max"]
+    );
+}
+
+#[test]
+fn counting_all_trials_hides_no_disturbance() {
+    let (folder, mut run) = (tempfile::tempdir().unwrap(), quorums(&[20.0]));
+    sample::disturb(&mut run.trials[0]);
+    run.trials[1].cut = true;
+    let mut writer = crate::RunWriter::create(folder.path(), &run.info, "").unwrap();
+    run.trials[..3].iter().for_each(|it| writer.add(it).unwrap());
+    let shown = crate::Presentation { selection: Selection::All, intervals: false };
+    crate::render_with(folder.path(), &shown).unwrap();
+    let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap();
+    let table = read("tidy/trials.csv");
+    let flags = [
+        "counted,disturbed,saturated,failing,cut",
+        "true,true,false,false,false",
+        "true,false,false,false,true",
+    ];
+    assert!(table.lines().zip(flags).all(|(line, flags)| line.contains(flags)), "{table}");
+    assert!(read("plots/answer.svg").contains("disturbed trials"));
+    let figure = Description { y: vec!["rate".into()], ..Description::default() };
+    let drawn =
+        draw(&[folder.path().into()], &figure, Selection::All, &folder.path().join("a.svg"))
+            .unwrap();
+    for said in ["was interrupted", "busy machine: 1 of 3", "Cut short: 1 of 3"] {
+        assert!(
+            drawn.caption.contains(said) && drawn.warnings.concat().contains(said),
+            "{drawn:?}"
+        );
+    }
+    assert!(Selection::All.apply(&mut run).unwrap().contains("including 2 disturbed"));
 }
