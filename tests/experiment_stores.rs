@@ -103,7 +103,7 @@ fn http_is_judged_like_our_own_client() {
         let folder = tempfile::tempdir().unwrap();
         let text = format!(
             "name: x\nquestion: y\ntarget: http\nrecords: 20\nload: {{rate: 100}}
-retry_disturbed: 0\nphases: {{settle_s: 0, warm_up_s: 0, measure_s: 0.5}}
+retry_disturbed: 0\nphases: {{settle_s: 0, warm_up_s: 0, measure_s: 1.5}}
 measure: [promises]\n{lines}"
         );
         let output = experiment(folder.path(), &text).output().unwrap();

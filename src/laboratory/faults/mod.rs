@@ -130,6 +130,13 @@ impl<'a> Timeline<'a> {
         Ok(has_some)
     }
 
+    /// Waits until the faults that were injected so far have reached the nodes.
+    pub(crate) fn wait_until_in_effect(&self) {
+        if let Some(orders) = &self.effects.orders {
+            orders.wait_until_followed();
+        }
+    }
+
     /// Injects all faults that are due.
     ///
     /// # Errors
@@ -154,10 +161,15 @@ impl<'a> Timeline<'a> {
             nodes.for_each(|node| cluster.prepare_end(node));
         }
         // The nodes have gone on serving while they were asked.
-        let begun_s = now_s + called.elapsed().as_secs_f64();
+        let mut begun_s = now_s + called.elapsed().as_secs_f64();
+        let mut due_s = self.next_s();
         while let Some(step) = self.steps.get(self.next).filter(|step| step.at_s <= now_s).copied()
         {
             self.next += 1;
+            // Steps that were planned apart keep their order, however late they are.
+            if due_s.replace(step.at_s) != Some(step.at_s) {
+                begun_s = now_s + called.elapsed().as_secs_f64();
+            }
             if step.begins || !self.faults[step.fault].moves_data() {
                 self.record(step, begun_s);
             }

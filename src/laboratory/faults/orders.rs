@@ -6,6 +6,7 @@ use crate::hosts::Host;
 use parking_lot::{Condvar, Mutex};
 use quorate_faults::{Conditions, Order};
 use quorate_strategies::NodeId;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
@@ -33,6 +34,8 @@ struct Wanted {
 struct State {
     /// By node.
     conditions: Vec<Conditions>,
+    /// By node: those of the last order that it has acknowledged.
+    followed: BTreeMap<usize, Conditions>,
     ended: bool,
     /// The first answer that was not what it should be.
     refused: Option<(NodeId, String)>,
@@ -47,6 +50,18 @@ impl Orders {
             std::thread::spawn(move || wanted.tell(place, &host, member))
         };
         self.threads.extend(cluster.members().enumerate().skip(self.threads.len()).map(tell));
+    }
+
+    /// Waits until every node has acknowledged its conditions, for one lease at most.
+    pub(super) fn wait_until_followed(&self) {
+        let some_wait = |state: &mut State| {
+            let follows = |(place, wanted): (usize, &Conditions)| {
+                state.followed.get(&place).map_or(wanted.are_healthy(), |it| it == wanted)
+            };
+            !state.conditions.iter().take(self.threads.len()).enumerate().all(follows)
+        };
+        let lease = Duration::from_millis(LEASE_MS.into());
+        self.wanted.changed.wait_while_for(&mut self.wanted.state.lock(), some_wait, lease);
     }
 
     /// Replaces the conditions of all nodes.
@@ -93,7 +108,11 @@ impl Wanted {
                 let body = serde_json::to_string(&order).unwrap_or_default();
                 // Without an answer the node is dead or stands still, and is told again.
                 match host.http_put(http, "/v1/faults".into(), body, ANSWER_LIMIT) {
-                    Ok((200..300, _)) | Err(_) => {}
+                    Err(_) => {}
+                    Ok((200..300, _)) => {
+                        self.state.lock().followed.insert(place, conditions.clone());
+                        self.changed.notify_all();
+                    }
                     Ok((_, answer)) => {
                         self.state.lock().refused.get_or_insert((id, answer));
                     }

@@ -105,6 +105,7 @@ impl<'a> Backend for Processes<'a> {
         let is_closed = self.planned.cell.mode.is_closed();
         let has_load = self.planned.cell.mode != Mode::Idle;
         if has_load && warm_up_s < LEAD_S && timeline.begin_early(self.cluster)? {
+            timeline.wait_until_in_effect();
             std::thread::sleep(Duration::from_secs_f64(LEAD_S));
         }
         let load = Generators::start(self.cluster, self.planned, self.phases, &edges_s)?;
