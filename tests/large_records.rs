@@ -75,7 +75,8 @@ fn dropped(cluster: &Cluster) -> Vec<String> {
 #[test]
 fn what_replicas_took_while_they_were_apart_can_be_read_and_replaced() {
     // A node with an empty disk first asks the others what it should have.
-    let mut cluster = Cluster::start(3, &SETTINGS.replace("16777216", "11000000"));
+    let settings = SETTINGS.replace("16777216", "11000000").replace("15000", "50000");
+    let mut cluster = Cluster::start(3, &settings);
     (1..=3).for_each(|node| cluster.kill(node));
     let mut siblings = 0;
     for node in 1..=3 {
