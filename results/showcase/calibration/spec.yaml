@@ -1,5 +1,5 @@
 name: calibration
-question: How far is a simulated figure from a measured one?
+question: How close are simulated results to measured ones?
 seed: 1
 backend: processes
 cluster:
@@ -116,3 +116,11 @@ measure:
 - messages
 - staleness
 - detection
+figures:
+- "y":
+  - messages_per_operation
+  - bytes_per_operation
+  - detection_time_s
+  - stale_reads
+  by:
+  - backend
