@@ -399,11 +399,11 @@ fn the_owner_of_the_popular_key_is_slow_and_then_dies() {
         .replace("{nodes: 3, ", "{nodes: 3, replication: {n: 1}, ")
         .replace("records: 200", "records: 1")
         .replace("rate: 200", "rate: 200, route: any")
-        .replace("measure_s: 1", "measure_s: 2");
+        .replace("measure_s: 1", "measure_s: 5");
     let bench = Bench::new(&format!(
-        "{text}faults:\n- cpu: {{node: owner, share: 0.1, at_s: 0, for_s: 0.9}}\n\
-         - pause: {{node: coordinator, at_s: 1, every_s: 5, for_s: 0.1}}\n\
-         - kill: {{node: owner, at_s: 1.4}}\n"
+        "{text}faults:\n- cpu: {{node: owner, share: 0.1, at_s: 0, for_s: 1.9}}\n\
+         - pause: {{node: coordinator, at_s: 2, every_s: 5, for_s: 0.1}}\n\
+         - kill: {{node: owner, at_s: 2.4}}\n"
     ));
     let output = bench.run(&[]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));

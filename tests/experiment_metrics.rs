@@ -94,7 +94,7 @@ fn a_join_reports_balance_data_moved_and_latency() {
 cluster: {engine: memory, strategies: {partitioning: {hash_slots: {slots: 64, balance: all}}}}
 records: 100
 load: {rate: 100}
-phases: {settle_s: 0, warm_up_s: 0, measure_s: 1}
+phases: {settle_s: 0, warm_up_s: 0, measure_s: 3}
 faults: [join: {at_s: 0}]",
     );
     let of = |name| measure(&all[0], name);

@@ -82,9 +82,17 @@ pub(super) struct Processes<'a> {
     pub hosts: Vec<HostUse>,
 }
 
+/// The readings from which a measured phase counts.
+pub(super) struct Baseline {
+    meter: Meter,
+    counters: BTreeMap<String, f64>,
+    delays: Delays,
+}
+
 impl<'a> Backend for Processes<'a> {
-    /// Without a warm-up, also the counters from before the first request.
-    type Load = (Generators, Timeline<'a>, Option<BTreeMap<String, f64>>);
+    /// Without a warm-up, the baseline is read before the first request. Otherwise reading it would
+    /// miss some requests, and delay the first faults.
+    type Load = (Generators, Timeline<'a>, Option<Baseline>);
     const KEEPS_CUT: bool = true;
 
     fn idle(&mut self, length: Duration) -> Result<(), Error> {
@@ -101,13 +109,13 @@ impl<'a> Backend for Processes<'a> {
         let mut timeline = Timeline::new(self.faults, measure_s, self.planned.seed);
         timeline.set_links(Links::of(&self.planned.cluster), self.cluster)?;
         timeline.convergence = Convergence::new(self.planned, self.faults, measure_s);
-        let before = (warm_up_s == 0.0).then(|| self.cluster.counters());
         let is_closed = self.planned.cell.mode.is_closed();
         let has_load = self.planned.cell.mode != Mode::Idle;
         if has_load && warm_up_s < LEAD_S && timeline.begin_early(self.cluster)? {
             timeline.wait_until_in_effect();
             std::thread::sleep(Duration::from_secs_f64(LEAD_S));
         }
+        let before = (warm_up_s == 0.0).then(|| self.baseline()).transpose()?;
         let load = Generators::start(self.cluster, self.planned, self.phases, &edges_s)?;
         let mut none = Timeline::new(&[], 0.0, 0);
         if is_closed {
@@ -122,19 +130,18 @@ impl<'a> Backend for Processes<'a> {
         let ((load, mut timeline, before), planned) = (load, self.planned);
         let Phases { warm_up_s, measure_s, .. } = self.phases;
         timeline.watch(self.cluster, grace_us(planned));
-        let meter = Meter::begin(self.cluster)?;
-        let (before, earlier) = (before.unwrap_or_else(|| self.cluster.counters()), self.delays());
+        let before = before.map_or_else(|| self.baseline(), Ok)?;
         let mut samples = GaugeSamples::default();
         let wanted = planned.measure.contains(&MeasureKind::Storage).then_some(&mut samples);
         let outcome = self.run_until(&load, warm_up_s + measure_s, &mut timeline, wanted);
         let names = Vec::from_iter(load.hosts().map(|it| it.name.as_str()));
-        let used = load.end_now().and_then(|()| meter.end(self.cluster, &names));
+        let used = load.end_now().and_then(|()| before.meter.end(self.cluster, &names));
         timeline.resume_all(load.elapsed_s() - warm_up_s, self.cluster);
         let cut = unless_interrupted(outcome)?.is_none();
         let Utilisation { processes, machine, hosts } = used?;
         self.hosts = hosts;
-        let counters = growth(&before, self.cluster.counters());
-        let mut delays = self.delays().since(&earlier);
+        let counters = growth(&before.counters, self.cluster.counters());
+        let mut delays = self.delays().since(&before.delays);
         let Part { result: measured, measures: of_clients, .. } = self.finish(&load, cut)?;
         let moves_s = std::mem::take(&mut timeline.moves_s);
         let converged = timeline.convergence.measure();
@@ -188,6 +195,11 @@ impl Processes<'_> {
     pub fn run(&mut self, id: &str) -> Result<Option<Trial>, Error> {
         let Processes { planned, phases, faults, .. } = *self;
         unless_interrupted(phases::run(self, (id, planned), phases, faults))
+    }
+
+    fn baseline(&self) -> Result<Baseline, Error> {
+        let meter = Meter::begin(self.cluster)?;
+        Ok(Baseline { meter, counters: self.cluster.counters(), delays: self.delays() })
     }
 
     fn delays(&self) -> Delays {
