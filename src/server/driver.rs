@@ -65,6 +65,10 @@ const PATIENT_BYTES: usize = 32 << 20;
 /// How long clients wait for a node that is still reading its data from the others.
 const FILLS_US: u64 = 10_000_000;
 
+/// How long they wait for peers that do not hear this node. A peer's first heartbeats may have been
+/// sent before this node's own link to it was up.
+const CONFIRMS_US: u64 = 2_000_000;
+
 pub struct Driver {
     pub node: Node,
     pub clocks: Clocks,
@@ -102,8 +106,8 @@ pub struct State {
     at_once: bool,
     pace: Pace,
     ended: bool,
-    /// Until then clients wait for the first data of this node.
-    fills_until_us: Option<u64>,
+    /// Since then clients have waited to be let in.
+    started_us: Option<u64>,
     /// How many refused keyspaces the log has reported.
     logged_refusals: usize,
     /// Those that the log has warned of.
@@ -530,18 +534,21 @@ impl Driver {
             let is_early = !self.shared.is_open() && !self.node.knows_its_peers();
             is_early.then_some("most owners of some range have not been heard yet")
         });
-        let unheard = |id| self.node.health(id) == Health::Unheard;
         let now_us = self.now.mono_us;
-        let fills_until_us = *self.state.fills_until_us.get_or_insert(now_us + FILLS_US);
-        let is_creating = self.node.awaits_keyspaces() && now_us < fills_until_us;
+        let age_us = now_us.saturating_sub(*self.state.started_us.get_or_insert(now_us));
+        let is_awaited = |id| match self.node.health(id) {
+            Health::Deaf => age_us < CONFIRMS_US,
+            health => health == Health::Unheard,
+        };
+        let is_creating = self.node.awaits_keyspaces() && age_us < FILLS_US;
         let why_not = why_not.or(is_creating.then_some("creating the keyspaces of the node file"));
         let ready = why_not.is_none();
-        let is_filling = is_creating || self.node.is_bootstrapping() && now_us < fills_until_us;
+        let is_filling = is_creating || self.node.is_bootstrapping() && age_us < FILLS_US;
         for why in self.node.refused_keyspaces().iter().skip(self.state.logged_refusals) {
             tracing::error!("ignoring a keyspace of the node file: {why}");
             self.state.logged_refusals += 1;
         }
-        if !self.shared.is_open() && (ready || !is_filling && !self.peers.ids().any(unheard)) {
+        if !self.shared.is_open() && (ready || !is_filling && !self.peers.ids().any(is_awaited)) {
             self.shared.open();
             match why_not {
                 None => tracing::info!("accepting requests of clients"),
