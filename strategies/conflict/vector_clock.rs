@@ -201,8 +201,16 @@ impl Resolver for VectorClock {
     }
 
     fn answer(&self, record: &Record, now_ms: u64) -> Answer {
-        let shown = record.siblings().filter_map(|sibling| record.show(sibling, now_ms));
-        let mut values: Vec<Shown> = shown.collect();
+        let written = record.siblings().filter(|sibling| sibling.payload.is_some());
+        let show = |sibling| record.show(sibling, now_ms);
+        let mut values: Vec<Shown> = match self.siblings {
+            Siblings::All => written.filter_map(show).collect(),
+            // It hides the others also after it has expired.
+            Siblings::Newest => {
+                let newest = written.max_by_key(|it| first_dot(it.version).map(|dot| dot.1));
+                Vec::from_iter(newest.and_then(show))
+            }
+        };
         if values.len() > 1 {
             keep_last_of_equals(&mut values);
         }
@@ -210,11 +218,7 @@ impl Resolver for VectorClock {
             short if short.len() <= TOKEN_BYTES => record.share(short),
             long => only(long, record.siblings().map(|sibling| sibling.version)).into(),
         };
-        let mut answer = Answer { values, context };
-        if self.siblings == Siblings::Newest {
-            answer.keep_newest(self);
-        }
-        answer
+        Answer { values, context }
     }
 
     fn origin(&self, version: &[u8]) -> Option<Stamp> {
