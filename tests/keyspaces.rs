@@ -86,10 +86,35 @@ fn a_node_file_may_add_keyspaces_but_not_change_them() {
     assert_eq!(get(&cluster, 1, "kv/cart:1")["value"], "plain");
 
     edit(&cluster, 2, "n: 2}", "n: 2}, keyspaces: [{name: plain, prefix: 'lock:'}]");
+    cluster.restart(2);
+    until("n2 objects", || get(&cluster, 2, "status").to_string().contains("cannot be changed"));
+    let taken = cluster.request(2, "PUT", "/v1/kv/lock:a", &[("if-none-match", "*")], b"x");
+    assert_eq!(taken.status, 412);
+
+    // The refusal is remembered, so it needs no other member.
     cluster.kill(2);
-    cluster.spawn(2);
-    assert!(!cluster.wait_exit(2).success());
-    assert!(cluster.log(2).contains("a keyspace cannot be changed"));
+    cluster.kill(1);
+    cluster.spawn(1);
+    cluster.wait_for(1, "/v1/kv/cart:1?r=one", 200);
+}
+
+#[test]
+fn a_lock_of_any_origin_survives_a_power_cut_without_sync_always() {
+    let settings = "{engine: {lsm: {sync: never}}, replication: {n: 1, linearizable: [a]}}";
+    let mut cluster = Cluster::prepare(1, settings);
+    cluster.arguments.push("--allow-faults-and-power-cuts");
+    cluster.start_all();
+    assert_eq!(create(&cluster, json!({"name": "b", "prefix": "b", "linearizable": true})).0, 200);
+    edit(&cluster, 1, "[a]", "[c]");
+    for key in ["a", "b", "c"] {
+        let take = |it: &Cluster| {
+            it.request(1, "PUT", &format!("/v1/kv/{key}"), &[("if-none-match", "*")], b"x").status
+        };
+        assert_eq!([take(&cluster), put(&cluster, "plain", key)], [200, 200]);
+        cluster.restart(1);
+        assert_eq!(take(&cluster), 412, "{key}");
+        assert_ne!(get(&cluster, 1, "kv/plain")["value"], key, "the power cut has lost nothing");
+    }
 }
 
 #[test]
@@ -116,8 +141,8 @@ async fn grpc_creates_a_keyspace_and_fills_a_set() {
     let url = format!("http://{}", cluster.grpc(1));
     let mut keyspaces = KeyspacesClient::connect(url.clone()).await.unwrap();
     let plain = Keyspace { name: "tags".into(), prefix: "t".into(), ..Keyspace::default() };
-    let refused = keyspaces.create_keyspace(Keyspace { linearizable: true, ..plain.clone() }).await;
-    assert!(refused.unwrap_err().message().contains("n1 lacks `sync: always`"));
+    let refused = keyspaces.create_keyspace(Keyspace { r: 2, ..plain.clone() }).await;
+    assert!(refused.unwrap_err().message().contains("needs 1 to 1 replicas"));
     let tags = Keyspace { conflict: Some(r#"{"crdt":{"type":"g_set"}}"#.into()), r: 1, ..plain };
     keyspaces.create_keyspace(tags.clone()).await.unwrap();
     let listed = keyspaces.list_keyspaces(ListKeyspacesRequest {}).await.unwrap();

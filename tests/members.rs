@@ -3,6 +3,7 @@
 mod addresses;
 mod agreement;
 mod centers;
+mod founding;
 mod kills;
 
 use crate::common;

@@ -9,6 +9,7 @@
 
 use crate::atomic::ATOMICS;
 use crate::factor::Factor;
+use crate::guarantees::Defaults;
 use crate::keyspace::{Creation, KEYSPACES, Keyspace};
 use quorate_strategies::{Choice, Conflict, NodeId, Partitioning};
 use serde::{Deserialize, Serialize, Serializer};
@@ -58,6 +59,30 @@ pub struct Hello {
     /// The advertised address of the member that is to answer, if the client cannot reach it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forward_to: Option<String>,
+    /// None: a client, or a node of a release before 0.3.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<Box<NodeInfo>>,
+}
+
+/// What a node says about itself.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct NodeInfo {
+    /// Its advertised gRPC address.
+    pub address: String,
+    pub defaults: Defaults,
+    /// What its operator should change, although it serves requests.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+    /// It has an empty folder, and will know within seconds whether it can serve clients.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_listening: bool,
+}
+
+impl NodeInfo {
+    pub fn new(address: String, defaults: Defaults) -> NodeInfo {
+        NodeInfo { address, defaults, warnings: Vec::new(), is_listening: false }
+    }
 }
 
 /// A token or a private key, which `Debug` does not show.
@@ -92,6 +117,7 @@ impl Hello {
             token: None,
             forward_to: None,
             founding_factor: None,
+            node: None,
         }
     }
 
@@ -106,6 +132,7 @@ impl Hello {
             token: None,
             forward_to: None,
             founding_factor: None,
+            node: None,
         }
     }
 
@@ -236,8 +263,15 @@ impl SharedSettings {
         locks.chain(self.keyspaces.iter().cloned()).collect()
     }
 
-    /// Why a node with these settings in its file cannot be a member of a cluster. The file may
-    /// add and omit keyspaces. Once the agreement `is_revised`, it may also have an outdated N.
+    /// Why a node with these settings in its file cannot be a member of a cluster that has agreed
+    /// on its own. The agreement overrides N and the keyspaces.
+    pub fn mismatch(&self, agreed: &SharedSettings) -> Option<String> {
+        let (linearizable, keyspaces) = Default::default();
+        SharedSettings { linearizable, keyspaces, ..self.clone() }.conflicts_with(agreed, true)
+    }
+
+    /// Like [`Self::mismatch`], for a node that goes by its file. That may add and omit keyspaces,
+    /// but not contradict one. Once the agreement `is_revised`, it may also have an outdated N.
     pub fn conflicts_with(&self, cluster: &SharedSettings, is_revised: bool) -> Option<String> {
         let counted = if is_revised { cluster } else { self };
         let fixed = SharedSettings {

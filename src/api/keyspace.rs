@@ -71,6 +71,7 @@ pub enum Obstacle {
     Unavailable(NodeId),
     #[error("a change of the members or of N is moving data")]
     Moving,
+    /// Only nodes of release 0.2.0 object so.
     #[error("{0} lacks `sync: always`, and Paxos state must survive a power cut")]
     NotDurable(NodeId),
 }

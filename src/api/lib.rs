@@ -30,6 +30,7 @@ pub mod atomic;
 pub mod cluster;
 pub mod extension;
 pub mod factor;
+pub mod guarantees;
 pub mod keyspace;
 mod level;
 pub mod room;

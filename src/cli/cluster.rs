@@ -19,6 +19,7 @@ pub struct Args {
 
 #[derive(Debug, clap::Subcommand)]
 enum Command {
+    Init(super::found::Args),
     Plan(plan::Args),
     /// Add a node: write its configuration file and run it in the foreground
     Join(join::Args),
@@ -89,6 +90,7 @@ const POLLS_UNTIL_WORD: u32 = 50;
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     match args.command {
+        Command::Init(args) => super::found::run(args),
         Command::Plan(args) => plan::run(args),
         Command::Join(new) => join::run(new, None),
         Command::Replace { lost, new } => join::run(new, Some(lost)),

@@ -127,7 +127,7 @@ impl Args {
         }
         for Node { id, process, .. } in &cluster.0 {
             let [grpc, http] = self.addresses(*id);
-            let config = self.sources(*id).load()?;
+            let config = self.sources(*id).load_setup()?;
             let redis = config.listen_redis().map(|it| format!("  redis {it}")).unwrap_or_default();
             print(format!("n{id}  grpc {grpc}  http://{http}/{redis}  pid {}\n", process.id()))?;
         }
@@ -164,7 +164,7 @@ impl Args {
 
     fn config(&self, id: u16) -> anyhow::Result<String> {
         let sources = self.sources(id);
-        let has_tls = sources.load()?.cluster.tls.is_some();
+        let has_tls = sources.load_setup()?.cluster.tls.is_some();
         ensure!(!has_tls, "`quorate dev` has no TLS; use `quorate serve`");
         Ok(sources.merged()?)
     }
@@ -177,6 +177,7 @@ impl Args {
         let log = file.with_extension("log");
         let mut command = Command::new(std::env::current_exe()?);
         command.arg("serve").arg("--config").arg(file);
+        command.args((!log.exists()).then_some("--new-cluster"));
         command.arg(format!("--die-with-parent={}", std::process::id()));
         command.args(self.allow_faults.then_some("--allow-faults"));
         command.args(self.data.is_none().then_some("--first-start"));

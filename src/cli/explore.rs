@@ -3,7 +3,7 @@
 use super::sweep::{self, Counts, Failed, lap_s};
 use super::{FAILED, print, say};
 use quorate_simulator::explore::{
-    Faults, FoundViolation, Guided, Plan, ScenarioOptions, Shrunk, Summary, explore_seeds,
+    Coverage, Faults, FoundViolation, Guided, Plan, ScenarioOptions, Shrunk, Summary, cover_seeds,
     generate, shrink,
 };
 use std::io::IsTerminal;
@@ -54,6 +54,9 @@ pub struct Args {
     /// Continue after a violation and list all failing seeds
     #[arg(long)]
     keep_going: bool,
+    /// List the pairs of features that never met, and count the checks that faults excused
+    #[arg(long, conflicts_with_all = ["script", "explore"])]
+    coverage: bool,
     #[command(flatten)]
     pub machines: super::agent::Machines,
 }
@@ -71,8 +74,8 @@ impl Args {
     }
 
     /// Runs all of these seeds on this machine.
-    pub fn play(&self, seeds: std::ops::Range<u64>) -> anyhow::Result<Summary> {
-        Ok(explore_seeds(seeds, &self.options(), true, |_| {})?)
+    pub fn play(&self, seeds: std::ops::Range<u64>) -> anyhow::Result<(Summary, Coverage)> {
+        Ok(cover_seeds(seeds, &self.options())?)
     }
 
     /// The command that replays a seed, with the options that are not the default.
@@ -176,7 +179,7 @@ pub fn run(args: &Args, seed: Option<u64>) -> anyhow::Result<ExitCode> {
         print(format!("\nSeed {seed}: {description}\n"))?;
         // The first of each kind. The others can be replayed one by one.
         if !shrunk.contains(&invariant)
-            && let Some((_, found)) = args.play(*seed..seed + 1)?.violations.first()
+            && let Some((_, found)) = args.play(*seed..seed + 1)?.0.violations.first()
         {
             shrunk.push(invariant);
             let plan = generate(*seed, &args.options())?;
@@ -185,6 +188,9 @@ pub fn run(args: &Args, seed: Option<u64>) -> anyhow::Result<ExitCode> {
     }
     let (seeds, broken) = (format!("{} seeds", summary.seeds), summary.violations.len());
     print(totals(&seeds, broken, &summary.counts, &times))?;
+    if args.coverage {
+        print(format!("\n{}", summary.coverage))?;
+    }
     Ok(if summary.violations.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 

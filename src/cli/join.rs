@@ -33,6 +33,9 @@ pub struct Args {
     /// Local bind address, if different from `--http`
     #[arg(long, value_name = "HOST:PORT", value_parser = address)]
     listen_http: Option<Address>,
+    /// Bind address for Redis clients [default: none]
+    #[arg(long, value_name = "HOST:PORT", value_parser = address)]
+    listen_redis: Option<Address>,
     #[command(flatten)]
     place: Place,
 }
@@ -57,9 +60,15 @@ fn address(text: &str) -> Result<Address, String> {
 }
 
 pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
-    let Args { id, like, grpc, http, data, listen_grpc, listen_http, place } = args;
+    let Args { id, like, grpc, http, data, listen_grpc, listen_http, listen_redis, place } = args;
     let Place { weight, rack, data_center } = place;
-    let NodeSetup { base: like, extras, .. } = Sources::from_file(like).load_setup()?;
+    let NodeSetup { base: like, mut extras, .. } = Sources::from_file(like).load_setup()?;
+    extras.found = Default::default();
+    if like.listen_redis().is_some() && listen_redis.is_none() {
+        say(format!(
+            "unlike the other node, {id} has no Redis port; `--listen-redis` gives it one"
+        ));
+    }
     let others = like.members.into_iter().filter(|member| member.id != id);
     let file = format!("{id}.yaml");
     let earlier = Sources::from_file(&file).load_setup().ok();
@@ -74,6 +83,7 @@ pub fn run(args: Args, replaces: Option<NodeId>) -> anyhow::Result<ExitCode> {
         seed: None,
         ..like
     };
+    config.set_listen_redis(listen_redis);
     config.check()?;
     config.cluster_id = match earlier {
         Some(earlier) => earlier.cluster_id,

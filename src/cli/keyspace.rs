@@ -1,9 +1,11 @@
 //! `quorate keyspace`: creates and lists keyspaces.
 
 use super::access::ClusterArgs;
+use super::guarantees::{self, Basis};
 use super::status::plain;
 use super::text::TextTable;
 use super::{FAILED, print_json, print_result, say};
+use quorate_api::guarantees::Guarantees;
 use quorate_api::keyspace::Keyspace;
 use quorate_api::{Level, ttl};
 use quorate_client::Client;
@@ -22,7 +24,7 @@ pub struct Args {
 enum Command {
     /// Create a keyspace. All members must be up, and no key with its prefix may exist
     Create(Box<Create>),
-    /// List the keyspaces; `-` stands for the cluster's setting
+    /// List the keyspaces and their guarantees; `-` stands for the cluster's setting
     List(ClusterArgs),
 }
 
@@ -64,8 +66,11 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
     match args.command {
         Command::Create(args) => create(*args),
         Command::List(access) => {
-            let all = access.as_operator(async |client: &Client| client.keyspaces().await)??;
-            print_result(access.json, || json!({ "keyspaces": all }), || table(&all))?;
+            let ask = async |it: &Client| anyhow::Ok((it.keyspaces().await?, Basis::of(it).await));
+            let (all, basis) = access.as_operator(ask)??;
+            let kept = basis.map(|it| it.guarantees());
+            let text = || table(&all) + &kept.as_deref().map(guarantees_table).unwrap_or_default();
+            print_result(access.json, || json!({ "keyspaces": all, "guarantees": kept }), text)?;
             Ok(ExitCode::SUCCESS)
         }
     }
@@ -76,7 +81,11 @@ fn create(args: Create) -> anyhow::Result<ExitCode> {
     let mut new = Keyspace::new(&name, prefix.unwrap_or_else(|| format!("{name}:")));
     (new.conflict, new.linearizable, new.r, new.w, new.ttl_ms) =
         (conflict, linearizable, r, w, ttl_ms);
-    let create = async |client: &Client| access.within(client.create_keyspace(&new)).await;
+    let create = async |client: &Client| {
+        let warnings = guarantees::weakened_by(client, |it| it.keyspaces.push(new.clone())).await;
+        client.create_keyspace(&new).await.map(|()| guarantees::warn(&warnings))
+    };
+    let create = async |client: &Client| access.within(create(client)).await;
     let created = access.as_operator(create)?.and_then(|it| it.map_err(|it| it.to_string()));
     if let Err(why) = created {
         if access.json {
@@ -105,4 +114,13 @@ fn table(all: &[Keyspace]) -> String {
         table.row(cells.map(|cell| cell.unwrap_or_else(|| "-".to_string())).into());
     }
     table.render(usize::MAX)
+}
+
+fn guarantees_table(all: &[Guarantees]) -> String {
+    let mut table = TextTable::plain(&["guarantees", "copies of a write", "reads"], &[]);
+    for it in all {
+        let name = it.keyspace.clone().unwrap_or_else(|| "(default)".to_string());
+        table.row(vec![name, it.copies.to_string(), it.reads.to_string()]);
+    }
+    format!("\n{}", table.render(usize::MAX))
 }

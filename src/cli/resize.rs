@@ -1,7 +1,7 @@
 //! `quorate cluster set`: changes the replication factor of a running cluster.
 
 use super::access::{ClusterArgs, node_id};
-use super::{FAILED, print_result, say};
+use super::{FAILED, guarantees, print_result, say};
 use quorate_api::factor::Factor;
 use quorate_client::Client;
 use quorate_strategies::NodeId;
@@ -41,8 +41,11 @@ fn setting(text: &str) -> Result<Factor, String> {
 }
 
 pub fn run(Args { factor, leave, force, no_wait, access }: Args) -> anyhow::Result<ExitCode> {
+    let mut warnings = Vec::new();
     let set = access.as_operator(async |client: &Client| {
+        warnings = guarantees::weakened_by(client, |it| it.factor = factor.clone()).await;
         client.set_factor(&factor, &leave, force).await.map_err(|error| error.to_string())?;
+        guarantees::warn(&warnings);
         if !no_wait {
             say("change accepted; moving data");
             access.within(wait(client, &factor)).await??;
@@ -57,7 +60,7 @@ pub fn run(Args { factor, leave, force, no_wait, access }: Args) -> anyhow::Resu
         true => ("moving", "moving data; run `quorate cluster wait` to wait for it"),
         false => ("done", "in effect"),
     };
-    let document = || json!({ "n": factor, "state": state });
+    let document = || json!({ "n": factor, "state": state, "warnings": warnings });
     print_result(access.json, document, || format!("n={factor}: {text}\n"))?;
     Ok(ExitCode::SUCCESS)
 }

@@ -31,6 +31,10 @@ pub struct Args {
     /// `quorate_server=debug`.
     #[arg(long)]
     log_json: bool,
+    /// With an empty data folder, found the cluster at once instead of listening for an existing
+    /// one. Never put this in a service: after a disk loss it would found a second cluster
+    #[arg(long)]
+    new_cluster: bool,
     /// Enable network, disk and clock fault injection through `PUT /v1/faults`. For
     /// tests only.
     #[arg(long)]
@@ -75,6 +79,7 @@ pub fn run(args: Args) -> Result<ExitCode, anyhow::Error> {
     }
     let mut start = StartOptions::from(UnderTest { allow_faults, power_cuts, first_start });
     start.at_once |= args.at_once;
+    start.new_cluster |= args.new_cluster;
     serve(sources, args.log_json, start)
 }
 

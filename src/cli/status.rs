@@ -22,18 +22,26 @@ pub struct Args {
 
 type Answers = Vec<(NodeId, Result<StatusReply, ClientError>)>;
 
-/// How far the members have got with activating features.
+/// How far the members have got with activating features, and what they warn of.
 #[derive(Default)]
 struct Activation {
     cluster_id: Option<u64>,
     active: Features,
     inactive: Vec<InactiveFeature>,
+    warnings: Vec<String>,
 }
 
 impl Activation {
     fn of(all: &Descriptions) -> Self {
         let agreement = all.require(CLUSTER_STATE).ok();
+        let nodes = all
+            .nodes
+            .iter()
+            .filter_map(|(id, it)| Some((id, it.as_ref().ok()?.hello.node.as_ref()?)));
+        let warnings =
+            nodes.flat_map(|(id, of)| of.warnings.iter().map(move |it| format!("{id} {it}")));
         Activation {
+            warnings: warnings.collect(),
             cluster_id: agreement.map(|it| it.id),
             active: agreement.map(|it| it.features.clone()).unwrap_or_default(),
             inactive: FEATURES.iter().filter_map(|it| all.require(it).err()).collect(),
@@ -151,7 +159,8 @@ fn as_text(view: &StatusReply, answers: &Answers, activation: &Activation) -> St
         )
     });
     let inactive = activation.inactive.iter().map(|it| format!("\n{it}\n"));
-    let problems: String = problems.chain(stuck).chain(inactive).collect();
+    let warnings = activation.warnings.iter().map(|it| format!("\nwarning: {it}\n"));
+    let problems: String = problems.chain(stuck).chain(inactive).chain(warnings).collect();
     format!(
         "{} nodes, {} replicas of each key, epoch {}, as {id} sees them (quorate {})\n\n\
          {table}{problems}\n\
@@ -251,6 +260,7 @@ fn as_json(view: &StatusReply, answers: &Answers, activation: &Activation) -> Va
         "cluster_id": activation.cluster_id.unwrap_or(view.fingerprint).to_string(),
         "features": activation.active,
         "inactive_features": Value::from_iter(inactive),
+        "warnings": activation.warnings,
         "epoch": view.epoch,
         "replicas": view.replicas,
         "version": view.version,

@@ -5,7 +5,7 @@ use super::experiment::BUILD;
 use super::explore::{Args, describe};
 use super::{Cli, Command, say, sentence};
 use clap::Parser;
-use quorate_simulator::explore::{Summary, Totals};
+use quorate_simulator::explore::{Coverage, Summary, Totals};
 use rustix::time::{ClockId, clock_gettime};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -22,6 +22,7 @@ pub struct Swept {
     pub seeds: u64,
     pub violations: Vec<Failed>,
     pub counts: Counts,
+    pub coverage: Coverage,
     pub cpu_s: f64,
 }
 
@@ -52,18 +53,25 @@ impl From<&Totals> for Counts {
 }
 
 impl Swept {
-    fn new(Summary { seeds, totals, violations }: Summary) -> Swept {
+    fn new((Summary { seeds, totals, violations }, coverage): (Summary, Coverage)) -> Swept {
         let violations = violations.into_iter().map(|(seed, found)| Failed {
             seed,
             invariant: format!("{:?}", found.violation.invariant),
             description: describe(&found),
         });
-        Swept { seeds, violations: violations.collect(), counts: (&totals).into(), cpu_s: lap_s() }
+        Swept {
+            seeds,
+            violations: violations.collect(),
+            counts: (&totals).into(),
+            coverage,
+            cpu_s: lap_s(),
+        }
     }
 
-    fn add(&mut self, Swept { seeds, violations, counts, cpu_s }: Swept) {
+    fn add(&mut self, Swept { seeds, violations, counts, coverage, cpu_s }: Swept) {
         self.seeds += seeds;
         self.violations.extend(violations);
+        self.coverage.add(coverage);
         self.cpu_s += cpu_s;
         self.counts.events += counts.events;
         self.counts.simulated_us += counts.simulated_us;

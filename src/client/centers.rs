@@ -67,7 +67,7 @@ impl Client {
         leave: &[NodeId],
         force: bool,
     ) -> Result<(), ClientError> {
-        self.require(REPLICATION).await.map_err(|it| self.refusal(it.to_string()))?;
+        self.await_feature(REPLICATION).await?;
         let leave = Vec::from_iter(leave.iter().map(|id| id.0));
         let change = FactorChange { n: factor.to_string(), leave: leave.clone(), force };
         self.ask_fittest(&leave, Ask::SetFactor(change)).await

@@ -54,7 +54,10 @@ impl Client {
 
     /// The agreement with a feature, and the member that is most up to date. Waits if all members
     /// support the feature, as in a cluster that has just started.
-    async fn await_feature(&self, feature: &str) -> Result<(NodeId, Agreement), ClientError> {
+    pub(crate) async fn await_feature(
+        &self,
+        feature: &str,
+    ) -> Result<(NodeId, Agreement), ClientError> {
         let began = Instant::now();
         loop {
             let all = self.describe_all().await;

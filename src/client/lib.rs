@@ -262,7 +262,12 @@ impl Client {
         connector: Connector,
     ) -> Result<Client, ClientError> {
         let timeout = Duration::from_millis(options.connect_timeout_ms.into());
-        let seed = tasks::first_status(&connector, seeds, timeout).await?;
+        let mut seed = tasks::first_status(&connector, seeds, timeout).await?;
+        while options.awaits_sessions && seed.hello.node.as_ref().is_some_and(|it| it.is_listening)
+        {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+            seed = tasks::first_status(&connector, seeds, timeout).await?;
+        }
         let (layout, status) = (ClusterLayout::of(&seed)?, seed.status);
         let fingerprint = status.fingerprint;
         let connector = gateway::choose(connector, seeds, &status, timeout).await;

@@ -18,16 +18,8 @@ impl ClusterConfig {
             || self.keyspaces.iter().any(|it| it.linearizable && it.matches(key))
     }
 
-    /// Checks that the engine is durable enough for a keyspace.
-    fn check_durability(&self, keyspace: &Keyspace) -> Result<(), OutOfRange> {
-        if keyspace.linearizable && !self.suits_paxos() {
-            let allowed = "only with `sync: always`: Paxos state must survive a power cut";
-            return Err(OutOfRange::new("linearizable", true, allowed));
-        }
-        Ok(())
-    }
-
-    /// Whether the engine never loses a commit unnoticed.
+    /// Whether the engine never loses a commit unnoticed. Otherwise the node asks for an fsync
+    /// with each save of a linearizable key.
     pub fn suits_paxos(&self) -> bool {
         self.engine.sync().is_none_or(|(sync, _)| sync == SyncPolicy::Always)
     }
@@ -43,7 +35,7 @@ impl ClusterConfig {
             let place = format!("cluster.keyspaces[{index}]");
             let valid = keyspace.check(self.replication.n, &self.strategies.conflict);
             let valid = valid.map_err(|it| OutOfRange::new(it.field, it.found, it.allowed));
-            valid.and(self.check_durability(keyspace)).map_err(|it| it.within(&place))?;
+            valid.map_err(|it| it.within(&place))?;
             let allowed = match keyspace.exists_in(&earlier) {
                 Ok(false) => {
                     earlier.push(keyspace.clone());

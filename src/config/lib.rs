@@ -49,7 +49,7 @@ use schemars::JsonSchema;
 pub use security::{Tls, TlsMode};
 use serde::{Deserialize, Serialize};
 pub use setup::{
-    ClusterExtras, LimitsExtras, NodeExtras, NodeSetup, ReplicationExtras, StrategiesExtras,
+    ClusterExtras, Found, LimitsExtras, NodeExtras, NodeSetup, ReplicationExtras, StrategiesExtras,
     TimingExtras,
 };
 pub use sources::{Override, Sources};
@@ -77,7 +77,8 @@ pub struct NodeConfig {
     /// them to let it join.
     #[serde(default)]
     pub join: Vec<Address>,
-    /// With `join`: only join the cluster with this id, as `quorate status` shows it.
+    /// With an empty data folder, only enter the cluster with this id, as `quorate status` shows
+    /// it. The node then also follows any member of it that calls.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster_id: Option<u64>,
     /// Only for data without a cluster id, after all addresses changed: a former `grpc` address.
@@ -209,7 +210,8 @@ pub struct Replication {
     /// replicas store whole records with any `handoff` strategy.
     pub sloppy: bool,
     /// Automatically remove nodes that are down for `timing.failed_after_ms`, and re-replicate
-    /// their data. Requires `w` of at least 2, no `sloppy`, and not `r: one` with `w: all`.
+    /// their data. Suspended while any keyspace has sloppy quorums, writes to one replica, or
+    /// gets fresh reads from one.
     pub remove_failed: bool,
     /// Prefixes of linearizable keys. Their writes use Paxos, and `If-Match` is compare-and-set.
     /// `[""]` selects all keys.
@@ -476,12 +478,6 @@ impl ClusterConfig {
     pub fn check(&self, nodes: usize) -> Result<(), OutOfRange> {
         check(self).map_err(|refused| refused.within("cluster"))?;
         self.check_users()?;
-        let forgets = !self.suits_paxos();
-        if let Some(prefix) = self.replication.linearizable.first().filter(|_| forgets) {
-            let allowed =
-                "none, or `sync: always` on the engine: Paxos state must survive a power cut";
-            return Err(OutOfRange::new("cluster.replication.linearizable", prefix, allowed));
-        }
         self.check_keyspaces()?;
         self.replication.check(nodes).map_err(|refused| refused.within("cluster.replication"))
     }
@@ -503,16 +499,6 @@ impl Replication {
                 let allowed = format!("a level that needs 1 to {n} replicas, since `n` is {n}");
                 return Err(OutOfRange::new(field, level, allowed));
             }
-        }
-        if self.remove_failed && (self.needed(self.w) == 1 || self.sloppy) {
-            let allowed = "false, or a `w` of 2 or more and no `sloppy`: a failed node may be the \
-                only owner with a write";
-            return Err(OutOfRange::new("remove_failed", true, allowed));
-        }
-        if self.remove_failed && self.fresh_read_quorum() == Some(1) {
-            let allowed = "false, or an `r` of 2 or more: a node that is only cut off would go on \
-                answering reads from old data";
-            return Err(OutOfRange::new("remove_failed", true, allowed));
         }
         Ok(())
     }
@@ -578,9 +564,6 @@ members:
             (format!("{THREE}listen: {{grpc: '0.0.0.0:2'}}\n"), "`listen.http` is 127.0.0.1:2"),
             (with("{replication: {n: 4}}"), "allowed: 1 to 3"),
             (with("{replication: {n: 2, w: 3}}"), "`cluster.replication.w` is 3"),
-            (with("{replication: {w: one, remove_failed: true}}"), "a `w` of 2 or more"),
-            (with("{replication: {sloppy: true, remove_failed: true}}"), "no `sloppy`"),
-            (with("{replication: {r: one, w: all, remove_failed: true}}"), "an `r` of 2 or more"),
             (with("{timing: {hedge_ms: 0}}"), "hedge_ms"),
             (with("{timing: {judge_interval_ms: 0}}"), "judge_interval_ms"),
             (with("{users: u}"), "`cluster.users` is u"),
@@ -598,6 +581,7 @@ members:
     fn doubtful_settings_load_with_a_warning() {
         assert_eq!(load(THREE).unwrap().warnings(), []);
         let with = |cluster: &str| format!("{THREE}cluster: {cluster}\n");
+        let removes = "cluster.replication.remove_failed";
         let siblings = "{limits: {value_bytes: 16777216}, strategies: {conflict: vector_clock}}";
         for (text, field) in [
             (THREE.replace("127.0.0.1:5", "0.0.0.0:5"), "members[2].grpc"),
@@ -609,6 +593,9 @@ members:
             (format!("{THREE}listen: {{http: '0.0.0.0:7'}}\n"), "cluster.users"),
             (with("{limits: {buffer_mib: 64, value_bytes: 9000000}}"), "cluster.limits.buffer_mib"),
             (with(siblings), "cluster.limits.value_bytes"),
+            (with("{replication: {w: one, remove_failed: true}}"), removes),
+            (with("{replication: {n: 2, sloppy: true, remove_failed: true}}"), removes),
+            (with("{replication: {r: one, w: all, remove_failed: true}}"), removes),
         ] {
             let warnings = load(&text).unwrap().warnings();
             assert_eq!(Vec::from_iter(warnings.iter().map(|it| &it.field)), [field]);

@@ -3,6 +3,7 @@
 use crate::{ClusterConfig, ReadFanout, Replication};
 use quorate_api::Level;
 use quorate_api::factor::Factor;
+use quorate_api::guarantees::Defaults;
 use quorate_schema::OutOfRange;
 use quorate_strategies::Member;
 use schemars::JsonSchema;
@@ -25,7 +26,8 @@ pub(crate) struct File {
     /// replicas store whole records with any `handoff` strategy.
     sloppy: bool,
     /// Automatically remove nodes that are down for `timing.failed_after_ms`, and re-replicate
-    /// their data. Requires `w` of at least 2, no `sloppy`, and not `r: one` with `w: all`.
+    /// their data. Suspended while any keyspace has sloppy quorums, writes to one replica, or
+    /// gets fresh reads from one.
     remove_failed: bool,
     /// Prefixes of linearizable keys. Their writes use Paxos, and `If-Match` is compare-and-set.
     /// `[""]` selects all keys.
@@ -67,6 +69,10 @@ impl From<File> for Replication {
 impl Replication {
     pub fn factor(&self) -> Factor {
         Factor::new(self.n, &self.data_centers)
+    }
+
+    pub fn defaults(&self) -> Defaults {
+        Defaults::new(self.r, self.w, self.sloppy)
     }
 
     /// Sets `n` and `data_centers`.

@@ -14,7 +14,20 @@ pub type NodeSetup = Extended<NodeConfig, NodeExtras>;
 #[serde(default)]
 #[non_exhaustive]
 pub struct NodeExtras {
+    /// Whether a node with an empty data folder founds the cluster in `members` by itself. With
+    /// `auto` it does after 5 s without a sign of an existing one. With `never` it waits for a
+    /// member, or for `quorate cluster init`.
+    pub found: Found,
     pub cluster: ClusterExtras,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Found {
+    #[default]
+    Auto,
+    Never,
 }
 
 impl NodeExtras {

@@ -1,7 +1,9 @@
 //! Settings that a node accepts, but that probably do not have the intended effect.
 
 use crate::{ClusterConfig, NodeConfig, RECORD_BYTES, REPLICAS_MAX};
+use quorate_api::guarantees::{self, Guarantees};
 use quorate_schema::OutOfRange;
+use quorate_strategies::Topology;
 use quorate_strategies::detection::Verdict;
 
 impl NodeConfig {
@@ -33,7 +35,17 @@ impl ClusterConfig {
             .flatten()
             .chain(self.small_buffers())
             .chain(self.overridden_sizes())
+            .chain(self.suspended_removal(nodes))
             .collect()
+    }
+
+    fn suspended_removal(&self, nodes: usize) -> Option<OutOfRange> {
+        let own = Some(&self.replication).filter(|it| it.remove_failed)?;
+        let members = Topology::first(nodes.try_into().ok()?, 1).members;
+        let all = guarantees::of(&self.keyspaces, &own.factor(), &members, &[own.defaults()]);
+        let why = all.iter().find_map(Guarantees::why_no_automatic_removal)?;
+        let allowed = format!("false, or other levels, since no node is removed: {why}");
+        Some(OutOfRange::new("cluster.replication.remove_failed", true, allowed))
     }
 
     /// JSON can make a value six times as long, and bodies get half of the budget at most.

@@ -293,9 +293,22 @@ pub fn commits(source: &Source, cells: &[Planned], axes: &Matrix) -> Result<(), 
     Err(source.error(&axes.place("disk.commit"), message))
 }
 
-/// A linearizable prefix must be that of some keys.
+/// A linearizable prefix must be that of some keys, and their trials must not seem to skip fsyncs.
 pub fn prefixes(source: &Source, cells: &[Planned], axes: &Matrix) -> Result<(), SpecError> {
     let loaded = || cells.iter().filter(|it| it.load.mode != LoadMode::Idle);
+    let has_paxos = |it: &&Planned| {
+        !it.cluster.replication.linearizable.is_empty()
+            || it.cluster.keyspaces.iter().any(|it| it.linearizable)
+    };
+    if cells
+        .iter()
+        .filter(has_paxos)
+        .any(|it| it.cluster.engine.sync().is_some() && !it.syncs_always())
+    {
+        let message = "`sync` has no effect on linearizable keys, which are always fsynced; allowed: \
+                       `sync: always` in their trials";
+        return Err(source.error(&axes.place("cluster.replication.linearizable"), message));
+    }
     let is_used = |prefix: &&String| {
         let mut keys = loaded().map(|it| &it.workload.key_prefix);
         keys.any(|keys| keys.starts_with(*prefix) || prefix.starts_with(keys))

@@ -11,7 +11,7 @@
 //! write it would form a quorum that does not know an acknowledged write.
 //!
 //! It reads at most `limits.stream_kib_per_s`. After each page it saves how far it has come, and
-//! after a crash it goes on from there.
+//! after a crash it goes on from there. It begins again only in an epoch that moves ranges.
 //!
 //! With replicas per data centre, or for another factor, the sources follow each other, local ones
 //! first. Each is told what this node has by then, and sends only the rest.
@@ -57,6 +57,7 @@ use super::storage::SYSTEM_PREFIX;
 use super::{Effect, Now, Settings, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::Message;
+use quorate_api::guarantees::Guarantees;
 use quorate_strategies::NodeId;
 use std::collections::BTreeSet;
 
@@ -94,6 +95,14 @@ pub(super) struct Page {
 struct Range {
     owners: Group,
     overlap: Overlap,
+}
+
+impl Range {
+    fn new(owners: Group, routing: &Routing, settings: &Settings, kept: &[Guarantees]) -> Range {
+        let overlap = Overlap::new(settings, routing, kept, &owners.before);
+        let moves = owners.before != owners.after;
+        Range { owners, overlap: if moves { overlap } else { overlap.counting_on(settings.id) } }
+    }
 }
 
 pub(super) struct Bootstrap {
@@ -176,36 +185,43 @@ impl Source {
 
 impl Bootstrap {
     /// For a node whose disk is empty.
-    pub fn new(routing: &Routing, settings: &Settings, now: Now) -> Self {
+    pub fn new(routing: &Routing, settings: &Settings, kept: &[Guarantees], now: Now) -> Self {
         let begins_us = now.mono_us + u64::from(settings.timing.write_timeout_ms) * 1_000;
         let groups = &routing.owned(settings.id) | &routing.gained(settings.id);
         // The node may just have asked for gained ranges alone. Those answers must not count.
         let asked = now.wall_us | 1 << 60;
         let epoch_check = EpochCheck::new(routing, settings.id, now);
-        let gaining = Bootstrap::of(groups, routing, settings, now);
+        let gaining = Bootstrap::of(groups, routing, settings, kept, now);
         Bootstrap { is_new: true, begins_us, asked, epoch_check, ..gaining }
     }
 
     /// The same node in a later epoch. It reads again, but does not wait again for the writes that
     /// counted on its lost disk.
-    pub fn renewed(&self, routing: &Routing, settings: &Settings, now: Now) -> Self {
-        Bootstrap { begins_us: self.begins_us, ..Bootstrap::new(routing, settings, now) }
+    pub fn renewed(
+        &self,
+        routing: &Routing,
+        settings: &Settings,
+        kept: &[Guarantees],
+        now: Now,
+    ) -> Self {
+        Bootstrap { begins_us: self.begins_us, ..Bootstrap::new(routing, settings, kept, now) }
     }
 
     /// For a node that gains ranges. `groups`: who has them.
-    pub fn of(groups: BTreeSet<Group>, routing: &Routing, settings: &Settings, now: Now) -> Self {
+    pub fn of(
+        groups: BTreeSet<Group>,
+        routing: &Routing,
+        settings: &Settings,
+        kept: &[Guarantees],
+        now: Now,
+    ) -> Self {
         let own = settings.id;
         let others = groups.iter().flat_map(|it| &it.before).copied().filter(|id| *id != own);
         let mut sources = Vec::from_iter(BTreeSet::from_iter(others).into_iter().map(Source::new));
         let is_sparing =
             settings.replication.is_per_center() || settings.replication.next_factor.is_some();
         sources.sort_by_key(|it| is_sparing && !routing.locations.are_together(it.id, own));
-        let range = |owners: Group| {
-            let overlap = Overlap::new(settings, routing, &owners.before);
-            let moves = owners.before != owners.after;
-            Range { owners, overlap: if moves { overlap } else { overlap.counting_on(own) } }
-        };
-        let ranges = groups.into_iter().map(range).collect();
+        let ranges = groups.into_iter().map(|it| Range::new(it, routing, settings, kept)).collect();
         let reads_all = settings.replication.sloppy;
         let (is_new, begins_us, asked, has_failed) = (false, 0, now.wall_us, false);
         Bootstrap {
@@ -223,6 +239,12 @@ impl Bootstrap {
             next_us: 0,
             has_news: false,
         }
+    }
+
+    /// Other guarantees may need more sources, but none has to be read again.
+    fn keep(&mut self, kept: &[Guarantees], routing: &Routing, settings: &Settings) {
+        let ranges = self.ranges.drain(..).map(|it| Range::new(it.owners, routing, settings, kept));
+        self.ranges = ranges.collect();
     }
 
     /// The disk takes nothing. True for the first time.

@@ -1,11 +1,16 @@
-//! Finds the protocol, the resolver and the defaults of a key.
+//! Finds the protocol, the resolver, the defaults and the guarantees of a key.
 
+use crate::Settings;
 use crate::key_protocol::KeyProtocol;
 use crate::storage::{self, SYSTEM_PREFIX};
 use quorate_api::Failure;
 use quorate_api::cluster::SharedSettings;
+use quorate_api::factor::Factor;
+use quorate_api::guarantees::{self, Defaults, Guarantees};
 use quorate_api::keyspace::Keyspace;
+use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Resolver;
+use std::collections::BTreeMap;
 
 pub(crate) struct Keyspaces {
     /// Longest prefix first, each with its resolver unless that is the default one.
@@ -17,14 +22,55 @@ pub(crate) struct Keyspaces {
     fenced: Option<Keyspace>,
     /// Keyspaces that only the node file has so far. This node coordinates no request for them.
     declared: Vec<Keyspace>,
+    /// What each peer has last said of its file.
+    peer_defaults: BTreeMap<NodeId, Defaults>,
+    guarantees: Vec<Guarantees>,
+    /// The engine fsyncs only on request.
+    pub must_ask_for_sync: bool,
 }
 
 impl Keyspaces {
     pub fn new(default: Box<dyn Resolver>, locks: Vec<String>) -> Keyspaces {
-        Keyspaces { active: Vec::new(), default, locks, fenced: None, declared: Vec::new() }
+        Keyspaces {
+            active: Vec::new(),
+            default,
+            locks,
+            fenced: None,
+            declared: Vec::new(),
+            peer_defaults: BTreeMap::new(),
+            guarantees: Vec::new(),
+            must_ask_for_sync: false,
+        }
     }
 
-    /// Takes the keyspaces of the cluster, and the one that it is creating.
+    /// Returns whether this is news. Then [`Self::assess`] must follow.
+    pub fn note_defaults(&mut self, own: &Settings, peer: NodeId, defaults: Defaults) -> bool {
+        self.peer_defaults.insert(peer, defaults).unwrap_or(own.replication.defaults()) != defaults
+    }
+
+    /// Computes the guarantees, after a change of the keyspaces, the members or their defaults.
+    pub fn assess(&mut self, settings: &Settings) {
+        self.guarantees = self.guarantees_with(settings, &settings.replication.factor());
+    }
+
+    pub fn guarantees_with(&self, settings: &Settings, factor: &Factor) -> Vec<Guarantees> {
+        let peers = settings.addresses.keys().filter_map(|id| self.peer_defaults.get(id).copied());
+        let defaults = Vec::from_iter(peers.chain([settings.replication.defaults()]));
+        let keyspaces = Vec::from_iter(self.active.iter().map(|it| it.0.clone()));
+        guarantees::of(&keyspaces, factor, &settings.topology.members, &defaults)
+    }
+
+    pub fn guarantees(&self) -> &[Guarantees] {
+        &self.guarantees
+    }
+
+    pub fn guarantees_of(&self, key: &[u8]) -> &[Guarantees] {
+        let place = self.active.iter().position(|it| it.0.matches(key)).map_or(0, |at| at + 1);
+        &self.guarantees[place..=place]
+    }
+
+    /// Takes the keyspaces of the cluster, and the one that it is creating. [`Self::assess`] must
+    /// follow.
     pub fn load(&mut self, shared: &SharedSettings, fenced: Option<&Keyspace>) {
         let mut all = shared.all_keyspaces();
         self.locks = all.iter().filter(|it| it.linearizable).map(|it| it.prefix.clone()).collect();

@@ -72,6 +72,7 @@ mod delays;
 mod deprecated;
 mod epoch_check;
 mod epochs;
+pub mod founding;
 mod io;
 mod key_protocol;
 mod keyspaces;

@@ -1,11 +1,13 @@
 //! Which owners of a range may be the only ones with an acknowledged write.
 //!
-//! Streaming, rebuilds and removals protect writes at the default level, at `quorum` (which covers
-//! Paxos and `each_quorum`), and at `local_quorum` if each data centre has its own replicas.
+//! Streaming, rebuilds and removals protect writes at the default levels of all keyspaces, at
+//! `quorum` (which covers Paxos and `each_quorum`), and at `local_quorum` if each data centre has
+//! its own replicas.
 
 use crate::Settings;
 use crate::routing::Routing;
 use quorate_api::Level;
+use quorate_api::guarantees::Guarantees;
 use quorate_api::spread::Spread;
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
@@ -16,8 +18,8 @@ pub(super) struct Overlap {
     spread: Spread,
     /// The protected writes, each with the data centre of its coordinator.
     writes: Vec<(Level, usize)>,
-    /// The default level of reads, if they are fresh.
-    fresh_reads: Option<Level>,
+    /// The levels at which clients expect fresh reads.
+    fresh_reads: Vec<Level>,
     counts_stand_ins: bool,
 }
 
@@ -25,6 +27,7 @@ impl Overlap {
     pub fn new<'a>(
         settings: &Settings,
         routing: &Routing,
+        guarantees: &[Guarantees],
         owners: impl IntoIterator<Item = &'a NodeId>,
     ) -> Overlap {
         let mut centers = BTreeMap::<_, Vec<NodeId>>::new();
@@ -37,10 +40,13 @@ impl Overlap {
         let (n, next) = (spread.needed(Level::All), replication.next_factor.as_ref());
         let is_committee = n != replication.n && next.is_none_or(|it| it.total() != n);
         for home in spread.centers().filter(|_| !is_committee) {
-            writes.push((replication.w, home));
+            for level in guarantees.iter().flat_map(Guarantees::write_levels) {
+                writes.extend((!writes.contains(&(*level, home))).then_some((*level, home)));
+            }
             writes.extend(replication.is_per_center().then_some((Level::LocalQuorum, home)));
         }
-        let fresh_reads = replication.fresh_read_quorum().map(|_| replication.r);
+        let fresh_reads =
+            guarantees.iter().flat_map(Guarantees::fresh_read_levels).chain([Level::All]).collect();
         Overlap {
             centers,
             spread,
@@ -73,7 +79,7 @@ impl Overlap {
         match counts.iter().sum::<usize>() {
             0 => true,
             // They may only be cut off, and must not answer a fresh read among themselves.
-            _ if self.counts_stand_ins || meet(self.fresh_reads.unwrap_or(Level::All)) => false,
+            _ if self.counts_stand_ins || self.fresh_reads.iter().copied().any(meet) => false,
             1 => true,
             _ => !self.may_hide_a_write(is_lost),
         }

@@ -3,6 +3,8 @@
 use crate::view::View;
 use crate::{Health, Now, Settings, membership};
 use quorate_api::{Header, READ_ONLY};
+use quorate_strategies::NodeId;
+use std::collections::BTreeSet;
 
 /// Why a node that was removed is not ready.
 pub const HAS_LEFT: &str = "this node has left the cluster; send requests to another one";
@@ -14,12 +16,10 @@ pub const CLOCK_AHEAD: &str = "the wall clock of this node is more than \
 const OUTDATED: &str = "nodes of a later epoch have called this one as their member, and it does \
     not know them; its log names them (`refused a link`). \
     If they are of another cluster, stop them, remove the file `outdated` from the data folder, \
-    and restart this node. After lost \
-    disks, start ONE such node on an empty folder, with itself alone under `members` and a node \
-    that has its data under `join`; start the others on empty folders, too. If `members` \
-    was ever rewritten, each must join so";
+    and restart this node. If it has lost its disk and founded a second cluster, move its data \
+    folder away, which keeps any writes that it has taken since, and start it again";
 
-/// What other nodes have shown this one about how current it is.
+/// What other nodes have shown this one about how current it is, and they are.
 #[derive(Default)]
 pub(crate) struct Hearsay {
     newest_epoch: u64,
@@ -27,6 +27,8 @@ pub(crate) struct Hearsay {
     /// The latest incarnation of this node that a peer has heard. If that is a later one, the peer
     /// ignores this one.
     own_incarnation: u64,
+    /// Peers that have no range yet.
+    rebuilding: BTreeSet<NodeId>,
 }
 
 impl Hearsay {
@@ -35,8 +37,16 @@ impl Hearsay {
         self.newest_epoch
     }
 
+    pub fn is_rebuilding(&self, peer: NodeId) -> bool {
+        self.rebuilding.contains(&peer)
+    }
+
     /// A member has sent a batch.
     pub fn heard(&mut self, header: &Header, now: Now) {
+        match header.votes {
+            true => self.rebuilding.remove(&header.from),
+            false => self.rebuilding.insert(header.from),
+        };
         self.newest_epoch = self.newest_epoch.max(header.epoch);
         if membership::is_plausible(header.heard.incarnation, now) {
             self.own_incarnation = self.own_incarnation.max(header.heard.incarnation);

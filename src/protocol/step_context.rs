@@ -135,10 +135,14 @@ impl<'a> StepContext<'a> {
         let mut owners = self.owners(key);
         let is_stable = self.settings.next.is_none();
         if self.keeps_copies && is_stable && self.protocol_of(key).has_stand_ins() {
-            let members = &self.settings.topology.members;
+            // A data centre that the replication factor omits holds no data.
+            let named = &self.settings.replication.data_centers;
+            let members = self.settings.topology.members.iter();
+            let members =
+                members.filter(|it| named.is_empty() || named.contains_key(&it.data_center));
             self.membership.stand_in(
                 &mut owners,
-                members,
+                members.map(|it| it.id),
                 &self.routing.locations,
                 self.routing.spread(key),
             );

@@ -38,6 +38,9 @@ pub const CHECKPOINT: Bytes = Bytes::from_static(b"ncheckpoint");
 /// The node and the cluster that have last started on this data.
 pub const ORIGIN: Bytes = Bytes::from_static(b"norigin");
 
+/// The keyspaces of the node file that the cluster has refused, with the reasons.
+pub(super) const REFUSED: Bytes = Bytes::from_static(b"nrefused");
+
 /// Saved only so that all before it is synchronised.
 pub(super) const SYNCED: Bytes = Bytes::from_static(b"nsynced");
 

@@ -1,6 +1,7 @@
 //! The state of a node, read-only. Readiness and the decisions on epochs depend on it.
 
 use crate::bootstrap::Bootstrap;
+use crate::keyspaces::Keyspaces;
 use crate::membership::Membership;
 use crate::peer_clocks::PeerClocks;
 use crate::readiness::Hearsay;
@@ -15,6 +16,7 @@ pub(crate) struct View<'a> {
     pub boot: Boot,
     pub settings: &'a Setup,
     pub routing: &'a Routing,
+    pub keyspaces: &'a Keyspaces,
     pub membership: &'a Membership,
     pub peer_clocks: &'a PeerClocks,
     pub replica: &'a Replica,

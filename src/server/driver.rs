@@ -14,7 +14,11 @@
 mod event_loop;
 mod redis;
 mod replies;
+mod search;
 mod timers;
+mod warnings;
+
+pub use search::SEEKING;
 
 use super::ServeError;
 use super::clocks::Clocks;
@@ -114,6 +118,11 @@ pub struct State {
     removed_callers: std::collections::BTreeSet<quorate_strategies::NodeId>,
     /// The later incarnation of this node that the log has told of.
     newer_self: Option<u64>,
+    /// None: the node has its cluster.
+    search: Option<Box<search::Search>>,
+    /// The members in the node file, if that lets an empty node found their cluster.
+    founders: Option<Vec<quorate_strategies::NodeId>>,
+    logged_warnings: Vec<String>,
     /// Why this node cannot go on.
     failed: Option<ServeError>,
 }
@@ -204,7 +213,8 @@ impl Driver {
             Inbound::CreateKeyspace { keyspace, reply } => {
                 self.order(reply, |tag| Input::CreateKeyspace { tag, keyspace });
             }
-            Inbound::Input(input) => self.step(input),
+            Inbound::Search(sighting) => self.sighted(sighting),
+            Inbound::Input(input) => self.step_or_hold(input),
             Inbound::Status(reply) => {
                 let _ = reply.send(Box::new(self.report()));
             }
@@ -226,10 +236,20 @@ impl Driver {
 
     /// Hands an operator's request to the node.
     fn order(&mut self, reply: oneshot::Sender<Reply>, input: impl FnOnce(u64) -> Input) {
+        if self.state.search.is_some() {
+            return drop(reply.send(Reply::Failed(Failure::Overloaded { what: SEEKING.into() })));
+        }
         let (waiter, since_us) = (Waiter::Once(reply), self.now.mono_us);
         let tag =
             self.state.waiting.insert(Pending { waiter, kind: Kind::Put, bytes: 0, since_us });
         self.step(input(tag));
+    }
+
+    fn step_or_hold(&mut self, input: Input) {
+        match &mut self.state.search {
+            Some(search) => search.held.push(input),
+            None => self.step(input),
+        }
     }
 
     fn step(&mut self, input: Input) {
@@ -278,6 +298,9 @@ impl Driver {
 
     /// Why this node must not serve clients, at any level.
     fn isolation(&self) -> Option<String> {
+        if self.state.search.is_some() {
+            return Some(SEEKING.to_string());
+        }
         // Empty nodes that name the members of a running cluster must not become a second one.
         if self.node.has_empty_disk()
             && let Some(why) = self.peers.refusal()
@@ -462,8 +485,9 @@ impl Driver {
         }
         // Nor may it come back in this epoch as one that has all its data.
         let unmarked = if self.node.has_empty_disk() { self.storage.unmark() } else { Ok(()) };
-        let keep = |()| self.identity.keep(self.shared.fingerprint, state).map_err(Into::into);
+        let keep = |()| self.identity.keep(self.shared.fingerprint(), state).map_err(Into::into);
         self.state.failed = unmarked.map_err(ServeError::from).and_then(keep).err();
+        self.log_warnings();
     }
 
     fn log_event(&mut self, event: Event) {
@@ -530,6 +554,9 @@ impl Driver {
     /// a new cluster all owners are empty at first, and find out within moments that there is
     /// nothing to read.
     fn publish_ready(&mut self) {
+        if self.state.search.is_some() {
+            return self.shared.set_ready(Some(SEEKING));
+        }
         let why_not = self.node.why_not_ready().or_else(|| {
             let is_early = !self.shared.is_open() && !self.node.knows_its_peers();
             is_early.then_some("most owners of some range have not been heard yet")
@@ -571,8 +598,10 @@ impl Driver {
             placement: self.node.placement(),
             agreement: self.node.agreement().cloned(),
             exclusion: self.peers.exclusion().map(ToString::to_string),
-            keyspace_problem: (self.node.refused_keyspaces().first())
-                .map(|why| format!("ignores a keyspace of its file: {why}")),
+            keyspace_problem: self.node.keyspace_problem(),
+            wait: self.state.search.as_ref().map(|it| it.wait.clone()),
+            is_settling: self.node.is_settling(),
+            warnings: self.warnings(),
             driver: self.stats(),
         }
     }

@@ -143,7 +143,7 @@ impl Store for ClientService {
         &self,
         request: Request<quorate_wire::Request>,
     ) -> Result<Response<Reply>, Status> {
-        if !self.port.node.shared.is_open() {
+        if !self.port.node.shared.admits().await {
             return Err(Status::unavailable(self.port.node.shared.why_closed()));
         }
         let call = call(&request)?;

@@ -193,7 +193,7 @@ impl GrpcPort {
                 // A client counts a node as connected when its first ping is answered.
                 let open = self.closing.run_until_cancelled(shared.opened());
                 open.await.ok_or_else(|| io::Error::other(STOPPING))?;
-                let own = ((shared.id(), shared.fingerprint), shared.hello());
+                let own = ((shared.id(), shared.fingerprint()), shared.hello());
                 stream.send(&single(Kind::Pong, &own)).await?;
                 let (stream, permit) = (socket::Stream::adopt(stream)?, permit.into_session());
                 self.tell(Inbound::Client { stream, frames, permit, caller }).await
@@ -219,7 +219,11 @@ impl GrpcPort {
             Ok(()) => match super::forward::ask(&self.node, hello.forward_to, &ask).await? {
                 Some(answer) => answer,
                 None => {
-                    let (told, mut own) = (self.answer(ask).await?, self.node.shared.hello());
+                    let mut info = join::own_info(&self.node.config);
+                    info.is_listening = self.node.shared.holds_requests();
+                    let told = self.answer(ask, &mut info.warnings).await?;
+                    let mut own = self.node.shared.hello();
+                    own.node = Some(info.into());
                     own.founding_factor = Some(self.node.config.cluster.replication.factor());
                     (told, own)
                 }
@@ -231,7 +235,7 @@ impl GrpcPort {
         })
     }
 
-    async fn answer(&self, ask: Ask) -> io::Result<Told> {
+    async fn answer(&self, ask: Ask, warnings: &mut Vec<String>) -> io::Result<Told> {
         match ask {
             Ask::Repair => self.tell(Inbound::Input(Input::CompareRecords)).await?,
             Ask::Scrub => self.tell(Inbound::Input(Input::Scrub)).await?,
@@ -246,7 +250,10 @@ impl GrpcPort {
         Ok(match ask {
             Ask::Status | Ask::Repair | Ask::Scrub | Ask::Hints { .. } | Ask::CreateKeyspace(_) => {
                 match self.node.report().await {
-                    Some(report) => Told::Status(self.node.status(&report).await),
+                    Some(report) => {
+                        warnings.clone_from(&report.warnings);
+                        Told::Status(self.node.status(&report).await)
+                    }
                     None => Told::Refused(STOPPING.to_string()),
                 }
             }

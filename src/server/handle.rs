@@ -216,7 +216,7 @@ impl NodeHandle {
             _ => None,
         };
         StatusReply {
-            fingerprint: self.shared.fingerprint,
+            fingerprint: self.shared.fingerprint(),
             id: status.id.0,
             incarnation: status.incarnation,
             epoch: status.epoch,
@@ -249,6 +249,7 @@ impl NodeHandle {
                 .problem()
                 .or_else(|| space::problem(status.space).map(str::to_string))
                 .or(takes_no_writes)
+                .or_else(|| report.wait.as_ref().map(ToString::to_string))
                 .or(excluded.map(|why| format!("cannot link to most members: {why}")))
                 .or_else(|| waits_for_data(status))
                 .or_else(|| report.keyspace_problem.clone())
@@ -273,9 +274,8 @@ fn waits_for_data(status: &quorate_protocol::Status) -> Option<String> {
     Some(format!(
         "has an empty disk or a restored one, and may need the data of {down}, which it does not \
          hear. If {down} runs, the logs of both say why. If its data is lost, too, start {down} \
-         with an empty folder; after a change of the members, with \
-         `quorate cluster join {down}`. If enough nodes have their data, it can \
-         also leave, once no node joins: `quorate cluster leave --force {down}`"
+         with an empty folder. If enough nodes have their data, it can also leave, once no node \
+         joins: `quorate cluster leave --force {down}`"
     ))
 }
 

@@ -88,6 +88,9 @@ struct Stored {
     /// was made meanwhile has other ones, and may lack writes.
     #[serde(default)]
     running_in: Option<[u64; 2]>,
+    /// The engine was opened while the node looked for its cluster, so it holds no data.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_seeking: bool,
 }
 
 /// What every format has in common.
@@ -110,6 +113,8 @@ pub struct Identity {
     stored: Mutex<Stored>,
     /// No incarnation has had the folder before this one.
     pub is_first: bool,
+    /// At this start the folder had no data, and knew of no cluster.
+    pub is_empty: bool,
     stamp: u64,
     _lock: Lock,
 }
@@ -139,7 +144,8 @@ impl Identity {
         });
         // Without data, settings may be corrected. But not under a fingerprint that is kept: the
         // peers would take that for a proof of equal settings.
-        let has_data = folder.join(ENGINE).exists();
+        let is_seeking = earlier.as_ref().is_some_and(|it| it.is_seeking);
+        let has_data = folder.join(ENGINE).exists() && !is_seeking;
         let is_bound = has_data || earlier.as_ref().is_some_and(|it| it.fingerprint.is_some());
         match &earlier {
             Some(earlier) => earlier.check(folder, id, is_bound.then_some(&layout))?,
@@ -176,11 +182,20 @@ impl Identity {
             checkpoint,
             starts,
             running_in: Some(stamps),
+            is_seeking,
         };
         stored.write(folder)?;
         reserve(folder);
+        let is_empty = !is_bound && stored.agreement.is_none();
         let (stored, is_first) = (stored.into(), before.is_none());
-        Ok(Identity { folder: folder.to_path_buf(), stored, is_first, stamp, _lock: lock })
+        Ok(Identity {
+            folder: folder.to_path_buf(),
+            stored,
+            is_first,
+            is_empty,
+            stamp,
+            _lock: lock,
+        })
     }
 
     /// A folder that has replaced the locked one keeps its own identity, which shows what it lacks.
@@ -295,12 +310,27 @@ impl Identity {
         self.save(&stored)
     }
 
+    pub fn set_seeking(&self, is_seeking: bool) -> Result<(), IdentityError> {
+        let mut stored = self.stored.lock();
+        let was_seeking = std::mem::replace(&mut stored.is_seeking, is_seeking);
+        if was_seeking == is_seeking { Ok(()) } else { self.save(&stored) }
+    }
+
+    /// Ends the search with a cluster that exists, whatever the node file says of its settings.
+    pub fn return_to(&self, fingerprint: u64, state: EpochState) -> Result<(), IdentityError> {
+        if let Some(agreement) = &state.agreement {
+            self.stored.lock().layout.shared.clone_from(&agreement.settings);
+        }
+        self.keep(fingerprint, state)
+    }
+
     /// Keeps the members and the agreement of an epoch. When this returns they are on disk.
     ///
     /// # Errors
     /// If the file cannot be written. Then the node must not act by them.
     pub fn keep(&self, fingerprint: u64, state: EpochState) -> Result<(), IdentityError> {
         let mut stored = self.stored.lock();
+        stored.is_seeking = false;
         // The first epoch is that of the node file, whose addresses may still change.
         let is_from_file = state.members.epoch == 1
             && stored.members.is_none()
@@ -405,7 +435,7 @@ impl Stored {
     /// Why a node with this layout in its file cannot use the data.
     fn conflict(&self, file: &Layout) -> Option<String> {
         match &self.agreement {
-            Some(agreed) => file.shared.conflicts_with(&agreed.settings, agreed.revision > 1),
+            Some(agreed) => file.shared.mismatch(&agreed.settings),
             None => file.shared.conflicts_with(&self.layout.shared, false),
         }
     }

@@ -82,6 +82,7 @@ pub enum Inbound {
         keyspace: Box<Keyspace>,
         reply: oneshot::Sender<Reply>,
     },
+    Search(super::founding::Sighting),
     /// Goes to the node as it is.
     Input(Input),
     Status(oneshot::Sender<Box<Report>>),
@@ -104,6 +105,10 @@ pub struct Report {
     pub exclusion: Option<String>,
     /// Why a keyspace of the node file is not active.
     pub keyspace_problem: Option<String>,
+    /// Why the node has no cluster yet.
+    pub wait: Option<quorate_protocol::founding::Wait>,
+    pub is_settling: bool,
+    pub warnings: Vec<String>,
     pub driver: super::metrics::DriverStats,
 }
 

@@ -11,26 +11,30 @@
 //! while it joins, and a member that has lost its disk comes back in the same way.
 
 use super::Security;
+use super::access::Remote;
 use super::admission::check_features;
 use super::budget::shortened;
+use super::grpc_port::receive;
 use super::handle::{NodeHandle, STOPPING};
-use super::inbox::Inbound;
+use super::inbox::{Inbound, Report};
 use super::layout::Layout;
 use super::listener::Listener;
 use hyper_util::rt::TokioIo;
-use quorate_api::cluster::Hello;
+use parking_lot::Mutex;
+use quorate_api::cluster::{Hello, NodeInfo};
 use quorate_api::factor::Factor;
-use quorate_api::{Failure, Reply};
+use quorate_api::guarantees::{self, Guarantees};
+use quorate_api::{Failure, Header, Message, Reply};
 use quorate_config::NodeConfig;
 use quorate_protocol::Address;
 use quorate_protocol::topology::{ClusterState, EpochState, TopologyChange};
 use quorate_security::{Connector, Stream};
 use quorate_strategies::{Member, NodeId};
-use quorate_wire::frame::{Kind, single};
+use quorate_wire::frame::{Frames, Kind, single};
 use quorate_wire::store_client::StoreClient;
 use quorate_wire::{MemberStatus, MembersChange, MembersReply, Told};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::net::ToSocketAddrs;
 use std::sync::Arc;
@@ -43,11 +47,10 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
 
 const NO_MAJORITY: &str = "A change of the members needs a majority of the first seven. Start \
-                           all that are down; if their disks are lost, with empty folders. \
-                           `quorate status` of such a node says whether it must join first";
+                           all that are down; if their disks are lost, with empty folders";
 
-const CONNECT_LIMIT: Duration = Duration::from_secs(1);
-const QUESTION_LIMIT: Duration = Duration::from_secs(3);
+pub const CONNECT_LIMIT: Duration = Duration::from_secs(1);
+pub const QUESTION_LIMIT: Duration = Duration::from_secs(3);
 const CHANGE_LIMIT: Duration = Duration::from_secs(10);
 
 /// So many are answered at once until the node has joined. It needs the other descriptors then.
@@ -59,6 +62,15 @@ const PAUSE: Duration = Duration::from_millis(500);
 /// A node that was just lost is still up for some attempts, and a new name may not resolve at once.
 /// After so many, the id or the address was a mistake.
 const ATTEMPTS_IN_DOUBT: u32 = 20;
+
+/// How long an operator's change waits for the previous one to settle.
+const SETTLE_LIMIT: Duration = Duration::from_secs(10);
+
+/// The most that the first frame of a peer's link may have.
+const HELLO_BYTES: u64 = 1 << 20;
+
+/// The addresses of the nodes that have called this one as their member.
+pub type Callers = Arc<Mutex<BTreeMap<NodeId, String>>>;
 
 /// The `settings` of a request to join.
 #[derive(Serialize, Deserialize)]
@@ -87,12 +99,25 @@ impl ClusterName {
     }
 }
 
+/// What a node says about itself, as far as its file tells.
+pub fn own_info(config: &NodeConfig) -> NodeInfo {
+    let own = config.members.iter().find(|it| it.id == config.id).map(|it| it.grpc.to_string());
+    NodeInfo::new(own.unwrap_or_default(), config.cluster.replication.defaults())
+}
+
+/// The addresses to ask. Only the id of its cluster lets a node trust a caller.
+fn seeds(config: &NodeConfig, callers: &Callers) -> Vec<String> {
+    let called = callers.lock().clone().into_values().filter(|_| config.cluster_id.is_some());
+    config.join.iter().map(ToString::to_string).chain(called).collect()
+}
+
 /// Asks the members that the configuration names, in turn, until one lets this node join.
 ///
 /// # Errors
 /// If this node cannot join whoever is asked.
-pub async fn join(config: &NodeConfig) -> Result<(u64, EpochState), String> {
-    let applicant = Applicant { layout: Layout::of(config), hello: Hello::new(None) };
+pub async fn join(config: &NodeConfig, callers: &Callers) -> Result<(u64, EpochState), String> {
+    let mut applicant = Applicant { layout: Layout::of(config), hello: Hello::new(None) };
+    applicant.hello.node = Some(own_info(config).into());
     let change = MembersChange {
         cancel: false,
         force: false,
@@ -113,7 +138,8 @@ pub async fn join(config: &NodeConfig) -> Result<(u64, EpochState), String> {
     let (mut logged, mut in_doubt) = (BTreeSet::new(), 0);
     let cluster_id = cluster_id(config).await?;
     let connector = &connector(config)?;
-    for address in config.join.iter().map(ToString::to_string).cycle() {
+    let rounds = std::iter::repeat_with(|| seeds(config, callers));
+    for address in rounds.take_while(|it| !it.is_empty()).flatten() {
         let asked = async {
             let found = cluster_at(connector, &address).await?;
             if let Some(own) = cluster_id.filter(|own| !found.is_called(*own)) {
@@ -188,7 +214,7 @@ async fn cluster_at(connector: &Connector, address: &str) -> Result<ClusterName,
     Ok(ClusterName { id, fingerprint: reply.fingerprint })
 }
 
-async fn ask(
+pub async fn ask(
     connector: &Connector,
     address: &str,
     change: MembersChange,
@@ -216,7 +242,7 @@ pub async fn channel(
 }
 
 /// An error with its causes, in one line.
-fn chain(error: &dyn std::error::Error) -> String {
+pub fn chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();
     while let Some(cause) = source {
@@ -264,12 +290,19 @@ pub(crate) fn are_up(
 /// Carries out a change, and answers with the members after it.
 pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersReply, Status> {
     let short = |it: Status| Status::new(it.code(), shortened(it.message().to_string()));
-    try_change(node, asked).await.map_err(short)
+    let report = node.report().await.ok_or_else(|| Status::unavailable(STOPPING))?;
+    match &report.wait {
+        Some(wait) => Err(crate::founding::refusal(node.shared.fingerprint(), wait)),
+        None => try_change(node, asked, *report).await.map_err(short),
+    }
 }
 
-async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersReply, Status> {
+async fn try_change(
+    node: &NodeHandle,
+    asked: MembersChange,
+    report: Report,
+) -> Result<MembersReply, Status> {
     let stopping = || Status::unavailable(STOPPING);
-    let report = node.report().await.ok_or_else(stopping)?;
     // A second cluster must neither grow nor hand out its fingerprint.
     report.node.outdated.map_or(Ok(()), |why| Err(Status::unavailable(why)))?;
     let members = report.members;
@@ -282,7 +315,7 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
         TopologyChange { cancel: asked.cancel, force: asked.force, ..TopologyChange::default() };
     let leaving = asked.leave.iter().copied().map(NodeId);
     if let Some(new) = &asked.join {
-        check_applicant(node, NodeId(new.id), &asked.settings)?;
+        check_applicant(node, &members, NodeId(new.id), &asked.settings)?;
         // A node that has joined, and asks again, has replaced the other one already.
         if let Some(new) = joining(&members, new)? {
             let busy = |_| Status::unavailable("other nodes ask to join at this moment");
@@ -320,7 +353,7 @@ async fn try_change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
     }
     let report = node.report().await.ok_or_else(stopping)?;
     let state = EpochState::new(report.members, report.agreement).encode();
-    Ok(MembersReply { state, fingerprint: node.shared.fingerprint })
+    Ok(MembersReply { state, fingerprint: node.shared.fingerprint() })
 }
 
 /// What a node says on its port until it has joined.
@@ -329,15 +362,39 @@ fn greeting(new: NodeId) -> Told {
 }
 
 /// Greets whoever connects, for ever.
-pub async fn greet(listener: &mut Listener, own: NodeId) -> Infallible {
-    answer_each(listener, move |security, tcp| async move {
-        // A member that dials in plaintext waits in silence.
-        let speaks = security.has_tls() && timeout(PAUSE, tcp.peek(&mut [0])).await.is_ok();
-        let mut stream =
-            if speaks { security.acceptor().accept(tcp).await? } else { Stream::from(tcp) };
-        stream.send(&single(Kind::Told, &greeting(own))).await
-    })
-    .await
+pub async fn greet(listener: &mut Listener, own: NodeId, callers: &Callers) -> Infallible {
+    answer_each(listener, |security, tcp| greet_one(security, tcp, own, Arc::clone(callers))).await
+}
+
+async fn greet_one(
+    security: Arc<Security>,
+    tcp: TcpStream,
+    own: NodeId,
+    callers: Callers,
+) -> std::io::Result<()> {
+    // A member that dials in plaintext waits in silence.
+    let speaks = security.has_tls() && timeout(PAUSE, tcp.peek(&mut [0])).await.is_ok();
+    let mut stream =
+        if speaks { security.acceptor().accept(tcp).await? } else { Stream::from(tcp) };
+    // A member's link begins with its hello, and would end at the greeting.
+    let is_peer = Remote::of(&stream).as_peer(&security).is_ok();
+    if is_peer
+        && let Ok(Some((caller, address))) =
+            timeout(PAUSE / 10, read_caller(&mut stream, own)).await
+        && callers.lock().insert(caller, address.clone()).is_none()
+    {
+        tracing::info!(%caller, %address, "called as a member; if no seed answers, add this one");
+    }
+    stream.send(&single(Kind::Told, &greeting(own))).await
+}
+
+async fn read_caller(stream: &mut Stream, own: NodeId) -> Option<(NodeId, String)> {
+    let frame = receive(&mut stream.take(HELLO_BYTES), &mut Frames::default(), None).await.ok();
+    let frame = frame.filter(|it| it.kind == Kind::Messages)?;
+    let ((header, _), mut items) = frame.open::<(Header, u64)>().ok()?;
+    let first = items.next_item().ok()?.then(|| items.rest::<Message>())?.ok()?;
+    let node = quorate_wire::hello::from_batch(&[first]).ok()??.node?;
+    (header.to == own).then_some((header.from, node.address))
 }
 
 /// Answers health checks while a join takes long. Before that, requests wait for the node.
@@ -411,6 +468,16 @@ pub(crate) async fn decide(
     factor: Option<Factor>,
 ) -> Result<(), Status> {
     let stopping = || Status::unavailable(STOPPING);
+    // A node that joins asks again by itself, and an emergency must not wait.
+    if change.join.is_empty() && !change.cancel && !change.force {
+        let settled = async {
+            while node.report().await.is_some_and(|it| it.is_settling) {
+                tokio::time::sleep(PAUSE / 10).await;
+            }
+        };
+        // After that, the refusal says what it has waited for.
+        let _ = timeout(SETTLE_LIMIT, settled).await;
+    }
     let (reply, answered) = oneshot::channel();
     let sent = node.inbox.send(Inbound::Change { change, factor, reply }).await;
     sent.map_err(|_| stopping())?;
@@ -430,7 +497,12 @@ pub(crate) async fn decide(
     }
 }
 
-fn check_applicant(node: &NodeHandle, id: NodeId, settings: &str) -> Result<(), Status> {
+fn check_applicant(
+    node: &NodeHandle,
+    members: &ClusterState,
+    id: NodeId,
+    settings: &str,
+) -> Result<(), Status> {
     let theirs: Applicant = serde_json::from_str(settings).map_err(|error| {
         Status::invalid_argument(format!("the settings of the new node: {error}"))
     })?;
@@ -438,20 +510,28 @@ fn check_applicant(node: &NodeHandle, id: NodeId, settings: &str) -> Result<(), 
     own.common_format(&theirs.hello).map_err(Status::invalid_argument)?;
     let supported = check_features(&own, id, &theirs.hello);
     supported.map_err(|why| Status::invalid_argument(why.to_string()))?;
-    let conflict = match own.agreement {
-        Some(agreed) => theirs.layout.shared.conflicts_with(&agreed.settings, agreed.revision > 1),
+    let file = &theirs.layout.shared;
+    let conflict = match (&own.agreement, &theirs.hello.node) {
+        (Some(agreed), Some(info)) => file.mismatch(&agreed.settings).or_else(|| {
+            let (keyspaces, defaults) = (agreed.settings.all_keyspaces(), [info.defaults]);
+            let all =
+                guarantees::of(&keyspaces, &agreed.settings.factor(), &members.members, &defaults);
+            all.iter().find_map(Guarantees::why_unusable)
+        }),
+        // A node of an earlier release checks its file like this at each start.
+        (Some(agreed), None) => file.conflicts_with(&agreed.settings, agreed.revision > 1),
         // Without an agreement, the new node goes by its file, which must have the same keyspaces.
-        None if theirs.layout.shared.all_keyspaces() != node.keyspaces() => {
+        (None, _) if file.all_keyspaces() != node.keyspaces() => {
             Some("`cluster.keyspaces` or `cluster.replication.linearizable` differs".to_string())
         }
-        None => theirs.layout.shared.conflicts_with(&Layout::of(&node.config).shared, false),
+        (None, _) => file.conflicts_with(&Layout::of(&node.config).shared, false),
     };
-    match conflict {
-        None => Ok(()),
-        Some(changes) => Err(Status::invalid_argument(format!(
-            "the new node must have the settings of the cluster: {changes}"
-        ))),
-    }
+    let Some(changes) = conflict else { return Ok(()) };
+    // A new cluster is about to agree.
+    let may_pass =
+        own.agreement.is_none() && file.mismatch(&Layout::of(&node.config).shared).is_none();
+    let code = if may_pass { Code::FailedPrecondition } else { Code::InvalidArgument };
+    Err(Status::new(code, format!("the new node must have the settings of the cluster: {changes}")))
 }
 
 /// The new member. None: it is one already.

@@ -44,6 +44,7 @@
 
 mod access;
 mod admission;
+mod assembly;
 mod budget;
 mod calls;
 mod checkpoint;
@@ -54,6 +55,7 @@ mod driver;
 mod factor;
 mod faults;
 mod forward;
+mod founding;
 mod grpc;
 mod grpc_port;
 mod handle;
@@ -84,6 +86,8 @@ mod storage;
 mod tests;
 mod waiting;
 
+#[doc(hidden)]
+pub use founding::{NotFounded, init};
 pub use identity::{ENGINE, IdentityError, checkpoint_of, copy_identity, mark_incomplete};
 pub use join::{check_location, cluster_id};
 pub use migration::migrate;

@@ -161,6 +161,11 @@ impl Peers {
         }
     }
 
+    /// Before the first link.
+    pub fn set_fingerprint(&mut self, fingerprint: u64) {
+        Arc::get_mut(&mut self.context).expect("no link shares it yet").fingerprint = fingerprint;
+    }
+
     /// Keeps one link to each other member, given with its address.
     pub fn set_members(&mut self, members: &BTreeMap<NodeId, String>) {
         self.mismatches.retain(|id, _| members.contains_key(id));
@@ -254,7 +259,7 @@ impl Peers {
                 && let Some((socket, _)) = link.socket.as_mut().filter(|it| it.0.is_idle())
             {
                 let mut frame = Batch::new(Kind::Messages);
-                frame.push(&hello::to_message(&Hello::new(node.agreement().cloned())));
+                frame.push(&hello::to_message(&node.hello()));
                 stamp(&mut frame);
                 socket.send_first(frame);
                 link.is_introduced = true;
@@ -459,9 +464,7 @@ impl Peers {
                  `cluster.replication.n`, `cluster.replication.linearizable`, `cluster.keyspaces`, \
                  `cluster.strategies.partitioning`, `cluster.strategies.conflict`, and whether \
                  `sloppy` or `handoff: neighbour` is on. To add a node, leave `members` as it was, \
-                 and run `quorate cluster join` on an empty folder. Once the members or these \
-                 settings have changed, \
-                 a node that has lost its disk needs that command, too, with its old id"
+                 and run `quorate cluster join` on an empty folder"
             ));
         }
         if let Err(why) = admitted {
@@ -470,7 +473,7 @@ impl Peers {
         let Some(known) = self.known.get_mut(&from) else {
             return refused(format!(
                 "node {from} is not in the member list of node {id}. If {from} has left, stop it; \
-                 if {id} has lost its disk, start it empty, alone under `members`, and with `join`"
+                 if {id} has lost its disk, move its data folder away, and start it again"
             ));
         };
         if let Some(incoming) = self.incoming.get_mut(slot)

@@ -1,5 +1,6 @@
 //! State of the driver that connections read without a message to it.
 
+use super::driver::SEEKING;
 use super::faults::Faults;
 use super::handle::STARTING;
 use parking_lot::Mutex;
@@ -7,15 +8,17 @@ use quorate_api::cluster::{Agreement, Hello};
 use quorate_api::keyspace::Keyspace;
 use quorate_protocol::HAS_LEFT;
 use quorate_strategies::NodeId;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 use tokio::sync::SetOnce;
+use tokio::time::Instant;
 
 /// Published by the driver, read by everyone.
 pub struct Shared {
     id: NodeId,
     /// Tells the nodes of this cluster from those of others.
-    pub fingerprint: u64,
+    fingerprint: AtomicU64,
     agreement: Mutex<Option<Agreement>>,
     /// The active ones.
     pub keyspaces: Mutex<Vec<Keyspace>>,
@@ -23,6 +26,8 @@ pub struct Shared {
     faults: Option<Arc<Faults>>,
     /// Set once clients may send requests.
     open: SetOnce<()>,
+    /// Until then a request waits for that, instead of being refused.
+    listens_until: OnceLock<Instant>,
     why_not_ready: Mutex<Option<&'static str>>,
     stopping: AtomicBool,
 }
@@ -31,7 +36,8 @@ impl Shared {
     pub fn new(id: NodeId, fingerprint: u64, faults: Option<Arc<Faults>>) -> Self {
         Shared {
             id,
-            fingerprint,
+            fingerprint: fingerprint.into(),
+            listens_until: OnceLock::new(),
             agreement: Mutex::default(),
             keyspaces: Mutex::default(),
             faults,
@@ -39,6 +45,32 @@ impl Shared {
             why_not_ready: Mutex::new(Some(STARTING)),
             stopping: AtomicBool::new(false),
         }
+    }
+
+    pub fn fingerprint(&self) -> u64 {
+        self.fingerprint.load(Ordering::Relaxed)
+    }
+
+    pub fn set_fingerprint(&self, fingerprint: u64) {
+        self.fingerprint.store(fingerprint, Ordering::Relaxed);
+    }
+
+    /// A lone node needs no peer, so its clients may not wait for its readiness. They must not fail
+    /// only because it listens for a cluster first.
+    pub fn hold_requests(&self, longest: Duration) {
+        self.listens_until.get_or_init(|| Instant::now() + longest);
+    }
+
+    pub fn holds_requests(&self) -> bool {
+        !self.is_open() && self.listens_until.get().is_some_and(|until| Instant::now() < *until)
+    }
+
+    /// Like [`Self::is_open`], after waiting while the node holds requests.
+    pub async fn admits(&self) -> bool {
+        if let Some(until) = self.listens_until.get().filter(|_| !self.is_open()) {
+            let _ = Box::pin(tokio::time::timeout_at(*until, self.opened())).await;
+        }
+        self.is_open()
     }
 
     pub fn set_agreement(&self, agreement: Option<Agreement>) {
@@ -67,7 +99,7 @@ impl Shared {
     pub fn why_closed(&self) -> String {
         match self.why_not_ready() {
             None | Some(STARTING) => STARTING.to_string(),
-            Some(HAS_LEFT) => HAS_LEFT.to_string(),
+            Some(why @ (HAS_LEFT | SEEKING)) => why.to_string(),
             Some(why) => format!("{STARTING} and has its data ({why}); see `quorate status`"),
         }
     }

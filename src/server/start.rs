@@ -2,6 +2,7 @@
 //! close.
 
 use super::Security;
+use super::assembly::{self, Data};
 use super::budget::Memory;
 use super::clocks::wall_us;
 use super::driver::{Driver, State};
@@ -10,7 +11,7 @@ use super::grpc_port::GrpcPort;
 use super::handle::NodeHandle;
 use super::identity::{ENGINE, Identity, IdentityError};
 use super::inbox::{self, Inbound, Sender};
-use super::join::{greet, join, show_life};
+use super::join::{Callers, greet, join, show_life};
 use super::keyspaces::KeyspaceService;
 use super::layout::{Layout, fingerprint};
 use super::listener::{self, Listener};
@@ -21,13 +22,13 @@ use super::space::watch_space;
 use super::storage::{Commits, Storage};
 use super::{
     DRAIN, HTTP2_STREAM_BYTES, HTTP2_STREAMS, HTTP2_WINDOW_BYTES, MESSAGE_BYTES, checkpoint,
-    faults, http,
+    faults, founding, http,
 };
-use quorate_api::cluster::supported_features;
-use quorate_config::{Address, EngineConfig, NodeConfig, NodeSetup};
+use quorate_config::{Address, EngineConfig, Found, NodeConfig, NodeSetup};
 use quorate_engine::EngineError;
+use quorate_protocol::founding::LISTEN_US;
 use quorate_protocol::topology::{ClusterState, EpochState};
-use quorate_protocol::{BadSettings, Node, Settings, Setup};
+use quorate_protocol::{BadSettings, Settings};
 use quorate_security::SecurityError;
 use quorate_strategies::NodeId;
 use quorate_wire::keyspaces_server::KeyspacesServer;
@@ -116,11 +117,13 @@ pub struct StartOptions {
     /// The node last ran on this same data folder, or started over a second ago. So it need not
     /// wait for the next second to get a new incarnation.
     pub at_once: bool,
+    /// With an empty data folder, found the cluster without looking for an existing one.
+    pub new_cluster: bool,
 }
 
 impl From<UnderTest> for StartOptions {
     fn from(test: UnderTest) -> Self {
-        StartOptions { test, at_once: test.first_start }
+        StartOptions { test, at_once: test.first_start, new_cluster: test.first_start }
     }
 }
 
@@ -255,9 +258,10 @@ async fn claim(config: &NodeConfig, ports: &mut Listeners) -> Result<Arc<Identit
     let (layout, wall_s) = (Layout::of(config), wall_us() / 1_000_000);
     let identity = Identity::claim(&config.data, config.id, layout, wall_s)?;
     if identity.members().is_none() && !config.join.is_empty() {
+        let callers = Callers::default();
         let (fingerprint, members) = tokio::select! {
-            joined = join(config) => joined.map_err(ServeError::Join)?,
-            never = greet(&mut ports.grpc, config.id) => match never {},
+            joined = join(config, &callers) => joined.map_err(ServeError::Join)?,
+            never = greet(&mut ports.grpc, config.id, &callers) => match never {},
             never = show_life(&mut ports.http) => match never {},
         };
         identity.keep(fingerprint, members)?;
@@ -282,14 +286,21 @@ fn refuse_files(config: &NodeConfig) -> Result<(), ServeError> {
     Ok(())
 }
 
-/// Tells the node what its cluster has agreed on, and what its file adds. Returns the fingerprint.
-fn negotiate(node: &mut Node, identity: &Identity, config: &NodeConfig) -> u64 {
-    let founding = identity.founding();
-    node.found_keyspaces(&founding.keyspaces);
-    let fingerprint = identity.fingerprint().unwrap_or_else(|| fingerprint(config, founding));
-    node.negotiate(supported_features(), fingerprint, identity.agreement());
-    node.declare_keyspaces(Layout::of(config).shared.all_keyspaces(), config.cluster.suits_paxos());
-    fingerprint
+/// Leaves the search for the cluster to a task, and to the driver.
+fn search(driver: &mut Driver, node: &Arc<NodeHandle>) {
+    let config = &node.config;
+    driver.state.begin_search(config, node.shared.fingerprint(), driver.now.mono_us);
+    if config.members.len() == 1 && config.extras.found == Found::Auto {
+        node.shared.hold_requests(Duration::from_micros(2 * LISTEN_US));
+    }
+    tokio::spawn(founding::seek(Arc::clone(node)));
+}
+
+/// Finds out what the engine holds, and saves the next checkpoint.
+fn check_data(storage: &Storage, identity: &Identity, is_new: bool) -> Result<Data, ServeError> {
+    let data = if checkpoint::is_whole(storage, identity)? { Data::Whole } else { Data::Lost };
+    checkpoint::advance(storage, identity);
+    Ok(if is_new && identity.is_first { Data::Unused } else { data })
 }
 
 /// Checks the settings, binds the ports and migrates the data folder.
@@ -312,7 +323,7 @@ fn log_addresses(config: &NodeConfig) {
 impl Running {
     async fn start(
         config: NodeSetup,
-        StartOptions { test, at_once }: StartOptions,
+        StartOptions { test, at_once, new_cluster }: StartOptions,
         security: Arc<Security>,
     ) -> Result<Running, ServeError> {
         if !at_once {
@@ -322,36 +333,28 @@ impl Running {
         let kept = origin::check_identity(&config)?;
         let identity = claim(&config, &mut listeners).await?;
         let (engine_config, boot) = (&config.cluster.sized_engine(), identity.boot());
-        let mut settings = Settings::from_config(&config, boot.actor ^ boot.incarnation);
-        identity.apply(&mut settings)?;
+        let seeks = identity.is_empty && config.join.is_empty() && !new_cluster;
+        identity.set_seeking(seeks)?;
+        let settings = assembly::settings(&config, &identity)?;
         let picker = config.cluster.strategies.compaction.build();
         let (clocks, disk, faults) = faults::start(test, config.id.0);
         let engine =
             quorate_engine::open_on(disk, engine_config, &config.data.join(ENGINE), picker)?;
-        origin::claim(&*engine, &config, &settings, identity.agreement().map(|it| it.id), &kept)?;
+        if !seeks {
+            let cluster_id = identity.agreement().map(|it| it.id);
+            origin::claim(&*engine, &config, &settings, cluster_id, &kept)?;
+        }
         let (poll, inbox, receiver) = inbox::channel().map_err(ServeError::Threads)?;
         let storage = Storage::start(engine, Commits::of(engine_config), clocks, &inbox);
         let storage = storage.map_err(ServeError::Threads)?;
-
-        let is_whole = checkpoint::is_whole(&storage, &identity)?;
-        checkpoint::advance(&storage, &identity);
-        let addresses = settings.addresses.iter().map(|(id, at)| (*id, at.grpc.clone())).collect();
+        let data = check_data(&storage, &identity, test.first_start && config.join.is_empty())?;
         tracing::info!(id = %config.id, boot.incarnation, seed = settings.seed, "starting");
         log_addresses(&config);
-        let (setup, mut effects) = (Setup::new(settings, config.extras.cluster.clone()), vec![]);
-        let mut node = Node::from_setup(setup, None, boot, clocks.now(), &mut effects)?;
-        node.follows(identity.starts());
-        if test.first_start && config.join.is_empty() && identity.is_first {
-            node.bootstrap_at_once(clocks.now(), &mut effects);
-        } else if !is_whole {
-            node.bootstrap(clocks.now(), &mut effects);
-        }
-        let fingerprint = negotiate(&mut node, &identity, &config);
+        let (node, effects) = assembly::node(&config, &identity, settings, data, clocks.now())?;
+        let fingerprint = assembly::fingerprint(&config, &identity);
         let shared = Arc::new(Shared::new(config.id, fingerprint, faults.clone()));
-        *shared.keyspaces.lock() = node.shared_settings().all_keyspaces();
-        shared.set_agreement(identity.agreement());
         let (closing, ended) = (CancellationToken::new(), CancellationToken::new());
-        let mut peers = Peers::new(LinkContext {
+        let peers = Peers::new(LinkContext {
             id: config.id,
             fingerprint,
             clocks,
@@ -362,8 +365,7 @@ impl Running {
             security: Arc::clone(&security),
         });
         let memory = Arc::new(Memory::new(config.cluster.limits.buffer_mib));
-        peers.set_members(&addresses);
-        let driver = Driver {
+        let mut driver = Driver {
             node,
             clocks,
             now: clocks.now(),
@@ -375,9 +377,15 @@ impl Running {
             identity: Arc::clone(&identity),
             state: State::new(effects, Arc::clone(&memory)),
         };
-        let driver = tokio::task::spawn_blocking(move || driver.run());
+        driver.state.note_founders(&config);
         let node =
             Arc::new(NodeHandle::new(&inbox, &shared, config, clocks, &storage, security, memory));
+        if seeks {
+            search(&mut driver, &node)
+        } else {
+            driver.link(fingerprint)
+        }
+        let driver = tokio::task::spawn_blocking(move || driver.run());
         tokio::spawn(watch_space(Arc::clone(&node)));
         let grpc = serve_grpc(listeners.grpc, &node, &closing, &ended);
         serve_redis(listeners.redis, &node, &closing);
@@ -482,6 +490,7 @@ fn serve_grpc(
     let routes = tonic::service::Routes::new(store).add_service(scans).add_service(keyspaces);
     let routes = routes.add_service(crate::factor::service(node));
     let routes = routes.add_service(crate::compaction::service(node));
+    let routes = routes.add_service(founding::service(node));
     let routes = super::grpc::with_conventions(routes, &port);
     let routes = routes.route("/quorate.v1.Peer/Link", axum::routing::post(refuse_grpc_peer));
     let routes = routes.layer(counted);

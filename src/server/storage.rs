@@ -136,6 +136,10 @@ pub struct Saves {
     room: BytesMut,
 }
 
+fn must_sync(write: &Write) -> bool {
+    matches!(write, Write::Put { key, .. } if needs_sync(key))
+}
+
 impl Saves {
     /// Saves a record. `expires_s` is 0 if it never expires.
     pub fn put(&mut self, ticket: Ticket, key: Bytes, value: Bytes, expires_s: u64) {
@@ -183,7 +187,8 @@ impl Saves {
         let (mut count, mut bytes) = (0, 0);
         for write in &self.writes {
             let size = size(write);
-            if count > 0 && bytes + size > COMMIT_BYTES {
+            // Without the fsync that follows it, a vote could be read before it is durable.
+            if count > 0 && bytes + size > COMMIT_BYTES && !must_sync(write) {
                 break;
             }
             (count, bytes) = (count + 1, bytes + size);
@@ -346,7 +351,6 @@ impl Storage {
     pub fn commit(&self, saves: Saves) -> Inbound {
         let Saves { tickets, writes, .. } = saves;
         let begun_us = self.clocks.true_us();
-        let must_sync = |it: &Write| matches!(it, Write::Put { key, .. } if needs_sync(key));
         let sync = writes.iter().any(must_sync).then_some(SyncPolicy::Always);
         let result = self.engine.commit_with(writes, sync).map_err(|error| error.to_string());
         let took_us = self.clocks.true_us() - begun_us;

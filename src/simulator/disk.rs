@@ -55,6 +55,11 @@ impl Durability {
         )
     }
 
+    /// What survives of the saves for which the node asks for an fsync.
+    pub fn on_request(self) -> Self {
+        if self == Durability::Memory { self } else { Durability::Log(SyncPolicy::Always) }
+    }
+
     pub fn syncs_at_intervals(self) -> bool {
         match self {
             Durability::Log(policy) | Durability::Buffered(policy) => {
@@ -67,7 +72,7 @@ impl Durability {
 
 pub(super) struct Disk {
     name: String,
-    durability: Durability,
+    pub durability: Durability,
     /// The end of the process loses all that was not synchronised.
     pub is_volatile: bool,
     state: Mutex<State>,

@@ -1,10 +1,11 @@
 //! One machine: a disk, two clocks, and the node's process while it runs.
 
 use super::disk::{Disk, Durability};
-use super::world::SimEvent;
+use super::world::{Search, SimEvent};
 use quorate_api::Message;
 use quorate_api::cluster::{Agreement, Features};
 use quorate_faults::{Clock, DiskFault, MessageKind};
+use quorate_protocol::topology::EpochState;
 use quorate_protocol::{Boot, Node, Settings, Ticket, Timer};
 use quorate_storage::Write;
 use quorate_strategies::NodeId;
@@ -29,6 +30,8 @@ pub(super) struct Machine {
     pub flaky_percent: u8,
     pub space: quorate_protocol::Space,
     pub process: Option<Process>,
+    /// While it has one, the node of its process takes no step.
+    pub search: Option<Search>,
     /// The disk holds all that this node has acknowledged: it was there when the cluster began.
     pub is_formatted: bool,
     /// It was stopped before its node had joined, so that does not start by itself.
@@ -101,6 +104,7 @@ impl Machine {
             flaky_percent: 0,
             space: quorate_protocol::Space::Enough,
             process: None,
+            search: None,
             is_formatted: true,
             is_off: false,
             has_left: false,
@@ -108,6 +112,13 @@ impl Machine {
             pid: 0,
             killed_us: None,
         }
+    }
+
+    /// Takes the state of a cluster for the next start.
+    pub fn adopt(&mut self, state: EpochState) {
+        state.members.apply(&mut self.settings);
+        self.settings.follow_factor(state.agreement.as_ref());
+        self.agreement = state.agreement;
     }
 
     /// Added to a read or a synchronisation.

@@ -161,6 +161,12 @@ impl Network {
         self.held.remove(&index).unwrap_or_default()
     }
 
+    /// Neither cut nor held.
+    pub fn is_open(&self, from: NodeId, to: NodeId) -> bool {
+        let State { cut, holds, .. } = self.links[self.index(from, to)];
+        !cut && !holds
+    }
+
     /// What is kept back, link by link, oldest first.
     pub fn held(&self) -> impl Iterator<Item = &Packet> {
         self.held.values().flatten()

@@ -121,6 +121,12 @@ fn follow(pages: &[&str]) {
         all.retain(|step| !step.command.starts_with("curl "));
     }
     let mut script = format!("{PRELUDE}export QUORATE_CLUSTER={}\n", addresses[0]);
+    if all.iter().any(|step| step.command.starts_with("quorate serve 2>")) {
+        // A node without a file would take the default ports.
+        let [grpc, http] = [addresses[0], addresses[PORTS.len() / 2]];
+        script += &format!("export QUORATE_GRPC={grpc} QUORATE_HTTP={http}\n");
+        script += "export QUORATE_LISTEN__REDIS=null\n";
+    }
     for (number, Step { command, .. }) in all.iter().enumerate() {
         script += &format!("{{ {command}\n}} > .{number}.out 2>&1 && : > .{number}.ok || exit\n");
     }
@@ -157,6 +163,11 @@ fn a_transcript_whose_node_exits_fails_with_its_log() {
 #[test]
 fn the_readme_example_runs() {
     follow(&["README.md"]);
+}
+
+#[test]
+fn one_node_grows_into_three() {
+    follow(&["docs/founding.md"]);
 }
 
 #[test]

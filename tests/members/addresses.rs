@@ -95,6 +95,7 @@ fn empty_members_whose_files_were_rewritten_do_not_stay_a_second_cluster() {
         cluster.request(node, "GET", "/health/ready", &[], b"").text().contains("a later epoch")
     };
     // A start that nobody has called changes nothing.
+    cluster.arguments.push("--new-cluster");
     cluster.kill(4);
     cluster.spawn(1);
     assert!(!refuses(&mut cluster, 1));
@@ -116,6 +117,7 @@ fn a_client_writes_nothing_into_another_cluster_at_the_address_of_a_member() {
         let alone = file.lines().filter(|it| !it.contains("{id: 2,") && !it.contains("{id: 3,"));
         Vec::from_iter(alone).join("\n").replace("{n: 3}", "{n: 1}")
     });
+    cluster.arguments.push("--new-cluster");
     cluster.spawn(1);
     cluster.wait_ready(1);
     for key in (0..20).map(|it| format!("k{it}")) {

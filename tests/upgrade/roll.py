@@ -6,7 +6,8 @@
 
 Checks that no acknowledged write is lost, that only requests in flight fail, and that both
 command lines work throughout. One node is rolled back before the new features activate; a
-rollback after that must be refused without harm. Exits with 1 if a check fails.
+rollback after that must be refused without harm. Keyspaces that were founded, added to a file and
+created online must survive, if the old release has keyspaces. Exits with 1 if a check fails.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 
+import keyspaces
 from load import Load
 from nodes import IDS, Failed, Nodes, check, until
 
@@ -96,11 +98,16 @@ def roll_back_too_late(nodes: Nodes, old: Path, new: Path) -> None:
 
 
 def rehearse(folder: Path, old: Path, new: Path, settings: str) -> None:
+    has_keyspaces = subprocess.run([old, "help", "keyspace"], capture_output=True).returncode == 0
+    adds_keyspaces = has_keyspaces and settings.startswith("{") and "keyspaces" not in settings
     with Nodes(folder, settings) as nodes:
         for node in IDS:
+            if adds_keyspaces:
+                keyspaces.declare(nodes, node, "founded")
             nodes.start(node, old)
         for node in IDS:
             nodes.wait_ready(node)
+        before = keyspaces.add_others(nodes, old) if adds_keyspaces else []
         with Load(nodes, {"old-cli": old, "new-cli": new}) as load:
             until("the old release", lambda: not nodes.status(1).get("inactive_features"))
             features = list(status(nodes, new)["inactive_features"])
@@ -109,6 +116,8 @@ def rehearse(folder: Path, old: Path, new: Path, settings: str) -> None:
                 roll_back_too_late(nodes, old, new)
             load.wait_for_progress()
         load.verify()
+        if before:
+            keyspaces.verify(nodes, new, before)
 
 
 def main() -> int:

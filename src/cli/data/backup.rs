@@ -4,11 +4,12 @@ use super::archive::{Archive, MANIFEST, Manifest, Source, Unwritten};
 use super::progress::Progress;
 use super::schema::{Description, Schema};
 use super::session::{PAGE_KEYS, Session, TransferArgs, now_ms};
+use crate::cli::guarantees::Basis;
 use crate::cli::{print_result, say};
 use anyhow::{Context, bail, ensure};
 use bytes::Bytes;
 use quorate_api::scan::{Detail, Scan};
-use quorate_api::token;
+use quorate_api::{Level, token};
 use serde_json::json;
 use std::fs::{DirBuilder, File, TryLockError};
 use std::os::unix::fs::DirBuilderExt;
@@ -37,6 +38,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
             prefix: args.prefix.unwrap_or_default(),
             level: args.transfer.level.to_string(),
         };
+        warn_of_missed_writes(session, &source.prefix, args.transfer.level);
         let folder = args.folder.display();
         let _lock = lock(&args.folder).with_context(|| format!("cannot write to {folder}"))?;
         let mut archive = match args.folder.join(MANIFEST).exists() {
@@ -49,6 +51,22 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         let text = || format!("backed up {keys} keys to {folder} ({bytes} bytes)\n");
         print_result(args.transfer.access.json, || json!({ "keys": keys, "bytes": bytes }), text)
     })
+}
+
+fn warn_of_missed_writes(session: &Session, prefix: &str, level: Level) {
+    let basis = session.runtime.block_on(Basis::of(&session.client));
+    let all = basis.map(|it| it.guarantees()).unwrap_or_default();
+    let outer = all.iter().filter(|it| prefix.starts_with(&it.prefix));
+    let inner = all.iter().filter(|it| it.prefix.starts_with(prefix) && it.prefix != prefix);
+    let covered = outer.max_by_key(|it| it.prefix.len()).into_iter().chain(inner);
+    for weak in covered.filter(|it| !it.is_fresh_at(level)) {
+        let cure = match weak.is_fresh_at(Level::All) {
+            true => "`--level all` does not",
+            false => "run `quorate cluster repair` first",
+        };
+        let keys = weak.subject();
+        say(format!("warning: level {level} may miss acknowledged writes in {keys}; {cure}"));
+    }
 }
 
 fn lock(folder: &Path) -> anyhow::Result<File> {

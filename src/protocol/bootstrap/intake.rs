@@ -8,6 +8,7 @@ use crate::replica::Replica;
 use crate::storage::{self, SYSTEM_PREFIX};
 use crate::{Branch, Counters, Effect, Event, Now, Routing, Settings, Space};
 use bytes::Bytes;
+use quorate_api::guarantees::Guarantees;
 use quorate_api::{Message, Refused};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
@@ -15,6 +16,8 @@ use quorate_strategies::conflict::Record;
 /// What this node has yet to get from the other owners.
 pub(crate) struct Intake {
     bootstrap: Option<Bootstrap>,
+    /// What must still hold once it has its data.
+    kept: Vec<Guarantees>,
     /// How many records from other owners are still being written to this disk.
     restoring: usize,
     /// The incarnations that ran on this disk, oldest first. It has what those before the first
@@ -32,7 +35,7 @@ pub(crate) enum Next {
 
 impl Intake {
     pub fn new() -> Intake {
-        Intake { bootstrap: None, restoring: 0, starts_on_disk: Some(Vec::new()) }
+        Intake { bootstrap: None, kept: Vec::new(), restoring: 0, starts_on_disk: Some(Vec::new()) }
     }
 
     /// None: the node has all its data.
@@ -43,12 +46,28 @@ impl Intake {
 
     /// Treats the disk as empty.
     pub fn begin(&mut self, routing: &Routing, settings: &Settings, now: Now) {
-        self.bootstrap = Some(Bootstrap::new(routing, settings, now));
+        self.bootstrap = Some(Bootstrap::new(routing, settings, &self.kept, now));
     }
 
     /// The same, without waiting for writes that counted on a lost disk.
     pub fn begin_at_once(&mut self, routing: &Routing, settings: &Settings, now: Now) {
-        self.bootstrap = Some(Bootstrap { begins_us: 0, ..Bootstrap::new(routing, settings, now) });
+        self.bootstrap =
+            Some(Bootstrap { begins_us: 0, ..Bootstrap::new(routing, settings, &self.kept, now) });
+    }
+
+    pub fn keep(&mut self, kept: &[Guarantees], routing: &Routing, settings: &Settings) {
+        self.kept = kept.to_vec();
+        self.bootstrap.iter_mut().for_each(|it| it.keep(kept, routing, settings));
+    }
+
+    /// Goes on in an epoch with the same owners. False: it must begin anew, because nobody had
+    /// confirmed the former one.
+    pub fn carry_over(&mut self) -> bool {
+        let Some(bootstrap) = &mut self.bootstrap else { return true };
+        // The saved progress names its epoch.
+        let (start, _) = storage::all_records();
+        bootstrap.has_news |= bootstrap.sources.iter().any(|it| it.after != start);
+        bootstrap.knows_epoch()
     }
 
     /// Turns to the ranges that this node lacks in a new epoch.
@@ -61,12 +80,12 @@ impl Intake {
     ) {
         let gained = routing.gained(settings.id);
         self.bootstrap = match &self.bootstrap {
-            Some(empty) if empty.is_new => Some(empty.renewed(routing, settings, now)),
+            Some(empty) if empty.is_new => Some(empty.renewed(routing, settings, &self.kept, now)),
             _ if gained.is_empty() => None,
             _ => {
                 // The others may lack versions that this node had created when it owned them.
                 clock.renew_actor();
-                Some(Bootstrap::of(gained, routing, settings, now))
+                Some(Bootstrap::of(gained, routing, settings, &self.kept, now))
             }
         };
     }

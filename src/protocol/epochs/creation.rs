@@ -85,13 +85,16 @@ impl Epochs {
     /// Begins to verify a fence, once in its epoch. Returns whether the replica may search its disk
     /// now. None: there is no fence, or this node is no member.
     pub fn enter_fence(&mut self, view: &View) -> Option<bool> {
-        let is_fit = self.is_durable_for(self.fenced()?) && view.bootstrap.is_none();
+        self.fenced()?;
         view.settings.addresses.get(&view.settings.id)?;
         let (epoch, began_us) = (view.epoch(), view.now_us);
         if self.verification.epoch != epoch {
             self.verification = Verification { epoch, began_us, ..Verification::default() };
         }
-        Some(is_fit && view.peers().all(|id| self.verification.peers.contains_key(&id)))
+        Some(
+            view.bootstrap.is_none()
+                && view.peers().all(|id| self.verification.peers.contains_key(&id)),
+        )
     }
 
     /// Reports on the search, and proposes the end of the fence when that is due.
@@ -105,7 +108,7 @@ impl Epochs {
             self.verification.reported = Some((is_clear, now_us));
             out.extend(view.peers().map(|to| Effect::Send { to, message: progress(view) }));
         }
-        let obstacle = self.obstacle(view, &keyspace);
+        let obstacle = self.obstacle(view);
         let has_cleared = |id| self.verification.peers.get(&id).is_some_and(|it| it.0);
         if obstacle.is_none() && !(is_clear && view.peers().all(has_cleared)) {
             return;
@@ -126,14 +129,12 @@ impl Epochs {
         self.revise(view, end);
     }
 
-    fn obstacle(&self, view: &View, keyspace: &Keyspace) -> Option<Obstacle> {
+    fn obstacle(&self, view: &View) -> Option<Obstacle> {
         let (own, Verification { peers, began_us, .. }) = (view.settings.id, &self.verification);
         if view.replica.search.has_found {
             return Some(Obstacle::HasKeys(own));
         } else if view.settings.next.is_some() {
             return Some(Obstacle::Moving);
-        } else if !self.is_durable_for(keyspace) {
-            return Some(Obstacle::NotDurable(own));
         }
         let others = view.peers().map(|id| (id, *peers.get(&id).unwrap_or(&(false, *began_us))));
         let mut all =

@@ -5,6 +5,7 @@ use crate::overlap::Overlap;
 use crate::topology::{ClusterState, Lost, TopologyChange};
 use crate::view::View;
 use crate::{ClientTag, Effect, Health};
+use quorate_api::cluster::REPLICATION;
 use quorate_api::factor::Factor;
 use quorate_api::{Failure, Reply};
 use quorate_strategies::{Member, NodeId};
@@ -36,6 +37,18 @@ impl Epochs {
         }
     }
 
+    pub fn is_settling(&self, view: &View) -> bool {
+        let is_alive = |id: &NodeId| *id == view.settings.id || view.health(*id).is_alive();
+        let mut alive = view.settings.addresses.keys().copied().filter(is_alive);
+        let cleans_up = view.epoch() > 1
+            && view.settings.next.is_none()
+            && alive.any(|id| view.membership.epoch_of(id) < view.epoch());
+        cleans_up
+            || self.proposed.is_some()
+            || self.fenced().is_some()
+            || self.require(view, REPLICATION).is_err_and(|it| it.waits_for().is_empty())
+    }
+
     /// Ends the change once every new member has its ranges. The first live member proposes the
     /// next epoch. If it fails to, others do; only one proposal succeeds.
     pub fn end_change(&mut self, view: &View) {
@@ -58,7 +71,10 @@ impl Epochs {
     /// Removes the members that have failed, if the settings ask for that. The others then get
     /// their ranges, so all of them must be up.
     fn remove_failed(&mut self, view: &View) {
-        if !view.settings.replication.remove_failed {
+        let mut all = view.keyspaces.guarantees().iter();
+        if !view.settings.replication.remove_failed
+            || all.any(|it| it.why_no_automatic_removal().is_some())
+        {
             return;
         }
         let members = || view.settings.topology.members.iter().map(|member| member.id);
@@ -124,7 +140,8 @@ pub(super) fn allowed_for(
 fn keeps_all_writes(view: &View, lost: &Lost) -> Result<(), Failure> {
     let too_many = |owners: &BTreeSet<NodeId>| {
         let down = owners & &lost.nodes;
-        let overlap = Overlap::new(view.settings, view.routing, owners);
+        let overlap =
+            Overlap::new(view.settings, view.routing, view.keyspaces.guarantees(), owners);
         (!overlap.can_lose(|id| down.contains(&id))).then_some(down)
     };
     let (down, why) = match view.settings.counts_stand_ins() {
@@ -136,7 +153,8 @@ fn keeps_all_writes(view: &View, lost: &Lost) -> Result<(), Failure> {
         return Ok(());
     }
     let (down, replication) = (down.join(", "), &view.settings.replication);
-    let reads_alone = replication.n > 1 && replication.fresh_read_quorum() == Some(1);
+    let reads_alone =
+        replication.n > 1 && view.keyspaces.guarantees().iter().any(|it| it.reads_alone());
     Err(Failure::Invalid(match reads_alone && why.is_empty() {
         true => format!(
             "with `r: 1`, a node that is only cut off would go on answering reads from old \

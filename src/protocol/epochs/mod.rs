@@ -17,6 +17,7 @@ mod undecided;
 mod wishes;
 
 pub(crate) use undecided::NEXT_EPOCH;
+pub(crate) use wishes::REFUSALS;
 
 use crate::storage::SYSTEM_PREFIX;
 use crate::topology::{EpochState, TopologyChange};
@@ -104,12 +105,15 @@ impl Epochs {
     }
 
     /// The node has switched to a later epoch.
-    pub fn enter(&mut self, view: &View) {
-        let write_timeout_us = u64::from(view.settings.timing.write_timeout_ms) * 1_000;
-        (self.settled_us, self.undecided_us) = (view.now_us + write_timeout_us, None);
+    pub fn enter(&mut self, view: &View, keeps_owners: bool) {
+        self.undecided_us = None;
+        if !keeps_owners {
+            self.settled_us =
+                view.now_us + u64::from(view.settings.timing.write_timeout_ms) * 1_000;
+        }
     }
 
-    /// When all writes of the previous epoch have ended. New owners can read this node's data from
+    /// When all writes to the previous owners have ended. New owners can read this node's data from
     /// then on. Before that, they could miss a write in progress.
     pub fn settled_us(&self) -> u64 {
         self.settled_us

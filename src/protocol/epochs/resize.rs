@@ -15,6 +15,7 @@ use crate::view::View;
 use crate::{ClientTag, Effect};
 use quorate_api::cluster::REPLICATION;
 use quorate_api::factor::Factor;
+use quorate_api::guarantees::Guarantees;
 use quorate_api::{Failure, Reply};
 
 impl Epochs {
@@ -43,16 +44,11 @@ impl Epochs {
             .map_err(|it| Failure::Overloaded { what: it.to_string() })?;
         let members = &view.settings.topology.members;
         factor.check(members).map_err(|it| Failure::Invalid(it.to_string()))?;
-        let mut replication = view.settings.replication.clone();
-        replication.set_factor(&factor);
-        let fits = replication.check(members.len());
-        fits.map_err(|it| Failure::Invalid(it.within("replication").to_string()))?;
-        let named = self.agreement().into_iter().flat_map(|it| &it.settings.keyspaces);
-        for keyspace in named {
-            let fits = keyspace.check(factor.total(), &view.settings.conflict);
-            fits.map_err(|it| Failure::Invalid(format!("keyspace `{}`: {it}", keyspace.name)))?;
+        let after = view.keyspaces.guarantees_with(view.settings, &factor);
+        if let Some(why) = after.iter().find_map(Guarantees::why_unusable) {
+            return Err(Failure::Invalid(why));
         }
-        let is_repeated = replication.next_factor.as_ref() == Some(&factor);
+        let is_repeated = view.settings.replication.next_factor.as_ref() == Some(&factor);
         if self.proposed.is_some() || view.settings.next.is_some() && !is_repeated {
             let what = "another change is in progress (run `quorate cluster wait`)".to_string();
             return Err(Failure::Overloaded { what });

@@ -1,15 +1,19 @@
 //! The keyspaces that this node was asked to create, by operators or by its file.
 //!
 //! Only the agreement says what became of one, so a repeated or concurrent request is harmless.
+//! A node remembers which of its file's met existing keys. Otherwise each start would fence those.
 
 use super::Epochs;
 use super::creation::{REPEAT_US, patience_us};
 use crate::view::View;
-use crate::{ClientTag, Effect};
+use crate::{ClientTag, Effect, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::cluster::Agreement;
 use quorate_api::keyspace::{Creation, KEYSPACES, Keyspace, Obstacle};
 use quorate_api::{Failure, Reply};
+
+/// The ticket with which [`storage::REFUSED`] is loaded.
+pub(crate) const REFUSALS: Ticket = 7;
 
 const MAX_WAITING: usize = 256;
 /// The pause before another attempt at a keyspace of the node file.
@@ -20,8 +24,18 @@ pub(super) struct Wishes {
     open: Vec<Wish>,
     /// Why keyspaces of the node file were refused.
     refused: Vec<String>,
-    /// The engine may lose commits unnoticed.
-    forgets: bool,
+    /// Those keyspaces, in the same order.
+    ignored: Vec<Keyspace>,
+    verdicts: Verdicts,
+}
+
+/// The keyspaces of the node file that a fence has refused, with the reasons.
+#[derive(Default)]
+enum Verdicts {
+    #[default]
+    OnDisk,
+    Loading,
+    Known(Vec<(Keyspace, String)>),
 }
 
 impl Wishes {
@@ -43,8 +57,7 @@ struct Wish {
 
 impl Epochs {
     /// Begins to create these keyspaces of the node file.
-    pub fn declare_keyspaces(&mut self, now_us: u64, keyspaces: &[Keyspace], suits_paxos: bool) {
-        self.wishes.forgets = !suits_paxos;
+    pub fn declare_keyspaces(&mut self, now_us: u64, keyspaces: &[Keyspace]) {
         self.wishes.open = keyspaces.iter().map(|it| self.wish(it.clone(), None, now_us)).collect();
     }
 
@@ -52,8 +65,50 @@ impl Epochs {
         &self.wishes.refused
     }
 
-    pub(super) fn is_durable_for(&self, keyspace: &Keyspace) -> bool {
-        !(keyspace.linearizable && self.wishes.forgets)
+    /// Why a keyspace of the node file is not active.
+    pub fn keyspace_problem(&self, view: &View) -> Option<String> {
+        let (Wishes { open, refused, ignored, .. }, agreed) =
+            (&self.wishes, self.shared_settings());
+        let is_missing = |it: &Keyspace| it.exists_in(&agreed.all_keyspaces()) != Ok(true);
+        if let Some((_, why)) = ignored.iter().zip(refused).find(|it| is_missing(it.0)) {
+            return Some(format!("ignores a keyspace of its file: {why}"));
+        }
+        let name = &open.iter().find(|it| it.tag.is_none())?.keyspace.name;
+        Some(format!("waits to create keyspace `{name}` of its file: {}", self.hindrance(view)?))
+    }
+
+    /// If they cannot be read, the keyspaces are tried once more.
+    pub fn loaded_refusals(&mut self, saved: Result<Option<Bytes>, String>) {
+        let saved = saved.ok().flatten().and_then(|it| serde_json::from_slice(&it).ok());
+        self.wishes.verdicts = Verdicts::Known(saved.unwrap_or_default());
+    }
+
+    /// Whether a keyspace of the node file may be tried now.
+    fn may_try(&mut self, keyspace: &Keyspace, out: &mut Vec<Effect>) -> Result<bool, Failure> {
+        match &self.wishes.verdicts {
+            Verdicts::Known(all) => match all.iter().find(|it| it.0 == *keyspace) {
+                Some((_, why)) => Err(Failure::Invalid(why.clone())),
+                None => Ok(true),
+            },
+            Verdicts::Loading => Ok(false),
+            Verdicts::OnDisk => {
+                self.wishes.verdicts = Verdicts::Loading;
+                let (key, expires_us) = (storage::REFUSED, u64::MAX);
+                out.push(Effect::Load { ticket: REFUSALS, key, expires_us });
+                Ok(false)
+            }
+        }
+    }
+
+    /// Returns the reason, with the way out.
+    fn remember(&mut self, keyspace: &Keyspace, why: String, out: &mut Vec<Effect>) -> String {
+        let why = format!("{why}. Only `quorate keyspace create` tries it again");
+        if let Verdicts::Known(all) = &mut self.wishes.verdicts {
+            all.push((keyspace.clone(), why.clone()));
+            let record = serde_json::to_vec(all).unwrap_or_default();
+            out.push(Effect::note(storage::REFUSED, record.into()));
+        }
+        why
     }
 
     fn wish(&self, keyspace: Keyspace, tag: Option<ClientTag>, since_us: u64) -> Wish {
@@ -81,7 +136,7 @@ impl Epochs {
     pub fn tend_wishes(&mut self, view: &View, out: &mut Vec<Effect>) -> Vec<Keyspace> {
         let mut settled = Vec::new();
         for mut wish in std::mem::take(&mut self.wishes.open) {
-            match (self.pursue(view, &mut wish), wish.tag) {
+            match (self.pursue(view, &mut wish, out), wish.tag) {
                 (Ok(false), _) => self.wishes.open.push(wish),
                 (result, Some(tag)) => {
                     let done = |_| Reply::Written { context: Bytes::new(), stand_ins: 0 };
@@ -91,9 +146,10 @@ impl Epochs {
                     self.wishes.open.push(self.wish(wish.keyspace, None, view.now_us + RETRY_US));
                 }
                 (result, None) => {
-                    settled.push(wish.keyspace);
+                    settled.push(wish.keyspace.clone());
                     if let Err(Failure::Invalid(why)) = result {
                         self.wishes.refused.push(why);
+                        self.wishes.ignored.push(wish.keyspace);
                     }
                 }
             }
@@ -102,12 +158,20 @@ impl Epochs {
     }
 
     /// Takes the next step. Returns whether the keyspace is active.
-    fn pursue(&mut self, view: &View, wish: &mut Wish) -> Result<bool, Failure> {
+    fn pursue(
+        &mut self,
+        view: &View,
+        wish: &mut Wish,
+        out: &mut Vec<Effect>,
+    ) -> Result<bool, Failure> {
         let keyspace = &wish.keyspace;
         let valid = keyspace.check(view.settings.replication.n, &view.settings.conflict);
         valid.map_err(|it| Failure::Invalid(it.to_string()))?;
         if keyspace.exists_in(&self.shared_settings().all_keyspaces()).map_err(Failure::Invalid)? {
             return Ok(true);
+        }
+        if wish.tag.is_none() && !self.may_try(keyspace, out)? {
+            return Ok(false);
         }
         let failed = |why: String| format!("cannot create keyspace `{}`: {why}", keyspace.name);
         let unavailable = |why, maybe_done| Failure::Refused {
@@ -119,6 +183,10 @@ impl Epochs {
         let creation = self.agreement().and_then(|it| it.creation.as_ref());
         let own = creation.filter(|it| it.keyspace == *keyspace && it.revision > wish.revision);
         match own.and_then(|it| it.obstacle.as_ref()) {
+            Some(it @ Obstacle::HasKeys(_)) if wish.tag.is_none() => {
+                let why = failed(it.to_string());
+                return Err(Failure::Invalid(self.remember(keyspace, why, out)));
+            }
             Some(it @ (Obstacle::HasKeys(_) | Obstacle::NotDurable(_))) => {
                 return Err(Failure::Invalid(failed(it.to_string())));
             }
@@ -147,7 +215,8 @@ impl Epochs {
 
     /// Why a fence would be in vain now.
     fn hindrance(&self, view: &View) -> Option<String> {
-        let down = view.peers().find(|id| !view.health(*id).is_alive()).map(Obstacle::Unavailable);
+        let is_unfit = |id| !view.health(id).is_alive() || view.hearsay.is_rebuilding(id);
+        let down = view.peers().find(|id| is_unfit(*id)).map(Obstacle::Unavailable);
         let obstacle = down.or(view.settings.next.as_ref().map(|_| Obstacle::Moving));
         let inactive = self.require(view, KEYSPACES).err().map(|it| it.to_string());
         let unready = || view.why_not_ready().map(str::to_string);

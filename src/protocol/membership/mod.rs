@@ -452,7 +452,7 @@ impl Membership {
     pub fn stand_in(
         &self,
         owners: &mut Owners,
-        members: &[quorate_strategies::Member],
+        ids: impl Iterator<Item = NodeId>,
         locations: &crate::locations::Locations,
         spread: usize,
     ) {
@@ -460,7 +460,6 @@ impl Membership {
         if absent.is_empty() {
             return;
         }
-        let ids = members.iter().map(|member| member.id);
         let can_help = |id: &NodeId| owners.position(*id).is_none() && self.health(*id).is_alive();
         let mut helpers: Vec<NodeId> = ids.filter(can_help).collect();
         let first = spread.checked_rem(helpers.len()).unwrap_or(0);

@@ -62,6 +62,7 @@ macro_rules! view {
             boot: $node.boot,
             settings: &$node.settings,
             routing: &$node.routing,
+            keyspaces: &$node.keyspaces,
             membership: &$node.membership,
             peer_clocks: &$node.peer_clocks,
             replica: &$node.replica,

@@ -3,7 +3,8 @@
 use crate::topology::{ClusterState, EpochState};
 use crate::{Counters, Health, InFlight, Node, Now, Status, storage};
 use bytes::Bytes;
-use quorate_api::cluster::{Agreement, InactiveFeature, SharedSettings};
+use quorate_api::cluster::{Agreement, Hello, InactiveFeature, NodeInfo, SharedSettings};
+use quorate_api::guarantees::Guarantees;
 use quorate_api::{Header, Request};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Resolver;
@@ -170,6 +171,31 @@ impl Node {
         self.epochs.agreement()
     }
 
+    /// How this node introduces itself to a peer.
+    pub fn hello(&self) -> Hello {
+        let address = self.settings.addresses.get(&self.settings.id).map(|it| it.grpc.clone());
+        let mut hello = Hello::new(self.agreement().cloned());
+        let defaults = self.settings.replication.defaults();
+        hello.node = address.map(|it| NodeInfo::new(it, defaults).into());
+        hello
+    }
+
+    /// Those of each keyspace, with the defaults of the members that this node has heard.
+    pub fn guarantees(&self) -> &[Guarantees] {
+        self.keyspaces.guarantees()
+    }
+
+    /// Why `remove_failed` is set, but removes no node.
+    pub fn why_removal_is_suspended(&self) -> Option<String> {
+        let mut all = self.guarantees().iter().filter(|_| self.settings.replication.remove_failed);
+        all.find_map(Guarantees::why_no_automatic_removal)
+    }
+
+    /// Whether a change of the members or of N would be refused now, but probably not in a moment.
+    pub fn is_settling(&self) -> bool {
+        self.epochs.is_settling(&self.view())
+    }
+
     /// Guards the use of a feature.
     ///
     /// # Errors
@@ -186,6 +212,11 @@ impl Node {
     /// Why keyspaces of the node file were refused, oldest first.
     pub fn refused_keyspaces(&self) -> &[String] {
         self.epochs.refused_keyspaces()
+    }
+
+    /// Why a keyspace of the node file is not active now.
+    pub fn keyspace_problem(&self) -> Option<String> {
+        self.epochs.keyspace_problem(&self.view())
     }
 
     /// The agreed settings, or those that the first agreement will have.

@@ -6,6 +6,7 @@ use super::{
 };
 use crate::{BadSettings, Boot, Effect, Node, Now, Routing, Settings, Setup, keeps_copies};
 use quorate_api::cluster::{Agreement, Features};
+use quorate_api::guarantees::Defaults;
 use quorate_api::keyspace::Keyspace;
 use quorate_strategies::NodeId;
 use std::sync::Arc;
@@ -73,6 +74,7 @@ impl Node {
             settings,
             boot,
         };
+        node.assess();
         let (membership, mut ctx) = node.membership_context(now, out);
         membership.start(&mut ctx, drawn);
         node.fetch_new_ranges(now, out);
@@ -92,23 +94,33 @@ impl Node {
     /// Sets the keyspaces that the cluster was founded with. Call it before [`Node::negotiate`].
     pub fn found_keyspaces(&mut self, keyspaces: &[Keyspace]) {
         self.epochs.set_founding(self.settings.shared().with_keyspaces(keyspaces));
-        self.keyspaces.load(self.epochs.shared_settings(), self.epochs.fenced());
+        self.load_keyspaces();
     }
 
     /// Makes the node take part in feature activation. `stored` is what [`Node::agreement`]
     /// returned at the last [`Effect::Topology`].
     pub fn negotiate(&mut self, supported: Features, fingerprint: u64, stored: Option<Agreement>) {
         self.epochs.negotiate(supported, fingerprint, stored);
-        self.keyspaces.load(self.epochs.shared_settings(), self.epochs.fenced());
+        self.load_keyspaces();
     }
 
     /// Creates those keyspaces of the node file that the cluster lacks. Unless the engine
-    /// `suits_paxos`, this node vetoes linearizable keyspaces. Call it after [`Node::negotiate`].
+    /// `suits_paxos`, each save of a linearizable key is followed by one for which
+    /// [`crate::storage::needs_sync`] holds. Both belong in one commit. Call it after
+    /// [`Node::negotiate`].
     pub fn declare_keyspaces(&mut self, mut keyspaces: Vec<Keyspace>, suits_paxos: bool) {
         let existing = self.shared_settings().all_keyspaces();
         keyspaces.retain(|it| it.exists_in(&existing) != Ok(true));
-        self.epochs.declare_keyspaces(self.time.stepped_us(), &keyspaces, suits_paxos);
+        self.epochs.declare_keyspaces(self.time.stepped_us(), &keyspaces);
+        self.keyspaces.must_ask_for_sync = !suits_paxos;
         self.keyspaces.declare(keyspaces);
+    }
+
+    /// Tells the node the defaults in a peer's hello. Until then it assumes its own.
+    pub fn introduce(&mut self, peer: NodeId, defaults: Defaults) {
+        if self.keyspaces.note_defaults(&self.settings, peer, defaults) {
+            self.assess();
+        }
     }
 
     /// Must be called before the first step if the disk is empty, that is, without

@@ -2,7 +2,7 @@
 
 use crate::bootstrap::PROGRESS;
 use crate::coordinator::{self, HINTS};
-use crate::epochs::{Epochs, NEXT_EPOCH};
+use crate::epochs::{Epochs, NEXT_EPOCH, REFUSALS};
 use crate::key_protocol::KeyProtocol;
 use crate::peer_clocks::Sender;
 use crate::storage::SYSTEM_PREFIX;
@@ -79,6 +79,7 @@ impl Node {
             Input::Loaded { ticket: NEXT_EPOCH, result } => {
                 self.decide(now, out, |it, view, _| it.loaded_next(view, result))
             }
+            Input::Loaded { ticket: REFUSALS, result } => self.epochs.loaded_refusals(result),
             Input::Loaded { ticket, result } => {
                 let (_, replica, mut ctx) = self.split(now, out);
                 replica.loaded(&mut ctx, ticket, result);

@@ -56,7 +56,8 @@ impl Node {
                 *at = self.settings.addresses.get(id).unwrap_or(at).clone();
             }
         }
-        self.decide(now, out, |it, view, _| it.enter(view));
+        let keeps_owners = self.keeps_owners(&state);
+        self.decide(now, out, |it, view, _| it.enter(view, keeps_owners));
         let (topology, next) = (self.settings.topology.clone(), self.settings.next.clone());
         let known = [
             Some(self.settings.replication.factor()),
@@ -78,7 +79,10 @@ impl Node {
         state.apply(&mut self.settings);
         let routing = self.routing.following((&topology, next.as_ref()), &self.settings);
         self.routing = Arc::new(routing);
-        self.summary = RecordSummary::new(&self.settings, &self.routing);
+        self.assess();
+        if !keeps_owners || !self.summary.has_read_all() || self.is_bootstrapping() {
+            self.summary = RecordSummary::new(&self.settings, &self.routing);
+        }
         self.membership.follow(&self.settings, now);
         out.push(Effect::Event(Event::TopologyChanged { epoch: state.epoch }));
         out.push(Effect::Topology(state));
@@ -88,8 +92,25 @@ impl Node {
             out.push(Effect::Remove { ticket: 0, key: crate::storage::BOOTSTRAPPED });
             self.intake.begin(&self.routing, &self.settings, now);
         }
-        self.fetch_new_ranges(now, out);
+        if !keeps_owners || !self.intake.carry_over() {
+            self.fetch_new_ranges(now, out);
+        }
         self.tell_complete();
+    }
+
+    /// Whether every key has had the same owners from this node's epoch until that of `state`.
+    fn keeps_owners(&self, state: &ClusterState) -> bool {
+        let (own, replication) = (self.cluster_state(), &self.settings.replication);
+        // No move ends before each member has its data. So one that lacks it has missed none.
+        let has_missed_no_move = state.epoch == own.epoch + 1
+            || own.next.is_none() && self.intake.bootstrap().is_some_and(|it| it.knows_epoch());
+        has_missed_no_move
+            && (&own.members, &own.next, &own.removed, &own.lost)
+                == (&state.members, &state.next, &state.removed, &state.lost)
+            && self.agreement().is_none_or(|it| {
+                it.settings.factor() == replication.factor()
+                    && it.next_factor == replication.next_factor
+            })
     }
 
     /// Applies a new agreement. Requests for keys that change their keyspace end first: a retry in
@@ -99,7 +120,17 @@ impl Node {
         let (coordinator, _, mut ctx) = self.split(now, out);
         let before = ctx.keyspaces;
         coordinator.end_requests(&mut ctx, |key| all.iter().any(|it| before.would_take(it, key)));
+        self.load_keyspaces();
+    }
+
+    pub(super) fn load_keyspaces(&mut self) {
         self.keyspaces.load(self.epochs.shared_settings(), self.epochs.fenced());
+        self.assess();
+    }
+
+    pub(super) fn assess(&mut self) {
+        self.keyspaces.assess(&self.settings);
+        self.intake.keep(self.keyspaces.guarantees(), &self.routing, &self.settings);
     }
 
     /// Does what is due for all keyspaces that are being created.

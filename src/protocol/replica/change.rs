@@ -11,6 +11,8 @@ use bytes::Bytes;
 use quorate_api::{Message, Refused, room};
 use quorate_strategies::conflict::{self, Attempt, Issued, Record, Resolver, Stamp};
 
+const MARK: Bytes = Bytes::from_static(b"1");
+
 /// The most that may wait for the disk.
 const UNSAVED_BYTES: usize = 128 << 20;
 /// A promise or a new sibling saves all of its record again, and no coordinator can know how large
@@ -120,7 +122,15 @@ fn issue(
     let stamp = Stamp { attempt, ..ctx.stamp() };
     let issued = resolver.apply(held, change, context.as_deref(), stamp);
     let issued = issued.map_err(|refusal| Refused::Resolver(refusal.to_string()))?;
-    Ok(Issued { record: bounded(ctx, issued.record, ctx.settings.replication.n)?, ..issued })
+    // A merge or a higher N may have left a record above its share. It must be able to shrink.
+    let only_removes = match change {
+        conflict::Change::Set(change) => change.add.is_empty(),
+        other => matches!(other, conflict::Change::Delete),
+    };
+    let is_no_larger = |held: &Record| issued.record.siblings().count() <= held.siblings().count();
+    let shrinks = only_removes && held.is_some_and(is_no_larger);
+    let parts = if shrinks { 1 } else { ctx.settings.replication.n };
+    Ok(Issued { record: bounded(ctx, issued.record, parts)?, ..issued })
 }
 
 /// Saves the new record of a key, with what the node keeps about it.
@@ -140,7 +150,15 @@ fn save(
         expires_s = protocol.note(ctx, key, latch.record.as_ref(), &record);
     }
     let (ticket, key) = (latch.last_save, key.clone());
-    ctx.out.push(Effect::Save { ticket, key, record: encoded, expires_s });
+    if ctx.keyspaces.must_ask_for_sync
+        && matches!(protocol, KeyProtocol::Paxos { is_system: false })
+    {
+        // A vote must survive a power cut, so the save counts as done only after the fsync.
+        ctx.out.push(Effect::Save { ticket: 0, key, record: encoded, expires_s });
+        ctx.out.push(Effect::Save { ticket, key: storage::SYNCED, record: MARK, expires_s: 0 });
+    } else {
+        ctx.out.push(Effect::Save { ticket, key, record: encoded, expires_s });
+    }
     latch.record = Some(record);
     latch.saves += 1;
 }
@@ -186,5 +204,5 @@ pub(super) fn mark(
     request: Option<Change>,
 ) {
     let ticket = saves.insert(Save { request, ..Save::unasked(&key) });
-    ctx.out.push(Effect::Save { ticket, key, record: Bytes::from_static(b"1"), expires_s: 0 });
+    ctx.out.push(Effect::Save { ticket, key, record: MARK, expires_s: 0 });
 }

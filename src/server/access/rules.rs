@@ -64,6 +64,7 @@ pub(super) const ROUTES: &[(&str, &str, Rule)] = &[
     ("RPC", "/quorate.v1.Replication/GetFactor", Rule::User),
     ("RPC", "/quorate.v1.Replication/SetFactor", Rule::Admin),
     ("RPC", "/quorate.v1.Compaction/Compact", Rule::Admin),
+    ("RPC", "/quorate.v1.Founding/Init", Rule::Admin),
     ("RPC", "/quorate.v1.Peer/Link", Rule::User),
 ];
 

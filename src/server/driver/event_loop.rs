@@ -318,9 +318,14 @@ impl Driver {
                 }
             }
         }
-        if let Some(hello) = hello::from_batch(&messages)? {
+        let hello = hello::from_batch(&messages)?;
+        self.note_caller(&header, fingerprint, hello.as_ref())?;
+        if let Some(hello) = hello {
+            let defaults = hello.node.as_ref().map(|it| it.defaults);
             self.peers.introduced(place, hello);
-            return self.check_sender(place, header, fingerprint);
+            self.check_sender(place, header, fingerprint)?;
+            defaults.into_iter().for_each(|it| self.node.introduce(header.from, it));
+            return Ok(());
         }
         self.check_sender(place, header, fingerprint)?;
         self.state.stats.peer_batches.record(messages.len() as u64);
@@ -330,7 +335,7 @@ impl Driver {
 
     fn check_sender(&mut self, place: usize, header: Header, fingerprint: u64) -> io::Result<()> {
         let admitted = self.peers.admit(place, &header, &self.node);
-        let is_foreign = fingerprint != self.shared.fingerprint;
+        let is_foreign = fingerprint != self.shared.fingerprint();
         let is_behind = header.epoch < self.node.epoch();
         let is_out = self.peers.is_out_of_touch(header.from, is_behind, self.now.mono_us);
         if admitted.is_ok() && !is_foreign && header.to == self.shared.id() && is_out {

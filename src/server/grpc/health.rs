@@ -21,7 +21,7 @@ pub fn service(port: Arc<GrpcPort>) -> HealthServer<Probes> {
 
 async fn status_of(port: &GrpcPort, service: &str) -> ServingStatus {
     match service {
-        "liveness" => ServingStatus::Serving,
+        "liveness" | "quorate.v1.Founding" => ServingStatus::Serving,
         ""
         | "quorate.v1.Store"
         | "quorate.v1.Scans"

@@ -10,7 +10,7 @@ use tonic::{Request, Response, Status};
 impl Scans for ClientService {
     async fn scan(&self, request: Request<ScanRequest>) -> Result<Response<ScanReply>, Status> {
         let node = &self.port.node;
-        if !node.shared.is_open() {
+        if !node.shared.admits().await {
             return Err(Status::unavailable(node.shared.why_closed()));
         }
         let call = call(&request)?;

@@ -177,7 +177,7 @@ fn whole(mut body: Body) -> Body {
 
 /// Passes requests on once the node takes them.
 async fn when_open(State(node): State<Arc<NodeHandle>>, request: Request, next: Next) -> Response {
-    match node.shared.is_open() {
+    match node.shared.admits().await {
         true => next.run(request).await,
         false => (CLOSE, Problem::unavailable(node.shared.why_closed())).into_response(),
     }

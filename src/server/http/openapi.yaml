@@ -523,6 +523,7 @@ components:
         version: {type: string}
         cluster_id: *decimal
         features: *strings
+        warnings: *strings
         inactive_features: {type: object, additionalProperties: *ids}
         replicas: *count
         partitioning: *strategy

@@ -115,6 +115,7 @@ pub fn status(status: &StatusReply, report: &crate::inbox::Report) -> Response {
         "hints_dropped": status.hints_dropped,
         "hints_paused": status.hints_paused,
         "problem": Some(&status.problem).filter(|problem| !problem.is_empty()),
+        "warnings": report.warnings,
         "members": members,
     }))
     .into_response()

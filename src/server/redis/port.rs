@@ -18,6 +18,7 @@ use tokio_util::sync::CancellationToken;
 const UNREAD: Duration = Duration::from_secs(300);
 
 pub async fn listen(mut listener: Listener, node: Arc<NodeHandle>, closing: CancellationToken) {
+    closing.run_until_cancelled(node.shared.admits()).await;
     while let Some(tcp) = closing.run_until_cancelled(listener.accept()).await {
         let (permit, activity) = node.slots.admit();
         let admitting = admit(Arc::clone(&node), tcp, permit, activity);

@@ -14,12 +14,15 @@ mod availability;
 mod copies;
 mod data_loss;
 mod deadlines;
+mod features;
 mod history;
 mod incarnations;
 mod invariant;
 mod keyspaces;
 mod levels;
 mod linearizability;
+mod liveness;
+mod newest;
 mod observer;
 mod reads;
 mod records;
@@ -32,6 +35,7 @@ mod version_order;
 pub use invariant::{Invariant, Violation};
 
 use super::active_faults::ActiveFaults;
+use super::coverage::Tally;
 use crate::config::Config;
 use crate::disk::Durability;
 use crate::scenario::{SentRequest, Statement, disagreement};
@@ -87,6 +91,10 @@ pub struct Checker {
     linearizable: Histories,
     deadlines: Deadlines,
     data_loss: DataLoss,
+    /// The same for linearizable keys, whose saves are always synchronised.
+    synced_loss: DataLoss,
+    has_oversized_key: bool,
+    pub(super) tally: Tally,
     incarnations: Incarnations,
     /// Requests and replies so far, and how many there were when each open request was sent.
     sequence: u64,
@@ -124,6 +132,9 @@ impl Checker {
             linearizable: Histories::default(),
             deadlines: Deadlines::default(),
             data_loss: DataLoss::new(Durability::of(&config.cluster.engine)),
+            synced_loss: DataLoss::new(Durability::of(&config.cluster.engine).on_request()),
+            has_oversized_key: false,
+            tally: Tally::default(),
             incarnations: Incarnations::default(),
             sequence: 0,
             sent_at: BTreeMap::new(),
@@ -223,13 +234,13 @@ impl Checker {
     fn record(&mut self, sent: &SentRequest) {
         let (sent, timeout_us) = (&self.in_keyspace(sent), self.timeouts.of(sent));
         self.claims.insert(sent.tag, self.claim(sent));
-        if self.is_set(&sent.request.key) {
-            return self.set_request(sent);
-        } else if matches!(sent.request.operation, Operation::Set(_)) {
-            return;
-        }
-        if self.is_linearizable(sent) {
-            return self.linearizable.sent(sent);
+        match sent.request.operation {
+            Operation::Restore(_) => return self.restore_sent(sent),
+            _ if self.is_set(&sent.request.key) => return self.set_request(sent),
+            Operation::Set(_) => return,
+            _ if self.is_linearizable(sent) => return self.linearizable.sent(sent),
+            Operation::Atomic(_) => return,
+            _ => {}
         }
         if !sent.request.operation.is_read() {
             // A paused coordinator starts its timeout when it is resumed.
@@ -273,11 +284,16 @@ impl Checker {
             return Err(Violation::new(Invariant::FastClock, text));
         }
         self.keyspaces.open.remove(&tag);
+        if !matches!(reply, Reply::Failed(_)) {
+            self.note_success(world, sent);
+        }
         let sent = &self.in_keyspace(sent);
         if let Operation::Scan(scan) = &sent.request.operation {
             return self.scanned(world, sent, scan, reply);
         }
-        if self.has_two_keyspaces(world, sent, reply)? {
+        if self.has_two_keyspaces(world, sent, reply)?
+            || matches!(sent.request.operation, Operation::Restore(_))
+        {
             return Ok(());
         } else if self.is_set(&sent.request.key) {
             return self.set_reply(world, sent, reply);
@@ -290,7 +306,9 @@ impl Checker {
             Reply::Written { context, stand_ins } => {
                 self.written(world, sent, context, *stand_ins as usize)
             }
-            Reply::Read(_) if self.hides_siblings(sent) => Ok(()),
+            Reply::Read(answer) if self.hides_siblings(sent) => {
+                self.read_newest(world, sent, answer)
+            }
             Reply::Read(answer) => self.read(world, sent, answer),
             Reply::Failed(failure) => self.failed(world, sent, failure),
         }
@@ -403,7 +421,9 @@ impl Checker {
             || (self.must_succeed(world, sent) && has_handed_back(world));
         let counts = is_settled && !self.is_left_behind(world, sent);
         let replicas = if counts { self.needed(world, sent) } else { 0 };
-        let owners = world.owners(&sent.request.key);
+        self.count_read(world, sent, is_settled);
+        let (owners, replication) =
+            (world.owners(&sent.request.key), self.replication(world, &sent.request.key));
         let history = self.keys.entry(sent.request.key.clone()).or_default();
         let records = || world.ids().filter_map(|id| stored(world, id, &sent.request.key));
         history.note_owners(owners);
@@ -431,7 +451,7 @@ impl Checker {
             sent_us: sent.at_us,
             now_us: world.now_us(),
         };
-        let lost = |us| data_loss.with_rebuilds(&owners, us, &self.config.cluster.replication);
+        let lost = |us| data_loss.with_rebuilds(&owners, us, &replication);
         order.check_read(history, &read, lost)?;
         let origins = answer.values.iter().filter_map(|it| history.origin(&it.payload.value));
         let values: Vec<usize> = origins.collect();
@@ -453,10 +473,9 @@ impl Checker {
     }
 
     fn claim(&self, sent: &SentRequest) -> Claim {
-        Claim {
-            level: sent.request.level(&self.config.cluster.replication),
-            node: sent.request.node,
-        }
+        let node = sent.request.node;
+        let defaults = self.keyspaces.edited.get(&node).unwrap_or(&self.config.cluster.replication);
+        Claim { level: sent.request.level(defaults), node }
     }
 
     /// How many replicas the request waits for at least.
@@ -485,8 +504,10 @@ impl Checker {
         let now_us = world.now_us();
         self.active_faults.apply(statement);
         self.faulty.note(&self.active_faults, now_us);
-        self.data_loss.apply(now_us, statement);
-        self.data_loss.give_up(world, &self.faulty);
+        for loss in [&mut self.data_loss, &mut self.synced_loss] {
+            loss.apply(now_us, statement);
+            loss.give_up(world, &self.faulty);
+        }
         self.incarnations.apply(&self.data_loss, statement);
         if let Statement::Start { node, options } = *statement
             && options.empty

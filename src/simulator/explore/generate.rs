@@ -11,6 +11,7 @@ mod faults;
 mod keyspaces;
 mod load;
 mod members;
+mod operators;
 mod straggler;
 
 use super::active_faults::ActiveFaults;
@@ -59,7 +60,7 @@ impl Default for ScenarioOptions {
 pub fn generate(seed: u64, shape: &ScenarioOptions) -> Result<Plan, InvalidSetting> {
     let random = Xoshiro256PlusPlus::seed_from_u64(stream(seed, Purpose::Scenario));
     let mut generator = Generator::new(random, shape);
-    let setup = generator.cluster(seed, shape);
+    let mut setup = generator.cluster(seed, shape);
     let config = setup.config()?;
     generator.counts = counts(&setup);
     generator.collects = setup.get("grace").is_some();
@@ -67,9 +68,14 @@ pub fn generate(seed: u64, shape: &ScenarioOptions) -> Result<Plan, InvalidSetti
     generator.active_faults = ActiveFaults::new(&config);
     generator.outsider = u64::from(config.members) + 1;
     generator.locations.clone_from(&config.locations);
-    generator.body();
-    generator.add_keyspace(&config, shape);
-    generator.add_atomics(&config);
+    generator.body(config.cluster.limits.stream_kib_per_s == 1);
+    generator.edit_files(&mut setup);
+    let locks = generator.add_keyspaces(&mut setup).into_iter().filter(|it| it.linearizable);
+    let plain = config.cluster.is_linearizable(b"k1").then(|| "k1".to_string());
+    for prefix in plain.into_iter().chain(locks.map(|it| it.prefix)) {
+        generator.add_atomics(&format!("{prefix}a"));
+    }
+    generator.add_backups();
     Ok(Plan { setup, body: generator.body })
 }
 
@@ -93,6 +99,11 @@ pub fn go_on(seed: u64, shape: &ScenarioOptions, from: &Plan) -> Result<Plan, In
     from.body.iter().for_each(|statement| generator.add(statement.clone()));
     generator.rounds();
     Ok(Plan { setup: from.setup.clone(), body: generator.body })
+}
+
+/// Whether it is a request of the rounds. What is woven in follows only those.
+fn is_plain_request(statement: &Statement) -> bool {
+    matches!(statement, Statement::Request(it) if it.key.starts_with(b"k") && it.key.len() == 2)
 }
 
 /// Whether the values of the keys are counters.
@@ -194,9 +205,13 @@ impl Generator {
         }
     }
 
-    fn body(&mut self) {
+    fn body(&mut self, imports: bool) {
         // The nodes need some time to receive heartbeats from each other.
         self.tick(300_000);
+        self.grow();
+        if imports {
+            self.import();
+        }
         self.rounds();
     }
 

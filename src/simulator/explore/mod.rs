@@ -40,6 +40,7 @@
 
 mod active_faults;
 mod checker;
+mod coverage;
 mod fault;
 mod generate;
 mod guided;
@@ -51,10 +52,11 @@ mod shrink;
 mod tests;
 
 pub use checker::{Checker, Invariant, Outcomes, Violation};
+pub use coverage::Coverage;
 pub use fault::{Fault, Faults, UnknownFault};
 pub use generate::{ScenarioOptions, generate};
 pub use guided::Guided;
 pub use plan::Plan;
 pub use run::{FoundViolation, Run, Totals, play};
-pub use seeds::{Summary, explore_seeds};
+pub use seeds::{Summary, cover_seeds, explore_seeds};
 pub use shrink::{Shrunk, shrink};

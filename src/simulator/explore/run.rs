@@ -1,6 +1,7 @@
 //! Runs one scenario while the checker watches it.
 
 use super::checker::{Checker, Invariant, Outcomes, Violation};
+use super::coverage::Coverage;
 use crate::log::Log;
 use crate::scenario::{DiskFault, Player, ScenarioError, Statement};
 use crate::world::{Crash, InvalidAction};
@@ -65,6 +66,12 @@ pub fn play(statements: &[Statement]) -> Result<Run, ScenarioError> {
 pub fn play_marked(
     statements: &[Statement],
 ) -> Result<(Run, BTreeMap<&'static str, usize>), ScenarioError> {
+    play_covered(statements).map(|(run, marks, _)| (run, marks))
+}
+
+pub(super) fn play_covered(
+    statements: &[Statement],
+) -> Result<(Run, BTreeMap<&'static str, usize>, Coverage), ScenarioError> {
     let Some(Statement::Cluster(setup)) = statements.first() else {
         return Err(ScenarioError::NoCluster);
     };
@@ -97,7 +104,7 @@ pub fn play_marked(
     let stats = player.world().stats();
     (run.totals.events, run.totals.packets_lost) = (stats.events, stats.lost);
     run.totals.simulated_us = player.world().now_us();
-    Ok((run, marks))
+    Ok((run, marks, player.observer.tally.coverage()))
 }
 
 fn locate(player: &Player<Checker>, violation: Violation, statement: usize) -> FoundViolation {

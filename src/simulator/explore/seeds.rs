@@ -1,8 +1,9 @@
 //! Runs the scenarios of many seeds in parallel. The results are reported in the order of the
 //! seeds.
 
+use super::coverage::Coverage;
 use super::generate::{ScenarioOptions, generate};
-use super::run::{FoundViolation, Run, Totals, play};
+use super::run::{FoundViolation, Totals, play_covered};
 use crate::scenario::ScenarioError;
 use rayon::prelude::*;
 use std::ops::Range;
@@ -34,17 +35,32 @@ pub fn explore_seeds(
     let mut next = seeds.start;
     while next < seeds.end && (keep_going || summary.violations.is_empty()) {
         let end = next.saturating_add(BATCH).min(seeds.end);
-        let runs: Result<Vec<Run>, ScenarioError> = (next..end)
-            .into_par_iter()
-            .map(|seed| play(&generate(seed, options)?.statements()?))
-            .collect();
-        for (seed, run) in (next..end).zip(runs?) {
-            summary.seeds += 1;
-            summary.totals.add(run.totals);
-            summary.violations.extend(run.violation.map(|violation| (seed, violation)));
-        }
+        let (batch, _) = cover_seeds(next..end, options)?;
+        summary.seeds += batch.seeds;
+        summary.totals.add(batch.totals);
+        summary.violations.extend(batch.violations);
         report(&summary);
         next = end;
     }
     Ok(summary)
+}
+
+/// Runs the scenarios of all these seeds at once, and tells what they have covered.
+///
+/// # Errors
+/// If the options are invalid.
+pub fn cover_seeds(
+    seeds: Range<u64>,
+    options: &ScenarioOptions,
+) -> Result<(Summary, Coverage), ScenarioError> {
+    let play = |seed| play_covered(&generate(seed, options)?.statements()?);
+    let runs: Result<Vec<_>, ScenarioError> = seeds.clone().into_par_iter().map(play).collect();
+    let (mut summary, mut coverage) = (Summary::default(), Coverage::default());
+    for (seed, (run, _, covered)) in seeds.zip(runs?) {
+        summary.seeds += 1;
+        summary.totals.add(run.totals);
+        summary.violations.extend(run.violation.map(|violation| (seed, violation)));
+        coverage.add(covered);
+    }
+    Ok((summary, coverage))
 }

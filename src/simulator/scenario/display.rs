@@ -106,7 +106,7 @@ fn disk(f: &mut Formatter<'_>, node: NodeId, fault: DiskFault) -> fmt::Result {
 }
 
 /// The prefix and the settings of a keyspace.
-pub(super) struct Definition<'a>(pub &'a Keyspace);
+pub(crate) struct Definition<'a>(pub &'a Keyspace);
 
 impl Display for Definition<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -174,6 +174,7 @@ impl ClientRequest {
                 all.fold(key.to_string(), |line, it| format!("{line} {}", Quoted(it.as_bytes())))
             }
             Operation::Atomic(atomic) => format!("{key} {}", super::atomic::text(atomic)),
+            Operation::Restore(_) if self.operation == super::restore() => key.to_string(),
             Operation::Restore(record) => format!("{key} {}", Quoted(record.bytes())),
             Operation::Scan(scan) => {
                 let given = [("prefix", &scan.prefix), ("from", &self.key)];

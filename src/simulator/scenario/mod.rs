@@ -11,6 +11,7 @@
 
 pub(crate) mod atomic;
 mod display;
+mod files;
 mod history;
 mod inspect;
 mod lexer;
@@ -22,6 +23,7 @@ mod stored;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use display::Definition;
 pub use history::HistoryEntry;
 pub use parse::ParseError;
 pub use player::{NoObserver, Observer, Player, ScenarioError, SentRequest};
@@ -36,6 +38,7 @@ use quorate_api::{Level, Operation};
 use quorate_config::Replication;
 use quorate_faults::Link;
 use quorate_strategies::NodeId;
+use quorate_strategies::conflict::Record;
 
 /// One line of a scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -172,6 +175,11 @@ impl ClientRequest {
 /// The operation that writes a plain value.
 pub(crate) fn put(value: impl Into<Bytes>) -> Operation {
     Operation::Put { value: value.into(), content_type: Bytes::new(), flags: 0, ttl_ms: None }
+}
+
+/// A restore without its record yet. The player takes that from the latest scan of records.
+pub(crate) fn restore() -> Operation {
+    Operation::Restore(Record::new(&[], &[]))
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

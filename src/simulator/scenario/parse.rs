@@ -55,6 +55,7 @@ pub(super) const VERBS: &[(&str, &str)] = &[
     ("atomic", "atomic NODE KEY UPDATE [ttl= at= if= equals= return= timeout= retries=] [&]"),
     ("set_add", "set_add NODE KEY ELEMENT … [level= as= context= timeout= retries=] [&]"),
     ("set_remove", "set_remove NODE KEY ELEMENT … [level= as= context= timeout= retries=] [&]"),
+    ("restore", "restore NODE KEY [level= timeout= retries=] [&]"),
     ("keyspace", "keyspace NODE PREFIX [linearizable] [conflict= r= w= ttl=]"),
     ("keyspaces", "keyspaces NODE"),
     ("tick", "tick DURATION"),
@@ -135,7 +136,7 @@ impl Parser<'_> {
     fn statement(&mut self, verb: &str) -> Result<Statement, SyntaxError> {
         Ok(match verb {
             "cluster" => Statement::Cluster(self.setup()?),
-            "put" | "get" | "delete" | "add" => Statement::Request(self.request(verb)?),
+            "put" | "get" | "delete" | "add" | "restore" => Statement::Request(self.request(verb)?),
             "scan" => Statement::Request(self.scan()?),
             "atomic" => Statement::Request(self.atomic()?),
             "get_newest" | "set_add" | "set_remove" => Statement::Request(self.request(verb)?),
@@ -307,6 +308,7 @@ impl Parser<'_> {
         let (node, key) = (self.node()?, self.bytes("a key")?);
         let (operation, options): (_, &[&str]) = match verb {
             "get" => (Operation::Get, &["level", "as", "timeout", "retries"]),
+            "restore" => (super::restore(), &["level", "timeout", "retries"]),
             "get_newest" => (Operation::GetNewest, &["level", "as", "timeout", "retries"]),
             "set_add" | "set_remove" => {
                 (self.set_change(verb)?, &["level", "as", "context", "timeout", "retries"])

@@ -10,15 +10,19 @@ use crate::log::Log;
 use crate::text::format_ms;
 use crate::world::{InvalidAction, SimOutput, World};
 use bytes::Bytes;
+use quorate_api::keyspace::Keyspace;
 use quorate_api::scan::Page;
 use quorate_api::{Operation, Reply, Request};
 use quorate_protocol::Space;
 use quorate_protocol::{ClientTag, Event, InFlight};
 use quorate_strategies::NodeId;
+use quorate_strategies::conflict::Record;
 use std::collections::BTreeMap;
 
 /// How long a statement waits for a reply after the deadline of its request.
 const REQUEST_LIMIT_US: u64 = 60_000_000;
+/// How long the end of a scenario waits for its observer.
+const FINISH_US: u64 = 180_000_000;
 /// How often `settle` checks whether the cluster is idle.
 const POLL_US: u64 = 10_000;
 /// How many pending events an error message shows.
@@ -49,6 +53,11 @@ pub trait Observer {
         _sent: Option<&SentRequest>,
     ) -> Result<(), String> {
         Ok(())
+    }
+
+    /// Whether more time should pass before the end. It gets three minutes at most.
+    fn waits(&self, _world: &World) -> bool {
+        false
     }
 
     /// Called at the end of the scenario.
@@ -108,6 +117,8 @@ pub struct Player<O: Observer> {
     sent: BTreeMap<ClientTag, SentRequest>,
     /// The context tokens of earlier replies. Their names were chosen by the requests.
     contexts: BTreeMap<String, Bytes>,
+    /// What scans of records have last returned for each key, and its keyspace at that time.
+    backup: BTreeMap<Bytes, (Record, Option<Keyspace>)>,
     history: Vec<HistoryEntry>,
 }
 
@@ -118,9 +129,12 @@ impl<O: Observer> Player<O> {
     /// If the setup is invalid.
     pub fn new(setup: &Setup, observer: O, log: Log) -> Result<Self, ScenarioError> {
         let world = World::new(setup.config()?, log);
+        let mut world = world.map_err(|error| ScenarioError::BadSettings(error.to_string()))?;
+        world.files = setup.files(world.config())?;
         Ok(Player {
             observer,
-            world: world.map_err(|error| ScenarioError::BadSettings(error.to_string()))?,
+            world,
+            backup: BTreeMap::new(),
             next_tag: 1,
             sent: BTreeMap::new(),
             contexts: BTreeMap::new(),
@@ -162,6 +176,10 @@ impl<O: Observer> Player<O> {
     /// # Errors
     /// Returns the error of the observer.
     pub fn finish(&mut self) -> Result<(), ScenarioError> {
+        let until_us = self.world.now_us() + FINISH_US;
+        while self.observer.waits(&self.world) && self.world.now_us() < until_us {
+            self.run_to(self.world.now_us() + 10 * POLL_US)?;
+        }
         self.observer.on_end(&self.world).map_err(ScenarioError::Violated)
     }
 
@@ -241,6 +259,15 @@ impl<O: Observer> Player<O> {
     }
 
     fn remember(&mut self, request: &ClientRequest, reply: &Reply) {
+        if let Operation::Scan(_) = request.operation
+            && let Ok(page) = Page::of_reply(reply.clone())
+            && let Some(node) = self.world.node(request.node)
+        {
+            for entry in page.entries {
+                let keyspace = Keyspace::of(&entry.key, &node.shared_settings().keyspaces).cloned();
+                self.backup.extend(entry.record.map(|record| (entry.key, (record, keyspace))));
+            }
+        }
         let token = match reply {
             Reply::Written { context, .. } => Some(context.clone()),
             Reply::Read(answer) => Some(answer.context.clone()),
@@ -251,7 +278,18 @@ impl<O: Observer> Player<O> {
         }
     }
 
+    /// None: it restores a key that the backup lacks, or has in another keyspace.
+    fn operation(&self, request: &ClientRequest) -> Option<Operation> {
+        if request.operation != super::restore() {
+            return Some(request.operation.clone());
+        }
+        let (record, keyspace) = self.backup.get(&request.key)?;
+        let fits = keyspace.as_ref() == Keyspace::of(&request.key, self.world.keyspaces());
+        fits.then(|| Operation::Restore(record.clone()))
+    }
+
     fn send(&mut self, request: &ClientRequest) -> Result<(), ScenarioError> {
+        let Some(operation) = self.operation(request) else { return Ok(()) };
         let context = self.context(request)?;
         let tag = self.next_tag;
         self.next_tag += 1;
@@ -260,7 +298,7 @@ impl<O: Observer> Player<O> {
         let seen = self.observer.on_request(&self.world, &sent);
         seen.map_err(ScenarioError::Violated)?;
         let ClientRequest { node, level, timeout_ms, .. } = *request;
-        let (key, operation) = (request.key.clone(), request.operation.clone());
+        let key = request.key.clone();
         let context = sent.context.clone();
         self.sent.insert(tag, sent);
         let asked = Request { key, operation, level, context, timeout_ms, sloppy: None };

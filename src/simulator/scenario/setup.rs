@@ -1,5 +1,6 @@
 //! The `cluster` statement. It has pairs of a name and a value, which replace the defaults.
 
+use super::files;
 use super::lexer::Quoted;
 use crate::config::Config;
 use crate::text::{DURATION, did_you_mean, parse_duration};
@@ -39,6 +40,7 @@ pub const NAMES: &[(&str, &str)] = &[
     ("handoff", "a strategy of `quorate list`"),
     ("sloppy", "on or off"),
     ("linearizable", "the beginning of keys whose owners agree on each write"),
+    ("found", files::FOUND),
     ("sync", "always, interval, never, or memory"),
     ("partitioning", "a strategy of `quorate list`"),
     ("conflict", "a strategy of `quorate list`"),
@@ -109,11 +111,15 @@ impl Setup {
             let problem = format!("found {}; allowed: {}", refused.found, refused.allowed);
             InvalidSetting { index, pair: refused.field, problem }
         })?;
-        Ok(config)
+        self.files(&config).map(|_| config)
     }
 
     fn apply(&self, config: &mut Config, name: &str, value: &str) -> Result<(), String> {
-        if name.contains('.') {
+        if name.starts_with("keyspace.") {
+            return files::keyspace(value).map(|it| config.cluster.keyspaces.push(it));
+        } else if name == "found" || name.starts_with("edit.") {
+            return Ok(());
+        } else if name.contains('.') {
             return self.check_setting(name);
         }
         let Some((_, allowed)) = NAMES.iter().find(|(known, _)| *known == name) else {

@@ -47,6 +47,9 @@ impl World {
             machine.is_formatted = false;
             self.forget_topology(id);
         }
+        if options.empty || self.is_seeking(id) {
+            self.machines[index(id)].search = self.new_search(id);
+        }
         if let Some(epoch) = options.epoch {
             self.machines[index(id)].settings.topology.epoch = epoch;
         }
@@ -83,10 +86,12 @@ impl World {
         let cannot_start = |reason| InvalidAction::CannotStart { node: id, reason };
         let fresh_actor = self.random.next_u64();
         let now_us = self.now_us;
+        self.read_file(id);
         let machine = self.machine_mut(id)?;
         let now = clock::read(&machine.clock, now_us);
-        let (features, agreement) = (machine.features.clone(), machine.agreement.clone());
-        if let Some(feature) = agreement.as_ref().and_then(|it| it.unsupported(&features)) {
+        if let Some(feature) =
+            machine.agreement.as_ref().and_then(|it| it.unsupported(&machine.features))
+        {
             return Err(cannot_start(format!("its data needs the feature `{feature}`")));
         }
         machine.disk.open().map_err(|error| cannot_start(error.to_string()))?;
@@ -96,6 +101,15 @@ impl World {
         // A node that has left had nothing to read any more. It is in an earlier epoch now.
         let is_marked = machine.disk.get(&BOOTSTRAPPED).is_ok_and(|it| it.is_some());
         machine.is_formatted |= is_marked && !machine.has_left;
+        self.launch(id)
+    }
+
+    /// Builds the node of a machine that has booted.
+    pub(super) fn launch(&mut self, id: NodeId) -> Result<(), InvalidAction> {
+        let cannot_start = |reason| InvalidAction::CannotStart { node: id, reason };
+        let (machine, now_us) = (self.machine(id)?, self.now_us);
+        let boot = machine.boot.ok_or(InvalidAction::NotRunning { node: id })?;
+        let now = clock::read(&machine.clock, now_us);
         let (settings, is_formatted) = (machine.settings.clone(), machine.is_formatted);
         let (space, mut effects) = (machine.space, Vec::new());
         let routing = self.routing_for(&settings);
@@ -104,8 +118,9 @@ impl World {
             .map_err(|error| cannot_start(error.to_string()))?;
         node.assert_invariants(format!("{id} with seed {}", self.config.seed));
         node.found_keyspaces(&self.config.cluster.keyspaces);
-        node.negotiate(features, 0, agreement);
-        node.declare_keyspaces(Vec::new(), self.config.cluster.suits_paxos());
+        node.negotiate(machine.features.clone(), 0, machine.agreement.clone());
+        let suits_paxos = machine.durability == machine.durability.on_request();
+        node.declare_keyspaces(self.files.declared(id).cloned().collect(), suits_paxos);
         if space != Space::Enough {
             node.step(now, Input::Space(space), &mut effects);
         }
@@ -114,6 +129,10 @@ impl World {
         }
         self.machine_mut(id)?.process = Some(Process::new(node));
         self.log.note(now_us, format_args!("{id} starts {boot:?}"));
+        if self.is_seeking(id) {
+            effects.clear();
+            self.schedule(now_us, id, ProcessEvent::Seek);
+        }
         self.apply(id, &mut effects);
         if let Some(loaded) = self.inputs.pop_front() {
             self.step(id, loaded);

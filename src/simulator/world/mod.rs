@@ -2,12 +2,16 @@
 
 mod cpu;
 mod faults;
+mod files;
+mod founding;
 mod keyspaces;
 mod pending;
 mod step;
 mod topology;
 
 pub use faults::{Crash, StartOptions};
+pub(crate) use files::{Edit, Files, Setting};
+pub(crate) use founding::Search;
 pub use topology::Change;
 
 use crate::config::Config;
@@ -74,6 +78,8 @@ pub(super) enum ProcessEvent {
     Disconnected(NodeId),
     /// The free space has changed.
     Space,
+    /// A node without a cluster asks for one again.
+    Seek,
     Timer(Timer),
 }
 
@@ -116,6 +122,9 @@ struct Client {
 pub struct World {
     config: Config,
     extras: ClusterExtras,
+    pub(crate) files: Files,
+    /// An empty founder has heard no member in time, or only an outdated one.
+    pub(crate) may_have_forked: bool,
     now_us: u64,
     queue: EventQueue<SimEvent>,
     network: Network,
@@ -125,9 +134,14 @@ pub struct World {
     founding: Option<Agreement>,
     /// Of the latest epoch, like the routing.
     removed: BTreeSet<NodeId>,
+    is_moving: bool,
     keyspaces: Vec<Keyspace>,
     /// Every replication factor so far. The one in effect is the last.
     pub(crate) factors: Vec<Factor>,
+    /// Those that no longer apply, and since when.
+    retired: Vec<(Factor, u64)>,
+    /// When a move last began or ended.
+    pub(crate) moved_us: u64,
     /// When ranges last moved for another factor. `u64::MAX`: they still do.
     pub(crate) resized_us: Option<u64>,
     random: Xoshiro256PlusPlus,
@@ -181,6 +195,10 @@ impl World {
             ..Machine::new(settings, durability, config.uptime_ms)
         };
         Ok(World {
+            files: Files::default(),
+            may_have_forked: false,
+            moved_us: 0,
+            retired: Vec::new(),
             now_us: 0,
             queue: EventQueue::new(),
             network: Network::new(nodes, config.network, stream(config.seed, Purpose::Network)),
@@ -189,6 +207,7 @@ impl World {
             founding,
             keyspaces: config.cluster.keyspaces.clone(),
             removed: BTreeSet::new(),
+            is_moving: false,
             random: config.random(Purpose::Machines),
             factors: vec![config.cluster.replication.factor()],
             resized_us: None,
@@ -257,7 +276,8 @@ impl World {
 
     /// A running node. It may be paused.
     pub fn node(&self, id: NodeId) -> Option<&Node> {
-        self.machine(id).ok()?.process.as_ref().map(|process| &process.node)
+        let machine = self.machine(id).ok().filter(|it| it.search.is_none())?;
+        machine.process.as_ref().map(|process| &process.node)
     }
 
     pub fn is_paused(&self, id: NodeId) -> bool {

@@ -55,6 +55,7 @@ impl World {
                 format!("{node} finishes reading records for another node")
             }
             ProcessEvent::CreateKeyspace(_) => format!("{node} is asked to create a keyspace"),
+            ProcessEvent::Seek => format!("{node} looks for its cluster"),
             ProcessEvent::Space => format!("{node} looks at its free space"),
             ProcessEvent::Received(packet) => describe_packet(packet)?,
             ProcessEvent::Committed => format!("{node} finishes a commit"),

@@ -58,6 +58,7 @@ impl World {
             ProcessEvent::Space => self.step(node, Input::Space(self.machines[index(node)].space)),
             ProcessEvent::Disconnected(peer) => self.step(node, Input::Disconnected { peer }),
             ProcessEvent::Received(packet) => self.deliver(packet),
+            ProcessEvent::Seek => self.seek(node),
             ProcessEvent::Committed => self.committed(node),
             ProcessEvent::Synced => self.synced(node),
             ProcessEvent::Timer(timer) => self.timer_due(node, timer),
@@ -65,7 +66,8 @@ impl World {
     }
 
     pub(super) fn deliver(&mut self, packet: Packet) {
-        let to = packet.header.to;
+        let (from, to) = (packet.header.from, packet.header.to);
+        let defaults = self.files.levels_differ().then(|| self.replication_of(from).defaults());
         let Some(process) = &mut self.machines[index(to)].process else {
             self.log.note(self.now_us, format_args!("{to} is down: {packet:?}"));
             return;
@@ -74,6 +76,7 @@ impl World {
             deferred.push(SimEvent::Deliver(packet));
             return;
         }
+        defaults.into_iter().for_each(|it| process.node.introduce(from, it));
         self.log.note(self.now_us, format_args!("{to} gets {packet:?}"));
         let Packet { header, messages, .. } = packet;
         self.step(to, Input::Peer { header, messages });
@@ -95,6 +98,9 @@ impl World {
 
     /// Steps a node, and then again with whatever memory answers at once.
     pub(super) fn step(&mut self, node: NodeId, input: Input) {
+        if self.machines[index(node)].search.is_some() {
+            return self.step_seeker(node, input);
+        }
         let mut next = Some(input);
         while let Some(input) = next {
             self.log.note(self.now_us, format_args!("{node} takes {input:?}"));

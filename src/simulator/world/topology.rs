@@ -78,10 +78,19 @@ impl World {
         if let Some(state) =
             known.min_by_key(|state| (state.members.epoch, state.agreement.is_some()))
         {
-            state.members.apply(&mut self.machines[index(id)].settings);
-            self.machines[index(id)].settings.follow_factor(state.agreement.as_ref());
-            self.machines[index(id)].agreement = state.agreement;
+            self.machines[index(id)].adopt(state);
         }
+    }
+
+    /// The replication factors that have applied at some time since then.
+    pub(crate) fn factors_since(&self, us: u64) -> impl Iterator<Item = &Factor> {
+        self.factors
+            .iter()
+            .filter(move |it| !self.retired.iter().any(|at| at.0 == **it && at.1 < us))
+    }
+
+    pub(crate) fn is_in_latest_epoch(&self, id: NodeId) -> bool {
+        self.node(id).is_some_and(|node| node.epoch() == self.routing.epoch())
     }
 
     /// Whether the latest epoch has removed a node, whatever that knows.
@@ -119,7 +128,14 @@ impl World {
         let next = settings.replication.next_factor.clone();
         self.resized_us =
             next.as_ref().map(|_| u64::MAX).or(self.resized_us.min(Some(self.now_us)));
+        if std::mem::replace(&mut self.is_moving, state.next.is_some()) || self.is_moving {
+            self.moved_us = self.now_us;
+        }
+        let applying = self.factors_since(u64::MAX).map(|it| (it.clone(), self.now_us));
+        let applying = Vec::from_iter(applying);
+        self.retired.extend(applying);
         for factor in next.into_iter().chain([settings.replication.factor()]) {
+            self.retired.retain(|it| it.0 != factor);
             self.factors.retain(|it| *it != factor);
             self.factors.push(factor);
         }

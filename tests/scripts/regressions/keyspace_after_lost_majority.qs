@@ -1,8 +1,9 @@
 # All nodes that gave up the keyspace lose their disks. The others then create it after all.
 cluster nodes=5 seed=3 write_timeout=1s
+tick 300ms
+keyspace n2 s conflict=pn_counter
 crash n5
 restart n5 empty
-keyspace n2 s conflict=pn_counter
 tick 700ms
 partition n1 n5 | n2 n3 n4
 tick 2s
@@ -18,64 +19,66 @@ tick 2s
 tick 1s
 add n2 s2 4
 ---
-     0.200 ms  n1 learns that n5 does not hear it
-     0.200 ms  n2 learns that n5 does not hear it
-     0.200 ms  n3 learns that n5 does not hear it
-     0.200 ms  n4 learns that n5 does not hear it
      0.400 ms  all nodes hear each other
-   101.100 ms  n2 lives in epoch 2
-   101.300 ms  n1 lives in epoch 2
-   101.300 ms  n3 lives in epoch 2
-   101.300 ms  n4 lives in epoch 2
-   101.300 ms  n5 lives in epoch 2
-  2800.000 ms  n1 suspects n2, score 2.10
-  2800.000 ms  n1 suspects n3, score 2.10
-  2800.000 ms  n1 suspects n4, score 2.10
-  2800.000 ms  n2 suspects n1, score 2.10
-  2800.000 ms  n2 suspects n5, score 2.10
-  2800.000 ms  n3 suspects n1, score 2.10
-  2800.000 ms  n3 suspects n5, score 2.10
-  2800.000 ms  n4 suspects n1, score 2.10
-  2800.000 ms  n4 suspects n5, score 2.10
-  2800.000 ms  n5 suspects n2, score 2.10
-  2800.000 ms  n5 suspects n3, score 2.10
-  2800.000 ms  n5 suspects n4, score 2.10
-  3800.000 ms  n1 marks n2 down
-  3800.000 ms  n1 marks n3 down
-  3800.000 ms  n1 marks n4 down
-  3800.000 ms  n2 marks n1 down
-  3800.000 ms  n2 marks n5 down
-  3800.000 ms  n3 marks n1 down
-  3800.000 ms  n3 marks n5 down
-  3800.000 ms  n4 marks n1 down
-  3800.000 ms  n4 marks n5 down
-  3800.000 ms  n5 marks n2 down
-  3800.000 ms  n5 marks n3 down
-  3800.000 ms  n5 marks n4 down
-  4101.100 ms  n2 lives in epoch 3
-  4101.300 ms  n3 lives in epoch 3
-  4101.300 ms  n4 lives in epoch 3
-  5700.400 ms  n2 learns that n3 does not hear it
-  5700.400 ms  n2 learns that n4 does not hear it
-  5700.400 ms  n3 learns that n2 does not hear it
-  5700.400 ms  n3 learns that n4 does not hear it
-  5700.400 ms  n4 learns that n2 does not hear it
-  5700.400 ms  n4 learns that n3 does not hear it
-  5700.400 ms  n2 hears n3 n4, n3 hears n2 n4, n4 hears n2 n3
-  5800.400 ms  n1 hears n2 n3 n4, n5 hears n2 n3 n4
-  5800.400 ms  n4 lives in epoch 2
-  5800.400 ms  n4 hears n1 n5
-  5800.400 ms  n2 lives in epoch 2
-  5800.400 ms  n2 hears n1 n5
-  5800.400 ms  n3 lives in epoch 2
-  5800.400 ms  n3 hears n1 n5
-  7000.950 ms  n5 has read its data from the other owners
-  7700.800 ms  n4 has read its data from the other owners
-  7700.800 ms  n2 has read its data from the other owners
-  7700.800 ms  n3 has read its data from the other owners
-  7802.450 ms  n1 lives in epoch 3
-  7802.650 ms  n2 lives in epoch 3
-  7802.650 ms  n3 lives in epoch 3
-  7802.650 ms  n4 lives in epoch 3
-  7802.650 ms  n5 lives in epoch 3
-  8700.550 ms  n2 add s2 4: done (quorum, 2 of 3) after 0.550 ms
+   300.200 ms  n5 hears n1 n2 n3 n4
+   300.200 ms  n1 learns that n5 does not hear it
+   300.200 ms  n2 learns that n5 does not hear it
+   300.200 ms  n3 learns that n5 does not hear it
+   300.200 ms  n4 learns that n5 does not hear it
+   300.400 ms  n1 hears n5, n2 hears n5, n3 hears n5, n4 hears n5
+   301.100 ms  n2 lives in epoch 2
+   301.300 ms  n1 lives in epoch 2
+   301.300 ms  n3 lives in epoch 2
+   301.300 ms  n4 lives in epoch 2
+   301.300 ms  n5 lives in epoch 2
+  3100.000 ms  n1 suspects n2, score 2.10
+  3100.000 ms  n1 suspects n3, score 2.10
+  3100.000 ms  n1 suspects n4, score 2.10
+  3100.000 ms  n2 suspects n1, score 2.10
+  3100.000 ms  n2 suspects n5, score 2.10
+  3100.000 ms  n3 suspects n1, score 2.10
+  3100.000 ms  n3 suspects n5, score 2.10
+  3100.000 ms  n4 suspects n1, score 2.10
+  3100.000 ms  n4 suspects n5, score 2.10
+  3100.000 ms  n5 suspects n2, score 2.10
+  3100.000 ms  n5 suspects n3, score 2.10
+  3100.000 ms  n5 suspects n4, score 2.10
+  4100.000 ms  n1 marks n2 down
+  4100.000 ms  n1 marks n3 down
+  4100.000 ms  n1 marks n4 down
+  4100.000 ms  n2 marks n1 down
+  4100.000 ms  n2 marks n5 down
+  4100.000 ms  n3 marks n1 down
+  4100.000 ms  n3 marks n5 down
+  4100.000 ms  n4 marks n1 down
+  4100.000 ms  n4 marks n5 down
+  4100.000 ms  n5 marks n2 down
+  4100.000 ms  n5 marks n3 down
+  4100.000 ms  n5 marks n4 down
+  4301.100 ms  n2 lives in epoch 3
+  4301.300 ms  n3 lives in epoch 3
+  4301.300 ms  n4 lives in epoch 3
+  6000.400 ms  n2 learns that n3 does not hear it
+  6000.400 ms  n2 learns that n4 does not hear it
+  6000.400 ms  n3 learns that n2 does not hear it
+  6000.400 ms  n3 learns that n4 does not hear it
+  6000.400 ms  n4 learns that n2 does not hear it
+  6000.400 ms  n4 learns that n3 does not hear it
+  6000.400 ms  n2 hears n3 n4, n3 hears n2 n4, n4 hears n2 n3
+  6100.400 ms  n1 hears n2 n3 n4, n5 hears n2 n3 n4
+  6100.400 ms  n4 lives in epoch 2
+  6100.400 ms  n4 hears n1 n5
+  6100.400 ms  n2 lives in epoch 2
+  6100.400 ms  n2 hears n1 n5
+  6100.400 ms  n3 lives in epoch 2
+  6100.400 ms  n3 hears n1 n5
+  6700.400 ms  n5 has read its data from the other owners
+  7001.100 ms  n4 has read its data from the other owners
+  7001.100 ms  n2 has read its data from the other owners
+  7001.100 ms  n3 has read its data from the other owners
+  7202.250 ms  n1 lives in epoch 3
+  7202.450 ms  n2 lives in epoch 3
+  7202.450 ms  n3 lives in epoch 3
+  7202.450 ms  n4 lives in epoch 3
+  7202.450 ms  n5 lives in epoch 3
+  9000.550 ms  n2 add s2 4: done (quorum, 2 of 3) after 0.550 ms

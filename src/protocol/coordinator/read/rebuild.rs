@@ -46,7 +46,8 @@ impl Read {
         let owners = ctx.owners(&self.client.key);
         owners.groups().iter().all(|group| {
             let ids = group.positions().map(|position| &owners.as_slice()[position]);
-            !Overlap::new(ctx.settings, ctx.routing, ids).may_hide_a_write(is_damaged)
+            let guarantees = ctx.keyspaces.guarantees_of(&self.client.key);
+            !Overlap::new(ctx.settings, ctx.routing, guarantees, ids).may_hide_a_write(is_damaged)
         })
     }
 

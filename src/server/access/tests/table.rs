@@ -79,6 +79,7 @@ const RPCS: &[(&str, &[u8], Need)] = &[
     ("/quorate.v1.Replication/GetFactor", b"", AnyUser),
     ("/quorate.v1.Replication/SetFactor", b"", Admin),
     ("/quorate.v1.Compaction/Compact", b"", Admin),
+    ("/quorate.v1.Founding/Init", b"", Admin),
     ("/quorate.v1.Peer/Link", b"", AnyUser),
 ];
 

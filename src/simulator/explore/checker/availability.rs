@@ -4,6 +4,7 @@ use super::{Checker, Claim, RECOVERY_US, VersionOrder};
 use crate::explore::active_faults::ActiveFaults;
 use crate::scenario::SentRequest;
 use crate::world::World;
+use quorate_api::keyspace::Keyspace;
 use quorate_api::{Failure, Level, Operation, Refused};
 use quorate_protocol::Health::Unheard;
 use quorate_strategies::NodeId;
@@ -85,6 +86,8 @@ impl Checker {
         let is_local = claim.level.is_local() && !self.config.locations.is_empty();
         let is_met =
             |level| Claim { level, ..claim }.is_met(world, owners, |it| is_healthy(&it), 0);
+        let own_r = Keyspace::of(&request.key, &cluster.keyspaces).and_then(|it| it.r);
+        let r = own_r.unwrap_or(world.replication_of(request.node).r);
         let is_enough = match request.operation {
             // A counter's owner is never replaced. While ranges move, both groups count.
             _ if self.members_change || self.has_one_attempt(&request.key) && writes => {
@@ -96,8 +99,7 @@ impl Checker {
             }
             // It may have to read first.
             Operation::Delete => {
-                is_met(claim.level)
-                    && is_met(if is_local { Level::LocalQuorum } else { cluster.replication.r })
+                is_met(claim.level) && is_met(if is_local { Level::LocalQuorum } else { r })
             }
             _ => is_met(claim.level),
         };
@@ -139,17 +141,18 @@ impl Checker {
     /// That takes force, W = 1, or a level that makes no fresh reads in this cluster.
     pub(super) fn is_left_behind(&self, world: &World, sent: &SentRequest) -> bool {
         let (claim, needed) = (self.claim(sent), self.needed(world, sent));
-        let mut replication = self.config.cluster.replication.clone();
-        let is_promised = world.factors.iter().all(|factor| {
-            replication.set_factor(factor);
-            let needed = claim.total(world, factor);
-            match sent.request.operation {
-                Operation::Get | Operation::GetNewest => {
-                    replication.fresh_read_quorum().is_some_and(|r| r <= needed)
+        let mut replication = self.replication(world, &sent.request.key);
+        let is_promised = !world.files.levels_differ()
+            && world.factors.iter().all(|factor| {
+                replication.set_factor(factor);
+                let needed = claim.total(world, factor);
+                match sent.request.operation {
+                    Operation::Get | Operation::GetNewest => {
+                        replication.fresh_read_quorum().is_some_and(|r| r <= needed)
+                    }
+                    _ => needed >= replication.needed(replication.w).max(2),
                 }
-                _ => needed >= replication.needed(replication.w).max(2),
-            }
-        });
+            });
         let removed = world.ids().filter(|id| world.has_removed(*id)).count();
         let node = sent.request.node;
         // A node that has left belongs to no data centre.
@@ -165,8 +168,14 @@ impl Checker {
 
     /// If most of the first members have lost their disks, they may take themselves for one.
     pub(super) fn may_be_a_new_cluster(&self, world: &World, node: NodeId) -> bool {
+        world.is_outdated(node) && self.may_fork(world)
+    }
+
+    /// Founders that look for their cluster must also have been cut off from its present members.
+    pub(super) fn may_fork(&self, world: &World) -> bool {
         let first: Vec<NodeId> = world.ids().take(self.config.members.into()).collect();
-        world.is_outdated(node) && 2 * self.data_loss.of(&first, 0).emptied > first.len()
+        (world.files.found.is_none() || world.may_have_forked)
+            && 2 * self.data_loss.of(&first, 0).emptied > first.len()
     }
 
     /// Whether the owners may differ only because some have pruned the context of a key already.
@@ -205,8 +214,8 @@ impl Checker {
             .filter_map(|id| world.node(id).filter(|node| node.is_bootstrapping()))
             .map(|node| BOOTSTRAP_US + node.counters().streamed_bytes * 1_000_000 / bytes_per_s)
             .fold(RECOVERY_US, u64::max);
-        // An empty node begins anew with each epoch.
-        let began_us = if recovery_us > RECOVERY_US { self.incarnations.newest.1 } else { 0 };
+        // An empty node begins anew when ranges move.
+        let began_us = if recovery_us > RECOVERY_US { world.moved_us } else { 0 };
         let quiet =
             self.fault_free_since_us.is_some_and(|us| us.max(began_us) + recovery_us <= sent.at_us);
         let state = world.node(request.node).map(|node| node.cluster_state());
@@ -218,7 +227,10 @@ impl Checker {
             && was_quick(world, sent)
             && self.is_healed()
             && self.deadlines.are_none()
-            && !world.ids().any(|id| self.may_be_a_new_cluster(world, id))
+            && !world.ids().any(|id| {
+                self.may_be_a_new_cluster(world, id)
+                    || world.is_seeking(id) && !world.has_removed(id)
+            })
             && is_member(world, request.node)
             && state.is_some_and(|state| state.next.is_none())
     }

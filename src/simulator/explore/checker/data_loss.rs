@@ -11,13 +11,15 @@ use std::collections::{BTreeMap, BTreeSet};
 /// For each node, the last time at which it may have lost data.
 #[derive(Debug)]
 pub struct DataLoss {
-    durability: Durability,
+    pub durability: Durability,
     /// The last loss that the node itself has not noticed.
     last_us: BTreeMap<NodeId, u64>,
     /// Those that have had such a loss. A new disk does not undo what they have voted since.
     ever: BTreeSet<NodeId>,
     /// When the node got an empty disk. In this case it first reads its data from the other owners.
     emptied_us: BTreeMap<NodeId, u64>,
+    /// Each time from an empty disk until it was filled. `u64::MAX`: it has not been.
+    gaps: Vec<(NodeId, u64, u64)>,
     /// Until when reads of the node's disk have failed.
     flaky_us: BTreeMap<NodeId, u64>,
     /// Nodes that an operator has forced to leave, and when he first asked for it.
@@ -31,6 +33,8 @@ pub struct DataLoss {
 pub struct Lost {
     pub unnoticed: usize,
     pub emptied: usize,
+    /// The most of those that were empty at the same time.
+    pub empty_at_once: usize,
     /// Unreadable copies that the others may have replaced. Only what nobody else had is lost so.
     pub rebuilt: usize,
 }
@@ -40,7 +44,8 @@ impl Lost {
     /// copy back if a majority of the `n` owners had one.
     pub fn left(self, copies: usize, n: usize) -> usize {
         let left = copies.saturating_sub(self.unnoticed + self.emptied);
-        let comes_back = self.unnoticed == 0 && left > 0 && left + 1 > n / 2;
+        let fewest = copies.saturating_sub(self.empty_at_once);
+        let comes_back = self.unnoticed == 0 && fewest > 0 && fewest + 1 > n / 2;
         if copies <= self.rebuilt {
             0
         } else if comes_back {
@@ -53,8 +58,8 @@ impl Lost {
 
 impl DataLoss {
     pub fn new(durability: Durability) -> Self {
-        let (last_us, ever, emptied_us, flaky_us, forced_us, given_up) = Default::default();
-        DataLoss { durability, last_us, ever, emptied_us, flaky_us, forced_us, given_up }
+        let (last_us, ever, emptied_us, gaps, flaky_us, forced_us, given_up) = Default::default();
+        DataLoss { durability, last_us, ever, emptied_us, gaps, flaky_us, forced_us, given_up }
     }
 
     pub fn apply(&mut self, now_us: u64, statement: &Statement) {
@@ -66,6 +71,7 @@ impl DataLoss {
             Statement::Start { node, .. } => {
                 self.last_us.remove(&node);
                 self.emptied_us.insert(node, now_us);
+                self.gaps.push((node, now_us, u64::MAX));
             }
             // A corrupted disk may lose data at any time until it is replaced.
             Statement::Disk { node, fault: DiskFault::Rot } => self.lost(node, u64::MAX),
@@ -79,6 +85,10 @@ impl DataLoss {
             }
             _ => {}
         }
+    }
+
+    pub fn refilled(&mut self, node: NodeId, now_us: u64) {
+        self.gaps.iter_mut().filter(|it| it.0 == node).for_each(|it| it.2 = it.2.min(now_us));
     }
 
     /// Notes the forced leavers that are still members, and may seem lost.
@@ -131,7 +141,11 @@ impl DataLoss {
         };
         let given_up = nodes.iter().filter(|node| self.given_up.contains(node)).count();
         let unnoticed = count(&self.last_us) + given_up;
-        Lost { unnoticed, emptied: count(&self.emptied_us), rebuilt: 0 }
+        let gaps = || self.gaps.iter().filter(|it| it.1 >= since_us);
+        let is_empty = |node, us| gaps().any(|it| it.0 == node && (it.1..=it.2).contains(&us));
+        let empty_at = |us| nodes.iter().filter(|node| is_empty(**node, us)).count();
+        let empty_at_once = gaps().map(|it| empty_at(it.1)).max().unwrap_or(0);
+        Lost { unnoticed, emptied: count(&self.emptied_us), empty_at_once, rebuilt: 0 }
     }
 
     /// The same for a key that is not linearizable. Fewer of its copies are rebuilt than a write
@@ -188,7 +202,9 @@ mod tests {
 
     #[test]
     fn an_emptied_disk_gets_back_what_a_majority_had() {
-        let lost = |unnoticed, emptied| Lost { unnoticed, emptied, rebuilt: 0 };
+        let lost =
+            |unnoticed, emptied| Lost { unnoticed, emptied, empty_at_once: emptied, rebuilt: 0 };
+        assert_eq!(Lost { empty_at_once: 1, ..lost(0, 3) }.left(2, 3), 2);
         assert_eq!(lost(0, 1).left(2, 3), 2);
         assert_eq!(lost(0, 2).left(2, 3), 0);
         assert_eq!(lost(0, 1).left(1, 3), 0);
@@ -219,7 +235,10 @@ mod tests {
         let options = StartOptions { empty: true, epoch: None };
         data_loss.apply(20, &Statement::Start { node: ONE, options });
         assert_eq!(data_loss.of(&[ONE, NodeId(2)], 1_000), Lost::default());
-        assert_eq!(data_loss.of(&[ONE, NodeId(2)], 15), Lost { emptied: 1, ..Lost::default() });
+        assert_eq!(
+            data_loss.of(&[ONE, NodeId(2)], 15),
+            Lost { emptied: 1, empty_at_once: 1, ..Lost::default() }
+        );
         assert!(data_loss.since(ONE, 20));
     }
 }

@@ -20,8 +20,6 @@ pub struct Incarnations {
     skewed: BTreeSet<NodeId>,
     /// Whether a node with a new disk has used an old incarnation again.
     pub repeated: bool,
-    /// The latest epoch, and when it was first seen.
-    pub newest: (u64, u64),
 }
 
 #[derive(Debug)]
@@ -43,7 +41,9 @@ impl Incarnations {
             Statement::Crash { node, how } if data_loss.loses(how) => {
                 self.lost_data.insert(node);
             }
-            Statement::Start { node, options } => drop(self.started.insert(node, options.empty)),
+            Statement::Start { node, options } => {
+                *self.started.entry(node).or_default() |= options.empty
+            }
             Statement::ClockOffset { node, .. } => drop(self.skewed.insert(node)),
             _ => {}
         }
@@ -59,9 +59,6 @@ impl Incarnations {
             }
             let Some(now) = world.now_of(id) else { continue };
             let header = node.header(id, now, 0);
-            if header.epoch > self.newest.0 {
-                self.newest = (header.epoch, world.now_us());
-            }
             let gossip = world.ids().map(|peer| (peer, node.known_version(peer))).collect();
             let incarnation =
                 Incarnation { boot, epoch: header.epoch, clock: header.clock, gossip };

@@ -13,7 +13,8 @@ pub enum Invariant {
     /// handed back. Nor is it checked for what removed nodes can answer among themselves.
     ///
     /// The levels of data centres are counted in each of them. Across a change of the replication
-    /// factor, a level keeps its guarantee, unless an owner may also have lost data.
+    /// factor, a level keeps its guarantee, unless an owner may also have lost data unnoticed.
+    /// Disks that are emptied and refilled one at a time count as one.
     ///
     /// For a register, the read may return a later write instead. A sibling may be missing if a
     /// write that had seen it has replaced it. The value of a counter must be between the sum of
@@ -84,7 +85,8 @@ pub enum Invariant {
     /// context that is being pruned. They are not compared while nodes take themselves for a
     /// new cluster.
     Convergence,
-    /// In a healed cluster all queues become empty, and no prefix stays fenced.
+    /// In a healed cluster all queues become empty, and every search for the cluster, rebuild, move
+    /// and creation of a keyspace ends.
     Quiescence,
     /// A node starts unless its disk is corrupted.
     Recovery,

@@ -2,11 +2,13 @@
 
 use super::{Checker, Invariant, VersionOrder, Violation};
 use crate::scenario::SentRequest;
-use crate::world::World;
+use crate::world::{Setting, World};
 use bytes::Bytes;
 use quorate_api::keyspace::Keyspace;
-use quorate_api::{Operation, Outcome, Reply};
+use quorate_api::{Level, Operation, Outcome, Reply};
+use quorate_config::Replication;
 use quorate_protocol::{ClientTag, storage};
+use quorate_strategies::NodeId;
 use quorate_strategies::conflict::{Attempt, Resolver};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,6 +25,10 @@ pub struct Keyspaces {
     latest: (u64, u64),
     /// Keys that nodes with lost disks may have written as a new cluster without the keyspace.
     pub forked: BTreeSet<Bytes>,
+    /// Keys that were restored when their tombstones may have been removed.
+    pub revived: BTreeSet<Bytes>,
+    /// The levels of nodes whose files have changed.
+    pub edited: BTreeMap<NodeId, Replication>,
 }
 
 impl Keyspaces {
@@ -34,7 +40,7 @@ impl Keyspaces {
     }
 
     pub fn is_forked(&self, key: &[u8]) -> bool {
-        self.forked.contains(key)
+        self.forked.contains(key) || self.revived.contains(key)
     }
 }
 
@@ -68,6 +74,44 @@ impl Checker {
     pub(super) fn in_keyspace(&self, sent: &SentRequest) -> SentRequest {
         let sent = sent.clone();
         SentRequest { request: sent.request.in_keyspace(&self.config.cluster.keyspaces), ..sent }
+    }
+
+    /// The levels on which a key's clients may rely.
+    pub(super) fn replication(&self, world: &World, key: &[u8]) -> Replication {
+        let mut levels = self.config.cluster.replication.clone();
+        // No node need have heard of another's.
+        if world.files.levels_differ() {
+            (levels.r, levels.w) = (Level::Quorum, Level::Quorum);
+        }
+        if let Some(own) = Keyspace::of(key, &self.config.cluster.keyspaces) {
+            (levels.r, levels.w) = (own.r.unwrap_or(levels.r), own.w.unwrap_or(levels.w));
+        }
+        levels
+    }
+
+    pub(super) fn follow_files(&mut self, world: &World) {
+        for edit in &world.files.applied {
+            match edit.setting {
+                Setting::Sync(weaker) => self.data_loss.durability = weaker,
+                Setting::R(_) | Setting::W(_) => {
+                    self.keyspaces
+                        .edited
+                        .insert(edit.node, world.replication_of(edit.node).clone());
+                }
+                Setting::Keyspace(_) => self.members_change = true,
+            }
+        }
+    }
+
+    /// A restore merges versions that were read before, so no later read may notice it. That ends
+    /// once tombstones are removed.
+    pub(super) fn restore_sent(&mut self, sent: &SentRequest) {
+        let (key, timing) = (&sent.request.key, &self.config.cluster.timing);
+        self.read_at_all.remove(key);
+        let is_late = sent.at_us + self.timeouts.of(sent) > u64::from(timing.grace_ms()) * 1_000;
+        if is_late && !self.is_linearizable(sent) {
+            self.keyspaces.revived.insert(key.clone());
+        }
     }
 
     /// The keys of a new keyspace begin a new history, with the requests that are still open. So a
@@ -110,6 +154,11 @@ impl Checker {
     }
 
     pub(super) fn note_fences(&mut self, world: &World) {
+        let waiting =
+            world.ids().filter(|id| world.node(*id).is_some_and(|it| it.awaits_keyspaces()));
+        for keyspace in waiting.flat_map(|id| world.files.declared(id)) {
+            self.keyspaces.fenced_us.insert(keyspace.prefix.clone(), world.now_us());
+        }
         for node in world.ids().filter_map(|id| world.node(id)) {
             let Some(creation) = node.agreement().and_then(|it| it.creation.as_ref()) else {
                 continue;
@@ -134,14 +183,16 @@ impl Checker {
             + 2 * self.timeouts.write_us.max(FENCE_US);
         let members = world.ids().filter(|id| !world.has_removed(*id));
         let nodes = Vec::from_iter(members.filter_map(|id| world.node(id)));
-        let can_decide = world.now_us() > due_us && nodes.iter().all(|it| it.is_ready());
+        let can_decide = world.now_us() > due_us
+            && !world.ids().any(|id| world.is_seeking(id))
+            && nodes.iter().all(|it| it.is_ready());
         if can_decide && nodes.iter().any(|it| it.is_creating_keyspace()) {
             return Err(Violation::new(Invariant::Quiescence, "a prefix is still fenced".into()));
         }
         Ok(())
     }
 
-    /// Whether a key cannot be checked, because it was used both with and without its keyspace.
+    /// Whether a key cannot be checked, because a second cluster has used it.
     /// That is a violation, unless most founding members have lost their disks.
     pub(super) fn has_two_keyspaces(
         &mut self,
@@ -154,11 +205,11 @@ impl Checker {
         let known = world.node(node).map(|it| it.shared_settings().keyspaces.to_vec());
         let own = Keyspace::of(key, known.as_deref().unwrap_or_default());
         let differs = own != Keyspace::of(key, world.keyspaces());
-        let founders = Vec::from_iter(world.ids().take(self.config.members.into()));
-        let may_fork = 2 * self.data_loss.of(&founders, 0).emptied > founders.len();
+        let is_apart = differs && (self.may_fork(world) || self.is_left_behind(world, sent))
+            || self.is_linearizable(sent) && self.may_be_a_new_cluster(world, node);
         match reply {
             Reply::Failed(failure) if failure.outcome() == Outcome::NotDone => {}
-            _ if differs && (may_fork || self.is_left_behind(world, sent)) => {
+            _ if is_apart => {
                 self.keyspaces.forked.insert(key.clone());
             }
             Reply::Written { .. } if differs => {
@@ -167,7 +218,11 @@ impl Checker {
             }
             _ => {}
         }
-        if self.keyspaces.is_forked(key) {
+        let forked =
+            self.keyspaces.forked.contains(key).then_some("a second cluster has used the key");
+        let revived =
+            self.keyspaces.revived.contains(key).then_some("restored after the tombstone grace");
+        if !self.tally.is_due("replies", forked.or(revived)) {
             self.forget(|it| it == &key[..]);
         }
         Ok(self.keyspaces.is_forked(key))

@@ -3,7 +3,10 @@
 //! A change keeps the meaning of a level: what a majority has acknowledged is on a majority of the
 //! new replicas. This does not use the protocol's own quorum code.
 
+use super::Checker;
 use super::data_loss::{DataLoss, Lost};
+use super::history::LowerBound;
+use crate::scenario::SentRequest;
 use crate::world::World;
 use quorate_api::Level;
 use quorate_api::factor::Factor;
@@ -31,6 +34,39 @@ pub fn meet(
     }
     let lost = |at: Option<&str>, n| data_loss.within(world, owners, since_us, (at, n));
     Some(claims.get(&earlier)?.meets(*claims.get(&later)?, world, since_us, lost))
+}
+
+impl Checker {
+    /// Whether a read must ask one of the `owners` that have an earlier version.
+    pub(super) fn must_meet(
+        &self,
+        world: &World,
+        read: &SentRequest,
+        owners: &[NodeId],
+        earlier: &LowerBound,
+    ) -> bool {
+        let loss = &self.data_loss;
+        let (key, since_us) = (&read.request.key, earlier.since_us);
+        let (n, replication) = (world.owners(key).len(), self.replication(world, key));
+        let left = loss.with_rebuilds(owners, since_us, &replication).left(earlier.copies, n);
+        let by_level = meet(world, (&self.claims, loss, owners), (earlier.tag, since_us), read.tag);
+        earlier.copies > 0 && by_level.unwrap_or(left + self.needed(world, read) > n)
+    }
+
+    /// Counts a read whose level promises the latest acknowledged write.
+    pub(super) fn count_read(&mut self, world: &World, read: &SentRequest, is_settled: bool) {
+        let Some(history) = self.keys.get(&read.request.key) else { return };
+        let latest = history.lower_bounds.iter().rfind(|it| it.write.is_some());
+        let Some(latest) = latest.filter(|it| is_settled && self.must_meet(world, read, &[], it))
+        else {
+            return;
+        };
+        let excuse = match self.must_meet(world, read, &history.owners, latest) {
+            false => Some("too many owners may have lost the write"),
+            true => self.is_left_behind(world, read).then_some("asked a removed or forked node"),
+        };
+        self.tally.is_due("fresh reads", excuse);
+    }
 }
 
 impl Claim {
@@ -76,11 +112,12 @@ impl Claim {
         since_us: u64,
         lost: impl Fn(Option<&str>, usize) -> Lost,
     ) -> bool {
-        // New replicas may have copied from the one that has lost the write.
-        if world.resized_us >= Some(since_us) && lost(None, Factor::MAX) != Lost::default() {
+        // New replicas may have copied from the one that has lost the write without noticing.
+        let Lost { unnoticed, rebuilt, .. } = lost(None, Factor::MAX);
+        if world.resized_us >= Some(since_us) && unnoticed + rebuilt > 0 {
             return false;
         }
-        world.factors.iter().all(|factor| {
+        world.factors_since(since_us).all(|factor| {
             let (n, each) = (factor.total(), factor.data_centers());
             let overlap_in = |(center, n): (&String, &usize)| {
                 let left = lost(Some(center), *n).left(self.within(world, center, *n), *n);

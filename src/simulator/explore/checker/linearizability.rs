@@ -3,6 +3,7 @@
 use super::atomics::{self, Calls, Skew};
 use super::data_loss::{DataLoss, Lost};
 use super::invariant::{Invariant, Violation};
+use crate::explore::coverage::Tally;
 use crate::scenario::SentRequest;
 use crate::world::World;
 use bytes::Bytes;
@@ -17,6 +18,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The most states that the search for a linearization visits for each key. A key that needs more
 /// counts as correct. Most need far fewer.
 const BUDGET: usize = 100_000;
+
+const CHECK: &str = "histories of linearizable keys";
+const UNDECIDED: &str = "too many orders to search";
 
 /// The operations of each linearizable key.
 #[derive(Default)]
@@ -41,6 +45,8 @@ struct KeyHistory {
     owners: BTreeSet<NodeId>,
     /// The most owners that had an empty disk at the same time.
     emptied: usize,
+    /// When the first of them got it.
+    emptied_us: Option<u64>,
 }
 
 impl KeyHistory {
@@ -62,7 +68,7 @@ impl KeyHistory {
             api::Operation::Increment(by) => return Action::Increment(*by),
             api::Operation::Put { value, .. } => checker_value(value),
             api::Operation::Scan(_) | api::Operation::Restore(_) => {
-                unreachable!("a scan is checked as gets, and scripts have no restores")
+                unreachable!("a scan is checked as gets, and a restore must change nothing")
             }
             api::Operation::Delete => Value::NOTHING,
         };
@@ -87,6 +93,13 @@ fn checker_value(value: &Bytes) -> Value {
 impl Histories {
     pub fn keys(&self) -> impl Iterator<Item = &Bytes> {
         self.keys.keys()
+    }
+
+    /// Whether proposals for a key with this prefix may have competed since then.
+    pub fn were_busy(&self, prefix: &[u8], since_us: u64) -> bool {
+        let under = self.keys.iter().filter(|(key, _)| key.starts_with(prefix));
+        let mut all = under.flat_map(|(_, history)| &history.operations);
+        all.any(|it| it.outcome == Outcome::Unknown || it.ended_us >= since_us)
     }
 
     pub fn forget(&mut self, is_gone: impl Fn(&[u8]) -> bool) {
@@ -168,6 +181,7 @@ impl Histories {
         for (key, history) in &mut self.keys {
             let lacks = |id: &NodeId| *id == node || world.node(*id).is_none_or(|it| it.lacks(key));
             let lacking: Vec<NodeId> = history.owners.iter().copied().filter(lacks).collect();
+            history.emptied_us.get_or_insert(world.now_us());
             history.emptied = history.emptied.max(data_loss.of(&lacking, 0).emptied);
         }
     }
@@ -179,19 +193,24 @@ impl Histories {
         world: &World,
         data_loss: &DataLoss,
         marks: &mut BTreeSet<&'static str>,
+        tally: &mut Tally,
     ) -> Result<(), Violation> {
         self.note_owners(world);
         for (key, history) in &self.keys {
             let owners: Vec<NodeId> = history.owners.iter().copied().collect();
-            let lost =
-                Lost { emptied: history.emptied, unnoticed: data_loss.ever(&owners), rebuilt: 0 };
-            let mut sizes = world.factors.iter().map(|factor| factor.total());
+            let (emptied, unnoticed) = (history.emptied, data_loss.ever(&owners));
+            let lost = Lost { emptied, empty_at_once: emptied, unnoticed, rebuilt: 0 };
+            let mut sizes =
+                world.factors_since(history.emptied_us.unwrap_or(0)).map(|factor| factor.total());
             if sizes.any(|n| lost.left(n / 2 + 1, n) <= n / 2) {
+                tally.is_due(CHECK, Some("a majority of the owners may lack a vote"));
                 continue;
             }
             let ttl_ms = Keyspace::of(key, world.keyspaces()).and_then(|it| it.ttl_ms);
             if ttl_ms.is_some() || !history.calls.are_plain() {
-                marks.insert(match history.calls.judge(ttl_ms) {
+                let verdict = history.calls.judge(ttl_ms);
+                tally.is_due(CHECK, (verdict == atomics::Verdict::Undecided).then_some(UNDECIDED));
+                marks.insert(match verdict {
                     atomics::Verdict::Linearizable => "atomic operations or expiry were verified",
                     atomics::Verdict::Undecided => "atomic operations had too many orders to check",
                     atomics::Verdict::Violated(why) => {
@@ -204,7 +223,9 @@ impl Histories {
             // The reads of a scan are added when its reply comes.
             let mut operations = history.operations.clone();
             operations.sort_by_key(|operation| operation.invoked_us);
-            if let Verdict::Violated(found) = judge(&operations, BUDGET) {
+            let verdict = judge(&operations, BUDGET);
+            tally.is_due(CHECK, matches!(verdict, Verdict::Undecided).then_some(UNDECIDED));
+            if let Verdict::Violated(found) = verdict {
                 let names =
                     Names { value: &|value| history.name(value), time: &|us| us.to_string() };
                 let (key, timeline) = (String::from_utf8_lossy(key), found.timeline(&names));

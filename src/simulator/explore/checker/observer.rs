@@ -74,7 +74,8 @@ impl Checker {
 }
 
 impl Observer for Checker {
-    fn on_request(&mut self, _world: &World, sent: &SentRequest) -> Result<(), String> {
+    fn on_request(&mut self, world: &World, sent: &SentRequest) -> Result<(), String> {
+        self.follow_files(world);
         self.request_sent(sent);
         Ok(())
     }
@@ -86,6 +87,15 @@ impl Observer for Checker {
         sent: Option<&SentRequest>,
     ) -> Result<(), String> {
         self.marks.extend(mark(output));
+        match *output {
+            SimOutput::Event { event: Event::TooLarge { .. }, .. } => self.has_oversized_key = true,
+            SimOutput::Event { event: Event::Bootstrapped, node }
+                if world.is_in_latest_epoch(node) && !world.has_removed(node) =>
+            {
+                self.data_loss.refilled(node, world.now_us())
+            }
+            _ => {}
+        }
         let SimOutput::Reply { tag, reply, .. } = output else { return Ok(()) };
         let checked = self.replied(world, sent, *tag, reply);
         self.stop(checked)
@@ -100,15 +110,23 @@ impl Observer for Checker {
         self.stop(checked)
     }
 
+    fn waits(&self, world: &World) -> bool {
+        self.awaits_progress(world)
+    }
+
     fn on_end(&mut self, world: &World) -> Result<(), String> {
+        self.note_end(world);
         let state = self.check_state(world).and_then(|()| self.check_summaries(world));
-        let state = state.and_then(|()| self.check_fences(world));
-        let checked =
-            state.and_then(|()| self.linearizable.judge(world, &self.data_loss, &mut self.marks));
+        let state = state.and_then(|()| self.check_progress(world));
+        let checked = state.and_then(|()| {
+            self.linearizable.judge(world, &self.synced_loss, &mut self.marks, &mut self.tally)
+        });
         self.stop(checked)
     }
 
     fn on_statement(&mut self, world: &World, statement: &Statement) -> Result<(), String> {
+        self.follow_files(world);
+        self.note_statement(world, statement);
         for (key, history) in &mut self.keys {
             history.note_owners(world.owners(key));
         }
@@ -117,7 +135,7 @@ impl Observer for Checker {
         }
         self.linearizable.note_owners(world);
         self.linearizable.skew.note(world);
-        let mut checked = self.check_state(world);
+        let mut checked = self.check_state(world).and_then(|()| self.check_fences(world));
         if let (Ok(()), Statement::Expect(Expect::Agree { key })) = (&checked, statement) {
             checked = self.check_agreement(world, key);
         }

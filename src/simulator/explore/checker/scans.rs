@@ -37,14 +37,21 @@ impl Checker {
         };
         let page = match Page::of_reply(reply.clone()) {
             Ok(page) => page,
-            // As for gets, nothing is promised while proposals compete.
-            Err(_) if self.linearizable.keys().next().is_some() => return Ok(()),
-            Err(failure) => return self.failed(world, sent, &failure),
+            Err(failure) => {
+                // As for gets, nothing is promised while proposals compete.
+                let is_busy = self.linearizable.were_busy(&scan.prefix, sent.at_us);
+                let checked = self.failed(world, sent, &failure);
+                let excuse = (is_busy && checked.is_err()).then_some("proposals may have competed");
+                return if self.tally.is_due("failed scans", excuse) { checked } else { Ok(()) };
+            }
         };
         let (after, end) = bounds(world, &sent.request.key, scan, &page)
             .ok_or_else(|| wrong("a cursor that does not advance"))?;
         let known = self.keys.keys().chain(self.linearizable.keys());
-        let known = known.chain(self.sets.keys()).chain(&self.keyspaces.forked);
+        let known = known
+            .chain(self.sets.keys())
+            .chain(&self.keyspaces.forked)
+            .chain(&self.keyspaces.revived);
         let covered: BTreeMap<Bytes, Bytes> = known
             .map(|key| (world.storage_key(key), key.clone()))
             .filter(|(place, key)| after < *place && *place <= end && key.starts_with(&scan.prefix))

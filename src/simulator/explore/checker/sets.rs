@@ -17,6 +17,8 @@ pub struct SetHistory {
     writes: BTreeMap<ClientTag, Write>,
     /// The latest read that has returned each context.
     reads: BTreeMap<Bytes, View>,
+    /// The token of each change without a context, and its added elements. It covers no others.
+    own_tokens: BTreeMap<Bytes, Vec<String>>,
     /// Every element that was ever added.
     elements: BTreeSet<String>,
     pub owners: BTreeSet<NodeId>,
@@ -76,7 +78,10 @@ impl Checker {
         let history = self.sets.entry(key.clone()).or_default();
         history.owners.extend(world.ids().filter(|id| sloppy || world.owners(key).contains(id)));
         match reply {
-            Reply::Written { stand_ins, .. } => {
+            Reply::Written { stand_ins, context } => {
+                if let (Operation::Set(change), None) = (&sent.request.operation, &sent.context) {
+                    history.own_tokens.insert(context.clone(), change.add.clone());
+                }
                 let copies = needed.saturating_sub(if sloppy { *stand_ins as usize } else { 0 });
                 let write = history.writes.entry(sent.tag);
                 write.and_modify(|it| it.acknowledged = Some((world.now_us(), copies)));
@@ -108,8 +113,8 @@ impl Checker {
     fn set_writes(&self, world: &World, key: &Bytes, view: View) -> Vec<SetOperation> {
         let (history, n) = (&self.sets[key], world.owners(key).len());
         let owners = Vec::from_iter(history.owners.iter().copied());
+        let replication = &self.replication(world, key);
         let meets = |write: &Write, View { tag, replicas, .. }: View| {
-            let replication = &self.config.cluster.replication;
             let lost = self.data_loss.with_rebuilds(&owners, write.sent.at_us, replication);
             let known = (&self.claims, &self.data_loss, &owners[..]);
             let by_level =
@@ -132,7 +137,8 @@ impl Checker {
             };
             let is_met = meets(write, view);
             added.iter().for_each(|it| push(SetAction::Add(value(it)), write.sent.at_us, is_met));
-            for element in removed {
+            let covered = write.sent.context.as_ref().and_then(|it| history.own_tokens.get(it));
+            for element in removed.iter().filter(|it| covered.is_none_or(|own| own.contains(it))) {
                 let mut adds = history.writes.values().filter(|it| {
                     let operation = &it.sent.request.operation;
                     matches!(operation, Operation::Set(it) if it.add.contains(element))

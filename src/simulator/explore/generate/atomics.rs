@@ -2,24 +2,21 @@
 
 use super::Generator;
 use crate::WALL_START_US;
-use crate::config::Config;
 use crate::scenario::atomic::CONDITIONS;
 use crate::scenario::{ClientRequest, Statement};
 use bytes::Bytes;
 use quorate_api::Operation;
 use quorate_api::atomic::{Atomic, Condition, Expiry, Update};
 
-const KEY: &str = "k1a";
-
 impl Generator {
-    pub fn add_atomics(&mut self, config: &Config) {
-        if !config.cluster.is_linearizable(KEY.as_bytes()) || !self.chance(75) {
+    pub fn add_atomics(&mut self, key: &str) {
+        if !self.chance(75) {
             return;
         }
         let kinds: [fn(&mut Self) -> Atomic; 3] = [Self::addition, Self::lease, Self::any_atomic];
         let (draw, burst) = (self.pick(&kinds), self.pick(&[1, 2, 4]));
         for statement in std::mem::take(&mut self.body) {
-            let is_request = matches!(statement, Statement::Request(_));
+            let is_request = super::is_plain_request(&statement);
             self.body.push(statement);
             if !is_request || !self.chance(60) {
                 continue;
@@ -28,7 +25,7 @@ impl Generator {
             let node = self.node();
             for _ in 0..self.range(1..=burst) {
                 let operation = if self.chance(20) { Operation::Get } else { draw(self).into() };
-                let mut request = ClientRequest::new(node, KEY, operation);
+                let mut request = ClientRequest::new(node, key.to_string(), operation);
                 request.timeout_ms = self.chance(10).then(|| self.pick(&[5, 50, 500]));
                 request.background = true;
                 self.body.push(Statement::Request(request));

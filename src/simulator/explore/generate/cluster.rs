@@ -68,7 +68,7 @@ impl Generator {
         }
         self.conflict(shape, n, &mut set);
         let sync = if self.chance(30) { self.pick(&["interval", "never", "memory"]) } else { "" };
-        if !sync.is_empty() && !shape.linearizable {
+        if !sync.is_empty() {
             set("sync", sync);
         }
         if self.chance(30) {
@@ -76,7 +76,7 @@ impl Generator {
         }
         if shape.linearizable {
             set("linearizable", "k");
-        } else if self.chance(20) && ["", "memory"].contains(&sync) {
+        } else if self.chance(20) {
             set("linearizable", "k1");
         }
         if self.chance(30) {
@@ -100,23 +100,18 @@ impl Generator {
         self.links(&mut set);
         self.repair(&mut set);
         let setup = self.maybe_located(Setup(pairs), seed, shape);
-        self.maybe_removing(setup)
+        self.maybe_operated(setup, shape)
     }
 
     fn repair(&mut self, set: &mut impl FnMut(&str, &str)) {
+        if self.faults.contains(&Fault::Members) && self.chance(25) {
+            set("remove_failed", "6s");
+        }
         if self.chance(40) {
             set("repair", "merkle");
             set("repair.depth", self.pick(&["1", "6"]));
             set("repair.interval_ms", self.pick(&["50", "500"]));
         }
-    }
-
-    fn maybe_removing(&mut self, setup: Setup) -> Setup {
-        let mut with = setup.clone();
-        with.0.push(("remove_failed".to_string(), "6s".to_string()));
-        // Not every quorum allows it.
-        let removes = self.faults.contains(&Fault::Members) && self.chance(25);
-        if removes && with.config().is_ok() { with } else { setup }
     }
 
     fn conflict(&mut self, shape: &ScenarioOptions, n: usize, set: &mut impl FnMut(&str, &str)) {

@@ -82,20 +82,23 @@ impl Generator {
     pub fn write(&mut self) -> Operation {
         self.requests += 1;
         if !self.counts {
-            let mut operation = put(format!("v{}", self.requests));
-            if let Operation::Put { ttl_ms, .. } = &mut operation
-                && self.chance(self.ttl_share)
-            {
-                *ttl_ms = Some(self.log_uniform(10, 30_000));
-            }
-            return operation;
+            return self.maybe_expiring(put(format!("v{}", self.requests)));
         }
         let amount = self.range(1..=9) as i64;
         let shrinks = !self.grows_only && self.chance(30);
         Operation::Increment(if shrinks { -amount } else { amount })
     }
 
-    fn level(&mut self) -> Option<Level> {
+    pub fn maybe_expiring(&mut self, mut operation: Operation) -> Operation {
+        if let Operation::Put { ttl_ms, .. } = &mut operation
+            && self.chance(self.ttl_share)
+        {
+            *ttl_ms = Some(self.log_uniform(10, 30_000));
+        }
+        operation
+    }
+
+    pub fn level(&mut self) -> Option<Level> {
         if !self.locations.is_empty() && self.chance(self.level_share) {
             return Some(self.pick(&[Level::LocalOne, Level::LocalQuorum, Level::EachQuorum]));
         }

@@ -1,0 +1,59 @@
+//! The guarantees of a running cluster, and what a change would take from them.
+
+use super::say;
+use quorate_api::cluster::CLUSTER_STATE;
+use quorate_api::factor::Factor;
+use quorate_api::guarantees::{self, Defaults, Guarantees};
+use quorate_api::keyspace::Keyspace;
+use quorate_client::Client;
+use quorate_strategies::{Member, NodeId};
+
+/// All that the guarantees depend on.
+#[derive(Clone)]
+pub struct Basis {
+    pub keyspaces: Vec<Keyspace>,
+    pub factor: Factor,
+    members: Vec<Member>,
+    defaults: Vec<Defaults>,
+}
+
+impl Basis {
+    /// From the members that answer. None: one is of a release that does not tell its defaults.
+    pub async fn of(client: &Client) -> Option<Basis> {
+        // It waits for a new cluster to agree.
+        let keyspaces = client.keyspaces().await.ok()?;
+        let all = client.describe_all().await;
+        let answers = || all.nodes.iter().flat_map(|it| &it.1);
+        let view = &answers().max_by_key(|it| it.status.epoch)?.status;
+        let members = view
+            .members
+            .iter()
+            .map(|it| Member { data_center: it.data_center.clone(), ..Member::new(NodeId(it.id)) });
+        let defaults = answers().map(|it| it.hello.node.as_ref().map(|node| node.defaults));
+        Some(Basis {
+            keyspaces,
+            factor: all.require(CLUSTER_STATE).ok()?.settings.factor(),
+            members: members.collect(),
+            defaults: defaults.collect::<Option<_>>()?,
+        })
+    }
+
+    pub fn guarantees(&self) -> Vec<Guarantees> {
+        let mut all = guarantees::of(&self.keyspaces, &self.factor, &self.members, &self.defaults);
+        let has_default = self.keyspaces.iter().all(|it| !it.prefix.is_empty());
+        all.retain(|it| has_default || it.keyspace.is_some());
+        all
+    }
+}
+
+/// What a change would weaken.
+pub async fn weakened_by(client: &Client, change: impl FnOnce(&mut Basis)) -> Vec<String> {
+    let Some(before) = Basis::of(client).await else { return Vec::new() };
+    let mut after = before.clone();
+    change(&mut after);
+    guarantees::weakened(&before.guarantees(), &after.guarantees())
+}
+
+pub fn warn(sentences: &[String]) {
+    sentences.iter().for_each(|it| say(format!("warning: {it}")));
+}

@@ -1,0 +1,52 @@
+//! Builds the protocol's node from the node file and from what the data folder knows of its
+//! cluster. Where the two differ, the folder decides.
+
+use super::ServeError;
+use super::identity::Identity;
+use super::layout::{self, Layout};
+use quorate_api::cluster::supported_features;
+use quorate_config::NodeSetup;
+use quorate_protocol::{Effect, Node, Now, Settings, Setup};
+
+/// What the engine holds at the start.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Data {
+    Whole,
+    /// Acknowledged writes may have counted on what it lacks.
+    Lost,
+    /// The node has never run.
+    Unused,
+}
+
+pub fn settings(config: &NodeSetup, identity: &Identity) -> Result<Settings, ServeError> {
+    let boot = identity.boot();
+    let mut settings = Settings::from_config(config, boot.actor ^ boot.incarnation);
+    identity.apply(&mut settings)?;
+    Ok(settings)
+}
+
+pub fn fingerprint(config: &NodeSetup, identity: &Identity) -> u64 {
+    identity.fingerprint().unwrap_or_else(|| layout::fingerprint(config, identity.founding()))
+}
+
+/// The node, with its first effects.
+pub fn node(
+    config: &NodeSetup,
+    identity: &Identity,
+    settings: Settings,
+    data: Data,
+    now: Now,
+) -> Result<(Node, Vec<Effect>), ServeError> {
+    let (setup, mut effects) = (Setup::new(settings, config.extras.cluster.clone()), Vec::new());
+    let mut node = Node::from_setup(setup, None, identity.boot(), now, &mut effects)?;
+    node.follows(identity.starts());
+    node.found_keyspaces(&identity.founding().keyspaces);
+    node.negotiate(supported_features(), fingerprint(config, identity), identity.agreement());
+    node.declare_keyspaces(Layout::of(config).shared.all_keyspaces(), config.cluster.suits_paxos());
+    match data {
+        Data::Whole => {}
+        Data::Lost => node.bootstrap(now, &mut effects),
+        Data::Unused => node.bootstrap_at_once(now, &mut effects),
+    }
+    Ok((node, effects))
+}

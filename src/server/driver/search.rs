@@ -1,0 +1,135 @@
+//! The driver of a node that has no cluster yet.
+//!
+//! Its protocol node is that of the file, and serves only to describe it. That node takes no step
+//! and has no link. When the search ends, another one is built in its place.
+
+use super::{Driver, State};
+use crate::assembly::{self, Data};
+use crate::founding::Sighting;
+use crate::{ServeError, origin};
+use quorate_api::Header;
+use quorate_api::cluster::Hello;
+use quorate_config::{Found, NodeSetup};
+use quorate_protocol::founding::{Seeker, Start, Wait};
+use quorate_protocol::{Input, Settings};
+use std::io;
+
+pub const SEEKING: &str = "this node has an empty folder, and has not found or founded its \
+                           cluster yet; see `quorate status`";
+
+pub struct Search {
+    seeker: Seeker,
+    config: NodeSetup,
+    pub wait: Wait,
+    /// For the node that will be built, such as the free space.
+    pub held: Vec<Input>,
+}
+
+impl State {
+    pub fn begin_search(&mut self, config: &NodeSetup, fingerprint: u64, now_us: u64) {
+        let (file, wait) = (Settings::from_config(config, 0), Wait::Listening);
+        let seeker =
+            Seeker::new(&file, fingerprint, config.cluster_id, config.extras.found, now_us);
+        tracing::info!("this node {wait}; `--new-cluster` skips that");
+        self.search =
+            Some(Search { seeker, config: config.clone(), wait, held: Vec::new() }.into());
+        self.effects.clear();
+    }
+
+    /// Notes whether this node would found a cluster after losing its disk.
+    pub fn note_founders(&mut self, config: &NodeSetup) {
+        let may_found = config.join.is_empty() && config.extras.found == Found::Auto;
+        self.founders = may_found.then(|| config.members.iter().map(|it| it.id).collect());
+    }
+}
+
+impl Driver {
+    pub(super) fn sighted(&mut self, sighting: Sighting) {
+        match (sighting, &mut self.state.search) {
+            (Sighting::Poll(reply), Some(search)) => {
+                let _ = reply.send(search.seeker.contacts().cloned().collect());
+            }
+            (Sighting::Answer(from, answer), Some(search)) => search.seeker.answered(from, answer),
+            (Sighting::Order(reply), Some(search)) => {
+                let ordered = match &search.wait {
+                    Wait::NoOrder => search.seeker.order(),
+                    other => Err(other.clone()),
+                };
+                self.decide_start();
+                if self.state.failed.is_none() {
+                    let _ = reply.send(ordered.map(|()| true));
+                }
+            }
+            (Sighting::Order(reply), None) => drop(reply.send(Ok(false))),
+            (_, None) => {}
+        }
+        self.decide_start();
+    }
+
+    /// Refuses a peer's link during the search. The peer will call again.
+    pub(super) fn note_caller(
+        &mut self,
+        header: &Header,
+        fingerprint: u64,
+        hello: Option<&Hello>,
+    ) -> io::Result<()> {
+        let Some(search) = &mut self.state.search else { return Ok(()) };
+        if header.to == self.shared.id() {
+            let legacy = Hello::legacy();
+            search.seeker.called(header.from, header.epoch, fingerprint, hello.unwrap_or(&legacy));
+        }
+        Err(io::Error::other(SEEKING))
+    }
+
+    fn decide_start(&mut self) {
+        let Some(mut search) = self.state.search.take() else { return };
+        match search.seeker.decide(self.now.mono_us) {
+            Ok(start) => match self.enter(&search.config, start) {
+                Ok(()) => return search.held.into_iter().for_each(|input| self.step(input)),
+                Err(error) => self.state.failed = Some(error),
+            },
+            Err(wait) if wait == search.wait => {}
+            Err(wait) => {
+                // A caller is about to be asked.
+                if !matches!(wait, Wait::Called(_)) {
+                    tracing::warn!("this node {wait}");
+                }
+                search.wait = wait;
+            }
+        }
+        self.state.search = Some(search);
+    }
+
+    fn enter(&mut self, config: &NodeSetup, start: Start) -> Result<(), ServeError> {
+        let identity = &self.identity;
+        match start.cluster {
+            Some((fingerprint, state)) => {
+                tracing::info!(state.members.epoch, "found the cluster of this node");
+                identity.return_to(fingerprint, state)?;
+            }
+            None => {
+                tracing::info!("founding a new cluster");
+                identity.set_seeking(false)?;
+            }
+        }
+        let settings = assembly::settings(config, identity)?;
+        let cluster_id = identity.agreement().map(|it| it.id);
+        origin::claim(self.storage.engine(), config, &settings, cluster_id, &[])?;
+        self.now = self.clocks.now();
+        (self.node, self.state.effects) =
+            assembly::node(config, identity, settings, Data::Lost, self.now)?;
+        self.link(assembly::fingerprint(config, identity));
+        Ok(())
+    }
+
+    /// Publishes the cluster of a node that was just built, and connects to its members.
+    pub fn link(&mut self, fingerprint: u64) {
+        self.shared.set_fingerprint(fingerprint);
+        self.shared.set_agreement(self.node.agreement().cloned());
+        *self.shared.keyspaces.lock() = self.node.shared_settings().all_keyspaces();
+        self.peers.set_fingerprint(fingerprint);
+        let addresses = self.node.cluster_state().addresses;
+        self.peers.set_members(&addresses.into_iter().map(|(id, at)| (id, at.grpc)).collect());
+        self.log_warnings();
+    }
+}

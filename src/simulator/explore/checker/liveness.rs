@@ -1,0 +1,47 @@
+//! Once faults stop, every search, rebuild, move and creation of a keyspace ends.
+
+use super::{Checker, Invariant, Violation};
+use crate::world::World;
+use quorate_strategies::NodeId;
+
+/// The first thing that a member has not finished.
+fn unfinished(world: &World) -> Option<String> {
+    let of = |id: NodeId| {
+        let what = match world.node(id) {
+            None if world.is_seeking(id) => "looks for its cluster",
+            Some(node) if node.is_bootstrapping() => "reads its data from the others",
+            Some(node) if node.cluster_state().next.is_some() => "moves ranges",
+            Some(node) if node.is_creating_keyspace() => "has a fenced prefix",
+            Some(node) if node.awaits_keyspaces() => "waits for a keyspace of its file",
+            _ => return None,
+        };
+        Some(format!("{id} still {what}, long after the last fault"))
+    };
+    world.ids().filter(|id| !world.has_removed(*id)).find_map(of)
+}
+
+impl Checker {
+    fn why_stuck_for_good(&self, world: &World) -> Option<&'static str> {
+        let mut members = world.ids().filter(|id| !world.has_removed(*id));
+        if !self.is_healed() {
+            Some("a fault lasts, or a node has repeated an incarnation")
+        } else if members.all(|id| world.node(id).is_none()) {
+            Some("every member has lost its disk")
+        } else if world.ids().any(|id| self.may_be_a_new_cluster(world, id)) {
+            Some("most founders have lost their disks, and have missed a change")
+        } else {
+            self.has_oversized_key.then_some("the copies of a key are too large to be merged")
+        }
+    }
+
+    pub(super) fn awaits_progress(&self, world: &World) -> bool {
+        unfinished(world).is_some() && self.why_stuck_for_good(world).is_none()
+    }
+
+    pub(super) fn check_progress(&mut self, world: &World) -> Result<(), Violation> {
+        let found = unfinished(world);
+        let excuse = self.why_stuck_for_good(world).filter(|_| found.is_some());
+        let is_due = self.tally.is_due("ends of rebuilds, moves and creations", excuse);
+        found.filter(|_| is_due).map_or(Ok(()), |it| Err(Violation::new(Invariant::Quiescence, it)))
+    }
+}

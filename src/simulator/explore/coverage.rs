@@ -1,0 +1,146 @@
+//! Which features have met in a scenario, and which checks the fault model has excused.
+
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+macro_rules! features {
+    ($($feature:ident $name:literal,)+) => {
+        /// It counts once it has taken effect: a refused join or a failed restore does not.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+        pub(super) enum Feature {
+            $($feature,)+
+        }
+
+        const FEATURES: &[(Feature, &str)] = &[$((Feature::$feature, $name),)+];
+    };
+}
+
+features! {
+    Sloppy "sloppy quorums",
+    DataCenters "data centres",
+    RemoveFailed "remove_failed",
+    AntiEntropy "anti-entropy",
+    Collection "a short tombstone grace",
+    NoFsync "writes without fsync",
+    Join "a join",
+    Leave "a removal",
+    Resize "another N",
+    Growth "growth from one node",
+    Rebuild "a lost disk",
+    Search "an empty founder's search",
+    PowerCut "a power cut",
+    Partition "a partition",
+    WrongClock "a wrong clock",
+    ChangedFile "a changed node file",
+    FoundingKeyspace "a founding keyspace",
+    DeclaredKeyspace "a keyspace added to a file",
+    OnlineKeyspace "a keyspace created online",
+    NestedKeyspaces "nested keyspaces",
+    KeyspaceLevels "levels of a keyspace",
+    KeyspaceTtl "the TTL of a keyspace",
+    Linearizable "linearizable keys",
+    Atomics "atomic operations",
+    Ttl "the TTL of a write",
+    Counters "counters",
+    Siblings "siblings",
+    NewestSibling "the newest sibling",
+    Sets "sets",
+    SetTokens "tokens of sets",
+    Scan "scans",
+    Backup "a backup",
+    Restore "a restore",
+    Import "an import",
+}
+
+/// What some scenarios have covered.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Coverage {
+    met: BTreeSet<(Feature, Feature)>,
+    /// How often each kind of check was due.
+    due: BTreeMap<String, u64>,
+    /// How often it was excused, by reason.
+    excused: BTreeMap<String, BTreeMap<String, u64>>,
+}
+
+/// The same while one scenario runs.
+#[derive(Default)]
+pub(super) struct Tally {
+    pub features: BTreeSet<Feature>,
+    checks: BTreeMap<(&'static str, Option<&'static str>), u64>,
+}
+
+impl Tally {
+    /// Counts a check. Returns whether it is to be made.
+    pub fn is_due(&mut self, check: &'static str, excuse: Option<&'static str>) -> bool {
+        *self.checks.entry((check, excuse)).or_default() += 1;
+        excuse.is_none()
+    }
+
+    pub fn coverage(&self) -> Coverage {
+        let pairs = self.features.iter().flat_map(|a| self.features.range(a..).map(|b| (*a, *b)));
+        let mut coverage = Coverage { met: pairs.collect(), ..Coverage::default() };
+        for ((check, excuse), count) in &self.checks {
+            *coverage.due.entry(check.to_string()).or_default() += count;
+            let excused = coverage.excused.entry(check.to_string()).or_default();
+            excused.extend(excuse.map(|it| (it.to_string(), *count)));
+        }
+        coverage
+    }
+}
+
+fn add_counts(sum: &mut BTreeMap<String, u64>, more: BTreeMap<String, u64>) {
+    more.into_iter().for_each(|(name, count)| *sum.entry(name).or_default() += count);
+}
+
+impl Coverage {
+    pub fn add(&mut self, other: Coverage) {
+        self.met.extend(other.met);
+        add_counts(&mut self.due, other.due);
+        for (check, excuses) in other.excused {
+            add_counts(self.excused.entry(check).or_default(), excuses);
+        }
+    }
+
+    /// The pairs of features that no scenario has had together.
+    pub fn never_met(&self) -> Vec<[&'static str; 2]> {
+        let pairs = FEATURES.iter().flat_map(|a| FEATURES.iter().map(move |b| (a, b)));
+        let missing = pairs.filter(|(a, b)| a.0 < b.0 && !self.met.contains(&(a.0, b.0)));
+        missing.map(|(a, b)| [a.1, b.1]).collect()
+    }
+}
+
+impl fmt::Display for Coverage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (missing, pairs) = (self.never_met(), FEATURES.len() * (FEATURES.len() - 1) / 2);
+        writeln!(f, "{} of {pairs} pairs of features never met", missing.len())?;
+        for same in missing.chunk_by(|a, b| a[0] == b[0]) {
+            let others = Vec::from_iter(same.iter().map(|it| it[1]));
+            writeln!(f, "  {}: {}", same[0][0], others.join(", "))?;
+        }
+        for (check, due) in &self.due {
+            let excuses = || self.excused.get(check).into_iter().flatten();
+            writeln!(f, "{check}: {} of {due} excused", excuses().map(|it| it.1).sum::<u64>())?;
+            excuses().try_for_each(|(why, count)| writeln!(f, "  {count:>8}  {why}"))?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn features_meet_only_within_one_scenario() {
+        let mut sum = Coverage::default();
+        for (feature, excuse) in [(Feature::Sets, None), (Feature::Scan, Some("lost disks"))] {
+            let mut tally = Tally { features: [Feature::Join, feature].into(), ..Tally::default() };
+            assert_eq!(tally.is_due("reads", excuse), excuse.is_none());
+            sum.add(tally.coverage());
+        }
+        assert!(sum.never_met().contains(&["sets", "scans"]));
+        assert_eq!(sum.never_met().len() + 2, Coverage::default().never_met().len());
+        assert!(sum.to_string().ends_with("reads: 1 of 2 excused\n         1  lost disks\n"));
+    }
+}

@@ -1,0 +1,70 @@
+//! The pairs of the `cluster` statement that describe node files.
+
+use super::parse::statement;
+use super::{InvalidSetting, Setup, Statement};
+use crate::config::Config;
+use crate::disk::Durability;
+use crate::text::parse_duration;
+use crate::world::{Edit, Files, Setting};
+use quorate_api::keyspace::Keyspace;
+use quorate_config::{Found, SyncPolicy};
+use quorate_strategies::NodeId;
+
+pub(super) const FOUND: &str = "auto or never";
+const EDIT: &str = "allowed: a node, a time, and one of `r=LEVEL`, `w=LEVEL`, `sync=interval`, \
+                    `sync=never` or `keyspace PREFIX …`, as in \"n1 3s w=all\"";
+
+/// As in the statement `keyspace`, without its node.
+pub(super) fn keyspace(definition: &str) -> Result<Keyspace, String> {
+    match statement(&format!("keyspace n1 {definition}"), None).map_err(|it| it.problem)? {
+        Some(Statement::Keyspace { keyspace, .. }) => Ok(keyspace),
+        _ => unreachable!("the verb decides the statement"),
+    }
+}
+
+fn edit(text: &str, config: &Config) -> Result<Edit, String> {
+    let [node, time, setting] = Vec::from_iter(text.splitn(3, ' '))[..] else {
+        return Err(EDIT.to_string());
+    };
+    let mut nodes = (1..=config.nodes.into()).map(NodeId);
+    let node = nodes.find(|id| id.to_string() == node).ok_or(EDIT)?;
+    let sync = |policy| match Durability::of(&config.cluster.engine) {
+        Durability::Memory => Err("allowed: another `sync` only where there is a disk"),
+        _ => Ok(Setting::Sync(Durability::Log(policy))),
+    };
+    let setting = match setting.split_once(['=', ' ']).ok_or(EDIT)? {
+        ("keyspace", definition) => Setting::Keyspace(keyspace(definition)?),
+        ("r", level) => Setting::R(level.parse().map_err(|_| EDIT)?),
+        ("w", level) => Setting::W(level.parse().map_err(|_| EDIT)?),
+        ("sync", "interval") => sync(SyncPolicy::Interval)?,
+        ("sync", "never") => sync(SyncPolicy::Never)?,
+        _ => return Err(EDIT.to_string()),
+    };
+    Ok(Edit { node, at_us: parse_duration(time).ok_or(EDIT)?, setting })
+}
+
+impl Setup {
+    pub(super) fn files(&self, config: &Config) -> Result<Files, InvalidSetting> {
+        let mut files = Files::default();
+        for (index, (name, value)) in self.0.iter().enumerate() {
+            let bad = |problem| InvalidSetting { index, pair: format!("{name}={value}"), problem };
+            match (name.as_str(), value.as_str()) {
+                ("found", "auto") => files.found = Some(Found::Auto),
+                ("found", "never") => files.found = Some(Found::Never),
+                ("found", _) => return Err(bad(format!("allowed: {FOUND}"))),
+                _ if name.starts_with("edit.") => {
+                    files.edits.push(edit(value, config).map_err(bad)?)
+                }
+                _ => {}
+            }
+        }
+        files.edits.sort_by_key(|it| it.at_us);
+        Ok(files)
+    }
+
+    /// Adds `keyspace.N` or `edit.N`.
+    pub(crate) fn add_numbered(&mut self, kind: &str, value: String) {
+        let earlier = self.0.iter().filter(|(name, _)| name.starts_with(kind)).count();
+        self.0.push((format!("{kind}.{}", earlier + 1), value));
+    }
+}

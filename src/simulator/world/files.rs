@@ -1,0 +1,68 @@
+//! The node files of a simulated cluster, and how operators edit them.
+
+use super::{World, index};
+use crate::disk::Durability;
+use quorate_api::Level;
+use quorate_api::keyspace::Keyspace;
+use quorate_config::{Found, Replication};
+use quorate_strategies::NodeId;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Files {
+    /// None: an empty founder starts at once, as with `--new-cluster`.
+    pub found: Option<Found>,
+    /// Those that no start has read yet, in the order of their times.
+    pub edits: Vec<Edit>,
+    /// Those that are in effect.
+    pub applied: Vec<Edit>,
+}
+
+/// It takes effect at the node's first start after its time.
+#[derive(Clone, Debug)]
+pub(crate) struct Edit {
+    pub node: NodeId,
+    pub at_us: u64,
+    pub setting: Setting,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Setting {
+    R(Level),
+    W(Level),
+    Sync(Durability),
+    Keyspace(Keyspace),
+}
+
+impl Files {
+    pub fn levels_differ(&self) -> bool {
+        self.applied.iter().any(|it| matches!(it.setting, Setting::R(_) | Setting::W(_)))
+    }
+
+    /// The keyspaces that were added to the file of a node.
+    pub fn declared(&self, node: NodeId) -> impl Iterator<Item = &Keyspace> {
+        self.applied.iter().filter(move |it| it.node == node).filter_map(|it| match &it.setting {
+            Setting::Keyspace(keyspace) => Some(keyspace),
+            _ => None,
+        })
+    }
+}
+
+impl World {
+    pub(super) fn read_file(&mut self, id: NodeId) {
+        let machine = &mut self.machines[index(id)];
+        for edit in self.files.edits.extract_if(.., |it| it.node == id && it.at_us <= self.now_us) {
+            match edit.setting {
+                Setting::R(level) => machine.settings.replication.r = level,
+                Setting::W(level) => machine.settings.replication.w = level,
+                Setting::Sync(new) => (machine.durability, machine.disk.durability) = (new, new),
+                Setting::Keyspace(_) => {}
+            }
+            self.files.applied.push(edit);
+        }
+    }
+
+    /// As of the last start of a node.
+    pub(crate) fn replication_of(&self, id: NodeId) -> &Replication {
+        self.machine(id).map_or(&self.config.cluster.replication, |it| &it.settings.replication)
+    }
+}
