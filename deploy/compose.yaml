@@ -42,6 +42,15 @@ services:
     environment: {QUORATE_ID: "3"}
     ports: ["127.0.0.1:7103:7101", "127.0.0.1:7203:7201", "127.0.0.1:6381:6379"]
     volumes: ["n3:/var/lib/quorate", *certs, *config]
+  # Runs at each `up`, and does nothing unless all three volumes are empty.
+  init:
+    <<: *container
+    command: [cluster, init, --cluster, "n1:7101"]
+    environment:
+      QUORATE_TLS_CA: /etc/quorate/certs/ca.crt
+      QUORATE_TOKEN_FILE: /etc/quorate/certs/admin.token
+    depends_on: [n1, n2, n3]
+    volumes: [*certs]
 
 volumes:
   certs:

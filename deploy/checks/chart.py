@@ -64,6 +64,20 @@ zones_of("kv", 4)
 assert changed_since(before) == {"kv-4.yaml", "n4.crt", "n4.key"}, changed_since(before)
 print("raising replicas adds a pod, and changes nothing for the others")
 
+
+def init_pods() -> list[str]:
+    pods = get("pods", "-l", "job-name=kv-init-2")["items"]
+    return [f"pod/{pod['metadata']['name']}" for pod in pods]
+
+
+until("the unfinished init job is replaced", init_pods)
+succeeded = json.dumps({"status": {"phase": "Succeeded"}})
+run("kubectl", "patch", *init_pods(), "--subresource=status", "-p", succeeded)
+until("the init job succeeds", lambda: get("job/kv-init-2")["status"].get("succeeded"))
+run(*helm("kv", replicas=4))
+assert not get("jobs")["items"]
+print("upgrades keep an init job only until it has succeeded")
+
 ready = {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}
 for number in range(1, 5):
     run("kubectl", "patch", f"pod/kv-{number}", "--subresource=status", "-p", json.dumps(ready))

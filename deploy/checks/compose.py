@@ -25,6 +25,10 @@ for _ in range(2):
     certs.wait()
 for host in hosts.values():
     host.start()
+hosts["init"].wait()
+hosts["init"].start()
+hosts["init"].wait()
+assert hosts["init"].log.read_text().count("founded the cluster") == 1
 
 os.environ["QUORATE_CLUSTER"] = f"{hosts['n1'].address}:7101"
 os.environ["QUORATE_TLS_CA"] = str(volume("certs") / "ca.crt")

@@ -37,12 +37,20 @@ def write_volume(name, files):
         (volume(name) / file).write_text(text)
 
 
+def run_init_job() -> None:
+    [container] = CHART["Job", "kv-init-1"]["spec"]["template"]["spec"]["containers"]
+    pod = Host(PODS + 1, NAMES, container["command"], {})
+    for mount in container["volumeMounts"]:
+        pod.mount(volume(mount["name"]), mount["mountPath"], mount["readOnly"])
+    pod.start()
+    pod.wait()
+
+
 def create_pod(number):
-    names = [f"kv-{n}.{SET['serviceName']}.default.svc.cluster.local" for n in range(1, PODS + 1)]
     [variable] = CONTAINER["env"]
     assert variable["valueFrom"] == {"fieldRef": {"fieldPath": "metadata.name"}}
     command = [it.replace(f"$({variable['name']})", f"kv-{number}") for it in CONTAINER["command"]]
-    pod = Host(number, names, command, {})
+    pod = Host(number, NAMES, command, {})
     for mount in CONTAINER["volumeMounts"]:
         is_shared = mount.get("readOnly", False)
         name = mount["name"] if is_shared else f"{mount['name']}-{number}"
@@ -144,6 +152,7 @@ def operate(pods):
 # Each rendering has a new CA.
 CHART, NEXT = render(), secret(render(), "kv-nodes")
 SET = CHART["StatefulSet", "kv"]["spec"]
+NAMES = [f"kv-{n}.{SET['serviceName']}.default.svc.cluster.local" for n in range(1, PODS + 1)]
 [CONTAINER] = SET["template"]["spec"]["containers"]
 TOKEN = secret(CHART, "kv-user-app")["token"]
 CA.write_text(secret(CHART, "kv-user-app")["ca.crt"] + NEXT["ca.crt"])
@@ -163,6 +172,7 @@ balancer = re.sub(r"n(\d):", r"192.0.2.\1:", (DEPLOY / "haproxy.cfg").read_text(
 
 try:
     founders = [create_pod(number) for number in [1, 2, 3]]
+    run_init_job()
     for founder in founders:
         await_probes(founder)
     with background("haproxy", "-q", "-n", 256, "-f", "haproxy.cfg"), ThreadPoolExecutor(4) as pool:

@@ -2,6 +2,11 @@
 {app.kubernetes.io/name: quorate, app.kubernetes.io/instance: {{ quote .Release.Name -}} }
 {{- end }}
 
+{{/* No selector of the nodes matches these. */}}
+{{- define "quorate.initLabels" -}}
+{quorate/init: {{ quote .Release.Name -}} }
+{{- end }}
+
 {{- define "quorate.peerDomain" -}}
 {{ .Release.Name }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}

@@ -24,6 +24,7 @@ data:
     data: /var/lib/quorate/n{{ int $member.id }}
     listen: {grpc: "0.0.0.0:7101", http: "0.0.0.0:7201", redis: "0.0.0.0:6379"}
     {{- if lt $index $count }}
+    found: never
     members: {{ toJson $founders }}
     {{- else }}
     members: [{{ toJson $member }}]

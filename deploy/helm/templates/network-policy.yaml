@@ -11,6 +11,10 @@ spec:
   ingress:
     - from: {{ prepend .Values.networkPolicy.clients $nodes | toJson }}
       ports: [{port: 7101}, {port: 7201}, {port: 6379}]
+    - from:
+        - podSelector:
+            matchLabels: {{ include "quorate.initLabels" . }}
+      ports: [{port: 7101}]
   egress:
     - to: [{{ toJson $nodes }}]
       ports: [{port: 7101}]
