@@ -336,8 +336,8 @@ fn who_cannot_join_is_told_why() {
         assert_eq!(refused.status.code(), Some(2));
         String::from_utf8(refused.stderr).unwrap()
     };
-    let said = join(&cluster, ("cluster:\n", "cluster:\n  replication: {n: 2}\n"));
-    assert!(said.contains("`cluster.replication.n` was 3 and is 2"), "{said}");
+    let said = join(&cluster, ("cluster:\n", "cluster:\n  replication: {sloppy: true}\n"));
+    assert!(said.contains("`cluster.replication.sloppy` was false and is true"), "{said}");
     fs::remove_dir_all(cluster.data_path(4)).unwrap();
     let said = join(&cluster, ("id: 4", "id: 3"));
     assert!(said.contains("n3 is a member already, at"), "{said}");

@@ -108,6 +108,9 @@ fn a_put_whose_body_ends_long_after_a_suspension_is_refused() {
 #[test]
 fn a_restarted_node_takes_no_requests_before_it_hears_its_peers() {
     let mut cluster = Cluster::start(3, "engine: memory");
+    // Before that its folder knows of no cluster, and it would look for one.
+    common::until("n1 keeps the agreement", || cluster.log(1).contains("features are active"));
+    assert_eq!(cluster.request(1, "PUT", "/v1/kv/k", &[], b"v").status, 200);
     cluster.kill(1);
     (2..=3).for_each(|node| cluster.signal(node, Signal::STOP));
     cluster.spawn(1);

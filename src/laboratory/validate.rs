@@ -305,8 +305,8 @@ pub fn prefixes(source: &Source, cells: &[Planned], axes: &Matrix) -> Result<(),
         .filter(has_paxos)
         .any(|it| it.cluster.engine.sync().is_some() && !it.syncs_always())
     {
-        let message = "`sync` has no effect on linearizable keys, which are always fsynced; allowed: \
-                       `sync: always` in their trials";
+        let message = "`sync` has no effect on linearizable keys, which are always fsynced; \
+                       allowed: `sync: always` in their trials";
         return Err(source.error(&axes.place("cluster.replication.linearizable"), message));
     }
     let is_used = |prefix: &&String| {

@@ -190,9 +190,9 @@ impl Seeker {
             };
         }
         self.check_silence()?;
-        let has_founded = |(answer, _): &(Answer, u64)| matches!(answer, Answer::Member(theirs, _) if *theirs == self.fingerprint);
-        let founds =
-            self.found == Found::Auto || self.is_ordered || self.answers.values().any(has_founded);
+        let is_founded = (self.answers.values())
+            .any(|it| matches!(it.0, Answer::Member(theirs, _) if theirs == self.fingerprint));
+        let founds = self.found == Found::Auto || self.is_ordered || is_founded;
         founds.then_some(Start { cluster: None }).ok_or(Wait::NoOrder)
     }
 
