@@ -17,7 +17,7 @@ pub struct SetHistory {
     writes: BTreeMap<ClientTag, Write>,
     /// The latest read that has returned each context.
     reads: BTreeMap<Bytes, View>,
-    /// The token of each change without a context, and its added elements. It covers no others.
+    /// The token of each pure add without a context, and its elements. It covers no others.
     own_tokens: BTreeMap<Bytes, Vec<String>>,
     /// Every element that was ever added.
     elements: BTreeSet<String>,
@@ -79,7 +79,9 @@ impl Checker {
         history.owners.extend(world.ids().filter(|id| sloppy || world.owners(key).contains(id)));
         match reply {
             Reply::Written { stand_ins, context } => {
-                if let (Operation::Set(change), None) = (&sent.request.operation, &sent.context) {
+                if let (Operation::Set(change), None) = (&sent.request.operation, &sent.context)
+                    && change.remove.is_empty()
+                {
                     history.own_tokens.insert(context.clone(), change.add.clone());
                 }
                 let copies = needed.saturating_sub(if sloppy { *stand_ins as usize } else { 0 });

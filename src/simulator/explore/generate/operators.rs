@@ -37,13 +37,14 @@ impl Generator {
         setup
     }
 
-    /// One node becomes three with N = 3, and may then lose its disk.
+    /// One node becomes three with N = 3, and may then leave, or lose its disk.
     pub fn grow(&mut self) {
         if self.outsider != 2 || self.nodes < 3 || !self.resizes {
             return;
         }
         self.add_center();
-        while self.outsider <= 3 {
+        let leaves = self.nodes > 3 && self.chance(25);
+        while self.outsider <= 3 + u64::from(leaves) {
             let join = Some(NodeId(self.outsider));
             self.add(Statement::Change(Change { join, ..Change::default() }));
             self.outsider += 1;
@@ -54,6 +55,10 @@ impl Generator {
             self.add(Statement::Resize(Factor::Total(3), Change::default()));
         }
         self.tick(3_500_000);
+        if leaves {
+            self.add(Statement::Change(Change { leave: vec![NodeId(1)], ..Change::default() }));
+            self.wait(1_000, 5_000_000);
+        }
         if self.allowed.contains(&Fault::Empty) && self.chance(60) {
             self.load();
             if self.faults.contains(&Fault::Partition) {
