@@ -54,5 +54,5 @@ def verify(nodes: Nodes, new: Path, before: list[dict]) -> None:
         run(nodes, new, "increment", f"{name}:n", "--node=n1", "--level=all")
         for node in IDS:
             found = run(nodes, new, "get", f"{name}:n", f"--node=n{node}", "--level=own")
-            check(found.startswith("2\n"), f"n{node} has {name}:n = {found}")
+            check(found.split()[:1] == ["2"], f"n{node} has {name}:n = {found}")
     print("keyspaces of each origin: unchanged, also after n1 lost its disk")
