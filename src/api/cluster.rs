@@ -77,11 +77,14 @@ pub struct NodeInfo {
     /// It has an empty folder, and will know within seconds whether it can serve clients.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_listening: bool,
+    /// It has no cluster yet, so its status describes only its file.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_seeking: bool,
 }
 
 impl NodeInfo {
     pub fn new(address: String, defaults: Defaults) -> NodeInfo {
-        NodeInfo { address, defaults, warnings: Vec::new(), is_listening: false }
+        NodeInfo { address, defaults, warnings: Vec::new(), is_listening: false, is_seeking: false }
     }
 }
 
@@ -303,6 +306,10 @@ impl SharedSettings {
     }
 
     /// Every setting by its name in YAML.
+    pub fn by_name(&self) -> Vec<(&'static str, String)> {
+        self.named().into()
+    }
+
     fn named(&self) -> [(&'static str, String); 6] {
         [
             ("cluster.replication.n", self.factor().to_string()),

@@ -7,7 +7,7 @@ use crate::Level;
 use crate::factor::Factor;
 use crate::keyspace::Keyspace;
 use crate::spread::Spread;
-use quorate_strategies::Member;
+use quorate_strategies::{Choice, Conflict, Member, NodeId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -33,6 +33,8 @@ impl Defaults {
 #[non_exhaustive]
 pub enum Reads {
     Eventual,
+    /// All, but two writes need not meet, so only the clocks say which is later.
+    FreshByClocks,
     /// Those that were coordinated in its data centre.
     FreshLocally,
     Fresh,
@@ -43,6 +45,7 @@ impl fmt::Display for Reads {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Reads::Eventual => "possibly stale",
+            Reads::FreshByClocks => "fresh only if clocks agree",
             Reads::FreshLocally => "fresh within a data centre",
             Reads::Fresh => "fresh",
             Reads::Linearizable => "linearizable",
@@ -70,9 +73,11 @@ pub struct Guarantees {
     spread: Spread,
 }
 
-/// The guarantees of the keys outside all keyspaces, and then those of each keyspace.
+/// The guarantees of the keys outside all keyspaces, and then those of each keyspace. `conflict`
+/// is the cluster's strategy.
 pub fn of(
     keyspaces: &[Keyspace],
+    conflict: &Choice<Conflict>,
     factor: &Factor,
     members: &[Member],
     defaults: &[Defaults],
@@ -87,11 +92,17 @@ pub fn of(
     };
     let is_sloppy = defaults.iter().any(|it| it.sloppy) && members.len() > factor.total();
     let all = [None].into_iter().chain(keyspaces.iter().map(Some));
-    all.map(|it| Guarantees::new(it, spread.clone(), defaults, is_sloppy)).collect()
+    all.map(|it| Guarantees::new(it, conflict, spread.clone(), defaults, is_sloppy)).collect()
 }
 
 impl Guarantees {
-    fn new(of: Option<&Keyspace>, spread: Spread, defaults: &[Defaults], is_sloppy: bool) -> Self {
+    fn new(
+        of: Option<&Keyspace>,
+        conflict: &Choice<Conflict>,
+        spread: Spread,
+        defaults: &[Defaults],
+        is_sloppy: bool,
+    ) -> Self {
         let is_paxos = of.is_some_and(|it| it.linearizable);
         let levels = |own: Option<Level>, default: fn(&Defaults) -> Level| {
             let own = own.or(is_paxos.then_some(Level::Quorum));
@@ -103,15 +114,19 @@ impl Guarantees {
         };
         let r = levels(of.and_then(|it| it.r), |it| it.r);
         let w = levels(of.and_then(|it| it.w), |it| it.w);
-        let always = |holds: fn(&Spread, Level, Level) -> bool| {
-            !is_sloppy && r.iter().all(|r| w.iter().all(|w| holds(&spread, *r, *w)))
+        let meet = |all: &[Level], holds: fn(&Spread, Level, Level) -> bool| {
+            !is_sloppy && all.iter().all(|it| w.iter().all(|w| holds(&spread, *it, *w)))
         };
+        let resolver = of.and_then(|it| it.conflict.as_ref()).unwrap_or(conflict).build();
+        let always = |holds| meet(&r, holds) && (resolver.keeps_concurrent() || meet(&w, holds));
         let reads = if is_paxos {
             Reads::Linearizable
         } else if always(Spread::is_fresh) {
             Reads::Fresh
         } else if always(Spread::is_fresh_locally) {
             Reads::FreshLocally
+        } else if meet(&r, Spread::is_fresh) {
+            Reads::FreshByClocks
         } else {
             Reads::Eventual
         };
@@ -183,6 +198,18 @@ impl Guarantees {
     }
 }
 
+/// Which acknowledged writes the removal of a node that is down may lose.
+pub fn lost_with(all: &[Guarantees], down: NodeId) -> Option<String> {
+    let alone = Vec::from_iter(all.iter().filter(|it| it.copies == 1).map(Guarantees::subject));
+    (!alone.is_empty()).then(|| {
+        format!(
+            "{down} may have the only copy of writes in {}. They are lost unless it returns \
+             before the change ends; `quorate cluster cancel` undoes that change",
+            alone.join(" and ")
+        )
+    })
+}
+
 /// What becomes weaker, in one sentence each. A new keyspace is compared with the one that had its
 /// keys.
 pub fn weakened(before: &[Guarantees], after: &[Guarantees]) -> Vec<String> {
@@ -195,7 +222,7 @@ pub fn weakened(before: &[Guarantees], after: &[Guarantees]) -> Vec<String> {
         let Some(old) = outer.max_by_key(|it| it.prefix.len()) else { continue };
         let subject = new.subject();
         if new.reads < old.reads {
-            said.push(format!("reads in {subject} will be {}, not {}", new.reads, old.reads));
+            said.push(format!("reads in {subject} change from `{}` to `{}`", old.reads, new.reads));
         }
         if new.copies < old.copies {
             let (new, old) = (new.copies, old.copies);
@@ -214,7 +241,8 @@ mod tests {
 
     fn cluster(n: &str, levels: &[(Level, Level)], keyspaces: &[Keyspace]) -> Vec<Guarantees> {
         let defaults = Vec::from_iter(levels.iter().map(|it| Defaults::new(it.0, it.1, false)));
-        of(keyspaces, &n.parse().unwrap(), &Topology::first(6, 1).members, &defaults)
+        let members = Topology::first(6, 1).members;
+        of(keyspaces, &Choice::default(), &n.parse().unwrap(), &members, &defaults)
     }
 
     fn with(r: Option<Level>, w: Option<Level>) -> [Keyspace; 1] {
@@ -227,6 +255,7 @@ mod tests {
             ("3", &[(Quorum, Quorum)][..], Reads::Fresh, 2),
             ("3", &[(One, All)], Reads::Fresh, 3),
             ("3", &[(One, All), (Quorum, Quorum)], Reads::Eventual, 2),
+            ("3", &[(All, One)], Reads::FreshByClocks, 1),
             ("5", &[(Two, Two)], Reads::Eventual, 2),
             ("a:3,b:3", &[(LocalQuorum, LocalQuorum)], Reads::FreshLocally, 2),
             ("a:3,b:3", &[(LocalQuorum, EachQuorum)], Reads::Fresh, 4),
@@ -252,10 +281,20 @@ mod tests {
     }
 
     #[test]
+    fn siblings_need_no_clocks_and_a_single_copy_goes_with_its_node() {
+        let mut keyspaces = with(Some(All), Some(One));
+        keyspaces[0].conflict = Choice::named("vector_clock").ok();
+        let all = cluster("3", &[(Quorum, Quorum)], &keyspaces);
+        assert_eq!((all[1].reads, lost_with(&all[..1], NodeId(3))), (Reads::Fresh, None));
+        assert!(lost_with(&all, NodeId(3)).unwrap().contains("of writes in keyspace `k`."));
+    }
+
+    #[test]
     fn sloppy_quorums_spare_linearizable_keys() {
         let (members, sloppy) =
             (Topology::first(4, 1).members, Defaults::new(Quorum, Quorum, true));
-        let all = of(&[Keyspace::locks("l")], &Factor::Total(3), &members, &[sloppy]);
+        let all =
+            of(&[Keyspace::locks("l")], &Choice::default(), &Factor::Total(3), &members, &[sloppy]);
         assert_eq!([all[0].reads, all[1].reads], [Reads::Eventual, Reads::Linearizable]);
         assert!(all[0].why_no_automatic_removal().is_some() && !all[0].is_fresh_at(All));
     }
@@ -263,7 +302,7 @@ mod tests {
     #[test]
     fn only_what_becomes_weaker_is_named() {
         let at = |n| cluster(n, &[(Quorum, Quorum)], &with(Some(Two), Some(Two)));
-        let stale = "reads in keyspace `k` will be possibly stale, not fresh";
+        let stale = "reads in keyspace `k` change from `fresh` to `possibly stale`";
         assert_eq!(weakened(&at("3"), &at("5")), [stale]);
         assert_eq!(weakened(&at("5")[..1], &at("5")).len(), 2);
         let fewer = "writes in the default keyspace will wait for 2 instead of 3 copies";

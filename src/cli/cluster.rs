@@ -108,7 +108,9 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 fn run_leave(Leave { nodes, no_wait, force, access }: Leave) -> anyhow::Result<ExitCode> {
     let left = access.as_operator(async |client: &Client| {
         let epoch = client.epoch();
+        let lost = super::guarantees::lost_with(client, &nodes).await;
         client.leave(&nodes, force).await.map_err(|error| error.to_string())?;
+        super::guarantees::warn(&lost);
         if !no_wait {
             say("membership change accepted; moving data");
             access.within(wait(client, epoch, &nodes, force)).await??;

@@ -6,14 +6,16 @@ use quorate_api::factor::Factor;
 use quorate_api::guarantees::{self, Defaults, Guarantees};
 use quorate_api::keyspace::Keyspace;
 use quorate_client::Client;
-use quorate_strategies::{Member, NodeId};
+use quorate_strategies::{Choice, Conflict, Member, NodeId};
 
 /// All that the guarantees depend on.
 #[derive(Clone)]
 pub struct Basis {
     pub keyspaces: Vec<Keyspace>,
     pub factor: Factor,
+    conflict: Choice<Conflict>,
     members: Vec<Member>,
+    silent: Vec<NodeId>,
     defaults: Vec<Defaults>,
 }
 
@@ -33,13 +35,22 @@ impl Basis {
         Some(Basis {
             keyspaces,
             factor: all.require(CLUSTER_STATE).ok()?.settings.factor(),
+            // A strategy that this program lacks may depend on clocks, like the default.
+            conflict: serde_json::from_str(&view.conflict).unwrap_or_default(),
             members: members.collect(),
+            silent: all.nodes.iter().filter(|it| it.1.is_err()).map(|it| it.0).collect(),
             defaults: defaults.collect::<Option<_>>()?,
         })
     }
 
     pub fn guarantees(&self) -> Vec<Guarantees> {
-        let mut all = guarantees::of(&self.keyspaces, &self.factor, &self.members, &self.defaults);
+        let mut all = guarantees::of(
+            &self.keyspaces,
+            &self.conflict,
+            &self.factor,
+            &self.members,
+            &self.defaults,
+        );
         let has_default = self.keyspaces.iter().all(|it| !it.prefix.is_empty());
         all.retain(|it| has_default || it.keyspace.is_some());
         all
@@ -52,6 +63,13 @@ pub async fn weakened_by(client: &Client, change: impl FnOnce(&mut Basis)) -> Ve
     let mut after = before.clone();
     change(&mut after);
     guarantees::weakened(&before.guarantees(), &after.guarantees())
+}
+
+/// What the removal of these nodes may lose.
+pub async fn lost_with(client: &Client, nodes: &[NodeId]) -> Vec<String> {
+    let Some(basis) = Basis::of(client).await else { return Vec::new() };
+    let down = nodes.iter().filter(|id| basis.silent.contains(id));
+    down.filter_map(|id| guarantees::lost_with(&basis.guarantees(), *id)).collect()
 }
 
 pub fn warn(sentences: &[String]) {

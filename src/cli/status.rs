@@ -29,6 +29,8 @@ struct Activation {
     active: Features,
     inactive: Vec<InactiveFeature>,
     warnings: Vec<String>,
+    /// No node that answers has a cluster.
+    is_seeking: bool,
 }
 
 impl Activation {
@@ -40,7 +42,9 @@ impl Activation {
             .filter_map(|(id, it)| Some((id, it.as_ref().ok()?.hello.node.as_ref()?)));
         let warnings =
             nodes.flat_map(|(id, of)| of.warnings.iter().map(move |it| format!("{id} {it}")));
+        let mut hellos = all.nodes.iter().flat_map(|it| &it.1).map(|it| &it.hello);
         Activation {
+            is_seeking: hellos.all(|it| it.node.as_ref().is_some_and(|it| it.is_seeking)),
             warnings: warnings.collect(),
             cluster_id: agreement.map(|it| it.id),
             active: agreement.map(|it| it.features.clone()).unwrap_or_default(),
@@ -158,7 +162,9 @@ fn as_text(view: &StatusReply, answers: &Answers, activation: &Activation) -> St
             it.grpc
         )
     });
-    let inactive = activation.inactive.iter().map(|it| format!("\n{it}\n"));
+    let cluster_id = activation.cluster_id.unwrap_or(view.fingerprint).to_string();
+    let inactive = activation.inactive.iter().filter(|_| !activation.is_seeking);
+    let inactive = inactive.map(|it| format!("\n{it}\n"));
     let warnings = activation.warnings.iter().map(|it| format!("\nwarning: {it}\n"));
     let problems: String = problems.chain(stuck).chain(inactive).chain(warnings).collect();
     format!(
@@ -178,7 +184,7 @@ fn as_text(view: &StatusReply, answers: &Answers, activation: &Activation) -> St
         plain(&view.handoff),
         plain(&view.repair),
         plain(&view.engine),
-        activation.cluster_id.unwrap_or(view.fingerprint),
+        if activation.is_seeking { "none yet" } else { &cluster_id },
         list(&activation.active),
         hot_keys(view),
     )

@@ -78,7 +78,7 @@ pub struct NodeConfig {
     #[serde(default)]
     pub join: Vec<Address>,
     /// With an empty data folder, only enter the cluster with this id, as `quorate status` shows
-    /// it. The node then also follows any member of it that calls.
+    /// it. The node then never founds one, and follows any member of it that calls.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster_id: Option<u64>,
     /// Only for data without a cluster id, after all addresses changed: a former `grpc` address.
@@ -404,7 +404,16 @@ impl NodeConfig {
             return Err(OutOfRange::new("replaces", replaced.0, allowed));
         }
         let members = Vec::from_iter(members.iter().map(MemberConfig::member));
-        self.cluster.check_members(&members)
+        let (to_find, to_found) =
+            (self.cluster.check(REPLICAS_MAX), self.cluster.check_members(&members));
+        match to_found {
+            _ if self.cluster_id.is_some() => to_find,
+            Err(it) if to_find.is_ok() => Err(OutOfRange {
+                allowed: it.allowed + "; if the cluster has grown, set `cluster_id`",
+                ..it
+            }),
+            checked => checked,
+        }
     }
 
     /// How many nodes there are is known to the members that this node asks.

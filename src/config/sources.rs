@@ -170,7 +170,8 @@ fn stand_alone(document: &mut Value) -> Result<(), OutOfRange> {
     // The default must not replace a mistake either.
     let (cluster, replication) = (&document["cluster"], &document["cluster"]["replication"]);
     let are_maps = [cluster, replication].iter().all(|it| it.is_null() || it.is_object());
-    if joins(document) || !are_maps || replication.get("n").is_some() {
+    let founds = !joins(document) && document["cluster_id"].is_null();
+    if !founds || !are_maps || replication.get("n").is_some() {
         return Ok(());
     }
     Override::new("cluster.replication.n", 1).apply(document)

@@ -42,7 +42,13 @@ impl ClusterConfig {
     fn suspended_removal(&self, nodes: usize) -> Option<OutOfRange> {
         let own = Some(&self.replication).filter(|it| it.remove_failed)?;
         let members = Topology::first(nodes.try_into().ok()?, 1).members;
-        let all = guarantees::of(&self.keyspaces, &own.factor(), &members, &[own.defaults()]);
+        let all = guarantees::of(
+            &self.keyspaces,
+            &self.strategies.conflict,
+            &own.factor(),
+            &members,
+            &[own.defaults()],
+        );
         let why = all.iter().find_map(Guarantees::why_no_automatic_removal)?;
         let allowed = format!("false, or other levels, since no node is removed: {why}");
         Some(OutOfRange::new("cluster.replication.remove_failed", true, allowed))

@@ -6,8 +6,9 @@
 //! ```text
 //!   a cluster lists its id and address ─────────────────► it takes that cluster's state
 //!   a cluster shows itself in any other way ────────────► it waits, and says why
-//!   silence, with `found: auto` ────────────────────────► it founds
-//!   silence, `cluster init`, and all founders are empty ► it founds, and they follow
+//!   silence, and its file names a `cluster_id` ─────────► it waits
+//!   silence, and all founders are empty and agree ──────► it founds, and they follow;
+//!                                                         with `found: never`, on `cluster init`
 //! ```
 //!
 //! The server and the simulator both run this code.
@@ -29,12 +30,18 @@ pub const POLL_US: u64 = 100_000;
 /// A longer gap between two calls was a pause, in which the node did not listen.
 const PAUSE_US: u64 = 5 * POLL_US;
 
+/// What the fingerprint covers.
+const SHARED: &str =
+    "`members`, `n`, the keyspaces, `sloppy`, or the partitioning, conflict or handoff strategy";
+
 /// What a node says when asked for its cluster.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Answer {
     /// It has an empty folder, too, and a file with this fingerprint.
     Seeks(u64),
+    /// It has an empty folder, and a file that differs in these settings.
+    Differs(String),
     /// The fingerprint and the state of its cluster.
     Member(u64, Box<EpochState>),
 }
@@ -58,13 +65,15 @@ pub enum Wait {
          run `quorate cluster init` once"
     )]
     NoOrder,
-    #[error("cannot found a cluster without {0}, which does not answer at {1}")]
-    Absent(NodeId, String),
+    #[error("has an empty folder, and waits for a member of cluster {0}, its `cluster_id`")]
+    Named(u64),
     #[error(
-        "cannot found a cluster with {0}, whose file differs in `members`, `n`, the keyspaces, \
-         `sloppy`, or the partitioning, conflict or handoff strategy"
+        "has an empty folder, and can neither find a cluster nor found one without {0}, which \
+         does not answer at {1}"
     )]
-    OtherFile(NodeId),
+    Absent(NodeId, String),
+    #[error("cannot found a cluster with {0}, whose file differs in {1}")]
+    OtherFile(NodeId, String),
     #[error("cannot enter the cluster at {address}: {why}")]
     Refused { address: String, why: String },
     #[error(
@@ -94,8 +103,8 @@ pub struct Seeker {
     founders: BTreeMap<NodeId, String>,
     /// Members of its cluster that have called. Earlier releases tell no address.
     callers: BTreeMap<NodeId, Option<String>>,
-    /// The latest call from another cluster.
-    foreign: Option<(Wait, u64)>,
+    /// The latest call of each node of another cluster, with that cluster's id.
+    foreign: BTreeMap<(NodeId, u64), u64>,
     /// The latest of each address.
     answers: BTreeMap<String, (Answer, u64)>,
     /// The clock for both.
@@ -129,7 +138,7 @@ impl Seeker {
             found,
             founders,
             callers: BTreeMap::new(),
-            foreign: None,
+            foreign: BTreeMap::new(),
             answers: BTreeMap::new(),
             listened_us: 0,
             polled_us: now_us,
@@ -154,9 +163,9 @@ impl Seeker {
         let id = hello.cluster_id().unwrap_or(fingerprint);
         if [id, fingerprint].contains(&self.cluster_id.unwrap_or(self.fingerprint)) {
             self.callers.insert(caller, hello.node.as_ref().map(|it| it.address.clone()));
-        } else {
-            self.foreign = Some((Wait::Foreign { caller, id }, self.listened_us));
+            return;
         }
+        self.foreign.insert((caller, id), self.listened_us);
     }
 
     /// An operator wants a new cluster. [`Self::decide`] must follow.
@@ -165,17 +174,23 @@ impl Seeker {
     /// If it cannot be founded now. The order is then forgotten.
     pub fn order(&mut self) -> Result<(), Wait> {
         self.check_silence()?;
-        for (id, address) in &self.founders {
-            let recent = self.answers.get(address).filter(|it| self.is_recent(it.1));
-            let Some((Answer::Seeks(theirs) | Answer::Member(theirs, _), _)) = recent else {
-                return Err(Wait::Absent(*id, address.clone()));
-            };
-            if *theirs != self.fingerprint {
-                return Err(Wait::OtherFile(*id));
-            }
-        }
+        self.check_founders()?;
         self.is_ordered = true;
         Ok(())
+    }
+
+    /// A folder keeps the settings that it has founded with, so none begins before all agree.
+    fn check_founders(&self) -> Result<(), Wait> {
+        self.founders.iter().try_for_each(|(&id, address)| {
+            match self.answers.get(address).filter(|it| self.is_recent(it.1)).map(|it| &it.0) {
+                None => Err(Wait::Absent(id, address.clone())),
+                Some(Answer::Differs(what)) => Err(Wait::OtherFile(id, what.clone())),
+                Some(Answer::Seeks(it) | Answer::Member(it, _)) if *it == self.fingerprint => {
+                    Ok(())
+                }
+                Some(_) => Err(Wait::OtherFile(id, SHARED.to_string())),
+            }
+        })
     }
 
     /// # Errors
@@ -192,8 +207,12 @@ impl Seeker {
         self.check_silence()?;
         let is_founded = (self.answers.values())
             .any(|it| matches!(it.0, Answer::Member(theirs, _) if theirs == self.fingerprint));
-        let founds = self.found == Found::Auto || self.is_ordered || is_founded;
-        founds.then_some(Start { cluster: None }).ok_or(Wait::NoOrder)
+        match self.found {
+            _ if self.is_ordered || is_founded => {}
+            Found::Auto => self.check_founders()?,
+            _ => return Err(Wait::NoOrder),
+        }
+        Ok(Start { cluster: None })
     }
 
     fn is_recent(&self, at_us: u64) -> bool {
@@ -204,8 +223,9 @@ impl Seeker {
         if let Some(caller) = self.callers.keys().next() {
             return Err(Wait::Called(*caller));
         }
-        match &self.foreign {
-            Some((wait, at_us)) if self.is_recent(*at_us) => Err(wait.clone()),
+        match (self.foreign.iter().find(|it| self.is_recent(*it.1)), self.cluster_id) {
+            (Some((&(caller, id), _)), _) => Err(Wait::Foreign { caller, id }),
+            (_, Some(id)) => Err(Wait::Named(id)),
             _ if self.is_recent(0) => Err(Wait::Listening),
             _ => Ok(()),
         }
@@ -215,7 +235,7 @@ impl Seeker {
     fn newest_cluster(&self) -> Option<(&String, u64, &EpochState)> {
         let all = self.answers.iter().filter_map(|(address, (answer, _))| match answer {
             Answer::Member(fingerprint, state) => Some((address, *fingerprint, &**state)),
-            Answer::Seeks(_) => None,
+            Answer::Seeks(_) | Answer::Differs(_) => None,
         });
         let all = all.filter(|(.., it)| is_established(it.members.epoch, it.agreement.as_ref()));
         all.max_by_key(|(_, fingerprint, state)| {

@@ -57,7 +57,13 @@ impl Keyspaces {
         let peers = settings.addresses.keys().filter_map(|id| self.peer_defaults.get(id).copied());
         let defaults = Vec::from_iter(peers.chain([settings.replication.defaults()]));
         let keyspaces = Vec::from_iter(self.active.iter().map(|it| it.0.clone()));
-        guarantees::of(&keyspaces, factor, &settings.topology.members, &defaults)
+        guarantees::of(
+            &keyspaces,
+            &settings.conflict,
+            factor,
+            &settings.topology.members,
+            &defaults,
+        )
     }
 
     pub fn guarantees(&self) -> &[Guarantees] {

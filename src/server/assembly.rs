@@ -5,7 +5,7 @@ use super::ServeError;
 use super::identity::Identity;
 use super::layout::{self, Layout};
 use quorate_api::cluster::supported_features;
-use quorate_config::NodeSetup;
+use quorate_config::{NodeSetup, Replication};
 use quorate_protocol::{Effect, Node, Now, Settings, Setup};
 
 /// What the engine holds at the start.
@@ -18,10 +18,18 @@ pub enum Data {
     Unused,
 }
 
-pub fn settings(config: &NodeSetup, identity: &Identity) -> Result<Settings, ServeError> {
+pub fn settings(
+    config: &NodeSetup,
+    identity: &Identity,
+    seeks: bool,
+) -> Result<Settings, ServeError> {
     let boot = identity.boot();
     let mut settings = Settings::from_config(config, boot.actor ^ boot.incarnation);
     identity.apply(&mut settings)?;
+    if seeks && config.cluster_id.is_some() {
+        // Its file need not describe a cluster that could run.
+        settings.replication = Replication { n: 1, ..Replication::default() };
+    }
     Ok(settings)
 }
 

@@ -120,8 +120,7 @@ pub struct State {
     newer_self: Option<u64>,
     /// None: the node has its cluster.
     search: Option<Box<search::Search>>,
-    /// The members in the node file, if that lets an empty node found their cluster.
-    founders: Option<Vec<quorate_strategies::NodeId>>,
+    pub file: Option<Box<quorate_config::NodeSetup>>,
     logged_warnings: Vec<String>,
     /// Why this node cannot go on.
     failed: Option<ServeError>,

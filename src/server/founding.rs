@@ -4,6 +4,7 @@
 use super::handle::{NodeHandle, STOPPING};
 use super::inbox::Inbound;
 use super::join::{CONNECT_LIMIT, QUESTION_LIMIT, ask, chain, channel};
+use super::layout::parts;
 use quorate_protocol::founding::{Answer, POLL_US, Wait};
 use quorate_security::Connector;
 use quorate_wire::founding_client::FoundingClient;
@@ -18,6 +19,8 @@ use tonic::{Code, Request, Response, Status};
 
 /// The metadata in which a node without a cluster tells the fingerprint of its file.
 const SEEKS: &str = "quorate-seeks";
+/// And the hashes of its [`parts`].
+const PARTS: &str = "quorate-parts";
 /// Between two questions to one address.
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -46,7 +49,7 @@ pub async fn seek(node: Arc<NodeHandle>) -> Option<()> {
 async fn keep_asking(node: Arc<NodeHandle>, address: String) -> Option<()> {
     let mut logged = String::new();
     loop {
-        match answer_of(&node.security.connector(), &address).await {
+        match answer_of(&node, &address).await {
             Ok(answer) => {
                 let answer = Sighting::Answer(address.clone(), answer);
                 node.inbox.send(Inbound::Search(answer)).await.ok()?;
@@ -61,23 +64,35 @@ async fn keep_asking(node: Arc<NodeHandle>, address: String) -> Option<()> {
     }
 }
 
-async fn answer_of(connector: &Connector, address: &str) -> Result<Answer, String> {
-    match ask(connector, address, MembersChange::default(), QUESTION_LIMIT).await {
+async fn answer_of(node: &NodeHandle, address: &str) -> Result<Answer, String> {
+    match ask(&node.security.connector(), address, MembersChange::default(), QUESTION_LIMIT).await {
         Ok(reply) => {
             let state = serde_json::from_slice(&reply.state).map_err(|it| it.to_string())?;
             Ok(Answer::Member(reply.fingerprint, state))
         }
         Err(status) => {
-            let theirs = status.metadata().get(SEEKS).and_then(|it| it.to_str().ok()?.parse().ok());
+            let told = |name| status.metadata().get(name)?.to_str().ok();
+            let hashes = told(PARTS).unwrap_or_default().split_whitespace();
+            let differing = parts(&node.config).into_iter().zip(hashes).filter(|it| it.0.1 != it.1);
+            let names = Vec::from_iter(differing.map(|it| format!("`{}`", it.0.0)));
+            if !names.is_empty() {
+                return Ok(Answer::Differs(names.join(" and ")));
+            }
+            let theirs = told(SEEKS).and_then(|it| it.parse().ok());
             theirs.map(Answer::Seeks).ok_or_else(|| status.message().to_string())
         }
     }
 }
 
 /// What a node without a cluster says when it is asked for one.
-pub fn refusal(fingerprint: u64, wait: &Wait) -> Status {
+pub fn refusal(node: &NodeHandle, wait: &Wait) -> Status {
     let mut status = Status::unavailable(format!("that node {wait}"));
-    status.metadata_mut().insert(SEEKS, fingerprint.into());
+    status.metadata_mut().insert(SEEKS, node.shared.fingerprint().into());
+    if let Ok(hashes) =
+        Vec::from_iter(parts(&node.config).into_iter().map(|it| it.1)).join(" ").parse()
+    {
+        status.metadata_mut().insert(PARTS, hashes);
+    }
     status
 }
 
@@ -96,7 +111,7 @@ impl Founding for Service {
         let founded =
             answered.await.map_err(|_| Status::unavailable(STOPPING))?.map_err(|wait| {
                 let code = match wait {
-                    Wait::OtherFile(_) | Wait::Refused { .. } => Code::FailedPrecondition,
+                    Wait::Named(_) | Wait::Refused { .. } => Code::FailedPrecondition,
                     _ => Code::Unavailable,
                 };
                 Status::new(code, format!("{} {wait}", self.0.shared.id()))

@@ -18,7 +18,7 @@ use super::inbox::Inbound;
 use super::join;
 use super::listener::{Listener, handshake};
 use super::socket;
-use quorate_api::cluster::Hello;
+use quorate_api::cluster::{Hello, NodeInfo};
 use quorate_protocol::Input;
 use quorate_security::{Secret, Stream};
 use quorate_wire::frame::{Frame, Frames, Kind, MAGIC, single};
@@ -221,7 +221,7 @@ impl GrpcPort {
                 None => {
                     let mut info = join::own_info(&self.node.config);
                     info.is_listening = self.node.shared.holds_requests();
-                    let told = self.answer(ask, &mut info.warnings).await?;
+                    let told = self.answer(ask, &mut info).await?;
                     let mut own = self.node.shared.hello();
                     own.node = Some(info.into());
                     own.founding_factor = Some(self.node.config.cluster.replication.factor());
@@ -235,7 +235,7 @@ impl GrpcPort {
         })
     }
 
-    async fn answer(&self, ask: Ask, warnings: &mut Vec<String>) -> io::Result<Told> {
+    async fn answer(&self, ask: Ask, info: &mut NodeInfo) -> io::Result<Told> {
         match ask {
             Ask::Repair => self.tell(Inbound::Input(Input::CompareRecords)).await?,
             Ask::Scrub => self.tell(Inbound::Input(Input::Scrub)).await?,
@@ -251,7 +251,8 @@ impl GrpcPort {
             Ask::Status | Ask::Repair | Ask::Scrub | Ask::Hints { .. } | Ask::CreateKeyspace(_) => {
                 match self.node.report().await {
                     Some(report) => {
-                        warnings.clone_from(&report.warnings);
+                        info.warnings.clone_from(&report.warnings);
+                        info.is_seeking = report.wait.is_some();
                         Told::Status(self.node.status(&report).await)
                     }
                     None => Told::Refused(STOPPING.to_string()),

@@ -292,7 +292,7 @@ pub async fn change(node: &NodeHandle, asked: MembersChange) -> Result<MembersRe
     let short = |it: Status| Status::new(it.code(), shortened(it.message().to_string()));
     let report = node.report().await.ok_or_else(|| Status::unavailable(STOPPING))?;
     match &report.wait {
-        Some(wait) => Err(crate::founding::refusal(node.shared.fingerprint(), wait)),
+        Some(wait) => Err(crate::founding::refusal(node, wait)),
         None => try_change(node, asked, *report).await.map_err(short),
     }
 }
@@ -514,8 +514,9 @@ fn check_applicant(
     let conflict = match (&own.agreement, &theirs.hello.node) {
         (Some(agreed), Some(info)) => file.mismatch(&agreed.settings).or_else(|| {
             let (keyspaces, defaults) = (agreed.settings.all_keyspaces(), [info.defaults]);
-            let all =
-                guarantees::of(&keyspaces, &agreed.settings.factor(), &members.members, &defaults);
+            let (conflict, factor) =
+                (&node.config.cluster.strategies.conflict, agreed.settings.factor());
+            let all = guarantees::of(&keyspaces, conflict, &factor, &members.members, &defaults);
             all.iter().find_map(Guarantees::why_unusable)
         }),
         // A node of an earlier release checks its file like this at each start.

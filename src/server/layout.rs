@@ -61,6 +61,16 @@ fn describe(member: &Member) -> String {
     }
 }
 
+/// A hash of each setting in the [`fingerprint`], by its name.
+pub fn parts(config: &NodeConfig) -> Vec<(&'static str, String)> {
+    let layout = Layout::of(config);
+    let addresses =
+        BTreeSet::from_iter(config.members.iter().map(|it| (it.id, it.grpc.to_string())));
+    let members = ("members", serde_json::json!((layout.members, addresses)).to_string());
+    let all = [members].into_iter().chain(layout.shared.by_name());
+    all.map(|(name, value)| (name, xxh3_64(value.as_bytes()).to_string())).collect()
+}
+
 /// A hash of the members in a node file, and of the settings that founded their cluster.
 pub fn fingerprint(config: &NodeConfig, founding: SharedSettings) -> u64 {
     let mut addresses: Vec<_> =

@@ -13,6 +13,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::sync::SetOnce;
 use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
 
 /// Published by the driver, read by everyone.
 pub struct Shared {
@@ -28,6 +29,8 @@ pub struct Shared {
     open: SetOnce<()>,
     /// Until then a request waits for that, instead of being refused.
     listens_until: OnceLock<Instant>,
+    /// Ends that wait early.
+    released: CancellationToken,
     why_not_ready: Mutex<Option<&'static str>>,
     stopping: AtomicBool,
 }
@@ -38,6 +41,7 @@ impl Shared {
             id,
             fingerprint: fingerprint.into(),
             listens_until: OnceLock::new(),
+            released: CancellationToken::new(),
             agreement: Mutex::default(),
             keyspaces: Mutex::default(),
             faults,
@@ -55,20 +59,27 @@ impl Shared {
         self.fingerprint.store(fingerprint, Ordering::Relaxed);
     }
 
-    /// A lone node needs no peer, so its clients may not wait for its readiness. They must not fail
-    /// only because it listens for a cluster first.
+    /// Clients of a new cluster must not fail only because it listens for an existing one first.
     pub fn hold_requests(&self, longest: Duration) {
         self.listens_until.get_or_init(|| Instant::now() + longest);
     }
 
+    /// The cluster exists, so clients should turn to its other members.
+    pub fn release_requests(&self) {
+        self.released.cancel();
+    }
+
     pub fn holds_requests(&self) -> bool {
-        !self.is_open() && self.listens_until.get().is_some_and(|until| Instant::now() < *until)
+        !self.is_open()
+            && !self.released.is_cancelled()
+            && self.listens_until.get().is_some_and(|until| Instant::now() < *until)
     }
 
     /// Like [`Self::is_open`], after waiting while the node holds requests.
     pub async fn admits(&self) -> bool {
         if let Some(until) = self.listens_until.get().filter(|_| !self.is_open()) {
-            let _ = Box::pin(tokio::time::timeout_at(*until, self.opened())).await;
+            let opened = self.released.run_until_cancelled(self.opened());
+            let _ = Box::pin(tokio::time::timeout_at(*until, opened)).await;
         }
         self.is_open()
     }

@@ -197,7 +197,7 @@ pub fn run_setup(
 /// # Errors
 /// If no node can start with it.
 pub fn check(config: &NodeConfig) -> Result<(), ServeError> {
-    if config.join.is_empty() {
+    if config.join.is_empty() && config.cluster_id.is_none() {
         Settings::from_config(config, 0).check()?;
     }
     Ok(())
@@ -290,8 +290,10 @@ fn refuse_files(config: &NodeConfig) -> Result<(), ServeError> {
 fn search(driver: &mut Driver, node: &Arc<NodeHandle>) {
     let config = &node.config;
     driver.state.begin_search(config, node.shared.fingerprint(), driver.now.mono_us);
-    if config.members.len() == 1 && config.extras.found == Found::Auto {
-        node.shared.hold_requests(Duration::from_micros(2 * LISTEN_US));
+    if config.cluster_id.is_none() && config.extras.found == Found::Auto {
+        // An empty node then waits for writes that may have counted on a lost disk.
+        let wait = Duration::from_millis(config.cluster.timing.write_timeout_ms.into());
+        node.shared.hold_requests(Duration::from_micros(2 * LISTEN_US) + wait);
     }
     tokio::spawn(founding::seek(Arc::clone(node)));
 }
@@ -335,7 +337,7 @@ impl Running {
         let (engine_config, boot) = (&config.cluster.sized_engine(), identity.boot());
         let seeks = identity.is_empty && config.join.is_empty() && !new_cluster;
         identity.set_seeking(seeks)?;
-        let settings = assembly::settings(&config, &identity)?;
+        let settings = assembly::settings(&config, &identity, seeks)?;
         let picker = config.cluster.strategies.compaction.build();
         let (clocks, disk, faults) = faults::start(test, config.id.0);
         let engine =
@@ -377,7 +379,7 @@ impl Running {
             identity: Arc::clone(&identity),
             state: State::new(effects, Arc::clone(&memory)),
         };
-        driver.state.note_founders(&config);
+        driver.state.file = Some(config.clone().into());
         let node =
             Arc::new(NodeHandle::new(&inbox, &shared, config, clocks, &storage, security, memory));
         if seeks {

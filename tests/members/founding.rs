@@ -57,20 +57,19 @@ fn grown(nodes: usize) -> Cluster {
 fn an_emptied_founder_returns_to_its_grown_cluster() {
     let mut cluster = grown(2);
     let id = cluster.agreed_id(1);
-    assert!(
-        must(&cluster, 2, "status").contains(&format!("`found: never` and `cluster_id: {id}`"))
-    );
+    assert!(must(&cluster, 2, "status").contains(&format!("Add `cluster_id: {id}`")));
     lose_disk(&mut cluster, 1);
     spawn_unaware(&mut cluster, 1);
     common::until("a write", || cluster.request(1, "PUT", "/v1/kv/new", &[], b"v").status == 200);
     assert_eq!(cluster.request(2, "GET", "/v1/kv/new?r=own", &[], b"").status, 200);
     assert_eq!(cluster.agreed_id(1), id);
 
-    // With those two lines it waits for as long as it takes, whatever else its file says by now.
+    // With that line it waits for as long as it takes, whatever else its file says by now.
     cluster.kill(2);
     lose_disk(&mut cluster, 1);
     change_file(&cluster, 1, |file| {
-        format!("found: never\ncluster_id: {id}\n{file}  keyspaces: [{{name: c, prefix: c}}]\n")
+        let file = file.replace("{n: 1}", "{n: 2, w: 2}");
+        format!("cluster_id: {id}\n{file}  keyspaces: [{{name: c, prefix: c}}]\n")
     });
     for _start in 0..2 {
         cluster.kill(1);
@@ -78,10 +77,13 @@ fn an_emptied_founder_returns_to_its_grown_cluster() {
         await_problem(&cluster, 1, "waits for a member");
         assert_eq!(cluster.request(1, "PUT", "/v1/kv/k?w=one", &[], b"v").status, 503);
     }
+    assert!(
+        run(&cluster, 1, "status").1.contains("none yet") && !run(&cluster, 1, "cluster init").0
+    );
     cluster.spawn(2);
     must(&cluster, 2, "cluster wait");
     assert!(must(&cluster, 1, "get old --node n1 --level own").starts_with("kept"));
-    assert!(!must(&cluster, 2, "status").contains("found: never"));
+    assert!(!must(&cluster, 2, "status").contains("warning"));
 }
 
 #[test]
@@ -106,21 +108,26 @@ fn init_founds_once_and_only_with_all_founders() {
 
     change_file(&cluster, 2, |file| file.replace("{n: 2}", "{n: 1}"));
     spawn_unaware(&mut cluster, 2);
-    let (founded, said) = run(&cluster, 1, "cluster init");
-    assert!(!founded && said.contains("n2, whose file differs"), "{said}");
+    common::until("it names the setting", || {
+        let (founded, said) = run(&cluster, 1, "cluster init --timeout-ms=1");
+        assert!(!founded, "{said}");
+        said.ends_with("n2, whose file differs in `cluster.replication.n`\n")
+    });
 
     cluster.kill(2);
     change_file(&cluster, 2, |file| file.replace("{n: 1}", "{n: 2}"));
     spawn_unaware(&mut cluster, 2);
-    assert!(must(&cluster, 2, "cluster init").contains("founded the cluster"));
+    assert!(must(&cluster, 1, "cluster init").contains("founded the cluster"));
     must(&cluster, 1, "cluster wait");
     assert!(must(&cluster, 1, "cluster init").contains("exists already"));
     must(&cluster, 1, "put k v --level all");
 }
 
 #[test]
-fn a_lone_founder_holds_requests_while_it_listens() {
-    let mut cluster = Cluster::prepare(1, "replication: {n: 1}");
+fn founders_hold_requests_while_they_listen() {
+    let mut cluster = Cluster::prepare(2, "replication: {n: 2}");
+    spawn_unaware(&mut cluster, 2);
+    await_problem(&cluster, 2, "without n1");
     spawn_unaware(&mut cluster, 1);
     std::thread::scope(|scope| {
         scope.spawn(|| must(&cluster, 1, "put a v"));
@@ -140,9 +147,21 @@ fn changes_wait_for_each_other_and_name_what_they_weaken() {
     let (succeeded, said) = run(&cluster, 1, "cluster set n=1");
     assert!(!succeeded && said.contains("the default keyspace: `w` is 2"), "{said}");
     let said = must(&cluster, 1, "cluster set n=3");
-    assert!(said.contains("reads in keyspace `cfg` will be possibly stale, not fresh"), "{said}");
+    assert!(
+        said.contains("reads in keyspace `cfg` change from `fresh` to `possibly stale`"),
+        "{said}"
+    );
     let backup = format!("backup {} --level one", cluster.data_path(9).display());
     assert!(must(&cluster, 1, &backup).contains("may miss acknowledged writes in keyspace `cfg`"));
+}
+
+#[test]
+fn removing_a_node_that_is_down_names_the_writes_at_risk() {
+    let mut cluster = Cluster::start(3, "replication: {n: 2}");
+    must(&cluster, 1, "keyspace create fast -w one");
+    cluster.kill(3);
+    let said = must(&cluster, 1, "cluster leave n3 --no-wait --force");
+    assert!(said.contains("n3 may have the only copy of writes in keyspace `fast`"), "{said}");
 }
 
 #[test]

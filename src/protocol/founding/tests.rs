@@ -79,7 +79,7 @@ fn an_order_needs_all_founders_and_they_follow() {
     assert_eq!(listen(&mut first), Err(Wait::NoOrder));
     assert_eq!(first.order(), Err(Wait::Absent(NodeId(2), "n2:1".into())));
     first.answered("n2:1".into(), Answer::Seeks(8));
-    assert_eq!(first.order(), Err(Wait::OtherFile(NodeId(2))));
+    assert_eq!(first.order(), Err(Wait::OtherFile(NodeId(2), SHARED.into())));
     first.answered("n2:1".into(), Answer::Seeks(FINGERPRINT));
     assert_eq!((first.order(), listen(&mut first)), (Ok(()), FOUNDS));
 
@@ -101,4 +101,21 @@ fn a_cluster_that_does_not_fit_is_neither_entered_nor_founded_again() {
     assert!(refusal(|it| it.members.addresses[0].1.grpc = "x:1".into()).contains("n1 at x:1"));
     let other = refusal(|it| it.agreement.as_mut().unwrap().settings.conflict = "crdt".into());
     assert!(other.contains("was crdt and is lww"), "{other}");
+}
+
+#[test]
+fn a_file_that_names_its_cluster_never_founds() {
+    let mut seeker = Seeker::new(&file(1), FINGERPRINT, Some(99), Found::Auto, 0);
+    assert_eq!(listen(&mut seeker), Err(Wait::Named(99)));
+    assert_eq!(seeker.order(), Err(Wait::Named(99)));
+}
+
+#[test]
+fn no_founder_begins_before_all_agree() {
+    let mut seeker = seeker(2, Found::Auto);
+    assert_eq!(listen(&mut seeker), Err(Wait::Absent(NodeId(2), "n2:1".into())));
+    seeker.answered("n2:1".into(), Answer::Differs("`n`".into()));
+    assert_eq!(seeker.decide(LISTEN_US), Err(Wait::OtherFile(NodeId(2), "`n`".into())));
+    seeker.answered("n2:1".into(), Answer::Seeks(FINGERPRINT));
+    assert_eq!(seeker.decide(LISTEN_US), FOUNDS);
 }

@@ -9,7 +9,7 @@ use crate::founding::Sighting;
 use crate::{ServeError, origin};
 use quorate_api::Header;
 use quorate_api::cluster::Hello;
-use quorate_config::{Found, NodeSetup};
+use quorate_config::NodeSetup;
 use quorate_protocol::founding::{Seeker, Start, Wait};
 use quorate_protocol::{Input, Settings};
 use std::io;
@@ -34,12 +34,6 @@ impl State {
         self.search =
             Some(Search { seeker, config: config.clone(), wait, held: Vec::new() }.into());
         self.effects.clear();
-    }
-
-    /// Notes whether this node would found a cluster after losing its disk.
-    pub fn note_founders(&mut self, config: &NodeSetup) {
-        let may_found = config.join.is_empty() && config.extras.found == Found::Auto;
-        self.founders = may_found.then(|| config.members.iter().map(|it| it.id).collect());
     }
 }
 
@@ -105,6 +99,7 @@ impl Driver {
         match start.cluster {
             Some((fingerprint, state)) => {
                 tracing::info!(state.members.epoch, "found the cluster of this node");
+                self.shared.release_requests();
                 identity.return_to(fingerprint, state)?;
             }
             None => {
@@ -112,7 +107,7 @@ impl Driver {
                 identity.set_seeking(false)?;
             }
         }
-        let settings = assembly::settings(config, identity)?;
+        let settings = assembly::settings(config, identity, false)?;
         let cluster_id = identity.agreement().map(|it| it.id);
         origin::claim(self.storage.engine(), config, &settings, cluster_id, &[])?;
         self.now = self.clocks.now();

@@ -1,25 +1,41 @@
 //! Where the node file no longer suits what the cluster has become.
 
 use super::Driver;
+use crate::layout::{Layout, fingerprint};
+use quorate_api::guarantees;
+use quorate_config::Found;
 
 impl Driver {
     /// Each is a sentence about this node, without its subject.
     pub(super) fn warnings(&self) -> Vec<String> {
         let suspended = self.node.why_removal_is_suspended();
         let suspended = suspended.map(|why| format!("has suspended `remove_failed`: {why}"));
-        self.may_found_again().into_iter().chain(suspended).collect()
+        self.needs_id().into_iter().chain(suspended).chain(self.gives_up_writes()).collect()
     }
 
-    fn may_found_again(&self) -> Option<String> {
-        let (founders, id) = (self.state.founders.as_ref()?, self.node.agreement()?.id);
-        let members = self.node.cluster_state().members;
-        members.iter().any(|it| !founders.contains(&it.id)).then(|| {
-            format!(
-                "could found a second cluster after losing its disk. Add `found: never` and \
-                 `cluster_id: {id}` to its file, or start it with \
-                 `--set found=never --set cluster_id={id}`"
-            )
-        })
+    fn needs_id(&self) -> Option<String> {
+        let file =
+            self.state.file.as_ref().filter(|it| it.join.is_empty() && it.cluster_id.is_none())?;
+        let (id, members) = (self.node.agreement()?.id, self.node.cluster_state().members);
+        let listed = members.iter().filter(|it| file.members.iter().any(|own| own.id == it.id));
+        let has_changed =
+            || fingerprint(file, Layout::of(file).shared) != self.shared.fingerprint();
+        let risk = match listed.count() {
+            all if all == members.len() => return None,
+            _ if file.extras.found == Found::Auto => "could found a second cluster",
+            1 if has_changed() => "would not recognise its cluster",
+            _ => return None,
+        };
+        Some(format!(
+            "{risk} after losing its disk. Add `cluster_id: {id}` to its file, or start it with \
+             `--set cluster_id={id}`"
+        ))
+    }
+
+    fn gives_up_writes(&self) -> Option<String> {
+        let old =
+            self.state.file.as_ref()?.replaces.filter(|id| self.node.cluster_state().has(*id))?;
+        Some(format!("replaces {old}. {}", guarantees::lost_with(self.node.guarantees(), old)?))
     }
 
     pub(super) fn log_warnings(&mut self) {
