@@ -66,7 +66,9 @@ impl EpochCheck {
             return;
         }
         self.again_us = now.mono_us + AGAIN_US;
-        for (to, _) in self.answers.iter().filter(|it| it.1.is_none_or(|it| it.is_new)) {
+        // A member that was only about to propose forgets that when it restarts.
+        let may_change = |it: Answer| it.is_new || it.is_undecided;
+        for (to, _) in self.answers.iter().filter(|it| it.1.is_none_or(may_change)) {
             out.push(Effect::Send { to: *to, message: Message::AskEpoch { id: self.id, epoch } });
         }
     }

@@ -75,6 +75,7 @@ impl World {
                 machine.adopt(state);
             }
             Ok(_) => {
+                self.moved_us = self.now_us;
                 let has_listened =
                     search.silent_since_us.is_some_and(|us| us + LISTEN_US <= now_us);
                 self.may_have_forked |= has_listened && self.files.found == Some(Found::Auto);

@@ -140,7 +140,7 @@ pub struct World {
     pub(crate) factors: Vec<Factor>,
     /// Those that no longer apply, and since when.
     retired: Vec<(Factor, u64)>,
-    /// When a move last began or ended.
+    /// When a move last began or ended, or a founder last gave up its search.
     pub(crate) moved_us: u64,
     /// When ranges last moved for another factor. `u64::MAX`: they still do.
     pub(crate) resized_us: Option<u64>,

@@ -18,7 +18,7 @@ pub struct DataLoss {
     ever: BTreeSet<NodeId>,
     /// When the node got an empty disk. In this case it first reads its data from the other owners.
     emptied_us: BTreeMap<NodeId, u64>,
-    /// Each time from an empty disk until it was filled. `u64::MAX`: it has not been.
+    /// Each time from a loss of data until the disk was refilled. `u64::MAX`: it has not been.
     gaps: Vec<(NodeId, u64, u64)>,
     /// Until when reads of the node's disk have failed.
     flaky_us: BTreeMap<NodeId, u64>,
@@ -64,7 +64,10 @@ impl DataLoss {
 
     pub fn apply(&mut self, now_us: u64, statement: &Statement) {
         match *statement {
-            Statement::Crash { node, how } if self.loses(how) => self.lost(node, now_us),
+            Statement::Crash { node, how } if self.loses(how) => {
+                self.lost(node, now_us);
+                self.gaps.push((node, now_us, u64::MAX));
+            }
             Statement::Start { node, options } if !options.empty => {
                 self.ever.extend(self.last_us.contains_key(&node).then_some(node));
             }
