@@ -103,6 +103,13 @@ impl World {
         self.node(id).is_some_and(|node| node.cluster_state().epoch + 2 <= self.routing.epoch())
     }
 
+    /// Whether there may be two clusters, and the latest epoch is not that of this node's.
+    pub(crate) fn is_apart(&self, id: NodeId) -> bool {
+        let state = self.node(id).filter(|_| self.may_have_forked).map(Node::cluster_state);
+        let is_owner = |id| self.routing.shares().contains_key(&id);
+        state.is_some_and(|state| self.ids().any(|id| state.has(id) != is_owner(id)))
+    }
+
     /// Whether a node has never run, because the members have not let it join yet.
     pub(super) fn waits_to_join(&self, id: NodeId) -> bool {
         self.machine(id).is_ok_and(|machine| !ClusterState::of(&machine.settings).has(id))
