@@ -337,7 +337,7 @@ fn who_cannot_join_is_told_why() {
         String::from_utf8(refused.stderr).unwrap()
     };
     let said = join(&cluster, ("cluster:\n", "cluster:\n  replication: {sloppy: true}\n"));
-    assert!(said.contains("`cluster.replication.sloppy` was false and is true"), "{said}");
+    assert!(said.contains("`sloppy` or `handoff: neighbour` was off and is on"), "{said}");
     fs::remove_dir_all(cluster.data_path(4)).unwrap();
     let said = join(&cluster, ("id: 4", "id: 3"));
     assert!(said.contains("n3 is a member already, at"), "{said}");
