@@ -237,3 +237,23 @@ fn a_target_that_cannot_work_says_why() {
         assert!(output.status.code() == Some(2) && said.contains(cause), "{target}: {said}");
     }
 }
+
+#[test]
+fn cassandra_says_what_it_lacks() {
+    let folder = tempfile::tempdir().unwrap();
+    let said = |target: &str| {
+        let mut command = experiment(folder.path(), &format!("{SHORT}target: {target}\n"));
+        stderr(&command.args(["--set", "cluster.engine=lsm"]).env_clear().output().unwrap())
+    };
+    assert!(said("cassandra").contains("CASSANDRA_HOME is not set: install Java 17"));
+    let at_home = format!("{{cassandra: {{home: '{}'}}}}", folder.path().display());
+    for (jar, lack) in [
+        ("other.jar", "found no jar of Cassandra"),
+        ("apache-cassandra-4.1.9.jar", "found version 4.1.9"),
+        ("cassandra-all-5.0.9.jar", "jamm"),
+        ("jamm-0.4.0.jar", "needs Java 11 or 17"),
+    ] {
+        fs::write(folder.path().join(jar), "").unwrap();
+        assert!(said(&at_home).contains(lack), "{}", said(&at_home));
+    }
+}

@@ -13,6 +13,7 @@ mod durability;
 mod examples;
 mod experiment_centers;
 mod experiment_cluster;
+mod experiment_existing;
 mod experiment_hosts;
 mod experiment_inputs;
 mod experiment_metrics;

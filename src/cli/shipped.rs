@@ -13,6 +13,10 @@ macro_rules! embed {
 pub(super) const EXPERIMENTS: &[(&str, &str)] = embed![
     "anti_entropy",
     "calibration",
+    "cassandra",
+    "cassandra_kill",
+    "cassandra_node",
+    "cassandra_quorum",
     "compaction",
     "conflict",
     "data_centers",

@@ -59,6 +59,7 @@ fn needs(planned: &Planned, records: f64) -> [f64; 2] {
     let (in_memory, on_disk) = (ENTRY_BYTES + key + value, COMPRESSED * value);
     let [memory, disk] = match (&planned.cluster.engine, target.program()) {
         _ if target.is_external() => [0.0, 0.0],
+        (_, Some(crate::target::cassandra::NAME)) => [0.0, on_disk],
         (_, Some(_)) if planned.target.name() == "etcd" => [ENTRY_BYTES + key, on_disk],
         (_, Some(_)) | (EngineConfig::Memory, _) => [in_memory, 0.0],
         // Simulated replicas may share one buffer.

@@ -140,9 +140,11 @@ pub(crate) fn check(spec: &Spec) -> Result<(), OutOfRange> {
         let refuse = |allowed: String| Err(OutOfRange::new("load.data_center", name, allowed));
         if name.is_empty() || !centers.contains(name) {
             return refuse(format!("a data centre; {}", known(&centers)));
-        } else if spec.target.name() != "quorate" || spec.measure.contains(&MeasureKind::Prediction)
+        } else if !["quorate", "cassandra"].contains(&spec.target.name())
+            || spec.measure.contains(&MeasureKind::Prediction)
         {
-            return refuse("with `target: quorate`, and without the measure `prediction`".into());
+            let targets = "`target: quorate` or `cassandra`";
+            return refuse(format!("with {targets}, and without the measure `prediction`"));
         }
     }
     cluster.config().check_members(&cluster.topology().members)

@@ -1,5 +1,6 @@
 //! Why an experiment cannot be read, started or continued.
 
+use crate::target::cassandra;
 use quorate_strategies::NodeId;
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -14,11 +15,7 @@ pub enum Error {
     Node { node: NodeId, what: String, log: String },
     #[error("the build `{name}` ({}) cannot run its trial; it says:\n{said}", .program.display())]
     OtherBuild { name: String, program: PathBuf, said: String },
-    #[error(
-        "`{program}` is not on the PATH: install it, or name servers that run, as in \
-         `target: {{{}: {{servers: [\"HOST:PORT\"]}}}}`",
-        .program.trim_end_matches("-server")
-    )]
+    #[error("{}", how_to_install(.program))]
     NoProgram { program: &'static str },
     #[error("loading the records: {0}. If the cluster is too slow, try fewer or smaller records")]
     Loading(String),
@@ -38,6 +35,24 @@ impl Error {
         let path = path.to_path_buf();
         move |source| Error::Io { doing, path, source }
     }
+}
+
+fn how_to_install(program: &str) -> String {
+    let usual = format!("`{program}` is not on the PATH: install it");
+    let (step, target) = match program {
+        cassandra::NAME => (
+            "CASSANDRA_HOME is not set: install Java 17 and Cassandra 5, or fetch its jars with \
+             `examples/ycsb/fetch-cassandra.sh`",
+            cassandra::NAME,
+        ),
+        cassandra::installation::JAVA => (
+            "Cassandra needs Java 11 or 17 in JAVA_HOME or on the PATH: install it",
+            cassandra::NAME,
+        ),
+        _ => (&usual[..], program.trim_end_matches("-server")),
+    };
+    let example = format!("target: {{{target}: {{servers: [\"HOST:PORT\"]}}}}");
+    format!("{step}, or name servers that run, as in `{example}`")
 }
 
 fn last_lines(log: &str) -> String {

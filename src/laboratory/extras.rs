@@ -2,6 +2,7 @@
 
 use crate::matrix::{Plan, Planned};
 use crate::spec::Spec;
+pub use crate::stage::Stage;
 use quorate_config::ClusterExtras;
 use quorate_report::plot::Description;
 use quorate_report::trial::TWIN_LABEL;
@@ -24,6 +25,14 @@ pub struct ExperimentExtras {
     pub load: LoadExtras,
     /// Figures to draw before the automatic ones, with the options of `quorate plot`.
     pub figures: Vec<Description>,
+    pub stage: Stage,
+    /// Unmeasured reads and rewrites of the records on each new cluster, for example to warm up a
+    /// JVM. They change no value.
+    #[schemars(range(max = 1_000_000_000))]
+    pub prime: u64,
+    /// Interval of the status lines on stderr; 0 turns them off. Default: 30.
+    #[schemars(range(min = 0, max = 86_400))]
+    pub status_s: Option<f64>,
 }
 
 /// More fields of `load`.

@@ -2,12 +2,12 @@
 
 use super::axes::{Matrix, check_nothing_is_lost, coordinates, known_axis, path, set_faults};
 use super::error::SpecError;
-use super::extras::{Experiment, ExperimentPlan, PlanExtras};
+use super::extras::{Experiment, ExperimentPlan, PlanExtras, Stage};
 pub use super::only::labels;
 use super::only::{keep, parts};
 use super::parse::{Source, set};
 use super::spec::{Backend, ClusterSpec, Fault, Load, MeasureKind, Order, Spec};
-use super::{backends, matrix_size, operations, validate, workload};
+use super::{backends, matrix_size, operations, stage, validate, workload};
 use crate::faults;
 use crate::load::records::TIMEOUT_MS;
 use crate::load::shared_count;
@@ -19,7 +19,7 @@ use quorate_api::Level;
 use quorate_config::{Replication, SyncPolicy};
 use quorate_report::answer::same_choice;
 use quorate_report::search;
-use quorate_report::trial::{Cell, LEVEL_LABEL, Mode, TWIN_LABEL};
+use quorate_report::trial::{Cell, LEVEL_LABEL, Mode, TARGET_LABEL, TWIN_LABEL};
 use quorate_simulator::{DiskSpeed, Link};
 use quorate_workloads::{Kind, Workload};
 use rand::SeedableRng;
@@ -162,6 +162,12 @@ pub fn plan_experiment(
     matrix_size::check_product(source, &spec, only)?;
     workload::hold(source, &mut spec)?;
     other_build::hold(source, &mut spec)?;
+    if extras.experiment.stage == Stage::Load {
+        stage::reduce_to_loading(&mut spec, &mut extras.experiment);
+    }
+    if !varies_target(&spec.matrix) {
+        stage::learn(source, &mut spec)?;
+    }
     let drawn = faults::random::draw(source, &mut spec)?;
     let cells = Planned::share_interval(cells(source, &spec, &mut extras, &mut doubts)?);
     let records = cells.first().map(|it| it.records);
@@ -176,6 +182,7 @@ pub fn plan_experiment(
     let cells = backends::select(source, &spec, crate::rings::mix_swept_seeds(cells))?;
     let cells = keep(source, cells, &spec.only, "only:")?;
     let cells = keep(source, cells, only, "--only")?;
+    let cells = stage::select(source, extras.experiment.stage, cells)?;
     // A filter may leave a target without work, but not a condition.
     validate::kinds(source, &Spec { targets: Vec::new(), ..spec.clone() }, &cells)?;
     let name = |filter: &String| parts(filter).map(|it| it.0);
@@ -207,6 +214,10 @@ pub fn plan_experiment(
     crate::rings::draw(&mut trials, draws_rings);
     doubts.warnings.extend(crate::figures::check(source, &spec, &extras.experiment, &trials)?);
     Ok((ExperimentPlan::new(Plan { spec, trials, drawn, draws_rings }, extras), doubts.warnings))
+}
+
+fn varies_target(matrix: &Matrix) -> bool {
+    matrix.0.iter().any(|(axis, _)| axis.starts_with(TARGET_LABEL))
 }
 
 /// Adds the cells of the first choice once more, under another name.
@@ -360,6 +371,9 @@ pub fn title(planned: &Planned) -> String {
     let repeat = if *repeat > 1 { format!(", repeat {repeat}") } else { String::new() };
     match planned.cell.mode {
         Mode::Idle => format!("{mode}{labels}{repeat}"),
+        _ if planned.target.build().level().is_some() => {
+            format!("{workload}{labels}, {mode}{repeat}")
+        }
         _ => format!("{workload} R={r} W={w}{labels}, {mode}{repeat}"),
     }
 }
@@ -436,18 +450,24 @@ fn waits(spec: &Spec, workload: &Workload) -> (u8, u8, u8) {
 
 fn resolve(
     source: &Source,
-    cell: Experiment,
+    mut cell: Experiment,
     axes: &Matrix,
     labels: BTreeMap<String, String>,
     all: &mut PlanExtras,
     doubts: &mut Doubts,
 ) -> Result<Planned, SpecError> {
+    if varies_target(axes) {
+        stage::learn(source, &mut cell)?;
+    }
     validate::fields(source, &cell, axes)?;
     let Experiment { base: mut spec, extras, .. } = cell;
     let mut workload = workload::resolve(source, &mut spec, axes)?;
     crate::keyspaces::apply(source, &mut spec, &mut workload, axes)?;
     if let Some(problem) = crate::load::cart::problem(&spec, &workload) {
         return Err(source.error(&axes.place("workload"), problem));
+    }
+    if extras.stage == Stage::Load {
+        stage::insert_all(&spec, &mut workload);
     }
     validate::cell(source, &spec, &workload, axes, doubts)?;
     let copies = spec.target.build().copies(spec.cluster.nodes);
@@ -485,16 +505,22 @@ fn resolve(
         longest_interval_s: 0.0,
     };
     operations::apply(source, &mut planned)?;
-    if copies.is_none() && planned.is_by_paxos() {
+    name_levels(&mut planned, copies.is_none());
+    all.insert(&planned, extras);
+    Ok(planned)
+}
+
+/// Where R and W do not tell what a request waits for.
+fn name_levels(planned: &mut Planned, has_levels: bool) {
+    let own = planned.target.build().level().map(String::from);
+    if has_levels && planned.is_by_paxos() {
         let majority = planned.cell.n / 2 + 1;
         (planned.cell.r, planned.cell.w) = (majority, majority);
         let is_level = |part: &str| ["r", "w", "levels"].contains(&part);
         planned.cell.labels.retain(|name, _| !name.split('.').any(is_level));
-    } else if let Some(label) = planned.level_label().filter(|_| copies.is_none()) {
+    } else if let Some(label) = planned.level_label().filter(|_| has_levels).or(own) {
         planned.cell.labels.insert(LEVEL_LABEL.to_string(), label);
     }
-    all.insert(&planned, extras);
-    Ok(planned)
 }
 
 /// Cells that differ only in what they ignore are one: R and W for linearizable keys, and what

@@ -171,6 +171,9 @@ fn target(
         let message = format!("found `{name}`, but only `quorate` can be simulated");
         return refuse(&axes.place(TARGET_LABEL), message);
     }
+    if target.is_external() && spec.backend == Backend::Simulation {
+        return refuse("backend", "`servers` cannot be simulated; allowed: `processes`".into());
+    }
     if target.is_external()
         && target.running().is_empty()
         && spec.load.route == crate::spec::RouteSpec::Any
@@ -214,7 +217,9 @@ fn target(
         let message = format!("`{name}` does not support TTLs; allowed: workloads without `ttl_s`");
         return refuse(&axes.place("workload"), message);
     }
-    let ours = |kind: &MeasureKind| !kind.judges_reads();
+    let ours = |kind: &MeasureKind| {
+        !kind.judges_reads() && (*kind != MeasureKind::Storage || target.is_external())
+    };
     match spec.measure.iter().position(ours) {
         Some(index) if is_other => {
             let message = format!("`{name}` does not report this; allowed: staleness and promises");

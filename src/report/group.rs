@@ -180,7 +180,12 @@ impl Names {
         let n = if self.several_n { format!("N={} ", cell.n) } else { String::new() };
         let labels = self.labels(cell);
         let gap = if labels.is_empty() { "" } else { " " };
-        format!("{n}R={} W={}{gap}{labels}", cell.r, cell.w)
+        match cell.labels.get(crate::trial::LEVEL_LABEL) {
+            // With one known copy, R and W say nothing.
+            Some(_) if cell.n == 1 && !labels.is_empty() => labels,
+            Some(level) if cell.n == 1 => level.clone(),
+            _ => format!("{n}R={} W={}{gap}{labels}", cell.r, cell.w),
+        }
     }
 
     /// The offered load, with the workload where that varies.

@@ -144,6 +144,12 @@ quantities! {
     WRITE_STALLS_MS: "write_stalls_ms", "ms",
         "for how long the engine throttled or stopped commits while it was measured, because \
          flushes or compactions were behind; the mean of the nodes";
+    DISK_MIB: "disk_mib", "MiB",
+        "space that all files of a node take at the end of the trial, including its write-ahead \
+         log; the mean of the nodes";
+    GC_PAUSE_SHARE: "gc_pause_share", "share",
+        "time for which the garbage collector stopped a node's JVM, as a share of the measured \
+         phase; the mean of the nodes";
     DIFFERING_KEYS: "differing_keys", "keys",
         "keys of which two owners held different records when they compared them; a key counts \
          for each pair of owners, and at each comparison until it is repaired";
@@ -359,8 +365,8 @@ pub(super) fn gap(value: f64, reference: f64) -> Option<f64> {
 pub enum MeasureKind {
     /// Messages and bytes between nodes by acknowledged operation.
     Messages,
-    /// The share of stale reads. Takes a fresh cluster for each trial, and values that name their
-    /// writer.
+    /// The share of stale reads. Loads the records anew for each trial, and needs values that name
+    /// their writer.
     Staleness,
     /// Violations of durability and consistency guarantees, and stale reads. At the end all nodes
     /// are restarted and every replica is read.
@@ -375,7 +381,8 @@ pub enum MeasureKind {
     /// Gossip rounds until all nodes learn of a restart, and membership traffic. Simulation only;
     /// needs a `kill` with `restart_after_s`.
     Gossip,
-    /// Write, read and space amplification, and write stalls. Real nodes with `lsm` only.
+    /// Write, read and space amplification, write stalls and disk space. Real nodes with `lsm`
+    /// only; other stores have only disk space.
     Storage,
     /// What anti-entropy finds and what that costs: keys that differ between their owners, bytes to
     /// find them, records sent to repair them. Real nodes only.

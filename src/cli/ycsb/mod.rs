@@ -12,7 +12,7 @@ use quorate_laboratory::parse::Source;
 use quorate_laboratory::run::interrupt::ENDED_BY_SIGINT;
 use quorate_laboratory::{capacity, run};
 use quorate_workloads::{Properties, Workload};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -20,7 +20,7 @@ use std::process::ExitCode;
 /// The longest phase that an experiment allows.
 const UNLIMITED_S: f64 = 86_400.0;
 
-/// Run a YCSB workload file on a new cluster, and print YCSB's summary
+/// Run a YCSB workload file on a new or an existing cluster, and print YCSB's summary
 #[derive(Debug, clap::Args)]
 #[command(after_help = options_help())]
 pub struct Args {
@@ -34,7 +34,7 @@ pub struct Args {
 #[command(name = "quorate ycsb", no_binary_name = true, args_override_self = true)]
 #[command(next_help_heading = "YCSB arguments")]
 struct Options {
-    /// `run` loads the records and measures the workload; `load` measures the loading
+    /// `load` measures the loading, and `run` the workload. Without --servers, `run` loads first
     #[arg(value_parser = ["run", "load"])]
     phase: Option<String>,
     /// The store, as `quorate list target` names it
@@ -52,9 +52,12 @@ struct Options {
     /// Operations per second; also -target
     #[arg(long, value_name = "N")]
     target: Option<String>,
-    /// Accepted for compatibility; progress is always shown
+    /// Print the rate, the p99 and the errors every 10 s, or as `status.interval` says
     #[arg(short = 's')]
-    _status: bool,
+    status: bool,
+    /// Existing servers, which keep the records between `load` and `run`
+    #[arg(long, value_name = "HOST:PORT", value_delimiter = ',')]
+    servers: Vec<String>,
     /// Change a field of the experiment, such as `cluster.nodes=5`; repeatable
     #[arg(long = "set", value_name = "PATH=VALUE")]
     settings: Vec<String>,
@@ -91,16 +94,41 @@ impl Options {
         Ok(all)
     }
 
-    fn plan(&self, workload: &Workload) -> anyhow::Result<ExperimentPlan> {
-        let client = workload.client.clone().unwrap_or_default();
+    /// The fields of the experiment that are not about the workload.
+    fn experiment(&self, properties: &mut Properties) -> anyhow::Result<Value> {
         let mut spec = json!({
             "name": "ycsb",
-            "question": format!("How does the store perform under {}?", workload.name),
             "target": self.store,
-            "workload": workload,
             "phases": {"warm_up_s": 0},
             "retry_disturbed": 0,
         });
+        if self.status {
+            let name = "status.interval";
+            let text = properties.take(name).unwrap_or("10".to_string());
+            let seconds = text.parse::<f64>().ok().filter(|it| (0.0..=UNLIMITED_S).contains(it));
+            let message = format!("found `{text}`; allowed: seconds, up to {UNLIMITED_S}");
+            spec["status_s"] = seconds.ok_or_else(|| properties.error(name, message))?.into();
+        }
+        if !self.servers.is_empty() {
+            spec["target"] = match &self.store[..] {
+                "dynamodb" => json!({"dynamodb": {"endpoint": self.servers.join(",")}}),
+                store => json!({store: {"servers": self.servers}}),
+            };
+            spec["stage"] = "run".into();
+            if properties.take("dotransactions").is_some_and(|it| it.eq_ignore_ascii_case("false"))
+            {
+                spec["stage"] = "load".into();
+                // The stage turns the whole workload into inserts.
+                properties.set("dotransactions", "true");
+            }
+        }
+        Ok(spec)
+    }
+
+    fn plan(&self, mut spec: Value, workload: &Workload) -> anyhow::Result<ExperimentPlan> {
+        let client = workload.client.clone().unwrap_or_default();
+        spec["question"] = format!("How does the store perform under {}?", workload.name).into();
+        spec["workload"] = json!(workload);
         if client.operations.is_some() || client.max_s.is_some() {
             spec["phases"]["measure_s"] =
                 UNLIMITED_S.min(client.max_s.unwrap_or(UNLIMITED_S)).into();
@@ -126,7 +154,8 @@ pub fn run(Args { arguments }: Args) -> anyhow::Result<ExitCode> {
     let mut properties = options.properties()?;
     let (format, export) = (summary::Format::take(&mut properties)?, properties.take("exportfile"));
     let origin = options.files.first().map_or("workload".into(), |it| it.display().to_string());
-    let plan = options.plan(&properties.workload(&origin)?)?;
+    let spec = options.experiment(&mut properties)?;
+    let plan = options.plan(spec, &properties.workload(&origin)?)?;
     if options.dry_run {
         capacity::check(&plan, &options.out)?;
         print(run::listing(&plan, &[]))?;

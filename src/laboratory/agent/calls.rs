@@ -14,8 +14,12 @@ use crate::hosts::clock::Reading;
 use crate::hosts::{Host, Reach};
 use crate::load::last_reads::Touched;
 use crate::load::merge::Part;
+use crate::load::preparation::Step;
 use crate::spec::Phases;
+use crate::target::cassandra::installation::Installation;
+use crate::target::{Secrets, TargetChoice};
 use bytes::Bytes;
+use quorate_report::trial::Interval;
 use quorate_security::Credentials;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -65,11 +69,14 @@ calls! {
     remove_dir(path: PathBuf) -> ();
     list_files(dir: PathBuf) -> Vec<PathBuf>;
     file_length(path: PathBuf) -> u64;
+    used_bytes(path: PathBuf) -> u64;
+    gc_paused_s(log: PathBuf) -> f64;
     read_file(path: PathBuf, offset: u64) -> Bytes;
     write_file(path: PathBuf, contents: Bytes) -> ();
 
     resolve(name: String) -> Vec<IpAddr>;
     reserve_port(address: IpAddr, listens: bool) -> SocketAddr;
+    reserve_address(address: SocketAddr) -> ();
     release_ports(addresses: Vec<SocketAddr>) -> ();
     trust(client: Credentials, addresses: Vec<SocketAddr>) -> PathBuf;
     remove_keys(ca: String) -> ();
@@ -79,7 +86,8 @@ calls! {
     has_handed_back(address: SocketAddr) -> bool;
 
     find_program(name: String) -> Option<PathBuf>;
-    program_version(name: String) -> Option<String>;
+    find_cassandra(home: String) -> Option<Installation>;
+    installed_version(of: TargetChoice) -> Option<String>;
     spawn(launch: Launch) -> (u64, u32);
     signal(process: u64, signal: String) -> bool;
     throttle(process: u64, fault: usize, share: Option<f64>) -> bool;
@@ -90,14 +98,16 @@ calls! {
     release(process: u64) -> ();
 
     assign(plan: PackedPlan) -> ();
-    connect(members: Vec<Member>, addresses: Vec<SocketAddr>) -> ();
+    connect(members: Vec<Member>, addresses: Vec<SocketAddr>, secrets: Secrets) -> ();
     disconnect() -> ();
-    populate(seed: u64) -> bool;
-    populated() -> u64;
+    prepare(step: Step, seed: u64) -> bool;
+    prepared() -> u64;
+    unwritten() -> Vec<u64>;
     tokens() -> Vec<(u64, Bytes)>;
     learn_tokens(tokens: Vec<(u64, Bytes)>) -> ();
     start_load(order: Order) -> i64;
     load_status() -> LoadStatus;
+    take_window() -> Interval;
     end_load() -> ();
     finish_load() -> Part;
     read_copies(members: Vec<Member>, touched: Touched) -> (Rows, Vec<String>);

@@ -2,10 +2,11 @@
 
 use super::Agent;
 use crate::error::Error;
+use crate::target::cassandra::server::paused_s;
 use bytes::Bytes;
 use std::fs::{self, File};
 use std::io::{Read, Seek, SeekFrom, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::PathBuf;
 
 /// The most bytes that one read returns.
@@ -36,6 +37,18 @@ impl Agent {
 
     pub(super) fn file_length(&self, path: PathBuf) -> Result<u64, Error> {
         Ok(fs::metadata(&path).map_err(Error::io("read", &path))?.len())
+    }
+
+    /// The allocated size of a file, or of all below a folder. They may vanish meanwhile.
+    pub(super) fn used_bytes(&self, path: PathBuf) -> Result<u64, Error> {
+        match fs::read_dir(&path) {
+            Ok(entries) => entries.flatten().map(|it| self.used_bytes(it.path())).sum(),
+            Err(_) => Ok(fs::metadata(&path).map_or(0, |it| it.blocks() * 512)),
+        }
+    }
+
+    pub(super) fn gc_paused_s(&self, log: PathBuf) -> Result<f64, Error> {
+        Ok(paused_s(&fs::read_to_string(&log).map_err(Error::io("read", &log))?))
     }
 
     /// Empty at the end of the file.

@@ -10,11 +10,13 @@ use crate::load::batch::Batch;
 use crate::load::connection::Connection;
 use crate::load::last_reads::{LastReads, Touched};
 use crate::load::merge::Part;
+use crate::load::preparation::{Preparation, Step};
 use crate::load::shared_count::Loading;
 use crate::load::{Behaviour, Clock, Parameters, Running, Store, Tokens};
 use crate::matrix::Planned;
 use crate::run::trial::parameters;
 use crate::spec::Phases;
+use crate::target::Secrets;
 use bytes::Bytes;
 use quorate_report::trial::Interval;
 use quorate_strategies::NodeId;
@@ -30,7 +32,10 @@ pub struct Generator {
     load: Option<Running>,
     /// When the latest load began.
     origin: Option<Instant>,
-    populated: u64,
+    /// Answered requests of the latest [`Step`].
+    prepared: u64,
+    /// Records that the latest load has failed to insert.
+    unwritten: Vec<u64>,
     tokens: Tokens,
     store: Option<Arc<dyn Store>>,
     /// Keeps `store` running, unless that was adopted.
@@ -47,6 +52,9 @@ pub struct Order {
     pub share: (u32, u32),
     /// When to start, in the agent's [`uptime_us`].
     pub at_us: i64,
+    /// See [`Behaviour`].
+    pub loads: bool,
+    pub keeps_window: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -83,10 +91,11 @@ impl Agent {
         &self,
         members: Vec<Member>,
         addresses: Vec<SocketAddr>,
+        secrets: Secrets,
     ) -> Result<(), Error> {
         let mut own = self.generator.lock();
-        let connection =
-            Connection::connect(members, addresses, present(own.planned.as_deref())?, false)?;
+        let planned = present(own.planned.as_deref())?;
+        let connection = Connection::connect(members, addresses, planned, Some(&secrets), false)?;
         own.store = Some(Arc::clone(connection.store()));
         own.tokens = connection.tokens.clone();
         own.connection = Some(connection);
@@ -99,19 +108,26 @@ impl Agent {
         Ok(())
     }
 
-    /// Writes all records. False if cancelled.
-    pub(super) fn populate(&self, seed: u64) -> Result<bool, Error> {
+    /// False if cancelled.
+    pub(super) fn prepare(&self, step: Step, seed: u64) -> Result<bool, Error> {
         let (planned, store, tokens) = self.client()?;
         let mut watch = |written| {
-            self.generator.lock().populated = written;
+            self.generator.lock().prepared = written;
             !self.cancelled.is_set()
         };
-        let batch = Batch::begin(store, Loading::of(&planned, seed, tokens));
-        batch.wait(&mut watch).map_err(Error::Loading)
+        let failed = if step == Step::Load { Error::Loading } else { Error::Client };
+        let loading = Loading::of(&planned, seed, tokens);
+        let batch = Batch::begin(store, Preparation::new(step, planned, loading));
+        let is_complete = batch.wait(&mut watch).map_err(failed)?;
+        batch.requests.problem().map_or(Ok(is_complete), |it| Err(Error::Report(it)))
     }
 
-    pub(super) fn populated(&self) -> Result<u64, Error> {
-        Ok(self.generator.lock().populated)
+    pub(super) fn unwritten(&self) -> Result<Vec<u64>, Error> {
+        Ok(std::mem::take(&mut self.generator.lock().unwritten))
+    }
+
+    pub(super) fn prepared(&self) -> Result<u64, Error> {
+        Ok(self.generator.lock().prepared)
     }
 
     pub(super) fn tokens(&self) -> Result<Vec<(u64, Bytes)>, Error> {
@@ -125,10 +141,12 @@ impl Agent {
 
     /// Returns when the load began, in [`uptime_us`].
     pub(super) fn start_load(&self, order: Order) -> Result<i64, Error> {
-        let Order { phases, nodes, edges_s, share: (index, of), at_us } = order;
+        let Order { phases, nodes, edges_s, share: (index, of), at_us, loads, keeps_window } =
+            order;
         let (planned, store, tokens) = self.client()?;
         let parameters = Parameters { edges_s, tokens, ..parameters(&planned, phases, nodes) };
-        let behaviour = Behaviour { share: Share { index, of }, ..Behaviour::of(&planned) };
+        let share = Share { index, of };
+        let behaviour = Behaviour { share, loads, keeps_window, ..Behaviour::of(&planned) };
         let wait_us = (at_us - uptime_us(Instant::now())).max(0);
         std::thread::sleep(Duration::from_micros(wait_us.cast_unsigned()));
         let load = Running::start_with(store, &parameters, behaviour)
@@ -145,13 +163,19 @@ impl Agent {
         Ok(LoadStatus { latest: load.latest(), operations_left: load.in_flight.operations_left() })
     }
 
+    pub(super) fn take_window(&self) -> Result<Interval, Error> {
+        present(self.generator.lock().load.as_ref().and_then(|it| it.in_flight.take_window()))
+    }
+
     pub(super) fn end_load(&self) -> Result<(), Error> {
         present(self.generator.lock().load.as_ref()).map(Running::end_now)
     }
 
     pub(super) fn finish_load(&self) -> Result<Part, Error> {
         let load = present(self.generator.lock().load.take())?;
-        Ok(load.into_part())
+        let (in_flight, part) = (Arc::clone(&load.in_flight), load.into_part());
+        self.generator.lock().unwritten = in_flight.unwritten();
+        Ok(part)
     }
 
     /// Returns the reads, and warnings about copies that could not be read.

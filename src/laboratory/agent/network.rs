@@ -30,6 +30,12 @@ impl Agent {
         Ok(address)
     }
 
+    pub(super) fn reserve_address(&self, address: SocketAddr) -> Result<(), Error> {
+        let port = ReservedPort::at(address).map_err(failed("listen on", address))?;
+        self.ports.lock().insert(address, (port, None));
+        Ok(())
+    }
+
     pub(super) fn release_ports(&self, addresses: Vec<SocketAddr>) -> Result<(), Error> {
         self.ports.lock().retain(|it, _| !addresses.contains(it));
         Ok(())

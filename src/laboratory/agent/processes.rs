@@ -4,7 +4,8 @@ use super::Agent;
 use crate::cluster::resources::{Usage, forget_peak};
 use crate::error::Error;
 use crate::faults::throttle::Throttle;
-use crate::target::{find, version};
+use crate::target::cassandra::installation::Installation;
+use crate::target::{TargetChoice, find, installed_version};
 use quorate_platform::this_program;
 use rustix::process::{Pid, Signal, kill_process};
 use serde::{Deserialize, Serialize};
@@ -111,8 +112,12 @@ impl Agent {
         Ok(find(&name))
     }
 
-    pub(super) fn program_version(&self, name: String) -> Result<Option<String>, Error> {
-        Ok(find(&name).and_then(version))
+    pub(super) fn find_cassandra(&self, home: String) -> Result<Option<Installation>, Error> {
+        Installation::find(&home)
+    }
+
+    pub(super) fn installed_version(&self, of: TargetChoice) -> Result<Option<String>, Error> {
+        Ok(installed_version(&of))
     }
 
     /// Returns the child's number and its process id.

@@ -7,6 +7,7 @@
 //! Each node has a process group of its own. So Ctrl-C reaches only the runner, which can then end
 //! the trial in order.
 
+mod cassandra;
 pub mod changes;
 pub mod http;
 pub(crate) mod keyring;
@@ -17,11 +18,13 @@ mod security;
 mod start;
 
 pub(crate) use self::kills::Throttled;
+pub(crate) use self::node::GC_PAUSES;
 use self::node::Node;
 use self::resources::{Usage, Usages, forget_peak, listener, other_program};
 use crate::error::Error;
 use crate::hosts::{Fleet, Host, at_once};
 use crate::prediction::Delays;
+use crate::target::resolve;
 use quorate_config::{MemberConfig, NodeConfig};
 use quorate_platform::MEASURES_USAGE;
 use quorate_strategies::NodeId;
@@ -57,6 +60,8 @@ pub struct Cluster {
     security: Option<security::Security>,
     /// None if the nodes open no Redis port.
     redis_ports: Option<BTreeMap<NodeId, SocketAddr>>,
+    /// In place of [`START_LIMIT`].
+    start_limit: Option<Duration>,
 }
 
 /// Where clients find a node.
@@ -70,12 +75,16 @@ pub struct Member {
 impl Cluster {
     /// Servers that run already. What those on this machine use is measured, too.
     pub fn running(servers: &[SocketAddr]) -> Cluster {
-        let process = |it: &SocketAddr| it.ip().is_loopback().then(|| listener(*it)).flatten();
-        Cluster::default().with_named(servers.iter().map(process))
+        let named = (1..).map(NodeId).zip(servers.iter().map(SocketAddr::to_string));
+        Cluster::default().with_existing(named.collect())
     }
 
-    pub(crate) fn with_named(mut self, processes: impl Iterator<Item = Option<u32>>) -> Cluster {
-        self.named = (1..).map(NodeId).zip(processes).collect();
+    pub(crate) fn with_existing(mut self, servers: Vec<(NodeId, String)>) -> Cluster {
+        let process = |server: String| {
+            let mut found = (!self.fleet.is_remote()).then(|| resolve(&[server]))?.ok()?;
+            listener(found.pop().filter(|it| it.ip().is_loopback())?)
+        };
+        self.named = servers.into_iter().map(|(id, server)| (id, process(server))).collect();
         self
     }
 
@@ -111,7 +120,7 @@ impl Cluster {
     }
 
     fn wait_ready(&mut self, stop: &dyn Fn() -> bool) -> Result<(), Error> {
-        let begin = Instant::now();
+        let (begin, limit) = (Instant::now(), self.start_limit.unwrap_or(START_LIMIT));
         for index in 0..self.nodes.len() {
             loop {
                 if self.nodes[index].has_left || self.nodes[index].is_ready() {
@@ -122,8 +131,8 @@ impl Cluster {
                 if stop() {
                     return Err(Error::Interrupted);
                 }
-                if begin.elapsed() > START_LIMIT {
-                    let what = format!("was not ready after {} s", START_LIMIT.as_secs());
+                if begin.elapsed() > limit {
+                    let what = format!("was not ready after {} s", limit.as_secs());
                     return Err(self.nodes[index].error(what));
                 }
                 std::thread::sleep(POLL);
@@ -224,6 +233,20 @@ impl Cluster {
         self.nodes.iter().for_each(|node| add(&mut sums, &node.earlier));
         self.per_node(Node::counters).iter().for_each(|counted| add(&mut sums, counted));
         sums
+    }
+
+    /// How many of the nodes are JVMs.
+    pub(crate) fn jvms(&self) -> u64 {
+        self.nodes.iter().filter(|it| it.gc_log.is_some()).count() as u64
+    }
+
+    /// The space that the folder of each member takes.
+    pub(crate) fn disk_mib(&self) -> Result<Vec<f64>, Error> {
+        let each = self.per_node(|it| {
+            let dir = it.host().folder(&self.dir).join(it.member.id.to_string());
+            (!it.has_left).then(|| Ok(it.host().used_bytes(dir)? as f64 / f64::from(1 << 20)))
+        });
+        each.into_iter().flatten().collect()
     }
 
     /// Reads the gauges of each member; none of one that does not answer. That may take long, so

@@ -12,6 +12,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+/// The counter of a node that is a JVM.
+pub(crate) const GC_PAUSES: &str = "jvm_gc_pause_seconds_total";
+
 /// As many lines of a dead node's log go into the error message.
 const LOG_LINES: usize = 12;
 /// They are looked for in this many bytes at its end.
@@ -86,6 +89,8 @@ pub(super) struct Node {
     pub spent: Usage,
     /// When its latest process was first known to be past its start.
     pub started_by: Option<Instant>,
+    /// On its host, if it is a JVM.
+    pub gc_log: Option<PathBuf>,
 }
 
 impl Node {
@@ -104,6 +109,7 @@ impl Node {
             last,
             spent,
             started_by: None,
+            gc_log: None,
         }
     }
 
@@ -145,7 +151,11 @@ impl Node {
 
     /// Its counters; none if it does not answer.
     pub fn counters(&self) -> BTreeMap<String, f64> {
-        http::counters(&self.metrics())
+        let mut all = http::counters(&self.metrics());
+        let log = self.gc_log.clone().filter(|_| self.runs());
+        let paused_s = log.and_then(|it| self.host().gc_paused_s(it).ok());
+        all.extend(paused_s.map(|it| (GC_PAUSES.to_string(), it)));
+        all
     }
 
     pub fn metrics(&self) -> String {

@@ -157,7 +157,7 @@ impl Cluster {
         Ok(())
     }
 
-    fn add(
+    pub(super) fn add(
         &mut self,
         member: Member,
         arguments: Vec<OsString>,

@@ -1,8 +1,13 @@
 //! Sends a number of requests, some at a time, and repeats those that fail.
+//!
+//! A failure that may pass, such as throttling, is repeated with a growing, random pause, for as
+//! long as any request succeeds. Pauses count in rounds of [`Batch::retry_failed`], so that they
+//! also work in virtual time.
 
 use super::Store;
+use crate::matrix::mix;
 use parking_lot::Mutex;
-use quorate_api::{Reply, Request};
+use quorate_api::{Failure, Reply, Request};
 use quorate_client::{Route, Sink};
 use quorate_strategies::NodeId;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -11,8 +16,12 @@ use std::time::Duration;
 
 /// Requests in flight.
 const OUTSTANDING: u64 = 128;
-/// A request that fails this often ends the batch.
+/// A request that is rejected this often ends the batch.
 const ATTEMPTS: u32 = 30;
+/// So many rounds after a failure, without a success since, end it, too. That is 30 s.
+const PATIENCE: u64 = 300;
+/// The longest pause is 2 to this power, in rounds.
+const DOUBLINGS: u32 = 6;
 /// How often the progress is checked.
 const POLL: Duration = Duration::from_millis(20);
 /// Failed requests are sent again after so many polls.
@@ -34,9 +43,22 @@ pub struct Batch<R> {
     /// The first request that was not yet sent.
     next: AtomicU64,
     answered: AtomicU64,
-    /// Requests to send again, with the message of the last failure.
-    failed: Mutex<Vec<(u64, String)>>,
+    failed: Mutex<Failed>,
     own: Weak<Batch<R>>,
+}
+
+#[derive(Default)]
+struct Failed {
+    round: u64,
+    /// The tags of requests to send again, with the round for that and their last failure.
+    waiting: Vec<(u64, u64, Failure)>,
+    /// The round of the first failure since the last success, and the successes until then.
+    stalled: Option<(u64, u64)>,
+}
+
+fn may_pass(failure: &Failure) -> bool {
+    use Failure::{Invalid, Refused, RejectedByResolver};
+    !matches!(failure, Invalid(_) | Refused { .. } | RejectedByResolver(_))
 }
 
 impl<R: Requests> Batch<R> {
@@ -99,20 +121,36 @@ impl<R: Requests> Batch<R> {
         }
     }
 
-    /// Sends failed requests again.
+    /// Sends those failed requests again whose pause is over.
     pub fn retry_failed(&self) -> Result<(), String> {
-        let failed = std::mem::take(&mut *self.failed.lock());
-        for (tag, message) in failed {
-            let (number, attempt) = (number(tag), (tag >> 56) as u32);
-            if attempt == ATTEMPTS {
+        let (mut failed, answered) = (self.failed.lock(), self.answered());
+        failed.round += 1;
+        let round = failed.round;
+        let Some(last) = failed.waiting.last().map(|it| it.2.clone()) else { return Ok(()) };
+        failed.stalled.take_if(|it| it.1 != answered);
+        if round - failed.stalled.get_or_insert((round, answered)).0 >= PATIENCE {
+            let count = self.requests.count();
+            return Err(format!("no progress after {answered} of {count} requests: {last}"));
+        }
+        let due = Vec::from_iter(failed.waiting.extract_if(.., |it| it.1 <= round));
+        drop(failed);
+        for (tag, _, failure) in due {
+            let (number, attempt) = (number(tag), attempt(tag));
+            if attempt == ATTEMPTS && !may_pass(&failure) {
                 return Err(format!(
-                    "request {number} failed {ATTEMPTS} times; last error: {message}"
+                    "request {number} failed {ATTEMPTS} times; last error: {failure}"
                 ));
             }
-            self.send(number, attempt + 1);
+            // Failures that may pass never add up to a rejection.
+            let most = if may_pass(&failure) { DOUBLINGS + 1 } else { ATTEMPTS };
+            self.send(number, (attempt + 1).min(most));
         }
         Ok(())
     }
+}
+
+fn attempt(tag: u64) -> u32 {
+    (tag >> 56) as u32
 }
 
 fn number(tag: u64) -> u64 {
@@ -122,7 +160,13 @@ fn number(tag: u64) -> u64 {
 impl<R: Requests> Sink for Batch<R> {
     fn complete(&self, tag: u64, _: NodeId, reply: Reply) {
         match reply {
-            Reply::Failed(failure) => self.failed.lock().push((tag, failure.to_string())),
+            Reply::Failed(failure) => {
+                let doublings = if may_pass(&failure) { attempt(tag) - 1 } else { 0 };
+                let mut failed = self.failed.lock();
+                let due =
+                    failed.round + 1 + mix(failed.round, tag) % (1 << doublings.min(DOUBLINGS));
+                failed.waiting.push((tag, due, failure));
+            }
             reply => {
                 self.requests.answered(number(tag), reply);
                 self.answered.fetch_add(1, Ordering::Release);
@@ -138,7 +182,6 @@ mod tests {
     use super::super::records::Records;
     use super::*;
     use bytes::Bytes;
-    use quorate_api::Failure;
     use quorate_config::Replication;
     use quorate_workloads::Workload;
     use std::collections::BTreeMap;
@@ -186,15 +229,46 @@ mod tests {
         assert_eq!(load(150, 300), (Ok(true), 300));
     }
 
+    /// Keeps the tags of requests, for the test to answer.
+    #[derive(Default)]
+    struct Queue(Mutex<Vec<u64>>);
+
+    impl Store for Queue {
+        fn submit(&self, tag: u64, _: Request, _: Route, _: &Arc<dyn Sink>) {
+            self.0.lock().push(tag);
+        }
+    }
+
+    /// The rounds and the requests that 2,000 records take, if `quota` succeed in each round.
+    fn throttled(quota: usize, failure: &Failure) -> Result<(usize, usize), String> {
+        let (queue, mut rounds, mut sent) = (Arc::new(Queue::default()), 0, 0);
+        let batch = Batch::begin(queue.clone(), records(2_000));
+        while !batch.is_complete() {
+            for (at, tag) in std::iter::from_fn(|| queue.0.lock().pop()).enumerate() {
+                let written = Reply::Written { context: Bytes::new(), stand_ins: 0 };
+                let reply = if at < quota { written } else { Reply::Failed(failure.clone()) };
+                batch.complete(tag, NodeId(1), reply);
+                sent += 1;
+            }
+            batch.retry_failed()?;
+            rounds += 1;
+        }
+        Ok((rounds, sent))
+    }
+
     #[test]
-    fn a_request_that_never_succeeds_ends_the_batch() {
-        let (outcome, seen) = load(u64::MAX, 1);
-        let message = outcome.unwrap_err();
-        assert_eq!(
-            message,
-            "request 0 failed 30 times; last error: overloaded: queue; retry later"
-        );
-        assert_eq!(seen, 0);
+    fn throttling_slows_a_batch_and_only_a_standstill_ends_it() {
+        let busy = Failure::Overloaded { what: "queue".into() };
+        let (rounds, sent) = throttled(2, &busy).unwrap();
+        assert!(rounds < 1_200 && sent < 12_000, "{rounds} {sent}");
+        let message = "no progress after 0 of 2000 requests: overloaded: queue; retry later";
+        assert_eq!(throttled(0, &busy).unwrap_err(), message);
+    }
+
+    #[test]
+    fn a_request_that_is_always_rejected_ends_the_batch() {
+        let message = throttled(2, &Failure::Invalid("too long".into())).unwrap_err();
+        assert!(message.ends_with("failed 30 times; last error: invalid request: too long"));
     }
 
     #[test]

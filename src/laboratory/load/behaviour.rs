@@ -21,6 +21,12 @@ pub struct Behaviour {
     /// Each request draws its coordinator at random, as the PBS model assumes. With round robin, a
     /// read right after a write avoids that write's coordinator, and is stale too often.
     pub draws_coordinators: bool,
+    /// The operations insert the workload's records, in order.
+    pub loads: bool,
+    /// Answers are also counted for status lines.
+    pub keeps_window: bool,
+    /// The store may hold other users' keys, which scans must leave alone.
+    pub is_guest: bool,
 }
 
 impl Behaviour {
@@ -31,11 +37,12 @@ impl Behaviour {
         Behaviour {
             operations: planned.operations(),
             slots: planned.threads(),
-            share: Default::default(),
             keeps_tallies: needs_tallies(planned),
             carts: Carts::of(planned),
             sizes_reads: planned.measure.contains(&MeasureKind::Promises),
             draws_coordinators: planned.measure.contains(&MeasureKind::Prediction) && can_choose,
+            is_guest: planned.target.build().is_external(),
+            ..Behaviour::default()
         }
     }
 }

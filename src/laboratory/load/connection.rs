@@ -4,7 +4,7 @@ use crate::cluster::{Cluster, Member};
 use crate::error::Error;
 use crate::load::{Store, Tokens};
 use crate::matrix::Planned;
-use crate::target::{Servers, resolve};
+use crate::target::{Secrets, Servers, resolve};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::thread::JoinHandle;
@@ -22,7 +22,7 @@ impl Connection {
     /// Connects to every server of the target.
     pub fn open(cluster: &Cluster, planned: &Planned) -> Result<Connection, Error> {
         let started = cluster.members().copied().collect();
-        Connection::connect(started, cluster.load_addresses(), planned, false)
+        Connection::connect(started, cluster.load_addresses(), planned, None, false)
     }
 
     /// One that can ask each owner of a key. None: the usual one can.
@@ -38,13 +38,14 @@ impl Connection {
         let has_moved = planned.faults.iter().any(|it| it.moves_data());
         let is_needed = has_moved || !planned.target.build().reaches_owners();
         let addresses = started.iter().map(|member| member.grpc).collect();
-        is_needed.then(|| Connection::connect(started, addresses, planned, true)).transpose()
+        is_needed.then(|| Connection::connect(started, addresses, planned, None, true)).transpose()
     }
 
     pub(crate) fn connect(
         started: Vec<Member>,
         addresses: Vec<SocketAddr>,
         planned: &Planned,
+        secrets: Option<&Secrets>,
         to_owners: bool,
     ) -> Result<Connection, Error> {
         let target = planned.target.build();
@@ -62,7 +63,11 @@ impl Connection {
         let failed = |error: std::io::Error| Error::Client(error.to_string());
         let runtime =
             tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(failed)?;
-        let store = runtime.block_on(target.connect(&servers)).map_err(|error| {
+        let connecting = match secrets {
+            Some(secrets) => target.connect_with(&servers, secrets),
+            None => target.connect(&servers),
+        };
+        let store = runtime.block_on(connecting).map_err(|error| {
             Error::Client(format!("{} does not answer: {error}", planned.target.name()))
         })?;
         let (stop, stopped) = oneshot::channel::<()>();

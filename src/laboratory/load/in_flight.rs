@@ -118,6 +118,7 @@ impl InFlight {
         let warm_up_ns = nanoseconds(parameters.warm_up);
         let recorder = Recorder::new(warm_up_ns)
             .of_loop(closed)
+            .with_window(behaviour.keeps_window)
             .for_merging(behaviour.share.of > 1)
             .beside_faults(&parameters.edges_s, parameters.measure.as_secs_f64());
         let results = Results { recorder, free: (0..limit).collect() };
@@ -169,6 +170,16 @@ impl InFlight {
     /// The last whole second of the measured phase, and what was not acknowledged in all of it.
     pub fn latest(&self) -> Option<(Interval, u64)> {
         self.results.lock().recorder.latest()
+    }
+
+    /// The answers since the previous call, if they are counted.
+    pub fn take_window(&self) -> Option<Interval> {
+        self.results.lock().recorder.take_window()
+    }
+
+    /// The records that a load of [`Behaviour::loads`] has failed to insert.
+    pub fn unwritten(&self) -> Vec<u64> {
+        self.source.lock().unwritten.iter().copied().collect()
     }
 
     /// Operations that wait for their answer.
@@ -288,7 +299,10 @@ impl InFlight {
         }
     }
 
-    fn send(&self, slot: u32, kind: Kind, key: Bytes, operation: Ask, context: Option<Bytes>) {
+    fn send(&self, slot: u32, kind: Kind, key: Bytes, mut operation: Ask, context: Option<Bytes>) {
+        if let (Ask::Scan(scan), true) = (&mut operation, self.behaviour.is_guest) {
+            scan.prefix = self.key_prefix.clone().into();
+        }
         let reads = operation.is_read();
         let silent = if reads { self.read_level } else { self.write_level };
         let level = self.levels.of(kind).unwrap_or(silent);
@@ -367,7 +381,7 @@ impl InFlight {
 
     fn finish(&self, slot: u32, pending: Pending, node: NodeId, reply: &Reply) {
         if pending.kind == Kind::Insert {
-            self.source.lock().inserted(pending.number);
+            self.source.lock().inserted(pending.number, matches!(reply, Reply::Written { .. }));
         }
         let now_ns = self.now_ns();
         let done = Done {
@@ -486,7 +500,7 @@ fn outcome<'a>(pending: &Pending, reply: &'a Reply) -> Outcome<'a> {
     }
 }
 
-fn is_genuine(key: &[u8], value: &[u8]) -> bool {
+pub fn is_genuine(key: &[u8], value: &[u8]) -> bool {
     matches!(check(key, value), Verdict::Genuine(_) | Verdict::Unverifiable)
         || cart::is_cart(key) && cart::parse(value).is_some()
 }

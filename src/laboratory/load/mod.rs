@@ -59,6 +59,7 @@ mod in_flight;
 pub mod last_reads;
 pub(crate) mod merge;
 mod pacer;
+pub(crate) mod preparation;
 mod read_back;
 mod read_sizes;
 mod recorder;

@@ -108,6 +108,8 @@ pub struct Recorder {
     backlogs: [Backlog; 2],
     /// None: the series will not be merged with another.
     intervals: Option<Intervals>,
+    /// All answers since the last status line. None: there are no such lines.
+    window: Option<IntervalRecord>,
 }
 
 struct KindRecord {
@@ -142,6 +144,7 @@ impl Recorder {
             ended: None,
             backlogs: [warm_up_ns; 2].map(Backlog::new),
             intervals: None,
+            window: None,
         }
     }
 
@@ -153,6 +156,15 @@ impl Recorder {
 
     pub fn for_merging(self, is_merged: bool) -> Recorder {
         Recorder { intervals: is_merged.then(Intervals::new), ..self }
+    }
+
+    pub fn with_window(self, is_kept: bool) -> Recorder {
+        Recorder { window: is_kept.then(IntervalRecord::new), ..self }
+    }
+
+    /// It has no place in time.
+    pub fn take_window(&mut self) -> Option<Interval> {
+        Some(self.window.as_mut()?.close(0, 0, ALL.to_string()))
     }
 
     /// Call it after the last answer.
@@ -216,6 +228,9 @@ impl Recorder {
         let response_us = microseconds(done.answered_ns, done.intended_ns);
         let service_us = microseconds(done.answered_ns, done.sent_ns);
         self.keep(done, outcome, response_us);
+        if let Some(window) = &mut self.window {
+            window.record(outcome, response_us, service_us);
+        }
         if is_measured {
             let kind = self.kinds.entry(done.kind).or_insert_with(KindRecord::new);
             kind.count(outcome);

@@ -8,7 +8,8 @@ use super::{Behaviour, Parameters};
 use crate::matrix::mix;
 use quorate_workloads::trace::TraceRequest;
 use quorate_workloads::values::Values;
-use quorate_workloads::{KeyNames, Kind, Operation, OperationStream, Schedule, Share};
+use quorate_workloads::{KeyNames, Kind, Operation, OperationStream, Schedule, Share, Workload};
+use std::collections::BTreeSet;
 
 pub struct Source {
     stream: OperationStream,
@@ -22,6 +23,10 @@ pub struct Source {
     limit: Option<u64>,
     /// What [`Source::next_due_ns`] has announced.
     due: Option<Turn>,
+    /// The workload and the seed of the records that it inserts in place of drawn operations.
+    loads: Option<(Workload, u64)>,
+    /// Those of them that were sent, and not acknowledged.
+    pub unwritten: BTreeSet<u64>,
 }
 
 struct Traced {
@@ -57,6 +62,8 @@ impl Source {
             turns: 0,
             limit: behaviour.operations,
             due: None,
+            loads: behaviour.loads.then(|| (workload.clone(), *seed)),
+            unwritten: BTreeSet::new(),
         }
     }
 
@@ -97,6 +104,15 @@ impl Source {
     /// The next operation, and the time to live of what it writes. None after the last one.
     pub fn draw(&mut self, at_ns: u64) -> Option<(Operation, Option<u64>)> {
         let turn = self.due.take().or_else(|| Some(self.advance(|| at_ns)?.0))?;
+        if let Some((workload, seed)) = &self.loads {
+            let (kind, number) = (Kind::Insert, self.turns - 1);
+            let (key, value) = workload.record(*seed, number);
+            self.unwritten.insert(number);
+            return Some((
+                Operation { kind, number, key, value: Some(value), scan_length: 0 },
+                None,
+            ));
+        }
         let Some(trace) = &mut self.trace else {
             let at_s = (at_ns as f64 - self.warm_up_ns as f64) / 1e9;
             return Some((self.stream.draw_at(at_s), self.ttl_ms));
@@ -120,8 +136,11 @@ impl Source {
     }
 
     /// An insert has ended, so its record can be chosen.
-    pub fn inserted(&self, number: u64) {
-        if self.trace.is_none() {
+    pub fn inserted(&mut self, number: u64, is_written: bool) {
+        if is_written {
+            self.unwritten.remove(&number);
+        }
+        if self.trace.is_none() && self.loads.is_none() {
             // Refused only when 2^20 inserts wait behind an open one, more than can be in flight.
             let _ = self.stream.acknowledge(number);
         }

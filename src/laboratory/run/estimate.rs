@@ -1,9 +1,11 @@
 //! How long a run takes. The figures are of a release build on two cores at 3 GHz.
 
 use super::needs_fresh;
+use super::provenance::is_started;
 use crate::matrix::{Plan, Planned};
 use crate::simulation;
 use crate::spec::Backend;
+use crate::target::cassandra;
 use quorate_report::search;
 use quorate_report::trial::Mode;
 use std::time::Duration;
@@ -16,6 +18,8 @@ const SERVED_PER_S: f64 = 50_000.0;
 const START_S: f64 = 0.5;
 /// For each node of it.
 const START_NODE_S: f64 = 0.1;
+/// For each node that is a JVM, including its first, slow requests.
+const START_JVM_S: f64 = 30.0;
 /// Beside its phases, a trial draws its keys, waits for the last answers and is written down.
 const TRIAL_S: f64 = 0.3;
 /// Another build also writes a report of its trial.
@@ -38,7 +42,9 @@ pub fn of(plan: &Plan, trials: &[Planned]) -> Duration {
     let mut before: Option<&Planned> = None;
     for planned in trials.iter().filter(|planned| !is_simulated(planned)) {
         if before.is_none_or(|before| needs_fresh(plan, before, planned)) {
-            seconds += START_S + START_NODE_S * f64::from(planned.cluster.nodes);
+            let is_jvm = planned.target.name() == cassandra::NAME && is_started(&planned);
+            let node_s = if is_jvm { START_JVM_S } else { START_NODE_S };
+            seconds += START_S + node_s * f64::from(planned.cluster.nodes);
             let is_loaded = planned.cell.mode != Mode::Idle;
             seconds += if is_loaded { planned.records as f64 / LOADED_PER_S } else { 0.0 };
         }

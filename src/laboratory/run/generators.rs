@@ -1,5 +1,6 @@
 //! Directs the load generators of all load hosts as if they were one.
 
+use super::trial::Processes;
 use crate::agent::generator::{LoadStatus, Order};
 use crate::agent::transfer::PackedPlan;
 use crate::cluster::{Cluster, Member};
@@ -7,9 +8,9 @@ use crate::error::Error;
 use crate::hosts::clock::{Offset, uptime_us};
 use crate::hosts::{Host, at_once, joined};
 use crate::load::merge::{Part, merge};
+use crate::load::preparation::Step;
 use crate::matrix::Planned;
-use crate::spec::Phases;
-use quorate_report::trial::Mode;
+use quorate_report::trial::{Interval, Mode};
 use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
@@ -26,21 +27,28 @@ impl Clients {
     pub fn connect(cluster: &Cluster, planned: &Planned) -> Result<Clients, Error> {
         let clients = Clients(cluster.fleet.load.clone());
         let members: Vec<Member> = cluster.members().copied().collect();
+        let secrets = planned.target.build().secrets().map_err(Error::Client)?;
         for host in &clients.0 {
             host.assign(PackedPlan::new(planned))?;
-            host.connect(members.clone(), cluster.load_addresses())?;
+            host.connect(members.clone(), cluster.load_addresses(), secrets.clone())?;
         }
         Ok(clients)
     }
 
-    /// Writes all records from the first host. `watch` is told how many are written.
-    pub fn populate(
+    /// The records that the latest load has failed to insert.
+    pub fn unwritten(&self) -> Result<Vec<u64>, Error> {
+        Ok(self.0.iter().map(|it| it.unwritten()).collect::<Result<Vec<_>, _>>()?.concat())
+    }
+
+    /// Takes a step from the first host. `watch` is told how many requests are answered.
+    pub fn prepare(
         &self,
+        step: &Step,
         seed: u64,
         mut watch: impl FnMut(u64) -> Result<(), Error>,
     ) -> Result<(), Error> {
         let first = &self.0[0];
-        if !watched(first, || first.populate(seed), || watch(first.populated()?))? {
+        if !watched(first, || first.prepare(step.clone(), seed), || watch(first.prepared()?))? {
             return Err(Error::Interrupted);
         }
         self.0[1..].iter().try_for_each(|host| host.learn_tokens(first.tokens()?))
@@ -86,12 +94,9 @@ struct Started {
 }
 
 impl Generators {
-    pub fn start(
-        cluster: &Cluster,
-        planned: &Planned,
-        phases: Phases,
-        edges_s: &[f64],
-    ) -> Result<Generators, Error> {
+    pub(super) fn start(trial: &Processes, edges_s: &[f64]) -> Result<Generators, Error> {
+        let Processes { ref cluster, planned, phases, loads, status, .. } = *trial;
+        let keeps_window = status.is_due(phases.warm_up_s + phases.measure_s);
         // Each generator needs a client and an operation.
         let clients = match planned.cell.mode {
             Mode::Closed { outstanding } => outstanding.into(),
@@ -111,7 +116,8 @@ impl Generators {
         let start_us = uptime_us(Instant::now()) + notice_us.filter(|_| of > 1).unwrap_or(0);
         let all: Result<Vec<_>, Error> = at_once((0..).zip(all), |(index, it): (u32, Started)| {
             let (nodes, at_us) = (nodes.clone(), start_us + it.offset.ahead.uptime_us);
-            let order = Order { phases, nodes, edges_s: edges_s.into(), share: (index, of), at_us };
+            let (edges_s, share) = (edges_s.into(), (index, of));
+            let order = Order { phases, nodes, edges_s, share, at_us, loads, keeps_window };
             Ok(Started { origin_us: it.host.start_load(order)?, ..it })
         });
         all.map(Generators)
@@ -129,6 +135,10 @@ impl Generators {
 
     pub fn status(&self) -> Result<Vec<LoadStatus>, Error> {
         at_once(self.hosts(), |host| host.load_status())
+    }
+
+    pub fn take_windows(&self) -> Result<Vec<Interval>, Error> {
+        at_once(self.hosts(), |host| host.take_window())
     }
 
     pub fn end_now(&self) -> Result<(), Error> {

@@ -116,8 +116,10 @@ fn judge_values(
     }
     if planned.measure.contains(&MeasureKind::Promises) {
         judgement.add_promises(&history, timely.as_ref(), has_end, measured.phase_us.start);
-        // Reads by Paxos agree, whatever each copy holds.
-        if has_linearizable(&planned.cluster.replication, &planned.workload.key_prefix) {
+        // Reads by Paxos or of all replicas agree, whatever each copy holds.
+        if has_linearizable(&planned.cluster.replication, &planned.workload.key_prefix)
+            || !planned.target.build().shows_copies()
+        {
             judgement.measures.retain(|it| it.name != DIVERGED_KEYS.name || it.value > 0.0);
         }
         let chances =

@@ -75,6 +75,7 @@ pub fn measures(planned: &Planned, seen: &Observed<'_>) -> Vec<Measure> {
         match one {
             MeasureKind::Messages => all.extend(messages(seen)),
             MeasureKind::Detection => all.extend(detection(seen.noticed, planned)),
+            MeasureKind::Storage if planned.target.build().is_other() => {}
             MeasureKind::Storage => all.extend(storage(planned, seen)),
             MeasureKind::Repair => all.extend(repair(seen)),
             // The judges do.

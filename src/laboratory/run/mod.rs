@@ -16,7 +16,9 @@ pub mod progress;
 pub mod provenance;
 pub mod reference;
 pub mod scratch;
+mod servers;
 pub(crate) mod setup;
+mod status;
 pub(crate) mod traces;
 pub mod trial;
 mod utilisation;
@@ -25,19 +27,21 @@ pub use self::estimate::expected;
 pub use self::listing::listing;
 use crate::cluster::Cluster;
 use crate::error::Error;
-use crate::extras::ExperimentPlan;
+use crate::extras::{ExperimentPlan, Stage};
 use crate::faults;
-use crate::hosts::{Fleet, Host};
+use crate::hosts::Fleet;
+use crate::load::preparation::Step;
 use crate::matrix::{self, Plan, Planned};
 use crate::run::generators::Clients;
 use crate::run::interrupt::Interrupt;
 use crate::run::other_build::Left;
+use crate::run::phases::unless_interrupted;
 use crate::run::progress::{Progress, length, summary_line};
 use crate::run::scratch::Scratch;
 use crate::run::trial::Processes;
 use crate::simulation;
 use crate::spec::{Backend, Fresh};
-use crate::target::{promises, resolve, store_name};
+use crate::target::{promises, store_name};
 use quorate_report::hosts::{self, HostUse};
 use quorate_report::trial::{FORMAT, Mode, RunInfo, SIMULATION, Trial};
 use quorate_report::{RunWriter, Summary, search};
@@ -116,6 +120,11 @@ pub fn run_experiment(
     }
 }
 
+/// Values of an earlier trial have the names of this one's, so a history begins with a new load.
+fn needs_reload(planned: &Planned) -> bool {
+    planned.measure.iter().any(|kind| kind.needs_history())
+}
+
 /// Whether `next` cannot run on the cluster that `before` ran on.
 fn needs_fresh(plan: &Plan, before: &Planned, next: &Planned) -> bool {
     let changed = before.workload.inserts()
@@ -130,8 +139,7 @@ fn needs_fresh(plan: &Plan, before: &Planned, next: &Planned) -> bool {
         || next.other_build.is_some()
         || changed
         || faults::leave_damage(&before.faults)
-        // Values of an earlier trial have the names of this one's.
-        || plan.spec.measure.iter().any(|kind| kind.needs_history())
+        || needs_reload(next) && (before.counts() || !before.faults.is_empty())
         || !before.shares_cluster(next)
 }
 
@@ -294,6 +302,10 @@ impl<'a> Runner<'a> {
                     }
                     outcome => outcome?,
                 }
+            } else if needs_reload(&planned)
+                && unless_interrupted(self.prepare(&planned, &Step::Load))?.is_none()
+            {
+                return Ok(false);
             }
             let title = title(index + 1, self.work.len(), &planned);
             self.progress.step(&title);
@@ -302,10 +314,10 @@ impl<'a> Runner<'a> {
             self.progress.say(&format!("{title}: {}", summary_line(&trial)));
             self.record(&trial, &hosts)?;
             self.follow(&trial, &planned);
-            before = Some(planned);
-            if self.interrupt.is_set() {
+            if self.interrupt.is_set() || unless_interrupted(self.complete(&planned))?.is_none() {
                 return Ok(false);
             }
+            before = Some(planned);
         }
         Ok(true)
     }
@@ -388,52 +400,6 @@ impl<'a> Runner<'a> {
         })
     }
 
-    /// Starts the cluster of a trial and loads its records. Another build does that itself.
-    fn start(&mut self, id: &str, planned: &Planned) -> Result<(), Error> {
-        if planned.other_build.is_some() {
-            return Ok(());
-        }
-        let dir = self.scratch.path().join(id);
-        let stop = || self.interrupt.is_set();
-        let seed = self.plan.spec.seed;
-        let target = planned.target.build();
-        let (nodes, name) = (target.servers(planned.cluster.nodes), planned.target.name());
-        let plural = if nodes == 1 { "" } else { "s" };
-        self.progress.step(&match target.is_external() {
-            true => format!("connecting to {name}"),
-            false => format!("starting {nodes} node{plural} of {name}"),
-        });
-        let empty = Cluster::on(&self.fleet, &dir)?.with_extras(self.plan.extras.of(planned));
-        let mut cluster = match target.program() {
-            _ if target.is_external() => match self.fleet.is_remote() {
-                true => empty.with_named(target.running().iter().map(|_| None)),
-                false => Cluster::running(&resolve(target.running()).map_err(Error::Client)?),
-            },
-            None => empty.with_redis_ports(target.uses_redis_port()).with_nodes(
-                &planned.cluster,
-                seed,
-                planned.fault_flag(),
-                &stop,
-            )?,
-            Some(program) => {
-                let find = |it: &Host| {
-                    it.find_program(program.into())?.ok_or(Error::NoProgram { program })
-                };
-                empty.with_others(&*target, find, nodes, &stop)?
-            }
-        };
-        let (clients, records) = (Clients::connect(&cluster, planned)?, planned.records);
-        if planned.cell.mode != Mode::Idle {
-            self.progress.step(&format!("loading {records} records"));
-            clients.populate(seed, |written| {
-                self.progress.at(written as f64 / records as f64, || format!("{written}"));
-                cluster.check().and_then(|()| self.interrupt.check())
-            })?;
-        }
-        self.running = Some(RunningCluster { clients, cluster, dir, id: id.to_string() });
-        Ok(())
-    }
-
     fn trial(
         &mut self,
         id: &str,
@@ -453,6 +419,8 @@ impl<'a> Runner<'a> {
             cluster: &mut running.cluster,
             planned,
             hosts: Vec::new(),
+            loads: self.plan.extras.experiment.stage == Stage::Load,
+            status: status::Status::new(self.plan.extras.experiment.status_s),
             phases: planned.phases(self.plan.spec.phases_on(planned.backend)),
             faults: &faults,
             progress: &self.progress,

@@ -3,6 +3,7 @@
 use crate::hosts::Fleet;
 use crate::matrix::Planned;
 use crate::spec::Backend;
+use crate::target::secrets::redacted;
 use quorate_config::SyncPolicy;
 use quorate_platform::{cpu_model, file_system, memory_bytes, this_program};
 use quorate_report::hosts::Hardware;
@@ -41,7 +42,7 @@ pub fn collect(
 ) -> Provenance {
     let Hardware { cpu, cores, memory_gib, kernel, file_system, .. } = hardware(data);
     Provenance {
-        command: std::env::args().map(|it| quoted(&it)).collect::<Vec<_>>().join(" "),
+        command: std::env::args().map(|it| quoted(&redacted(it))).collect::<Vec<_>>().join(" "),
         started_utc: utc(SystemTime::now()),
         version: env!("CARGO_PKG_VERSION").to_string(),
         commit: build.commit.to_string(),
@@ -82,8 +83,9 @@ pub(super) fn describe_hosts(info: &mut RunInfo, fleet: &Fleet, trials: &[Planne
     }
     for store in &mut info.stores {
         let is_own = |it: &&Planned| is_started(it) && crate::target::store_name(it) == store.store;
-        if let Some(name) = trials.iter().find(is_own).and_then(|it| it.target.build().program()) {
-            store.version = first.program_version(name.into()).ok().flatten().unwrap_or_default();
+        let target = trials.iter().find(is_own).map(|it| it.target.clone());
+        if let Some(target) = target.filter(|it| it.build().program().is_some()) {
+            store.version = first.installed_version(target).ok().flatten().unwrap_or_default();
         }
     }
 }
@@ -157,7 +159,8 @@ pub fn durability_of(planned: &Planned) -> String {
         return unknown();
     }
     let target = planned.target.build();
-    let syncs = target.program().map(|_| target.syncs().to_string());
+    let has_own = target.program().filter(|_| !target.follows("cluster.engine.lsm.sync"));
+    let syncs = has_own.map(|_| target.syncs().to_string());
     syncs.unwrap_or_else(|| durability(&planned.cluster.engine))
 }
 

@@ -2,10 +2,11 @@
 
 use super::generators::{Clients, Generators, watched};
 use super::phases::{self, Backend, Observations, unless_interrupted};
+use super::status::Status;
 use super::utilisation::{Meter, Utilisation};
 use crate::agent::generator::LoadStatus;
 use crate::centers::Links;
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, GC_PAUSES};
 use crate::convergence::Convergence;
 use crate::error::Error;
 use crate::faults::detection_measures::grace_us;
@@ -23,7 +24,9 @@ use crate::run::progress::Progress;
 use crate::spec::{Arrivals, Fault, MeasureKind, Phases};
 use quorate_checks::Operation;
 use quorate_report::hosts::HostUse;
-use quorate_report::measure::{MOVING_TIME_S, Measure, STREAMED_MIB, UNENDED_MOVES};
+use quorate_report::measure::{
+    DISK_MIB, GC_PAUSE_SHARE, MOVING_TIME_S, Measure, STREAMED_MIB, UNENDED_MOVES,
+};
 use quorate_report::trial::{Mode, Trial};
 use quorate_strategies::NodeId;
 use quorate_workloads::Arrival;
@@ -66,7 +69,9 @@ impl TrialRunner<'_> {
             agent.adopt(Arc::clone(self.store), self.tokens.clone());
         }
         let (cluster, hosts) = (&mut *self.cluster, Vec::new());
-        Processes { cluster, planned, phases, faults, progress, interrupt, hosts }.run(id)
+        let (loads, status) = (false, Status::new(None));
+        Processes { cluster, planned, phases, faults, progress, interrupt, hosts, loads, status }
+            .run(id)
     }
 }
 
@@ -78,6 +83,9 @@ pub(super) struct Processes<'a> {
     pub faults: &'a [Fault],
     pub progress: &'a Progress,
     pub interrupt: &'a Interrupt,
+    /// The trial inserts the records.
+    pub loads: bool,
+    pub status: Status,
     /// Filled by the measured phase.
     pub hosts: Vec<HostUse>,
 }
@@ -116,7 +124,7 @@ impl<'a> Backend for Processes<'a> {
             std::thread::sleep(Duration::from_secs_f64(LEAD_S));
         }
         let before = (warm_up_s == 0.0).then(|| self.baseline()).transpose()?;
-        let load = Generators::start(self.cluster, self.planned, self.phases, &edges_s)?;
+        let load = Generators::start(self, &edges_s)?;
         let mut none = Timeline::new(&[], 0.0, 0);
         if is_closed {
             self.run_until(&load, warm_up_s - LEAD_S, &mut none, None)?;
@@ -158,6 +166,7 @@ impl<'a> Backend for Processes<'a> {
         measures.extend(placement::latencies(&measured.ended.measured, &moves_s));
         measures.extend(of_clients);
         measures.extend(converged);
+        measures.extend(self.footprint(&counters, measured.measured_s)?);
         let faults = faults.windows;
         let seen = Observations { cut, processes, machine, counters, delays, faults, measures };
         Ok((measured, seen))
@@ -202,6 +211,21 @@ impl Processes<'_> {
         Ok(Baseline { meter, counters: self.cluster.counters(), delays: self.delays() })
     }
 
+    /// The metrics that servers of any store can have.
+    fn footprint(
+        &self,
+        counters: &BTreeMap<String, f64>,
+        measured_s: f64,
+    ) -> Result<Vec<Measure>, Error> {
+        let paused_s = counters.get(GC_PAUSES).unwrap_or(&0.0);
+        let mut all =
+            Vec::from_iter(GC_PAUSE_SHARE.ratio(paused_s / measured_s, self.cluster.jvms()));
+        if self.planned.measure.contains(&MeasureKind::Storage) {
+            all.extend(DISK_MIB.mean(&self.cluster.disk_mib()?));
+        }
+        Ok(all)
+    }
+
     fn delays(&self) -> Delays {
         let predicts = self.planned.measure.contains(&MeasureKind::Prediction);
         if predicts { self.cluster.delays() } else { Delays::default() }
@@ -237,6 +261,10 @@ impl Processes<'_> {
                 return Ok(());
             }
             self.cluster.check()?;
+            if self.status.is_due(now_s) && self.planned.cell.mode != Mode::Idle {
+                let line = self.status.of_load(now_s, &load.take_windows()?);
+                self.progress.say(&(line + if now_s < warm_up_s { " (warm-up)" } else { "" }));
+            }
             self.progress.at(now_s / (warm_up_s + self.phases.measure_s), || now(&status));
             let next_s = timeline.next_s().map_or(end_s, |step| (step + warm_up_s).min(end_s));
             let left = Duration::from_secs_f64((next_s - load.elapsed_s()).max(0.000_1));

@@ -170,8 +170,8 @@ impl Connection {
     }
 
     /// Up to `limit` records from `key` on, in key order.
-    async fn scan(&self, key: Bytes, limit: u32) -> Result<Reply, Status> {
-        let range = Range { key, end: Bytes::from_static(NO_END), limit: limit.into() };
+    async fn scan(&self, key: Bytes, asked: &scan::Scan) -> Result<Reply, Status> {
+        let range = Range { key, end: end_of(&asked.prefix), limit: asked.limit.into() };
         let found: Found = self.call(GET, range).await?;
         let entry = |KeyValue { key, value }| {
             scan::Entry::new(
@@ -213,12 +213,20 @@ impl Ask for Connection {
             },
             Operation::Put { value, .. } => self.call::<_, Done>(PUT, Put { key, value }).await,
             Operation::Delete => self.call::<_, Done>(DELETE, Key { key }).await,
-            Operation::Scan(scan) if scan.prefix.is_empty() && scan.cursor.is_empty() => {
-                return self.scan(key, scan.limit).await.or_else(|status| failure(&status, false));
+            Operation::Scan(scan) if scan.cursor.is_empty() => {
+                return self.scan(key, &scan).await.or_else(|status| failure(&status, false));
             }
             _ => return Ok(unsupported()),
         };
         answer.map_or_else(|status| failure(&status, true), |_| Ok(written()))
+    }
+}
+
+/// The first key after all that have this prefix.
+fn end_of(prefix: &[u8]) -> Bytes {
+    match prefix.iter().rposition(|byte| *byte < u8::MAX) {
+        Some(at) => [&prefix[..at], &[prefix[at] + 1]].concat().into(),
+        None => Bytes::from_static(NO_END),
     }
 }
 

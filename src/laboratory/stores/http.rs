@@ -92,7 +92,9 @@ impl Target for Http {
                     addresses = super::resolve(&grpc.collect::<Vec<_>>())?;
                 }
                 let started = Vec::new();
-                return Quorate.connect(&Servers { addresses, started, ..*servers }).await;
+                return Quorate::default()
+                    .connect(&Servers { addresses, started, ..*servers })
+                    .await;
             }
             for node in &nodes {
                 node.ready().await.map_err(|error| format!("{}: {error}", node.address))?;

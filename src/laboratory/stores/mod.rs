@@ -12,11 +12,12 @@
 //!
 //! * Requests of other stores go through their client libraries: a small task for each. That costs
 //!   the load more processor time than our own client does, and the servers nothing.
-//! * Levels of consistency, tokens of versions and content types are our own. Others get the key,
-//!   the value and the time to live.
-//! * Only our own client knows the replicas of a key, and gives up the requests to a silent server
-//!   before their timeout. The sheet of promises says so.
+//! * Tokens of versions and content types are our own. Others get the key, the value and the time
+//!   to live, and Cassandra also the consistency level.
+//! * Only our own client gives up the requests to a silent server before their timeout. The sheet
+//!   of promises says so.
 
+pub(crate) mod cassandra;
 mod dynamodb;
 mod etcd;
 mod exec;
@@ -24,9 +25,11 @@ mod health;
 mod http;
 mod quorate;
 mod redis;
+pub(crate) mod secrets;
 mod tasks;
 
 pub(crate) use exec::adapter_processes;
+pub use secrets::Secrets;
 
 use crate::cluster::Member;
 use crate::load::Store;
@@ -70,6 +73,7 @@ const ENTRIES: &[Entry<dyn Target>] = &[
     redis::VALKEY,
     redis::VALKEY_CLUSTER,
     etcd::ENTRY,
+    cassandra::ENTRY,
     dynamodb::ENTRY,
     exec::ENTRY,
 ];
@@ -82,6 +86,22 @@ pub trait Target: Send + Sync {
     /// Addresses of servers that run already. None: the experiment starts its own.
     fn running(&self) -> &[String] {
         &[]
+    }
+
+    /// The id and the address of every server that runs already.
+    ///
+    /// # Errors
+    /// If they must be asked, and do not answer.
+    fn members(&self) -> Result<Vec<(NodeId, String)>, String> {
+        Ok((1..).map(NodeId).zip(self.running().iter().cloned()).collect())
+    }
+
+    /// Replaces the settings that running servers can tell themselves.
+    ///
+    /// # Errors
+    /// If they do not answer.
+    fn describe(&self, _cluster: &mut ClusterSpec) -> Result<(), String> {
+        Ok(())
     }
 
     /// Whether the experiment's own nodes are not what is under load.
@@ -126,6 +146,16 @@ pub trait Target: Send + Sync {
     /// Copies of each key, and how many a read and a write wait for. None: as the cluster says.
     fn copies(&self, _nodes: u16) -> Option<(u8, u8, u8)> {
         None
+    }
+
+    /// Its consistency level, if it has no R and W.
+    fn level(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// Whether the final reads can tell the copies of a key apart.
+    fn shows_copies(&self) -> bool {
+        true
     }
 
     /// Who holds each key on the servers that are started.
@@ -179,6 +209,19 @@ pub trait Target: Send + Sync {
 
     /// Connects to servers that accept connections. Runs inside the runtime of the client.
     fn connect<'a>(&'a self, servers: &'a Servers<'a>) -> Connecting<'a>;
+
+    /// Reads its credentials, on the runner.
+    ///
+    /// # Errors
+    /// If a file or a variable is missing.
+    fn secrets(&self) -> Result<Secrets, String> {
+        Ok(Secrets::default())
+    }
+
+    /// Like [`Target::connect`], on a host that cannot read [`Target::secrets`] itself.
+    fn connect_with<'a>(&'a self, servers: &'a Servers<'a>, _: &'a Secrets) -> Connecting<'a> {
+        self.connect(servers)
+    }
 }
 
 /// The servers that hold a key. None are named where each holds all keys.
@@ -252,7 +295,7 @@ fn of_store(trials: &[&Planned]) -> Promise {
     let target = trials[0].target.build();
     let version = match (target.program(), target.is_external()) {
         (None, false) => env!("CARGO_PKG_VERSION").to_string(),
-        (Some(program), false) => find(program).and_then(version).unwrap_or_default(),
+        (Some(_), false) => installed_version(&trials[0].target).unwrap_or_default(),
         _ => "unknown".to_string(),
     };
     let mut promise = Promise {
@@ -293,6 +336,14 @@ fn promise(planned: &Planned) -> Promise {
 fn unknown_promise() -> Promise {
     let [write, read, memory] = [Promise::UNKNOWN; 3].map(str::to_string);
     Promise { write, read, memory, ..Promise::default() }
+}
+
+/// The version of the servers that would be started on this host.
+pub(crate) fn installed_version(choice: &TargetChoice) -> Option<String> {
+    match cassandra::Cassandra::of(choice) {
+        Some(it) => Some(cassandra::installation::Installation::find(&it.home).ok()??.version),
+        None => find(choice.build().program()?).and_then(version),
+    }
 }
 
 /// The first number with a dot that a program says of itself.

@@ -1,28 +1,86 @@
 //! Our own cluster, through its client library.
 
-use super::{Connecting, Owners, Servers, Target};
+mod existing;
+
+use super::secrets::{Secrets, pack, unpack};
+use super::{Connecting, Owners, Servers, Target, check_servers, is_for_all};
 use crate::load::{OPEN_LIMIT, Store};
 use crate::run::provenance::durability;
-use crate::spec::{ClusterSpec, RouteSpec};
+use crate::spec::{ClusterSpec, RouteSpec, Spec};
 use quorate_api::Request;
 use quorate_client::{Client, Locality, Options, Route, Sink};
 use quorate_config::EngineConfig;
 use quorate_report::trial::Promise;
-use quorate_schema::of;
-use quorate_strategies::Entry;
+use quorate_schema::{OutOfRange, of};
+use quorate_security::Connector;
+use quorate_strategies::{Entry, NodeId, read};
+use quorate_workloads::Workload;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 pub(super) const ENTRY: Entry<dyn Target> = Entry {
     name: "quorate",
-    about: "the cluster that `cluster` describes, through the client library",
+    about: "the cluster that `cluster` describes, or an existing one, through the client library",
     paper: "this program",
-    schema: of::<()>,
-    build: |_| Ok(Box::new(Quorate)),
+    schema: of::<Quorate>,
+    build: |settings| {
+        let it: Quorate = read(settings)?;
+        check_servers(&it.servers)?;
+        Ok(Box::new(it))
+    },
 };
 
-pub(super) struct Quorate;
+#[derive(Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct Quorate {
+    /// gRPC `host:port` of some members of an existing cluster. Default: start a cluster.
+    #[schemars(extend("x-omit-default" = true))]
+    servers: Vec<String>,
+    /// Connect to them with TLS, and trust the CAs in this file. Default: `QUORATE_TLS_CA`.
+    #[schemars(extend("x-omit-default" = true))]
+    tls_ca: String,
+    /// File with the client certificate. Default: `QUORATE_TLS_CERT`.
+    #[schemars(extend("x-omit-default" = true))]
+    tls_cert: String,
+    /// File with its private key. Default: `QUORATE_TLS_KEY`.
+    #[schemars(extend("x-omit-default" = true))]
+    tls_key: String,
+    /// File with a token. Default: `QUORATE_TOKEN_FILE`, or the value of `QUORATE_TOKEN`.
+    #[schemars(extend("x-omit-default" = true))]
+    token_file: String,
+}
 
 impl Target for Quorate {
+    fn running(&self) -> &[String] {
+        &self.servers
+    }
+
+    fn members(&self) -> Result<Vec<(NodeId, String)>, String> {
+        Ok(if self.is_external() { self.ask()?.members() } else { Vec::new() })
+    }
+
+    fn describe(&self, cluster: &mut ClusterSpec) -> Result<(), String> {
+        if !self.is_external() {
+            return Ok(());
+        }
+        self.ask()?.describe(cluster).map_err(|it| format!("the settings of the servers: {it}"))
+    }
+
+    fn inspect(&self, promise: &mut Promise, _: usize) {
+        if let Some(Ok(existing)) = self.is_external().then(|| self.ask()) {
+            promise.version = existing.status.version;
+        }
+    }
+
+    fn check(&self, Spec { load, .. }: &Spec, _: &Workload) -> Result<(), OutOfRange> {
+        if self.is_external() && load.data_center.is_some() && load.route == RouteSpec::Any {
+            let allowed = "`replica` or `non_replica`, in one data centre of an existing cluster";
+            return Err(OutOfRange::new("load.route", "`any`", allowed));
+        }
+        Ok(())
+    }
+
     fn owners(&self, cluster: &ClusterSpec) -> Owners {
         owners(cluster)
     }
@@ -31,8 +89,9 @@ impl Target for Quorate {
         true
     }
 
-    fn follows(&self, _: &str) -> bool {
-        true
+    fn follows(&self, field: &str) -> bool {
+        let is_level = ["cluster.replication.r", "cluster.replication.w"].contains(&field);
+        !self.is_external() || is_level || field.starts_with("load.") || is_for_all(field)
     }
 
     fn asks(&self, route: RouteSpec) -> &'static str {
@@ -51,7 +110,20 @@ impl Target for Quorate {
         promise(cluster)
     }
 
+    fn external_promise(&self, cluster: &ClusterSpec) -> Promise {
+        promise(cluster)
+    }
+
+    fn secrets(&self) -> Result<Secrets, String> {
+        let own = if self.is_external() { self.credentials() } else { Ok(None) };
+        own.map(|it| pack(&it)).map_err(|it| it.to_string())
+    }
+
     fn connect<'a>(&'a self, servers: &'a Servers<'a>) -> Connecting<'a> {
+        Box::pin(async move { self.connect_with(servers, &self.secrets()?).await })
+    }
+
+    fn connect_with<'a>(&'a self, servers: &'a Servers<'a>, with: &'a Secrets) -> Connecting<'a> {
         let options = Options {
             connections_per_node: servers.load.connections.into(),
             timeout_ms: servers.timeout_ms(),
@@ -66,7 +138,10 @@ impl Target for Quorate {
             ..Options::default()
         };
         Box::pin(async move {
-            let connector = crate::cluster::keyring::connector(&servers.addresses)?;
+            let connector = match unpack(with)? {
+                Some(credentials) => Connector::new(&credentials).map_err(|it| it.to_string())?,
+                None => crate::cluster::keyring::connector(&servers.addresses)?,
+            };
             let client = Client::connect_with(&servers.addresses, options, connector).await;
             let client = match &servers.load.data_center {
                 Some(name) => client.and_then(|it| it.located(Locality::new(name))),

@@ -13,10 +13,10 @@ use quorate_report::answer::{
     Condition, Figure, LEAST_FLUSHES, figures, same_choice, share_a_load,
 };
 use quorate_report::measure::{
-    BALANCE, DIVERGED_KEYS, LOST_UPDATES, LOST_UPDATES_SHARE, LOST_WRITES, MISTAKES_PER_PEER_HOUR,
-    MOVED_SHARE, MOVING_MAX_MS, MOVING_P99_MS, MOVING_TIME_S, NOT_FOUND_SHARE, OPERATIONS_LEFT,
-    QUANTITIES, Quantity, RECORDS_PER_SCAN, SESSIONS, SPACE_AMPLIFICATION, STALE_READS_SHARE,
-    STREAMED_MIB, UNENDED_MOVES, WRITE_AMPLIFICATION,
+    BALANCE, DIVERGED_KEYS, GC_PAUSE_SHARE, LOST_UPDATES, LOST_UPDATES_SHARE, LOST_WRITES,
+    MISTAKES_PER_PEER_HOUR, MOVED_SHARE, MOVING_MAX_MS, MOVING_P99_MS, MOVING_TIME_S,
+    NOT_FOUND_SHARE, OPERATIONS_LEFT, QUANTITIES, Quantity, RECORDS_PER_SCAN, SESSIONS,
+    SPACE_AMPLIFICATION, STALE_READS_SHARE, STREAMED_MIB, UNENDED_MOVES, WRITE_AMPLIFICATION,
 };
 use quorate_report::trial::{Mode, Target};
 use quorate_workloads::shape::Part;
@@ -387,7 +387,9 @@ fn is_measured(
         }
         // These depend on the axes: see `kinds`.
         Figure::Measure(BALANCE | OPERATIONS_LEFT) => return Ok(()),
-        Figure::Measure(NOT_FOUND_SHARE | MOVED_SHARE | RECORDS_PER_SCAN) => return Ok(()),
+        Figure::Measure(NOT_FOUND_SHARE | MOVED_SHARE | RECORDS_PER_SCAN | GC_PAUSE_SHARE) => {
+            return Ok(());
+        }
         Figure::Measure(it) if OF_MOVES.contains(it) => {
             if spec.faults.iter().any(Fault::moves_data) {
                 return Ok(());

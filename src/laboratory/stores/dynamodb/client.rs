@@ -3,6 +3,7 @@
 //! The client contacts only its endpoint. It reads credentials from the environment alone, and
 //! neither retries nor follows redirects.
 
+use crate::target::secrets::variable;
 use crate::target::tasks::Lost;
 use crate::transport::{Transport, connector};
 use aws_credential_types::Credentials;
@@ -13,6 +14,7 @@ use http_body_util::{BodyExt, Full};
 use hyper_rustls::HttpsConnectorBuilder;
 use hyper_util::client::legacy;
 use hyper_util::rt::TokioExecutor;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::time::SystemTime;
 use tonic::codegen::http::{Request, StatusCode, Uri};
@@ -42,6 +44,27 @@ impl Error {
     }
 }
 
+/// What requests are signed with.
+#[derive(Serialize, Deserialize)]
+pub struct Signer {
+    region: String,
+    id: String,
+    secret: String,
+    token: Option<String>,
+}
+
+impl Signer {
+    pub fn from_environment(region: Option<&str>) -> Result<Signer, String> {
+        let required = |name: &str| {
+            variable(name).ok_or(format!("set {name}; credentials come only from the environment"))
+        };
+        let (id, secret) = (required("AWS_ACCESS_KEY_ID")?, required("AWS_SECRET_ACCESS_KEY")?);
+        let usual = variable("AWS_REGION").or(variable("AWS_DEFAULT_REGION"));
+        let region = region.or(usual.as_deref()).unwrap_or("us-east-1").to_string();
+        Ok(Signer { region, id, secret, token: variable("AWS_SESSION_TOKEN") })
+    }
+}
+
 pub struct Client {
     transport: Transport,
     endpoint: Uri,
@@ -50,13 +73,10 @@ pub struct Client {
 }
 
 impl Client {
-    pub fn new(endpoint: Uri, region: &str) -> Result<Client, String> {
-        let variable = |name: &str| {
-            let value = std::env::var(name).ok().filter(|it| !it.is_empty());
-            value.ok_or_else(|| format!("set {name}; credentials come only from the environment"))
-        };
-        let (id, secret) = (variable("AWS_ACCESS_KEY_ID")?, variable("AWS_SECRET_ACCESS_KEY")?);
-        let token = variable("AWS_SESSION_TOKEN").ok();
+    pub fn new(
+        endpoint: Uri,
+        Signer { region, id, secret, token }: Signer,
+    ) -> Result<Client, String> {
         let credentials = Credentials::new(id, secret, token, None, "environment");
         let (builder, mut tcp) = (legacy::Client::builder(TokioExecutor::new()), connector());
         let transport = if endpoint.scheme_str() == Some("https") {
@@ -68,7 +88,7 @@ impl Client {
         } else {
             Transport::Plain(builder.build(tcp))
         };
-        Ok(Client { transport, endpoint, region: region.to_string(), credentials })
+        Ok(Client { transport, endpoint, region, credentials })
     }
 
     pub async fn call(&self, action: &str, body: &Value) -> Result<Value, Error> {

@@ -2,12 +2,13 @@
 
 mod client;
 
+use super::secrets::{Secrets, pack, unpack};
 use super::tasks::{Ask, Lost, Tasks, failed, found, unsupported, written};
 use super::{Connecting, Owners, Servers, Target, is_for_all};
 use crate::spec::{ClusterSpec, RouteSpec};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use client::{Client, Error};
+use client::{Client, Error, Signer};
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_report::trial::Promise;
 use quorate_schema::of;
@@ -44,7 +45,8 @@ const POLL: Duration = Duration::from_millis(250);
 struct Settings {
     /// URL of the service. Required.
     endpoint: String,
-    /// Region that requests are signed for.
+    /// Region that requests are signed for. Default: that of an AWS endpoint, `AWS_REGION`,
+    /// `AWS_DEFAULT_REGION` or `us-east-1`.
     region: String,
     /// Table name. Its only key attribute must be the binary partition key `key`.
     table: String,
@@ -65,7 +67,7 @@ enum Reads {
 
 impl Default for Settings {
     fn default() -> Self {
-        let [endpoint, region, table] = ["", "us-east-1", "quorate"].map(str::to_string);
+        let [endpoint, region, table] = ["", "", "quorate"].map(str::to_string);
         Settings { endpoint, region, table, create_table: false, reads: Reads::Strong }
     }
 }
@@ -85,6 +87,12 @@ fn endpoint(text: &str) -> Option<(Uri, String)> {
     is_bare.then_some((uri, server))
 }
 
+/// The region in the name of a regional, FIPS, dual-stack, account or VPC endpoint of AWS.
+fn region_of(host: &str) -> Option<&str> {
+    let domains = [".vpce.amazonaws.com", ".amazonaws.com", ".amazonaws.com.cn", ".api.aws"];
+    Some(domains.iter().find_map(|it| host.strip_suffix(it))?.rsplit_once('.')?.1)
+}
+
 struct DynamoDb {
     settings: Settings,
     endpoint: Uri,
@@ -98,6 +106,10 @@ impl Target for DynamoDb {
 
     fn copies(&self, _: u16) -> Option<(u8, u8, u8)> {
         Some((1, 1, 1))
+    }
+
+    fn level(&self) -> Option<&'static str> {
+        Some(if self.settings.reads == Reads::Strong { "strong reads" } else { "eventual reads" })
     }
 
     fn owners(&self, _: &ClusterSpec) -> Owners {
@@ -129,9 +141,18 @@ impl Target for DynamoDb {
         self.promise(cluster)
     }
 
+    fn secrets(&self) -> Result<Secrets, String> {
+        let region = Some(&self.settings.region[..]).filter(|it| !it.is_empty());
+        Ok(pack(&Signer::from_environment(region.or(self.endpoint.host().and_then(region_of)))?))
+    }
+
     fn connect<'a>(&'a self, servers: &'a Servers<'a>) -> Connecting<'a> {
+        Box::pin(async move { self.connect_with(servers, &self.secrets()?).await })
+    }
+
+    fn connect_with<'a>(&'a self, servers: &'a Servers<'a>, with: &'a Secrets) -> Connecting<'a> {
         Box::pin(async move {
-            let client = Client::new(self.endpoint.clone(), &self.settings.region)?;
+            let client = Client::new(self.endpoint.clone(), unpack(with)?)?;
             let table = Table { client, settings: self.settings.clone() };
             let ready = tokio::time::timeout(TABLE_LIMIT, table.prepare()).await;
             let ready = ready.unwrap_or_else(|_| Err("it did not become active".to_string()));
@@ -253,6 +274,19 @@ mod tests {
         for bad in ["", "a:1", "ftp://a", "http://a:99999", "http://u:p@a", "http://a/table"] {
             assert_eq!(endpoint(bad), None, "{bad}");
         }
+    }
+
+    #[test]
+    fn an_endpoint_of_aws_names_its_region() {
+        for host in [
+            "dynamodb.eu-west-1.amazonaws.com",
+            "dynamodb-fips.eu-west-1.api.aws",
+            "123456789012.ddb.eu-west-1.amazonaws.com",
+            "vpce-1a2b.dynamodb.eu-west-1.vpce.amazonaws.com",
+        ] {
+            assert_eq!(region_of(host), Some("eu-west-1"));
+        }
+        assert_eq!(["localhost", "dynamodb.test.example"].map(region_of), [None; 2]);
     }
 
     #[test]

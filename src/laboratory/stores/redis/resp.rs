@@ -84,7 +84,7 @@ impl Target for Resp {
 
     fn connect<'a>(&'a self, servers: &'a Servers<'a>) -> Connecting<'a> {
         if servers.to_owners {
-            return Quorate.connect(servers);
+            return Box::pin(async move { Quorate::default().connect(servers).await });
         }
         Box::pin(async move {
             let grpc = Vec::from_iter(servers.started.iter().map(|member| member.grpc));

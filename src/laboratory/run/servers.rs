@@ -1,0 +1,78 @@
+//! Starts or finds the servers of a trial, and prepares their records.
+
+use super::generators::Clients;
+use super::status::Status;
+use super::{Runner, RunningCluster};
+use crate::cluster::Cluster;
+use crate::error::Error;
+use crate::hosts::Host;
+use crate::load::preparation::Step;
+use crate::matrix::Planned;
+use crate::stage::Stage;
+use crate::target::cassandra::Cassandra;
+use quorate_report::trial::Mode;
+use std::path::Path;
+use std::time::Instant;
+
+impl Runner<'_> {
+    /// Starts the cluster of a trial and loads its records. Another build does that itself.
+    pub(super) fn start(&mut self, id: &str, planned: &Planned) -> Result<(), Error> {
+        if planned.other_build.is_some() {
+            return Ok(());
+        }
+        let (dir, extras) = (self.scratch.path().join(id), &self.plan.extras.experiment);
+        let cluster = self.servers(planned, &dir)?;
+        let clients = Clients::connect(&cluster, planned)?;
+        self.running = Some(RunningCluster { clients, cluster, dir, id: id.to_string() });
+        let first = match extras.stage {
+            _ if planned.cell.mode == Mode::Idle => return Ok(()),
+            Stage::Load => return Ok(()),
+            Stage::Both => Step::Load,
+            Stage::Run => Step::Verify,
+        };
+        [first, Step::Prime(extras.prime)].iter().try_for_each(|it| self.prepare(planned, it))
+    }
+
+    /// Writes the records whose measured inserts have failed.
+    pub(super) fn complete(&mut self, planned: &Planned) -> Result<(), Error> {
+        let Some(running) = &self.running else { return Ok(()) };
+        self.prepare(planned, &Step::Complete(running.clients.unwritten()?))
+    }
+
+    fn servers(&self, planned: &Planned, dir: &Path) -> Result<Cluster, Error> {
+        let (target, name) = (planned.target.build(), planned.target.name());
+        let empty = Cluster::on(&self.fleet, dir)?.with_extras(self.plan.extras.of(planned));
+        if target.is_external() {
+            self.progress.step(&format!("connecting to {name}"));
+            return Ok(empty.with_existing(target.members().map_err(Error::Client)?));
+        }
+        let (nodes, stop) = (target.servers(planned.cluster.nodes), || self.interrupt.is_set());
+        let plural = if nodes == 1 { "" } else { "s" };
+        self.progress.step(&format!("starting {nodes} node{plural} of {name}"));
+        if let Some(cassandra) = Cassandra::of(&planned.target) {
+            empty.with_cassandra(&cassandra, &planned.cluster, &stop)
+        } else if let Some(program) = target.program() {
+            let find =
+                |it: &Host| it.find_program(program.into())?.ok_or(Error::NoProgram { program });
+            empty.with_others(&*target, find, nodes, &stop)
+        } else {
+            let empty = empty.with_redis_ports(target.uses_redis_port());
+            empty.with_nodes(&planned.cluster, self.plan.spec.seed, planned.fault_flag(), &stop)
+        }
+    }
+
+    pub(super) fn prepare(&mut self, planned: &Planned, step: &Step) -> Result<(), Error> {
+        let (count, began) = (step.requests(planned.records), Instant::now());
+        let Some(running) = self.running.as_mut().filter(|_| count > 0) else { return Ok(()) };
+        let mut status = Status::new(self.plan.extras.experiment.status_s);
+        self.progress.step(&step.title(planned.records));
+        running.clients.prepare(step, self.plan.spec.seed, |done| {
+            self.progress.at(done as f64 / count as f64, || format!("{done}"));
+            let now_s = began.elapsed().as_secs_f64();
+            if status.is_due(now_s) {
+                self.progress.say(&status.of_count(now_s, done));
+            }
+            running.cluster.check().and_then(|()| self.interrupt.check())
+        })
+    }
+}

@@ -1,0 +1,96 @@
+//! Loading and running as separate experiments, on servers that outlive them.
+
+use crate::axes::path;
+use crate::error::SpecError;
+use crate::extras::ExperimentExtras;
+use crate::load::cart::Carts;
+use crate::load::shared_count::needs_tallies;
+use crate::matrix::Planned;
+use crate::parse::Source;
+use crate::spec::{Backend, LoadMode, Phases, Spec, WorkloadRef};
+use quorate_workloads::{Proportions, Workload};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Requests in flight while loading, unless the experiment or its workload says otherwise.
+const OUTSTANDING: u32 = 64;
+
+/// Whether to load the records, to run the workload, or both.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Stage {
+    /// Load the records before the workload.
+    #[default]
+    Both,
+    /// Insert each record once into existing servers, and measure that.
+    Load,
+    /// Run the workload on records that existing servers already have.
+    Run,
+}
+
+/// Replaces the settings under `cluster` by those that existing servers tell.
+pub fn learn(source: &Source, spec: &mut Spec) -> Result<(), SpecError> {
+    if spec.backend == Backend::Simulation {
+        return Ok(());
+    }
+    spec.target.build().describe(&mut spec.cluster).map_err(|why| source.error("target", why))
+}
+
+/// Leaves what decides the records, so that the file of a run can also load them.
+pub fn reduce_to_loading(spec: &mut Spec, extras: &mut ExperimentExtras) {
+    let of_records =
+        |axis: &str| ["target", "workload", "records"].iter().any(|it| path(axis).starts_with(it));
+    spec.matrix.0.retain(|(axis, _)| of_records(axis));
+    spec.only.retain(|filter| of_records(filter.split('=').next().unwrap_or_default()));
+    spec.question = "How fast are the records loaded?".to_string();
+    (spec.answer, spec.expect, spec.targets, spec.measure) = Default::default();
+    (spec.repeats, spec.retry_disturbed, spec.noise_floor) = (1, 0, false);
+    (spec.load.shape, spec.load.read_back, extras.figures, extras.prime) = Default::default();
+    spec.phases = Phases { settle_s: 0.0, warm_up_s: 0.0, measure_s: 86_400.0 };
+    let has_threads =
+        matches!(&spec.workload, WorkloadRef::Inline(it) if it.contains_key("client"));
+    let load = &mut spec.load;
+    if load.rate.is_none() && (load.mode != LoadMode::Open || !has_threads) {
+        (load.mode, load.outstanding) = (LoadMode::Closed, load.outstanding.or(Some(OUTSTANDING)));
+    }
+}
+
+/// Makes the workload one insert for each record.
+pub fn insert_all(spec: &Spec, workload: &mut Workload) {
+    workload.proportions =
+        Proportions { read: 0.0, update: 0.0, insert: 1.0, ..Default::default() };
+    (workload.later, workload.ttl_s) = Default::default();
+    workload.operation_count = workload.record_count;
+    let client = workload.client.get_or_insert_default();
+    (client.operations, client.warm_up_s) = (Some(workload.record_count), None);
+    // With a limit on requests in flight, an open loop ends at the count and not by the clock.
+    client.threads = client.threads.or((spec.load.mode == LoadMode::Open).then_some(OUTSTANDING));
+}
+
+/// Checks the cells, and drops those that would load the same records again.
+pub fn select(source: &Source, stage: Stage, all: Vec<Planned>) -> Result<Vec<Planned>, SpecError> {
+    let mut cells: Vec<Planned> = Vec::new();
+    for cell in all {
+        if let Some(problem) = problem(&cell).filter(|_| stage != Stage::Both) {
+            return Err(source.error("stage", problem));
+        } else if stage != Stage::Load || !cells.iter().any(|it| it.shares_cluster(&cell)) {
+            cells.push(cell);
+        }
+    }
+    Ok(cells)
+}
+
+fn problem(cell: &Planned) -> Option<&'static str> {
+    if !cell.target.build().is_external() {
+        Some(
+            "new nodes keep no records between runs; allowed: `both`, or a `target` with `servers`",
+        )
+    } else if cell.measure.iter().any(|it| it.needs_history()) {
+        Some("a check of the history needs known initial values; allowed: `both`, or no `measure`")
+    } else if cell.workload.trace.is_some() || needs_tallies(cell) || Carts::of(cell).is_some() {
+        Some("traces, carts and shared counts must begin from known records; allowed: `both`")
+    } else {
+        None
+    }
+}

@@ -1,0 +1,91 @@
+//! Loading once and running many times, on a cluster that the experiment does not start.
+
+use crate::common::experiment::stderr;
+use crate::common::{Cluster, output};
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+/// All output of a command in the cluster's folder.
+#[track_caller]
+fn run(cluster: &Cluster, line: &str, code: i32) -> String {
+    let line = line.replace("SEED", &cluster.grpc(1).to_string());
+    let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
+    command.current_dir(cluster.config_path(1).with_file_name("")).args(line.split_whitespace());
+    let output = output(&mut command);
+    let said = String::from_utf8_lossy(&output.stdout).into_owned() + &stderr(&output);
+    assert_eq!(output.status.code(), Some(code), "{said}");
+    said
+}
+
+#[track_caller]
+fn says(said: &str, parts: &[&str]) {
+    parts.iter().for_each(|part| assert!(said.contains(part), "no `{part}` in\n{said}"));
+}
+
+fn all_text(path: &Path) -> String {
+    match fs::read_dir(path) {
+        Ok(entries) => entries.map(|it| all_text(&it.unwrap().path())).collect(),
+        Err(_) => fs::read_to_string(path).unwrap_or_default(),
+    }
+}
+
+#[test]
+fn ycsb_loads_once_and_runs_only_on_its_records() {
+    let cluster = Cluster::start(2, "replication: {n: 2}\n  strategies: {conflict: vector_clock}");
+    let ycsb = |rest: &str, code| {
+        run(&cluster, &format!("ycsb --servers SEED -p recordcount=60 -threads 4 {rest}"), code)
+    };
+    let export = || run(&cluster, "export --cluster SEED", 0);
+    let records =
+        || Vec::from_iter(export().lines().filter(|it| it.starts_with('{')).map(String::from));
+    says(&ycsb("run", 2), &["60 of 60 sampled records are missing"]);
+    says(&ycsb("load -p insertcount=40", 0), &["[INSERT], Return=OK, 40\n"]);
+    says(&ycsb("run", 2), &["20 of 60 sampled records are missing"]);
+    says(&ycsb("load -p insertstart=40 -target 200", 0), &["[INSERT], Return=OK, 20\n"]);
+    let loaded = records();
+    assert_eq!(loaded.len(), 60);
+    says(&ycsb("run -p fieldcount=1", 2), &["have another size"]);
+    let reads = "-p updateproportion=0 -p operationcount=100 -target 50 --set prime=50";
+    let said = ycsb(&format!("run {reads} -s -p status.interval=0.2"), 0);
+    says(&said, &["[READ], Return=OK, 100\n", "0 failed, 0 unknown\n", "priming with 50"]);
+    assert_eq!(records(), loaded);
+    let results = all_text(&cluster.config_path(1).with_file_name("results"));
+    says(&results, &["conflict vector_clock", "\"name\": \"n2\""]);
+}
+
+#[test]
+fn one_file_loads_and_runs_as_a_user_of_one_prefix() {
+    let tls = "{ca: certs/ca.crt, certificate: certs/n1.crt, key: certs/n1.key}";
+    let settings = format!("{{replication: {{n: 1}}, users: certs/users.yaml, tls: {tls}}}");
+    let mut cluster = Cluster::prepare(1, &settings);
+    let folder = cluster.config_path(1).with_file_name("");
+    run(&cluster, "certs certs --nodes 1", 0);
+    let said = run(&cluster, "users add certs/users.yaml bench --write user", 0);
+    let token = said.lines().next().unwrap();
+    fs::write(folder.join("token"), token).unwrap();
+    cluster.restart(1);
+    let target =
+        format!("{{servers: ['{}'], tls_ca: certs/ca.crt, token_file: token}}", cluster.grpc(1));
+    let text = format!(
+        "name: x\nquestion: y\ntarget: {{quorate: {target}}}\nstage: run\nrecords: 30
+retry_disturbed: 0\nphases: {{settle_s: 0, warm_up_s: 0, measure_s: 1}}\nexpect: failed < 50%
+matrix: {{workload: [a, e], rate: [40]}}"
+    );
+    fs::write(folder.join("x.yaml"), text).unwrap();
+    says(&run(&cluster, "experiment x.yaml --set stage=load", 0), &["1 trial,"]);
+    says(&run(&cluster, "experiment x.yaml", 0), &["Passed"]);
+    for (setting, why) in [
+        ("measure=[staleness]", "known initial values"),
+        ("target=quorate", "a `target` with `servers`"),
+        ("target.quorate.token_file=''", "not authenticated"),
+        ("backend=simulation", "cannot be simulated"),
+    ] {
+        says(&run(&cluster, &format!("experiment x.yaml --set {setting}"), 2), &[why]);
+    }
+    let login = "--set target.quorate.tls_ca=certs/ca.crt --set target.quorate.token_file=token";
+    let properties = format!("-p recordcount=30 -p operationcount=5 -p db.password={token}");
+    run(&cluster, &format!("ycsb run --servers SEED {login} {properties}"), 0);
+    let results = all_text(&folder.join("results"));
+    assert!(results.contains("db.password=REDACTED") && !results.contains(token));
+}
