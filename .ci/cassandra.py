@@ -1,0 +1,141 @@
+"""Experiments against real Cassandra nodes. Run by cassandra.sh."""
+
+import json
+import os
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+QUORATE = os.environ["QUORATE"]
+# These JVMs live too briefly for the optimising compiler to pay off.
+QUICK = {"jvm_options": ["-XX:TieredStopAtLevel=1"]}
+NODE = {"limits": {"memory_mib": 768}, "timing": {"read_timeout_ms": 10000, "write_timeout_ms": 10000}}
+BASE = {
+    "name": "x",
+    "question": "Does the target work?",
+    "target": {"cassandra": QUICK},
+    "cluster": {"nodes": 1, "replication": {"n": 1}, **NODE},
+    "workload": {"proportions": {"read": 0.5, "update": 0.4, "delete": 0.1}},
+    "records": 200,
+    "load": {"mode": "closed", "outstanding": 8},
+    "phases": {"settle_s": 0, "warm_up_s": 0, "measure_s": 3},
+    "retry_disturbed": 0,
+}
+
+
+class Experiments(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(suffix=" a%b")))
+
+    def quorate(self, *arguments, code=0):
+        command = [QUORATE, *arguments]
+        done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, timeout=900)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def file(self, **fields):
+        (self.folder / "x.yaml").write_text(json.dumps({**BASE, **fields}))
+        return "x.yaml"
+
+    def experiment(self, **fields):
+        """Returns the outcomes by kind of operation, and the metrics."""
+        out = Path(tempfile.mkdtemp(prefix="results", dir=self.folder))
+        self.quorate("experiment", self.file(**fields), "--out", out)
+        trial = json.loads(next(out.glob("x/*/trials/001/trial.json")).read_text())
+        outcomes = {it["kind"]: it["outcomes"] for it in trial["operations"]}
+        return outcomes, {it["name"]: it["value"] for it in trial.get("measures", [])}
+
+    def has_jvm(self):
+        return subprocess.run(["pgrep", "-f", f"storagedir={self.folder}"], capture_output=True).stdout
+
+    def hold(self, settings):
+        """Keeps a node running. Returns its runner and its port."""
+        idle = {"load": {"mode": "none"}, "phases": {"measure_s": 900}}
+        command = [QUORATE, "experiment", self.file(target={"cassandra": settings}, **idle), "--out", "held"]
+        runner = self.enterContext(subprocess.Popen(command, cwd=self.folder, stderr=subprocess.PIPE, text=True))
+        self.addCleanup(runner.kill)
+        said = ""
+        while "trial 1/1" not in said:
+            line = runner.stderr.readline()
+            self.assertTrue(line, said)
+            said += line
+        [config] = self.folder.glob("held/**/cassandra.yaml")
+        return runner, json.loads(config.read_text())["native_transport_port"]
+
+
+class OneNode(Experiments):
+    def test_a_checked_experiment(self):
+        outcomes, metrics = self.experiment(measure=["promises", "storage"], prime=500)
+        for kind in ["read", "update", "delete"]:
+            self.assertGreater(outcomes[kind]["acknowledged"], 0)
+            self.assertEqual(outcomes[kind]["failed"] + outcomes[kind]["unknown"], 0)
+        self.assertEqual((metrics["lost_writes"], metrics["stale_reads_share"]), (0, 0))
+        self.assertGreater(metrics["disk_mib"], 0.2)
+        self.assertIn("gc_pause_share", metrics)
+        self.assertNotIn("diverged_keys", metrics)
+        self.assertFalse(self.has_jvm())
+
+    def secured(self):
+        """The settings of a node with TLS and passwords."""
+        for name in ["certs", "other"]:
+            self.quorate("certs", name, "--nodes", "1", "--host", "localhost", "--host", "127.0.0.1")
+        pem = self.folder / "n1.pem"
+        pem.write_text("".join((self.folder / f"certs/n1.{it}").read_text() for it in ["key", "crt"]))
+        factory = {"class_name": "org.apache.cassandra.security.PEMBasedSslContextFactory"}
+        tls = {"enabled": True, "optional": False, "keystore": str(pem), "ssl_context_factory": factory}
+        return {"authenticator": "PasswordAuthenticator", "client_encryption_options": tls}
+
+    def test_an_existing_node_with_tls_and_a_password(self):
+        (self.folder / "password").write_bytes("cassandra\r\n".encode("utf-16"))
+        login = {"user": "cassandra", "password_file": "password", "tls_ca": "certs/ca.crt"}
+        runner, port = self.hold({**QUICK, **login, "config": self.secured()})
+        settings = {**login, "servers": [f"localhost:{port}"], "keyspace": "second"}
+        there = {"target": {"cassandra": settings}, "stage": "run", "workload": "e"}
+        for change, why in [
+            ("seed=1", "200 of 200 sampled records are missing"),
+            ("target.cassandra.user=nobody", "nobody"),
+            ("target.cassandra.tls_ca=other/ca.crt", "invalid peer certificate"),
+            ("cluster={}", "has N=1"),
+        ]:
+            self.assertIn(why, self.quorate("experiment", self.file(**there), "--set", change, code=2))
+        outcomes, _ = self.experiment(**{**there, "stage": "load"})
+        self.assertEqual(outcomes["insert"]["acknowledged"], 200)
+        outcomes, metrics = self.experiment(**there)
+        self.assertEqual([outcomes["scan"][it] for it in ["failed", "not_found", "invalid"]], [0] * 3)
+        self.assertGreater(metrics["records_per_scan"], 10)
+
+        self.experiment(**{**there, "workload": {"base": "a", "ttl_s": 0.5}})
+        time.sleep(2)
+        self.assertIn("are missing", self.quorate("experiment", self.file(**there), code=2))
+
+        self.assertTrue(self.has_jvm())
+        runner.kill()
+        for _ in range(600):
+            if not self.has_jvm():
+                return
+            time.sleep(0.1)
+        self.fail("the JVM has outlived its runner")
+
+
+class ThreeNodes(Experiments):
+    def test_a_quorum_outlives_each_fault(self):
+        faults = [
+            {"pause": {"node": 1, "at_s": 2, "for_s": 2}},
+            {"kill": {"node": 2, "at_s": 8, "restart_after_s": 5}},
+            {"stop": {"node": 3, "at_s": 80}},
+        ]
+        outcomes, metrics = self.experiment(
+            cluster={"nodes": 3, **NODE},
+            load={"rate": 200},
+            phases={"measure_s": 90},
+            faults=faults,
+            measure=["promises"],
+        )
+        self.assertGreater(outcomes["update"]["acknowledged"], 1000)
+        self.assertEqual((metrics["lost_writes"], metrics["stale_reads_share"]), (0, 0))
+
+
+if __name__ == "__main__":
+    unittest.main()
