@@ -125,6 +125,8 @@ pub struct World {
     pub(crate) files: Files,
     /// An empty founder has heard no member in time, or only an outdated one.
     pub(crate) may_have_forked: bool,
+    /// Its cluster has overtaken the first one's epoch.
+    follows_fork: bool,
     now_us: u64,
     queue: EventQueue<SimEvent>,
     network: Network,
@@ -197,6 +199,7 @@ impl World {
         Ok(World {
             files: Files::default(),
             may_have_forked: false,
+            follows_fork: false,
             moved_us: 0,
             retired: Vec::new(),
             now_us: 0,

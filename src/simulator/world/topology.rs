@@ -103,11 +103,14 @@ impl World {
         self.node(id).is_some_and(|node| node.cluster_state().epoch + 2 <= self.routing.epoch())
     }
 
-    /// Whether there may be two clusters, and the latest epoch is not that of this node's.
+    /// Whether a node is of a second cluster, or the latest epoch is.
     pub(crate) fn is_apart(&self, id: NodeId) -> bool {
-        let state = self.node(id).filter(|_| self.may_have_forked).map(Node::cluster_state);
-        let is_owner = |id| self.routing.shares().contains_key(&id);
-        state.is_some_and(|state| self.ids().any(|id| state.has(id) != is_owner(id)))
+        let node = self.node(id).filter(|_| self.may_have_forked);
+        node.is_some_and(|it| self.follows_fork || self.has_unknown_owner(&it.cluster_state()))
+    }
+
+    fn has_unknown_owner(&self, state: &ClusterState) -> bool {
+        self.routing.shares().keys().any(|id| !state.has(*id) && !state.removed.contains(id))
     }
 
     /// Whether a node has never run, because the members have not let it join yet.
@@ -131,6 +134,7 @@ impl World {
         if state.epoch <= self.routing.epoch() {
             return;
         }
+        self.follows_fork |= self.may_have_forked && self.has_unknown_owner(state);
         self.routing = Arc::new(Routing::new(&settings));
         let next = settings.replication.next_factor.clone();
         self.resized_us =
