@@ -79,6 +79,7 @@ matrix: {{workload: [a, e], rate: [40]}}"
         ("measure=[staleness]", "known initial values"),
         ("target=quorate", "a `target` with `servers`"),
         ("target.quorate.token_file=''", "not authenticated"),
+        ("matrix.workload=[a,{'base':'a','field_length':9}]", "a `key_prefix` for each size"),
         ("backend=simulation", "cannot be simulated"),
     ] {
         says(&run(&cluster, &format!("experiment x.yaml --set {setting}"), 2), &[why]);
@@ -88,4 +89,12 @@ matrix: {{workload: [a, e], rate: [40]}}"
     run(&cluster, &format!("ycsb run --servers SEED {login} {properties}"), 0);
     let results = all_text(&folder.join("results"));
     assert!(results.contains("db.password=REDACTED") && !results.contains(token));
+}
+
+#[test]
+fn a_load_that_gives_up_leaves_no_trial_for_a_resumed_run_to_skip() {
+    let cluster = Cluster::start(1, "replication: {n: 1}\n  limits: {value_bytes: 1024}");
+    let said = run(&cluster, "ycsb load --servers SEED -p recordcount=3 -p fieldlength=200", 2);
+    says(&said, &["repeating 3 failed inserts"]);
+    assert!(!said.contains("--resume"), "{said}");
 }

@@ -43,7 +43,8 @@ pub fn reduce_to_loading(spec: &mut Spec, extras: &mut ExperimentExtras) {
         |axis: &str| ["target", "workload", "records"].iter().any(|it| path(axis).starts_with(it));
     spec.matrix.0.retain(|(axis, _)| of_records(axis));
     spec.only.retain(|filter| of_records(filter.split('=').next().unwrap_or_default()));
-    spec.question = "How fast are the records loaded?".to_string();
+    spec.question =
+        "How fast are the records loaded, before failed inserts are repeated?".to_string();
     (spec.answer, spec.expect, spec.targets, spec.measure) = Default::default();
     (spec.repeats, spec.retry_disturbed, spec.noise_floor) = (1, 0, false);
     (spec.load.shape, spec.load.read_back, extras.figures, extras.prime) = Default::default();
@@ -72,13 +73,24 @@ pub fn insert_all(spec: &Spec, workload: &mut Workload) {
 pub fn select(source: &Source, stage: Stage, all: Vec<Planned>) -> Result<Vec<Planned>, SpecError> {
     let mut cells: Vec<Planned> = Vec::new();
     for cell in all {
-        if let Some(problem) = problem(&cell).filter(|_| stage != Stage::Both) {
+        let clash = cells.iter().any(|it| clash(it, &cell)).then_some(
+            "two workloads have other record sizes under the same keys; allowed: `both`, or a \
+             `key_prefix` for each size",
+        );
+        if let Some(problem) = problem(&cell).or(clash).filter(|_| stage != Stage::Both) {
             return Err(source.error("stage", problem));
         } else if stage != Stage::Load || !cells.iter().any(|it| it.shares_cluster(&cell)) {
             cells.push(cell);
         }
     }
     Ok(cells)
+}
+
+fn clash(one: &Planned, other: &Planned) -> bool {
+    let sizes = |it: &Workload| (it.least_bytes(), it.record_bytes());
+    one.target == other.target
+        && one.workload.key_prefix == other.workload.key_prefix
+        && sizes(&one.workload) != sizes(&other.workload)
 }
 
 fn problem(cell: &Planned) -> Option<&'static str> {

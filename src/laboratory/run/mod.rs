@@ -312,9 +312,13 @@ impl<'a> Runner<'a> {
             self.progress.ends_in(self.left(index));
             let Some((trial, hosts)) = self.trial(&id, &planned)? else { return Ok(false) };
             self.progress.say(&format!("{title}: {}", summary_line(&trial)));
+            // First, because a resumed run skips the trials that are recorded.
+            if !trial.cut && unless_interrupted(self.complete(&planned))?.is_none() {
+                return Ok(false);
+            }
             self.record(&trial, &hosts)?;
             self.follow(&trial, &planned);
-            if self.interrupt.is_set() || unless_interrupted(self.complete(&planned))?.is_none() {
+            if self.interrupt.is_set() {
                 return Ok(false);
             }
             before = Some(planned);

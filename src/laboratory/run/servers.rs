@@ -36,7 +36,12 @@ impl Runner<'_> {
     /// Writes the records whose measured inserts have failed.
     pub(super) fn complete(&mut self, planned: &Planned) -> Result<(), Error> {
         let Some(running) = &self.running else { return Ok(()) };
-        self.prepare(planned, &Step::Complete(running.clients.unwritten()?))
+        let step = Step::Complete(running.clients.unwritten()?);
+        self.prepare(planned, &step)?;
+        if let count @ 1.. = step.requests(planned.records) {
+            self.progress.say(&format!("all {count} repeated inserts have succeeded"));
+        }
+        Ok(())
     }
 
     fn servers(&self, planned: &Planned, dir: &Path) -> Result<Cluster, Error> {
