@@ -105,6 +105,9 @@ class OneNode(Experiments):
         outcomes, metrics = self.experiment(**there)
         self.assertEqual([outcomes["scan"][it] for it in ["failed", "not_found", "invalid"]], [0] * 3)
         self.assertGreater(metrics["records_per_scan"], 10)
+        few = {"base": "e", "key_prefix": "few", "proportions": {"scan": 1, "insert": 0}}
+        _, metrics = self.experiment(**{**there, "stage": "both", "records": 5, "workload": few})
+        self.assertTrue(1 < metrics["records_per_scan"] <= 5, metrics)
 
         self.experiment(**{**there, "workload": {"base": "a", "ttl_s": 0.5}})
         time.sleep(2)

@@ -50,6 +50,9 @@ fn ycsb_loads_once_and_runs_only_on_its_records() {
     let said = ycsb(&format!("run {reads} -s -p status.interval=0.2"), 0);
     says(&said, &["[READ], Return=OK, 100\n", "0 failed, 0 unknown\n", "priming with 50"]);
     assert_eq!(records(), loaded);
+    run(&cluster, &format!("put --cluster SEED user:ada {}", "v".repeat(99)), 0);
+    let scans = "-p readproportion=0 -p updateproportion=0 -p scanproportion=1";
+    says(&ycsb(&format!("run {scans} -p operationcount=50"), 0), &["[SCAN], Return=OK, 50\n"]);
     let results = all_text(&cluster.config_path(1).with_file_name("results"));
     says(&results, &["conflict vector_clock", "\"name\": \"n2\""]);
 }

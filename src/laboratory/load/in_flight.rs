@@ -299,6 +299,12 @@ impl InFlight {
         }
     }
 
+    fn is_own(&self, key: &[u8]) -> bool {
+        let is_number = |it: &[u8]| !it.is_empty() && it.iter().all(u8::is_ascii_digit);
+        let rest = key.strip_prefix(self.key_prefix.as_bytes());
+        rest.is_some_and(|it| !self.behaviour.is_guest || is_number(it))
+    }
+
     fn send(&self, slot: u32, kind: Kind, key: Bytes, mut operation: Ask, context: Option<Bytes>) {
         if let (Ask::Scan(scan), true) = (&mut operation, self.behaviour.is_guest) {
             scan.prefix = self.key_prefix.clone().into();
@@ -363,9 +369,7 @@ impl InFlight {
         if let Reply::Read(answer) = reply {
             // A store that was running already may hold other keys.
             let is_right = |key: &[u8], value: &[u8]| {
-                self.behaviour.keeps_tallies
-                    || !key.starts_with(self.key_prefix.as_bytes())
-                    || is_genuine(key, value)
+                self.behaviour.keeps_tallies || !self.is_own(key) || is_genuine(key, value)
             };
             if let Some(next) = pending.scan.next_page(answer, is_right) {
                 let key = pending.key.clone();

@@ -41,6 +41,7 @@ struct Client {
     put: PreparedStatement,
     delete: PreparedStatement,
     scan: PreparedStatement,
+    scan_after: PreparedStatement,
     /// Node 1 comes first.
     nodes: Vec<Arc<Node>>,
     n: usize,
@@ -108,6 +109,7 @@ impl Client {
             put: prepare("INSERT INTO TABLE (k, v) VALUES (?, ?) USING TTL ?").await?,
             delete: prepare("DELETE FROM TABLE WHERE k = ?").await?,
             scan: prepare("SELECT k, v FROM TABLE WHERE token(k) >= token(?) LIMIT ?").await?,
+            scan_after: prepare("SELECT k, v FROM TABLE WHERE token(k) > token(?) LIMIT ?").await?,
             session,
             nodes,
             n: servers.cluster.replication.n,
@@ -144,9 +146,12 @@ impl Client {
                 let ttl_s = i32::try_from(ttl_s).unwrap_or(i32::MAX);
                 session.execute_unpaged(&with(&self.put), (key, value, ttl_s)).await
             }
-            // The table holds only records of loads, so the prefix does not matter.
             Operation::Scan(scan) => {
-                session.execute_unpaged(&with(&self.scan), (key, scan.limit as i32)).await
+                let (query, from) = match scan.cursor.is_empty() {
+                    true => (&self.scan, key),
+                    false => (&self.scan_after, &scan.cursor),
+                };
+                session.execute_unpaged(&with(query), (from, scan.limit as i32)).await
             }
             _ => return Err(unsupported()),
         };
@@ -165,15 +170,19 @@ fn reply(operation: &Operation, result: QueryResult) -> Result<Reply, Failed> {
         return Ok(written());
     }
     let rows = result.into_rows_result()?;
-    if *operation == Operation::Get {
+    let Operation::Scan(scan) = operation else {
         return Ok(found(rows.maybe_first_row::<(Option<Bytes>,)>()?.and_then(|it| it.0)));
-    }
+    };
     let entry = |(key, value): (Bytes, Option<Bytes>)| {
         let values = value.map(shown).into_iter().collect();
         Entry::new(key, Answer { values, context: Bytes::new() })
     };
-    let entries = rows.rows()?.map(|row| row.map(entry)).collect::<Result<_, _>>()?;
-    Ok(Reply::Read(Page::new(entries, None).pack()))
+    let mut entries: Vec<Entry> =
+        rows.rows()?.map(|row| row.map(entry)).collect::<Result<_, _>>()?;
+    // CQL cannot filter partition keys by their prefix.
+    let cursor = entries.get(scan.limit as usize - 1).map(|it| it.key.clone());
+    entries.retain(|it| it.key.starts_with(&scan.prefix));
+    Ok(Reply::Read(Page::new(entries, cursor).pack()))
 }
 
 impl Store for Arc<Client> {
