@@ -94,14 +94,15 @@ class OneNode(Experiments):
         settings = {**login, "servers": [f"localhost:{port}"], "keyspace": "second"}
         there = {"target": {"cassandra": settings}, "stage": "run", "workload": "e"}
         for change, why in [
-            ("seed=1", "200 of 200 sampled records are missing"),
-            ("target.cassandra.user=nobody", "nobody"),
+            ("seed=1", "there is no table second.quorate_records"),
+            ("target.cassandra.user=nobody", "incorrect; set `target.cassandra.user`"),
+            ("target.cassandra.user=''", "it requires a login"),
             ("target.cassandra.tls_ca=other/ca.crt", "invalid peer certificate"),
-            ("cluster={}", "has N=1"),
         ]:
             self.assertIn(why, self.quorate("experiment", self.file(**there), "--set", change, code=2))
         outcomes, _ = self.experiment(**{**there, "stage": "load"})
         self.assertEqual(outcomes["insert"]["acknowledged"], 200)
+        self.assertIn("has N=1", self.quorate("experiment", self.file(**there, cluster={}), code=2))
         outcomes, metrics = self.experiment(**there)
         self.assertEqual([outcomes["scan"][it] for it in ["failed", "not_found", "invalid"]], [0] * 3)
         self.assertGreater(metrics["records_per_scan"], 10)

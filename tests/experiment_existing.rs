@@ -32,7 +32,8 @@ fn all_text(path: &Path) -> String {
 
 #[test]
 fn ycsb_loads_once_and_runs_only_on_its_records() {
-    let cluster = Cluster::start(2, "replication: {n: 2}\n  strategies: {conflict: vector_clock}");
+    let mut cluster =
+        Cluster::start(2, "replication: {n: 2}\n  strategies: {conflict: vector_clock}");
     let ycsb = |rest: &str, code| {
         run(&cluster, &format!("ycsb --servers SEED -p recordcount=60 -threads 4 {rest}"), code)
     };
@@ -55,6 +56,11 @@ fn ycsb_loads_once_and_runs_only_on_its_records() {
     says(&ycsb(&format!("run {scans} -p operationcount=50"), 0), &["[SCAN], Return=OK, 50\n"]);
     let results = all_text(&cluster.config_path(1).with_file_name("results"));
     says(&results, &["conflict vector_clock", "\"name\": \"n2\""]);
+    cluster.kill(2);
+    let alone = "-p recordcount=60 --set cluster.replication.r=1";
+    let said = run(&cluster, &format!("ycsb run --servers SEED {alone} {reads}"), 0);
+    says(&said, &["warning: n2 does not answer"]);
+    says(&all_text(&cluster.config_path(1).with_file_name("results")), &["n2 was down"]);
 }
 
 #[test]
@@ -87,11 +93,11 @@ matrix: {{workload: [a, e], rate: [40]}}"
     ] {
         says(&run(&cluster, &format!("experiment x.yaml --set {setting}"), 2), &[why]);
     }
-    let login = "--set target.quorate.tls_ca=certs/ca.crt --set target.quorate.token_file=token";
-    let properties = format!("-p recordcount=30 -p operationcount=5 -p db.password={token}");
+    let login = "--tls-ca certs/ca.crt --token-file token";
+    let properties = format!("-p recordcount=30 -p operationcount=5 -p db.URL=db://u:{token}@h");
     run(&cluster, &format!("ycsb run --servers SEED {login} {properties}"), 0);
     let results = all_text(&folder.join("results"));
-    assert!(results.contains("db.password=REDACTED") && !results.contains(token));
+    assert!(results.contains("db.URL=REDACTED") && !results.contains(token));
 }
 
 #[test]

@@ -158,7 +158,7 @@ fn a_store_that_does_not_answer_is_named() {
         let yaml = format!("{SHORT}target: {{{target}: {{servers: [\"127.0.0.1:1\"]}}}}\n");
         let output = experiment(folder.path(), &yaml).output().unwrap();
         assert_eq!(output.status.code(), Some(2), "{}", stderr(&output));
-        let wanted = format!("the load cannot reach the store: {target} does not answer: ");
+        let wanted = format!("the load cannot use the store: {target}: ");
         assert!(stderr(&output).contains(&wanted), "{}", stderr(&output));
     }
 }

@@ -19,7 +19,7 @@ pub enum Error {
     NoProgram { program: &'static str },
     #[error("loading the records: {0}. If the cluster is too slow, try fewer or smaller records")]
     Loading(String),
-    #[error("the load cannot reach the store: {0}")]
+    #[error("the load cannot use the store: {0}")]
     Client(String),
     #[error("the simulated cluster: {0}")]
     Simulation(String),

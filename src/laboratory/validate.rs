@@ -239,9 +239,10 @@ fn followed(source: &Source, spec: &Spec, axes: &Matrix) -> Result<(), SpecError
         return Ok(());
     };
     let message = format!(
-        "`{}` does not follow `{field}`, but its trials would be named after it; allowed: axes \
+        "`{}`{} does not follow `{field}`, but its trials would be named after it; allowed: axes \
          that every `target` follows",
-        spec.target.name()
+        spec.target.name(),
+        if target.running().is_empty() { "" } else { " with `servers`" }
     );
     Err(source.error(&format!("matrix.{axis}"), message))
 }

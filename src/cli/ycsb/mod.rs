@@ -58,6 +58,18 @@ struct Options {
     /// Existing servers, which keep the records between `load` and `run`
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',')]
     servers: Vec<String>,
+    /// Connect to them with TLS, and trust the CA certificates in this file
+    #[arg(long, value_name = "FILE", requires = "servers")]
+    tls_ca: Option<String>,
+    /// Authenticate with this client certificate
+    #[arg(long, value_name = "FILE", requires = "servers")]
+    tls_cert: Option<String>,
+    /// Private key of the client certificate
+    #[arg(long, value_name = "FILE", requires = "servers")]
+    tls_key: Option<String>,
+    /// Authenticate with the token in this file
+    #[arg(long, value_name = "FILE", requires = "servers")]
+    token_file: Option<String>,
     /// Change a field of the experiment, such as `cluster.nodes=5`; repeatable
     #[arg(long = "set", value_name = "PATH=VALUE")]
     settings: Vec<String>,
@@ -114,6 +126,14 @@ impl Options {
                 "dynamodb" => json!({"dynamodb": {"endpoint": self.servers.join(",")}}),
                 store => json!({store: {"servers": self.servers}}),
             };
+            for (name, file) in [
+                ("tls_ca", &self.tls_ca),
+                ("tls_cert", &self.tls_cert),
+                ("tls_key", &self.tls_key),
+                ("token_file", &self.token_file),
+            ] {
+                file.iter().for_each(|it| spec["target"][&self.store][name] = json!(it));
+            }
             spec["stage"] = "run".into();
             if properties.take("dotransactions").is_some_and(|it| it.eq_ignore_ascii_case("false"))
             {

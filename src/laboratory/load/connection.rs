@@ -67,9 +67,9 @@ impl Connection {
             Some(secrets) => target.connect_with(&servers, secrets),
             None => target.connect(&servers),
         };
-        let store = runtime.block_on(connecting).map_err(|error| {
-            Error::Client(format!("{} does not answer: {error}", planned.target.name()))
-        })?;
+        let store = runtime
+            .block_on(connecting)
+            .map_err(|error| Error::Client(format!("{}: {error}", planned.target.name())))?;
         let (stop, stopped) = oneshot::channel::<()>();
         let run = move || {
             // The sender is never used; it is dropped with the connection.

@@ -10,6 +10,7 @@ use crate::hosts::{Host, at_once, joined};
 use crate::load::merge::{Part, merge};
 use crate::load::preparation::Step;
 use crate::matrix::Planned;
+use crate::stage::Stage;
 use quorate_report::trial::{Interval, Mode};
 use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, channel};
@@ -24,10 +25,11 @@ pub struct Clients(pub Vec<Arc<Host>>);
 
 impl Clients {
     /// One after the other: the first client of some stores forms their cluster.
-    pub fn connect(cluster: &Cluster, planned: &Planned) -> Result<Clients, Error> {
+    pub fn connect(cluster: &Cluster, planned: &Planned, stage: Stage) -> Result<Clients, Error> {
         let clients = Clients(cluster.fleet.load.clone());
         let members: Vec<Member> = cluster.members().copied().collect();
-        let secrets = planned.target.build().secrets().map_err(Error::Client)?;
+        let mut secrets = planned.target.build().secrets().map_err(Error::Client)?;
+        secrets.needs_table = stage == Stage::Run;
         for host in &clients.0 {
             host.assign(PackedPlan::new(planned))?;
             host.connect(members.clone(), cluster.load_addresses(), secrets.clone())?;

@@ -92,6 +92,7 @@ pub fn run_experiment(
     interrupt.will_remove(scratch.path());
     let fleet = Fleet::of(plan, &options.build, interrupt)?;
     let mut runner = Runner::new(plan, options, interrupt, scratch, fleet);
+    runner.info.provenance.command = provenance::command(&plan.trials);
     runner.check_builds()?;
     if let Some(dir) = &options.resume {
         let reopened = RunWriter::reopen(dir, &runner.info);

@@ -33,6 +33,13 @@ pub(crate) fn quoted(argument: &str) -> String {
     quoter.quote(argument).expect("only a NUL can be refused").into_owned()
 }
 
+/// The command line, without the values of properties that these trials ignore.
+pub(super) fn command(trials: &[Planned]) -> String {
+    let ignored =
+        Vec::from_iter(trials.iter().flat_map(|it| &it.workload.client).flat_map(|it| &it.ignored));
+    Vec::from_iter(std::env::args().map(|it| quoted(&redacted(it, &ignored)))).join(" ")
+}
+
 /// Describes this program, this machine and the file system under `data`.
 pub fn collect(
     build: &Build,
@@ -42,7 +49,7 @@ pub fn collect(
 ) -> Provenance {
     let Hardware { cpu, cores, memory_gib, kernel, file_system, .. } = hardware(data);
     Provenance {
-        command: std::env::args().map(|it| quoted(&redacted(it))).collect::<Vec<_>>().join(" "),
+        command: command(&[]),
         started_utc: utc(SystemTime::now()),
         version: env!("CARGO_PKG_VERSION").to_string(),
         commit: build.commit.to_string(),

@@ -11,8 +11,14 @@ use crate::matrix::Planned;
 use crate::stage::Stage;
 use crate::target::cassandra::Cassandra;
 use quorate_report::trial::Mode;
+use std::net::{TcpStream, ToSocketAddrs};
 use std::path::Path;
-use std::time::Instant;
+use std::time::{Duration, Instant};
+
+fn is_down(server: &str) -> bool {
+    let refuses = |it| TcpStream::connect_timeout(&it, Duration::from_secs(2)).is_err();
+    server.to_socket_addrs().is_ok_and(|mut all| all.all(refuses))
+}
 
 impl Runner<'_> {
     /// Starts the cluster of a trial and loads its records. Another build does that itself.
@@ -22,7 +28,7 @@ impl Runner<'_> {
         }
         let (dir, extras) = (self.scratch.path().join(id), &self.plan.extras.experiment);
         let cluster = self.servers(planned, &dir)?;
-        let clients = Clients::connect(&cluster, planned)?;
+        let clients = Clients::connect(&cluster, planned, extras.stage)?;
         self.running = Some(RunningCluster { clients, cluster, dir, id: id.to_string() });
         let first = match extras.stage {
             _ if planned.cell.mode == Mode::Idle => return Ok(()),
@@ -49,7 +55,13 @@ impl Runner<'_> {
         let empty = Cluster::on(&self.fleet, dir)?.with_extras(self.plan.extras.of(planned));
         if target.is_external() {
             self.progress.step(&format!("connecting to {name}"));
-            return Ok(empty.with_existing(target.members().map_err(Error::Client)?));
+            let members = target.members().map_err(Error::Client)?;
+            for (id, address) in
+                members.iter().filter(|it| !self.fleet.is_remote() && is_down(&it.1))
+            {
+                self.progress.say(&format!("warning: {id} does not answer at {address}"));
+            }
+            return Ok(empty.with_existing(members));
         }
         let (nodes, stop) = (target.servers(planned.cluster.nodes), || self.interrupt.is_set());
         let plural = if nodes == 1 { "" } else { "s" };

@@ -70,6 +70,7 @@ impl Target for Quorate {
     fn inspect(&self, promise: &mut Promise, _: usize) {
         if let Some(Ok(existing)) = self.is_external().then(|| self.ask()) {
             promise.version = existing.status.version;
+            promise.read.extend(existing.silent.iter().map(|id| format!("; {id} was down")));
         }
     }
 

@@ -17,6 +17,10 @@ use scylla::client::execution_profile::ExecutionProfile;
 use scylla::client::session::Session;
 use scylla::client::session_builder::SessionBuilder;
 use scylla::cluster::Node;
+use scylla::errors::{
+    ConnectionError, ConnectionPoolError, ConnectionSetupRequestErrorKind, DbError, MetadataError,
+    NewSessionError,
+};
 use scylla::policies::load_balancing::{NodeIdentifier, SingleTargetLoadBalancingPolicy};
 use scylla::policies::retry::FallthroughRetryPolicy;
 use scylla::policies::timestamp_generator::MonotonicTimestampGenerator;
@@ -54,16 +58,35 @@ pub(super) async fn connect(
     target: &Cassandra,
     servers: &Servers<'_>,
     login: Login,
+    needs_table: bool,
 ) -> Result<Arc<dyn Store>, String> {
     let began = Instant::now();
     loop {
-        match Client::open(target, servers, &login).await {
+        match Client::open(target, servers, &login, needs_table).await {
             Ok(client) => return Ok(Arc::new(Arc::new(client))),
             Err(_) if !servers.started.is_empty() && began.elapsed() < GOSSIP_LIMIT => {}
-            Err(error) => return Err(error.to_string()),
+            Err(error) => return Err(refused_login(&error).unwrap_or(error.to_string())),
         }
         tokio::time::sleep(POLL).await;
     }
+}
+
+/// The driver's own message is for programmers.
+fn refused_login(error: &Failed) -> Option<String> {
+    use ConnectionSetupRequestErrorKind as Kind;
+    let NewSessionError::MetadataError(MetadataError::ConnectionPoolError(pool)) =
+        error.downcast_ref()?
+    else {
+        return None;
+    };
+    let ConnectionPoolError::Broken { last_connection_error: last } = pool else { return None };
+    let ConnectionError::ConnectionSetupRequestError(setup) = last else { return None };
+    let why = match setup.get_error() {
+        Kind::MissingAuthentication => "it requires a login",
+        Kind::DbError(DbError::AuthenticationError, why) => why,
+        _ => return None,
+    };
+    Some(format!("{why}; set `target.cassandra.user`, and `password_file` or CASSANDRA_PASSWORD"))
 }
 
 async fn session(it: &Cassandra, servers: &Servers<'_>, login: &Login) -> Result<Session, Failed> {
@@ -91,7 +114,12 @@ async fn session(it: &Cassandra, servers: &Servers<'_>, login: &Login) -> Result
 }
 
 impl Client {
-    async fn open(it: &Cassandra, servers: &Servers<'_>, login: &Login) -> Result<Client, Failed> {
+    async fn open(
+        it: &Cassandra,
+        servers: &Servers<'_>,
+        login: &Login,
+        needs_table: bool,
+    ) -> Result<Client, Failed> {
         let session = session(it, servers, login).await?;
         let mut nodes = session.get_cluster_state().get_nodes_info().to_vec();
         nodes.sort_by_key(|node| {
@@ -102,7 +130,7 @@ impl Client {
         if up.count() < started {
             return Err(format!("its {started} nodes have not formed one cluster").into());
         }
-        let table = schema::prepare(&session, &it.keyspace, servers).await?;
+        let table = schema::prepare(&session, &it.keyspace, servers, needs_table).await?;
         let prepare = async |text: &str| session.prepare(text.replace("TABLE", &table)).await;
         Ok(Client {
             get: prepare("SELECT v FROM TABLE WHERE k = ?").await?,

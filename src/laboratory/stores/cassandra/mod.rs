@@ -112,7 +112,10 @@ impl Cassandra {
             return Ok(Secret::new(variable("CASSANDRA_PASSWORD").ok_or(missing)?));
         }
         let text = read_text(self.password_file.as_ref()).map_err(|it| it.to_string())?;
-        Ok(Secret::new(text.trim_end_matches(['\r', '\n'])))
+        let password = text.lines().find(|it| !it.trim().is_empty());
+        password
+            .map(Secret::new)
+            .ok_or(format!("{} is empty; allowed: a password", self.password_file))
     }
 }
 
@@ -228,6 +231,8 @@ impl Target for Cassandra {
     }
 
     fn connect_with<'a>(&'a self, servers: &'a Servers<'a>, with: &'a Secrets) -> Connecting<'a> {
-        Box::pin(async move { client::connect(self, servers, unpack(with)?).await })
+        Box::pin(
+            async move { client::connect(self, servers, unpack(with)?, with.needs_table).await },
+        )
     }
 }

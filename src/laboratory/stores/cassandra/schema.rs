@@ -24,9 +24,15 @@ pub async fn prepare(
     session: &Session,
     keyspace: &str,
     Servers { cluster, started, .. }: &Servers<'_>,
+    needs_table: bool,
 ) -> Result<String, Failed> {
     let state = session.get_cluster_state();
     let found = state.get_keyspace(keyspace);
+    let lacks_table = found.is_none_or(|it| !it.tables.contains_key(TABLE));
+    if lacks_table && needs_table {
+        let cure = "correct `keyspace`, or load the records first";
+        return Err(format!("there is no table {keyspace}.{TABLE}; {cure}").into());
+    }
     match found {
         Some(found) => check(keyspace, &found.strategy, cluster.replication.n)?,
         None => {
@@ -37,7 +43,7 @@ pub async fn prepare(
         }
     }
     let table = format!("\"{keyspace}\".{TABLE}");
-    if found.is_none_or(|it| !it.tables.contains_key(TABLE)) {
+    if lacks_table {
         let mut create = format!("CREATE TABLE IF NOT EXISTS {table} (k blob PRIMARY KEY, v blob)");
         if !started.is_empty() {
             create += &format!(

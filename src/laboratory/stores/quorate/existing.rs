@@ -16,6 +16,7 @@ type Failed = Box<dyn std::error::Error>;
 pub struct Existing {
     /// Of the member that is most up to date.
     pub status: StatusReply,
+    pub silent: Vec<NodeId>,
     shared: SharedSettings,
     is_sloppy: Option<bool>,
 }
@@ -25,6 +26,8 @@ impl Quorate {
     pub(super) fn credentials(&self) -> Result<Option<Credentials>, Failed> {
         let file = |own: &String, name| (!own.is_empty()).then(|| own.clone()).or(variable(name));
         let token = match file(&self.token_file, "QUORATE_TOKEN_FILE") {
+            // A token from the environment would override the certificate that was asked for.
+            _ if self.token_file.is_empty() && !self.tls_cert.is_empty() => None,
             Some(path) => Some(read_text(path.as_ref())?),
             None => variable("QUORATE_TOKEN"),
         };
@@ -64,7 +67,8 @@ impl Quorate {
         let newest = all.nodes.iter().flat_map(|it| &it.1).max_by_key(|it| it.status.epoch);
         let newest = newest.ok_or("no member answers")?;
         let is_sloppy = newest.hello.node.as_ref().map(|it| it.defaults.sloppy);
-        Ok(Existing { status: newest.status.clone(), shared, is_sloppy })
+        let silent = all.nodes.iter().filter(|it| it.1.is_err()).map(|it| it.0).collect();
+        Ok(Existing { status: newest.status.clone(), silent, shared, is_sloppy })
     }
 }
 
@@ -75,7 +79,7 @@ impl Existing {
 
     /// Levels and timeouts stay those of the experiment.
     pub fn describe(self, cluster: &mut ClusterSpec) -> Result<(), serde_json::Error> {
-        let Existing { status, shared, is_sloppy } = self;
+        let Existing { status, shared, is_sloppy, .. } = self;
         let centers = BTreeSet::from_iter(status.members.iter().map(|it| it.data_center.clone()));
         // An experiment's data centres have equal sizes.
         let size = |name| status.members.iter().filter(|it| &it.data_center == name).count();
