@@ -135,6 +135,9 @@ fn activation_amid_random_faults_violates_no_invariant() {
             }
             ids.extend(agreements(player.world()).map(|it| it.id));
         }
+        // A keyspace in a node file waits for its feature.
+        let (world, all) = (player.world_mut(), [NEXT, quorate_api::cluster::FEATURES].concat());
+        world.ids().for_each(|id| world.install(id, &all).unwrap());
         assert_eq!(player.finish(), Ok(()), "seed {seed}");
         assert!(ids.len() <= 1, "seed {seed}: {ids:?}");
         activated += ids.len() as u64;
