@@ -6,7 +6,7 @@
 # Expected: neither store loses a write or serves a stale read. Only requests in flight on the
 # killed node fail. Cassandra's latency rises while its new JVM starts on the shared cores.
 #
-# Duration: up to 10 minutes. Needs Java and CASSANDRA_HOME; see docs/cassandra.md.
+# Duration: up to 12 minutes. Needs Java and CASSANDRA_HOME; see docs/cassandra.md.
 name: cassandra_kill
 question: What do clients of quorate and Cassandra see when a node crashes and returns?
 expect: [durability, fresh]
@@ -15,8 +15,9 @@ cluster:
   limits: {memory_mib: 1536}
 workload: {base: a, field_count: 1, field_length: 100}
 records: 10000
-prime: 300000
-load: {rate: 500}
+prime: 400000
+retry_disturbed: 0
+load: {rate: 300}
 phases: {settle_s: 2, warm_up_s: 3, measure_s: 80}
 measure: [promises]
 faults:

@@ -5,7 +5,8 @@
 # Expected: quorate has several times the throughput, with less CPU time per operation and a lower
 # p99. Compare CPU time at the fixed rate, too, which both stores sustain.
 #
-# Duration: up to 40 minutes. Needs Java and CASSANDRA_HOME; see docs/cassandra.md.
+# Duration: up to 20 minutes, much of it warm-up. `--set repeats=3` adds confidence intervals.
+# Needs Java and CASSANDRA_HOME; see docs/cassandra.md.
 name: cassandra_node
 question: How do one quorate node and one Cassandra node compare?
 seed: 29
@@ -16,15 +17,15 @@ cluster:
   engine: {lsm: {sync_interval_ms: 10000}}
   limits: {memory_mib: 1536}
 records: 100000
-prime: 400000
-phases: {settle_s: 0.5, warm_up_s: 2, measure_s: 5}
+prime: 600000
+phases: {settle_s: 0.5, warm_up_s: 2, measure_s: 8}
 measure: [storage]
-repeats: 3
+retry_disturbed: 0
 matrix:
   target: [quorate, cassandra]
   engine.lsm.sync: [always, interval]
   workload: [a, b, c]
-  load: [rate: 1000, {mode: closed, outstanding: 8}, {mode: closed, outstanding: 64}]
+  load: [rate: 500, {mode: closed, outstanding: 8}, {mode: closed, outstanding: 64}]
 figures:
   - {x: rate, y: all.p99, by: target, panels: [sync, workload], columns: 3, x_scale: log, y_scale: log, width_cm: 17}
   - {name: cpu, x: rate, y: cpu_us_per_op, by: target, panels: [sync, workload], columns: 3, x_scale: log, y_scale: log, width_cm: 17}

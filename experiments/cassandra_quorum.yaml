@@ -6,7 +6,8 @@
 # Expected: in both stores, latency grows with the replicas that a request waits for, and reads are
 # stale only if R + W <= N.
 #
-# Duration: up to 20 minutes. Needs Java and CASSANDRA_HOME; see docs/cassandra.md.
+# Duration: up to 12 minutes, much of it warm-up. `--set repeats=3` adds confidence intervals.
+# Needs Java and CASSANDRA_HOME; see docs/cassandra.md.
 name: cassandra_quorum
 question: Do R and W have the same effects in quorate and in Cassandra?
 seed: 37
@@ -15,11 +16,11 @@ cluster:
   limits: {memory_mib: 1536}
 workload: {base: a, field_count: 1, field_length: 100}
 records: 10000
-prime: 400000
-load: {rate: 1000, arrival: poisson, route: any, read_back: 1}
-phases: {settle_s: 1, warm_up_s: 2, measure_s: 8}
+prime: 450000
+load: {rate: 500, arrival: poisson, route: any, read_back: 1}
+phases: {settle_s: 1, warm_up_s: 2, measure_s: 15}
 measure: [staleness]
-repeats: 3
+retry_disturbed: 0
 matrix:
   target: [quorate, cassandra]
   quorum: [[1, 1], [1, 3], [2, 2], [3, 1]]
