@@ -88,7 +88,7 @@ matrix: {{workload: [a, e], rate: [40]}}"
         ("measure=[staleness]", "known initial values"),
         ("target=quorate", "a `target` with `servers`"),
         ("target.quorate.token_file=''", "not authenticated"),
-        ("matrix.workload=[a,{'base':'a','field_length':9}]", "a `key_prefix` for each size"),
+        ("matrix.workload=[a,{'base':'b','field_length':9}]", "a `key_prefix` for each size"),
         ("backend=simulation", "cannot be simulated"),
     ] {
         says(&run(&cluster, &format!("experiment x.yaml --set {setting}"), 2), &[why]);

@@ -159,6 +159,8 @@ fn changes_wait_for_each_other_and_name_what_they_weaken() {
 fn removing_a_node_that_is_down_names_the_writes_at_risk() {
     let mut cluster = Cluster::start(3, "replication: {n: 2}");
     must(&cluster, 1, "keyspace create fast -w one");
+    // A forced change does not wait for the nodes to finish the previous one.
+    must(&cluster, 1, "cluster wait");
     cluster.kill(3);
     let said = must(&cluster, 1, "cluster leave n3 --no-wait --force");
     assert!(said.contains("n3 may have the only copy of writes in keyspace `fast`"), "{said}");
