@@ -67,13 +67,13 @@ class Experiments(unittest.TestCase):
 
 class OneNode(Experiments):
     def test_a_checked_experiment(self):
-        outcomes, metrics = self.experiment(measure=["promises", "storage"], prime=500)
+        outcomes, metrics = self.experiment(measure=["promises", "storage"], prime_s=2)
         for kind in ["read", "update", "delete"]:
             self.assertGreater(outcomes[kind]["acknowledged"], 0)
             self.assertEqual(outcomes[kind]["failed"] + outcomes[kind]["unknown"], 0)
         self.assertEqual((metrics["lost_writes"], metrics["stale_reads_share"]), (0, 0))
         self.assertGreater(metrics["disk_mib"], 0.2)
-        self.assertIn("gc_pause_share", metrics)
+        self.assertLessEqual({"gc_pause_share", "priming_s", "unsteady"}, metrics.keys())
         self.assertNotIn("diverged_keys", metrics)
         self.assertFalse(self.has_jvm())
 

@@ -1,7 +1,7 @@
 # Question: how do quorate and Cassandra compare with three replicas?
 #
 # Both stores read and write at a quorum, with the same memory. They fsync either before each
-# acknowledgement or, as Cassandra does by default, every ten seconds. `prime` warms up each new
+# acknowledgement or, as Cassandra does by default, every ten seconds. `prime_s` warms up each new
 # JVM. On few cores, three JVMs also compete with each other; cassandra_node.yaml has one.
 #
 # Expected: quorate has several times the throughput, with less CPU time per operation and a lower
@@ -19,13 +19,13 @@ cluster:
   engine: {lsm: {sync_interval_ms: 10000}}
   limits: {memory_mib: 1536}
 records: 100000
-prime: 500000
+prime_s: 900
 phases: {settle_s: 0.5, warm_up_s: 2, measure_s: 8}
 measure: [storage]
 retry_disturbed: 0
 matrix:
-  target: [quorate, cassandra]
   engine.lsm.sync: [always, interval]
+  target: [quorate, cassandra]
   workload: [a, b, c]
   load: [rate: 500, {mode: closed, outstanding: 8}, {mode: closed, outstanding: 64}]
 figures:

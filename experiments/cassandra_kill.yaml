@@ -15,7 +15,7 @@ cluster:
   limits: {memory_mib: 1536}
 workload: {base: a, field_count: 1, field_length: 100}
 records: 10000
-prime: 400000
+prime_s: 900
 retry_disturbed: 0
 load: {rate: 300}
 phases: {settle_s: 2, warm_up_s: 3, measure_s: 80}

@@ -17,13 +17,13 @@ cluster:
   engine: {lsm: {sync_interval_ms: 10000}}
   limits: {memory_mib: 1536}
 records: 100000
-prime: 600000
+prime_s: 900
 phases: {settle_s: 0.5, warm_up_s: 2, measure_s: 8}
 measure: [storage]
 retry_disturbed: 0
 matrix:
-  target: [quorate, cassandra]
   engine.lsm.sync: [always, interval]
+  target: [quorate, cassandra]
   workload: [a, b, c]
   load: [rate: 500, {mode: closed, outstanding: 8}, {mode: closed, outstanding: 64}]
 figures:

@@ -16,7 +16,7 @@ cluster:
   limits: {memory_mib: 1536}
 workload: {base: a, field_count: 1, field_length: 100}
 records: 10000
-prime: 450000
+prime_s: 900
 load: {rate: 500, arrival: poisson, route: any, read_back: 1}
 phases: {settle_s: 1, warm_up_s: 2, measure_s: 15}
 measure: [staleness]

@@ -1,6 +1,6 @@
 //! Loading once and running many times, on a cluster that the experiment does not start.
 
-use crate::common::experiment::stderr;
+use crate::common::experiment::{experiment, stderr};
 use crate::common::{Cluster, output};
 use std::fs;
 use std::path::Path;
@@ -47,9 +47,9 @@ fn ycsb_loads_once_and_runs_only_on_its_records() {
     let loaded = records();
     assert_eq!(loaded.len(), 60);
     says(&ycsb("run -p fieldcount=1", 2), &["have another size"]);
-    let reads = "-p updateproportion=0 -p operationcount=100 -target 50 --set prime=50";
+    let reads = "-p updateproportion=0 -p operationcount=100 -target 50 --set prime_s=0.2";
     let said = ycsb(&format!("run {reads} -s -p status.interval=0.2"), 0);
-    says(&said, &["[READ], Return=OK, 100\n", "0 failed, 0 unknown\n", "priming with 50"]);
+    says(&said, &["[READ], Return=OK, 100\n", "0 failed, 0 unknown\n", "priming for"]);
     assert_eq!(records(), loaded);
     run(&cluster, &format!("put --cluster SEED user:ada {}", "v".repeat(99)), 0);
     let scans = "-p readproportion=0 -p updateproportion=0 -p scanproportion=1";
@@ -106,4 +106,48 @@ fn a_load_that_gives_up_leaves_no_trial_for_a_resumed_run_to_skip() {
     let said = run(&cluster, "ycsb load --servers SEED -p recordcount=3 -p fieldlength=200", 2);
     says(&said, &["repeating 3 failed inserts"]);
     assert!(!said.contains("--resume"), "{said}");
+}
+
+#[test]
+fn servers_under_set_act_like_the_flag_and_their_settings_are_noted() {
+    let cluster = Cluster::start(1, "replication: {n: 1}");
+    let common = "--set target.quorate.servers=['SEED'] -p recordcount=20 -p operationcount=5";
+    let ycsb = |rest: &str, code| run(&cluster, &format!("ycsb {rest} {common}"), code);
+    says(&ycsb("run", 2), &["20 of 20 sampled records are missing"]);
+    says(&ycsb("load", 0), &["[INSERT], Return=OK, 20\n"]);
+    for mode in ["", "--dry-run"] {
+        let said = ycsb(&format!("run {mode} --set cluster.engine=memory"), 0);
+        says(&said, &["cluster.replication.n is 1 (not 3)", "cluster.engine is lsm (not memory)"]);
+        assert!(!said.contains("loading"), "{said}");
+    }
+    let said = ycsb("run --dry-run --set cluster.replication.n=1", 0);
+    assert!(!said.contains("replication.n is"), "{said}");
+}
+
+#[test]
+fn a_load_that_its_time_limit_cuts_short_fails() {
+    let cluster = Cluster::start(1, "replication: {n: 1}");
+    let load = "ycsb load --servers SEED -target 20 -p maxexecutiontime=1";
+    let said = run(&cluster, &format!("{load} -p recordcount=1000"), 2);
+    says(&said, &["of 1000 records written", "`maxexecutiontime`"]);
+    assert!(!said.contains("--resume"), "{said}");
+}
+
+#[test]
+fn priming_is_bounded_reported_and_invisible_to_the_history() {
+    let folder = tempfile::tempdir().unwrap();
+    // Too short for the rounds that a comparison needs.
+    let yaml = "{name: x, question: y, records: 50, retry_disturbed: 0, prime_s: 0.000001,
+        cluster: {nodes: 1, replication: {n: 1}, fresh: when_needed}, load: {rate: 100},
+        phases: {settle_s: 0, warm_up_s: 0, measure_s: 0.3}, measure: [promises],
+        expect: [durability, fresh], matrix: {workload: [a, c]}}";
+    let both = |settings: &[&str]| {
+        let output = output(experiment(folder.path(), yaml).args(settings));
+        let said = String::from_utf8_lossy(&output.stdout).into_owned() + &stderr(&output);
+        assert_eq!(output.status.code(), Some(0), "{said}");
+        assert_eq!(said.matches("priming for up to").count(), 1, "{said}");
+        said
+    };
+    says(&both(&[]), &["is not steady after", "unsteady 1", "2 of 2 trials ran on servers that"]);
+    says(&both(&["--set", "prime_s=1", "--set", "status_s=0.01"]), &["with 1 in flight"]);
 }

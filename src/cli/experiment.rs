@@ -8,6 +8,7 @@ use quorate_laboratory::run;
 use quorate_laboratory::run::interrupt::{ENDED_BY_SIGINT, Interrupt};
 use quorate_laboratory::run::provenance::Build;
 use quorate_report::answer::Outcome;
+use quorate_report::trial::Trial;
 use quorate_report::{Presentation, Selection, Summary, read, render_with};
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -91,7 +92,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     if args.dry_run {
         quorate_laboratory::capacity::check(&plan, args.resume.as_ref().unwrap_or(&args.out))?;
         let there = args.resume.as_deref().map(read).transpose()?;
-        print(run::listing(&plan, &there.map(|run| run.trials).unwrap_or_default()))?;
+        list(&plan, &there.map(|run| run.trials).unwrap_or_default())?;
         return Ok(ExitCode::SUCCESS);
     }
     let Args { out, keep_data, resume, .. } = args;
@@ -109,6 +110,13 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
         false => super::report::show(&summary, args.verbose)?,
     }
     Ok(code)
+}
+
+/// The output of `--dry-run`.
+pub(super) fn list(plan: &ExperimentPlan, there: &[Trial]) -> anyhow::Result<()> {
+    let notes: String = plan.extras.notes.iter().map(|it| format!("{it}\n")).collect();
+    print(run::listing(plan, there) + &notes)?;
+    Ok(())
 }
 
 /// Runs a plan until its end or Ctrl-C, and says with which code to exit. None: it was interrupted

@@ -9,7 +9,7 @@ use quorate_report::trial::TWIN_LABEL;
 use quorate_schema::Extended;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// All settings of an experiment. [`crate::parse::Source::parse_experiment`] reads them, and `into`
 /// makes them from a [`Spec`].
@@ -26,10 +26,10 @@ pub struct ExperimentExtras {
     /// Figures to draw before the automatic ones, with the options of `quorate plot`.
     pub figures: Vec<Description>,
     pub stage: Stage,
-    /// Unmeasured reads and rewrites of the records on each new cluster, for example to warm up a
-    /// JVM. They change no value.
-    #[schemars(range(max = 1_000_000_000))]
-    pub prime: u64,
+    /// Before its first trial, each cluster serves the trials' workloads until its CPU time per
+    /// operation is steady, but at most for so many seconds. This warms up a JVM. 0 turns it off.
+    #[schemars(range(min = 0, max = 86_400))]
+    pub prime_s: f64,
     /// Interval of the status lines on stderr; 0 turns them off. Default: 30.
     #[schemars(range(min = 0, max = 86_400))]
     pub status_s: Option<f64>,
@@ -52,11 +52,13 @@ pub struct PlanExtras {
     pub experiment: ExperimentExtras,
     /// Each axis of an extra setting gives a label, so the labels of a cell determine its extras.
     by_labels: BTreeMap<BTreeMap<String, String>, ExperimentExtras>,
+    /// What existing servers have changed in the settings, as lines for the user.
+    pub notes: BTreeSet<String>,
 }
 
 impl PlanExtras {
     pub(crate) fn new(experiment: ExperimentExtras) -> PlanExtras {
-        PlanExtras { experiment, by_labels: BTreeMap::new() }
+        PlanExtras { experiment, ..PlanExtras::default() }
     }
 
     pub(crate) fn insert(&mut self, cell: &Planned, extras: ExperimentExtras) {

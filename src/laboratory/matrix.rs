@@ -166,7 +166,7 @@ pub fn plan_experiment(
         stage::reduce_to_loading(&mut spec, &mut extras.experiment);
     }
     if !varies_target(&spec.matrix) {
-        stage::learn(source, &mut spec)?;
+        extras.notes.extend(stage::learn(source, &mut spec)?);
     }
     let drawn = faults::random::draw(source, &mut spec)?;
     let cells = Planned::share_interval(cells(source, &spec, &mut extras, &mut doubts)?);
@@ -457,7 +457,7 @@ fn resolve(
     doubts: &mut Doubts,
 ) -> Result<Planned, SpecError> {
     if varies_target(axes) {
-        stage::learn(source, &mut cell)?;
+        all.notes.extend(stage::learn(source, &mut cell)?);
     }
     validate::fields(source, &cell, axes)?;
     let Experiment { base: mut spec, extras, .. } = cell;

@@ -11,6 +11,8 @@ use crate::spec::{Backend, LoadMode, Phases, Spec, WorkloadRef};
 use quorate_workloads::{Proportions, Workload};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 /// Requests in flight while loading, unless the experiment or its workload says otherwise.
 const OUTSTANDING: u32 = 64;
@@ -29,12 +31,36 @@ pub enum Stage {
     Run,
 }
 
-/// Replaces the settings under `cluster` by those that existing servers tell.
-pub fn learn(source: &Source, spec: &mut Spec) -> Result<(), SpecError> {
+/// Replaces the settings under `cluster` by those that existing servers tell. Returns a note if
+/// that changes any.
+pub fn learn(source: &Source, spec: &mut Spec) -> Result<Option<String>, SpecError> {
     if spec.backend == Backend::Simulation {
-        return Ok(());
+        return Ok(None);
     }
-    spec.target.build().describe(&mut spec.cluster).map_err(|why| source.error("target", why))
+    let asked = json!(spec.cluster);
+    spec.target.build().describe(&mut spec.cluster).map_err(|why| source.error("target", why))?;
+    let all = changes("cluster", &asked, &json!(spec.cluster));
+    Ok((!all.is_empty()).then(|| format!("note: the servers' settings apply: {}", all.join(", "))))
+}
+
+/// Each as `path is new (not old)`.
+fn changes(path: &str, old: &Value, new: &Value) -> Vec<String> {
+    // A strategy or an engine is its name with its settings.
+    let name = |it: &Value| it.as_object().filter(|it| it.len() == 1)?.keys().next().cloned();
+    let shown = |it: &Value| match it {
+        Value::Null => "unset".to_string(),
+        Value::String(text) => text.clone(),
+        _ => name(it).unwrap_or_else(|| it.to_string()),
+    };
+    let is_other_choice = name(old).zip(name(new)).is_some_and(|(one, other)| one != other);
+    match (old, new) {
+        _ if old == new => Vec::new(),
+        (Value::Object(one), Value::Object(other)) if !is_other_choice => {
+            let keys = BTreeSet::from_iter(one.keys().chain(other.keys())).into_iter();
+            keys.flat_map(|it| changes(&format!("{path}.{it}"), &old[it], &new[it])).collect()
+        }
+        _ => vec![format!("{path} is {} (not {})", shown(new), shown(old))],
+    }
 }
 
 /// Leaves what decides the records, so that the file of a run can also load them.
@@ -47,7 +73,7 @@ pub fn reduce_to_loading(spec: &mut Spec, extras: &mut ExperimentExtras) {
         "How fast are the records loaded, before failed inserts are repeated?".to_string();
     (spec.answer, spec.expect, spec.targets, spec.measure) = Default::default();
     (spec.repeats, spec.retry_disturbed, spec.noise_floor) = (1, 0, false);
-    (spec.load.shape, spec.load.read_back, extras.figures, extras.prime) = Default::default();
+    (spec.load.shape, spec.load.read_back, extras.figures, extras.prime_s) = Default::default();
     spec.phases = Phases { settle_s: 0.0, warm_up_s: 0.0, measure_s: 86_400.0 };
     let has_threads =
         matches!(&spec.workload, WorkloadRef::Inline(it) if it.contains_key("client"));

@@ -150,6 +150,11 @@ quantities! {
     GC_PAUSE_SHARE: "gc_pause_share", "share",
         "time for which the garbage collector stopped a node's JVM, as a share of the measured \
          phase; the mean of the nodes";
+    PRIMING_S: "priming_s", "s",
+        "with `prime_s`, for how long the trial's cluster was primed";
+    UNSTEADY: "unsteady", "clusters",
+        "with `prime_s`, 1 if that limit ended the priming before the cost of an operation was \
+         steady, and otherwise 0";
     DIFFERING_KEYS: "differing_keys", "keys",
         "keys of which two owners held different records when they compared them; a key counts \
          for each pair of owners, and at each comparison until it is repaired";

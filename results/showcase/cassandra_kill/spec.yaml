@@ -124,5 +124,6 @@ figures:
   - all.p99
   by:
   - target
-prime: 400000
+# This run was primed with 400000 requests, and not until its cost was steady.
+prime_s: 900.0
 # matrix.target with its defaults: {"cassandra":{"servers":[],"keyspace":"quorate","user":"","password_file":"","tls_ca":"","timestamps":"client","home":"","config":{},"jvm_options":[]}}

@@ -129,5 +129,6 @@ figures:
   - stale_reads_share
   by:
   - target
-prime: 450000
+# This run was primed with 450000 requests, and not until its cost was steady.
+prime_s: 900.0
 # matrix.target with its defaults: {"cassandra":{"servers":[],"keyspace":"quorate","user":"","password_file":"","tls_ca":"","timestamps":"client","home":"","config":{},"jvm_options":[]}}

@@ -2,7 +2,7 @@
 
 mod summary;
 
-use super::experiment::{BUILD, perform};
+use super::experiment::{BUILD, list, perform};
 use super::{print, say};
 use anyhow::Context;
 use clap::{CommandFactory, Parser};
@@ -19,6 +19,10 @@ use std::process::ExitCode;
 
 /// The longest phase that an experiment allows.
 const UNLIMITED_S: f64 = 86_400.0;
+
+/// The stores whose `servers` under `--set` act like `--servers`. For the others, released scripts
+/// rely on a load before each run.
+const KEEP_RECORDS: [&str; 2] = ["quorate", "cassandra"];
 
 /// Run a YCSB workload file on a new or an existing cluster, and print YCSB's summary
 #[derive(Debug, clap::Args)]
@@ -134,6 +138,8 @@ impl Options {
             ] {
                 file.iter().for_each(|it| spec["target"][&self.store][name] = json!(it));
             }
+        }
+        if !self.servers.is_empty() || self.sets_servers(&spec) {
             spec["stage"] = "run".into();
             if properties.take("dotransactions").is_some_and(|it| it.eq_ignore_ascii_case("false"))
             {
@@ -143,6 +149,18 @@ impl Options {
             }
         }
         Ok(spec)
+    }
+
+    /// Whether `--set` names existing servers, as `--servers` does.
+    fn sets_servers(&self, spec: &Value) -> bool {
+        let of_target = self.settings.iter().filter(|it| it.starts_with("target")).cloned();
+        let mut spec = spec.clone();
+        spec["question"] = "Which target is it?".into();
+        let source = Source { file: "ycsb".to_string(), text: spec.to_string() };
+        // Planning reports what is wrong with the settings.
+        source.parse_experiment(&Vec::from_iter(of_target)).is_ok_and(|it| {
+            it.target.build().is_external() && KEEP_RECORDS.contains(&it.target.name())
+        })
     }
 
     fn plan(&self, mut spec: Value, workload: &Workload) -> anyhow::Result<ExperimentPlan> {
@@ -178,7 +196,7 @@ pub fn run(Args { arguments }: Args) -> anyhow::Result<ExitCode> {
     let plan = options.plan(spec, &properties.workload(&origin)?)?;
     if options.dry_run {
         capacity::check(&plan, &options.out)?;
-        print(run::listing(&plan, &[]))?;
+        list(&plan, &[])?;
         return Ok(ExitCode::SUCCESS);
     }
     let options = run::Options { out: options.out, keep_data: false, resume: None, build: BUILD };

@@ -4,7 +4,7 @@ use super::batch::Requests;
 use super::in_flight::is_genuine;
 use super::level_for;
 use super::shared_count::Loading;
-use crate::matrix::{Planned, mix};
+use crate::matrix::Planned;
 use parking_lot::Mutex;
 use quorate_api::{Operation, Reply, Request};
 use quorate_client::Route;
@@ -22,8 +22,6 @@ pub enum Step {
     Complete(Vec<u64>),
     /// Read evenly spaced records, including the first and the last.
     Verify,
-    /// Read and rewrite random records so many times.
-    Prime(u64),
 }
 
 impl Step {
@@ -32,7 +30,6 @@ impl Step {
             Step::Load => records,
             Step::Complete(missing) => missing.len() as u64,
             Step::Verify => records.min(SAMPLE),
-            Step::Prime(count) => count * records.min(1),
         }
     }
 
@@ -42,7 +39,6 @@ impl Step {
             Step::Load => format!("loading {count} records"),
             Step::Complete(_) => format!("repeating {count} failed inserts"),
             Step::Verify => format!("looking for {count} of the {records} records"),
-            Step::Prime(_) => format!("priming with {count} requests"),
         }
     }
 }
@@ -51,17 +47,13 @@ pub struct Preparation {
     step: Step,
     planned: Arc<Planned>,
     loading: Loading,
-    /// Whether a second write of a record leaves it as it was.
-    may_rewrite: bool,
     /// Records of the sample that are missing, and those with a value of another workload.
     flawed: Mutex<[Vec<u64>; 2]>,
 }
 
 impl Preparation {
     pub fn new(step: Step, planned: Arc<Planned>, loading: Loading) -> Preparation {
-        let keeps_both = planned.cluster.strategies.conflict.build().keeps_concurrent();
-        let may_rewrite = !keeps_both && !planned.counts();
-        Preparation { step, planned, loading, may_rewrite, flawed: Mutex::default() }
+        Preparation { step, planned, loading, flawed: Mutex::default() }
     }
 
     fn record(&self, number: u64) -> u64 {
@@ -69,7 +61,6 @@ impl Preparation {
             Step::Load => number,
             Step::Complete(missing) => missing[number as usize],
             Step::Verify => number * (self.planned.records - 1) / (self.count() - 1).max(1),
-            Step::Prime(_) => mix(0, number) % self.planned.records,
         }
     }
 
@@ -110,8 +101,7 @@ impl Requests for Preparation {
         let (operation, level) = match self.step {
             Step::Load => return (write, route),
             Step::Complete(_) => (write.operation, it.w),
-            Step::Prime(_) if self.may_rewrite && number % 2 == 1 => (write.operation, it.w),
-            Step::Prime(_) | Step::Verify => (Operation::Get, it.r),
+            Step::Verify => (Operation::Get, it.r),
         };
         (Request { operation, level: level_for(&write.key, it, level), ..write }, route)
     }

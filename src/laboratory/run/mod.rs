@@ -12,6 +12,7 @@ pub mod measures;
 pub mod other_build;
 pub(crate) mod phases;
 pub(crate) mod placement;
+mod priming;
 pub mod progress;
 pub mod provenance;
 pub mod reference;
@@ -43,6 +44,7 @@ use crate::simulation;
 use crate::spec::{Backend, Fresh};
 use crate::target::{promises, store_name};
 use quorate_report::hosts::{self, HostUse};
+use quorate_report::measure::Measure;
 use quorate_report::trial::{FORMAT, Mode, RunInfo, SIMULATION, Trial};
 use quorate_report::{RunWriter, Summary, search};
 use rustix::process::Signal;
@@ -174,6 +176,8 @@ struct RunningCluster {
     dir: PathBuf,
     /// The first trial that ran on it; names its logs.
     id: String,
+    /// What each of its trials reports of the priming.
+    primed: Vec<Measure>,
 }
 
 impl<'a> Runner<'a> {
@@ -254,7 +258,10 @@ impl<'a> Runner<'a> {
         self.progress.say(&format!("{}: {}", spec.name, spec.question));
         let done = Some(self.finished.len()).filter(|done| *done > 0);
         let done = done.map_or(String::new(), |done| format!(" in all; already measured: {done}"));
-        self.progress.say(&format!("{number} {what}, about {expected}{done}"));
+        let primes = self.plan.extras.experiment.prime_s > 0.0;
+        let priming = if primes { " plus priming" } else { "" };
+        self.progress.say(&format!("{number} {what}, about {expected}{priming}{done}"));
+        self.plan.extras.notes.iter().for_each(|note| self.progress.say(note));
         if self.fleet.is_remote() {
             let names = Vec::from_iter(self.fleet.hosts.iter().map(|it| it.name.as_str()));
             self.progress.say(&format!("hosts: {}", names.join(", ")));
@@ -286,10 +293,9 @@ impl<'a> Runner<'a> {
             }
             next += 1;
             let id = id(index);
-            let differs = |it: &Planned| self.plan.extras.of(it) != self.plan.extras.of(&planned);
-            if before.is_none_or(|it| needs_fresh(self.plan, &it, &planned) || differs(&it)) {
+            if before.is_none_or(|it| !self.can_follow(&it, &planned)) {
                 self.end_cluster();
-                match self.start(&id, &planned) {
+                match self.start(&id, &planned).and_then(|()| self.prime(index)) {
                     Err(Error::Interrupted) => return Ok(false),
                     // The others can still be compared.
                     Err(error @ Error::NoProgram { .. })
@@ -314,7 +320,7 @@ impl<'a> Runner<'a> {
             let Some((trial, hosts)) = self.trial(&id, &planned)? else { return Ok(false) };
             self.progress.say(&format!("{title}: {}", summary_line(&trial)));
             // First, because a resumed run skips the trials that are recorded.
-            if !trial.cut && unless_interrupted(self.complete(&planned))?.is_none() {
+            if !trial.cut && unless_interrupted(self.complete(&planned, &trial))?.is_none() {
                 return Ok(false);
             }
             self.record(&trial, &hosts)?;
@@ -325,6 +331,12 @@ impl<'a> Runner<'a> {
             before = Some(planned);
         }
         Ok(true)
+    }
+
+    /// Whether `next` runs on the cluster of `before`.
+    fn can_follow(&self, before: &Planned, next: &Planned) -> bool {
+        !needs_fresh(self.plan, before, next)
+            && self.plan.extras.of(before) == self.plan.extras.of(next)
     }
 
     /// What is expected of the trials from this one on. How many a search takes is not known
@@ -431,7 +443,8 @@ impl<'a> Runner<'a> {
             progress: &self.progress,
             interrupt: self.interrupt,
         };
-        let trial = backend.run(id)?;
+        let mut trial = backend.run(id)?;
+        trial.iter_mut().for_each(|it| it.measures.extend_from_slice(&running.primed));
         Ok(trial.map(|it| (it, if self.fleet.is_remote() { backend.hosts } else { Vec::new() })))
     }
 
@@ -453,7 +466,7 @@ impl<'a> Runner<'a> {
             let moved = left.keep_in(writer);
             moved.unwrap_or_else(|error| self.progress.say(&error.to_string()));
         }
-        let Some(RunningCluster { clients, mut cluster, dir, id }) = self.running.take() else {
+        let Some(RunningCluster { clients, mut cluster, dir, id, .. }) = self.running.take() else {
             return;
         };
         drop(clients);

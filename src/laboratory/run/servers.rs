@@ -10,7 +10,8 @@ use crate::load::preparation::Step;
 use crate::matrix::Planned;
 use crate::stage::Stage;
 use crate::target::cassandra::Cassandra;
-use quorate_report::trial::Mode;
+use quorate_report::measure::OPERATIONS_LEFT;
+use quorate_report::trial::{Mode, Trial};
 use std::net::{TcpStream, ToSocketAddrs};
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -29,19 +30,31 @@ impl Runner<'_> {
         let (dir, extras) = (self.scratch.path().join(id), &self.plan.extras.experiment);
         let cluster = self.servers(planned, &dir)?;
         let clients = Clients::connect(&cluster, planned, extras.stage)?;
-        self.running = Some(RunningCluster { clients, cluster, dir, id: id.to_string() });
+        let (id, primed) = (id.to_string(), Vec::new());
+        self.running = Some(RunningCluster { clients, cluster, dir, id, primed });
         let first = match extras.stage {
             _ if planned.cell.mode == Mode::Idle => return Ok(()),
             Stage::Load => return Ok(()),
             Stage::Both => Step::Load,
             Stage::Run => Step::Verify,
         };
-        [first, Step::Prime(extras.prime)].iter().try_for_each(|it| self.prepare(planned, it))
+        self.prepare(planned, &first)
     }
 
-    /// Writes the records whose measured inserts have failed.
-    pub(super) fn complete(&mut self, planned: &Planned) -> Result<(), Error> {
+    /// Writes the records whose measured inserts have failed. It is an error if a load has not
+    /// sent them all.
+    pub(super) fn complete(&mut self, planned: &Planned, trial: &Trial) -> Result<(), Error> {
         let Some(running) = &self.running else { return Ok(()) };
+        let left = trial.measures.iter().find(|it| it.name == OPERATIONS_LEFT.name);
+        let loads = self.plan.extras.experiment.stage == Stage::Load;
+        if loads && left.is_some_and(|it| it.value > 0.0) {
+            let sent: u64 = trial.operations.iter().map(|it| it.outcomes.acknowledged).sum();
+            return Err(Error::Report(format!(
+                "the time limit ended the load after {:.1} s, with {sent} of {} records written; \
+                 raise or remove `maxexecutiontime`, or raise the rate",
+                trial.measured_s, planned.records
+            )));
+        }
         let step = Step::Complete(running.clients.unwritten()?);
         self.prepare(planned, &step)?;
         if let count @ 1.. = step.requests(planned.records) {

@@ -24,12 +24,17 @@ impl Status {
         (now_s / self.every_s).floor() > (self.last_s / self.every_s).floor()
     }
 
+    pub fn of(&mut self, now_s: f64, text: &str) -> String {
+        self.last_s = now_s;
+        let digits = usize::from(self.every_s.fract() > 0.0);
+        format!("{now_s:>5.digits$} s: {text}")
+    }
+
     /// `operations` have been acknowledged since the start.
     pub fn of_count(&mut self, now_s: f64, operations: u64) -> String {
         let rate = operations.saturating_sub(self.operations) as f64 / (now_s - self.last_s);
-        (self.last_s, self.operations) = (now_s, operations);
-        let digits = usize::from(self.every_s.fract() > 0.0);
-        format!("{now_s:>5.digits$} s: {operations} operations, {rate:.0} op/s")
+        self.operations = operations;
+        self.of(now_s, &format!("{operations} operations, {rate:.0} op/s"))
     }
 
     /// `windows`: what each generator has seen since the previous line.

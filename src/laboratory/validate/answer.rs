@@ -15,8 +15,9 @@ use quorate_report::answer::{
 use quorate_report::measure::{
     BALANCE, DIVERGED_KEYS, GC_PAUSE_SHARE, LOST_UPDATES, LOST_UPDATES_SHARE, LOST_WRITES,
     MISTAKES_PER_PEER_HOUR, MOVED_SHARE, MOVING_MAX_MS, MOVING_P99_MS, MOVING_TIME_S,
-    NOT_FOUND_SHARE, OPERATIONS_LEFT, QUANTITIES, Quantity, RECORDS_PER_SCAN, SESSIONS,
-    SPACE_AMPLIFICATION, STALE_READS_SHARE, STREAMED_MIB, UNENDED_MOVES, WRITE_AMPLIFICATION,
+    NOT_FOUND_SHARE, OPERATIONS_LEFT, PRIMING_S, QUANTITIES, Quantity, RECORDS_PER_SCAN, SESSIONS,
+    SPACE_AMPLIFICATION, STALE_READS_SHARE, STREAMED_MIB, UNENDED_MOVES, UNSTEADY,
+    WRITE_AMPLIFICATION,
 };
 use quorate_report::trial::{Mode, Target};
 use quorate_workloads::shape::Part;
@@ -387,7 +388,10 @@ fn is_measured(
         }
         // These depend on the axes: see `kinds`.
         Figure::Measure(BALANCE | OPERATIONS_LEFT) => return Ok(()),
-        Figure::Measure(NOT_FOUND_SHARE | MOVED_SHARE | RECORDS_PER_SCAN | GC_PAUSE_SHARE) => {
+        Figure::Measure(
+            NOT_FOUND_SHARE | MOVED_SHARE | RECORDS_PER_SCAN | GC_PAUSE_SHARE | PRIMING_S
+            | UNSTEADY,
+        ) => {
             return Ok(());
         }
         Figure::Measure(it) if OF_MOVES.contains(it) => {

@@ -10,7 +10,7 @@ use super::wanted::Goal;
 use crate::group::{self, distinct, groups};
 use crate::measure::{
     DIVERGED_KEYS, LOST_UPDATES, LOST_WRITES, NOT_FOUND_SHARE, READ_P99_MS, STALE_READS_SHARE,
-    UNDETECTED_DEATHS,
+    UNDETECTED_DEATHS, UNSTEADY,
 };
 use crate::number;
 use crate::selection::LATE_MS;
@@ -58,7 +58,7 @@ pub(super) fn of(decision: &Decision, info: &RunInfo, trials: &[Trial]) -> Vec<S
     let seeks_rate = decision.goal.as_ref().is_some_and(Goal::seeks_rate);
     let table = Table::of(trials, seeks_rate);
     let mut all = Vec::from_iter(volatile_disk(info));
-    all.extend(idle_settings(trials).chain(unpredicted(trials)));
+    all.extend(idle_settings(trials).chain(unpredicted(trials)).chain(unsteady(trials)));
     let endorsed = match decision.outcome {
         Outcome::Passed => decision.rows.len(),
         Outcome::NoData if info.only_describes() => decision.rows.len(),
@@ -120,6 +120,18 @@ fn unpredicted(trials: &[Trial]) -> Option<String> {
         Vec::from_iter(all.filter(|it| it.name == READ_P99_MS.name && it.expected.is_none()));
     let (_, remark) = bare.first()?.about.split_once("; ")?;
     Some(format!("In {} of {} trials there is {remark}.", bare.len(), trials.len()))
+}
+
+fn unsteady(trials: &[Trial]) -> Option<String> {
+    let all = trials.iter().flat_map(|it| &it.measures);
+    let count = all.filter(|it| it.name == UNSTEADY.name && it.value > 0.0).count();
+    (count > 0).then(|| {
+        format!(
+            "{count} of {} trials ran on servers that priming had not made steady, and may \
+             understate their speed. Raise `prime_s`.",
+            trials.len()
+        )
+    })
 }
 
 fn idle_settings(trials: &[Trial]) -> impl Iterator<Item = String> {
