@@ -74,6 +74,7 @@ class OneNode(Experiments):
         self.assertEqual((metrics["lost_writes"], metrics["stale_reads_share"]), (0, 0))
         self.assertGreater(metrics["disk_mib"], 0.2)
         self.assertLessEqual({"gc_pause_share", "priming_s", "unsteady"}, metrics.keys())
+        self.assertGreater(metrics["jit_cpu_share"], 0)
         self.assertNotIn("diverged_keys", metrics)
         self.assertFalse(self.has_jvm())
 

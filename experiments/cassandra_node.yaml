@@ -5,7 +5,7 @@
 # Expected: quorate has several times the throughput, with less CPU time per operation and a lower
 # p99. Compare CPU time at the fixed rate, too, which both stores sustain.
 #
-# Duration: up to 20 minutes, much of it warm-up. `--set repeats=3` adds confidence intervals.
+# Duration: about 25 minutes, much of it warm-up. `--only engine.lsm.sync=always` halves that.
 # Needs Java and CASSANDRA_HOME; see docs/cassandra.md.
 name: cassandra_node
 question: How do one quorate node and one Cassandra node compare?
@@ -18,7 +18,9 @@ cluster:
   limits: {memory_mib: 1536}
 records: 100000
 prime_s: 900
-phases: {settle_s: 0.5, warm_up_s: 2, measure_s: 8}
+phases: {settle_s: 0.5, warm_up_s: 1, measure_s: 6}
+repeats: 3
+order: listed
 measure: [storage]
 retry_disturbed: 0
 matrix:

@@ -28,6 +28,7 @@ pub struct ExperimentExtras {
     pub stage: Stage,
     /// Before its first trial, each cluster serves the trials' workloads until its CPU time per
     /// operation is steady, but at most for so many seconds. This warms up a JVM. 0 turns it off.
+    /// With `cluster.fresh: when_needed`, a primed cluster serves all its repeats in a row.
     #[schemars(range(min = 0, max = 86_400))]
     pub prime_s: f64,
     /// Interval of the status lines on stderr; 0 turns them off. Default: 30.

@@ -211,6 +211,10 @@ pub fn plan_experiment(
             trials.push(planned);
         }
     }
+    // Priming takes minutes, so a cluster serves all its repeats.
+    if extras.experiment.prime_s > 0.0 && spec.cluster.fresh != crate::spec::Fresh::PerTrial {
+        trials = group(trials, false).concat();
+    }
     crate::rings::draw(&mut trials, draws_rings);
     doubts.warnings.extend(crate::figures::check(source, &spec, &extras.experiment, &trials)?);
     Ok((ExperimentPlan::new(Plan { spec, trials, drawn, draws_rings }, extras), doubts.warnings))

@@ -169,7 +169,7 @@ impl Figure {
             Figure::Measure(
                 BALANCE | OPERATIONS_LEFT | NOT_FOUND_SHARE | RECORDS_PER_SCAN | MOVED_SHARE
                 | MOVING_TIME_S | UNENDED_MOVES | MOVING_P99_MS | MOVING_MAX_MS | STREAMED_MIB
-                | GC_PAUSE_SHARE | PRIMING_S | UNSTEADY,
+                | GC_PAUSE_SHARE | JIT_CPU_SHARE | PRIMING_S | UNSTEADY,
             ) => None,
             Figure::Measure(it) => QUANTITIES.contains(it).then(|| MeasureKind::of(it)),
             _ => None,

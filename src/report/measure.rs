@@ -150,6 +150,9 @@ quantities! {
     GC_PAUSE_SHARE: "gc_pause_share", "share",
         "time for which the garbage collector stopped a node's JVM, as a share of the measured \
          phase; the mean of the nodes";
+    JIT_CPU_SHARE: "jit_cpu_share", "share",
+        "the part of the servers' CPU time that the compiler threads of JVMs took; a few percent \
+         at most once they are warm";
     PRIMING_S: "priming_s", "s",
         "with `prime_s`, for how long the trial's cluster was primed";
     UNSTEADY: "unsteady", "clusters",

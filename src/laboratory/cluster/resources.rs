@@ -11,6 +11,8 @@ pub struct Usage {
     system_s: f64,
     /// Both together. Only this is finer than the ticks of the kernel.
     total_s: f64,
+    /// The part of it that a JVM's compiler threads took.
+    jit_s: f64,
     peak_mib: f64,
 }
 
@@ -34,6 +36,7 @@ impl Usage {
             user_s: used.user_s,
             system_s: used.system_s,
             total_s: used.total_s,
+            jit_s: jit_s(pid),
             peak_mib,
         })
     }
@@ -45,9 +48,30 @@ impl Usage {
             user_s: self.user_s + other.user_s,
             system_s: self.system_s + other.system_s,
             total_s: self.total_s + other.total_s,
+            jit_s: self.jit_s + other.jit_s,
             peak_mib: self.peak_mib.max(other.peak_mib),
         }
     }
+}
+
+/// The CPU time of the threads that HotSpot names `C1 CompilerThread0` and so on. 0 in other
+/// programs, and on platforms that do not list threads.
+fn jit_s(pid: u32) -> f64 {
+    let of_thread = |thread: std::fs::DirEntry| {
+        let read = |name: &str| std::fs::read_to_string(thread.path().join(name)).ok();
+        read("comm").filter(|name| name.contains(" CompilerThre"))?;
+        read("schedstat")?.split(' ').next()?.parse::<u64>().ok()
+    };
+    let threads = std::fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
+    threads.filter_map(of_thread).sum::<u64>() as f64 / 1e9
+}
+
+/// The CPU time of all processes between two moments, and the part of their JIT compilers.
+pub(crate) fn cpu_and_jit_s(begin: &Usages, end: &Usages) -> [f64; 2] {
+    let grown = |part: fn(&Usage) -> f64| -> f64 {
+        end.iter().map(|(name, it)| (part(it) - begin.get(name).map_or(0.0, part)).max(0.0)).sum()
+    };
+    [grown(|it| it.total_s), grown(|it| it.jit_s)]
 }
 
 /// Lets the peak of a process's memory count from here on, where the kernel allows it.
@@ -123,10 +147,16 @@ mod tests {
 
     #[test]
     fn a_node_that_was_started_again_has_used_what_both_processes_did() {
-        let usage =
-            |user_s, peak_mib| Usage { user_s, system_s: 0.5, total_s: user_s + 0.5, peak_mib };
+        let usage = |user_s, peak_mib| Usage {
+            user_s,
+            system_s: 0.5,
+            total_s: user_s + 0.5,
+            jit_s: 0.25,
+            peak_mib,
+        };
         let begin = Usages::from([("n1".to_string(), usage(1.0, 30.0))]);
         let end = Usages::from([("n1".to_string(), usage(3.0, 40.0).and(usage(0.25, 20.0)))]);
+        assert_eq!(cpu_and_jit_s(&begin, &end), [2.75, 0.25]);
         let used = used(&begin, end);
         assert_eq!((used[0].cpu_user_s, used[0].cpu_system_s), (2.25, 0.5));
         assert_eq!(used[0].resident_peak_mib, 40.0);

@@ -2,7 +2,7 @@
 //!
 //! Each round offers their workloads at two loads. The heavy one makes the servers' code hot. But
 //! it starves a JIT compiler and compactions of processor time, so that a cold server looks steady.
-//! The light one lets them work, and shows that work as a high cost per operation.
+//! The light one lets them work. A busy compiler also has a steady cost, so it must have finished.
 
 use super::generators::Generators;
 use super::phases::Backend;
@@ -10,7 +10,7 @@ use super::progress::length;
 use super::status::Status;
 use super::trial::Processes;
 use super::{Runner, needs_reload};
-use crate::cluster::resources::used;
+use crate::cluster::resources::cpu_and_jit_s;
 use crate::error::Error;
 use crate::load::cart::Carts;
 use crate::load::preparation::Step;
@@ -31,10 +31,20 @@ const HEAVY: u32 = 64;
 /// The fewest rounds on each side of a comparison.
 const WINDOW: usize = 3;
 /// A steady cost changes by at most this share.
-const TOLERANCE: f64 = 0.05;
+const TOLERANCE: f64 = 0.1;
+/// The compiler of a warm JVM takes at most this share of its CPU time.
+const WARM_JIT_SHARE: f64 = 0.05;
 
-/// Microseconds per operation at the light and the heavy load. Not finite if none succeeded.
-type Costs = [f64; 2];
+#[derive(Clone, Copy)]
+struct Cost {
+    /// The servers' CPU time per operation, or the elapsed time if their processes cannot be
+    /// measured. Not finite if no operation succeeded.
+    us: f64,
+    jit_share: f64,
+}
+
+/// Of a round, at the light and the heavy load.
+type Costs = [Cost; 2];
 
 impl Runner<'_> {
     /// Primes the cluster that was started for the trial at `first`.
@@ -55,8 +65,7 @@ impl Runner<'_> {
             let low = self.rehearse(&loads, 1, round_s * LIGHT_SHARE, !seed)?;
             rounds.push([low, high]);
             let now_s = began.elapsed().as_secs_f64();
-            let line =
-                format!("{low:.0} µs per operation with 1 in flight, {high:.0} with {heavy}");
+            let line = describe([low, high], heavy);
             if status.is_due(now_s) {
                 self.progress.say(&status.of(now_s, &line));
             }
@@ -85,15 +94,14 @@ impl Runner<'_> {
         }
     }
 
-    /// Offers each load in turn, for `length_s` in all. Returns the servers' CPU time per operation
-    /// in microseconds, or the elapsed time if their processes cannot be measured.
+    /// Offers each load in turn, for `length_s` in all.
     fn rehearse(
         &mut self,
         loads: &[Planned],
         outstanding: u32,
         length_s: f64,
         seed: u64,
-    ) -> Result<f64, Error> {
+    ) -> Result<Cost, Error> {
         let running = self.running.as_mut().expect("priming follows the start of its cluster");
         let (before, began, mut acknowledged) = (running.cluster.usage(), Instant::now(), 0);
         let measure_s = length_s / loads.len() as f64;
@@ -117,10 +125,17 @@ impl Runner<'_> {
             let served = generators.finish()?.0.result.operations;
             acknowledged += served.iter().map(|it| it.outcomes.acknowledged).sum::<u64>();
         }
-        let servers = used(&before, running.cluster.usage());
-        let cpu_s = servers.iter().map(|it| it.cpu_user_s + it.cpu_system_s).reduce(|a, b| a + b);
-        Ok(cpu_s.unwrap_or_else(|| began.elapsed().as_secs_f64()) * 1e6 / acknowledged as f64)
+        let [cpu_s, jit_s] = cpu_and_jit_s(&before, &running.cluster.usage());
+        let spent_s = if cpu_s > 0.0 { cpu_s } else { began.elapsed().as_secs_f64() };
+        Ok(Cost { us: spent_s * 1e6 / acknowledged as f64, jit_share: jit_s / spent_s })
     }
+}
+
+fn describe([light, heavy]: Costs, outstanding: u32) -> String {
+    let percent = 100.0 * light.jit_share;
+    let jit = if percent > 0.0 { format!(" ({percent:.0} % JIT)") } else { String::new() };
+    let (low, high) = (light.us, heavy.us);
+    format!("{low:.0} µs per operation with 1 in flight{jit}, {high:.0} with {outstanding}")
 }
 
 fn seconds(seconds: f64) -> String {
@@ -176,18 +191,19 @@ fn rehearsal(trial: &Planned) -> Planned {
 }
 
 /// Whether both costs have the same median in the last quarter of the rounds as in the quarter
-/// before. So the longer a server has needed, the slower a drift is noticed.
+/// before, and no compiler is busy. The longer a server has needed, the slower a drift is noticed.
 fn is_steady(rounds: &[Costs]) -> bool {
     let window = WINDOW.max(rounds.len() / 4);
     let Some(from) = rounds.len().checked_sub(2 * window) else { return false };
     let (earlier, later) = rounds[from..].split_at(window);
     (0..2).all(|load| {
-        let median = |rounds: &[Costs]| {
-            let mut all = Vec::from_iter(rounds.iter().map(|it| it[load]));
+        let median = |rounds: &[Costs], of: fn(Cost) -> f64| {
+            let mut all = Vec::from_iter(rounds.iter().map(|it| of(it[load])));
             all.sort_by(f64::total_cmp);
             f64::midpoint(all[(window - 1) / 2], all[window / 2])
         };
-        (median(later) / median(earlier) - 1.0).abs() <= TOLERANCE
+        (median(later, |it| it.us) / median(earlier, |it| it.us) - 1.0).abs() <= TOLERANCE
+            && median(later, |it| it.jit_share) <= WARM_JIT_SHARE
     })
 }
 
@@ -198,8 +214,9 @@ mod tests {
     use crate::parse::Source;
 
     /// After how many rounds a server with these costs is steady.
-    fn rounds_needed(costs: impl Fn(f64) -> Costs) -> Option<usize> {
-        let all = Vec::from_iter((0..100).map(|round| costs(f64::from(round))));
+    fn rounds_needed(costs: impl Fn(f64) -> [f64; 2]) -> Option<usize> {
+        let round = |at: u8| costs(at.into()).map(|us| Cost { us, jit_share: 0.0 });
+        let all = Vec::from_iter((0..100).map(round));
         (0..=all.len()).find(|count| is_steady(&all[..*count]))
     }
 
@@ -207,11 +224,18 @@ mod tests {
     fn priming_lasts_while_either_cost_drifts() {
         assert_eq!(rounds_needed(|_| [90.0, 20.0]), Some(6));
         assert_eq!(rounds_needed(|at| [if at == 4.0 { 900.0 } else { 90.0 }, 20.0]), Some(6));
-        let warming = |at: f64| 90.0 * 1.03_f64.powf((40.0 - at).max(0.0));
+        let warming = |at: f64| 90.0 * 1.05_f64.powf((40.0 - at).max(0.0));
         assert!(rounds_needed(|at| [warming(at), 20.0]).unwrap() > 45);
         assert!(rounds_needed(|at| [90.0, warming(at)]).unwrap() > 45);
-        assert_eq!(rounds_needed(|at| [90.0, 1.03_f64.powf(at)]), None);
+        assert_eq!(rounds_needed(|at| [90.0, 1.05_f64.powf(at)]), None);
         assert_eq!(rounds_needed(|_| [90.0, f64::INFINITY]), None);
+    }
+
+    #[test]
+    fn a_busy_compiler_is_not_steady_whatever_the_cost() {
+        let round = |jit_share| [jit_share, 0.01].map(|jit_share| Cost { us: 90.0, jit_share });
+        assert!(!is_steady(&[round(0.5); 6]));
+        assert!(is_steady(&[round(0.02); 6]));
     }
 
     fn rehearsed(yaml: &str) -> (Vec<[f64; 4]>, u32) {

@@ -25,7 +25,7 @@ use crate::spec::{Arrivals, Fault, MeasureKind, Phases};
 use quorate_checks::Operation;
 use quorate_report::hosts::HostUse;
 use quorate_report::measure::{
-    DISK_MIB, GC_PAUSE_SHARE, MOVING_TIME_S, Measure, STREAMED_MIB, UNENDED_MOVES,
+    DISK_MIB, GC_PAUSE_SHARE, JIT_CPU_SHARE, MOVING_TIME_S, Measure, STREAMED_MIB, UNENDED_MOVES,
 };
 use quorate_report::trial::{Mode, Trial};
 use quorate_strategies::NodeId;
@@ -146,7 +146,7 @@ impl<'a> Backend for Processes<'a> {
         let used = load.end_now().and_then(|()| before.meter.end(self.cluster, &names));
         timeline.resume_all(load.elapsed_s() - warm_up_s, self.cluster);
         let cut = unless_interrupted(outcome)?.is_none();
-        let Utilisation { processes, machine, hosts } = used?;
+        let Utilisation { processes, machine, hosts, jit_share } = used?;
         self.hosts = hosts;
         let counters = growth(&before.counters, self.cluster.counters());
         let mut delays = self.delays().since(&before.delays);
@@ -167,6 +167,9 @@ impl<'a> Backend for Processes<'a> {
         measures.extend(of_clients);
         measures.extend(converged);
         measures.extend(self.footprint(&counters, measured.measured_s)?);
+        let jvms = self.cluster.jvms();
+        measures
+            .extend((jvms > 0 && jit_share.is_finite()).then(|| JIT_CPU_SHARE.of(jit_share, jvms)));
         let faults = faults.windows;
         let seen = Observations { cut, processes, machine, counters, delays, faults, measures };
         Ok((measured, seen))

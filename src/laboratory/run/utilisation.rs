@@ -2,7 +2,7 @@
 
 use crate::agent::sample::Sample;
 use crate::cluster::Cluster;
-use crate::cluster::resources::{Usages, used};
+use crate::cluster::resources::{Usages, cpu_and_jit_s, used};
 use crate::error::Error;
 use crate::hosts::{Host, at_once};
 use quorate_report::hosts::HostUse;
@@ -16,6 +16,8 @@ pub struct Utilisation {
     /// The worst of each figure over the hosts: any of them can disturb a trial.
     pub machine: Option<MachineUse>,
     pub hosts: Vec<HostUse>,
+    /// The part of the nodes' CPU time that JIT compilers took.
+    pub jit_share: f64,
 }
 
 impl Meter {
@@ -29,7 +31,9 @@ impl Meter {
 
     /// `load`: the names of the hosts that have generated load.
     pub fn end(self, cluster: &Cluster, load: &[&str]) -> Result<Utilisation, Error> {
-        let nodes = used(&self.0, cluster.usage());
+        let now = cluster.usage();
+        let [cpu_s, jit_s] = cpu_and_jit_s(&self.0, &now);
+        let nodes = used(&self.0, now);
         let all: Result<Vec<(HostUse, Sample)>, Error> = at_once(&cluster.fleet.hosts, |host| {
             sample(host, cluster, &nodes, load.contains(&host.name.as_str()))
         });
@@ -43,6 +47,7 @@ impl Meter {
             name: sum.name,
         });
         Ok(Utilisation {
+            jit_share: jit_s / cpu_s,
             processes: load.into_iter().chain(nodes).collect(),
             machine: all.iter().filter_map(|it| it.1.machine).reduce(worse),
             hosts: all.into_iter().map(|it| it.0).collect(),

@@ -34,13 +34,14 @@ const OPENED: [(&str, &str); 7] = [
 ];
 
 /// The collector and allocator settings are those that Cassandra 5 ships with. Without a JMX port,
-/// a node opens none.
+/// a node opens none. A compiler thread that ended would take its CPU time out of `jit_cpu_share`.
 const OPTIONS: &str = "-XX:+UseG1GC -XX:MaxGCPauseMillis=300 -XX:MaxTenuringThreshold=1 \
     -XX:InitiatingHeapOccupancyPercent=70 -XX:+ParallelRefProcEnabled -XX:+AlwaysPreTouch \
     -XX:+PerfDisableSharedMem -XX:+ExitOnOutOfMemoryError -Djdk.attach.allowAttachSelf=true \
     -Dio.netty.tryReflectionSetAccessible=true -Dio.netty.allocator.useCacheForAllThreads=true \
     -Dio.netty.allocator.maxOrder=11 -Dcassandra-foreground=yes \
-    -Dcassandra.skip_wait_for_gossip_to_settle=0 -Dcassandra.superuser_setup_delay_ms=0";
+    -Dcassandra.skip_wait_for_gossip_to_settle=0 -Dcassandra.superuser_setup_delay_ms=0 \
+    -XX:-UseDynamicNumberOfCompilerThreads";
 
 pub fn memory_mib(cluster: &ClusterSpec) -> u64 {
     cluster.limits.memory_mib.unwrap_or(1_536)
