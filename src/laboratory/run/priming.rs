@@ -238,6 +238,20 @@ mod tests {
         assert!(is_steady(&[round(0.02); 6]));
     }
 
+    #[test]
+    fn a_primed_cluster_serves_all_its_repeats() {
+        for (prime_s, nodes) in [(0, [3, 4, 3, 4]), (9, [3, 3, 4, 4])] {
+            let text = format!(
+                "{{name: x, question: y, load: {{rate: 9}}, prime_s: {prime_s}, repeats: 2, \
+                 order: listed, cluster: {{fresh: when_needed}}, matrix: {{nodes: [3, 4]}}}}"
+            );
+            let source = Source { file: "x.yaml".to_string(), text };
+            let experiment = source.parse_experiment(&[]).unwrap();
+            let (plan, _) = crate::matrix::plan_experiment(&source, experiment, &[]).unwrap();
+            assert_eq!(Vec::from_iter(plan.trials.iter().map(|it| it.cluster.nodes)), nodes);
+        }
+    }
+
     fn rehearsed(yaml: &str) -> (Vec<[f64; 4]>, u32) {
         let text = format!("{{name: x, question: y, {yaml}}}");
         let source = Source { file: "x.yaml".to_string(), text };
