@@ -175,6 +175,8 @@ fn rehearsal(trial: &Planned) -> Planned {
     let mut it = trial.clone();
     let (workload, load) = (&mut it.workload, &mut it.load);
     (workload.later, workload.ttl_s, workload.client, workload.trace) = Default::default();
+    // It differs between loads, and matters only to inserts.
+    workload.operation_count = 1;
     let shares = &mut workload.proportions;
     shares.update = (shares.update + shares.insert + shares.delete).min(1.0);
     (shares.insert, shares.delete) = (0.0, 0.0);
