@@ -2,6 +2,7 @@
 
 mod archive;
 pub(super) mod backup;
+mod bump;
 pub(super) mod export;
 pub(super) mod import;
 mod lines;
@@ -11,3 +12,5 @@ pub(super) mod scan;
 mod schema;
 mod session;
 mod writer;
+
+pub(crate) use bump::{Bump, apply_bump, warn_of_fencing};

@@ -72,7 +72,7 @@ impl Session {
 
     /// The retries of one request.
     pub fn retries(&self) -> Retries {
-        Retries { until: Instant::now() + self.patience, pause: Duration::from_millis(20) }
+        Retries::new(self.patience)
     }
 
     /// Passes all pages to `consume`, with at most `most` entries in total.
@@ -113,6 +113,24 @@ pub struct Retries {
 }
 
 impl Retries {
+    pub fn new(patience: Duration) -> Retries {
+        Retries { until: Instant::now() + patience, pause: Duration::from_millis(20) }
+    }
+
+    /// Sends an idempotent request until it succeeds, or gives up with its failure.
+    pub async fn repeat<T, F>(mut self, request: impl Fn() -> F) -> Result<T, Failure>
+    where
+        F: Future<Output = Result<T, Failure>>,
+    {
+        loop {
+            let failure = match request().await {
+                Ok(result) => return Ok(result),
+                Err(failure) => failure,
+            };
+            self.after(failure).await?;
+        }
+    }
+
     /// Pauses before the next attempt of an idempotent request, or gives up with the failure.
     pub async fn after(&mut self, failure: Failure) -> Result<(), Failure> {
         let may_pass = failure.may_be_retried() || failure.outcome() == Outcome::Unknown;
