@@ -21,6 +21,8 @@ mod detection;
 mod handoff;
 mod partitioning;
 mod repair;
+#[cfg(test)]
+mod rollback;
 mod sets;
 #[cfg(test)]
 mod tests;

@@ -31,10 +31,12 @@ mod crdt;
 mod dots;
 mod lww;
 mod record;
+mod rollback;
 mod vector_clock;
 
 pub use crdt::set::{SET_CONTENT_TYPE, SetChange};
 pub use record::{Malformed, Payload, Record, Sibling, Version};
+pub use rollback::{Impossible, Rollback, roll_back, shows_the_same, supersede};
 pub use vector_clock::TOKEN_BYTES;
 
 use crate::{Entry, Family, Registry};

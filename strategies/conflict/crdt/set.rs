@@ -47,7 +47,7 @@ impl Answer {
     }
 }
 
-pub(super) fn elements(payload: &Payload) -> Result<Vec<String>, Refusal> {
+pub(in crate::conflict) fn elements(payload: &Payload) -> Result<Vec<String>, Refusal> {
     if payload.expires_at_ms.is_some() {
         return Err(wrong("time to live", "sets do not expire"));
     }
