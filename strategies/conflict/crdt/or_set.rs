@@ -99,8 +99,13 @@ impl Resolver for ObservedRemoveSet {
         };
         let known = join(held, cleared);
         let counter = highest(&known).max(highest(given)).saturating_add(1).max(stamp.time);
-        // This actor's earlier adds may lie below the horizon, and the token must not cover them.
-        let own = range(stamp.actor, last_of(&known, stamp.actor).max(horizon(&known)), counter);
+        // This actor may have earlier adds that the write has not seen: below the horizon, or in a
+        // backup from before the set was deleted.
+        let before = match last_of(&known, stamp.actor) {
+            0 => counter - 1,
+            last => last.max(horizon(&known)),
+        };
+        let own = range(stamp.actor, before, counter);
         let dot = version(stamp.actor, counter, Attempt::default());
         let added = BTreeSet::from_iter(added.iter().map(String::as_bytes));
         let versions = (0..added.len() as u32).map(|at| [&dot[..], &at.to_be_bytes()].concat());
