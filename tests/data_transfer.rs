@@ -1,5 +1,9 @@
 //! Scans, export, import, backup and restore on real nodes.
 
+mod exact_import;
+mod random_rollback;
+mod restore;
+
 use crate::common::{Cluster, output_with, until};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -10,6 +14,17 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 const SIBLINGS: &str = "strategies: {conflict: vector_clock}";
+
+/// One keyspace of each kind. The names are the prefixes, without the colon.
+const EVERY_KIND: &str = "keyspaces: [\
+    {name: ttl, prefix: 'ttl:', ttl_ms: 86400000}, \
+    {name: lease, prefix: 'lease:', linearizable: true, ttl_ms: 86400000}, \
+    {name: vc, prefix: 'vc:', conflict: {vector_clock: {max_siblings: 8}}}, \
+    {name: newest, prefix: 'newest:', conflict: {vector_clock: {siblings: newest}}}, \
+    {name: pn, prefix: 'pn:', conflict: {crdt: {type: pn_counter}}}, \
+    {name: g, prefix: 'g:', conflict: {crdt: {type: g_counter}}}, \
+    {name: or, prefix: 'or:', conflict: {crdt: {type: or_set}}}, \
+    {name: gset, prefix: 'gset:', conflict: {crdt: {type: g_set}}}]";
 
 fn start(nodes: usize, n: usize, more: &str) -> Cluster {
     let replication = format!("replication: {{n: {n}, linearizable: [\"lock:\"]}}");
@@ -43,6 +58,22 @@ fn numbered(count: usize) -> String {
 /// All keys with their values and versions.
 fn contents(cluster: &Cluster) -> Value {
     serde_json::from_str(&ok(cluster, &["scan", "--values", "--json"], "")).unwrap()
+}
+
+/// The lines of an export by their keys, with siblings in a fixed order.
+fn exported(cluster: &Cluster) -> BTreeMap<String, Value> {
+    by_key(&ok(cluster, &["export"], ""))
+}
+
+fn by_key(lines: &str) -> BTreeMap<String, Value> {
+    let parse = |line: &str| {
+        let mut line: Value = serde_json::from_str(line).unwrap();
+        if let Some(Value::Array(siblings)) = line.get_mut("siblings") {
+            siblings.sort_by_key(Value::to_string);
+        }
+        (line["key"].as_str().unwrap().to_string(), line)
+    };
+    lines.lines().map(parse).collect()
 }
 
 fn fixture() -> PathBuf {
@@ -115,7 +146,7 @@ fn an_import_can_be_repeated_and_names_a_bad_line() {
     let only: Value =
         serde_json::from_str(&ok(&cluster, &["export", "--prefix", "t"], "")).unwrap();
     assert_eq!(only["value"], r#"{"a": 1}"#);
-    assert!(only["expires_at_ms"].as_u64().unwrap() >= 4_000_000_000_000);
+    assert_eq!(only["expires_at_ms"], 4_000_000_000_000_u64);
 }
 
 #[test]
@@ -157,7 +188,7 @@ fn a_backup_of_three_nodes_with_one_killed_is_restored_into_five() {
     assert_eq!(expected["items"].as_array().unwrap().len(), 302);
     drop(source);
     let target = start(5, 3, &format!("{SIBLINGS}\n  engine: hash"));
-    assert_eq!(ok(&target, &["restore", folder], ""), "restored 303 keys\n");
+    assert_eq!(ok(&target, &["restore", folder], ""), "restored 302 keys; 1 unchanged\n");
     assert_eq!(contents(&target), expected);
 }
 

@@ -1,5 +1,7 @@
 //! `quorate import`. Each line sets its key to what it names, so an import can be repeated.
 
+mod write;
+
 use super::lines::{self, Line};
 use super::progress::Progress;
 use super::schema::{Description, Kind, Kinds};
@@ -7,14 +9,13 @@ use super::session::{Session, TransferArgs, now_ms};
 use super::writer::Writer;
 use crate::cli::print_result;
 use anyhow::{Context, ensure};
-use quorate_api::{Failure, Outcome};
-use quorate_client::NewValue;
 use quorate_strategies::conflict::{Payload, SET_CONTENT_TYPE};
 use serde_json::json;
 use std::io::{BufRead, BufReader, Read};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
+use write::Importer;
 
 /// More than the largest record takes with every byte escaped.
 const LINE_BYTES: u64 = 256 << 20;
@@ -25,6 +26,10 @@ pub struct Args {
     /// The input; `-` is standard input
     #[arg(default_value = "-")]
     file: PathBuf,
+    /// Give values without `expires_at_ms` the default TTL of their keyspace [default: they do not
+    /// expire]
+    #[arg(long)]
+    default_ttl: bool,
     #[command(flatten)]
     transfer: TransferArgs,
 }
@@ -36,11 +41,11 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         let file = std::fs::File::open(&args.file);
         Box::new(file.with_context(|| format!("cannot read {}", args.file.display()))?)
     };
-    let json = args.transfer.access.json;
+    let (json, default_ttl) = (args.transfer.access.json, args.default_ttl);
     args.transfer.run(move |session| {
         let mut decoder = encoding_rs_io::DecodeReaderBytesBuilder::new();
         let mut input = BufReader::new(decoder.utf8_passthru(true).strip_bom(true).build(input));
-        let (keys, expired) = import(session, &mut input)?;
+        let (keys, expired) = import(session, &mut input, default_ttl)?;
         let skipped = if expired > 0 { format!("; {expired} had expired") } else { String::new() };
         let text = || format!("imported {keys} keys{skipped}\n");
         print_result(json, || json!({ "keys": keys, "expired": expired }), text)
@@ -48,8 +53,14 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
 }
 
 /// Returns how many keys were written, and how many had expired.
-fn import(session: &Arc<Session>, input: &mut dyn BufRead) -> anyhow::Result<(u64, u64)> {
-    let kinds = Description::of(session)?.kinds()?;
+fn import(
+    session: &Arc<Session>,
+    input: &mut dyn BufRead,
+    default_ttl: bool,
+) -> anyhow::Result<(u64, u64)> {
+    let cluster = Description::of(session)?;
+    cluster.default_conflict()?;
+    let importer = Arc::new(Importer::new(Arc::clone(session), cluster.kinds(), default_ttl));
     let (mut writer, mut progress) = (Writer::new(&session.runtime), Progress::new("imported"));
     let (mut text, mut expired) = (Vec::new(), 0);
     for number in 1u64.. {
@@ -57,10 +68,10 @@ fn import(session: &Arc<Session>, input: &mut dyn BufRead) -> anyhow::Result<(u6
         let parsed = match Read::take(&mut *input, LINE_BYTES).read_until(b'\n', &mut text) {
             Ok(0) => break,
             Ok(_) if text.trim_ascii().is_empty() => continue,
-            Ok(_) => parse(&text, &kinds),
+            Ok(_) => parse(&text, &importer.kinds),
             Err(error) => Err(error.into()),
         };
-        let (line, kind) = match parsed {
+        let line = match parsed {
             Ok(parsed) => parsed,
             Err(error) => {
                 writer.finish()?;
@@ -72,9 +83,9 @@ fn import(session: &Arc<Session>, input: &mut dyn BufRead) -> anyhow::Result<(u6
             expired += 1;
             continue;
         }
-        let (key, session) = (line.key.clone(), Arc::clone(session));
+        let (key, importer) = (line.key.clone(), Arc::clone(&importer));
         let written = async move {
-            let result = write(&session, &line, kind).await;
+            let result = importer.write(&line).await;
             result.with_context(|| format!("the import is incomplete: line {number}"))
         };
         writer.push(key, text.len(), Box::pin(written))?;
@@ -85,74 +96,28 @@ fn import(session: &Arc<Session>, input: &mut dyn BufRead) -> anyhow::Result<(u6
 }
 
 /// A line without its expired values.
-fn parse(text: &[u8], kinds: &Kinds) -> anyhow::Result<(Line, Kind)> {
+fn parse(text: &[u8], kinds: &Kinds) -> anyhow::Result<Line> {
     let mut line = lines::parse(text)?;
     line.values.retain(|value| value.expires_at_ms.is_none_or(|ms| ms > now_ms()));
-    let (kind, count) = (kinds.of(&line.key), line.values.len());
+    let resolver = match kinds.of(&line.key) {
+        Kind::Merged(resolver) => Some(resolver),
+        Kind::Linearizable | Kind::Unknown => None,
+    };
+    let count = line.values.len();
     ensure!(
-        count <= 1 || kind == Kind::Concurrent,
+        count <= 1 || resolver.is_some_and(|it| write::has_siblings(&**it)),
         "found {count} siblings; allowed: one value, since this key keeps no siblings here"
     );
-    ensure!(
-        kind != Kind::Counter || number(line.values.first()).is_some(),
-        "the key is a counter; allowed: a whole number as its value"
-    );
-    if let (Kind::Set, Some(set)) = (kind, line.values.first_mut()) {
-        let is_list = serde_json::from_slice::<Vec<String>>(&set.value).is_ok();
-        ensure!(is_list, "the key is a set; allowed: an array of strings as its value");
-        set.content_type = SET_CONTENT_TYPE.into();
+    let Some((resolver, payload)) = resolver.zip(line.values.first_mut()) else { return Ok(line) };
+    if resolver.is_counter() {
+        let number = write::number(payload);
+        let number = number.context("the key is a counter; allowed: a whole number as `value`")?;
+        *payload = Payload { value: number.to_string().into(), ..Payload::default() };
+    } else if resolver.is_set() {
+        let is_list = serde_json::from_slice::<Vec<String>>(&payload.value).is_ok();
+        ensure!(is_list, "the key is a set; allowed: an array of strings as `value`");
+        ensure!(payload.expires_at_ms.is_none(), "the key is a set; allowed: no `expires_at_ms`");
+        payload.content_type = SET_CONTENT_TYPE.into();
     }
-    Ok((line, kind))
-}
-
-/// The value of a counter.
-fn number(value: Option<&Payload>) -> Option<i64> {
-    value.map_or(Some(0), |it| std::str::from_utf8(&it.value).ok()?.parse().ok())
-}
-
-async fn write(session: &Session, line: &Line, kind: Kind) -> Result<(), Failure> {
-    let mut retries = session.retries();
-    loop {
-        let result = match kind {
-            Kind::Counter => set_counter(session, line).await,
-            _ => put(session, line, kind).await,
-        };
-        match result {
-            Ok(()) => return Ok(()),
-            // The next read may miss an increment that appears later.
-            Err(it) if kind == Kind::Counter && it.outcome() == Outcome::Unknown => return Err(it),
-            Err(failure) => retries.after(failure).await?,
-        }
-    }
-}
-
-/// All values get the same context, so they replace what the key had and become siblings.
-async fn put(session: &Session, line: &Line, kind: Kind) -> Result<(), Failure> {
-    let mut options = session.options_for(kind == Kind::Linearizable);
-    if kind == Kind::Concurrent {
-        options.context = Some(session.client.get(line.key.clone(), &options).await?.context);
-    }
-    for payload in &line.values {
-        let Payload { value, content_type, flags, expires_at_ms } = payload.clone();
-        let ttl_ms = expires_at_ms.map(|ms| ms.saturating_sub(now_ms()).max(1));
-        let new = NewValue { value, content_type, flags, ttl_ms };
-        session.client.put(line.key.clone(), new, &options).await?;
-    }
-    Ok(())
-}
-
-async fn set_counter(session: &Session, line: &Line) -> Result<(), Failure> {
-    let held = session.client.get(line.key.clone(), &session.options).await?;
-    let both = number(line.values.first()).zip(number(held.values.first().map(|it| &it.payload)));
-    let amounts = match both.and_then(|(wanted, held)| wanted.checked_sub(held)) {
-        None => return Err(Failure::Invalid("the counter would overflow".to_string())),
-        // Adding 0 creates no counter. One that cannot shrink refuses the first of these.
-        Some(0) if held.values.is_empty() => vec![-1, 1],
-        Some(0) => Vec::new(),
-        Some(difference) => vec![difference],
-    };
-    for amount in amounts {
-        session.client.increment(line.key.clone(), amount, &session.options).await?;
-    }
-    Ok(())
+    Ok(line)
 }

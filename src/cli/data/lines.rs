@@ -1,6 +1,6 @@
 //! Parses the JSON Lines that `quorate export` writes.
 
-use anyhow::{Context, anyhow, bail, ensure};
+use anyhow::{Context, anyhow, ensure};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
@@ -8,6 +8,7 @@ use quorate_strategies::conflict::Payload;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
+use std::fmt::Display;
 
 /// A key with its value, or with its siblings.
 #[derive(Debug, PartialEq)]
@@ -16,27 +17,32 @@ pub struct Line {
     pub values: Vec<Payload>,
 }
 
+/// Each field as it was written, so that an error of its type can name it.
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields, expecting = "an object")]
-struct Fields {
-    key: Option<String>,
-    key_base64: Option<String>,
+#[serde(deny_unknown_fields, expecting = "an object", bound(deserialize = "'de: 'a"))]
+struct Fields<'a> {
+    key: Option<&'a RawValue>,
+    key_base64: Option<&'a RawValue>,
     #[serde(default, deserialize_with = "present")]
-    value: Option<Box<RawValue>>,
-    value_base64: Option<String>,
-    content_type: Option<String>,
-    content_type_base64: Option<String>,
-    flags: Option<u32>,
-    expires_at_ms: Option<u64>,
-    siblings: Option<Vec<Fields>>,
+    value: Option<&'a RawValue>,
+    value_base64: Option<&'a RawValue>,
+    content_type: Option<&'a RawValue>,
+    content_type_base64: Option<&'a RawValue>,
+    flags: Option<&'a RawValue>,
+    expires_at_ms: Option<&'a RawValue>,
+    siblings: Option<&'a RawValue>,
     /// The items of a scan have one. An import creates new versions.
     #[serde(rename = "version")]
     _version: Option<IgnoredAny>,
 }
 
+const TEXT: &str = "a string in double quotes, of valid Unicode";
+/// Of a field in an error.
+const SHOWN_CHARACTERS: usize = 40;
+
 /// `null` is a value, too.
-fn present<'de, D: serde::Deserializer<'de>>(input: D) -> Result<Option<Box<RawValue>>, D::Error> {
-    Box::<RawValue>::deserialize(input).map(Some)
+fn present<'de, D: serde::Deserializer<'de>>(input: D) -> Result<Option<&'de RawValue>, D::Error> {
+    <&RawValue>::deserialize(input).map(Some)
 }
 
 pub fn parse(text: &[u8]) -> anyhow::Result<Line> {
@@ -44,67 +50,93 @@ pub fn parse(text: &[u8]) -> anyhow::Result<Line> {
         text.trim_ascii_start().starts_with(b"{"),
         r#"not a JSON object; allowed: one per line, such as {{"key": "a", "value": "b"}}"#
     );
-    let mut fields: Fields = serde_json::from_slice(text.trim_ascii_end()).map_err(|error| {
-        let (said, column) = (error.to_string(), error.column());
-        anyhow!(
-            "column {column}: {}",
-            said.trim_end_matches(&format!(" at line 1 column {column}"))
-        )
-    })?;
+    let mut fields = Fields::parse(text.trim_ascii_end())?;
     let key = either("key", fields.key.take(), fields.key_base64.take())?;
     let key = key.filter(|key| !key.is_empty());
     let key = key.context("found no key; allowed: a non-empty `key` or `key_base64`")?;
-    let Some(siblings) = fields.siblings.take() else {
+    let siblings = typed::<Vec<&RawValue>>("siblings", fields.siblings.take(), "an array")?;
+    let Some(siblings) = siblings else {
         return Ok(Line { key, values: vec![fields.payload()?] });
     };
     ensure!(!siblings.is_empty(), "`siblings` is empty; allowed: at least one value");
     ensure!(!fields.has_value(), "found fields of a value beside `siblings`; allowed: inside it");
-    let values = siblings.into_iter().map(Fields::payload).collect::<anyhow::Result<_>>()?;
-    Ok(Line { key, values })
+    let values = siblings
+        .into_iter()
+        .zip(1..)
+        .map(|(text, number)| sibling(text).with_context(|| format!("sibling {number}")));
+    Ok(Line { key, values: values.collect::<anyhow::Result<_>>()? })
 }
 
-impl Fields {
+fn sibling(text: &RawValue) -> anyhow::Result<Payload> {
+    let allowed = r#"an object, such as {"value": "b"}"#;
+    ensure!(text.get().starts_with('{'), "found {}; allowed: {allowed}", excerpt(text));
+    Fields::parse(text.get().as_bytes())?.payload()
+}
+
+impl Fields<'_> {
+    fn parse(text: &[u8]) -> anyhow::Result<Fields<'_>> {
+        serde_json::from_slice(text).map_err(|error| {
+            let (said, column) = (error.to_string(), error.column());
+            let place = format!(" at line 1 column {column}");
+            anyhow!("column {column}: {}", said.trim_end_matches(&place))
+        })
+    }
+
     fn has_value(&self) -> bool {
-        let texts = [&self.value_base64, &self.content_type, &self.content_type_base64];
-        texts.iter().any(|text| text.is_some())
-            || self.value.is_some()
-            || self.flags.is_some()
-            || self.expires_at_ms.is_some()
+        let values = [self.value, self.value_base64, self.content_type, self.content_type_base64];
+        values.iter().chain(&[self.flags, self.expires_at_ms]).any(Option::is_some)
     }
 
     fn payload(self) -> anyhow::Result<Payload> {
         let is_plain = self.key.is_none() && self.key_base64.is_none() && self.siblings.is_none();
-        ensure!(is_plain, "a sibling has a key or siblings; allowed: the fields of a value");
-        let (text, implied_type) = match self.value.as_deref().map(RawValue::get) {
-            Some(string) if string.starts_with('"') => (Some(serde_json::from_str(string)?), ""),
-            Some(document) => (Some(document.to_string()), quorate_api::EMBEDDED_JSON),
-            None => (None, ""),
+        ensure!(is_plain, "found a key or siblings; allowed: the fields of a value");
+        let (value, implied_type) = match self.value.map(RawValue::get) {
+            Some(document) if !document.starts_with('"') && self.value_base64.is_none() => {
+                (Some(document.to_string().into()), quorate_api::EMBEDDED_JSON)
+            }
+            _ => (either("value", self.value, self.value_base64)?, ""),
         };
-        let value = either("value", text, self.value_base64)?;
         let content_type = either("content_type", self.content_type, self.content_type_base64)?;
+        let flags = typed("flags", self.flags, "a whole number from 0 to 4294967295")?;
+        let time = "a whole number of milliseconds since 1970";
         Ok(Payload {
             value: value
                 .context("found no value; allowed: `value`, `value_base64` or `siblings`")?,
             content_type: content_type.unwrap_or_else(|| implied_type.into()),
-            flags: self.flags.unwrap_or(0),
-            expires_at_ms: self.expires_at_ms,
+            flags: flags.unwrap_or(0),
+            expires_at_ms: typed("expires_at_ms", self.expires_at_ms, time)?,
         })
+    }
+}
+
+fn typed<'a, T: Deserialize<'a>>(
+    name: impl Display,
+    field: Option<&'a RawValue>,
+    allowed: &str,
+) -> anyhow::Result<Option<T>> {
+    let Some(field) = field else { return Ok(None) };
+    let parsed = serde_json::from_str(field.get());
+    parsed.map(Some).map_err(|_| anyhow!("`{name}` is {}; allowed: {allowed}", excerpt(field)))
+}
+
+fn excerpt(field: &RawValue) -> String {
+    match field.get().char_indices().nth(SHOWN_CHARACTERS) {
+        Some((end, _)) => format!("{}…", &field.get()[..end]),
+        None => field.get().to_string(),
     }
 }
 
 fn either(
     name: &str,
-    text: Option<String>,
-    coded: Option<String>,
+    text: Option<&RawValue>,
+    coded: Option<&RawValue>,
 ) -> anyhow::Result<Option<Bytes>> {
-    match (text, coded) {
-        (Some(_), Some(_)) => bail!("found `{name}` and `{name}_base64`; allowed: one of them"),
-        (text, None) => Ok(text.map(Bytes::from)),
-        (None, Some(coded)) => {
-            let bytes = STANDARD.decode(coded).with_context(|| format!("`{name}_base64`"))?;
-            Ok(Some(bytes.into()))
-        }
-    }
+    let has_both = text.is_some() && coded.is_some();
+    ensure!(!has_both, "found `{name}` and `{name}_base64`; allowed: one of them");
+    let Some(coded) = typed::<String>(format_args!("{name}_base64"), coded, TEXT)? else {
+        return Ok(typed::<String>(name, text, TEXT)?.map(Bytes::from));
+    };
+    Ok(Some(STANDARD.decode(coded).with_context(|| format!("`{name}_base64`"))?.into()))
 }
 
 #[cfg(test)]
@@ -151,6 +183,23 @@ mod tests {
         ] {
             let error = parse(line.as_bytes()).unwrap_err().to_string();
             assert!(error.contains(said), "{line}: {error}");
+        }
+    }
+
+    #[test]
+    fn an_error_of_a_type_names_the_field_and_what_it_holds() {
+        for (fields, said) in [
+            (r#""key":7,"value":"v""#, "`key` is 7; allowed: a string"),
+            (r#""key":"k","value":"\ud800""#, r#"`value` is "\ud800"; allowed: a string"#),
+            (r#""key":"k","value_base64":[1]"#, "`value_base64` is [1]; allowed: a string"),
+            (r#""key":"k","value":"v","flags":-1"#, "`flags` is -1; allowed: a whole number"),
+            (r#""key":"k","value":1,"expires_at_ms":"2030""#, r#"`expires_at_ms` is "2030";"#),
+            (r#""key":"k","siblings":{}"#, "`siblings` is {}; allowed: an array"),
+            (r#""key":"k","siblings":["a"]"#, r#"sibling 1: found "a"; allowed: an object"#),
+            (r#""key":"k","siblings":[{"value":1},{"flags":1.5}]"#, "sibling 2: `flags` is 1.5"),
+        ] {
+            let error = parse(format!("{{{fields}}}").as_bytes()).unwrap_err();
+            assert!(format!("{error:#}").starts_with(said), "{fields}: {error:#}");
         }
     }
 }

@@ -5,6 +5,7 @@ pub(super) mod backup;
 mod bump;
 pub(super) mod export;
 pub(super) mod import;
+mod key;
 mod lines;
 mod progress;
 pub(super) mod restore;

@@ -1,34 +1,52 @@
 //! `quorate restore`. It reads the backup twice: to check all of it, and then to write it.
 
+mod checks;
+mod restorer;
+mod selection;
+mod tally;
+
 use super::archive::Archive;
 use super::progress::Progress;
 use super::scan::escaped;
-use super::schema::{Description, Schema};
 use super::session::{Session, TransferArgs};
 use super::writer::Writer;
+use super::{Bump, apply_bump, warn_of_fencing};
 use crate::cli::{print_result, say};
 use anyhow::{Context, ensure};
 use bytes::Bytes;
-use quorate_api::scan::{Detail, Scan};
-use quorate_client::CallOptions;
+use quorate_api::keyspace::Keyspace;
 use quorate_strategies::conflict::Record;
+use restorer::Restorer;
+use selection::Selection;
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
+use tally::Tally;
 
-/// Restore a backup into a running cluster of any size
+/// Restore a backup into a running cluster of any size, or roll keys back to it
 ///
-/// Records keep their versions, so later writes and deletes in the cluster stay in effect, and an
-/// interrupted restore can be repeated.
+/// Records keep their versions, so later writes and deletes in the cluster stay in effect, unless
+/// `--overwrite` undoes them. An interrupted restore can be repeated.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// The folder that `quorate backup` wrote
     #[arg(value_name = "DIR")]
     folder: PathBuf,
     /// Only check the backup; this needs no cluster
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["overwrite", "dry_run", "bump", "prefixes", "keys"])]
     check: bool,
+    /// Make each key equal to the backup, undoing later writes and deletes; keys that the backup
+    /// lacks stay
+    #[arg(long)]
+    overwrite: bool,
+    /// List what would change, and write nothing
+    #[arg(long)]
+    dry_run: bool,
+    #[command(flatten)]
+    selection: Selection,
+    #[command(flatten)]
+    bump: Bump,
     #[command(flatten)]
     transfer: TransferArgs,
 }
@@ -39,76 +57,85 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         archive.manifest.finished_at_ms.is_some(),
         "the backup in {folder} is incomplete; run `quorate backup` again to resume it"
     );
-    let (json, keys) = (args.transfer.access.json, archive.keys());
-    let report = move |verb: &str| {
-        print_result(json, || json!({ "keys": keys }), || format!("{verb} {keys} keys\n"))
-    };
     if args.check {
-        check(&archive, &archive.manifest.schema)?;
-        return report("the backup is intact:").map(|()| ExitCode::SUCCESS);
+        read(&archive, "checked", |_, _| Ok(()))?;
+        let keys = archive.keys();
+        let text = || format!("the backup is intact: {keys} keys\n");
+        print_result(args.transfer.access.json, || json!({ "keys": keys }), text)?;
+        return Ok(ExitCode::SUCCESS);
     }
-    args.transfer.run(move |session| {
-        prepare(session, &archive).context("nothing was restored")?;
-        write(session, &archive).context("the restore is incomplete (it can be repeated)")?;
-        report("restored")
-    })
+    args.transfer.clone().run_for_code(move |session| restore(session, &archive, &args))
 }
 
-/// Checks every part, and that each record will mean the same under the `target` schema.
-fn check(archive: &Archive, target: &Schema) -> anyhow::Result<()> {
-    let (mut progress, all) = (Progress::new("checked"), archive.keys() as f64);
-    archive.read(|key, _| {
-        let (was, is) = (archive.manifest.schema.describe(&key), target.describe(&key));
-        ensure!(
-            was == is,
-            "the key `{}` is `{was}` in the backup and `{is}` in this cluster; restore into a \
-             cluster with the same strategy, and convert with `quorate export` and `import`",
-            escaped(&key)
-        );
-        progress.add(1, Some(progress.keys as f64 / all));
-        Ok(())
-    })
-}
-
-fn prepare(session: &Arc<Session>, archive: &Archive) -> anyhow::Result<()> {
-    let mut target = Description::of(session)?.schema;
-    let missing = target.adopt(&archive.manifest.schema, &archive.manifest.source.prefix)?;
-    check(archive, &target)?;
-    for keyspace in missing {
-        let created = session.runtime.block_on(session.client.create_keyspace(&keyspace));
-        created.with_context(|| format!("cannot create the keyspace `{}`", keyspace.name))?;
-        say(format!("created the keyspace `{}`", keyspace.name));
+fn restore(session: &Arc<Session>, archive: &Archive, args: &Args) -> anyhow::Result<ExitCode> {
+    let prepared = checks::plan(session, archive, args).and_then(|plan| {
+        let restorer = Restorer::new(session, &plan, &archive.manifest.source.prefix, args)?;
+        Ok((plan, Arc::new(restorer)))
+    });
+    let (plan, restorer) = prepared.context("nothing was restored")?;
+    warn_of_fencing(&args.bump, &plan.needed);
+    create(session, &plan.missing, args.dry_run)?;
+    let tally = write(session, archive, args, &restorer);
+    let mut tally = tally.context("the restore is incomplete (it can be repeated)")?;
+    if !args.dry_run {
+        tally.bumped = session.runtime.block_on(apply_bump(&args.bump, &session.client))?;
     }
-    let scan = Scan::new(archive.manifest.source.prefix.clone(), 1, Detail::Records);
-    session.pages((Bytes::new(), scan), 1, |page| {
-        if !page.entries.is_empty() {
-            say("the cluster already has data: writes and deletes since the backup stay in effect");
-        }
-        Ok(())
-    })
+    tally.report()
 }
 
-fn write(session: &Arc<Session>, archive: &Archive) -> anyhow::Result<()> {
-    let (mut progress, all) = (Progress::new("restored"), archive.keys() as f64);
-    let mut writer = Writer::new(&session.runtime);
+/// Passes all records to `each`, and shows the progress.
+fn read(
+    archive: &Archive,
+    verb: &'static str,
+    mut each: impl FnMut(Bytes, Record) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let (mut progress, all) = (Progress::new(verb), archive.keys() as f64);
     archive.read(|key, record| {
         progress.add(1, Some(progress.keys as f64 / all));
-        let options = session.options_for(archive.manifest.schema.is_linearizable(&key));
-        let (bytes, session) = (record.bytes().len(), Arc::clone(session));
-        writer.push(key.clone(), bytes, Box::pin(restore(session, key, record, options)))
-    })?;
-    writer.finish()
+        each(key, record)
+    })
 }
 
-async fn restore(
-    session: Arc<Session>,
-    key: Bytes,
-    record: Record,
-    options: CallOptions,
-) -> anyhow::Result<()> {
-    let mut retries = session.retries();
-    while let Err(failure) = session.client.restore(key.clone(), record.clone(), &options).await {
-        retries.after(failure).await.with_context(|| format!("key `{}`", escaped(&key)))?;
+fn create(session: &Session, missing: &[Keyspace], dry_run: bool) -> anyhow::Result<()> {
+    for keyspace @ Keyspace { name, .. } in missing {
+        if dry_run {
+            say(format!("would create the keyspace `{name}`"));
+            continue;
+        }
+        let created = session.runtime.block_on(session.client.create_keyspace(keyspace));
+        created
+            .with_context(|| format!("no key was restored: cannot create the keyspace `{name}`"))?;
+        say(format!("created the keyspace `{name}`"));
     }
     Ok(())
+}
+
+fn write(
+    session: &Session,
+    archive: &Archive,
+    args: &Args,
+    restorer: &Arc<Restorer>,
+) -> anyhow::Result<Tally> {
+    let mut tally = Tally::new(args.dry_run, args.transfer.access.json);
+    let mut writer = Writer::new(&session.runtime);
+    // A slow reader of the output must not hold up the runtime, so this thread counts and prints.
+    let (sender, outcomes) = std::sync::mpsc::channel();
+    let queued = read(archive, "processed", |key, record| {
+        if !args.selection.has(&key) {
+            tally.skipped += 1;
+            return Ok(());
+        }
+        let (restorer, sender) = (Arc::clone(restorer), sender.clone());
+        let (name, bytes) = (key.clone(), record.bytes().len());
+        let restored = async move {
+            let outcome = restorer.restore(&key, &record).await;
+            let outcome = outcome.with_context(|| format!("key `{}`", escaped(&key)))?;
+            Ok(sender.send((key, outcome))?)
+        };
+        writer.push(name, bytes, Box::pin(restored))?;
+        outcomes.try_iter().try_for_each(|(key, outcome)| tally.add(&key, outcome))
+    });
+    let written = queued.and_then(|()| writer.finish());
+    outcomes.try_iter().try_for_each(|(key, outcome)| tally.add(&key, outcome))?;
+    written.map(|()| tally)
 }

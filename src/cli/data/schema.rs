@@ -5,9 +5,11 @@ use anyhow::{Context, anyhow};
 use quorate_api::Failure;
 use quorate_api::cluster::SCANS;
 use quorate_api::keyspace::Keyspace;
+use quorate_strategies::conflict::Resolver;
 use quorate_strategies::{Choice, Conflict};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
+use std::sync::Arc;
 
 /// The part of a cluster's settings that belongs to its data.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -36,14 +38,12 @@ impl Schema {
         }
     }
 
-    /// Adds the keyspaces that keys with this prefix need from a backup, and returns them. Existing
-    /// ones stay as they are, since a cluster of another size may need other levels.
-    pub fn adopt(&mut self, backup: &Schema, prefix: &str) -> anyhow::Result<Vec<Keyspace>> {
+    /// Adds those of a backup's keyspaces that it lacks, and returns them. Existing ones stay as
+    /// they are, since a cluster of another size may need other levels.
+    pub fn adopt(&mut self, needed: &[Keyspace]) -> anyhow::Result<Vec<Keyspace>> {
         let before = self.keyspaces.len();
-        for keyspace in &backup.keyspaces {
-            let is_needed =
-                keyspace.prefix.starts_with(prefix) || keyspace.matches(prefix.as_bytes());
-            if is_needed && self.keyspaces.iter().all(|it| it.prefix != keyspace.prefix) {
+        for keyspace in needed {
+            if self.keyspaces.iter().all(|it| it.prefix != keyspace.prefix) {
                 keyspace.exists_in(&self.keyspaces).map_err(|why| anyhow!(why))?;
                 self.keyspaces.push(keyspace.clone());
             }
@@ -84,52 +84,57 @@ impl Description {
         }
     }
 
-    pub fn kinds(self) -> anyhow::Result<Kinds> {
+    /// The strategy of keys outside all keyspaces.
+    pub fn default_conflict(&self) -> anyhow::Result<Choice<Conflict>> {
         let conflict = serde_json::from_str(&self.conflict);
-        let conflict = conflict.context("this program lacks the cluster's conflict strategy")?;
-        let default = Kind::of(&conflict);
+        conflict.context("this program lacks the cluster's conflict strategy")
+    }
+
+    pub fn kinds(&self) -> Kinds {
+        let default = self.default_conflict().ok();
+        let of = |conflict: Option<&Choice<Conflict>>| {
+            conflict
+                .or(default.as_ref())
+                .map_or(Kind::Unknown, |it| Kind::Merged(it.build().into()))
+        };
         let kind = |keyspace: &Keyspace| match keyspace.linearizable {
             true => Kind::Linearizable,
-            false => keyspace.conflict.as_ref().map_or(default, Kind::of),
+            false => of(keyspace.conflict.as_ref()),
         };
-        let prefixes = self.schema.keyspaces.iter().map(|it| (it.prefix.clone(), kind(it)));
-        Ok(Kinds { default, prefixes: prefixes.collect() })
+        let keyspaces = self.schema.keyspaces.iter().map(|it| (it.clone(), kind(it)));
+        Kinds { default: of(None), keyspaces: keyspaces.collect() }
     }
 }
 
-/// How a key is set to a given value.
-#[derive(Clone, Copy, PartialEq, Eq)]
+/// How the writes of a key replace each other.
+#[derive(Clone)]
 pub enum Kind {
     Linearizable,
-    /// Any put replaces the value.
-    Register,
-    /// A put replaces only what its context covers.
-    Concurrent,
-    Counter,
-    /// A put adds its elements.
-    Set,
-}
-
-impl Kind {
-    fn of(conflict: &Choice<Conflict>) -> Kind {
-        match conflict.build() {
-            resolver if resolver.is_counter() => Kind::Counter,
-            resolver if resolver.is_set() => Kind::Set,
-            resolver if resolver.keeps_concurrent() => Kind::Concurrent,
-            _ => Kind::Register,
-        }
-    }
+    Merged(Arc<dyn Resolver>),
+    /// By a strategy that this program lacks.
+    Unknown,
 }
 
 pub struct Kinds {
     default: Kind,
-    prefixes: Vec<(String, Kind)>,
+    keyspaces: Vec<(Keyspace, Kind)>,
 }
 
 impl Kinds {
-    pub fn of(&self, key: &[u8]) -> Kind {
-        let matching =
-            self.prefixes.iter().filter(|(prefix, _)| key.starts_with(prefix.as_bytes()));
-        matching.max_by_key(|(prefix, _)| prefix.len()).map_or(self.default, |(_, kind)| *kind)
+    fn find(&self, key: &[u8]) -> Option<&(Keyspace, Kind)> {
+        self.keyspaces.iter().filter(|it| it.0.matches(key)).max_by_key(|it| it.0.prefix.len())
+    }
+
+    pub fn of(&self, key: &[u8]) -> &Kind {
+        self.find(key).map_or(&self.default, |(_, kind)| kind)
+    }
+
+    pub fn keyspace(&self, key: &[u8]) -> Option<&Keyspace> {
+        self.find(key).map(|(keyspace, _)| keyspace)
+    }
+
+    /// Whether a put without a TTL gets one.
+    pub fn has_default_ttl(&self, key: &[u8]) -> bool {
+        self.keyspace(key).is_some_and(|it| it.ttl_ms.is_some())
     }
 }

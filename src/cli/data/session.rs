@@ -43,6 +43,14 @@ impl TransferArgs {
         self,
         work: impl FnOnce(&Arc<Session>) -> anyhow::Result<()> + Send + 'static,
     ) -> anyhow::Result<ExitCode> {
+        self.run_for_code(|session| work(session).map(|()| ExitCode::SUCCESS))
+    }
+
+    /// The same for work that has an exit code of its own.
+    pub fn run_for_code(
+        self,
+        work: impl FnOnce(&Arc<Session>) -> anyhow::Result<ExitCode> + Send + 'static,
+    ) -> anyhow::Result<ExitCode> {
         if self.access.local_dc.is_some() && self.level == Level::Quorum {
             crate::cli::say("note: `quorum` spans all data centres; see `--level local_quorum`");
         }
@@ -54,7 +62,7 @@ impl TransferArgs {
             let session = Arc::new(Session { client, runtime, options, patience });
             tokio::task::spawn_blocking(move || work(&session)).await
         })??;
-        let Err(error) = result else { return Ok(ExitCode::SUCCESS) };
+        let Err(error) = result else { return result };
         if matches!(error.downcast_ref::<Failure>(), None | Some(Failure::Invalid(_))) {
             return Err(error);
         }

@@ -1,0 +1,218 @@
+//! Restores one key: reads it, decides what to write, and says what comes of that.
+//!
+//! A dry run makes the same decisions, and leaves out the writes.
+
+use super::Args;
+use super::checks::Plan;
+use super::tally::Outcome;
+use crate::cli::data::key::{Key, fresh_stamp};
+use crate::cli::data::schema::{Kind, Kinds};
+use crate::cli::data::session::{PAGE_KEYS, Session, now_ms};
+use bytes::Bytes;
+use quorate_api::Failure;
+use quorate_api::keyspace::Keyspace;
+use quorate_api::scan::{Detail, Scan};
+use quorate_config::RECORD_BYTES;
+use quorate_strategies::conflict::{Record, Resolver, Shown, roll_back, shows_the_same};
+use std::collections::HashSet;
+use std::sync::Arc;
+
+pub struct Restorer {
+    session: Arc<Session>,
+    kinds: Kinds,
+    overwrite: bool,
+    dry_run: bool,
+    /// Whether the cluster has no record under the backup's prefix, so no key needs a read.
+    is_empty: bool,
+    /// The keyspaces that this restore creates. They have no records either.
+    created: Vec<Keyspace>,
+    /// For a dry run of a merge: the deleted linearizable keys, which a get cannot tell from new
+    /// ones.
+    deleted: HashSet<Bytes>,
+}
+
+impl Restorer {
+    /// `prefix` is that of the backup.
+    pub fn new(
+        session: &Arc<Session>,
+        plan: &Plan,
+        prefix: &str,
+        args: &Args,
+    ) -> anyhow::Result<Restorer> {
+        let records = |prefix: &str| {
+            (Bytes::new(), Scan::new(prefix.to_string(), PAGE_KEYS, Detail::Records))
+        };
+        // Finding a few keys is cheaper than a scan that filters all others out.
+        let mut is_empty = args.selection.is_all() && !args.overwrite;
+        if is_empty {
+            session.pages(records(prefix), 1, |page| {
+                is_empty &= page.entries.is_empty();
+                Ok(())
+            })?;
+        }
+        let mut deleted = HashSet::new();
+        let needs_deleted = args.dry_run && !args.overwrite && !is_empty;
+        for keyspace in plan.needed.iter().filter(|it| it.linearizable && needs_deleted) {
+            session.pages(records(&keyspace.prefix), u64::MAX, |page| {
+                let has_ended = |it: &Record| it.ends_at_ms().is_some_and(|ms| ms <= now_ms());
+                let ended =
+                    page.entries.iter().filter(|it| it.record.as_ref().is_some_and(has_ended));
+                deleted.extend(ended.map(|it| Bytes::copy_from_slice(&it.key)));
+                Ok(())
+            })?;
+        }
+        Ok(Restorer {
+            session: Arc::clone(session),
+            kinds: plan.target.kinds(),
+            overwrite: args.overwrite,
+            dry_run: args.dry_run,
+            is_empty,
+            created: plan.missing.clone(),
+            deleted,
+        })
+    }
+
+    pub async fn restore(&self, name: &Bytes, backup: &Record) -> Result<Outcome, Failure> {
+        let kind = self.kinds.of(name);
+        let key = match kind {
+            Kind::Linearizable => Key::linearizable(&self.session, name),
+            Kind::Merged(_) | Kind::Unknown => Key::merged(&self.session, name),
+        };
+        if self.is_empty || self.kinds.keyspace(name).is_some_and(|it| self.created.contains(it)) {
+            self.write(&key, backup).await?;
+            let has_value = backup.ends_at_ms().is_none_or(|ms| ms > now_ms());
+            return Ok(if has_value { Outcome::Written } else { Outcome::Unchanged });
+        }
+        match kind {
+            Kind::Merged(resolver) if self.overwrite => {
+                self.roll_back(&key, &**resolver, backup).await
+            }
+            Kind::Merged(resolver) => self.merge(&key, &**resolver, backup).await,
+            Kind::Linearizable if self.overwrite => self.assign(&key, name, backup).await,
+            Kind::Linearizable => self.fill(&key, name, backup).await,
+            Kind::Unknown => {
+                let before = key.get().await?.values;
+                self.write(&key, backup).await?;
+                let after = key.get().await?.values;
+                Ok(compare(&before, &after, &live_values(backup)))
+            }
+        }
+    }
+
+    async fn write(&self, key: &Key<'_>, record: &Record) -> Result<(), Failure> {
+        if self.dry_run { Ok(()) } else { key.merge(record).await.map(drop) }
+    }
+
+    async fn merge(
+        &self,
+        key: &Key<'_>,
+        resolver: &dyn Resolver,
+        backup: &Record,
+    ) -> Result<Outcome, Failure> {
+        let (read, now_ms) = (key.get().await?, now_ms());
+        let wanted = resolver.answer(backup, now_ms);
+        if read == wanted && !read.context.is_empty() {
+            return Ok(Outcome::Unchanged);
+        }
+        let Some(current) = key.record(&read).await? else {
+            self.write(key, backup).await?;
+            return Ok(compare(&[], &wanted.values, &wanted.values));
+        };
+        let merged = resolver.merge(&current, backup);
+        if let Some(outcome) = too_large(&merged) {
+            return Ok(outcome);
+        }
+        if merged != current {
+            self.write(key, backup).await?;
+        }
+        let [before, after] = [current, merged].map(|it| resolver.answer(&it, now_ms).values);
+        Ok(compare(&before, &after, &wanted.values))
+    }
+
+    async fn roll_back(
+        &self,
+        key: &Key<'_>,
+        resolver: &dyn Resolver,
+        backup: &Record,
+    ) -> Result<Outcome, Failure> {
+        // An increment that the rollback has not seen would count on top of the old total.
+        let read =
+            if resolver.is_counter() { key.get_from_all().await? } else { key.get().await? };
+        let wanted = resolver.answer(backup, now_ms()).values;
+        if shows_the_same(&read.values, &wanted) {
+            return Ok(Outcome::Unchanged);
+        }
+        let current = key.record(&read).await?;
+        let rollback = roll_back(resolver, backup, current.as_ref(), fresh_stamp());
+        if let Some(record) = &rollback.record {
+            let merged = current.map_or_else(|| record.clone(), |it| resolver.merge(&it, record));
+            if let Some(outcome) = too_large(&merged) {
+                return Ok(outcome);
+            }
+            self.write(key, record).await?;
+        }
+        Ok(match (rollback.impossible, rollback.record) {
+            (Some(why), _) => Outcome::Impossible(why.to_string()),
+            (None, Some(_)) => changed_to(&wanted),
+            (None, None) => Outcome::Unchanged,
+        })
+    }
+
+    /// A linearizable key takes a record only if it was never written.
+    async fn fill(&self, key: &Key<'_>, name: &Bytes, backup: &Record) -> Result<Outcome, Failure> {
+        let (before, wanted) = (key.get().await?.values, live_values(backup));
+        if !before.is_empty() {
+            return Ok(compare(&before, &before, &wanted));
+        }
+        let is_taken = match self.dry_run {
+            true => !self.deleted.contains(name),
+            false => {
+                let version = key.merge(backup).await?;
+                backup.first().is_some_and(|it| version == it.version)
+            }
+        };
+        Ok(compare(&before, if is_taken { &wanted } else { &before }, &wanted))
+    }
+
+    /// The value gets a new version, so no condition that a client holds from before is met again.
+    async fn assign(
+        &self,
+        key: &Key<'_>,
+        name: &Bytes,
+        backup: &Record,
+    ) -> Result<Outcome, Failure> {
+        let (before, wanted) = (key.get().await?.values, live_values(backup));
+        if shows_the_same(&before, &wanted) {
+            return Ok(Outcome::Unchanged);
+        }
+        if !self.dry_run {
+            let payload = wanted.first().map(|it| &it.payload);
+            key.assign(payload, self.kinds.has_default_ttl(name)).await?;
+        }
+        Ok(changed_to(&wanted))
+    }
+}
+
+fn live_values(record: &Record) -> Vec<Shown> {
+    let now_ms = now_ms();
+    record.siblings().filter_map(|sibling| record.show(sibling, now_ms)).collect()
+}
+
+fn too_large(record: &Record) -> Option<Outcome> {
+    let bytes = record.bytes().len();
+    let why = || format!("its record would have {bytes} bytes; allowed: {RECORD_BYTES}");
+    (bytes > RECORD_BYTES).then(|| Outcome::Impossible(why()))
+}
+
+fn changed_to(wanted: &[Shown]) -> Outcome {
+    if wanted.is_empty() { Outcome::Deleted } else { Outcome::Written }
+}
+
+fn compare(before: &[Shown], after: &[Shown], wanted: &[Shown]) -> Outcome {
+    match (shows_the_same(after, wanted), shows_the_same(after, before)) {
+        (true, true) => Outcome::Unchanged,
+        (true, false) => changed_to(wanted),
+        (false, true) => Outcome::Superseded,
+        (false, false) => Outcome::Merged,
+    }
+}
