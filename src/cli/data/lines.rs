@@ -9,6 +9,7 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 use std::fmt::Display;
+use std::str::FromStr;
 
 /// A key with its value, or with its siblings.
 #[derive(Debug, PartialEq)]
@@ -97,14 +98,14 @@ impl Fields<'_> {
             _ => (either("value", self.value, self.value_base64)?, ""),
         };
         let content_type = either("content_type", self.content_type, self.content_type_base64)?;
-        let flags = typed("flags", self.flags, "a whole number from 0 to 4294967295")?;
+        let flags = whole("flags", self.flags, "a whole number from 0 to 4294967295")?;
         let time = "a whole number of milliseconds since 1970";
         Ok(Payload {
             value: value
                 .context("found no value; allowed: `value`, `value_base64` or `siblings`")?,
             content_type: content_type.unwrap_or_else(|| implied_type.into()),
             flags: flags.unwrap_or(0),
-            expires_at_ms: typed("expires_at_ms", self.expires_at_ms, time)?,
+            expires_at_ms: whole("expires_at_ms", self.expires_at_ms, time)?,
         })
     }
 }
@@ -114,9 +115,24 @@ fn typed<'a, T: Deserialize<'a>>(
     field: Option<&'a RawValue>,
     allowed: &str,
 ) -> anyhow::Result<Option<T>> {
+    field.map(|it| serde_json::from_str(it.get()).map_err(|_| wrong(name, it, allowed))).transpose()
+}
+
+/// Also takes `7.0` and `"7"`, as data frames and databases write whole numbers.
+fn whole<T: FromStr>(
+    name: &str,
+    field: Option<&RawValue>,
+    allowed: &str,
+) -> anyhow::Result<Option<T>> {
     let Some(field) = field else { return Ok(None) };
-    let parsed = serde_json::from_str(field.get());
-    parsed.map(Some).map_err(|_| anyhow!("`{name}` is {}; allowed: {allowed}", excerpt(field)))
+    let text = field.get().trim_matches('"');
+    let point = text.split_once('.').filter(|(_, places)| places.bytes().all(|it| it == b'0'));
+    let digits = point.map_or(text, |(digits, _)| digits);
+    digits.parse().map(Some).map_err(|_| wrong(name, field, allowed))
+}
+
+fn wrong(name: impl Display, field: &RawValue, allowed: &str) -> anyhow::Error {
+    anyhow!("`{name}` is {}; allowed: {allowed}", excerpt(field))
 }
 
 fn excerpt(field: &RawValue) -> String {
@@ -187,13 +203,20 @@ mod tests {
     }
 
     #[test]
+    fn a_whole_number_may_have_a_point_or_quotes() {
+        let line = br#"{"key":"k","value":"v","flags":"7","expires_at_ms":4000000000001.0}"#;
+        let payload = parse(line).unwrap().values.remove(0);
+        assert_eq!((payload.flags, payload.expires_at_ms), (7, Some(4_000_000_000_001)));
+    }
+
+    #[test]
     fn an_error_of_a_type_names_the_field_and_what_it_holds() {
         for (fields, said) in [
             (r#""key":7,"value":"v""#, "`key` is 7; allowed: a string"),
             (r#""key":"k","value":"\ud800""#, r#"`value` is "\ud800"; allowed: a string"#),
             (r#""key":"k","value_base64":[1]"#, "`value_base64` is [1]; allowed: a string"),
             (r#""key":"k","value":"v","flags":-1"#, "`flags` is -1; allowed: a whole number"),
-            (r#""key":"k","value":1,"expires_at_ms":"2030""#, r#"`expires_at_ms` is "2030";"#),
+            (r#""key":"k","value":1,"expires_at_ms":"noon""#, r#"`expires_at_ms` is "noon";"#),
             (r#""key":"k","siblings":{}"#, "`siblings` is {}; allowed: an array"),
             (r#""key":"k","siblings":["a"]"#, r#"sibling 1: found "a"; allowed: an object"#),
             (r#""key":"k","siblings":[{"value":1},{"flags":1.5}]"#, "sibling 2: `flags` is 1.5"),
