@@ -22,11 +22,15 @@ pub const CLUSTER_STATE: &str = "cluster_state";
 /// Scans, and the restoring of records.
 pub const SCANS: &str = "scans";
 
+/// Scans that report what they cannot read, instead of failing.
+pub const PARTIAL_SCANS: &str = "partial_scans";
+
 /// Replicas per data centre, their consistency levels, and changes of the replication factor.
 pub const REPLICATION: &str = "replication";
 
 /// The features of this release. A name is never removed.
-pub const FEATURES: &[&str] = &[ATOMICS, CLUSTER_STATE, KEYSPACES, REPLICATION, SCANS];
+pub const FEATURES: &[&str] =
+    &[ATOMICS, CLUSTER_STATE, KEYSPACES, PARTIAL_SCANS, REPLICATION, SCANS];
 
 /// Names of features, including those that only later releases know.
 pub type Features = BTreeSet<String>;

@@ -217,6 +217,7 @@ struct Shared {
     budget: Budget,
     /// Set once all members are known to support scans.
     has_scans: tokio::sync::OnceCell<()>,
+    has_partial_scans: tokio::sync::OnceCell<()>,
     has_atomics: tokio::sync::OnceCell<()>,
     /// Cancelled when the last clone is dropped: ends all tasks.
     stop: CancellationToken,
@@ -302,6 +303,7 @@ impl Client {
             routing: ArcSwap::from_pointee(Routing::new(layout, nodes)),
             refusals: Mutex::default(),
             has_scans: Default::default(),
+            has_partial_scans: Default::default(),
             has_atomics: Default::default(),
             locality: Default::default(),
             options,
