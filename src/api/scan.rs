@@ -4,8 +4,11 @@
 //! [`Reply::Read`] whose only value is the packed page, so scans share the
 //! sessions, limits and retries of other reads.
 
+mod gaps;
 mod json;
 mod packing;
+
+pub use gaps::{Gap, GapKind};
 
 use crate::{Failure, Reply};
 use bytes::Bytes;
@@ -28,18 +31,20 @@ pub struct Scan {
     /// The maximum number of entries, from 1 to [`LIMIT_MAX`].
     pub limit: u32,
     pub detail: Detail,
+    /// Go on where the level cannot be met, and report that in [`Page::gaps`].
+    pub partial: bool,
 }
 
 impl Default for Scan {
     fn default() -> Self {
-        Scan { prefix: Bytes::new(), cursor: Bytes::new(), limit: 100, detail: Detail::Values }
+        Scan::new(Bytes::new(), 100, Detail::Values)
     }
 }
 
 impl Scan {
     /// The first page of the keys with this prefix.
     pub fn new(prefix: impl Into<Bytes>, limit: u32, detail: Detail) -> Scan {
-        Scan { prefix: prefix.into(), cursor: Bytes::new(), limit, detail }
+        Scan { prefix: prefix.into(), cursor: Bytes::new(), limit, detail, partial: false }
     }
 
     /// The same scan, continued at a cursor.
@@ -106,11 +111,15 @@ pub struct Page {
     pub entries: Vec<Entry>,
     /// Where to continue, at any node and at any later time. None: the scan has ended.
     pub cursor: Option<Bytes>,
+    /// Where a [partial](Scan::partial) scan has fallen short of its level.
+    pub gaps: Vec<Gap>,
+    /// How many of the entries were read from too few replicas.
+    pub unconfirmed: u32,
 }
 
 impl Page {
     pub fn new(entries: Vec<Entry>, cursor: Option<Bytes>) -> Page {
-        Page { entries, cursor }
+        Page { entries, cursor, ..Page::default() }
     }
 
     /// The page in the reply to a scan.

@@ -3,7 +3,7 @@
 use super::calls::request;
 use super::{CallOptions, Client};
 use bytes::Bytes;
-use quorate_api::cluster::SCANS;
+use quorate_api::cluster::{InactiveFeature, PARTIAL_SCANS, SCANS};
 use quorate_api::scan::{Page, Scan};
 use quorate_api::{Failure, Operation};
 use quorate_strategies::conflict::Record;
@@ -42,6 +42,9 @@ impl Client {
         options: &CallOptions,
     ) -> Result<Page, Failure> {
         self.require_scans().await?;
+        if scan.partial {
+            self.shared.has_partial_scans.get_or_try_init(|| self.require_partial_scans()).await?;
+        }
         let request = request(start, Operation::Scan(Box::new(scan.clone())), options);
         Page::of_reply(self.call(request, options.route).await?)
     }
@@ -64,5 +67,23 @@ impl Client {
     /// Asks the members until it has once found that all of them understand these requests.
     async fn require_scans(&self) -> Result<(), Failure> {
         self.shared.has_scans.get_or_try_init(|| self.require_support(SCANS)).await.copied()
+    }
+
+    /// Only the coordinator must understand a partial scan, so members that are down do not matter.
+    async fn require_partial_scans(&self) -> Result<(), Failure> {
+        let members = self.describe_all().await.nodes;
+        let support = members.iter().filter_map(|(id, answer)| {
+            Some((*id, Some(answer.as_ref().ok()?.hello.features.contains(PARTIAL_SCANS))))
+        });
+        let inactive = InactiveFeature::new(PARTIAL_SCANS, support);
+        if inactive.old.is_empty() {
+            return Ok(());
+        }
+        Err(Failure::Refused {
+            acks: 0,
+            needed: 0,
+            reason: inactive.to_string(),
+            maybe_done: false,
+        })
     }
 }

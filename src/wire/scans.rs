@@ -5,19 +5,25 @@ use crate::{Answer, Codec, Input, Malformed, ScanEntry, ScanReply, ScanRequest};
 use quorate_api::scan::{Detail, Entry, Page, Scan};
 use quorate_api::{Failure, Operation, Request};
 
+/// Set in the byte of the detail. Only nodes with the feature `partial_scans` know it.
+const PARTIAL: u8 = 0x80;
+
 impl Codec for Scan {
     fn put(&self, out: &mut Vec<u8>) {
         self.prefix.put(out);
         self.cursor.put(out);
         self.limit.put(out);
-        out.push(self.detail as u8);
+        out.push(self.detail as u8 | if self.partial { PARTIAL } else { 0 });
     }
 
     fn take(input: &mut Input) -> Result<Self, Malformed> {
         let (prefix, cursor): (bytes::Bytes, bytes::Bytes) = Codec::take(input)?;
-        let (limit, detail): (u32, u8) = Codec::take(input)?;
-        let detail = Detail::from_number(detail).ok_or_else(|| input.unknown("Detail", detail))?;
-        Ok(Scan::new(prefix, limit, detail).at(cursor))
+        let (limit, byte): (u32, u8) = Codec::take(input)?;
+        let detail =
+            Detail::from_number(byte & !PARTIAL).ok_or_else(|| input.unknown("Detail", byte))?;
+        let mut scan = Scan::new(prefix, limit, detail).at(cursor);
+        scan.partial = byte & PARTIAL != 0;
+        Ok(scan)
     }
 }
 

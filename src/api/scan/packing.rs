@@ -5,7 +5,8 @@
 //!   value   bytes │ content type │ version │ flags │ 0, or 1 and the expiry
 //! ```
 //!
-//! Numbers are little-endian, and byte strings follow their 32-bit length.
+//! Numbers are little-endian, and byte strings follow their 32-bit length. A page with gaps has
+//! them in a second value, as JSON.
 
 use super::{Entry, Page};
 use bytes::{Buf, BufMut, Bytes};
@@ -33,7 +34,13 @@ impl Page {
         }
         let content_type = Bytes::from_static(CONTENT_TYPE);
         let payload = Payload { value: Bytes::from(out), content_type, ..Payload::default() };
-        let values = vec![Shown { payload, version: Version::default() }];
+        let gaps = (!self.gaps.is_empty()).then(|| {
+            let json = serde_json::to_vec(&(&self.gaps, self.unconfirmed));
+            let value = json.expect("numbers and strings are valid JSON").into();
+            Payload { value, ..Payload::default() }
+        });
+        let shown = |payload| Shown { payload, version: Version::default() };
+        let values = [payload].into_iter().chain(gaps).map(shown).collect();
         Answer { values, context: self.cursor.clone().unwrap_or_default() }
     }
 
@@ -44,7 +51,12 @@ impl Page {
         while !input.is_empty() {
             entries.push(take_entry(&mut input)?);
         }
-        Some(Page { entries, cursor: Some(answer.context.clone()).filter(|it| !it.is_empty()) })
+        let (gaps, unconfirmed) = match answer.values.get(1) {
+            Some(json) => serde_json::from_slice(&json.payload.value).ok()?,
+            None => Default::default(),
+        };
+        let cursor = Some(answer.context.clone()).filter(|it| !it.is_empty());
+        Some(Page { entries, cursor, gaps, unconfirmed })
     }
 }
 
@@ -79,6 +91,7 @@ fn take_entry(input: &mut Bytes) -> Option<Entry> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::scan::{Gap, GapKind};
 
     #[test]
     fn a_page_survives_packing_and_a_truncated_one_yields_only_whole_entries() {
@@ -94,7 +107,10 @@ mod tests {
         let answer = Answer { values: vec![shown(None), shown(Some(9))], context: "c".into() };
         assert_eq!(Page::unpack(&answer), None);
         let record = Entry::of_record("b".into(), Record::default());
-        let page = Page::new(vec![Entry::new("a".into(), answer), record], Some("next".into()));
+        let mut page = Page::new(vec![Entry::new("a".into(), answer), record], Some("next".into()));
+        assert_eq!(page.pack().values.len(), 1);
+        page.gaps.push(Gap::new(GapKind::Unconfirmed, 7, u64::MAX, "why".into()));
+        page.unconfirmed = 2;
         let mut packed = page.pack();
         assert_eq!(Page::unpack(&packed).as_ref(), Some(&page));
         let mut whole = Vec::new();

@@ -89,8 +89,17 @@ impl Coordinator {
         }
     }
 
+    /// A scan of records copies an expired value, and so needs no write.
+    fn register_read(&mut self, purpose: Purpose) -> Action {
+        let Purpose::Scan { scan, .. } = purpose else { return Action::Get };
+        match self.pending.get_mut(scan) {
+            Some(Pending::Scan(scan)) if scan.copies_records() => Action::Repair,
+            _ => Action::Get,
+        }
+    }
+
     fn prepare(
-        &self,
+        &mut self,
         ctx: &mut StepContext,
         request: ClientRequest,
         purpose: Purpose,
@@ -103,7 +112,7 @@ impl Coordinator {
         );
         if may_be_register && let KeyProtocol::Paxos { .. } = ctx.protocol_of(&request.key) {
             let request = ClientRequest { level: None, ..request };
-            let proposal = Proposal::new(ctx, request, Action::Get, None)?;
+            let proposal = Proposal::new(ctx, request, self.register_read(purpose), None)?;
             return Ok(Pending::Proposal(proposal.gathering(ctx, purpose)));
         }
         let level = self.background_level(purpose).or(request.level);

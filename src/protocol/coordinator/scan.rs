@@ -12,15 +12,20 @@
 //!   it. So each key is read exactly once, with the guarantees of a get at that level.
 //! * A page that has made progress never fails. It ends early, and the next one meets the error.
 //! * Only owners are asked, also if the cluster has sloppy quorums.
+//! * A [`partial`] scan has the same guarantees outside the gaps that it reports.
 
+mod partial;
+mod probe;
 mod round;
 
 use super::gather::Gathered;
 use super::{ClientRequest, FollowUp, conclude, describe};
+use crate::key_protocol::KeyProtocol;
 use crate::step_context::StepContext;
 use crate::wheel::TICK_US;
-use crate::{cursor, storage};
+use crate::{acceptor, cursor, storage};
 use bytes::Bytes;
+use probe::Probe;
 use quorate_api::scan::{self, Detail, Entry, LIMIT_MAX, ListRequest, PAGE_BYTES, Page};
 use quorate_api::{Failure, Level, Message, Refused, Reply, RequestId};
 use quorate_strategies::conflict::{Answer, Record};
@@ -46,11 +51,14 @@ pub(super) struct Scan {
     /// All keys up to this storage key are handled.
     position: Bytes,
     start: Bytes,
-    entries: Vec<Entry>,
-    /// Of the keys and records behind `entries`.
+    /// Without its cursor.
+    page: Page,
+    /// Of the keys and records behind its entries.
     pub bytes: usize,
     effort: Effort,
     phase: Phase,
+    /// Set while the rounds look for the end of damage.
+    probe: Option<Probe>,
     /// When the present round began.
     asked_us: u64,
     /// When to ask more owners, or to end a pause.
@@ -113,10 +121,11 @@ impl Scan {
             deadline_us: ctx.now.mono_us + u64::from(timeout_ms) * 1_000,
             position: start.clone(),
             start,
-            entries: Vec::new(),
+            page: Page::default(),
             bytes: 0,
             effort: Effort { rounds: 0, records: 0, width: 1, factor: 1 },
             phase: Phase::Paused,
+            probe: None,
             asked_us: 0,
             wake_us: 0,
             pause_us: TICK_US,
@@ -128,8 +137,12 @@ impl Scan {
         !matches!(self.phase, Phase::Replied)
     }
 
+    pub fn copies_records(&self) -> bool {
+        self.query.detail == Detail::Records
+    }
+
     fn missing(&self) -> u32 {
-        if self.bytes < PAGE_BYTES { self.query.limit - self.entries.len() as u32 } else { 0 }
+        if self.bytes < PAGE_BYTES { self.query.limit - self.page.entries.len() as u32 } else { 0 }
     }
 
     fn records_to_read(&self) -> u32 {
@@ -139,12 +152,15 @@ impl Scan {
 
     /// Begins a round. Returns when `sweep` must be called.
     pub fn begin(&mut self, ctx: &mut StepContext, id: RequestId) -> u64 {
-        let limit = self.records_to_read();
+        let (after, limit) = match self.probe.as_ref().and_then(Probe::next_token) {
+            Some(token) => (storage::record_key(Token(token), b""), 1),
+            None => (self.position.clone(), self.records_to_read()),
+        };
         let room = (PAGE_BYTES - self.bytes).max(PAGE_BYTES / 16);
         let request = ListRequest {
             id,
             epoch: ctx.routing.epoch(),
-            after: self.position.clone(),
+            after,
             until: storage::all_records().1,
             prefix: self.query.prefix.clone(),
             limit,
@@ -152,11 +168,13 @@ impl Scan {
         };
         self.asked_us = ctx.now.mono_us;
         self.wake_us = self.asked_us + u64::from(ctx.settings.timing.hedge_ms) * 1_000;
-        let round = Round::new(ctx, request, self.level, self.effort.width);
+        let round = Round::new(ctx, request, &self.query, self.level, self.effort.width);
         match round.and_then(|mut round| round.ask(ctx, false).map(|()| round)) {
             Ok(round) => self.phase = Phase::Listing { round, has_hedged: false },
             Err(failure) => self.reply(ctx, Some(failure)),
         }
+        // A partial scan may have found nobody to ask.
+        self.compare_if_complete(ctx);
         self.wake_us.min(self.deadline_us)
     }
 
@@ -165,7 +183,7 @@ impl Scan {
         match message {
             Message::Listed { records, next, .. } => round.listed(from, records, next),
             Message::Refused { reason, .. } => {
-                if round.refused(from) && round.ask(ctx, false).is_err() {
+                if round.refused(from, &reason) && round.ask(ctx, false).is_err() {
                     return self.wait_or_fail(ctx, from, &reason);
                 }
             }
@@ -194,12 +212,18 @@ impl Scan {
         round.shortfall().unwrap_or_default()
     }
 
+    /// An owner may have lost its disk since an older answer: see `read::moments`.
+    fn is_round_fresh(&self, ctx: &StepContext) -> bool {
+        ctx.now.mono_us <= self.asked_us + ctx.attempt_us()
+    }
+
     fn compare_if_complete(&mut self, ctx: &mut StepContext) {
         match std::mem::replace(&mut self.phase, Phase::Paused) {
             Phase::Listing { round, .. } if round.shortfall().is_none() => {
-                // An owner may have lost its disk since an older answer: see `read::moments`.
-                let are_fresh = ctx.now.mono_us <= self.asked_us + ctx.attempt_us();
-                let listing = round.compare(ctx, are_fresh);
+                if self.pass_damage(ctx, &round) {
+                    return;
+                }
+                let listing = round.compare(ctx, self.is_round_fresh(ctx));
                 self.effort.rounds += 1;
                 if listing.is_cut {
                     self.effort.records += self.records_to_read();
@@ -207,10 +231,10 @@ impl Scan {
                     self.effort.width = (8 * self.effort.width).min(ROUND_RANGES);
                 }
                 // Reading more helps only if the filter or tombstones have emptied the listings.
-                let (before, read) = (self.entries.len(), self.records_to_read() as usize);
+                let (before, read) = (self.page.entries.len(), self.records_to_read() as usize);
                 let is_cut = listing.is_cut;
                 self.advance(ctx, listing, None);
-                if is_cut && self.entries.len() < before + read / 2 {
+                if is_cut && self.page.entries.len() < before + read / 2 {
                     self.effort.factor = self.effort.factor.saturating_mul(4);
                 }
             }
@@ -223,6 +247,11 @@ impl Scan {
         let Phase::Gathering { listing, open, failure } = &mut self.phase else { return };
         match result {
             Ok(record) => listing.candidates[index].state = State::Known(record),
+            Err(error @ (Failure::Refused { .. } | Failure::TooFewReplicas { .. }))
+                if self.query.partial =>
+            {
+                listing.settle(index..index + 1, &error);
+            }
             Err(error) => *failure = failure.take().or(Some(error)),
         }
         *open -= 1;
@@ -233,28 +262,49 @@ impl Scan {
 
     /// Goes on with the keys that are known.
     fn stop_waiting(&mut self, ctx: &mut StepContext, timeout: Option<Failure>) {
-        match std::mem::replace(&mut self.phase, Phase::Paused) {
-            Phase::Gathering { listing, failure, .. } => {
-                self.advance(ctx, listing, failure.or(timeout));
+        let mut phase = std::mem::replace(&mut self.phase, Phase::Paused);
+        let failure = match &mut phase {
+            Phase::Gathering { failure, .. } => failure.take().or(timeout),
+            _ => timeout,
+        };
+        let is_stuck = self.query.partial && self.position == self.start;
+        let listing = match (phase, &failure) {
+            (phase, Some(timeout @ Failure::TimedOut { .. })) if is_stuck => {
+                self.settle_for_less(ctx, phase, timeout)
             }
-            _ => self.reply(ctx, timeout),
+            (Phase::Gathering { listing, .. }, _) => Some(listing),
+            _ => None,
+        };
+        match listing {
+            Some(listing) => self.advance(ctx, listing, failure),
+            None => self.reply(ctx, failure),
         }
     }
 
-    /// Adds keys to the page up to the first disputed one, and decides what comes next.
-    fn advance(&mut self, ctx: &mut StepContext, mut listing: Listing, failure: Option<Failure>) {
+    /// Adds keys to the page up to the first disputed one.
+    fn take_known(&mut self, ctx: &StepContext, listing: &mut Listing) -> Result<(), Failure> {
         while self.missing() > 0
-            && let Some(Candidate { place, state: State::Known(record) }) =
-                listing.candidates.pop_front_if(|it| matches!(it.state, State::Known(_)))
+            && let Some(candidate) = listing.candidates.pop_front_if(|it| !it.is_disputed())
         {
-            if let Some(Err(failure)) = record.map(|record| self.add(ctx, &place, record)) {
-                return self.reply(ctx, Some(failure));
+            let Candidate { place, state } = candidate;
+            match state {
+                State::Known(Some(record)) => self.add(ctx, &place, record, true)?,
+                State::Unconfirmed(Some(record)) => self.add(ctx, &place, record, false)?,
+                _ => {}
             }
             self.position = place;
         }
         if listing.candidates.is_empty() {
             self.position = listing.end.clone();
         }
+        Ok(())
+    }
+
+    /// Takes what a listing has decided, and decides what comes next.
+    fn advance(&mut self, ctx: &mut StepContext, mut listing: Listing, failure: Option<Failure>) {
+        let from = self.position.clone();
+        let failure = self.take_known(ctx, &mut listing).err().or(failure);
+        self.pass_gaps(&mut listing, &from);
         let is_spent = self.effort.rounds >= PAGE_ROUNDS || self.effort.records >= PAGE_RECORDS;
         if self.missing() == 0 || failure.is_some() {
             self.reply(ctx, failure);
@@ -276,18 +326,29 @@ impl Scan {
             ..ClientRequest::internal(storage::client_key(&candidate.place))
         };
         let wanted = listing.candidates.iter().enumerate().take(self.missing() as usize);
-        let disputed = wanted.filter(|(_, it)| matches!(it.state, State::Disputed));
+        let disputed = wanted.filter(|(_, it)| it.is_disputed());
         let most = GATHERS.min(ctx.settings.limits.in_flight.div_ceil(4));
         let reads: Vec<_> = disputed.take(most).map(|(index, it)| (index, read(it))).collect();
         self.phase = Phase::Gathering { listing, open: reads.len(), failure: None };
         self.follow_up = Some(FollowUp::Gather(reads));
     }
 
-    fn add(&mut self, ctx: &StepContext, place: &Bytes, record: Record) -> Result<(), Failure> {
+    fn add(
+        &mut self,
+        ctx: &StepContext,
+        place: &Bytes,
+        record: Record,
+        is_confirmed: bool,
+    ) -> Result<(), Failure> {
         let (key, bytes) = (storage::client_key(place), place.len() + record.bytes().len());
         let protocol = ctx.protocol_of(&key);
+        // No majority has replaced such a value by a tombstone.
+        let is_past_lease = !is_confirmed
+            && matches!(protocol, KeyProtocol::Paxos { .. })
+            && ctx.is_past(acceptor::expires_at_ms(&record));
         let entry = match self.query.detail {
             Detail::Records => protocol.backed_up(record).map(|it| Entry::of_record(key, it)),
+            _ if is_past_lease => None,
             detail => match protocol.show(ctx, &record)? {
                 answer if answer.values.is_empty() => None,
                 _ if detail == Detail::Keys => Some(Entry::new(key, Answer::default())),
@@ -295,7 +356,8 @@ impl Scan {
             },
         };
         if let Some(entry) = entry {
-            self.entries.push(entry);
+            self.page.entries.push(entry);
+            self.page.unconfirmed += u32::from(!is_confirmed);
             self.bytes += bytes;
         }
         Ok(())
@@ -303,7 +365,8 @@ impl Scan {
 
     fn reply(&mut self, ctx: &mut StepContext, failure: Option<Failure>) {
         self.phase = Phase::Replied;
-        let page = Page::new(std::mem::take(&mut self.entries), cursor::encode(&self.position));
+        let mut page = std::mem::take(&mut self.page);
+        page.cursor = cursor::encode(&self.position);
         let reply = match failure {
             Some(failure) if self.position == self.start => Reply::Failed(failure),
             _ => Reply::Read(page.pack()),

@@ -1,4 +1,7 @@
 //! A replica lists a range of its records for a client's scan.
+//!
+//! After a read error it tries fewer records. So a listing reaches up to the damage, and is refused
+//! only there. Replicas that are damaged in different places can then stand in for each other.
 
 use super::{Load, Replica, refuse};
 use crate::step_context::StepContext;
@@ -35,6 +38,10 @@ impl Replica {
         result: Result<Vec<(Bytes, Bytes)>, String>,
     ) {
         self.listing_bytes -= request.bytes as usize;
+        if result.is_err() && request.limit > 1 {
+            let fewer = ListRequest { limit: request.limit.div_ceil(4), ..request.clone() };
+            return self.list(ctx, from, Box::new(fewer));
+        }
         // In a later epoch this node may already have removed records that it gave away.
         let mut records = match check(ctx, request).and(result.map_err(Refused::Storage)) {
             Ok(records) => records,

@@ -3,17 +3,22 @@
 //! Each node gets one request for all ranges, however many it owns. The listings are complete up
 //! to the earliest position at which one was cut, and are compared up to there.
 
+use crate::coordinator::describe;
+use crate::key_protocol::KeyProtocol;
 use crate::quorum::Quorum;
 use crate::routing::{Owners, Set};
 use crate::step_context::StepContext;
-use crate::storage;
+use crate::{acceptor, storage};
 use bytes::Bytes;
-use quorate_api::scan::ListRequest;
-use quorate_api::{Failure, Level, Message};
+use quorate_api::scan::{Detail, Gap, GapKind, ListRequest, Scan};
+use quorate_api::{Failure, Level, Message, Refused};
 use quorate_strategies::conflict::Record;
 use quorate_strategies::partitioning::TokenRange;
 use quorate_strategies::{NodeId, Token};
 use std::collections::{BTreeMap, VecDeque};
+
+/// After so many keys that lack a quorum because of damage, the damaged owners are asked again.
+const KEYS_BESIDE_DAMAGE: usize = 64;
 
 /// A key that some owner has listed.
 pub struct Candidate {
@@ -22,16 +27,27 @@ pub struct Candidate {
     pub state: State,
 }
 
+impl Candidate {
+    pub fn is_disputed(&self) -> bool {
+        matches!(self.state, State::Disputed(_))
+    }
+}
+
 pub enum State {
-    /// The listings do not decide it, so it needs a read of its own.
-    Disputed,
+    /// The listings do not decide it, so it needs a read of its own. A partial scan keeps the
+    /// merged copies, in case that fails.
+    Disputed(Option<Record>),
     Known(Option<Record>),
+    /// The merged copies of too few owners.
+    Unconfirmed(Option<Record>),
 }
 
 /// Tokens with the same owners.
 struct Span {
     end: Token,
     owners: Owners,
+    /// That of the level. Linearizable keys may need more.
+    level: Quorum,
     quorum: Quorum,
 }
 
@@ -39,7 +55,11 @@ struct Span {
 enum Source {
     Silent,
     Answered,
-    Refused,
+    /// It has refused for a reason that will soon pass.
+    Busy,
+    /// It does not have its data yet.
+    Empty,
+    Damaged,
 }
 
 pub struct Round {
@@ -48,6 +68,9 @@ pub struct Round {
     /// Ascending, and never empty.
     spans: Vec<Span>,
     sources: BTreeMap<NodeId, Source>,
+    refusals: BTreeMap<NodeId, String>,
+    is_partial: bool,
+    copies_records: bool,
     /// Storage key, record, and the node that listed it.
     copies: Vec<(Bytes, Bytes, NodeId)>,
     /// The earliest position at which a listing was cut.
@@ -61,6 +84,8 @@ pub struct Listing {
     pub end: Bytes,
     /// Whether the limits ended it before the end of its ranges.
     pub is_cut: bool,
+    /// They may reach beyond `end`.
+    pub gaps: Vec<Gap>,
 }
 
 impl Round {
@@ -68,6 +93,7 @@ impl Round {
     pub fn new(
         ctx: &StepContext,
         request: ListRequest,
+        query: &Scan,
         level: Level,
         width: usize,
     ) -> Result<Round, Failure> {
@@ -75,13 +101,23 @@ impl Round {
         let mut spans = Vec::new();
         for (end, owners) in ctx.routing.spans(storage::token(&request.after)).take(width) {
             let owners = ctx.located(owners);
-            let mut quorum = Quorum::new(level, &owners)?;
+            let level = Quorum::new(level, &owners)?;
+            let mut quorum = level;
             if needs_majority {
                 quorum = quorum.and(Quorum::new(Level::Quorum, &owners)?);
             }
-            spans.push(Span { end, owners, quorum });
+            spans.push(Span { end, owners, level, quorum });
         }
-        Ok(Round { request, spans, sources: BTreeMap::new(), copies: Vec::new(), cut: None })
+        Ok(Round {
+            request,
+            spans,
+            sources: BTreeMap::new(),
+            refusals: BTreeMap::new(),
+            is_partial: query.partial,
+            copies_records: query.detail == Detail::Records,
+            copies: Vec::new(),
+            cut: None,
+        })
     }
 
     fn end(&self) -> Bytes {
@@ -95,6 +131,19 @@ impl Round {
         found.map(Set::one).fold(Set::default(), Set::union)
     }
 
+    fn has(&self, span: &Span, source: Source) -> bool {
+        !self.those(&span.owners, source).is_empty()
+    }
+
+    /// Whether a range may do without its quorum. A damaged node refuses the whole round, but may
+    /// be able to list its later ranges.
+    fn may_fall_short(&self, index: usize) -> bool {
+        let span = &self.spans[index];
+        self.is_partial
+            && !self.has(span, Source::Busy)
+            && (index == 0 || !self.has(span, Source::Damaged))
+    }
+
     /// Asks further live owners: as many as the quorums need, or all. The round is shortened to end
     /// before a range that has too few.
     ///
@@ -106,21 +155,26 @@ impl Round {
             let Span { owners, quorum, .. } = &self.spans[index];
             let mut asked =
                 self.those(owners, Source::Silent).union(self.those(owners, Source::Answered));
-            let willing = ctx.membership.alive(owners).minus(self.those(owners, Source::Refused));
-            match quorum.require(asked.union(willing)) {
-                Ok(()) => {}
+            let mut willing = ctx.membership.alive(owners);
+            for refused in [Source::Busy, Source::Empty, Source::Damaged] {
+                willing = willing.minus(self.those(owners, refused));
+            }
+            let is_short = match quorum.require(asked.union(willing)) {
+                Ok(()) => false,
+                Err(_) if self.may_fall_short(index) => true,
                 Err(failure) if index == 0 => return Err(failure),
                 Err(_) => {
                     self.spans.truncate(index);
                     break;
                 }
-            }
+            };
+            let worth_asking = |asked| match is_short {
+                true => willing.minus(asked),
+                false => quorum.worth_asking(owners, willing.minus(asked), asked),
+            };
             while (asks_all || !quorum.is_met(asked))
-                && let Some(position) = ctx.membership.first_choice(
-                    owners,
-                    quorum.worth_asking(owners, willing.minus(asked), asked),
-                    ctx.now.mono_us,
-                )
+                && let Some(position) =
+                    ctx.membership.first_choice(owners, worth_asking(asked), ctx.now.mono_us)
             {
                 asked.insert(position);
                 self.sources.insert(owners.at(position), Source::Silent);
@@ -151,8 +205,17 @@ impl Round {
     }
 
     /// Returns false if no answer of this node was awaited.
-    pub fn refused(&mut self, from: NodeId) -> bool {
-        self.heard(from, Source::Refused)
+    pub fn refused(&mut self, from: NodeId, reason: &Refused) -> bool {
+        let source = match reason {
+            Refused::Storage(_) => Source::Damaged,
+            Refused::Bootstrapping => Source::Empty,
+            _ => Source::Busy,
+        };
+        let was_awaited = self.heard(from, source);
+        if was_awaited {
+            self.refusals.insert(from, describe(from, reason));
+        }
+        was_awaited
     }
 
     pub fn listed(&mut self, from: NodeId, records: Vec<(Bytes, Bytes)>, next: Option<Bytes>) {
@@ -162,41 +225,117 @@ impl Round {
         }
     }
 
-    /// The answers that the first incomplete range has and needs. None: all have a quorum.
+    /// The answers that the first incomplete range has and needs. None: all have a quorum, or in a
+    /// partial scan all that they can get.
     pub fn shortfall(&self) -> Option<(u32, u32)> {
-        self.spans.iter().find_map(|Span { owners, quorum, .. }| {
-            let answered = self.those(owners, Source::Answered);
-            (!quorum.is_met(answered)).then(|| quorum.progress(answered))
+        self.spans.iter().find_map(|span| {
+            let answered = self.those(&span.owners, Source::Answered);
+            let is_complete =
+                span.quorum.is_met(answered) || self.is_partial && !self.has(span, Source::Silent);
+            (!is_complete).then(|| span.quorum.progress(answered))
         })
+    }
+
+    /// The round up to its first range without an answer. None: nothing is left.
+    pub fn answered_part(mut self) -> Option<Round> {
+        let answered = self.spans.iter().take_while(|it| self.has(it, Source::Answered)).count();
+        self.spans.truncate(answered);
+        (answered > 0).then_some(self)
+    }
+
+    /// The end of the first range and the reason, if damage has left it without any answer.
+    pub fn damage(&self) -> Option<(Token, String)> {
+        let span = &self.spans[0];
+        let is_lost = !self.has(span, Source::Answered) && self.has(span, Source::Damaged);
+        is_lost.then(|| (span.end, self.why_short(span)))
+    }
+
+    fn why_short(&self, span: &Span) -> String {
+        let (acks, needed) = span.quorum.progress(self.those(&span.owners, Source::Answered));
+        let refusals = span.owners.as_slice().iter().filter_map(|it| self.refusals.get(it));
+        match refusals.min() {
+            Some(refusal) => refusal.clone(),
+            None if self.has(span, Source::Silent) => {
+                Failure::TimedOut { acks, needed, maybe_done: false }.to_string()
+            }
+            None => Failure::TooFewReplicas { needed, alive: acks }.to_string(),
+        }
+    }
+
+    /// None: the range has its quorum.
+    fn gap_kind(&self, span: &Span) -> Option<GapKind> {
+        match self.those(&span.owners, Source::Answered) {
+            answered if span.quorum.is_met(answered) => None,
+            answered if answered.is_empty() => Some(GapKind::Missing),
+            answered if span.level.is_met(answered) => Some(GapKind::UnconfirmedLinearizable),
+            _ => Some(GapKind::Unconfirmed),
+        }
     }
 
     /// Compares the listings. Unless they `are_fresh`, every key is disputed.
     pub fn compare(mut self, ctx: &StepContext, are_fresh: bool) -> Listing {
         let cut = self.cut.take().filter(|cut| *cut < self.end());
-        let (is_cut, end) = (cut.is_some(), cut.unwrap_or_else(|| self.end()));
+        let (mut is_cut, mut end) = (cut.is_some(), cut.unwrap_or_else(|| self.end()));
         let mut copies = std::mem::take(&mut self.copies);
         copies.retain(|copy| copy.0 <= end);
         // A stable sort merges the sorted runs in linear time.
         copies.sort_by(|left, right| left.0.cmp(&right.0));
         let mut keys = copies.chunk_by_mut(|left, right| left.0 == right.0).peekable();
-        let mut candidates = VecDeque::new();
+        let (mut candidates, mut gaps, mut records) = (VecDeque::new(), Vec::new(), Vec::new());
+        let mut first_token = storage::token(&self.request.after).0;
         for span in &self.spans {
             let answers = self.those(&span.owners, Source::Answered).len();
+            let gap = self.gap_kind(span);
             while let Some(copies) = keys.next_if(|it| storage::token(&it[0].0) <= span.end) {
                 // Other nodes may still hold what they gave away, and have missed its delete.
-                let mut owned = copies.iter_mut().filter(|it| span.owners.position(it.2).is_some());
-                let Some((place, record, _)) = owned.next() else { continue };
-                let (place, record) = (std::mem::take(place), std::mem::take(record));
-                let equal = 1 + owned.filter(|other| other.1 == record).count();
-                let protocol = ctx.keyspaces.protocol_at(&place);
-                let state = match Record::decode(record) {
-                    Ok(it) if !protocol.is_conclusive(ctx, &it) => State::Disputed,
-                    Ok(record) if are_fresh && equal == answers => State::Known(Some(record)),
-                    _ => State::Disputed,
-                };
-                candidates.push_back(Candidate { place, state });
+                let owned = copies.iter_mut().filter(|it| span.owners.position(it.2).is_some());
+                records.extend(owned.map(|it| std::mem::take(&mut it.1)));
+                if !records.is_empty() {
+                    let place = std::mem::take(&mut copies[0].0);
+                    let agree = are_fresh
+                        && records.len() == answers
+                        && records[1..].iter().all(|it| *it == records[0]);
+                    let state = self.judge(ctx, &place, records.drain(..), agree, gap);
+                    candidates.push_back(Candidate { place, state });
+                }
             }
+            gaps.extend(gap.map(|it| Gap::new(it, first_token, span.end.0, self.why_short(span))));
+            first_token = span.end.0.saturating_add(1);
         }
-        Listing { candidates, end, is_cut }
+        let first = &self.spans[0];
+        let is_beside_damage = self.gap_kind(first).is_some() && self.has(first, Source::Damaged);
+        if is_beside_damage && candidates.len() > KEYS_BESIDE_DAMAGE {
+            candidates.truncate(KEYS_BESIDE_DAMAGE);
+            (is_cut, end) = (true, candidates[KEYS_BESIDE_DAMAGE - 1].place.clone());
+        }
+        Listing { candidates, end, is_cut, gaps }
+    }
+
+    /// What the copies of a key say. `agree`: every owner that has answered has listed the same.
+    fn judge(
+        &self,
+        ctx: &StepContext,
+        place: &Bytes,
+        copies: impl Iterator<Item = Bytes>,
+        agree: bool,
+        gap: Option<GapKind>,
+    ) -> State {
+        let protocol = ctx.keyspaces.protocol_at(place);
+        let is_register = matches!(protocol, KeyProtocol::Paxos { .. });
+        let needed = if self.is_partial && !agree { usize::MAX } else { usize::from(agree) };
+        let records = copies.take(needed).filter_map(|it| Record::decode(it).ok());
+        let merged = records.reduce(|held, it| protocol.merge(Some(&held), it));
+        let is_conclusive = |record: &Record| match is_register && self.copies_records {
+            // Whoever restores it can let it expire. Here that would need a write.
+            true => !acceptor::is_copy(record),
+            false => protocol.is_conclusive(ctx, record),
+        };
+        match gap {
+            Some(kind) if is_register || kind != GapKind::UnconfirmedLinearizable => {
+                State::Unconfirmed(merged)
+            }
+            _ if agree && merged.as_ref().is_some_and(is_conclusive) => State::Known(merged),
+            _ => State::Disputed(merged),
+        }
     }
 }

@@ -1,11 +1,12 @@
-//! Checks a page of a scan. It counts as a get of every key between its start and its cursor.
+//! Checks a page of a scan. It counts as a get of every key between its start and its cursor,
+//! apart from the gaps of a partial scan.
 
 use super::{Checker, Invariant, Violation};
 use crate::WALL_START_US;
 use crate::scenario::{ClientRequest, SentRequest};
 use crate::world::World;
 use bytes::Bytes;
-use quorate_api::scan::{Detail, Entry, Page, Scan};
+use quorate_api::scan::{Detail, Entry, GapKind, Page, Scan};
 use quorate_api::{Operation, Reply};
 use quorate_protocol::{cursor, storage};
 use quorate_strategies::conflict::Answer;
@@ -47,6 +48,9 @@ impl Checker {
         };
         let (after, end) = bounds(world, &sent.request.key, scan, &page)
             .ok_or_else(|| wrong("a cursor that does not advance"))?;
+        if !scan.partial && !page.gaps.is_empty() {
+            return Err(wrong("gaps, although it is not partial"));
+        }
         let known = self.keys.keys().chain(self.linearizable.keys());
         let known = known
             .chain(self.sets.keys())
@@ -58,12 +62,19 @@ impl Checker {
             .collect();
         let mut entries = page.entries.iter().take(scan.limit as usize).peekable();
         let mut matched = 0;
-        for key in covered.into_values() {
+        for (place, key) in covered {
             let entry = entries.next_if(|entry| entry.key == key);
             matched += usize::from(entry.is_some());
             let (operation, background) = (Operation::Get, true);
             let request = ClientRequest { key, operation, background, ..sent.request.clone() };
-            self.check_key(world, &SentRequest { request, ..sent.clone() }, scan.detail, entry)?;
+            let (get, token) = (SentRequest { request, ..sent.clone() }, cursor::token(&place).0);
+            let is_in_gap = page.gaps.iter().any(|gap| {
+                (gap.first_token..=gap.last_token).contains(&token)
+                    && (gap.kind != GapKind::UnconfirmedLinearizable || self.is_linearizable(&get))
+            });
+            if !is_in_gap {
+                self.check_key(world, &get, scan.detail, entry)?;
+            }
         }
         match page.entries.get(matched).map(|entry| entry.key.escape_ascii()) {
             Some(key) => Err(wrong(&format!("`{key}` twice, out of order, or outside its page"))),
@@ -79,15 +90,21 @@ impl Checker {
         entry: Option<&Entry>,
     ) -> Result<(), Violation> {
         let is_linearizable = self.is_linearizable(get);
+        let now_ms = (WALL_START_US + world.now_us()) / 1_000;
         let answer = match entry {
             Some(Entry { record: Some(record), .. }) if is_linearizable => {
                 let value = record.first().and_then(|it| record.show(it, 0));
+                // A copy of an expired lease has no effect, and no get could return it.
+                let ends_ms = value.as_ref().and_then(|it| it.payload.expires_at_ms);
+                if ends_ms.is_some_and(|ms| ms <= now_ms) {
+                    return Ok(());
+                }
                 let context = value.as_ref().map(|it| it.version.0.clone()).unwrap_or_default();
                 Answer { values: Vec::from_iter(value), context }
             }
             Some(Entry { record: Some(record), .. }) => {
                 let resolver = self.config.cluster.conflict_of(&get.request.key).build();
-                resolver.answer(record, (WALL_START_US + world.now_us()) / 1_000)
+                resolver.answer(record, now_ms)
             }
             Some(_) if detail == Detail::Keys => return Ok(()),
             Some(entry) => entry.answer.clone(),
