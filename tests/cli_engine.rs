@@ -124,14 +124,34 @@ fn a_damaged_table_is_named_with_its_place() {
     assert!(said.ends_with("quorate: nothing was restored\n") && !target.exists(), "{said}");
     let (code, _, said) = run(&["snapshot", text(&dir), text(&target)]);
     assert!(code == Some(1) && !target.exists(), "what cannot be restored is no backup: {said}");
-    let length = fs::metadata(&table).unwrap().len() as usize;
-    rot(&table, length - 1);
+    let manifest = only(&dir, "manifest");
+    rot(&manifest, 25);
     for arguments in [&["salvage", text(&dir)][..], &["snapshot", text(&dir), text(&target)]] {
         let (code, printed, said) = run(arguments);
         assert_eq!((code, printed.as_str()), (Some(1), ""), "{said}");
-        assert!(said.starts_with(&format!("damage: {}: corrupt", table.display())), "{said}");
+        assert!(said.starts_with(&format!("damage: {}: corrupt", manifest.display())), "{said}");
         assert!(said.contains("quorate: nothing was ") && !target.exists(), "{said}");
     }
+}
+
+#[test]
+fn a_salvage_of_a_table_brings_back_no_overwritten_or_removed_value() {
+    let (data, dir) = node();
+    let engine = open(&dir);
+    engine.flush().unwrap();
+    engine.close().unwrap();
+    let (newer, (_, sound, _)) = (dir.join("000000000002.table"), run(&["dump", text(&dir)]));
+    rot(&newer, fs::metadata(&newer).unwrap().len() as usize - 1);
+    let (code, printed, said) = run(&["salvage", text(data.path())]);
+    assert!(code == Some(0) && printed.ends_with("nothing was lost\n"), "{printed}{said}");
+    assert_eq!(run(&["dump", text(&dir)]).1, sound);
+    rot(&dir.join("000000000003.table"), 3);
+    let (code, printed, said) = run(&["salvage", text(data.path())]);
+    let report = "000000000003.table: kept 0 entries, lost 2, removed 2 older values\n  \
+        lost: keys from \"ada\" up to \"grace\"\nset aside: 000000000003.damaged\n";
+    assert!(code == Some(0) && printed.starts_with(report), "{printed}{said}");
+    assert_eq!(run(&["dump", text(&dir)]).1, "bin\\x00\\xff\tvalue\t6\tfirst\\n\n");
+    assert_eq!(run(&["verify", text(&dir)]).0, Some(0));
 }
 
 #[test]
@@ -168,7 +188,10 @@ fn a_salvage_keeps_what_is_before_a_hole() {
     }
     engine.close().unwrap();
     let (code, printed, _) = run(&["salvage", text(data.path())]);
-    assert_eq!((code, printed.as_str()), (Some(0), "the log has no hole: nothing was changed\n"));
+    assert_eq!(
+        (code, printed.as_str()),
+        (Some(0), "the log has no hole, and no table is damaged: nothing was changed\n")
+    );
     let (_, printed, _) = run(&["stats", text(data.path()), "--json"]);
     let stats: serde_json::Value = serde_json::from_str(&printed).unwrap();
     let segment = &stats["log"]["segments"][0];

@@ -1,4 +1,4 @@
-//! `quorate engine snapshot`, `restore` and `salvage`.
+//! `quorate engine snapshot` and `restore`.
 
 use super::inspect::damage_lines;
 use super::{Place, above, engine_folder, open, surveyed};
@@ -8,7 +8,7 @@ use quorate_engine::inspect::{Inspection, Survey};
 use quorate_engine::{Engine, Lsm, Write};
 use quorate_server::{
     BOOTSTRAPPED, ENGINE, STREAMED, copy_identity, holds_first_format, is_first_format,
-    mark_incomplete, mark_restored,
+    mark_restored,
 };
 use quorate_strategies::compaction::{Job, Picker, View};
 use serde_json::json;
@@ -35,17 +35,8 @@ pub(super) struct Restore {
     place: Place,
 }
 
-/// Truncate a corrupt log at the first gap, and move the rest to *.salvaged files
-///
-/// This node loses the writes after the gap. In a cluster it fetches them from other replicas.
-#[derive(Debug, clap::Args)]
-pub(super) struct Salvage {
-    #[command(flatten)]
-    place: Place,
-}
-
 /// Never compacts, so that the folder changes as little as possible.
-struct NoCompaction;
+pub(super) struct NoCompaction;
 
 impl Picker for NoCompaction {
     fn pick(&self, _: &View<'_>) -> Option<Job> {
@@ -62,7 +53,7 @@ pub(super) fn restore(args: &Restore) -> anyhow::Result<ExitCode> {
 }
 
 /// Reports every damage.
-fn refuse(survey: &Survey, what: &str) -> ExitCode {
+pub(super) fn refuse(survey: &Survey, what: &str) -> ExitCode {
     say(format!("{}quorate: {what}", damage_lines(survey)));
     ExitCode::from(FAILED)
 }
@@ -107,60 +98,7 @@ fn copy(
 
 /// Acknowledged writes and promises may be missing. So a node must read its data from the others
 /// again, before its answers count.
-fn close_as_incomplete(engine: Lsm) -> anyhow::Result<()> {
+pub(super) fn close_as_incomplete(engine: Lsm) -> anyhow::Result<()> {
     engine.commit([BOOTSTRAPPED, STREAMED].map(|key| Write::Remove { key }).into())?;
     Ok(engine.close()?)
-}
-
-pub(super) fn salvage(args: &Salvage) -> anyhow::Result<ExitCode> {
-    let dir = engine_folder(&args.place.dir);
-    let survey = open(&dir)?.stats();
-    let has_hole = survey.log.as_ref().is_some_and(|log| log.has_hole);
-    if survey.damage.len() > usize::from(has_hole) {
-        let what = "nothing was salvaged: salvage repairs only the log, and there is other damage";
-        return Ok(refuse(&survey, what));
-    }
-    if !has_hole {
-        let text = || "the log has no hole: nothing was changed\n".to_string();
-        print_result(args.place.json, || json!({"salvaged": false}), text)?;
-        return Ok(ExitCode::SUCCESS);
-    }
-    let is_old = dir.ends_with(ENGINE) && is_first_format(above(&dir))?;
-    // Once the hole is gone, nothing else would show the loss if this is interrupted.
-    if is_old {
-        mark_restored(above(&dir))?;
-    } else if dir.ends_with(ENGINE) {
-        mark_incomplete(above(&dir))?;
-    }
-    let (engine, replayed) = Lsm::salvage(&LsmConfig::default(), &dir, Box::new(NoCompaction))?;
-    if is_old {
-        engine.close()?
-    } else {
-        close_as_incomplete(engine)?
-    }
-    let mut segments = Vec::new();
-    let mut hole = None;
-    if let Some(salvaged) = replayed.salvaged {
-        segments = salvaged.segments;
-        segments.extend(salvaged.cut.map(|(number, _)| number));
-        segments.sort_unstable();
-        hole = Some(salvaged.hole.to_string());
-    }
-    let aside: Vec<_> = segments.iter().map(|number| format!("{number:012}.salvaged")).collect();
-    let (records, last) = (replayed.records, replayed.last_sequence);
-    let text = || {
-        let aside = if aside.is_empty() { "nothing".to_string() } else { aside.join(", ") };
-        format!("kept {records} records of the log, up to change {last}\nset aside: {aside}\n")
-    };
-    let document = || {
-        json!({
-            "salvaged": true,
-            "hole": hole,
-            "kept_records": records,
-            "last_sequence": last,
-            "set_aside": aside,
-        })
-    };
-    print_result(args.place.json, document, text)?;
-    Ok(ExitCode::SUCCESS)
 }

@@ -3,7 +3,7 @@
 //! ```text
 //!   verify, stats, dump ─► read the files, and change nothing
 //!   snapshot, restore ───► make hard links to the files in another folder
-//!   salvage ─────────────► cuts a damaged log, and keeps what was behind the damage in files
+//!   salvage ─────────────► cuts a damaged log, replaces damaged tables, and sets the rest aside
 //!   migrate ─────────────► upgrades a data folder of an older format
 //! ```
 //!
@@ -23,6 +23,7 @@ mod escape;
 mod inspect;
 mod maintenance;
 mod migrate;
+mod salvage;
 
 use quorate_engine::EngineError;
 use quorate_engine::inspect::{Content, Inspection, Survey};
@@ -49,7 +50,7 @@ enum Command {
     Dump(dump::Args),
     Snapshot(maintenance::Snapshot),
     Restore(maintenance::Restore),
-    Salvage(maintenance::Salvage),
+    Salvage(salvage::Args),
     Migrate(migrate::Args),
 }
 
@@ -60,7 +61,7 @@ pub fn run(args: Args) -> anyhow::Result<ExitCode> {
         Command::Dump(args) => dump::run(&args),
         Command::Snapshot(args) => maintenance::snapshot(&args),
         Command::Restore(args) => maintenance::restore(&args),
-        Command::Salvage(args) => maintenance::salvage(&args),
+        Command::Salvage(args) => salvage::run(&args),
         Command::Migrate(args) => migrate::run(&args),
     }
 }

@@ -28,6 +28,7 @@ use crate::codec::Fields;
 use crate::disk::{Folder, Handle, Mode};
 use bytes::Bytes;
 use quorate_storage::EngineError;
+use std::io::ErrorKind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
@@ -84,20 +85,29 @@ pub struct BlobFile {
 
 impl BlobFile {
     pub fn open(folder: &Folder, number: u64) -> Result<Self, EngineError> {
-        let name = files::blob(number);
-        let path = folder.path_of(&name);
-        let file = folder.open(&name, Mode::Read).map_err(|error| match error {
-            EngineError::Io { source, .. } if source.kind() == std::io::ErrorKind::NotFound => {
-                EngineError::refused(&path, "missing, but a table points into it")
-            }
-            error => error,
+        let file = Self::open_unchecked(folder, number)?.ok_or_else(|| {
+            let path = folder.path_of(&files::blob(number));
+            EngineError::refused(&path, "missing, but a table points into it")
         })?;
-        let bytes = file.bytes()?;
-        let mut found = vec![0; bytes.min(HEADER_BYTES as u64) as usize];
-        file.read(&mut found, 0)?;
-        header::check(&path, "a header", MAGIC, number, &found)?;
-        let folder = folder.clone();
-        Ok(BlobFile { folder, number, file, bytes, obsolete: AtomicBool::new(false) })
+        file.check_header().map(|()| file)
+    }
+
+    /// None: it is missing.
+    pub fn open_unchecked(folder: &Folder, number: u64) -> Result<Option<Self>, EngineError> {
+        let file = match folder.open(&files::blob(number), Mode::Read) {
+            Err(EngineError::Io { source, .. }) if source.kind() == ErrorKind::NotFound => {
+                return Ok(None);
+            }
+            file => file?,
+        };
+        let (folder, bytes) = (folder.clone(), file.bytes()?);
+        Ok(Some(BlobFile { folder, number, file, bytes, obsolete: AtomicBool::new(false) }))
+    }
+
+    pub fn check_header(&self) -> Result<(), EngineError> {
+        let mut found = vec![0; self.bytes.min(HEADER_BYTES as u64) as usize];
+        self.file.read(&mut found, 0)?;
+        header::check(self.file.path(), "a header", MAGIC, self.number, &found)
     }
 
     pub fn number(&self) -> u64 {

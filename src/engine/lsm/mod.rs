@@ -131,7 +131,8 @@ impl Lsm {
 
     /// Opens a folder whose log has a hole, or is missing. Records before the hole are kept; files
     /// `*.salvaged` get the rest. Also returns what was found.
-    /// A damaged table or manifest is refused as by [`open`](Self::open).
+    /// A damaged table or manifest is refused as by [`open`](Self::open); for tables, see
+    /// [`inspect::Inspection::salvage_tables`].
     pub fn salvage(
         config: &LsmConfig,
         dir: &Path,

@@ -48,6 +48,12 @@ impl Footer {
         bytes.try_into().expect("three places, version, checksum and magic are so long")
     }
 
+    /// Whether the checksum is that of this format, whatever the version says.
+    pub fn is_of_this_format(mut bytes: [u8; FOOTER_BYTES], table: u64) -> bool {
+        bytes[SECTIONS_BYTES..SECTIONS_BYTES + 4].copy_from_slice(&FORMAT_VERSION.to_le_bytes());
+        Footer::decode(&bytes, table).is_ok()
+    }
+
     pub fn decode(bytes: &[u8; FOOTER_BYTES], table: u64) -> Result<Self, FooterError> {
         if !bytes.ends_with(MAGIC) {
             let (expected, found) =

@@ -75,6 +75,7 @@ mod spares;
 #[cfg(test)]
 mod tests;
 mod verify;
+mod wreck;
 
 #[doc(hidden)]
 pub use block::{Block, BlockBuilder, BlockCursor};
@@ -95,6 +96,7 @@ pub(crate) use records::RecordCache;
 pub use run::RunCursor;
 pub use spares::{Spares, is_spare};
 pub use verify::{Verified, verify, verify_with};
+pub(crate) use wreck::{Remnant, Wreck};
 
 use xxhash_rust::xxh3::xxh3_64;
 

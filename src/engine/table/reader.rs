@@ -45,6 +45,22 @@ pub(super) struct File {
 }
 
 impl File {
+    pub fn open(folder: &Folder, name: &str, table: u64) -> Result<File, EngineError> {
+        let disk_file = folder.open(name, Mode::Read)?;
+        Ok(File { bytes: disk_file.bytes()?, disk_file, table })
+    }
+
+    pub fn bytes(&self) -> u64 {
+        self.bytes
+    }
+
+    /// Whether a footer of another format is only one of this format with a wrong number.
+    pub fn has_a_damaged_version(&self) -> bool {
+        let mut footer = [0; FOOTER_BYTES];
+        let read = self.disk_file.read(&mut footer, self.bytes.saturating_sub(FOOTER_BYTES as u64));
+        read.is_ok() && Footer::is_of_this_format(footer, self.table)
+    }
+
     pub fn disk_file(&self) -> &Handle {
         &self.disk_file
     }
@@ -53,7 +69,7 @@ impl File {
         EngineError::corrupt(self.disk_file.path(), offset, expected, found)
     }
 
-    fn footer(&self) -> Result<Footer, EngineError> {
+    pub fn footer(&self) -> Result<Footer, EngineError> {
         let Some(offset) = self.bytes.checked_sub(FOOTER_BYTES as u64) else {
             let found = format!("a file of {} bytes", self.bytes);
             return Err(self.corrupt(0, "a table", found));
@@ -88,7 +104,7 @@ impl File {
         move |found| self.corrupt(handle.offset, "a sound section", found)
     }
 
-    fn section(&self, handle: BlockHandle) -> Result<Bytes, EngineError> {
+    pub fn section(&self, handle: BlockHandle) -> Result<Bytes, EngineError> {
         self.check(handle)?;
         let encoded = self.disk_file.read_new(handle.bytes as usize, handle.offset)?;
         let plain =
@@ -123,9 +139,7 @@ impl Table {
         id: u64,
         pin_index: bool,
     ) -> Result<Self, EngineError> {
-        let disk_file = folder.open(name, Mode::Read)?;
-        let bytes = disk_file.bytes()?;
-        let file = File { disk_file, bytes, table: id };
+        let file = File::open(folder, name, id)?;
         let footer = file.footer()?;
         let what = |handle: BlockHandle, expected: &str| {
             file.corrupt(handle.offset, expected, "malformed fields")
@@ -355,6 +369,14 @@ impl Table {
         position: usize,
     ) -> Result<Option<BlockHandle>, EngineError> {
         self.top.handle(position).map_err(self.corruption_at(self.footer.top))
+    }
+
+    /// Where each section but the data blocks begins.
+    #[cfg(test)]
+    pub(crate) fn offsets_of_metadata(&self) -> Vec<u64> {
+        let partitions = (0..).map_while(|at| self.partition_handle(at).ok().flatten());
+        let Footer { top, filter, properties } = self.footer;
+        partitions.chain([top, filter, properties]).map(|it| it.offset).collect()
     }
 
     pub(super) fn pinned(&self, position: usize) -> Option<&Index> {

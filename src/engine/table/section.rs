@@ -121,6 +121,19 @@ pub fn decode_section(table: u64, offset: u64, encoded: &[u8]) -> Result<Plain, 
     }
 }
 
+/// The size of the section with which `bytes` begin, going by its checksum alone.
+pub fn first_section_bytes(table: u64, offset: u64, bytes: &[u8]) -> Option<usize> {
+    let (seed, mut hasher, mut hashed) =
+        (checksum(table, offset, &[]), crc32fast::Hasher::new(), 0);
+    let mut trailers = bytes.windows(TRAILER_BYTES).enumerate().filter(|(_, it)| it[0] <= ZSTD);
+    trailers.find_map(|(at, trailer)| {
+        hasher.update(&bytes[hashed..=at]);
+        hashed = at + 1;
+        let sum = (hasher.clone().finalize() ^ seed).to_le_bytes();
+        (trailer[1..] == sum).then_some(at + TRAILER_BYTES)
+    })
+}
+
 /// The content of a section.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Plain {

@@ -9,8 +9,8 @@
 //!
 //! # Invariants
 //!
-//! * Nothing on disk is changed. If the folder has a lock file, it is locked, so no engine can open
-//!   the folder at the same time.
+//! * Only `salvage_tables` changes the folder. If it has a lock file, it is locked, so no engine
+//!   can open it at the same time.
 //! * `stats` and `verify` do not stop at damage. They list each damage with the file and the
 //!   offset, and check the rest. They also list what could not be checked.
 //!
@@ -20,12 +20,13 @@
 //!   the same time, files may seem to be missing.
 //! * If the log has a hole, the part after the hole is not read.
 //! * `entries` stops at the first damaged block. To see later entries, begin at a later key.
-//! * Nothing is repaired.
 
 mod entries;
+mod salvage;
 mod survey;
 
 pub use entries::{Content, Entries, Entry};
+pub use salvage::{SalvagedTable, TableSalvage};
 pub use survey::{
     BlobFacts, FileFacts, LevelAndRun, LogFacts, ManifestFacts, SegmentFacts, Survey, TableFacts,
 };
@@ -109,6 +110,16 @@ impl Inspection {
     /// Reads all files completely, and lists all damage.
     pub fn verify(&self) -> Survey {
         survey::take(&self.folder, &self.files, survey::Depth::Everything)
+    }
+
+    /// Reads all tables, and writes a replacement for each damaged one. The log is left alone: see
+    /// [`Lsm::salvage`](crate::Lsm::salvage).
+    ///
+    /// # Errors
+    /// `Refused` if a table is of another format, or so damaged that older values could return; a
+    /// damaged manifest; an I/O error. The data is unchanged then.
+    pub fn salvage_tables(&self) -> Result<TableSalvage<'_>, EngineError> {
+        salvage::prepare(&self.folder, &self.files)
     }
 
     /// What a scan between the bounds would find: live entries in the order of their keys, from the

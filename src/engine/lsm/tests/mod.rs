@@ -9,6 +9,7 @@ mod durability;
 mod inspect;
 mod model;
 mod reclaim;
+mod salvage;
 
 use super::*;
 use quorate_config::{Compression, CompressionByLevel, SyncPolicy};
