@@ -1,16 +1,19 @@
-//! The folder of a backup, format 1.
+//! The folder of a backup.
 //!
 //! ```text
-//!   backup.json        {"format": 1, "backup": the manifest, "sha256": of the manifest}
+//!   backup.json        {"format": 1 or 2, "backup": the manifest, "sha256": of the manifest}
 //!   part-000001.zst    one zstd frame of: length, key │ length, record │ …
 //! ```
 //!
 //! Lengths have 32 bits, little-endian. The manifest is hashed as compact JSON with sorted keys. It
-//! is replaced atomically after each part is durable, so it always describes a valid beginning.
+//! is replaced atomically, and lists only durable parts, so it always describes a valid beginning.
+//!
+//! Only a backup with gaps has format 2, which keeps earlier releases from taking it for whole.
 
 use super::schema::Schema;
 use anyhow::{Context, ensure};
 use bytes::{Buf, BufMut, Bytes};
+use quorate_api::scan::{Gap, GapKind, Page};
 use quorate_strategies::conflict::Record;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -20,7 +23,11 @@ use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-const FORMAT: u64 = 1;
+const WHOLE_FORMAT: u64 = 1;
+const PARTIAL_FORMAT: u64 = 2;
+/// The manifest is rewritten once the parts that it lacks have so many times its size. So its cost
+/// is linear in the size of the backup.
+const PARTS_PER_MANIFEST: u64 = 100;
 pub const MANIFEST: &str = "backup.json";
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -35,6 +42,51 @@ pub struct Manifest {
     /// Where the scan continues. None: it has ended.
     pub cursor: Option<String>,
     pub parts: Vec<Part>,
+    /// The strategy of `schema.conflict` with all its settings. Earlier releases wrote none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub conflict_settings: Option<Value>,
+    /// Which acknowledged writes its level may have missed, in sentences.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+    #[serde(default, skip_serializing_if = "Shortfall::is_empty")]
+    pub shortfall: Shortfall,
+}
+
+/// What a partial backup or export could not read at its level.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Shortfall {
+    pub gaps: Vec<Gap>,
+    /// How many of its keys are unconfirmed.
+    pub unconfirmed_keys: u64,
+}
+
+impl Shortfall {
+    pub fn is_empty(&self) -> bool {
+        self.gaps.is_empty()
+    }
+
+    pub fn add(&mut self, page: &Page) {
+        page.gaps.iter().for_each(|gap| gap.clone().add_to(&mut self.gaps));
+        self.unconfirmed_keys += u64::from(page.unconfirmed);
+    }
+
+    /// A clause such as `12.5 % of the ring is missing`.
+    pub fn summary(&self) -> String {
+        let part = |kind, what: &str| {
+            let gaps = self.gaps.iter().filter(|it| it.kind == kind);
+            let percent = 100.0 * gaps.map(Gap::share).reduce(|a, b| a + b)?.min(1.0);
+            let below = if percent < 0.1 { "under " } else { "" };
+            Some(format!("{below}{:.1} % of the ring {what}", percent.max(0.1)))
+        };
+        let keys = self.unconfirmed_keys;
+        let parts = [
+            part(GapKind::Missing, "is missing"),
+            part(GapKind::Unconfirmed, "is unconfirmed"),
+            part(GapKind::UnconfirmedLinearizable, "has no majority for linearizable keys"),
+            (keys > 0).then(|| format!("{keys} keys may be outdated")),
+        ];
+        Vec::from_iter(parts.into_iter().flatten()).join(", ")
+    }
 }
 
 /// What must stay the same when a backup is resumed.
@@ -77,14 +129,35 @@ impl Unwritten {
 pub struct Archive {
     pub folder: PathBuf,
     pub manifest: Manifest,
+    /// The size of the manifest when it was last written, and of the parts since.
+    manifest_bytes: u64,
+    unlisted_bytes: u64,
 }
 
 impl Archive {
+    /// Writes nothing yet.
+    pub fn new(folder: &Path, manifest: Manifest) -> Archive {
+        Archive { folder: folder.to_path_buf(), manifest, manifest_bytes: 0, unlisted_bytes: 0 }
+    }
+
     pub fn open(folder: &Path) -> anyhow::Result<Archive> {
         let path = folder.join(MANIFEST);
         let manifest = parse_manifest(&crate::cli::read_bytes(&path)?);
         let manifest = manifest.with_context(|| path.display().to_string())?;
-        Ok(Archive { folder: folder.to_path_buf(), manifest })
+        Ok(Archive::new(folder, manifest))
+    }
+
+    /// Whether `backup --partial` has left gaps. Then a key that it lacks may have existed.
+    pub fn is_partial(&self) -> bool {
+        !self.manifest.shortfall.is_empty()
+    }
+
+    /// What it may lack although it is complete, in sentences for `warning: …`.
+    pub fn caveats(&self) -> Vec<String> {
+        let Manifest { warnings, shortfall, .. } = &self.manifest;
+        let partial =
+            self.is_partial().then(|| format!("the backup is partial: {}", shortfall.summary()));
+        warnings.iter().cloned().chain(partial).collect()
     }
 
     pub fn keys(&self) -> u64 {
@@ -95,19 +168,53 @@ impl Archive {
         self.folder.join(format!("part-{:06}.zst", index + 1))
     }
 
+    /// Stores these records as a part, and the manifest if that is due.
+    pub fn append(&mut self, records: &mut Unwritten) -> anyhow::Result<()> {
+        self.write_part(records)?;
+        if self.unlisted_bytes >= PARTS_PER_MANIFEST * self.manifest_bytes {
+            self.write_manifest()?;
+        }
+        Ok(())
+    }
+
     /// Stores these records as a part if there are any, and then the manifest.
     pub fn commit(&mut self, records: &mut Unwritten) -> anyhow::Result<()> {
+        self.write_part(records)?;
+        self.write_manifest()
+    }
+
+    /// Removes the parts that an interrupted backup has written since its last manifest.
+    pub fn remove_unlisted(&self) -> anyhow::Result<()> {
+        let paths = (self.manifest.parts.len()..).map(|index| self.part_path(index));
+        // The last one first, so that the rest is found after another interruption.
+        for path in Vec::from_iter(paths.take_while(|it| it.exists())).iter().rev() {
+            let removed = std::fs::remove_file(path);
+            removed.with_context(|| format!("cannot remove {}", path.display()))?;
+        }
+        Ok(())
+    }
+
+    fn write_part(&mut self, records: &mut Unwritten) -> anyhow::Result<()> {
         if records.keys > 0 {
             let packed = zstd::bulk::compress(&records.bytes, 1)?;
             self.write(&self.part_path(self.manifest.parts.len()), &packed)?;
             let (keys, bytes) = (std::mem::take(&mut records.keys), packed.len() as u64);
             self.manifest.parts.push(Part { keys, bytes, sha256: sha256(&packed) });
+            self.unlisted_bytes += bytes;
             records.bytes.clear();
         }
+        Ok(())
+    }
+
+    fn write_manifest(&mut self) -> anyhow::Result<()> {
         let mut backup = serde_json::to_value(&self.manifest)?;
         let sha256 = hash_manifest(&mut backup);
-        let document = json!({ "format": FORMAT, "sha256": sha256, "backup": backup });
-        self.write(&self.folder.join(MANIFEST), format!("{document:#}\n").as_bytes())
+        let format = if self.is_partial() { PARTIAL_FORMAT } else { WHOLE_FORMAT };
+        let document = json!({ "format": format, "sha256": sha256, "backup": backup });
+        let text = format!("{document:#}\n");
+        self.write(&self.folder.join(MANIFEST), text.as_bytes())?;
+        (self.manifest_bytes, self.unlisted_bytes) = (text.len() as u64, 0);
+        Ok(())
     }
 
     fn write(&self, path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
@@ -132,16 +239,19 @@ impl Archive {
         &self,
         mut each: impl FnMut(Bytes, Record) -> anyhow::Result<()>,
     ) -> anyhow::Result<()> {
-        for (index, part) in self.manifest.parts.iter().enumerate() {
-            let path = self.part_path(index);
-            let records = parse_part(part, &crate::cli::read_bytes(&path)?);
-            for (key, record) in
-                records.with_context(|| format!("{} is damaged", path.display()))?
-            {
+        for index in 0..self.manifest.parts.len() {
+            for (key, record) in self.read_part(index)? {
                 each(key, record)?;
             }
         }
         Ok(())
+    }
+
+    /// Checks one part, and returns its keys and records.
+    pub fn read_part(&self, index: usize) -> anyhow::Result<Vec<(Bytes, Record)>> {
+        let path = self.part_path(index);
+        let records = parse_part(&self.manifest.parts[index], &crate::cli::read_bytes(&path)?);
+        records.with_context(|| format!("{} is damaged", path.display()))
     }
 }
 
@@ -158,10 +268,16 @@ fn parse_manifest(text: &[u8]) -> anyhow::Result<Manifest> {
     let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
     let mut document: Value = serde_json::from_slice(text).context("damaged")?;
     let format = document["format"].as_u64().context("damaged: it names no `format`")?;
-    ensure!(format == FORMAT, "backup format {format}; this release reads format {FORMAT}");
+    ensure!(
+        (WHOLE_FORMAT..=PARTIAL_FORMAT).contains(&format),
+        "backup format {format}; this release reads formats {WHOLE_FORMAT} and {PARTIAL_FORMAT}"
+    );
     let mut manifest = document["backup"].take();
     ensure!(document["sha256"] == hash_manifest(&mut manifest), "damaged: wrong checksum");
-    Ok(serde_json::from_value(manifest)?)
+    let manifest: Manifest = serde_json::from_value(manifest)?;
+    let is_consistent = (format == WHOLE_FORMAT) == manifest.shortfall.is_empty();
+    ensure!(is_consistent, "damaged: its contents are not those of format {format}");
+    Ok(manifest)
 }
 
 fn parse_part(part: &Part, packed: &[u8]) -> anyhow::Result<Vec<(Bytes, Record)>> {
@@ -188,10 +304,13 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
 
+    fn fixture(name: &str) -> Archive {
+        Archive::open(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name))
+            .unwrap()
+    }
+
     #[test]
-    fn a_flipped_bit_in_any_byte_of_the_fixture_is_detected() {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/backup-1");
-        let archive = Archive::open(&folder).unwrap();
+    fn a_flipped_bit_in_any_byte_of_the_fixtures_is_detected() {
         let check = |path: PathBuf, is_valid: &dyn Fn(&[u8]) -> bool| {
             let bytes = std::fs::read(path).unwrap();
             assert!(is_valid(&bytes));
@@ -201,7 +320,31 @@ mod tests {
                 assert!(!is_valid(&damaged), "byte {index}");
             }
         };
-        check(folder.join(MANIFEST), &|bytes| parse_manifest(bytes).is_ok());
-        check(archive.part_path(0), &|it| parse_part(&archive.manifest.parts[0], it).is_ok());
+        for archive in ["backup-1", "backup-2"].map(fixture) {
+            check(archive.folder.join(MANIFEST), &|bytes| parse_manifest(bytes).is_ok());
+            check(archive.part_path(0), &|it| parse_part(&archive.manifest.parts[0], it).is_ok());
+        }
+    }
+
+    #[test]
+    fn manifests_are_under_two_percent_of_the_bytes_and_unlisted_parts_are_removed() {
+        let folder = tempfile::tempdir().unwrap();
+        let manifest = Manifest { parts: Vec::new(), ..fixture("backup-1").manifest };
+        let mut archive = Archive::new(folder.path(), manifest);
+        let noise = Vec::from_iter((0..2_048_u32).flat_map(|it| Sha256::digest(it.to_le_bytes())));
+        let (mut records, mut manifest_bytes) = (Unwritten::default(), 0);
+        while archive.manifest.parts.len() < 200 || archive.unlisted_bytes == 0 {
+            records.push(&noise, &Record::default());
+            archive.append(&mut records).unwrap();
+            manifest_bytes += if archive.unlisted_bytes == 0 { archive.manifest_bytes } else { 0 };
+        }
+        let part_bytes: u64 = archive.manifest.parts.iter().map(|it| it.bytes).sum();
+        assert!(50 * (manifest_bytes + archive.manifest_bytes) < part_bytes, "{manifest_bytes}");
+        let resumed = Archive::open(folder.path()).unwrap();
+        let listed = resumed.manifest.parts.len();
+        assert!((150..archive.manifest.parts.len()).contains(&listed), "{listed}");
+        resumed.remove_unlisted().unwrap();
+        assert_eq!(folder.path().read_dir().unwrap().count(), listed + 1);
+        resumed.read(|_, _| Ok(())).unwrap();
     }
 }

@@ -1,42 +1,81 @@
 //! `quorate export`.
 
+mod offline;
+
+use super::archive::Shortfall;
 use super::progress::Progress;
+use super::scan::copy::{self, Demand, PARTIAL};
 use super::session::{PAGE_KEYS, TransferArgs};
 use crate::cli::{print, say};
-use anyhow::Context;
-use bytes::Bytes;
-use quorate_api::scan::{Detail, Scan};
+use quorate_api::scan::{Detail, Entry, Scan};
+use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// Write the keys and values of a running cluster to standard output, as JSON Lines
+/// Write the keys and values of a running cluster or a backup to standard output, as JSON Lines
 #[derive(Debug, clap::Args)]
 #[command(mut_arg("json", |json| json.hide(true)))]
 pub struct Args {
     /// Only keys that begin with this
     #[arg(long)]
     prefix: Option<String>,
+    /// Read the folder that `quorate backup` wrote; this needs no cluster
+    #[arg(long, value_name = "BACKUP", conflicts_with = "level")]
+    from: Option<PathBuf>,
+    /// Instead of failing, export what is readable, list what is not, and then exit with 4
+    #[arg(long)]
+    partial: bool,
     #[command(flatten)]
     transfer: TransferArgs,
 }
 
 pub fn run(args: Args) -> anyhow::Result<ExitCode> {
-    let scan = Scan::new(args.prefix.unwrap_or_default(), PAGE_KEYS, Detail::Values);
-    args.transfer.run(move |session| {
+    let Args { prefix, from, partial, transfer } = args;
+    let (prefix, level) = (prefix.unwrap_or_default(), transfer.level);
+    if let Some(folder) = from {
+        let has_gaps = offline::run(&folder, &prefix, partial)?;
+        return Ok(if has_gaps { ExitCode::from(PARTIAL) } else { ExitCode::SUCCESS });
+    }
+    let mut demands = vec![Demand { level, partial: false }];
+    demands.extend(partial.then_some(Demand { level, partial }));
+    copy::run(transfer, move |session| {
         let (mut progress, mut out) = (Progress::new("exported"), Vec::new());
-        let result = session.pages((Bytes::new(), scan), u64::MAX, |page| {
-            out.clear();
-            for entry in &page.entries {
-                entry.write_json(&mut out, false);
-                out.push(b'\n');
-            }
-            print(&out)?;
+        let (scan, mut shortfall) =
+            (Scan::new(prefix, PAGE_KEYS, Detail::Values), Shortfall::default());
+        let result = copy::pages(session, scan, demands, |page, _| {
+            write(&page.entries, &mut out)?;
+            shortfall.add(&page);
             progress.add_page(&page);
             Ok(())
         });
-        let keys = progress.keys;
-        drop(progress);
-        result.with_context(|| format!("the export is incomplete after {keys} keys"))?;
-        say(format!("exported {keys} keys"));
-        Ok(())
+        if let Err(error) = result {
+            let may_help = !partial && copy::is_unreadable(&error);
+            return Err(incomplete(error, progress.keys, may_help));
+        }
+        conclude(progress, &shortfall);
+        Ok(!shortfall.is_empty())
     })
+}
+
+fn write(entries: &[Entry], out: &mut Vec<u8>) -> anyhow::Result<()> {
+    out.clear();
+    for entry in entries {
+        entry.write_json(out, false);
+        out.push(b'\n');
+    }
+    print(out)
+}
+
+fn incomplete(error: anyhow::Error, keys: u64, partial_may_help: bool) -> anyhow::Error {
+    let hint = if partial_may_help { " (`--partial` exports what is readable)" } else { "" };
+    error.context(format!("the export is incomplete after {keys} keys{hint}"))
+}
+
+fn conclude(progress: Progress, shortfall: &Shortfall) {
+    let keys = progress.keys;
+    drop(progress);
+    shortfall.gaps.iter().for_each(say);
+    say(format!("exported {keys} keys"));
+    if !shortfall.is_empty() {
+        say(format!("warning: the export is partial: {}", shortfall.summary()));
+    }
 }

@@ -1,5 +1,7 @@
 //! `quorate scan`.
 
+pub(super) mod copy;
+
 use super::session::{PAGE_KEYS, Session, TransferArgs};
 use crate::cli::{print, say};
 use bytes::Bytes;
