@@ -5,6 +5,7 @@
 
 mod collection;
 mod members;
+mod partial_scans;
 mod protection;
 mod reads;
 mod repair;
@@ -27,6 +28,8 @@ use std::ops::Bound;
 use std::sync::Arc;
 
 const MS: u64 = 1_000;
+/// A scan that reaches this record fails.
+const UNREADABLE: Bytes = Bytes::from_static(b"unreadable");
 const NETWORK_US: u64 = 200;
 const DISK_US: u64 = 500;
 /// 2026, in microseconds: where every wall clock of the tests begins.
@@ -254,8 +257,12 @@ impl Cluster {
                             bytes = bytes.saturating_sub(record.len());
                             had_room
                         });
-                    let found = found.map(|(key, record)| (key.clone(), record.clone())).collect();
-                    self.step(id, Input::Scanned { ticket, result: Ok(found) });
+                    let result = found.map(|(key, record)| match *record == UNREADABLE {
+                        true => Err("damaged".to_string()),
+                        false => Ok((key.clone(), record.clone())),
+                    });
+                    let result = result.collect();
+                    self.step(id, Input::Scanned { ticket, result });
                 }
                 Effect::Remove { ticket, key } => self.save(id, ticket, key, None),
                 Effect::Save { ticket, key, record, .. } => {

@@ -4,7 +4,7 @@ use super::*;
 use quorate_api::cluster::{Agreement, supported_features};
 use quorate_api::scan::{Detail, Entry, PAGE_BYTES, Page, Scan};
 
-fn start(settings: Settings) -> Cluster {
+pub fn start(settings: Settings) -> Cluster {
     let agreement = Agreement::new(1, 0, supported_features(), settings.shared());
     let mut cluster = Cluster::start(settings);
     cluster.logs = false;
@@ -14,7 +14,7 @@ fn start(settings: Settings) -> Cluster {
     cluster
 }
 
-fn page(cluster: &mut Cluster, scan: &Scan) -> Result<Page, Failure> {
+pub fn page(cluster: &mut Cluster, scan: &Scan) -> Result<Page, Failure> {
     Page::of_reply(cluster.call(1, request("", Operation::Scan(Box::new(scan.clone())))))
 }
 
@@ -34,7 +34,7 @@ fn keys(cluster: &mut Cluster, prefix: &'static str, limit: u32) -> Vec<Bytes> {
 }
 
 /// Writes keys, and returns them in token order.
-fn fill(cluster: &mut Cluster, count: usize, value: &'static str) -> Vec<Bytes> {
+pub fn fill(cluster: &mut Cluster, count: usize, value: &'static str) -> Vec<Bytes> {
     let mut keys = Vec::from_iter((0..count).map(|it| Bytes::from(format!("k{it}"))));
     for key in keys.clone() {
         token(cluster.call(2, Request { key, ..put("", value) }));

@@ -181,7 +181,8 @@ impl ClientRequest {
                 let given = given.into_iter().filter(|(_, bytes)| !bytes.is_empty());
                 let given: String =
                     given.map(|(name, it)| format!("{name}={} ", Quoted(it))).collect();
-                format!("{given}limit={} detail={}", scan.limit, scan.detail.name())
+                let partial = if scan.partial { " partial=on" } else { "" };
+                format!("{given}limit={} detail={}{partial}", scan.limit, scan.detail.name())
             }
             Operation::Put { value, .. } => format!("{key} {}", Quoted(value)),
             Operation::Increment(amount) => format!("{key} {amount}"),

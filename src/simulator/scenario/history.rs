@@ -134,7 +134,8 @@ fn page_text(page: &Page) -> String {
         format!("{}{}, ", Quoted(&entry.key), String::from_iter(values))
     };
     let end = if page.cursor.is_some() { "more" } else { "end" };
-    String::from_iter(page.entries.iter().map(entry)) + end
+    let gaps = String::from_iter(page.gaps.iter().map(|gap| format!("[{gap}], ")));
+    String::from_iter(page.entries.iter().map(entry)) + &gaps + end
 }
 
 fn reply_text(world: &World, request: &ClientRequest, took_us: u64, reply: &Reply) -> String {

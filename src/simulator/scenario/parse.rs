@@ -50,7 +50,7 @@ pub(super) const VERBS: &[(&str, &str)] = &[
     ("get", "get NODE KEY [level= as= timeout= retries=] [&]"),
     ("delete", "delete NODE KEY [level= as= context= timeout= retries=] [&]"),
     ("add", "add NODE KEY NUMBER [level= as= context= timeout= retries=] [&]"),
-    ("scan", "scan NODE [prefix= from= limit= detail= level= timeout= retries=] [&]"),
+    ("scan", "scan NODE [prefix= from= limit= detail= partial= level= timeout= retries=] [&]"),
     ("get_newest", "get_newest NODE KEY [level= as= timeout= retries=] [&]"),
     ("atomic", "atomic NODE KEY UPDATE [ttl= at= if= equals= return= timeout= retries=] [&]"),
     ("set_add", "set_add NODE KEY ELEMENT … [level= as= context= timeout= retries=] [&]"),
@@ -335,7 +335,8 @@ impl Parser<'_> {
     fn scan(&mut self) -> Result<ClientRequest, SyntaxError> {
         let mut request = ClientRequest::new(self.node()?, "", Operation::Get);
         let mut scan = Scan::default();
-        let options = ["prefix", "from", "limit", "detail", "level", "timeout", "retries"];
+        let options =
+            ["prefix", "from", "limit", "detail", "partial", "level", "timeout", "retries"];
         while let Some((name, token)) = self.pair(&options)? {
             match name.as_str() {
                 "prefix" => scan.prefix = token.value.into(),
@@ -350,6 +351,10 @@ impl Parser<'_> {
                     scan.detail =
                         detail.ok_or_else(|| self.wrong(&token, "keys, values, records"))?;
                 }
+                "partial" => match &token.value[..] {
+                    word @ (b"on" | b"off") => scan.partial = word == b"on",
+                    _ => return Err(self.wrong(&token, "on, off")),
+                },
                 _ => self.option(&mut request, &name, &token)?,
             }
         }

@@ -109,6 +109,8 @@ fn a_restored_lease_ends_at_its_original_time() {
     assert_eq!(call(&mut to, 1, get("k")), call(&mut from, 1, get("k")));
     assert!(!backup(&mut to).is_deleted());
     run(&mut to, 210 * MS);
+    assert!(!backup(&mut to).is_deleted(), "a scan of records writes nothing");
+    assert_eq!(call(&mut to, 1, get("k")), Reply::Read(Default::default()));
     assert!(backup(&mut to).is_deleted());
 }
 
