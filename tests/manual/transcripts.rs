@@ -195,6 +195,7 @@ fn the_operator_procedures_run() {
         "docs/backup.md",
         "docs/recovery.md",
         "docs/repair.md",
+        "docs/salvage.md",
         "docs/membership.md",
     ]);
 }
