@@ -10,7 +10,9 @@
 use crate::atomic::ATOMICS;
 use crate::factor::Factor;
 use crate::guarantees::Defaults;
-use crate::keyspace::{Creation, KEYSPACES, Keyspace};
+use crate::keyspace::{Creation, Dropping, KEYSPACE_CHANGES, KEYSPACES, Keyspace, Purge};
+use crate::order::Order;
+use crate::recovery::{RECOVERY, Recovery};
 use quorate_strategies::{Choice, Conflict, NodeId, Partitioning};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Value, json};
@@ -29,8 +31,16 @@ pub const PARTIAL_SCANS: &str = "partial_scans";
 pub const REPLICATION: &str = "replication";
 
 /// The features of this release. A name is never removed.
-pub const FEATURES: &[&str] =
-    &[ATOMICS, CLUSTER_STATE, KEYSPACES, PARTIAL_SCANS, REPLICATION, SCANS];
+pub const FEATURES: &[&str] = &[
+    ATOMICS,
+    CLUSTER_STATE,
+    KEYSPACE_CHANGES,
+    KEYSPACES,
+    PARTIAL_SCANS,
+    RECOVERY,
+    REPLICATION,
+    SCANS,
+];
 
 /// Names of features, including those that only later releases know.
 pub type Features = BTreeSet<String>;
@@ -66,6 +76,10 @@ pub struct Hello {
     /// None: a client, or a node of a release before 0.3.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<Box<NodeInfo>>,
+    /// With a client's question for the status: what the node is to do before it answers. A release
+    /// without [`Order::feature`] only answers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order: Option<Box<Order>>,
 }
 
 /// What a node says about itself.
@@ -84,11 +98,29 @@ pub struct NodeInfo {
     /// It has no cluster yet, so its status describes only its file.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_seeking: bool,
+    /// It still removes the records of a [`Purge`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_purging: bool,
+    /// It has lost its disk, and has not read its data from the others yet.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_rebuilding: bool,
+    /// The cluster has recovered without it, so it serves nothing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_fenced: bool,
 }
 
 impl NodeInfo {
     pub fn new(address: String, defaults: Defaults) -> NodeInfo {
-        NodeInfo { address, defaults, warnings: Vec::new(), is_listening: false, is_seeking: false }
+        NodeInfo {
+            address,
+            defaults,
+            warnings: Vec::new(),
+            is_listening: false,
+            is_seeking: false,
+            is_purging: false,
+            is_rebuilding: false,
+            is_fenced: false,
+        }
     }
 }
 
@@ -125,6 +157,7 @@ impl Hello {
             forward_to: None,
             founding_factor: None,
             node: None,
+            order: None,
         }
     }
 
@@ -140,6 +173,7 @@ impl Hello {
             forward_to: None,
             founding_factor: None,
             node: None,
+            order: None,
         }
     }
 
@@ -151,6 +185,11 @@ impl Hello {
 
     pub fn cluster_id(&self) -> Option<u64> {
         self.agreement.as_ref().map(|agreement| agreement.id)
+    }
+
+    /// The recoveries that the sender knows of.
+    pub fn recoveries(&self) -> &[Recovery] {
+        self.agreement.as_ref().map_or(&[], |it| &it.recoveries)
     }
 
     /// The newest frame format that both sides support.
@@ -186,6 +225,18 @@ pub struct Agreement {
     /// The latest creation of a keyspace, unless it has succeeded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub creation: Option<Box<Creation>>,
+    /// The latest drop of a keyspace, unless it has succeeded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dropping: Option<Box<Dropping>>,
+    /// The latest purges, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub purges: Vec<Purge>,
+    /// Former definitions of keyspaces. A node file that still has one does not create it again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub retired: Vec<Keyspace>,
+    /// All recoveries, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub recoveries: Vec<Recovery>,
 }
 
 impl Agreement {
@@ -199,6 +250,10 @@ impl Agreement {
             settings,
             creation: None,
             next_factor: None,
+            dropping: None,
+            purges: Vec::new(),
+            retired: Vec::new(),
+            recoveries: Vec::new(),
         }
     }
 

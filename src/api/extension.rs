@@ -4,8 +4,8 @@
 //! envelope [`Message::Topology`], as a prefix and a body. Every release ignores a prefix that it
 //! does not know.
 
-use crate::Message;
 use crate::cluster::{Features, Hello};
+use crate::{Ballot, Message};
 use bytes::Bytes;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -75,8 +75,10 @@ extensions! {
     Hello(Box<Hello>) = b"hello ", Control;
     /// Sent to all members while the sender supports a feature that is not active.
     Offer(Offer) = b"offer ", Control;
-    /// Sent to all members while the prefix of a new keyspace is fenced.
+    /// Sent to all members while the prefix of a keyspace is fenced.
     Fenced(FenceProgress) = b"fenced ", Control;
+    /// Sent to all survivors of a recovery.
+    Vote(Vote) = b"vote ", Write;
 }
 
 /// Splits an envelope. A prefix is lower-case letters and `_`, followed by a space.
@@ -145,13 +147,35 @@ pub struct Offer {
 #[non_exhaustive]
 pub struct FenceProgress {
     pub epoch: u64,
-    /// It has searched its disk, and has no key under the prefix.
+    /// It has searched its disk, and nothing under the prefix is an obstacle.
     pub is_clear: bool,
+    /// It has records there that show no value.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_remnants: bool,
 }
 
 impl FenceProgress {
     pub fn new(epoch: u64, is_clear: bool) -> Self {
-        FenceProgress { epoch, is_clear }
+        FenceProgress { epoch, is_clear, has_remnants: false }
+    }
+}
+
+/// A Prepare or an Accept for the epoch after `epoch`, with the usual answers. Any member takes it,
+/// also one outside the committee or with an empty disk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Vote {
+    pub id: u64,
+    pub epoch: u64,
+    /// Its number and its actor.
+    pub ballot: (u64, u64),
+    /// The encoded record to accept. None: promise the ballot.
+    pub record: Option<Vec<u8>>,
+}
+
+impl Vote {
+    pub fn new(id: u64, epoch: u64, ballot: Ballot, record: Option<Vec<u8>>) -> Self {
+        Vote { id, epoch, ballot: (ballot.number, ballot.actor), record }
     }
 }
 
@@ -222,6 +246,14 @@ mod tests {
             assert_eq!(Extension::decode(&envelope(text)), Ok(Some(extension)));
             assert_eq!(envelope(text).class(), Class::Control);
         }
+    }
+
+    #[test]
+    fn a_vote_keeps_its_bytes() {
+        let vote = Vote::new(9, 2, Ballot { number: 3, actor: 4 }, Some(vec![5]));
+        let message = envelope(r#"vote {"id":9,"epoch":2,"ballot":[3,4],"record":[5]}"#);
+        assert_eq!(Message::from(Extension::Vote(vote.clone())), message);
+        assert_eq!(Extension::decode(&message), Ok(Some(Extension::Vote(vote))));
     }
 
     #[test]

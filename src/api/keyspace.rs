@@ -1,5 +1,9 @@
 //! Keyspaces: key prefixes with their own conflict strategy and defaults.
 
+mod changes;
+
+pub use changes::{Alteration, Dropping, KEYSPACE_CHANGES, Purge};
+
 use crate::Level;
 use quorate_strategies::{Choice, Conflict, NodeId};
 use schemars::JsonSchema;
@@ -57,16 +61,15 @@ impl Creation {
     }
 }
 
-/// Why a keyspace was not created.
+/// Why a keyspace was not created or dropped.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Obstacle {
-    #[error(
-        "{0} holds keys with that prefix; choose another prefix, or delete the keys and wait until \
-         their tombstones are removed (`timing.tombstone_grace_ms`)"
-    )]
+    #[error("{0} holds keys with that prefix; choose another prefix, or delete the keys")]
     HasKeys(NodeId),
+    #[error("{0} holds values in it; `--delete-data` deletes them for good")]
+    HasValues(NodeId),
     #[error("{0} is down or cannot check its data, and every member must take part")]
     Unavailable(NodeId),
     #[error("a change of the members or of N is moving data")]
@@ -172,7 +175,7 @@ impl Keyspace {
         };
         for other in existing {
             let why = if other.name == self.name || other.prefix == self.prefix {
-                "names and prefixes are unique, and a keyspace cannot be changed"
+                "names and prefixes are unique; see `quorate keyspace alter` and `drop`"
             } else if is_inside(self, other) || is_inside(other, self) {
                 "all keys under a linearizable prefix are linearizable"
             } else {

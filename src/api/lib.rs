@@ -33,6 +33,8 @@ pub mod factor;
 pub mod guarantees;
 pub mod keyspace;
 mod level;
+pub mod order;
+pub mod recovery;
 pub mod room;
 pub mod scan;
 pub mod spread;

@@ -45,7 +45,7 @@ impl Audit {
             Input::Client { tag, .. }
             | Input::Change { tag, .. }
             | Input::Resize { tag, .. }
-            | Input::CreateKeyspace { tag, .. } => *self.open.entry(*tag).or_default() += 1,
+            | Input::CreateKeyspace { tag, .. } => self.asked(*tag),
             Input::Skipped { ticket } => _ = self.loading.remove(ticket),
             Input::Loaded { ticket, result } => {
                 if let (Some(key), Ok(Some(record))) = (self.loading.remove(ticket), result)
@@ -56,6 +56,10 @@ impl Audit {
             }
             _ => {}
         }
+    }
+
+    pub fn asked(&mut self, tag: ClientTag) {
+        *self.open.entry(tag).or_default() += 1;
     }
 
     /// Checks the effects of one step.
@@ -71,7 +75,7 @@ impl Audit {
                 Effect::Load { ticket, key, .. } if is_register(key) => {
                     self.loading.insert(*ticket, key.clone());
                 }
-                Effect::Remove { key, .. } if is_register(key) => {
+                Effect::Remove { key, .. } if storage::is_record(key) => {
                     self.ballots.remove(key);
                     self.loading.retain(|_, it| it != key);
                 }

@@ -216,7 +216,9 @@ impl Bootstrap {
         now: Now,
     ) -> Self {
         let own = settings.id;
-        let others = groups.iter().flat_map(|it| &it.before).copied().filter(|id| *id != own);
+        // A recovery has removed former owners already.
+        let can_answer = |id: &NodeId| *id != own && !settings.removed.contains(id);
+        let others = groups.iter().flat_map(|it| &it.before).copied().filter(can_answer);
         let mut sources = Vec::from_iter(BTreeSet::from_iter(others).into_iter().map(Source::new));
         let is_sparing =
             settings.replication.is_per_center() || settings.replication.next_factor.is_some();

@@ -241,7 +241,7 @@ impl Seeker {
         all.max_by_key(|(_, fingerprint, state)| {
             let knows_it = state.members.removed.contains(&self.id)
                 || self.why_refused(*fingerprint, state).is_none();
-            (knows_it, state.members.epoch)
+            (knows_it, state.recoveries().len(), state.members.epoch)
         })
     }
 
@@ -253,7 +253,7 @@ impl Seeker {
         }
         let join = "run `quorate cluster join`";
         match state.members.addresses.iter().find(|it| it.0 == own) {
-            None if state.members.removed.contains(&own) => {
+            _ if state.members.removed.contains(&own) => {
                 return Some(format!("{own} has left the cluster; {join} with another id"));
             }
             None => return Some(format!("{own} is not a member; to add it, {join}")),

@@ -1,16 +1,34 @@
 //! Finds the protocol, the resolver, the defaults and the guarantees of a key.
 
-use crate::Settings;
 use crate::key_protocol::KeyProtocol;
 use crate::storage::{self, SYSTEM_PREFIX};
+use crate::{Settings, purge};
 use quorate_api::Failure;
 use quorate_api::cluster::SharedSettings;
 use quorate_api::factor::Factor;
 use quorate_api::guarantees::{self, Defaults, Guarantees};
-use quorate_api::keyspace::Keyspace;
+use quorate_api::keyspace::{Keyspace, Purge};
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Resolver;
 use std::collections::BTreeMap;
+
+/// A prefix whose keys no replica changes, while the cluster creates or drops its keyspace.
+#[derive(Clone)]
+pub(crate) struct Fence {
+    pub keyspace: Keyspace,
+    pub drops: bool,
+    pub tolerates: Tolerated,
+}
+
+/// What the disks may hold under a fenced prefix.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Tolerated {
+    /// Some member cannot purge.
+    Nothing,
+    /// Records that show no value.
+    Remnants,
+    Everything,
+}
 
 pub(crate) struct Keyspaces {
     /// Longest prefix first, each with its resolver unless that is the default one.
@@ -18,8 +36,9 @@ pub(crate) struct Keyspaces {
     default: Box<dyn Resolver>,
     /// The prefixes of linearizable keys.
     locks: Vec<String>,
-    /// The keyspace that the cluster is creating. No replica changes its keys.
-    fenced: Option<Keyspace>,
+    fence: Option<Fence>,
+    /// Those that this disk has not finished. It serves none of their keys.
+    purges: Vec<Purge>,
     /// Keyspaces that only the node file has so far. This node coordinates no request for them.
     declared: Vec<Keyspace>,
     /// What each peer has last said of its file.
@@ -35,7 +54,8 @@ impl Keyspaces {
             active: Vec::new(),
             default,
             locks,
-            fenced: None,
+            fence: None,
+            purges: Vec::new(),
             declared: Vec::new(),
             peer_defaults: BTreeMap::new(),
             guarantees: Vec::new(),
@@ -54,16 +74,20 @@ impl Keyspaces {
     }
 
     pub fn guarantees_with(&self, settings: &Settings, factor: &Factor) -> Vec<Guarantees> {
+        let keyspaces = Vec::from_iter(self.active.iter().map(|it| it.0.clone()));
+        self.guarantees_for(&keyspaces, settings, factor)
+    }
+
+    /// What these keyspaces would guarantee, after those of the default one.
+    pub fn guarantees_for(
+        &self,
+        keyspaces: &[Keyspace],
+        settings: &Settings,
+        factor: &Factor,
+    ) -> Vec<Guarantees> {
         let peers = settings.addresses.keys().filter_map(|id| self.peer_defaults.get(id).copied());
         let defaults = Vec::from_iter(peers.chain([settings.replication.defaults()]));
-        let keyspaces = Vec::from_iter(self.active.iter().map(|it| it.0.clone()));
-        guarantees::of(
-            &keyspaces,
-            &settings.conflict,
-            factor,
-            &settings.topology.members,
-            &defaults,
-        )
+        guarantees::of(keyspaces, &settings.conflict, factor, &settings.topology.members, &defaults)
     }
 
     pub fn guarantees(&self) -> &[Guarantees] {
@@ -75,15 +99,37 @@ impl Keyspaces {
         &self.guarantees[place..=place]
     }
 
-    /// Takes the keyspaces of the cluster, and the one that it is creating. [`Self::assess`] must
-    /// follow.
-    pub fn load(&mut self, shared: &SharedSettings, fenced: Option<&Keyspace>) {
+    /// Takes the keyspaces of the cluster, and its fence. [`Self::assess`] must follow.
+    pub fn load(&mut self, shared: &SharedSettings, fence: Option<Fence>) {
         let mut all = shared.all_keyspaces();
         self.locks = all.iter().filter(|it| it.linearizable).map(|it| it.prefix.clone()).collect();
         all.sort_by_key(|it| std::cmp::Reverse(it.prefix.len()));
         let build = |it: Keyspace| (it.clone(), it.conflict.map(|choice| choice.build()));
         self.active = all.into_iter().map(build).collect();
-        self.fenced = fenced.cloned();
+        self.fence = fence;
+    }
+
+    pub fn fence(&self) -> Option<&Fence> {
+        self.fence.as_ref()
+    }
+
+    pub fn set_purges(&mut self, pending: Vec<Purge>) {
+        self.purges = pending;
+    }
+
+    pub fn purges(&self) -> &[Purge] {
+        &self.purges
+    }
+
+    #[inline]
+    pub fn is_purging(&self) -> bool {
+        !self.purges.is_empty()
+    }
+
+    /// Whether this disk may still have a void record of a key.
+    #[inline]
+    pub fn is_void(&self, key: &[u8]) -> bool {
+        purge::covers(&self.purges, key)
     }
 
     /// Refuses the keys of these keyspaces until [`Self::settle`].
@@ -144,16 +190,27 @@ impl Keyspaces {
 
     #[inline]
     pub fn is_fenced(&self, key: &[u8]) -> bool {
-        self.fenced.as_ref().is_some_and(|it| self.would_take(it, key))
+        self.fence.as_ref().is_some_and(|Fence { keyspace, drops, .. }| match drops {
+            true => self.of(key).is_some_and(|it| it.prefix == keyspace.prefix),
+            false => self.would_take(keyspace, key),
+        })
     }
 
     /// Refuses a client's request while it is undecided which keyspace its key belongs to.
     #[inline]
     pub fn admit(&self, key: &[u8]) -> Result<(), Failure> {
-        let new = self.fenced.iter().chain(&self.declared).find(|it| self.would_take(it, key));
-        new.map_or(Ok(()), |Keyspace { name, .. }| {
-            let what = format!("keyspace `{name}` is being created, which needs all members");
-            Err(Failure::Overloaded { what })
-        })
+        let fenced = self.fence.as_ref().filter(|_| self.is_fenced(key));
+        let declared = || self.declared.iter().find(|it| self.would_take(it, key));
+        let what = match fenced.map(|it| (&it.keyspace, it.drops)).or(declared().zip(Some(false))) {
+            Some((Keyspace { name, .. }, drops)) => {
+                let what = if drops { "dropped" } else { "created" };
+                format!("keyspace `{name}` is being {what}, which needs all members")
+            }
+            None if self.is_void(key) => {
+                "this node still removes the former keys of that prefix".into()
+            }
+            None => return Ok(()),
+        };
+        Err(Failure::Overloaded { what })
     }
 }

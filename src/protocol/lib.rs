@@ -82,6 +82,7 @@ mod node;
 mod notes;
 mod overlap;
 mod peer_clocks;
+mod purge;
 mod quorum;
 mod readiness;
 mod relay;

@@ -19,6 +19,9 @@ const OUTDATED: &str = "nodes of a later epoch have called this one as their mem
     and restart this node. If it has lost its disk and founded a second cluster, move its data \
     folder away, which keeps any writes that it has taken since, and start it again";
 
+const FENCED: &str = "the cluster has recovered without this node, which is therefore fenced. Stop \
+    it; its folder is kept. To use the machine again, run `quorate cluster join` with another id";
+
 /// What other nodes have shown this one about how current it is, and they are.
 #[derive(Default)]
 pub(crate) struct Hearsay {
@@ -29,6 +32,8 @@ pub(crate) struct Hearsay {
     own_incarnation: u64,
     /// Peers that have no range yet.
     rebuilding: BTreeSet<NodeId>,
+    /// A recovery has given this node up.
+    pub is_fenced: bool,
 }
 
 impl Hearsay {
@@ -84,8 +89,8 @@ impl View<'_> {
                 && self.routing.has_local_quorum(self.settings.id, is_alive);
         if self.settings.removed.contains(&self.settings.id) {
             Some(HAS_LEFT)
-        } else if self.outdated().is_some() {
-            Some(OUTDATED)
+        } else if let Some(why) = self.outdated() {
+            Some(why)
         } else if self.replica.read_only {
             Some(READ_ONLY)
         } else if self.is_ahead {
@@ -105,7 +110,8 @@ impl View<'_> {
     }
 
     pub fn outdated(&self) -> Option<&'static str> {
-        (self.hearsay.epoch_of_strangers >= self.routing.epoch() + 2).then_some(OUTDATED)
+        let is_behind = self.hearsay.epoch_of_strangers >= self.routing.epoch() + 2;
+        self.hearsay.is_fenced.then_some(FENCED).or(is_behind.then_some(OUTDATED))
     }
 
     /// Why no request is taken. A node that has left coordinates for as long as it hears others.

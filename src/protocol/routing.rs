@@ -198,10 +198,10 @@ pub struct Routing {
 const COMMITTEE: usize = 7;
 
 /// The first members. With replicas per data centre these take turns, so that the loss of one
-/// among three leaves a majority.
+/// among three leaves a majority. Those that a recovery has given up take no part.
 fn committee(settings: &Settings) -> Vec<NodeId> {
     let (mut turns, mut order) = (BTreeMap::<&str, usize>::new(), Vec::new());
-    for member in &settings.topology.members {
+    for member in settings.topology.members.iter().filter(|it| !settings.removed.contains(&it.id)) {
         let turn = turns.entry(&member.data_center).or_default();
         *turn += usize::from(settings.replication.is_per_center());
         order.push((*turn, member.id));

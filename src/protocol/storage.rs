@@ -41,6 +41,9 @@ pub const ORIGIN: Bytes = Bytes::from_static(b"norigin");
 /// The keyspaces of the node file that the cluster has refused, with the reasons.
 pub(super) const REFUSED: Bytes = Bytes::from_static(b"nrefused");
 
+/// The revision of the latest purge that this disk has finished, as 8 bytes in big-endian order.
+pub const PURGED: Bytes = Bytes::from_static(b"npurged");
+
 /// Saved only so that all before it is synchronised.
 pub(super) const SYNCED: Bytes = Bytes::from_static(b"nsynced");
 
@@ -50,6 +53,7 @@ pub fn needs_sync(storage_key: &[u8]) -> bool {
     let key = storage_key.strip_prefix(&[RECORDS]).and_then(|rest| rest.get(PREFIX_BYTES - 1..));
     *storage_key == BOOTSTRAPPED
         || *storage_key == SYNCED
+        || *storage_key == PURGED
         || key.is_some_and(|key| key.starts_with(SYSTEM_PREFIX))
 }
 
@@ -140,6 +144,12 @@ pub(super) fn tombstone_key(storage_key: &[u8]) -> Bytes {
 /// The storage key of the record, from the key of its tombstone.
 pub(super) fn tombstone_record(note: &Bytes) -> Bytes {
     note.slice(note.len().min(1)..)
+}
+
+/// The client's key of a record, a copy or a note.
+pub(super) fn subject(storage_key: &Bytes) -> Bytes {
+    let is_note = storage_key.first() == Some(&TOMBSTONES);
+    client_key(&storage_key.slice(usize::from(is_note)..))
 }
 
 /// Before the first note, and after the last one.

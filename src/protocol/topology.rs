@@ -25,6 +25,7 @@ use bytes::Bytes;
 use quorate_api::Failure;
 use quorate_api::cluster::Agreement;
 use quorate_api::factor::Factor;
+use quorate_api::recovery::Recovery;
 use quorate_strategies::{Member, NodeId, Topology};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,7 +38,8 @@ pub struct ClusterState {
     /// The members of the next epoch, while ranges move.
     pub next: Option<Vec<Member>>,
     pub addresses: Vec<(NodeId, Address)>,
-    /// Nodes that have left. Their ids are never used again.
+    /// Nodes that have left. Their ids are never used again. During a recovery the lost nodes are
+    /// here, and also among the `members`, whose placement says where the remaining copies are.
     #[serde(default)]
     pub removed: BTreeSet<NodeId>,
     #[serde(default)]
@@ -61,6 +63,10 @@ impl EpochState {
 
     pub fn encode(&self) -> Bytes {
         serde_json::to_vec(self).unwrap_or_default().into()
+    }
+
+    pub fn recoveries(&self) -> &[Recovery] {
+        self.agreement.as_ref().map_or(&[], |it| &it.recoveries)
     }
 }
 
@@ -115,6 +121,11 @@ impl ClusterState {
         if change.cancel {
             let nothing = || Failure::Invalid("no membership change is in progress".to_string());
             return match self.next {
+                Some(_) if self.is_recovering() => Err(Failure::Invalid(
+                    "a recovery cannot be cancelled; if another node is lost, name it in \
+                     `quorate cluster recover`"
+                        .to_string(),
+                )),
                 Some(_) => Ok(self.ended(self.members.clone())),
                 None => Err(nothing()),
             };
@@ -180,7 +191,35 @@ impl ClusterState {
     /// The members that are none after the change.
     pub(crate) fn leaving(&self) -> BTreeSet<NodeId> {
         let next = self.next.as_ref().unwrap_or(&self.members);
-        self.members.iter().filter(|member| !next.contains(member)).map(|it| it.id).collect()
+        let ids = self.members.iter().map(|it| it.id);
+        ids.filter(|id| next.iter().all(|it| it.id != *id)).collect()
+    }
+
+    /// Whether ranges move away from members that a recovery has given up.
+    pub fn is_recovering(&self) -> bool {
+        self.members.iter().any(|it| self.removed.contains(&it.id))
+    }
+
+    /// The members and the joining nodes that are left without the `lost` ones.
+    pub(crate) fn survivors(&self, lost: &BTreeSet<NodeId>) -> Vec<Member> {
+        let all = self.members.iter().chain(self.next.iter().flatten());
+        let left = all.filter(|it| !lost.contains(&it.id) && !self.removed.contains(&it.id));
+        BTreeMap::from_iter(left.map(|it| (it.id, it.clone()))).into_values().collect()
+    }
+
+    /// The state in which the survivors take over all ranges. It replaces a change in progress.
+    pub(crate) fn recovered(&self, lost: &BTreeSet<NodeId>) -> ClusterState {
+        let (next, removed) = (self.survivors(lost), &self.removed | lost);
+        let ids = BTreeSet::from_iter(self.members.iter().map(|it| it.id));
+        let is_known = |id: &NodeId| ids.contains(id) || !removed.contains(id);
+        ClusterState {
+            epoch: self.epoch + 1,
+            members: self.members.clone(),
+            next: Some(next),
+            addresses: self.addresses.iter().filter(|it| is_known(&it.0)).cloned().collect(),
+            lost: Lost { nodes: &ids & &removed, is_forced: true },
+            removed,
+        }
     }
 
     /// The state after all ranges have moved.

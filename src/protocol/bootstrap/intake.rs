@@ -70,6 +70,11 @@ impl Intake {
         bootstrap.knows_epoch()
     }
 
+    /// Takes no page that was asked for so far.
+    pub fn forget_questions(&mut self) {
+        self.bootstrap.iter_mut().flat_map(|it| &mut it.sources).for_each(|it| it.open = None);
+    }
+
     /// Turns to the ranges that this node lacks in a new epoch.
     pub fn enter_epoch(
         &mut self,

@@ -64,6 +64,7 @@ impl Coordinator {
         if self.stand_ins.is_surveying {
             return self.stand_ins.surveyed(copies.is_ok_and(|copies| copies.is_empty()));
         }
+        let copies = if ctx.keyspaces.is_purging() { Err(String::new()) } else { copies };
         for (key, copy) in self.stand_ins.found(ctx, copies) {
             let purpose = Purpose::HandBack { is_last: may_go(ctx, &key) };
             self.gather(ctx, ClientRequest::internal(key), purpose, Some(copy));

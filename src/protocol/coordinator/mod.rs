@@ -350,12 +350,10 @@ impl Coordinator {
         self.age_requests(ctx, self.pending.ids(), by_us);
     }
 
-    /// Lets the requests for some keys time out now.
-    pub fn end_requests(&mut self, ctx: &mut StepContext, ends: impl Fn(&[u8]) -> bool) {
+    /// Lets some requests time out now. `ends` gets the key of each, or None for a scan.
+    pub fn end_requests(&mut self, ctx: &mut StepContext, ends: impl Fn(Option<&Bytes>) -> bool) {
         let mut ids = self.pending.ids();
-        ids.retain(|id| {
-            self.pending.get_mut(*id).and_then(|it| it.key()).is_some_and(|key| ends(key))
-        });
+        ids.retain(|id| self.pending.get_mut(*id).is_some_and(|it| ends(it.key())));
         self.age_requests(ctx, ids, u64::MAX);
     }
 

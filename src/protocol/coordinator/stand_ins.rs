@@ -130,6 +130,10 @@ impl StandIns {
         (seen != counters.copies_held).then(|| now_us.saturating_sub(begun_us))
     }
 
+    pub fn is_reading(&self) -> bool {
+        self.pager.is_reading()
+    }
+
     /// The next pass begins now, and hands all back again.
     pub fn end_pause(&mut self) {
         self.receipts = Default::default();
@@ -175,7 +179,7 @@ impl StandIns {
 
     /// Reads the next copies.
     pub fn go_on(&mut self, ctx: &mut StepContext) {
-        if self.is_surveying {
+        if self.is_surveying || ctx.keyspaces.is_purging() {
             return;
         }
         if self.epoch != ctx.routing.epoch() {

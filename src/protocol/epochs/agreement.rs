@@ -16,7 +16,7 @@ use quorate_api::Message;
 use quorate_api::cluster::{Agreement, Features, InactiveFeature};
 use quorate_api::extension::{Extension, Offer};
 use quorate_strategies::NodeId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Between two equal offers, and between two proposals.
 const REPEAT_US: u64 = 1_000_000;
@@ -143,6 +143,41 @@ impl Epochs {
         };
         let members = ClusterState { epoch, ..view.cluster_state() };
         Some(EpochState { members, agreement: Some(agreement) })
+    }
+
+    /// The next revision of the agreement, with a feature that some members activate without the
+    /// others.
+    ///
+    /// # Errors
+    /// Unless it is active, or they have all just offered it in this state.
+    pub(super) fn agreement_among(
+        &self,
+        view: &View,
+        members: &BTreeSet<NodeId>,
+        feature: &str,
+    ) -> Result<Agreement, String> {
+        let (negotiation, revision) = (&self.negotiation, self.negotiation.revision());
+        let mut features = Features::new();
+        if !negotiation.is_active(feature) {
+            features.clone_from(&negotiation.supported);
+            for &id in members.iter().filter(|id| **id != view.settings.id) {
+                let fits = |it: &&Offer| {
+                    (it.epoch, it.revision) == (view.epoch(), revision)
+                        && it.features.contains(feature)
+                };
+                let why = || format!("{id} has not offered the feature `{feature}`; upgrade it");
+                features =
+                    &features & &self.offer_of(view, id).filter(fits).ok_or_else(why)?.features;
+            }
+        }
+        let first = || {
+            let (id, settings) = (view.boot.actor, self.shared_settings().clone());
+            Agreement::new(id, negotiation.fingerprint, Features::new(), settings)
+        };
+        let mut agreement = self.agreement().cloned().unwrap_or_else(first);
+        agreement.revision = revision + 1;
+        agreement.features.extend(features);
+        Ok(agreement)
     }
 
     pub fn offered(&mut self, view: &View, from: NodeId, offer: Offer, out: &mut Vec<Effect>) {

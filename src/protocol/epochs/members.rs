@@ -113,8 +113,38 @@ pub(super) fn allowed_for(
     if state.next.is_none() {
         return Ok(state);
     }
-    let (leaving, epoch) = (state.leaving(), view.routing.epoch());
-    let mut staying = state.members.iter().map(|it| it.id).filter(|id| !leaving.contains(id));
+    let leaving = state.leaving();
+    let staying = state.members.iter().map(|it| it.id).filter(|id| !leaving.contains(id));
+    check_clean(view, staying, is_forced).map_err(|what| Failure::Overloaded { what })?;
+    let is_lost = |id: &NodeId| {
+        let health = view.membership.health(*id);
+        health.is_down() || health == Health::Unheard
+    };
+    state.lost = Lost { nodes: leaving.into_iter().filter(is_lost).collect(), is_forced };
+    keeps_all_writes(view, &state.lost).map(|()| state)
+}
+
+/// The same for a change that puts all members without a data centre into this one.
+pub(super) fn named(view: &View, name: &str) -> Result<ClusterState, Failure> {
+    let is_special = |it: char| it.is_control() || it.is_whitespace() || ":,{}\"".contains(it);
+    if !(1..=64).contains(&name.len()) || name.contains(is_special) {
+        let allowed = "1 to 64 bytes without spaces, colons, commas, braces or quotes";
+        return Err(Failure::Invalid(format!("the data centre is {name:?}; allowed: {allowed}")));
+    }
+    let mut state = allowed(view, TopologyChange::default())?;
+    for member in state.next.iter_mut().flatten().filter(|it| it.data_center.is_empty()) {
+        member.data_center = name.to_string();
+    }
+    Ok(state)
+}
+
+/// Refuses to begin a move while a member that stays has not finished the last one.
+pub(super) fn check_clean(
+    view: &View,
+    mut staying: impl Iterator<Item = NodeId>,
+    is_forced: bool,
+) -> Result<(), String> {
+    let epoch = view.routing.epoch();
     // If a node got a range back of which it still has records, deleted keys would come back.
     let is_unclean = |id: &NodeId| epoch > 1 && view.membership.epoch_of(*id) < epoch;
     // An empty node may wait for the data of those that are forced to leave.
@@ -125,15 +155,9 @@ pub(super) fn allowed_for(
             true => "has not yet read its data, or removed what it gave away",
             false => "is down",
         };
-        let what = format!("{id} {why}; try again in a minute, or see `quorate status`");
-        return Err(Failure::Overloaded { what });
+        return Err(format!("{id} {why}; try again in a minute, or see `quorate status`"));
     }
-    let is_lost = |id: &NodeId| {
-        let health = view.membership.health(*id);
-        health.is_down() || health == Health::Unheard
-    };
-    state.lost = Lost { nodes: leaving.into_iter().filter(is_lost).collect(), is_forced };
-    keeps_all_writes(view, &state.lost).map(|()| state)
+    Ok(())
 }
 
 /// Refuses to give up on nodes that alone may have a write.

@@ -10,12 +10,17 @@
 //! [`crate::topology`] describes the protocol.
 
 mod agreement;
-mod creation;
+mod definitions;
+mod fence;
+mod lineage;
 mod members;
+mod orders;
+mod recovery;
 mod resize;
 mod undecided;
 mod wishes;
 
+pub(crate) use lineage::Descent;
 pub(crate) use undecided::NEXT_EPOCH;
 pub(crate) use wishes::REFUSALS;
 
@@ -28,6 +33,7 @@ use quorate_api::cluster::SharedSettings;
 use quorate_api::extension::Extension;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_strategies::NodeId;
+use std::collections::BTreeSet;
 
 pub(crate) struct Epochs {
     /// What applies until the node has an agreement.
@@ -41,8 +47,12 @@ pub(crate) struct Epochs {
     /// When to close the next epoch, which somebody has begun to decide.
     undecided_us: Option<u64>,
     settled_us: u64,
-    verification: creation::Verification,
+    verification: fence::Verification,
     wishes: wishes::Wishes,
+    orders: Vec<orders::Pursuit>,
+    poll: recovery::Poll,
+    /// The survivors of the recovery that this node has accepted for the next epoch.
+    pledge: Option<BTreeSet<NodeId>>,
 }
 
 /// The result of this node's proposal.
@@ -77,7 +87,7 @@ impl Proposed {
     }
 }
 
-fn epoch_key(epoch: u64) -> Bytes {
+pub(crate) fn epoch_key(epoch: u64) -> Bytes {
     [SYSTEM_PREFIX, format!("epoch/{epoch}").as_bytes()].concat().into()
 }
 
@@ -93,6 +103,9 @@ impl Epochs {
             settled_us: 0,
             verification: Default::default(),
             wishes: Default::default(),
+            orders: Vec::new(),
+            poll: Default::default(),
+            pledge: None,
         }
     }
 
@@ -106,7 +119,7 @@ impl Epochs {
 
     /// The node has switched to a later epoch.
     pub fn enter(&mut self, view: &View, keeps_owners: bool) {
-        self.undecided_us = None;
+        (self.undecided_us, self.pledge) = (None, None);
         if !keeps_owners {
             self.settled_us =
                 view.now_us + u64::from(view.settings.timing.write_timeout_ms) * 1_000;
@@ -184,7 +197,8 @@ impl Epochs {
     /// The operators' requests that have no reply yet.
     pub fn open_tags(&self) -> impl Iterator<Item = ClientTag> {
         let proposed = self.proposed.iter().filter_map(|it| it.tag);
-        proposed.chain(self.deferred.iter().map(|it| it.0)).chain(self.wishes.tags())
+        let waiting = self.wishes.tags().chain(self.orders.iter().map(|it| it.tag));
+        proposed.chain(self.deferred.iter().map(|it| it.0)).chain(waiting)
     }
 
     /// Takes up the change that has waited for a decision.

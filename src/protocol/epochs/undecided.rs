@@ -13,6 +13,7 @@ use crate::{Effect, Ticket};
 use bytes::Bytes;
 use quorate_api::Message;
 use quorate_strategies::NodeId;
+use quorate_strategies::conflict::Record;
 
 /// The ticket with which a node that starts loads its own copy of the next epoch.
 pub(crate) const NEXT_EPOCH: Ticket = 6;
@@ -29,7 +30,9 @@ impl Epochs {
     }
 
     pub fn loaded_next(&mut self, view: &View, found: Result<Option<Bytes>, String>) {
-        self.undecided_us.take_if(|us| *us == UNKNOWN_US);
+        let is_present = self.undecided_us.take_if(|us| *us == UNKNOWN_US).is_some();
+        let record = found.clone().ok().flatten().and_then(|it| Record::decode(it).ok());
+        record.filter(|_| is_present).inspect(|it| self.note_accepted(it));
         // What cannot be read may be a promise.
         if found != Ok(None) {
             self.await_epoch(view);
@@ -37,7 +40,7 @@ impl Epochs {
     }
 
     /// Whether this node may have promised something for the next epoch. None: it cannot tell yet.
-    fn is_undecided(&self) -> Option<bool> {
+    pub fn is_undecided(&self) -> Option<bool> {
         (self.undecided_us != Some(UNKNOWN_US)).then_some(self.undecided_us.is_some())
     }
 

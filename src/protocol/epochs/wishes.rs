@@ -4,18 +4,18 @@
 //! A node remembers which of its file's met existing keys. Otherwise each start would fence those.
 
 use super::Epochs;
-use super::creation::{REPEAT_US, patience_us};
+use super::fence::{REPEAT_US, patience_us};
 use crate::view::View;
 use crate::{ClientTag, Effect, Ticket, storage};
 use bytes::Bytes;
 use quorate_api::cluster::Agreement;
-use quorate_api::keyspace::{Creation, KEYSPACES, Keyspace, Obstacle};
+use quorate_api::keyspace::{Creation, KEYSPACE_CHANGES, KEYSPACES, Keyspace, Obstacle};
 use quorate_api::{Failure, Reply};
 
 /// The ticket with which [`storage::REFUSED`] is loaded.
 pub(crate) const REFUSALS: Ticket = 7;
 
-const MAX_WAITING: usize = 256;
+pub(super) const MAX_WAITING: usize = 256;
 /// The pause before another attempt at a keyspace of the node file.
 const RETRY_US: u64 = 5_000_000;
 
@@ -69,12 +69,20 @@ impl Epochs {
     pub fn keyspace_problem(&self, view: &View) -> Option<String> {
         let (Wishes { open, refused, ignored, .. }, agreed) =
             (&self.wishes, self.shared_settings());
-        let is_missing = |it: &Keyspace| it.exists_in(&agreed.all_keyspaces()) != Ok(true);
+        let is_missing = |it: &Keyspace| {
+            it.exists_in(&agreed.all_keyspaces()) != Ok(true) && !self.has_retired(it)
+        };
         if let Some((_, why)) = ignored.iter().zip(refused).find(|it| is_missing(it.0)) {
             return Some(format!("ignores a keyspace of its file: {why}"));
         }
         let name = &open.iter().find(|it| it.tag.is_none())?.keyspace.name;
-        Some(format!("waits to create keyspace `{name}` of its file: {}", self.hindrance(view)?))
+        let why = self.hindrance(view, KEYSPACES)?;
+        Some(format!("waits to create keyspace `{name}` of its file: {why}"))
+    }
+
+    /// Whether the cluster has altered or dropped a keyspace with this definition.
+    pub fn has_retired(&self, keyspace: &Keyspace) -> bool {
+        self.agreement().is_some_and(|it| it.has_retired(keyspace))
     }
 
     /// If they cannot be read, the keyspaces are tried once more.
@@ -165,10 +173,15 @@ impl Epochs {
         out: &mut Vec<Effect>,
     ) -> Result<bool, Failure> {
         let keyspace = &wish.keyspace;
+        if wish.tag.is_none() && self.has_retired(keyspace) {
+            return Ok(true);
+        }
         let valid = keyspace.check(view.settings.replication.n, &view.settings.conflict);
         valid.map_err(|it| Failure::Invalid(it.to_string()))?;
         if keyspace.exists_in(&self.shared_settings().all_keyspaces()).map_err(Failure::Invalid)? {
-            return Ok(true);
+            let may_purge =
+                view.keyspaces.is_void(keyspace.prefix.as_bytes()) && !view.replica.read_only;
+            return Ok(wish.tag.is_none() || !may_purge);
         }
         if wish.tag.is_none() && !self.may_try(keyspace, out)? {
             return Ok(false);
@@ -183,17 +196,20 @@ impl Epochs {
         let creation = self.agreement().and_then(|it| it.creation.as_ref());
         let own = creation.filter(|it| it.keyspace == *keyspace && it.revision > wish.revision);
         match own.and_then(|it| it.obstacle.as_ref()) {
-            Some(it @ Obstacle::HasKeys(_)) if wish.tag.is_none() => {
-                let why = failed(it.to_string());
-                return Err(Failure::Invalid(self.remember(keyspace, why, out)));
+            Some(it @ Obstacle::HasKeys(_)) => {
+                let old = self.require(view, KEYSPACE_CHANGES).err();
+                let why = old.map_or(String::new(), |old| format!(". Tombstones count, as {old}"));
+                let why = failed(format!("{it}{why}"));
+                let why = if wish.tag.is_none() { self.remember(keyspace, why, out) } else { why };
+                return Err(Failure::Invalid(why));
             }
-            Some(it @ (Obstacle::HasKeys(_) | Obstacle::NotDurable(_))) => {
+            Some(it @ Obstacle::NotDurable(_)) => {
                 return Err(Failure::Invalid(failed(it.to_string())));
             }
             Some(passing) => return Err(unavailable(passing.to_string(), false)),
             None => {}
         }
-        let hindrance = self.hindrance(view);
+        let hindrance = self.hindrance(view, KEYSPACES);
         if self.fenced().is_some() && hindrance.is_none() {
             wish.since_us = wish.since_us.max(view.now_us);
         } else if wish.tag.is_some() && view.now_us > wish.since_us + patience_us(view) {
@@ -213,12 +229,12 @@ impl Epochs {
         Ok(false)
     }
 
-    /// Why a fence would be in vain now.
-    fn hindrance(&self, view: &View) -> Option<String> {
+    /// Why a change that needs all members and this feature would be in vain now.
+    pub(super) fn hindrance(&self, view: &View, feature: &str) -> Option<String> {
         let is_unfit = |id| !view.health(id).is_alive() || view.hearsay.is_rebuilding(id);
         let down = view.peers().find(|id| is_unfit(*id)).map(Obstacle::Unavailable);
         let obstacle = down.or(view.settings.next.as_ref().map(|_| Obstacle::Moving));
-        let inactive = self.require(view, KEYSPACES).err().map(|it| it.to_string());
+        let inactive = self.require(view, feature).err().map(|it| it.to_string());
         let unready = || view.why_not_ready().map(str::to_string);
         inactive.or(obstacle.map(|it| it.to_string())).or_else(unready)
     }

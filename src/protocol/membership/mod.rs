@@ -517,7 +517,9 @@ impl Membership {
         };
         self.members
             .iter()
-            .filter(|it| !settings.removed.contains(&it.state.id))
+            .filter(|it| {
+                !settings.removed.contains(&it.state.id) || is_in(&settings.topology, it.state.id)
+            })
             .map(status)
             .collect()
     }

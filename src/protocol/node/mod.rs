@@ -1,6 +1,8 @@
 //! A node is made of parts that own their state. This module passes inputs and results between
 //! them.
 
+mod orders;
+mod purging;
 mod queries;
 mod receive;
 mod start;
@@ -16,6 +18,7 @@ use crate::epochs::Epochs;
 use crate::keyspaces::Keyspaces;
 use crate::membership::{Membership, MembershipContext};
 use crate::peer_clocks::PeerClocks;
+use crate::purge::Purger;
 use crate::readiness::Hearsay;
 use crate::relay::Relays;
 use crate::replica::Replica;
@@ -34,6 +37,7 @@ pub struct Node {
     pub(crate) membership: Membership,
     epochs: Epochs,
     intake: Intake,
+    purger: Purger,
     relays: Relays,
     time: Timekeeper,
     peer_clocks: PeerClocks,
@@ -90,6 +94,9 @@ impl Node {
         if let Some(request) = self.epochs.take_request() {
             let (coordinator, _, mut ctx) = self.split(now, out);
             coordinator.client(&mut ctx, OWN_TAG, request);
+        }
+        for (to, vote) in self.epochs.take_votes() {
+            self.split(now, out).2.send(to, vote);
         }
         result
     }

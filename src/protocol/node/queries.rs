@@ -232,7 +232,12 @@ impl Node {
 
     /// Whether the prefix of a new keyspace is fenced.
     pub fn is_creating_keyspace(&self) -> bool {
-        self.epochs.fenced().is_some()
+        self.epochs.fenced().is_some_and(|it| !it.drops)
+    }
+
+    /// Whether a keyspace is fenced to be dropped.
+    pub fn is_dropping_keyspace(&self) -> bool {
+        self.epochs.fenced().is_some_and(|it| it.drops)
     }
 
     /// Whether a request without an age may have waited through a suspension. `begun_us`: when its

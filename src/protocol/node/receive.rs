@@ -6,7 +6,8 @@ use crate::peer_clocks::Sender;
 use crate::storage::SYSTEM_PREFIX;
 use crate::{Effect, Event, Node, Now, replica, suspension};
 use quorate_api::extension::Extension;
-use quorate_api::{Header, Message};
+use quorate_api::scan::ListRequest;
+use quorate_api::{Header, Message, Refused};
 use quorate_strategies::NodeId;
 
 impl Node {
@@ -23,6 +24,9 @@ impl Node {
         if header.to != self.settings.id || header.from == self.settings.id {
             self.counters.misdirected += 1;
             return;
+        }
+        if self.is_fenced() || self.epochs.shuts_out(&self.view(), header.from) {
+            return self.turn_away(header.from, &messages, out);
         }
         // Nobody calls a node that has left, so it would go on with this one as its replica.
         if self.outdated().is_some() && header.epoch <= self.routing.epoch() {
@@ -79,6 +83,14 @@ impl Node {
         }
     }
 
+    /// A node that a recovery has given up learns so from the answer to its heartbeat.
+    fn turn_away(&self, from: NodeId, messages: &[Message], out: &mut Vec<Effect>) {
+        let beats = messages.iter().any(|it| matches!(it, Message::Heartbeat { .. }));
+        if beats && !self.is_fenced() && !self.epochs.recoveries().is_empty() {
+            self.epochs.tell(&self.view(), from, out);
+        }
+    }
+
     /// Handles one message, from a peer or from this node itself.
     pub(super) fn message(
         &mut self,
@@ -94,6 +106,13 @@ impl Node {
             self.decide(now, out, |it, view, _| it.notice_proposal(view, &request.key));
         }
         match message {
+            Message::Found { id, .. }
+            | Message::Stored { id, .. }
+            | Message::Refused { id, .. }
+                if self.epochs.awaits_vote(id) =>
+            {
+                self.voted(now, from, message, out)
+            }
             Message::Apply { .. }
             | Message::Merge { .. }
             | Message::Prepare { .. }
@@ -135,29 +154,47 @@ impl Node {
             | Message::Fetched { .. }
             | Message::AskEpoch { .. }
             | Message::InEpoch { .. } => self.streaming(now, from, message, out),
-            Message::List(request) => {
-                let (_, replica, mut ctx) = self.split(now, out);
-                replica.list(&mut ctx, from, request);
-            }
+            Message::List(request) => self.list(now, from, request, out),
+            Message::Compare { .. } | Message::Records { .. } if self.is_purging() => {}
             Message::Compare { .. } | Message::Records { .. } => {
                 let (coordinator, _, mut ctx) = self.split(now, out);
                 coordinator.compared(&mut ctx, from, message);
             }
             Message::Topology { .. } => self.extension(now, from, &message, out),
+            Message::Heartbeat { .. } | Message::Gossip { .. } | Message::GossipReply { .. } => {
+                self.sign_of_life(now, (from, sender), message, out)
+            }
+        }
+    }
+
+    fn sign_of_life(
+        &mut self,
+        now: Now,
+        (from, sender): (NodeId, Sender),
+        message: Message,
+        out: &mut Vec<Effect>,
+    ) {
+        let (membership, mut ctx) = self.membership_context(now, out);
+        match message {
             Message::Heartbeat { incarnation, hears, unscheduled } => {
-                let (membership, mut ctx) = self.membership_context(now, out);
                 let beat = Beat { incarnation, hears, unscheduled, newest: sender.newest };
                 membership.heard(&mut ctx, from, beat);
             }
-            Message::Gossip { digests } => {
-                let (membership, mut ctx) = self.membership_context(now, out);
-                membership.on_gossip(&mut ctx, from, &digests);
-            }
+            Message::Gossip { digests } => membership.on_gossip(&mut ctx, from, &digests),
             Message::GossipReply { members, wanted } => {
-                let (membership, mut ctx) = self.membership_context(now, out);
                 membership.on_gossip_reply(&mut ctx, from, members, &wanted);
             }
+            _ => {}
         }
+    }
+
+    fn list(&mut self, now: Now, from: NodeId, request: Box<ListRequest>, out: &mut Vec<Effect>) {
+        let (_, replica, mut ctx) = self.split(now, out);
+        if ctx.keyspaces.purges().iter().any(|it| it.overlaps(&request.prefix)) {
+            let reason = Refused::OtherEpoch { epoch: ctx.routing.epoch() };
+            return ctx.send(from, Message::Refused { id: request.id, reason });
+        }
+        replica.list(&mut ctx, from, request);
     }
 
     fn extension(&mut self, now: Now, from: NodeId, envelope: &Message, out: &mut Vec<Effect>) {
@@ -174,6 +211,7 @@ impl Node {
                     self.verify_fence(now, out);
                 }
             }
+            Extension::Vote(vote) => self.vote(now, from, vote, out),
             // A hello is for the shell.
             _ => {}
         }

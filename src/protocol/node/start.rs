@@ -64,6 +64,7 @@ impl Node {
             replica: Replica::new(sequence, members, settings.limits.in_flight),
             relays: Relays::new(sequence),
             intake: Intake::new(),
+            purger: Default::default(),
             expiry_floor_s: 0,
             counters: Default::default(),
             loopback: Default::default(),
@@ -110,7 +111,7 @@ impl Node {
     /// [`Node::negotiate`].
     pub fn declare_keyspaces(&mut self, mut keyspaces: Vec<Keyspace>, suits_paxos: bool) {
         let existing = self.shared_settings().all_keyspaces();
-        keyspaces.retain(|it| it.exists_in(&existing) != Ok(true));
+        keyspaces.retain(|it| it.exists_in(&existing) != Ok(true) && !self.epochs.has_retired(it));
         self.epochs.declare_keyspaces(self.time.stepped_us(), &keyspaces);
         self.keyspaces.must_ask_for_sync = !suits_paxos;
         self.keyspaces.declare(keyspaces);

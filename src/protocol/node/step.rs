@@ -5,8 +5,10 @@ use crate::coordinator::{self, HINTS};
 use crate::epochs::{Epochs, NEXT_EPOCH, REFUSALS};
 use crate::key_protocol::KeyProtocol;
 use crate::peer_clocks::Sender;
+use crate::purge::PURGE;
 use crate::storage::SYSTEM_PREFIX;
 use crate::{ClientTag, Effect, Input, Node, Now, Timer};
+use quorate_api::keyspace::Keyspace;
 use quorate_api::{Failure, Operation, Reply, Request};
 use quorate_strategies::NodeId;
 
@@ -49,12 +51,7 @@ impl Node {
             Input::Change { tag, change } => {
                 self.decide(now, out, |it, view, out| it.change(view, tag, change, out))
             }
-            Input::CreateKeyspace { tag, keyspace } => {
-                match self.epochs.create_keyspace(now.mono_us, tag, *keyspace) {
-                    Ok(()) => self.tend_keyspaces(now, out),
-                    Err(failure) => out.push(Effect::Reply { tag, reply: Reply::Failed(failure) }),
-                }
-            }
+            Input::CreateKeyspace { tag, keyspace } => self.create(now, tag, *keyspace, out),
             Input::Resize { tag, factor, change } => {
                 self.decide(now, out, |it, view, out| it.resize(view, tag, factor, change, out))
             }
@@ -75,6 +72,9 @@ impl Node {
             Input::Peer { header, messages } => self.peer(now, header, messages, out),
             Input::Timer(timer) => self.timer(now, timer, out),
             Input::Disconnected { peer } => self.disconnected(now, peer, out),
+            Input::Loaded { ticket: PURGE, .. }
+            | Input::Scanned { ticket: PURGE, .. }
+            | Input::Saved { ticket: PURGE, .. } => self.purged(now, input, out),
             Input::Loaded { ticket: PROGRESS, result } => self.intake.resume(self.epoch(), result),
             Input::Loaded { ticket: NEXT_EPOCH, result } => {
                 self.decide(now, out, |it, view, _| it.loaded_next(view, result))
@@ -124,8 +124,18 @@ impl Node {
                 break;
             }
         }
+        if self.is_purging() {
+            self.go_on_purging(now, out);
+        }
         self.go_on_bootstrapping(now, out);
         self.coordinator.arm_sweep(out);
+    }
+
+    fn create(&mut self, now: Now, tag: ClientTag, keyspace: Keyspace, out: &mut Vec<Effect>) {
+        match self.epochs.create_keyspace(now.mono_us, tag, keyspace) {
+            Ok(()) => self.tend_keyspaces(now, out),
+            Err(failure) => out.push(Effect::Reply { tag, reply: Reply::Failed(failure) }),
+        }
     }
 
     fn stop(&mut self, now: Now, out: &mut Vec<Effect>) {
@@ -192,9 +202,11 @@ impl Node {
                 let (membership, mut ctx) = self.membership_context(now, out);
                 membership.judgement_due(&mut ctx);
                 let (coordinator, replica, mut ctx) = self.split(now, out);
-                replica.summarize(&mut ctx);
-                coordinator.compare_records(&mut ctx);
-                coordinator.collect(&mut ctx);
+                if !ctx.keyspaces.is_purging() {
+                    replica.summarize(&mut ctx);
+                    coordinator.compare_records(&mut ctx);
+                    coordinator.collect(&mut ctx);
+                }
                 self.tell_complete();
                 self.decide(now, out, Epochs::offer_features);
                 self.tend_keyspaces(now, out);

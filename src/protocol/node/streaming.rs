@@ -14,6 +14,9 @@ impl Node {
 
     #[inline]
     pub(super) fn go_on_bootstrapping(&mut self, now: Now, out: &mut Vec<Effect>) {
+        if self.is_purging() {
+            return;
+        }
         let next = self.intake.go_on(&self.settings, &self.membership, &self.replica, now, out);
         let Some(next) = next else { return };
         let (_, replica, mut ctx) = self.split(now, out);
@@ -36,7 +39,8 @@ impl Node {
         message: Message,
         out: &mut Vec<Effect>,
     ) {
-        let settled = (now.mono_us >= self.epochs.settled_us()).then_some(self.routing.epoch());
+        let is_settled = now.mono_us >= self.epochs.settled_us() && !self.is_purging();
+        let settled = is_settled.then_some(self.routing.epoch());
         match message {
             Message::Fetch { id, epoch, after, only_gained } if settled == Some(epoch) => {
                 let page = Page { peer: from, id, after, through: None, only_gained };

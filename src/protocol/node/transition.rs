@@ -1,9 +1,9 @@
 //! Carries out what was decided: all parts of the node switch to an epoch in the same step.
 
-use crate::epochs::{Decision, Epochs};
+use crate::epochs::{Decision, Descent, Epochs};
 use crate::summary::RecordSummary;
 use crate::topology::{ClusterState, EpochState};
-use crate::{Effect, Event, Node, Now};
+use crate::{Effect, Event, Node, Now, purge};
 use quorate_api::Reply;
 use quorate_strategies::Member;
 use std::collections::BTreeSet;
@@ -15,16 +15,22 @@ impl Node {
         let decision = self.decide(now, out, |it, view, _| it.decided(view, reply));
         let Some(Decision { state, reply }) = decision else { return };
         if let Some(state) = state {
-            self.learn(now, state, out);
-            let view = self.view();
-            view.peers().for_each(|id| self.epochs.tell(&view, id, out));
+            self.announce(now, state, out);
         }
         out.extend(reply.map(|(tag, reply)| Effect::Reply { tag, reply }));
         self.decide(now, out, Epochs::resume);
     }
 
+    /// Takes a state that this node has seen decided, and tells all peers.
+    pub(super) fn announce(&mut self, now: Now, state: EpochState, out: &mut Vec<Effect>) {
+        self.learn(now, state, out);
+        let view = self.view();
+        view.peers().for_each(|id| self.epochs.tell(&view, id, out));
+    }
+
+    /// It is told again if it does not know yet whether it has given the sender up.
     pub(super) fn told_topology(&mut self, now: Now, state: &[u8], out: &mut Vec<Effect>) {
-        if let Ok(state) = serde_json::from_slice(state) {
+        if let (Ok(state), Some(_)) = (serde_json::from_slice(state), self.epochs.is_undecided()) {
             self.learn(now, state, out);
         }
     }
@@ -32,14 +38,20 @@ impl Node {
     /// Takes what is new in a decided state. An agreement that arrives from an earlier epoch is
     /// ignored: this node may have told the present committee that there is none.
     fn learn(&mut self, now: Now, state: EpochState, out: &mut Vec<Effect>) {
+        match self.epochs.descent(&self.view(), &state) {
+            Descent::Common if !self.is_fenced() => {}
+            Descent::Fences => return self.fence(),
+            _ => return,
+        }
         let EpochState { members, agreement } = state;
+        let revision = self.agreement().map_or(0, |it| it.revision);
         let is_news = members.epoch >= self.epoch()
             && agreement.is_some_and(|agreement| self.epochs.learn(agreement));
         if is_news && members.epoch == self.epoch() {
             out.push(Effect::Topology(self.cluster_state()));
         }
         if is_news {
-            self.follow_keyspaces(now, out);
+            self.follow_keyspaces(now, revision, out);
         }
         self.adopt(now, members, out);
         self.tend_keyspaces(now, out);
@@ -113,18 +125,30 @@ impl Node {
             })
     }
 
-    /// Applies a new agreement. Requests for keys that change their keyspace end first: a retry in
-    /// the new epoch would store a record of the former resolver.
-    fn follow_keyspaces(&mut self, now: Now, out: &mut Vec<Effect>) {
+    /// Applies the agreement that follows this revision. Requests for keys that change their
+    /// keyspace end first: a retry in the new epoch would store a record of the former resolver.
+    /// Scans and pages on their way may hold records that are void now.
+    fn follow_keyspaces(&mut self, now: Now, revision: u64, out: &mut Vec<Effect>) {
         let all = self.shared_settings().all_keyspaces();
+        let purges = self.agreement().into_iter().flat_map(|it| &it.purges);
+        let purges = Vec::from_iter(purges.filter(|it| it.revision > revision).cloned());
+        if !purges.is_empty() {
+            self.intake.forget_questions();
+        }
+        // So that no job which goes on after an ended request takes up a void record.
+        self.load_purges();
         let (coordinator, _, mut ctx) = self.split(now, out);
         let before = ctx.keyspaces;
-        coordinator.end_requests(&mut ctx, |key| all.iter().any(|it| before.would_take(it, key)));
+        let moves = |key: &[u8]| {
+            purge::covers(&purges, key) || all.iter().any(|it| before.would_take(it, key))
+        };
+        coordinator.end_requests(&mut ctx, |key| key.map_or(!purges.is_empty(), |it| moves(it)));
         self.load_keyspaces();
     }
 
     pub(super) fn load_keyspaces(&mut self) {
         self.keyspaces.load(self.epochs.shared_settings(), self.epochs.fenced());
+        self.load_purges();
         self.assess();
     }
 
@@ -133,11 +157,12 @@ impl Node {
         self.intake.keep(self.keyspaces.guarantees(), &self.routing, &self.settings);
     }
 
-    /// Does what is due for all keyspaces that are being created.
+    /// Does what is due for all keyspaces that are being created, and for all orders.
     pub(super) fn tend_keyspaces(&mut self, now: Now, out: &mut Vec<Effect>) {
         self.verify_fence(now, out);
         let settled = self.decide(now, out, Epochs::tend_wishes);
         self.keyspaces.settle(&settled);
+        self.decide(now, out, Epochs::tend_orders);
     }
 
     pub(super) fn verify_fence(&mut self, now: Now, out: &mut Vec<Effect>) {

@@ -49,7 +49,7 @@ use bytes::Bytes;
 use change::{make_change, mark};
 use damage::Damage;
 use latch::{Job, Latch, Work};
-use quorate_api::{KeyRequest, Message, Refused, RequestId, room};
+use quorate_api::{Ballot, KeyRequest, Message, Refused, RequestId, room};
 use quorate_strategies::KeyHash;
 use quorate_strategies::NodeId;
 use quorate_strategies::conflict::Record;
@@ -291,6 +291,27 @@ impl Replica {
         self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, syncs: false, job });
     }
 
+    /// Promises a ballot of a recovery, or accepts its `record`, as a system key's owner would.
+    pub fn vote(
+        &mut self,
+        ctx: &mut StepContext,
+        (from, id): (NodeId, RequestId),
+        key: &[u8],
+        (ballot, record): (Ballot, Option<Record>),
+    ) {
+        if self.read_only {
+            return refuse(ctx, from, id, Refused::ReadOnly);
+        }
+        let job = record.map_or(Job::Prepare { ballot }, |record| Job::Accept { ballot, record });
+        let (storage_key, sent_us, expires_us) = (ctx.routing.storage_key(key), u64::MAX, u64::MAX);
+        self.change(ctx, storage_key, Work { from, id, sent_us, expires_us, syncs: false, job });
+    }
+
+    /// Whether the record or the copy of such a key is being changed.
+    pub fn changes(&self, is_among: impl Fn(&[u8]) -> bool) -> bool {
+        self.latches.keys().any(|place| is_among(&storage::client_key(place)))
+    }
+
     /// Saves [`storage::BOOTSTRAPPED`].
     pub fn mark_bootstrapped(&mut self, ctx: &mut StepContext) {
         self.unsaved_marks += 1;
@@ -306,8 +327,10 @@ impl Replica {
         job: &Option<Job>,
     ) -> Result<(), Refused> {
         let own_epoch = ctx.routing.epoch();
-        // A fence ends with the epoch.
-        if epoch != own_epoch || job.is_some() && ctx.keyspaces.is_fenced(key) {
+        // A fence ends with the epoch, and a purge is worth the same retry.
+        let is_held_up =
+            job.is_some() && ctx.keyspaces.is_fenced(key) || ctx.keyspaces.is_void(key);
+        if epoch != own_epoch || is_held_up {
             return Err(Refused::OtherEpoch { epoch: own_epoch });
         }
         let is_owner = ctx.routing.stores(ctx.settings.id, key);

@@ -2,9 +2,11 @@
 //! other owners. Storage is in token order, so all of it is read.
 
 use super::{Load, Replica, mark};
+use crate::keyspaces::Tolerated;
 use crate::step_context::StepContext;
 use crate::{Effect, storage};
 use bytes::Bytes;
+use quorate_strategies::conflict::Record;
 
 const PAGE_RECORDS: usize = 4_096;
 const PAGE_BYTES: usize = 4 << 20;
@@ -15,15 +17,27 @@ pub struct Search {
     /// None: all was read.
     after: Option<Bytes>,
     is_reading: bool,
+    /// It has met what the fence does not tolerate.
     pub has_found: bool,
+    /// It has met something else under the prefix.
+    pub has_remnants: bool,
     /// When it last made progress.
     pub moved_us: u64,
 }
 
-fn is_fenced(ctx: &StepContext, place: &Bytes) -> bool {
-    let is_note = *place >= storage::all_tombstones().0;
-    let record = if is_note { &storage::tombstone_record(place) } else { place };
-    ctx.keyspaces.is_fenced(&storage::client_key(record))
+fn tolerated(ctx: &StepContext) -> Option<Tolerated> {
+    ctx.keyspaces.fence().map(|it| it.tolerates)
+}
+
+/// Whether a record or a copy may show a value. A note never does.
+fn has_value(ctx: &StepContext, place: &Bytes, stored: &Bytes) -> bool {
+    // To a clock that is ahead, live values look expired.
+    let now_ms = if ctx.is_ahead { 0 } else { ctx.now.wall_us / 1_000 };
+    let shows = |record: Record| match ctx.keyspaces.protocol_at(place).resolver() {
+        Some(resolver) => !resolver.answer(&record, now_ms).values.is_empty(),
+        None => record.siblings().any(|it| it.live_at(now_ms).is_some()),
+    };
+    *place < storage::all_tombstones().0 && Record::decode(stored.clone()).map_or(true, shows)
 }
 
 impl Replica {
@@ -40,7 +54,11 @@ impl Replica {
     pub fn search(&mut self, ctx: &mut StepContext) {
         let Search { epoch, is_reading: false, has_found: false, .. } = self.search else { return };
         let Some(after) = self.search.after.clone() else { return };
-        if self.is_full() || self.latches.keys().any(|place| is_fenced(ctx, place)) {
+        if self.is_full() || self.changes(|key| ctx.keyspaces.is_fenced(key)) {
+            return;
+        }
+        if tolerated(ctx) == Some(Tolerated::Everything) {
+            self.search.after = None;
             return;
         }
         self.search.is_reading = true;
@@ -61,7 +79,13 @@ impl Replica {
         }
         self.search.is_reading = false;
         let Some(page) = page else { return };
-        self.search.has_found = page.iter().any(|(place, _)| is_fenced(ctx, place));
+        for (place, stored) in &page {
+            if ctx.keyspaces.is_fenced(&storage::subject(place)) {
+                let is_strict = tolerated(ctx) == Some(Tolerated::Nothing);
+                self.search.has_found |= is_strict || has_value(ctx, place, stored);
+                self.search.has_remnants = true;
+            }
+        }
         self.search.after = page.last().map(|(place, _)| place.clone());
         self.search.moved_us = ctx.now.mono_us;
         if page.is_empty() {
@@ -72,7 +96,7 @@ impl Replica {
         self.search(ctx);
     }
 
-    /// Whether the search has shown that no fenced key is on this disk.
+    /// Whether the search has shown that this disk holds only what the fence tolerates.
     pub fn is_clear(&self) -> bool {
         self.search.after.is_none() && self.unsaved_marks == 0 && !self.read_only
     }

@@ -1,24 +1,28 @@
-//! Creates a keyspace in two epochs. A record does not name its resolver, so no node may hold one
+//! Creates or drops a keyspace in two epochs. A record does not name its resolver, so none may stay
 //! under the prefix.
 //!
 //! ```text
 //!   epoch e + 1   the prefix is fenced; each member searches its disk, and tells all others
-//!   epoch e + 2   the keyspace is active, or the agreement names the obstacle
+//!   epoch e + 2   the keyspace is active or gone, or the agreement names the obstacle
 //! ```
+//!
+//! A value is an obstacle, unless the operator wants it deleted. Whatever else the members hold is
+//! voided in the second epoch, and each removes it by itself: see [`crate::purge`].
 //!
 //! A member searches only after it has heard all others in the fenced epoch. So even if it then
 //! loses its disk, no member takes it back to an epoch in which the prefix could be written. Any
-//! member ends the fenced epoch, so the creation does not depend on the node that began it. Hints
+//! member ends the fenced epoch, so the change does not depend on the node that began it. Hints
 //! need no search, because they hold no values.
 
 use super::Epochs;
 use crate::Effect;
+use crate::keyspaces::{Fence, Tolerated};
 use crate::topology::{ClusterState, EpochState};
 use crate::view::View;
 use quorate_api::Message;
 use quorate_api::cluster::Agreement;
 use quorate_api::extension::{Extension, FenceProgress};
-use quorate_api::keyspace::{Creation, Keyspace, Obstacle};
+use quorate_api::keyspace::{Creation, KEYSPACE_CHANGES, Obstacle};
 use quorate_strategies::NodeId;
 use std::collections::BTreeMap;
 
@@ -34,23 +38,62 @@ pub(super) struct Verification {
     peers: BTreeMap<NodeId, (bool, u64)>,
     /// The same for this node.
     reported: Option<(bool, u64)>,
+    /// A peer has records without a value under the prefix.
+    has_remnants: bool,
     propose_at_us: Option<u64>,
 }
 
-/// How long a creation waits for a member that makes no progress.
+/// How long a change of the keyspaces waits for a member that makes no progress.
 pub(super) fn patience_us(view: &View) -> u64 {
     (u64::from(view.settings.timing.write_timeout_ms) * 2_000).max(3_000_000)
 }
 
 fn progress(view: &View) -> Message {
-    Extension::Fenced(FenceProgress::new(view.epoch(), view.replica.is_clear())).into()
+    let mut progress = FenceProgress::new(view.epoch(), view.replica.is_clear());
+    progress.has_remnants = view.replica.search.has_remnants;
+    Extension::Fenced(progress).into()
+}
+
+/// Ends a fence in the next revision.
+fn lift(next: &mut Agreement, fence: Fence, obstacle: Option<Obstacle>, has_remnants: bool) {
+    let (Fence { keyspace, drops, .. }, revision) = (fence, next.revision);
+    // An old snapshot may have keys of a dropped keyspace, even if no member has.
+    if obstacle.is_none() && (drops || has_remnants) {
+        next.purge(&keyspace.prefix);
+    }
+    match (drops, obstacle) {
+        (false, None) => {
+            next.settings = next.settings.clone().with_keyspaces(&[keyspace]);
+            next.creation = None;
+        }
+        (false, obstacle) => {
+            next.creation = Some(Creation::new(keyspace, revision, obstacle).into())
+        }
+        (true, None) => {
+            next.retire(&keyspace);
+            next.dropping = None;
+        }
+        (true, obstacle) => {
+            if let Some(it) = &mut next.dropping {
+                (it.revision, it.obstacle) = (revision, obstacle);
+            }
+        }
+    }
 }
 
 impl Epochs {
-    /// The keyspace that the cluster is creating.
-    pub fn fenced(&self) -> Option<&Keyspace> {
-        let creation = self.agreement()?.creation.as_ref()?;
-        creation.obstacle.is_none().then_some(&creation.keyspace)
+    /// The keyspace that the cluster is creating or dropping.
+    pub fn fenced(&self) -> Option<Fence> {
+        let agreement = self.agreement()?;
+        if let Some(it) = agreement.dropping.as_ref().filter(|it| it.obstacle.is_none()) {
+            let tolerates =
+                if it.deletes_data { Tolerated::Everything } else { Tolerated::Remnants };
+            return Some(Fence { keyspace: it.keyspace.clone(), drops: true, tolerates });
+        }
+        let creation = agreement.creation.as_ref().filter(|it| it.obstacle.is_none())?;
+        let can_purge = agreement.features.contains(KEYSPACE_CHANGES);
+        let tolerates = if can_purge { Tolerated::Remnants } else { Tolerated::Nothing };
+        Some(Fence { keyspace: creation.keyspace.clone(), drops: false, tolerates })
     }
 
     /// Proposes the next revision of the agreement, in the next epoch.
@@ -67,7 +110,7 @@ impl Epochs {
         &mut self,
         view: &View,
         from: NodeId,
-        FenceProgress { epoch, is_clear, .. }: FenceProgress,
+        FenceProgress { epoch, is_clear, has_remnants, .. }: FenceProgress,
         out: &mut Vec<Effect>,
     ) -> bool {
         if epoch < view.epoch() {
@@ -75,6 +118,7 @@ impl Epochs {
             return false;
         }
         let is_present = epoch == self.verification.epoch;
+        self.verification.has_remnants |= is_present && has_remnants;
         if is_present && self.verification.peers.insert(from, (is_clear, view.now_us)).is_none() {
             // It may not have been in this epoch when the last report arrived.
             out.push(Effect::Send { to: from, message: progress(view) });
@@ -93,13 +137,14 @@ impl Epochs {
         }
         Some(
             view.bootstrap.is_none()
+                && !view.keyspaces.is_purging()
                 && view.peers().all(|id| self.verification.peers.contains_key(&id)),
         )
     }
 
     /// Reports on the search, and proposes the end of the fence when that is due.
     pub fn verify_fence(&mut self, view: &View, out: &mut Vec<Effect>) {
-        let Some(keyspace) = self.fenced().cloned() else { return };
+        let Some(fence) = self.fenced() else { return };
         let (now_us, rank) =
             (view.now_us, view.settings.addresses.range(..view.settings.id).count());
         let is_clear = view.replica.is_clear();
@@ -108,7 +153,7 @@ impl Epochs {
             self.verification.reported = Some((is_clear, now_us));
             out.extend(view.peers().map(|to| Effect::Send { to, message: progress(view) }));
         }
-        let obstacle = self.obstacle(view);
+        let obstacle = self.obstacle(view, &fence);
         let has_cleared = |id| self.verification.peers.get(&id).is_some_and(|it| it.0);
         if obstacle.is_none() && !(is_clear && view.peers().all(has_cleared)) {
             return;
@@ -120,19 +165,18 @@ impl Epochs {
             return;
         }
         *at_us = now_us + REPEAT_US;
-        let end = |it: &mut Agreement| match obstacle {
-            None => {
-                (it.settings, it.creation) = (it.settings.clone().with_keyspaces(&[keyspace]), None)
-            }
-            _ => it.creation = Some(Creation::new(keyspace, it.revision, obstacle).into()),
-        };
-        self.revise(view, end);
+        let has_remnants = self.verification.has_remnants || view.replica.search.has_remnants;
+        self.revise(view, |next| lift(next, fence, obstacle, has_remnants));
     }
 
-    fn obstacle(&self, view: &View) -> Option<Obstacle> {
+    fn obstacle(&self, view: &View, fence: &Fence) -> Option<Obstacle> {
         let (own, Verification { peers, began_us, .. }) = (view.settings.id, &self.verification);
         if view.replica.search.has_found {
-            return Some(Obstacle::HasKeys(own));
+            return Some(if fence.drops {
+                Obstacle::HasValues(own)
+            } else {
+                Obstacle::HasKeys(own)
+            });
         } else if view.settings.next.is_some() {
             return Some(Obstacle::Moving);
         }

@@ -1,0 +1,54 @@
+//! The open set of changes that an operator can ask of a cluster.
+
+use crate::factor::Factor;
+use crate::keyspace::{Alteration, KEYSPACE_CHANGES};
+use crate::recovery::RECOVERY;
+use quorate_strategies::NodeId;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::fmt;
+
+/// A change of the agreed state. Only admins may ask for one.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Order {
+    /// Changes the name or the defaults of a keyspace.
+    AlterKeyspace { name: String, change: Alteration },
+    /// Removes a keyspace and its keys. Unless it `deletes_data`, no key may have a value.
+    DropKeyspace { name: String, deletes_data: bool },
+    /// Puts all members without a data centre into this one.
+    NameDataCenter { name: String },
+    /// Goes on without these members, even if they were a majority, and fences them.
+    Recover { lost: BTreeSet<NodeId>, factor: Factor },
+}
+
+impl Order {
+    /// The feature of the releases that know this order.
+    pub fn feature(&self) -> &'static str {
+        match self {
+            Order::AlterKeyspace { .. } | Order::DropKeyspace { .. } => KEYSPACE_CHANGES,
+            Order::NameDataCenter { .. } | Order::Recover { .. } => RECOVERY,
+        }
+    }
+}
+
+/// In the words of the command line.
+impl fmt::Display for Order {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Order::AlterKeyspace { name, change } => {
+                write!(f, "keyspace alter {name} {}", serde_json::json!(change))
+            }
+            Order::DropKeyspace { name, deletes_data } => {
+                let flag = if *deletes_data { " --delete-data" } else { "" };
+                write!(f, "keyspace drop {name}{flag}")
+            }
+            Order::NameDataCenter { name } => write!(f, "cluster set data_center={name}"),
+            Order::Recover { lost, factor } => {
+                let lost = Vec::from_iter(lost.iter().map(NodeId::to_string)).join(",");
+                write!(f, "cluster recover --lost {lost} n={factor}")
+            }
+        }
+    }
+}

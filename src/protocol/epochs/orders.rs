@@ -1,0 +1,138 @@
+//! The orders of operators that wait for their result.
+//!
+//! Only the agreement says what became of one, so a repeated or concurrent order is harmless. An
+//! order fails once it has made no progress for some time.
+
+use super::Epochs;
+use super::fence::{REPEAT_US, patience_us};
+use super::members::named;
+use super::wishes::MAX_WAITING;
+use crate::view::View;
+use crate::{ClientTag, Effect};
+use bytes::Bytes;
+use quorate_api::keyspace::Keyspace;
+use quorate_api::order::Order;
+use quorate_api::recovery::RECOVERY;
+use quorate_api::{Failure, Reply};
+
+/// A recovery outwaits the failure detectors, which may not have noticed the loss yet.
+const RECOVERY_US: u64 = 15_000_000;
+
+pub(super) struct Pursuit {
+    pub tag: ClientTag,
+    order: Order,
+    /// Of the agreement when the order came.
+    pub revision: u64,
+    /// The keyspace that had the order's name then.
+    pub keyspace: Option<Keyspace>,
+    /// When it last made progress. None: it is new.
+    since_us: Option<u64>,
+    propose_at_us: u64,
+    has_proposed: bool,
+}
+
+/// Where an order stands.
+pub(super) enum Progress {
+    Done,
+    /// The members are at work on it.
+    Moving,
+    /// Why it cannot go on now.
+    Waits(String),
+}
+
+impl Pursuit {
+    /// Whether this node is free to propose it now, and so will.
+    pub fn takes_turn(&mut self, view: &View, epochs: &Epochs) -> bool {
+        let is_free = epochs.proposed.is_none() && view.now_us >= self.propose_at_us;
+        if is_free {
+            (self.propose_at_us, self.has_proposed) = (view.now_us + REPEAT_US, true);
+        }
+        is_free
+    }
+}
+
+pub(super) fn undecided() -> Progress {
+    Progress::Waits("the members have not decided in time".to_string())
+}
+
+impl Epochs {
+    /// Queues an order for [`Self::tend_orders`].
+    pub fn take_order(&mut self, tag: ClientTag, order: Order) -> Result<(), Failure> {
+        if self.orders.len() >= MAX_WAITING {
+            return Err(Failure::Overloaded { what: format!("{MAX_WAITING} orders are waiting") });
+        }
+        let keyspace = match &order {
+            Order::AlterKeyspace { name, .. } | Order::DropKeyspace { name, .. } => {
+                self.shared_settings().all_keyspaces().into_iter().find(|it| it.name == *name)
+            }
+            _ => None,
+        };
+        let revision = self.agreement().map_or(0, |it| it.revision);
+        let (since_us, propose_at_us, has_proposed) = Default::default();
+        let new = Pursuit { tag, order, revision, keyspace, since_us, propose_at_us, has_proposed };
+        self.orders.push(new);
+        Ok(())
+    }
+
+    /// Does what is due for all orders, and answers those that have ended.
+    pub fn tend_orders(&mut self, view: &View, out: &mut Vec<Effect>) {
+        for mut it in std::mem::take(&mut self.orders) {
+            let since_us = *it.since_us.get_or_insert(view.now_us);
+            let is_recovery = matches!(it.order, Order::Recover { .. });
+            let limit_us = patience_us(view) + if is_recovery { RECOVERY_US } else { 0 };
+            let reply = match self.pursue_order(view, &mut it) {
+                Ok(Progress::Done) => Reply::Written { context: Bytes::new(), stand_ins: 0 },
+                Ok(Progress::Waits(reason)) if view.now_us > since_us + limit_us => {
+                    let maybe_done = it.has_proposed;
+                    Reply::Failed(Failure::Refused { acks: 0, needed: 0, reason, maybe_done })
+                }
+                Ok(progress) => {
+                    it.since_us.take_if(|_| matches!(progress, Progress::Moving));
+                    self.orders.push(it);
+                    continue;
+                }
+                Err(failure) => Reply::Failed(failure),
+            };
+            out.push(Effect::Reply { tag: it.tag, reply });
+        }
+    }
+
+    fn pursue_order(&mut self, view: &View, it: &mut Pursuit) -> Result<Progress, Failure> {
+        if let Some(why) = view.outdated() {
+            return Err(Failure::Invalid(why.to_string()));
+        }
+        match it.order.clone() {
+            Order::AlterKeyspace { name, change } => self.alter(view, it, &name, &change),
+            Order::DropKeyspace { name, deletes_data } => self.drop(view, it, &name, deletes_data),
+            Order::NameDataCenter { name } => self.name_center(view, it, &name),
+            Order::Recover { lost, factor } => self.recover(view, it, &lost, &factor),
+            other => Err(Failure::Invalid(format!("this release cannot `{other}`"))),
+        }
+    }
+
+    /// Begins a move to the same members with the name. Usually no range moves with it.
+    fn name_center(
+        &mut self,
+        view: &View,
+        it: &mut Pursuit,
+        name: &str,
+    ) -> Result<Progress, Failure> {
+        let members = &view.settings.next.as_ref().unwrap_or(&view.settings.topology).members;
+        if members.iter().all(|it| !it.data_center.is_empty()) {
+            let why = "all members have a data centre already, and it cannot be changed";
+            let is_done = members.iter().any(|it| it.data_center == name);
+            return if is_done { Ok(Progress::Done) } else { Err(Failure::Invalid(why.into())) };
+        }
+        match (named(view, name), self.hindrance(view, RECOVERY)) {
+            (Err(invalid @ Failure::Invalid(_)), _) => return Err(invalid),
+            (_, Some(why)) | (Err(Failure::Overloaded { what: why }), _) => {
+                return Ok(Progress::Waits(why));
+            }
+            (Ok(state), None) if it.takes_turn(view, self) => {
+                self.propose(view, self.next_state(state, false), None);
+            }
+            _ => {}
+        }
+        Ok(undecided())
+    }
+}
